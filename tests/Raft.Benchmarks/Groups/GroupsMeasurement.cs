@@ -30,10 +30,13 @@ internal sealed record GroupsMeasurement(string Data, TimeSpan IdleTime, int Cli
             var began = Stopwatch.GetTimestamp();
             await processes[0].AskAsync("write", cancellationToken);
             Line($"{groups} groups serve {Stopwatch.GetElapsedTime(began).TotalSeconds:0.0} s after the start");
+            if (await processes[0].AskAsync("spread", cancellationToken) is [> 0 and var failed])
+                Line($"  {failed:0} leaderships could not be spread");
             await IdleAsync(processes, cancellationToken);
             if (Count > 0) await LoadAsync(processes, 1, cancellationToken);
             if (Count > 0 && groups >= LoadedGroups) await LoadAsync(processes, LoadedGroups, cancellationToken);
             await FailOverAsync(processes, cancellationToken);
+            await IdleAsync(processes, cancellationToken);
         }
         finally
         {
@@ -47,7 +50,7 @@ internal sealed record GroupsMeasurement(string Data, TimeSpan IdleTime, int Cli
         var (used, began) = (Used(processes), Stopwatch.GetTimestamp());
         await Task.Delay(IdleTime, cancellationToken);
         var share = (Used(processes) - used) / Stopwatch.GetElapsedTime(began);
-        Line($"  idle: {100 * share:0.0} % of a core, {processes.Sum(p => p.Memory):0} MiB, all processes");
+        Line($"  idle: {100 * share:0.0} % of a core, {processes.Sum(p => p.Memory):0} MiB in {processes.Count} processes");
     }
 
     private async Task LoadAsync(List<GroupsProcess> processes, int groups, CancellationToken cancellationToken)
@@ -61,19 +64,21 @@ internal sealed record GroupsMeasurement(string Data, TimeSpan IdleTime, int Cli
         Line($"  {Clients} clients over {groups} groups: {rate:0} writes/s, {perWrite:0.0} µs each, {failed:0} failed");
     }
 
-    /// <summary>Kills the process that leads the most groups, and writes to all groups through another one.</summary>
+    /// <summary>Kills the process that leads the most groups, and writes to these groups, then to all.</summary>
     private static async Task FailOverAsync(List<GroupsProcess> processes, CancellationToken cancellationToken)
     {
         var leads = await Task.WhenAll(processes.Select(p => p.AskAsync("leads", cancellationToken)));
-        var led = leads.Max(a => a[0]);
-        var victim = processes[Array.FindIndex(leads, a => a[0] == led)];
+        var led = leads.MaxBy(groups => groups.Length)!;
+        var victim = processes[Array.IndexOf(leads, led)];
         await Task.Delay(SettlingTime, cancellationToken);
         var began = Stopwatch.GetTimestamp();
         victim.Dispose();
         processes.Remove(victim);
+        await processes[0].AskAsync($"write {string.Join(' ', led)}", cancellationToken);
+        var its = Stopwatch.GetElapsedTime(began).TotalSeconds;
         await processes[0].AskAsync("write", cancellationToken);
-        var took = Stopwatch.GetElapsedTime(began).TotalSeconds;
-        Line($"  SIGKILL of the process that led {led:0}: all serve after {took:0.00} s");
+        var all = Stopwatch.GetElapsedTime(began).TotalSeconds;
+        Line($"  SIGKILL of the process that led {led.Length}: these have served after {its:0.00} s, all after {all:0.00} s");
     }
 
     private static TimeSpan Used(List<GroupsProcess> processes) =>

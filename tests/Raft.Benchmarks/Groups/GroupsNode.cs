@@ -75,25 +75,48 @@ internal sealed class GroupsNode
     private Task<string> AnswerAsync(string[] request) => request switch
     {
         ["leads"] => LeadsAsync(),
-        ["write"] => WriteToAllAsync(),
+        ["spread"] => SpreadAsync(),
+        ["write"] => WriteAsync(_stores),
+        ["write", .. var groups] => WriteAsync(groups.Select(group => _stores[Number(group)])),
         ["load", var groups, var clients, var count] => LoadAsync(Number(groups), Number(clients), Number(count)),
         _ => throw new ArgumentException($"There is no request '{string.Join(' ', request)}'."),
     };
 
     private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 
-    /// <summary>Counts the groups that this process leads.</summary>
+    /// <summary>Lists the numbers of the groups that this process leads.</summary>
     private async Task<string> LeadsAsync()
     {
         var all = await Task.WhenAll(_groups.Select(g => g.GetStatusAsync(StatusTimeout)));
-        return $"{all.Count(s => s.Role == RaftRole.Leader)}";
+        return string.Join(' ', all.Index().Where(s => s.Item.Role == RaftRole.Leader).Select(s => s.Index));
+    }
+
+    /// <summary>Gives each process a third of the leaderships, as the balancer does in time. Counts the failures.</summary>
+    private async Task<string> SpreadAsync()
+    {
+        var failed = 0;
+        foreach (var (i, group) in _groups.Index())
+        {
+            try
+            {
+                var target = new NodeId($"n{(i % Processes) + 1}");
+                var status = await group.GetStatusAsync(StatusTimeout);
+                if (status.LeaderId != target) await group.TransferLeadershipAsync(target, StatusTimeout);
+            }
+            catch (RaftGroupException)
+            {
+                failed++;
+            }
+        }
+
+        return $"{failed}";
     }
 
     /// <summary>Writes to each group until it acknowledges. Answers when all did.</summary>
-    private async Task<string> WriteToAllAsync()
+    private static async Task<string> WriteAsync(IEnumerable<KeyValueClient> stores)
     {
         var began = Stopwatch.GetTimestamp();
-        var times = await Task.WhenAll(_stores.Select(async store =>
+        var times = await Task.WhenAll(stores.Select(async store =>
         {
             while (true)
             {

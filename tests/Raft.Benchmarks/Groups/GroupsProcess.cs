@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Threading.Channels;
 
 namespace Raft.Benchmarks.Groups;
 
@@ -9,8 +10,15 @@ internal sealed class GroupsProcess : IDisposable
     private const double Mebi = 1024 * 1024;
 
     private readonly Process _process;
+    private readonly Channel<string> _answers = Channel.CreateUnbounded<string>();
 
-    private GroupsProcess(Process process) => _process = process;
+    /// <summary>Reads the output all the time, because a process stalls when its log has filled the pipe.</summary>
+    private GroupsProcess(Process process)
+    {
+        _process = process;
+        process.OutputDataReceived += (_, output) => OnLine(output.Data);
+        process.BeginOutputReadLine();
+    }
 
     /// <summary>The processor time that the process has used.</summary>
     public TimeSpan ProcessorTime
@@ -57,14 +65,11 @@ internal sealed class GroupsProcess : IDisposable
     {
         await _process.StandardInput.WriteLineAsync(request.AsMemory(), cancellationToken);
         await _process.StandardInput.FlushAsync(cancellationToken);
-        while (await _process.StandardOutput.ReadLineAsync(cancellationToken) is { } line)
-        {
-            if (line.StartsWith(GroupsNode.Mark, StringComparison.Ordinal))
-                return [.. line[GroupsNode.Mark.Length..].Split(' ').Select(n => double.Parse(n, CultureInfo.InvariantCulture))];
-            await Console.Error.WriteLineAsync(line);
-        }
-
-        throw new InvalidOperationException("A process of the groups has ended; its last lines are above.");
+        if (!await _answers.Reader.WaitToReadAsync(cancellationToken))
+            throw new InvalidOperationException("A process of the groups has ended; its last lines are above.");
+        var line = await _answers.Reader.ReadAsync(cancellationToken);
+        var numbers = line[GroupsNode.Mark.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        return [.. numbers.Select(n => double.Parse(n, CultureInfo.InvariantCulture))];
     }
 
     /// <summary>Ends the process with SIGKILL.</summary>
@@ -73,5 +78,12 @@ internal sealed class GroupsProcess : IDisposable
         if (!_process.HasExited) _process.Kill();
         _process.WaitForExit();
         _process.Dispose();
+    }
+
+    private void OnLine(string? line)
+    {
+        if (line is null) _answers.Writer.TryComplete();
+        else if (line.StartsWith(GroupsNode.Mark, StringComparison.Ordinal)) _answers.Writer.TryWrite(line);
+        else Console.Error.WriteLine(line);
     }
 }
