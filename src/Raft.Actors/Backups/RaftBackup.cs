@@ -87,7 +87,7 @@ public sealed class RaftBackup
 #pragma warning disable RS0030 // The ids must differ from all others, so they can't be repeatable.
         var numbers = new UnusedNumbers(new Random());
 #pragma warning restore RS0030
-        var import = system.ActorOf(Props.Create(() => new SnapshotImport(settings, header, numbers)));
+        var import = system.ActorOf(ActorProps.Create(() => new SnapshotImport(settings, header, numbers)));
         Task WriteAsync(ReadOnlyMemory<byte> bytes) => AskAsync(import, bytes, cancellationToken);
         try
         {

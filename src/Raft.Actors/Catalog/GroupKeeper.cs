@@ -177,7 +177,7 @@ internal sealed class GroupKeeper
     private Task DeleteJournalAsync(string persistenceId)
     {
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _system.ActorOf(Props.Create(() => new JournalDeletion(persistenceId, ended)));
+        _system.ActorOf(ActorProps.Create(() => new JournalDeletion(persistenceId, ended)));
         return ended.Task;
     }
 

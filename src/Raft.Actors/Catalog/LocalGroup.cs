@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Raft.Actors.Clients;
+using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
@@ -35,7 +36,7 @@ internal sealed record LocalGroup(CatalogEntry Entry, GroupNodes Nodes)
     {
         Problem = problem,
         _substitute = system.ActorOf(
-            Props.Create(() => new Substitute(self, problem)), RaftNodeSupervisor.NameOf(Entry.Id)),
+            ActorProps.Create(() => new Substitute(self, problem)), RaftNodeSupervisor.NameOf(Entry.Id)),
     };
 
     /// <summary>Stops the node, or what is there in its place.</summary>

@@ -59,7 +59,7 @@ public sealed class RaftClient : IRaftClient
         OwnCluster cluster)
     {
         Func<string, IActorRef> resolve = ((ExtendedActorSystem)system).Provider.ResolveActorRef;
-        var actor = Props.Create(() => new RaftClientActor(contacts, resolve, settings, kind, cluster))
+        var actor = ActorProps.Create(() => new RaftClientActor(contacts, resolve, settings, kind, cluster))
             .WithDispatcher(RaftDispatchers.Nodes);
         return new RaftClient(system, system.ActorOf(actor));
     }

@@ -15,6 +15,8 @@ internal sealed partial class RaftClientActor
 
     private readonly HashSet<string> _pathsAsked = [];
     private readonly HashSet<ActorPath> _others = [];
+    private readonly SearchBudget _budget = SearchBudget.Of(Context.System);
+    private TimeSpan? _searchedAt;
     private ClusterId? _followed;
     private IActorRef? _leader;
     private Term _leaderTerm = Term.Zero;
@@ -36,8 +38,15 @@ internal sealed partial class RaftClientActor
     private bool MayMove(ReadConsistency consistency) =>
         consistency == ReadConsistency.Follower || (_kind == ContactKind.AllKnown && consistency == ReadConsistency.Stale);
 
+    /// <summary>The first search needs no budget, nor does one each <c>failover-after</c>, so no client starves.</summary>
+    private void SearchLeader()
+    {
+        if (_searchedAt is not { } last || Now - last >= _settings.FailoverAfter || _budget.TryTake(Now)) AskWhoLeads();
+    }
+
     private void AskWhoLeads()
     {
+        _searchedAt = Now;
         _pathsAsked.Clear();
         var contacts = _contacts();
         foreach (var contact in contacts) AskWhoLeads(contact);
@@ -122,6 +131,7 @@ internal sealed partial class RaftClientActor
 
     private void Follow(Term term)
     {
+        if (_leader is null || term > _leaderTerm) _searchedAt = null;
         _leader = Sender;
         _leaderTerm = term;
         _heardAt = Now;
@@ -154,7 +164,7 @@ internal sealed partial class RaftClientActor
         }
         else if (silence >= _settings.SearchAfter)
         {
-            AskWhoLeads();
+            SearchLeader();
         }
         else if (now - sentAt >= 2 * _settings.FailoverAfter)
         {

@@ -242,7 +242,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
     {
         if (_sendIsDue || _outbox.Count + _paused.Count == 0 || Timers.IsTimerActive(Retry.Instance)) return;
         Timers.StartSingleTimer(Retry.Instance, Retry.Instance, _settings.RetryInterval);
-        if (_leader is null && _outbox.Exists(request => request.IsForLeader)) AskWhoLeads();
+        if (_leader is null && _outbox.Exists(request => request.IsForLeader)) SearchLeader();
     }
 
     private void OnRetry()

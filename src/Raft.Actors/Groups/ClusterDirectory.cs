@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
+using Raft.Actors.Configuration;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using ClusterStatus = Akka.Cluster.MemberStatus;
@@ -33,7 +34,7 @@ internal static class ClusterDirectory
     {
         var directory = new NodeDirectory(known);
         foreach (var member in configured) directory.Fix(member);
-        system.ActorOf(Props.Create(() => new Listener(directory)), "raft-directory");
+        system.ActorOf(ActorProps.Create(() => new Listener(directory)), "raft-directory");
         return directory;
     }
 

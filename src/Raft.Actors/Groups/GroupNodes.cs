@@ -13,6 +13,7 @@ namespace Raft.Actors.Groups;
 internal sealed class GroupNodes(ExtendedActorSystem system, GroupId group, NodeDirectory directory, OwnCluster cluster)
 {
     private readonly ConcurrentDictionary<NodeId, TimeSpan> _heard = new();
+    private readonly ConcurrentDictionary<NodeId, (RaftMember Member, IActorRef Node)> _remote = new();
 
     /// <summary>The cluster that receives this process's requests.</summary>
     public OwnCluster Cluster => cluster;
@@ -172,7 +173,15 @@ internal sealed class GroupNodes(ExtendedActorSystem system, GroupId group, Node
     private IActorRef DiagnosticsActorOf(RaftMember member) =>
         system.Provider.ResolveActorRef(ProcessPath.Of(system, Groups.DiagnosticsActor.NameOf(group), member));
 
-    /// <summary>Akka.Remote resolves this process's own address to a local reference.</summary>
-    private IActorRef Reference(RaftMember member) =>
-        system.Provider.ResolveActorRef(RaftNodeSupervisor.PathOf(system, group, member));
+    /// <summary>
+    /// Keeps remote references, because the paths of many groups overflow the cache of Akka.Remote. This process's own address
+    /// resolves to a local reference, which ends with its actor.
+    /// </summary>
+    private IActorRef Reference(RaftMember member)
+    {
+        if (_remote.TryGetValue(member.Id, out var known) && known.Member == member) return known.Node;
+        var node = system.Provider.ResolveActorRef(RaftNodeSupervisor.PathOf(system, group, member));
+        if (node is IActorRefScope { IsLocal: false }) _remote[member.Id] = (member, node);
+        return node;
+    }
 }

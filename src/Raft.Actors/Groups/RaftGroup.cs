@@ -33,9 +33,7 @@ public sealed class RaftGroup : IRaftGroup
     private readonly GroupNodes _nodes;
     private readonly NodeTelemetry _telemetry;
     private readonly Lazy<RaftMonitor> _monitor;
-
-    /// <summary>The actors beside the node.</summary>
-    private readonly List<IActorRef> _helpers = [];
+    private IActorRef _diagnostics = ActorRefs.Nobody;
 
     private RaftGroup(ActorSystem system, RaftSettings settings, GroupNodes nodes, IActorRef node, ChangeLog changes,
         NodeScope scope, NodeTelemetry telemetry)
@@ -88,6 +86,7 @@ public sealed class RaftGroup : IRaftGroup
         RequireDurableJournal(system, settings);
         directory ??= new NodeDirectory(settings.Members);
         var links = SharedLinks.Of(system);
+        links.Start(settings);
         var peers = new RemotePeers((ExtendedActorSystem)system, settings.Group, directory, links);
 #pragma warning disable RS0030 // The only source of randomness: everything below takes a Random.
         var random = new Random();
@@ -101,13 +100,13 @@ public sealed class RaftGroup : IRaftGroup
         var shared = SharedByNodesOfSystem.Instance.Apply(system);
         var supervisor = RaftNodeSupervisor.Props(
             settings,
-            current => Props.Create(() => new RaftNode(current, peers, stateMachine, changes, random, telemetry, shared)));
+            current => ActorProps.Create(() => new RaftNode(current, peers, stateMachine, changes, random, telemetry, shared)));
         var node = system.ActorOf(supervisor, RaftNodeSupervisor.NameOf(settings.Group));
         var cluster = new OwnCluster(settings.ConfiguredClusterId);
         var nodes = new GroupNodes((ExtendedActorSystem)system, settings.Group, directory, cluster);
         var group = new RaftGroup(system, settings, nodes, node, changes, scope, telemetry);
         group.StartHelpers(links.Peers, disk);
-        links.Add(settings, node, directory);
+        links.Add(settings.Group, node, directory);
         RunningGroups.Of(system).Add(group);
         return group;
     }
@@ -241,7 +240,7 @@ public sealed class RaftGroup : IRaftGroup
     internal async Task StopAsync()
     {
         SharedLinks.Of(_system).Remove(Settings.Group);
-        await Task.WhenAll(_helpers.Append(Node).Select(actor => actor.GracefulStop(StopTimeout))).ConfigureAwait(false);
+        await Task.WhenAll(_diagnostics.GracefulStop(StopTimeout), Node.GracefulStop(StopTimeout)).ConfigureAwait(false);
         if (_monitor.IsValueCreated) await _monitor.Value.StopAsync(StopTimeout).ConfigureAwait(false);
         RunningGroups.Of(_system).Remove(Settings.Group);
         Release();
@@ -261,12 +260,12 @@ public sealed class RaftGroup : IRaftGroup
 
     private void StartHelpers(PeerLinks links, IDiskProbe? disk)
     {
-        var diagnostics = Props.Create(() => new DiagnosticsActor(Settings, _nodes, links, disk));
-        _helpers.Add(_system.ActorOf(diagnostics, DiagnosticsActor.NameOf(Settings.Group)));
+        var diagnostics = ActorProps.Create(() => new DiagnosticsActor(Settings, _nodes, links, disk));
+        _diagnostics = _system.ActorOf(diagnostics, DiagnosticsActor.NameOf(Settings.Group));
         if (PubSub.MediatorOf(_system) is var mediator && mediator.IsNobody()) return;
-        var publisher = Props.Create(
+        var publisher = ActorProps.Create(
             () => new StatePublisher(mediator, Node, Settings.NodeId, Settings.Group, _telemetry.Meter));
-        _helpers.Add(_system.ActorOf(publisher, $"raft-{Settings.Group}-publisher"));
+        MonitoringRequests.Of(_system, mediator).Tell(new MonitoredNode(Settings.Group, Node, publisher));
     }
 
     private static void RequireDurableJournal(ActorSystem system, RaftSettings settings)

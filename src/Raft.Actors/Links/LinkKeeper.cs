@@ -11,7 +11,7 @@ namespace Raft.Actors.Links;
 /// it no longer reads messages (docs/decisions/017-links.md). The keepers of all processes send each other probes; a probe also
 /// says whether its sender hears the receiver. A keeper that detects silence in either direction closes the connection that its
 /// own process opened. Each connection was opened by one of the two processes, so one of them closes it. An ActorSystem has one
-/// keeper for all its groups, which also receives their heartbeats.
+/// keeper for all its groups, which also sends and receives the batches of their RPCs.
 /// </summary>
 internal sealed class LinkKeeper : ReceiveActor, IWithTimers
 {
@@ -32,7 +32,8 @@ internal sealed class LinkKeeper : ReceiveActor, IWithTimers
         _peers = links.Peers;
         Receive<LinkProbe>(OnProbe);
         Receive<LookNow>(_ => LookAtAll());
-        Receive<Heartbeats>(_links.Deliver);
+        Receive<RpcBatch>(batch => _links.Deliver(batch, Sender.Path.Address));
+        Receive<BatchDue>(due => due.Batcher.Send());
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -66,6 +67,7 @@ internal sealed class LinkKeeper : ReceiveActor, IWithTimers
         }
 
         foreach (var member in others) LookAt(member);
+        _links.SignalTo(others);
 
         // A one-shot timer, so that a process that was suspended does not make up for missed checks.
         Timers.StartSingleTimer(LookNow.Instance, LookNow.Instance, Interval);

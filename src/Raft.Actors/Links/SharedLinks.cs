@@ -9,7 +9,7 @@ namespace Raft.Actors.Links;
 
 /// <summary>
 /// What all groups of an ActorSystem share on the way to the other processes: one <see cref="LinkKeeper"/>, and one message for
-/// the heartbeats of all groups (docs/decisions/039-many-groups.md). Thread-safe.
+/// the RPCs of all groups (docs/decisions/039-many-groups.md). Thread-safe.
 /// </summary>
 internal sealed class SharedLinks : IExtension
 {
@@ -21,10 +21,11 @@ internal sealed class SharedLinks : IExtension
     private readonly ExtendedActorSystem _system;
     private readonly Lock _starting = new();
     private readonly ConcurrentDictionary<GroupId, LocalNode> _nodes = new();
-    private readonly ConcurrentDictionary<(string Host, int Port), ProcessHeartbeats> _processes = new();
-    private readonly ConcurrentDictionary<(GroupId Group, NodeId Node), (RaftMember Member, IActorRef Ref)> _senders = new();
+    private readonly ConcurrentDictionary<(string Host, int Port), RpcBatcher> _processes = new();
+    private readonly ConcurrentDictionary<(GroupId Group, NodeId Node), RemoteNode> _remote = new();
 
-    private bool _isKeeperRunning;
+    private volatile IActorRef[] _signalKeepers = [];
+    private (IActorRef Actor, int MaxBatchBytes)? _keeper;
 
     private SharedLinks(ExtendedActorSystem system)
     {
@@ -45,79 +46,88 @@ internal sealed class SharedLinks : IExtension
         _nodes.Values.Select(n => n.Directory).Distinct().SelectMany(d => d.Known).DistinctBy(m => m.Id);
 
     /// <summary>Returns whether a node has a known address.</summary>
-    public bool IsKnown(NodeId node) => _nodes.Values.Any(n => n.Directory.Find(node) is not null);
+    public bool IsKnown(NodeId node) => _nodes.Any(n => n.Value.Directory.Find(node) is not null);
 
-    /// <summary>Whether heartbeats of one group can travel with those of another.</summary>
+    /// <summary>Whether RPCs of one group can travel with those of another.</summary>
     public bool HasSeveralGroups => _nodes.Count > 1;
 
     /// <summary>The links of an ActorSystem.</summary>
     public static SharedLinks Of(ActorSystem system) => system.WithExtension<SharedLinks, Provider>();
 
-    /// <summary>Adds this process's node of a group. The first one starts the link keeper.</summary>
-    /// <param name="settings">The node's settings.</param>
-    /// <param name="node">The node's supervisor.</param>
-    /// <param name="directory">Addresses of the other nodes.</param>
-    public void Add(RaftSettings settings, IActorRef node, NodeDirectory directory)
+    /// <summary>Starts the link keeper and the signal keeper, unless they run. Call it before a node starts.</summary>
+    /// <param name="settings">The node's settings; those of the first group count.</param>
+    public void Start(RaftSettings settings)
     {
         lock (_starting)
         {
-            var isFirst = !_isKeeperRunning;
-            _nodes[settings.Group] = new LocalNode(node, directory);
-            if (isFirst) StartKeepers(settings);
-            _isKeeperRunning = true;
+            if (_keeper is not null) return;
+            var keeper = ActorProps.Create(() => new LinkKeeper(settings, this));
+            _keeper = (_system.ActorOf(keeper.WithDispatcher(RaftDispatchers.Nodes), KeeperName), settings.MaxAppendBytes);
+            var signals = ActorProps.Create(
+                () => new SignalKeeper(settings.NodeId, settings.HeartbeatInterval, Signals, () => _signalKeepers));
+            _system.ActorOf(signals.WithDispatcher(RaftDispatchers.Nodes), SignalsName);
         }
     }
+
+    /// <summary>Adds this process's node of a group.</summary>
+    /// <param name="group">The group.</param>
+    /// <param name="node">The node's supervisor.</param>
+    /// <param name="directory">Addresses of the other nodes.</param>
+    public void Add(GroupId group, IActorRef node, NodeDirectory directory) => _nodes[group] = new LocalNode(node, directory);
 
     /// <summary>Removes this process's node of a group that was dropped. The link keeper goes on.</summary>
     public void Remove(GroupId group)
     {
         _nodes.TryRemove(group, out _);
-        foreach (var sender in _senders.Keys.Where(sender => sender.Group == group)) _senders.TryRemove(sender, out _);
+        foreach (var node in _remote.Keys.Where(node => node.Group == group)) _remote.TryRemove(node, out _);
     }
 
     /// <summary>Returns the link keeper of a node's process.</summary>
-    public IActorRef KeeperOf(RaftMember member) =>
-        _system.Provider.ResolveActorRef(ProcessPath.Of(_system, KeeperName, member));
+    public IActorRef KeeperOf(RaftMember member) => Resolve(KeeperName, member);
 
-    /// <summary>Returns the way of heartbeats to a node's process.</summary>
-    public ProcessHeartbeats To(RaftMember member) => _processes.GetOrAdd(
-        (member.Host, member.Port), _ => new ProcessHeartbeats(KeeperOf(member), _system.Scheduler));
+    /// <summary>Sets the processes that get this one's signals.</summary>
+    public void SignalTo(IEnumerable<RaftMember> others) =>
+        _signalKeepers = HasSeveralGroups ? [.. others.Select(member => Resolve(SignalsName, member))] : [];
 
-    /// <summary>Returns a reference for heartbeats to a node.</summary>
+    /// <summary>Returns the way of RPCs to a node's process.</summary>
+    public RpcBatcher To(RaftMember member) => _processes.GetOrAdd((member.Host, member.Port), _ =>
+    {
+        lock (_starting)
+            return new RpcBatcher(_keeper!.Value.Actor, KeeperOf(member), _keeper.Value.MaxBatchBytes, _system.Scheduler);
+    });
+
+    /// <summary>Returns the references of a node of another process.</summary>
     /// <param name="group">The node's group.</param>
     /// <param name="member">The node.</param>
-    /// <param name="node">The reference for all other messages.</param>
-    public IActorRef HeartbeatsTo(GroupId group, RaftMember member, IActorRef node) => new HeartbeatRef(node, group, To(member));
-
-    /// <summary>Passes heartbeats and their answers on to the nodes of this process. The nodes answer in the same way.</summary>
-    public void Deliver(Heartbeats heartbeats)
+    /// <param name="name">The name of its supervisor.</param>
+    public RemoteNode Find(GroupId group, RaftMember member, string name)
     {
-        foreach (var (group, message) in heartbeats.Messages)
+        if (_remote.TryGetValue((group, member.Id), out var known) && known.Member == member) return known;
+        var (node, process) = (Resolve(name, member), To(member));
+        return _remote[(group, member.Id)] = new RemoteNode(
+            member,
+            new BatchingRef(node, group, process, isUrgent: true),
+            new BatchingRef(node, group, process, isUrgent: false));
+    }
+
+    /// <summary>Passes RPCs on to the nodes of this process. The nodes answer in the same way.</summary>
+    /// <param name="batch">The RPCs.</param>
+    /// <param name="from">The process that sent them. A node that was just added may not know its leader's address yet.</param>
+    public void Deliver(RpcBatch batch, Address from)
+    {
+        foreach (var (group, message) in batch.Messages)
         {
-            if (_nodes.TryGetValue(group, out var node) && node.Directory.Find(message.From) is { } sender)
-                node.Supervisor.Tell(message, SenderOf(group, sender, node.Supervisor.Path.Name));
+            if (!_nodes.TryGetValue(group, out var node)) continue;
+            var name = node.Supervisor.Path.Name;
+            var sender = node.Directory.Find(message.From) is { } member
+                ? batch.IsUrgent ? Find(group, member, name).Node : Find(group, member, name).Heartbeats
+                : _system.Provider.ResolveActorRef(new RootActorPath(from) / "user" / name);
+            node.Supervisor.Tell(message, sender);
         }
     }
 
-    private void StartKeepers(RaftSettings settings)
-    {
-        _system.ActorOf(Props.Create(() => new LinkKeeper(settings, this)).WithDispatcher(RaftDispatchers.Nodes), KeeperName);
-        Func<IEnumerable<IActorRef>> others = () => HasSeveralGroups ? SignalKeepersBut(settings.NodeId) : [];
-        var signals = Props.Create(() => new SignalKeeper(settings.NodeId, settings.HeartbeatInterval, Signals, others));
-        _system.ActorOf(signals.WithDispatcher(RaftDispatchers.Nodes), SignalsName);
-    }
-
-    private IEnumerable<IActorRef> SignalKeepersBut(NodeId self) =>
-        Known.Where(m => m.Id != self).Select(m => _system.Provider.ResolveActorRef(ProcessPath.Of(_system, SignalsName, m)));
-
-    private IActorRef SenderOf(GroupId group, RaftMember member, string name)
-    {
-        if (_senders.TryGetValue((group, member.Id), out var known) && known.Member == member) return known.Ref;
-        var node = _system.Provider.ResolveActorRef(ProcessPath.Of(_system, name, member));
-        var sender = HeartbeatsTo(group, member, node);
-        _senders[(group, member.Id)] = (member, sender);
-        return sender;
-    }
+    private IActorRef Resolve(string name, RaftMember member) =>
+        _system.Provider.ResolveActorRef(ProcessPath.Of(_system, name, member));
 
     /// <summary>This process's node of a group.</summary>
     private sealed record LocalNode(IActorRef Supervisor, NodeDirectory Directory);

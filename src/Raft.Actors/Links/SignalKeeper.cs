@@ -13,7 +13,9 @@ internal sealed class SignalKeeper : ReceiveActor, IWithTimers
     private readonly TimeSpan _interval;
     private readonly ProcessSignals _signals;
     private readonly Func<IEnumerable<IActorRef>> _others;
-    private readonly Dictionary<(IActorRef Node, NodeId With), HibernatesWith> _hibernating = [];
+
+    /// <summary>The nodes by the signals that they rely on, so that a check costs the same however many there are.</summary>
+    private readonly Dictionary<(NodeId With, long Epoch, TimeSpan Patience), HashSet<IActorRef>> _hibernating = [];
 
     /// <param name="self">The name of this process's nodes.</param>
     /// <param name="interval">The interval between two signals.</param>
@@ -24,7 +26,7 @@ internal sealed class SignalKeeper : ReceiveActor, IWithTimers
         (_self, _interval, _signals, _others) = (self, interval, signals, others);
         signals.Keeper = Self;
         Receive<ProcessSignal>(signal => _signals.OnSignal(signal, Now));
-        Receive<HibernatesWith>(node => _hibernating[(node.Node, node.With)] = node);
+        Receive<HibernatesWith>(OnHibernates);
         Receive<SignalDue>(_ => OnSignalDue());
     }
 
@@ -34,15 +36,22 @@ internal sealed class SignalKeeper : ReceiveActor, IWithTimers
 
     protected override void PreStart() => OnSignalDue();
 
+    private void OnHibernates(HibernatesWith node)
+    {
+        var signals = (node.With, node.Epoch, node.Patience);
+        if (!_hibernating.TryGetValue(signals, out var nodes)) _hibernating[signals] = nodes = [];
+        nodes.Add(node.Node);
+    }
+
     private void OnSignalDue()
     {
         var signal = new ProcessSignal(_self, _signals.Epoch);
         foreach (var other in _others()) other.Tell(signal);
-        foreach (var (key, node) in _hibernating.ToArray())
+        foreach (var (key, nodes) in _hibernating.ToArray())
         {
-            if (_signals.HeardAt(node.With, node.Epoch) is { } at && Now - at < node.Patience) continue;
+            if (_signals.HeardAt(key.With, key.Epoch) is { } at && Now - at < key.Patience) continue;
             _hibernating.Remove(key);
-            node.Node.Tell(WakeUp.Instance);
+            foreach (var node in nodes) node.Tell(WakeUp.Instance);
         }
 
         Timers.StartSingleTimer(SignalDue.Instance, SignalDue.Instance, _interval);

@@ -45,6 +45,9 @@ internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule,
     /// <summary>Whether this node made the plan that it has promised to join.</summary>
     public bool IsPlanner => Plan?.Planner == self;
 
+    /// <summary>Waits at least so long from now on, because the nodes repeat their messages less often.</summary>
+    public void ExtendPatience(TimeSpan atLeast) => patience = atLeast > patience ? atLeast : patience;
+
     /// <summary>Records a node without a cluster and forgets nodes that have been silent for too long.</summary>
     public void Record(BootstrapPresence other, TimeSpan now)
     {

@@ -98,7 +98,8 @@ internal sealed class MonitoringHub : ReceiveActor, IWithTimers
     }
 
     private void RequestPublishing() =>
-        _mediator.Tell(new Publish(MonitoringTopics.Wanted(_group), new MonitoringRequested(_monitor.Readers.Count > 0)));
+        _mediator.Tell(new Publish(
+            MonitoringTopics.Wanted, new MonitoringRequested(_monitor.Readers.Count > 0) { Group = _group }));
 
     /// <summary>What a node has published since the poll began is newer than its answer, or than its silence.</summary>
     private void OnPolled(Polled polled)

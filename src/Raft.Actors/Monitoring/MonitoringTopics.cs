@@ -10,6 +10,6 @@ internal static class MonitoringTopics
     /// </summary>
     public static string Nodes(GroupId group) => $"raft-{group}-nodes";
 
-    /// <summary>Requests of monitors that nodes publish: <see cref="MonitoringRequested"/>.</summary>
-    public static string Wanted(GroupId group) => $"raft-{group}-wanted";
+    /// <summary>Requests of monitors that nodes publish: <see cref="MonitoringRequested"/>. All groups share it.</summary>
+    public const string Wanted = "raft-wanted";
 }

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Monitoring;
@@ -81,7 +82,7 @@ public sealed class RaftMonitor
     {
         var monitor = new RaftMonitor();
         var mediator = PubSub.MediatorOf(system);
-        monitor._hub = system.ActorOf(Props.Create(() => new MonitoringHub(mediator, monitor, group, pollAll)), name);
+        monitor._hub = system.ActorOf(ActorProps.Create(() => new MonitoringHub(mediator, monitor, group, pollAll)), name);
         return monitor;
     }
 

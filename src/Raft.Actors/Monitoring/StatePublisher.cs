@@ -41,25 +41,19 @@ internal sealed class StatePublisher : ReceiveActor, IWithTimers, IDisposable
         _self = self;
         _group = group;
         Receive<RoleChanged>(_ => Look());
-        Receive<NodeHalted>(halted => halted.Node == _self && halted.Group == _group, _ => Look());
+        Receive<NodeHalted>(_ => Look());
         Receive<NodeStatus>(status => OnStatus(status, isNew: !TransitionDetector.AreSame(_published as NodeStatus, status)));
         Receive<NodeDown>(down => OnStatus(down, isNew: !down.Equals(_published)));
         Receive<MonitoringRequested>(OnWanted);
         Receive<LookDue>(_ => OnLookDue());
         Receive<ActivityDue>(_ => OnActivityDue());
-        Receive<SubscribeAck>(_ => { });
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
     private static TimeSpan Clock => Context.System.Scheduler.MonotonicClock;
 
-    protected override void PreStart()
-    {
-        _node.Tell(ListenToRole.Instance);
-        Context.System.EventStream.Subscribe(Self, typeof(NodeHalted));
-        _mediator.Tell(new Subscribe(MonitoringTopics.Wanted(_group), Self));
-    }
+    protected override void PreStart() => _node.Tell(ListenToRole.Instance);
 
     public void Dispose() => _meter?.Dispose();
 

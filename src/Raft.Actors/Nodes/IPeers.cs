@@ -55,9 +55,7 @@ internal interface IPeers
 /// </summary>
 internal sealed class RemotePeers(ExtendedActorSystem system, GroupId group, NodeDirectory directory, SharedLinks links) : IPeers
 {
-    private static readonly Peer Unknown = new(null, ActorRefs.Nobody, ActorRefs.Nobody);
-
-    private readonly Dictionary<NodeId, Peer> _peers = [];
+    private readonly string _name = RaftNodeSupervisor.NameOf(group);
 
     public IEnumerable<NodeId> Known => directory.Known.Select(m => m.Id);
 
@@ -88,13 +86,6 @@ internal sealed class RemotePeers(ExtendedActorSystem system, GroupId group, Nod
 
     public void Heard(NodeId node) => links.Peers.Heard(node);
 
-    private Peer Find(NodeId node)
-    {
-        if (directory.Find(node) is not { } member) return Unknown;
-        if (_peers.TryGetValue(node, out var peer) && peer.Member == member) return peer;
-        var found = system.Provider.ResolveActorRef(RaftNodeSupervisor.PathOf(system, group, member));
-        return _peers[node] = new Peer(member, found, links.HeartbeatsTo(group, member, found));
-    }
-
-    private sealed record Peer(RaftMember? Member, IActorRef Node, IActorRef Heartbeats);
+    private RemoteNode Find(NodeId node) =>
+        directory.Find(node) is { } member ? links.Find(group, member, _name) : RemoteNode.Unknown;
 }

@@ -7,7 +7,10 @@ internal sealed partial class LeaderState
 {
     private (long Round, TimeSpan At)? _proposal;
 
-    /// <summary>When the group was last used, or last failed to hibernate.</summary>
+    /// <summary>
+    /// When the group was last used, or last failed to hibernate. An election does not count: when a process starts with a
+    /// thousand groups, most of them may hibernate at once.
+    /// </summary>
     public TimeSpan UsedAt { get; private set; }
 
     /// <summary>Whether the leader and all followers hibernate.</summary>

@@ -54,7 +54,7 @@ internal sealed partial class LeaderState
         Rounds = new HeartbeatRounds(now);
         Lease = new HeartbeatRounds(now);
         UsesLease = settings.AreLeaseReadsOn;
-        UsedAt = now;
+        UsedAt = now - settings.HibernateAfter;
         OnMembers(members, lastIndex, now);
     }
 

@@ -26,7 +26,7 @@ internal sealed record NodeHalted(GroupId Group, NodeId Node, string Reason);
 /// <param name="message">What was found, and what the operator should do.</param>
 internal sealed class NodeHaltedException(string message) : Exception(message);
 
-/// <summary>Asks the supervisor to tell the sender each <see cref="RoleChanged"/> of its node.</summary>
+/// <summary>Asks the supervisor for each <see cref="RoleChanged"/> and <see cref="NodeHalted"/> of its node.</summary>
 internal sealed record ListenToRole
 {
     public static readonly ListenToRole Instance = new();

@@ -15,8 +15,8 @@ namespace Raft.Actors.Nodes;
 /// </summary>
 internal sealed partial class RaftNode
 {
-    /// <summary>How often a node without a cluster announces itself.</summary>
-    private TimeSpan BootstrapInterval => _settings.ElectionTimeoutMin;
+    /// <summary>For how many of its announcements a node without a cluster waits for the others.</summary>
+    private const int BootstrapPatience = 6;
 
     private void BeginNegotiation()
     {
@@ -36,11 +36,17 @@ internal sealed partial class RaftNode
         _journal.Flush();
     }
 
+    private void EndNegotiation()
+    {
+        Timers.Cancel(BootstrapTick.Instance);
+        _shared.Bootstraps.End(_settings.Group);
+    }
+
     /// <summary>Sets this journal's incarnation and starts the negotiation in its name.</summary>
     private void BeginJournal(Incarnation self, bool isSuccessor)
     {
         _members.Become(self);
-        _negotiation = new BootstrapNegotiation(self, Rule(isSuccessor), patience: 6 * BootstrapInterval);
+        _negotiation = new BootstrapNegotiation(self, Rule(isSuccessor), BootstrapPatience * _settings.ElectionTimeoutMin);
     }
 
     private BootstrapRule Rule(bool isSuccessor) => _settings.Members.Count > 0
@@ -71,7 +77,9 @@ internal sealed partial class RaftNode
     private void OnBootstrapTick()
     {
         var negotiation = _negotiation!;
-        Timers.StartSingleTimer(BootstrapTick.Instance, BootstrapTick.Instance, BootstrapInterval);
+        var interval = _shared.Bootstraps.Next(_settings.Group, _settings.ElectionTimeoutMin);
+        Timers.StartSingleTimer(BootstrapTick.Instance, BootstrapTick.Instance, interval);
+        negotiation.ExtendPatience(BootstrapPatience * interval);
         if (negotiation.IsPlanHopeless(Now)) Withdraw($"{negotiation.WaitsFor(Now)}, without success");
         if (negotiation.IsPlanLost) Withdraw("its planner lost its journal before the cluster was bootstrapped");
         if (negotiation.Participants(Now) is { } participants)
@@ -169,7 +177,7 @@ internal sealed partial class RaftNode
     /// </summary>
     private void Rejoin(ClusterExists cluster)
     {
-        Timers.Cancel(BootstrapTick.Instance);
+        EndNegotiation();
         _members.Form(cluster.Cluster, cluster.Members ?? ClusterConfiguration.First(cluster.Voters, []));
         SeekReadmission($"cluster {cluster.Cluster} has this node as a member, but this journal has no data of it");
         StartFollowing();
@@ -196,7 +204,7 @@ internal sealed partial class RaftNode
     /// </summary>
     private void CompleteBootstrap(ClusterId cluster, IReadOnlyList<Incarnation> participants)
     {
-        Timers.Cancel(BootstrapTick.Instance);
+        EndNegotiation();
         Log.Info("{Node} bootstraps cluster {Cluster} of {Members}", Id, cluster, string.Join(", ", participants));
         _members.Form(cluster, ClusterConfiguration.First(participants.Select(p => p.Node), participants));
         _journal.Append(Formed() with { Participants = participants });

@@ -47,11 +47,11 @@ internal sealed partial class RaftNode
             SendWhenTermDurable(_peers[leader], new RequestReadIndex(Cluster, Id, _term, _numbers.Next()));
     }
 
-    /// <summary>Whether a message is a reason not to hibernate; answers to heartbeats and inspections are none.</summary>
+    /// <summary>Whether a message keeps the group awake; answers to heartbeats, late votes and inspections do not.</summary>
     private static bool IsUse(object message) => message
         is Propose or TakeEffects or LeaseLeadership or TransferLeadership or TransferOnShutdown or ChangeMembers
         or ClientQuery { Consistency: not ReadConsistency.Stale }
-        or RaftRpc and not AppendAccepted
+        or RaftRpc and not (AppendAccepted or VoteGranted or PreVoteGranted)
         or BootstrapPresence or Links.WakeUp;
 
     private void OnUsed(LeaderState leader)

@@ -25,7 +25,7 @@ internal sealed partial class RaftNode
         {
             Clock = new LogClock(_log.LastTime, Now),
             Telemetry = new LeaderTelemetry(_telemetry),
-            PendingOfProcess = _pendingOfProcess,
+            PendingOfProcess = _shared.Pending,
         };
         Timers.Cancel(ElectionTimeout.Instance);
         var behaviour = new RoleBehaviour(RaftRole.Leader, InRole(message => Leading(leader, message)))

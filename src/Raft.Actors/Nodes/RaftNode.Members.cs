@@ -116,7 +116,7 @@ internal sealed partial class RaftNode
     /// </summary>
     private void Join(ClusterExists cluster)
     {
-        Timers.Cancel(BootstrapTick.Instance);
+        EndNegotiation();
         Log.Info("{Node} was added to cluster {Cluster} of {Members}", Id, cluster.Cluster, cluster.Members);
         _members.Form(cluster.Cluster, cluster.Members!);
         if (_members.Current.All.Any(member => member.Journal == 0))

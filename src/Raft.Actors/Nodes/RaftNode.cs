@@ -30,11 +30,12 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     private readonly StateMachineLink _machine;
     private readonly NodeSnapshots _snapshots;
     private readonly ReadBackups _backups = new();
+    private readonly RoleNews _news = new();
     private readonly ClusterMembers _members;
     private readonly ElectionTimer _election;
     private readonly LeadershipTransfer _transfer;
     private readonly UnusedNumbers _numbers;
-    private readonly PendingBytes _pendingOfProcess;
+    private readonly SharedByNodes _shared;
     private readonly HashSet<string> _warnings = [];
 
     private Term _term = Term.Zero;
@@ -52,7 +53,6 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
 
     private RoleBehaviour _current;
     private NodeId? _leader;
-    private RoleChanged? _published;
 
     /// <summary>The bootstrap negotiation of a node without a cluster; null in a journal from before there was one.</summary>
     private BootstrapNegotiation? _negotiation;
@@ -86,7 +86,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
             settings, telemetry, _journal, stateMachine, new RecoveryLog(settings.NodeId, Log, () => Now), changes);
         _snapshots = new NodeSnapshots(
             settings, telemetry, _machine.WriteSnapshot, new SnapshotTurn(shared.Turns, Self, random), Context.Parent);
-        _pendingOfProcess = shared.Pending;
+        _shared = shared;
         _members = new ClusterMembers(settings.NodeId, settings.Members.Select(m => m.Id), MembersCodec.Decode);
         _election = new ElectionTimer(settings.ElectionTimeoutMin, settings.ElectionTimeoutMax, random);
         _transfer = new LeadershipTransfer(settings);
@@ -120,6 +120,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         _current.Leave(Leaving.Node);
         EndTransfer(isStopping: true);
         _snapshots.OnStopping();
+        _shared.Bootstraps.End(_settings.Group);
         _telemetry.NodeStops();
         base.PostStop();
     }
@@ -184,7 +185,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
             case AppendEntries or InstallSnapshot: RefuseOutdated(); return true;
             case JournalForgot forgot: OnJournalForgot(forgot); return true;
             case RaftRpc: return true;
-            case FindLeader: Answer(WhoLeads()); return true;
+            case FindLeader: OnFindLeader(); return true;
             case Propose propose: Redirect(propose.Proposals.Select(p => p.RequestId)); return true;
             case ClientQuery { Consistency: ReadConsistency.Stale } query: AnswerNow(query); return true;
             case ClientQuery query: Redirect(query.Queries.Select(q => q.RequestId)); return true;
@@ -270,6 +271,12 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         var why = $"it is of cluster {Cluster}, and the request is for cluster {wanted}";
         UnavailableNode.Answer(message, Sender, Context.Parent, Id, why);
         return true;
+    }
+
+    private void OnFindLeader()
+    {
+        _news.OnAsked(Sender);
+        Answer(WhoLeads());
     }
 
     private LeaderIs WhoLeads() =>
@@ -363,10 +370,10 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     private void PublishRole()
     {
         var changed = new RoleChanged(_settings.Group, Id, Role, _term, _leader);
-        if (changed == _published) return;
-        _published = changed;
+        if (!_news.Record(changed)) return;
         Context.System.EventStream.Publish(changed);
         Context.Parent.Tell(changed);
+        if (_leader is not null) _news.TellClients(WhoLeads(), Context.Parent);
     }
 
     private static string Name(RaftRole role) => role switch

@@ -32,7 +32,7 @@ internal sealed class RaftNodeSupervisor(RaftSettings settings, Func<RaftSetting
         ProcessPath.Of(system, NameOf(group), member);
 
     public static Props Props(RaftSettings settings, Func<RaftSettings, Props> node) =>
-        Akka.Actor.Props.Create(() => new RaftNodeSupervisor(settings, node)).WithDispatcher(RaftDispatchers.Nodes);
+        ActorProps.Create(() => new RaftNodeSupervisor(settings, node)).WithDispatcher(RaftDispatchers.Nodes);
 
     private string WhyDown => _haltReason ?? "it is being started again";
 
@@ -100,7 +100,7 @@ internal sealed class RaftNodeSupervisor(RaftSettings settings, Func<RaftSetting
             return;
         }
 
-        var delivery = Akka.Actor.Props.Create(() => new EffectDelivery(settings, effects.Deliver));
+        var delivery = ActorProps.Create(() => new EffectDelivery(settings, effects.Deliver));
         Sender.Tell(new Status.Success(Context.ActorOf(delivery.WithDispatcher(RaftDispatchers.Nodes), EffectDelivery.Name)));
     }
 
@@ -119,7 +119,9 @@ internal sealed class RaftNodeSupervisor(RaftSettings settings, Func<RaftSetting
         _haltReason = reason;
         Timers.Cancel(StartAgain.Instance);
         _log.Error("{Node} halted: {Reason}", settings.NodeId, reason);
-        Context.System.EventStream.Publish(new NodeHalted(settings.Group, settings.NodeId, reason));
+        var halted = new NodeHalted(settings.Group, settings.NodeId, reason);
+        Context.System.EventStream.Publish(halted);
+        foreach (var listener in _listeners) listener.Tell(halted);
     }
 
     private sealed record StartAgain

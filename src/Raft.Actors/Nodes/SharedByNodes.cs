@@ -10,4 +10,7 @@ internal sealed class SharedByNodes : IExtension
 
     /// <summary>The size of the commands that the leaders among them have accepted.</summary>
     public PendingBytes Pending { get; } = new();
+
+    /// <summary>How often those without a cluster repeat their messages.</summary>
+    public BootstrapPace Bootstraps { get; } = new();
 }

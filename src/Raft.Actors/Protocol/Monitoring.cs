@@ -5,7 +5,11 @@ namespace Raft.Actors.Protocol;
 /// </summary>
 /// <param name="IsWatched">Whether somebody is watching and needs every index; otherwise the monitor only collects the activity
 /// of the last minutes.</param>
-internal sealed record MonitoringRequested(bool IsWatched);
+internal sealed record MonitoringRequested(bool IsWatched)
+{
+    /// <summary>The group; null in messages of older versions.</summary>
+    public GroupId? Group { get; init; }
+}
 
 /// <summary>The activity of a leader in the last second.</summary>
 /// <param name="NodeId">The leader.</param>

@@ -7,9 +7,10 @@ namespace Raft.Actors.Serialization;
 /// <summary>Messages of several groups in one.</summary>
 internal static partial class RaftCodec
 {
-    private static HeartbeatsMessage ToProto(Heartbeats m) => new() { Messages = { m.Messages.Select(ToProto) } };
+    private static RpcBatchMessage ToProto(RpcBatch m) =>
+        new() { Messages = { m.Messages.Select(ToProto) }, IsUrgent = m.IsUrgent };
 
-    private static Heartbeats FromProto(HeartbeatsMessage p) => new([.. p.Messages.Select(FromProto)]);
+    private static RpcBatch FromProto(RpcBatchMessage p) => new([.. p.Messages.Select(FromProto)]) { IsUrgent = p.IsUrgent };
 
     private static GroupMessageMessage ToProto(GroupMessage m) => new()
     {
@@ -18,8 +19,9 @@ internal static partial class RaftCodec
         Message = ToProto((object)m.Message).ToByteString(),
     };
 
-    private static GroupMessage FromProto(GroupMessageMessage p) => new(
-        new GroupId(p.Group),
-        Decode(p.Message.Span, p.Manifest) as RaftRpc
-            ?? throw new FormatException($"'{p.Manifest}' is not a message between nodes."));
+    /// <summary>Checks the type before it decodes: batches within batches could overflow the stack.</summary>
+    private static GroupMessage FromProto(GroupMessageMessage p) =>
+        ByManifest.TryGetValue(p.Manifest, out var format) && format.Type.IsAssignableTo(typeof(RaftRpc))
+            ? new GroupMessage(new GroupId(p.Group), (RaftRpc)format.Decode(p.Message.Span))
+            : throw new FormatException($"'{p.Manifest}' is not a message between nodes.");
 }

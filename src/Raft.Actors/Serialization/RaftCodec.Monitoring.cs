@@ -6,9 +6,16 @@ namespace Raft.Actors.Serialization;
 /// <summary>Messages of the monitoring.</summary>
 internal static partial class RaftCodec
 {
-    private static MonitoringRequestedMessage ToProto(MonitoringRequested m) => new() { IsWatched = m.IsWatched };
+    private static MonitoringRequestedMessage ToProto(MonitoringRequested m) => new()
+    {
+        IsWatched = m.IsWatched,
+        Group = m.Group?.Value ?? "",
+    };
 
-    private static MonitoringRequested FromProto(MonitoringRequestedMessage p) => new(p.IsWatched);
+    private static MonitoringRequested FromProto(MonitoringRequestedMessage p) => new(p.IsWatched)
+    {
+        Group = p.Group.Length > 0 ? new GroupId(p.Group) : null,
+    };
 
     private static LeaderActivityMessage ToProto(LeaderActivity m)
     {

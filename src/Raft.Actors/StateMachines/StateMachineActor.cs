@@ -36,8 +36,8 @@ internal sealed class StateMachineActor(
 
     public static Props Props(
         IStateMachine machine, GroupId group, IActorRef replyAs, int maxReplyBytes, int partBytes, NodeTelemetry telemetry,
-        ChangeLog changes) => Akka.Actor.Props.Create(
-            () => new StateMachineActor(machine, group, replyAs, maxReplyBytes, partBytes, telemetry, changes));
+        ChangeLog changes) => Akka.Actor.Props.Create<StateMachineActor>(
+            machine, group, replyAs, maxReplyBytes, partBytes, telemetry, changes);
 
     protected override void OnReceive(object message)
     {

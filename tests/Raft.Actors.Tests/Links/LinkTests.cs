@@ -139,7 +139,8 @@ public sealed class LinkTests : IAsyncLifetime
             $"raft {{ node-id = {name}, members = [{string.Join(',', members.Select(m => $"\"{m}\""))}] }}\n"
             + "raft.silent-link-timeout = 1s");
         var settings = new RaftSettings(own.WithFallback(system.Settings.Config));
-        SharedLinks.Of(system).Add(settings, ActorRefs.Nobody, new NodeDirectory(members));
+        SharedLinks.Of(system).Add(settings.Group, ActorRefs.Nobody, new NodeDirectory(members));
+        SharedLinks.Of(system).Start(settings);
     }
 
     private void Start(string settings)

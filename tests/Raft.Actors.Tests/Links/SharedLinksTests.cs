@@ -1,36 +1,44 @@
+using System.Diagnostics;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using Google.Protobuf;
 using Raft.Actors.Configuration;
 using Raft.Actors.Links;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
+using Raft.Actors.Serialization;
+using Raft.Actors.Serialization.Proto;
 using Raft.Actors.Tests.Fixtures;
 using Raft.Actors.Tests.Nodes;
 using Xunit;
 
 namespace Raft.Actors.Tests.Links;
 
-/// <summary>The heartbeats of two groups, orders and stock, between the processes of n1 and n2.</summary>
+/// <summary>The RPCs of two groups, orders and stock, between the processes of n1 and n2.</summary>
 public sealed class SharedLinksTests : IDisposable
 {
+    private const int MaxBytes = 16 * 1024;
+
+    private static readonly Address ProcessOfN2 = Address.Parse("akka.tcp://raft@127.0.0.1:4711");
     private static readonly GroupId Orders = new("orders");
     private static readonly GroupId Stock = new("stock");
     private static readonly RaftMember N2 = new(new NodeId("n2"), "127.0.0.1", 4711);
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(5);
 
     private readonly VirtualTime _time = new(RaftConfig.Reference, NoLogger.Instance);
+    private readonly RecordingRef _ownKeeper = new("raft.links");
     private readonly RecordingRef _keeper = new("raft.links");
     private readonly RecordingRef _ordersOfN2 = new("raft-orders");
     private readonly RecordingRef _stockOfN2 = new("raft-stock");
-    private readonly ProcessHeartbeats _toN2;
+    private readonly RpcBatcher _toN2;
 
     private readonly ActorSystem _system = ActorSystem.Create("raft", ConfigurationFactory.ParseString("""
         akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote }
         akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0, maximum-frame-size = 1MiB }
         """).WithFallback(RaftConfig.Reference));
 
-    public SharedLinksTests() => _toN2 = new ProcessHeartbeats(_keeper, _time);
+    public SharedLinksTests() => _toN2 = new RpcBatcher(_ownKeeper, _keeper, MaxBytes, _time);
 
     public void Dispose() => _system.Dispose();
 
@@ -39,13 +47,53 @@ public sealed class SharedLinksTests : IDisposable
     {
         _toN2.Check(isProbed: true, hasSeveralGroups: true);
 
-        new HeartbeatRef(_ordersOfN2, Orders, _toN2).Tell(Heartbeat(1));
-        new HeartbeatRef(_stockOfN2, Stock, _toN2).Tell(Heartbeat(2));
+        new BatchingRef(_ordersOfN2, Orders, _toN2, isUrgent: false).Tell(Heartbeat(1));
+        new BatchingRef(_stockOfN2, Stock, _toN2, isUrgent: false).Tell(Heartbeat(2));
         _time.Advance(Moment);
 
-        var sent = Assert.IsType<Heartbeats>(Assert.Single(_keeper.Received));
+        var sent = Assert.IsType<RpcBatch>(Assert.Single(_keeper.Received));
         Assert.Equal([new GroupMessage(Orders, Heartbeat(1)), new GroupMessage(Stock, Heartbeat(2))], sent.Messages);
         Assert.Empty(_ordersOfN2.Received);
+    }
+
+    [Fact]
+    public void An_append_waits_for_no_timer_and_does_not_overtake_a_heartbeat()
+    {
+        GroupMessage[] messages = [new(Orders, Heartbeat(1)), new(Orders, Append(10)), new(Stock, Append(20))];
+
+        foreach (var message in messages) _toN2.Add(message, isUrgent: message != messages[0]);
+        Assert.IsType<BatchDue>(Assert.Single(_ownKeeper.Received)).Batcher.Send();
+
+        var sent = Assert.IsType<RpcBatch>(Assert.Single(_keeper.Received));
+        Assert.Equal(messages, sent.Messages);
+        Assert.True(sent.IsUrgent);
+    }
+
+    [Fact]
+    public void No_batch_is_larger_than_a_frame_and_none_is_left_behind()
+    {
+        GroupMessage[] messages = [.. Enumerable.Range(1, 100).Select(i => new GroupMessage(Orders, Append(i * 100)))];
+
+        foreach (var message in messages) _toN2.Add(message, isUrgent: true);
+        foreach (var due in _ownKeeper.Received.Cast<BatchDue>()) due.Batcher.Send();
+
+        Assert.Equal(messages, _keeper.Received.Cast<RpcBatch>().SelectMany(batch => batch.Messages));
+        Assert.All(_keeper.Received, batch => Assert.InRange(RaftCodec.ToProto(batch).CalculateSize(), 1, MaxBytes));
+    }
+
+    [Fact]
+    public void Batches_within_batches_are_refused_before_they_overflow_the_stack()
+    {
+        var bytes = ByteString.Empty;
+        for (var depth = 0; depth < 5000; depth++)
+        {
+            var inner = new GroupMessageMessage { Group = "g", Manifest = "HB", Message = bytes };
+            bytes = new RpcBatchMessage { Messages = { inner } }.ToByteString();
+        }
+
+        var refusal = Assert.Throws<FormatException>(() => RaftCodec.Decode(bytes.Span, "HB"));
+
+        Assert.InRange(new StackTrace(refusal).FrameCount, 1, 50);
     }
 
     [Theory]
@@ -56,7 +104,7 @@ public sealed class SharedLinksTests : IDisposable
     {
         _toN2.Check(isProbed, hasSeveralGroups);
 
-        new HeartbeatRef(_ordersOfN2, Orders, _toN2).Tell(Heartbeat(1));
+        new BatchingRef(_ordersOfN2, Orders, _toN2, isUrgent: false).Tell(Heartbeat(1));
         _time.Advance(Moment);
 
         Assert.Equal([Heartbeat(1)], _ordersOfN2.Received);
@@ -74,15 +122,18 @@ public sealed class SharedLinksTests : IDisposable
         Assert.False(_toN2.IsOpen);
     }
 
-    [Fact]
-    public void Each_node_receives_the_heartbeat_of_its_group_and_answers_the_node_that_sent_it()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Each_node_receives_the_heartbeat_of_its_group_and_answers_the_node_that_sent_it(bool knowsSender)
     {
         var links = SharedLinks.Of(_system);
+        links.Start(Settings(Orders));
         var (orders, stock) = (new RecordingRef("raft-orders"), new RecordingRef("raft-stock"));
         foreach (var (group, node) in new[] { (Orders, orders), (Stock, stock) })
-            links.Add(Settings(group), node, new NodeDirectory([N2]));
+            links.Add(group, node, new NodeDirectory(knowsSender ? [N2] : []));
 
-        links.Deliver(new Heartbeats([new(Stock, Heartbeat(2)), new(new GroupId("gone"), Heartbeat(3))]));
+        links.Deliver(new RpcBatch([new(Stock, Heartbeat(2)), new(new GroupId("gone"), Heartbeat(3))]), ProcessOfN2);
 
         Assert.Empty(orders.Received);
         Assert.Equal([Heartbeat(2)], stock.Received);
@@ -92,6 +143,9 @@ public sealed class SharedLinksTests : IDisposable
     private RaftSettings Settings(GroupId group) => new(ConfigurationFactory.ParseString($$"""
         raft { node-id = n1, group = {{group}}, members = ["n1=127.0.0.1:4710", "{{N2}}"] }
         """).WithFallback(_system.Settings.Config));
+
+    private static AppendEntries Append(int bytes) =>
+        Heartbeat(1) with { Entries = [new LogEntry(new LogIndex(1), new Term(1), EntryKind.Command, new byte[bytes])] };
 
     private static AppendEntries Heartbeat(long round) =>
         new(new ClusterId("c"), N2.Id, new Term(1), LogIndex.Zero, Term.Zero, [], LogIndex.Zero, round);

@@ -37,7 +37,6 @@ public sealed class StatePublisherTests : TestKit
         _mediator = CreateTestProbe("mediator");
         _node = CreateTestProbe("node");
         _publisher = Sys.ActorOf(Props.Create(() => new StatePublisher(_mediator, _node, N1, Group, _meter)));
-        _mediator.ExpectMsg<Subscribe>(s => Assert.Equal(MonitoringTopics.Wanted(Group), s.Topic));
         _node.ExpectMsg<ListenToRole>();
     }
 
@@ -54,20 +53,11 @@ public sealed class StatePublisherTests : TestKit
     [Fact]
     public void A_node_that_halted_is_published_with_its_reason()
     {
-        Sys.EventStream.Publish(new NodeHalted(Group, N1, "its journal is damaged"));
+        _publisher.Tell(new NodeHalted(Group, N1, "its journal is damaged"));
 
         Answers(new NodeDown(N1, "its journal is damaged", IsHalted: true));
 
         Assert.True(Published<NodeDown>().IsHalted);
-    }
-
-    [Fact]
-    public void Other_nodes_and_groups_of_the_ActorSystem_are_none_of_its_business()
-    {
-        Sys.EventStream.Publish(new NodeHalted(Group, N2, "its journal is damaged"));
-        Sys.EventStream.Publish(new NodeHalted(new GroupId("others"), N1, "its journal is damaged"));
-
-        IsQuiet();
     }
 
     [Fact]

@@ -16,8 +16,11 @@ public sealed class RemotePeersTests : IDisposable
 
     private readonly ActorSystem _system = ActorSystem.Create("raft", ConfigurationFactory.ParseString("""
         akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote }
-        akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
+        akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0, maximum-frame-size = 1MiB }
+        raft { node-id = n1, bootstrap-expect = 3 }
         """).WithFallback(RaftConfig.Reference));
+
+    public RemotePeersTests() => SharedLinks.Of(_system).Start(new RaftSettings(_system.Settings.Config));
 
     public void Dispose() => _system.Dispose();
 

@@ -1,3 +1,4 @@
+using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
 using Raft.Actors.Tests.Fixtures;
 using Xunit;
@@ -41,6 +42,27 @@ public sealed class ClientRoutingTests : ClientScenario
         D.Leads();
         D.OpensSession();
         D.ExpectsCommands("x");
+    }
+
+    [Fact]
+    public void While_many_clients_of_its_process_search_a_client_asks_at_once_and_then_once_a_second()
+    {
+        void OthersSearchIn(TimeSpan time)
+        {
+            for (var i = 0; i < SearchBudget.Searches; i++) SearchBudget.Of(Sys).TryTake(Sys.Scheduler.MonotonicClock + time);
+        }
+
+        OthersSearchIn(TimeSpan.Zero);
+        _ = Propose(Client(), "x");
+        AllAreAsked();
+        for (var waited = TimeSpan.Zero; waited < FailoverAfter; waited += RetryInterval)
+        {
+            NobodyHasAnything();
+            OthersSearchIn(RetryInterval);
+            Advance(A, RetryInterval);
+        }
+
+        AllAreAsked();
     }
 
     /// <summary>An election takes a while.</summary>

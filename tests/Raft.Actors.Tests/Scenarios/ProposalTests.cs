@@ -83,6 +83,20 @@ public sealed class ProposalTests : RaftScenario
         Assert.Empty(LogTerms());
     }
 
+    [Fact]
+    public void A_client_that_has_asked_learns_of_the_next_leader_and_of_no_later_one()
+    {
+        Node();
+        Client.SearchesLeader();
+        Client.ExpectsLeaderIs(isSelf: false, path: null);
+
+        N2.Heartbeats(term: 1);
+        Client.ExpectsLeaderIs(isSelf: false, N2.Ref.Path.ToSerializationFormat());
+
+        N3.Heartbeats(term: 2);
+        Client.ExpectsNothing();
+    }
+
     /// <summary>§8: a node that knows no leader says so.</summary>
     [Fact]
     public void A_candidate_refuses_and_knows_no_leader()

@@ -368,6 +368,7 @@ internal static class Samples
 
     private static IEnumerable<object> OfTheMonitor() =>
     [
+        new MonitoringRequested(IsWatched: true) { Group = new GroupId("orders") },
         new MonitoringRequested(IsWatched: true),
         new MonitoringRequested(IsWatched: false),
         new LeaderActivity(N1, Term7, 1234.5, TimeSpan.FromMicroseconds(950), TimeSpan.FromMicroseconds(5800)),
@@ -415,8 +416,12 @@ internal static class Samples
             HibernationEpoch = 1L << 40,
         },
         new AppendAccepted(Cluster, N2, Term7, new LogIndex(299), Round: 41) { HibernationEpoch = 1L << 41 },
-        new Heartbeats([new GroupMessage(new GroupId("orders"), new VoteGranted(Cluster, N2, Term7) { Journal = Journal })]),
-        new Heartbeats([]),
+        new RpcBatch([new GroupMessage(new GroupId("orders"), new VoteGranted(Cluster, N2, Term7) { Journal = Journal })])
+        {
+            IsUrgent = true,
+        },
+        new RpcBatch([new GroupMessage(new GroupId("orders"), new VoteGranted(Cluster, N2, Term7) { Journal = Journal })]),
+        new RpcBatch([]),
     ];
 
     private static IEnumerable<object> InTheJournal() =>

@@ -118,12 +118,28 @@ public sealed class ClientHazardTests
         cluster.Elect("n1");
         cluster.Propose("c1", "a").ExpectDone("3:a");
         cluster.Isolate("n1");
+        var isNewsLost = true;
+        cluster.Drop<LeaderIs>(to: "c1", where: _ => isNewsLost);
         var read = cluster.Read("c1");
         cluster.Elect("n2");
         cluster.Propose("n2", "b").ExpectDone();
         read.ExpectUnderWay();
+        isNewsLost = false;
         cluster.Run(TimeSpan.FromSeconds(3));
         read.ExpectDone("a b");
+    }
+
+    [Theory]
+    [ClassData(typeof(ScheduleSeeds))]
+    public void A_client_hears_of_a_new_leader_without_waiting_for_a_timer(long seed)
+    {
+        using var cluster = new SimulatedCluster(3, seed).Start();
+        cluster.Elect("n1");
+        cluster.Propose("c1", "a").ExpectDone("3:a");
+        cluster.Isolate("n1");
+        var read = cluster.Read("c1");
+        cluster.Elect("n2");
+        read.ExpectDone("a");
     }
 
     /// <summary>

@@ -10,7 +10,8 @@ namespace Raft.Actors.Links;
 /// <param name="node">The node.</param>
 /// <param name="group">The node's group.</param>
 /// <param name="process">The way to its process.</param>
-internal sealed class HeartbeatRef(IActorRef node, GroupId group, ProcessHeartbeats process) : MinimalActorRef
+/// <param name="isUrgent">Whether the messages must not wait for others.</param>
+internal sealed class BatchingRef(IActorRef node, GroupId group, RpcBatcher process, bool isUrgent) : MinimalActorRef
 {
     /// <inheritdoc/>
     public override ActorPath Path => node.Path;
@@ -21,7 +22,7 @@ internal sealed class HeartbeatRef(IActorRef node, GroupId group, ProcessHeartbe
     /// <inheritdoc/>
     protected override void TellInternal(object message, IActorRef sender)
     {
-        if (message is RaftRpc rpc && process.IsOpen) process.Add(new GroupMessage(group, rpc));
+        if (message is RaftRpc rpc && process.IsOpen) process.Add(new GroupMessage(group, rpc), isUrgent);
         else node.Tell(message, sender);
     }
 }

@@ -1,0 +1,78 @@
+using Akka.Actor;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Links;
+
+/// <summary>
+/// Sends the RPCs of all groups to another process in batches, in their order. Heartbeats and their answers wait a moment for
+/// those of other groups. All other RPCs wait only for the actors that are ready to run. Thread-safe.
+/// </summary>
+/// <param name="own">This process's <see cref="LinkKeeper"/>, which calls <see cref="Send"/> when it is told to.</param>
+/// <param name="other">The other process's <see cref="LinkKeeper"/>, which receives the batches.</param>
+/// <param name="maxBytes">So many bytes fit into a frame of Akka.Remote.</param>
+/// <param name="scheduler">Ends the wait of heartbeats.</param>
+internal sealed class RpcBatcher(IActorRef own, IActorRef other, int maxBytes, IScheduler scheduler)
+{
+    /// <summary>More than the names and numbers of an RPC take.</summary>
+    private const int HeaderBytes = 512;
+
+    /// <summary>The nodes of a process handle a tick of their timers within this time, unless they are very many.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(2);
+
+    private readonly Lock _lock = new();
+    private List<GroupMessage> _waiting = [];
+    private long _bytes;
+    private bool _isUrgent;
+    private bool _wasProbed;
+
+    /// <summary>
+    /// Whether RPCs take this way: this process has several groups, and the other one has probed it. Earlier versions do
+    /// not, and do not receive batches.
+    /// </summary>
+    public bool IsOpen { get; private set; }
+
+    /// <summary>The link keeper checks the connection. One lost probe does not count.</summary>
+    /// <param name="isProbed">Whether a probe has arrived since the last check.</param>
+    /// <param name="hasSeveralGroups">Whether this process has several groups.</param>
+    public void Check(bool isProbed, bool hasSeveralGroups) =>
+        (IsOpen, _wasProbed) = (hasSeveralGroups && (isProbed || _wasProbed), isProbed);
+
+    /// <summary>Adds a message to the next batch.</summary>
+    public void Add(GroupMessage message, bool isUrgent)
+    {
+        var bytes = BytesOf(message.Message);
+        lock (_lock)
+        {
+            if (_bytes + bytes > maxBytes) Send();
+            _waiting.Add(message);
+            _bytes += bytes;
+            if (_isUrgent) return;
+            _isUrgent = isUrgent;
+            if (isUrgent) own.Tell(new BatchDue(this), ActorRefs.NoSender);
+            else if (_waiting.Count == 1) scheduler.Advanced.ScheduleOnce(Patience, Send);
+        }
+    }
+
+    /// <summary>Sends what waits. The lock keeps a later batch from overtaking this one.</summary>
+    public void Send()
+    {
+        lock (_lock)
+        {
+            if (_waiting.Count == 0) return;
+            other.Tell(new RpcBatch(_waiting) { IsUrgent = _isUrgent }, own);
+            (_waiting, _bytes, _isUrgent) = ([], 0, false);
+        }
+    }
+
+    /// <summary>The rare RPCs with members or texts travel alone.</summary>
+    private long BytesOf(RaftRpc rpc) => rpc switch
+    {
+        AppendEntries append => HeaderBytes + append.Entries.Sum(entry => (long)entry.EncodedBytes),
+        InstallSnapshot or RpcRefused or JournalForgot => maxBytes,
+        _ => HeaderBytes,
+    };
+}
+
+/// <summary>Tells the <see cref="LinkKeeper"/> that an urgent message waits.</summary>
+/// <param name="Batcher">Where it waits.</param>
+internal sealed record BatchDue(RpcBatcher Batcher) : INoSerializationVerificationNeeded;
