@@ -38,6 +38,7 @@ LABEL org.opencontainers.image.title="raft" \
 COPY --from=build /out/node /app
 # A named volume takes its first content and its owner from here.
 COPY --from=build --chown=$APP_UID:$APP_UID /out/data /data
+COPY --from=build --chown=$APP_UID:$APP_UID /out/data /certs
 COPY docker/health /usr/local/bin/
 RUN ln -s /app/raft /usr/local/bin/raft
 ENV RAFT_DATA=/data RAFT_HTTP=0.0.0.0:8080
@@ -57,6 +58,7 @@ LABEL org.opencontainers.image.title="raft-lighthouse" \
       org.opencontainers.image.description="Seed node: the processes of a cluster find each other through it" \
       org.opencontainers.image.licenses="MIT"
 COPY --from=build /out/lighthouse /app
+COPY --from=build --chown=$APP_UID:$APP_UID /out/data /certs
 EXPOSE 4053
 USER $APP_UID
 STOPSIGNAL SIGTERM

@@ -10,6 +10,11 @@ services:
     build:
       context: .
       target: lighthouse
+    # The first process creates a CA on this volume, and each issues its own certificate: docs/security.md.
+    environment: &tls
+      RAFT_CERTS: /certs
+      RAFT_CERTS_AUTO: 1
+    volumes: ["certs:/certs"]
     restart: unless-stopped
     stop_grace_period: 15s
 
@@ -20,6 +25,7 @@ services:
       target: node
     depends_on: [lighthouse]
     environment:
+      <<: *tls
       RAFT_BOOTSTRAP_EXPECT: 3
       RAFT_SEED_NODES: &seeds lighthouse:4053,node:4053
       # New replicas get a vote, up to five voters, and those of replicas that are gone for this long end.
@@ -27,7 +33,7 @@ services:
       RAFT_DEAD_NODE_TIMEOUT: ${RAFT_DEAD_NODE_TIMEOUT:-1m}
       # Names under which HTTP is asked, beside localhost and IP addresses: docs/http-api.md, "Who may ask".
       RAFT_HTTP_HOSTS: &hosts node,gateway,${RAFT_HTTP_HOSTS:-}
-    volumes: ["data:/data"]
+    volumes: ["data:/data", "certs:/certs"]
     deploy:
       replicas: 3
     restart: unless-stopped
@@ -38,8 +44,10 @@ services:
     command: gateway
     depends_on: [lighthouse]
     environment:
+      <<: *tls
       RAFT_SEED_NODES: *seeds
       RAFT_HTTP_HOSTS: *hosts
+    volumes: ["certs:/certs"]
     ports: ["${RAFT_PORT:-8000}:8080"]
     # Healthy means here that the cluster serves.
     healthcheck:
@@ -48,4 +56,5 @@ services:
     stop_grace_period: 15s
 
 volumes:
+  certs:
   data:

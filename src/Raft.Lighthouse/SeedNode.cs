@@ -2,6 +2,7 @@ using Akka.Actor;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
 using Raft.Programs.Joining;
+using Raft.Programs.Security;
 
 namespace Raft.Lighthouse;
 
@@ -27,7 +28,8 @@ internal sealed class SeedNode : IRunningSystem
     {
         var config = Hocon.Parse("the options", options.Overrides + Hocon.Remote(options.Remote))
             .WithFallback(Hocon.Load("lighthouse.conf", "common.conf"));
-        var system = ActorSystems.Start(options.Cluster, options.Remote, config);
+        var system = ActorSystems.Start(
+            options.Cluster, options.Remote, config, options.Security, new PeerName(options.Cluster, PeerKind.Lighthouse));
         PetabridgeTools.Start(system);
         var joining = new JoiningOptions { Seeds = options.Seeds, Through = former.Through, Moves = former.Moves };
         return new SeedNode(system, AkkaMembership.Join(system, joining));

@@ -1,5 +1,6 @@
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
+using Raft.Programs.Security;
 
 namespace Raft.Lighthouse;
 
@@ -10,6 +11,9 @@ namespace Raft.Lighthouse;
 /// <param name="Overrides">HOCON that overrides the files in <c>hocon/</c>.</param>
 internal sealed record SeedNodeOptions(string Cluster, OwnAddress Remote, IReadOnlyList<HostPort> Seeds, string Overrides)
 {
+    /// <summary>How the process protects its connections to the others.</summary>
+    public PeerSecurity Security { get; init; } = new();
+
     /// <param name="read">Returns the value of a variable; null if it is not set.</param>
     /// <exception cref="BadVariableException">A value is invalid. The message names the variable.</exception>
     public static SeedNodeOptions Read(Func<string, string?> read)
@@ -17,6 +21,9 @@ internal sealed record SeedNodeOptions(string Cluster, OwnAddress Remote, IReadO
         var variables = new Variables(read);
         var seeds = variables.Parse("RAFT_SEED_NODES", HostPort.ParseList);
         var remote = OwnAddress.Of(variables, seeds ?? []);
-        return new SeedNodeOptions(variables.Cluster(), remote, seeds ?? [remote.Advertised], variables.LogLevel());
+        return new SeedNodeOptions(variables.Cluster(), remote, seeds ?? [remote.Advertised], variables.LogLevel())
+        {
+            Security = PeerSecurity.Read(variables),
+        };
     }
 }

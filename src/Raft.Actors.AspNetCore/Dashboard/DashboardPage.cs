@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 
 namespace Raft.Actors.AspNetCore.Dashboard;
@@ -20,6 +21,9 @@ internal sealed record DashboardPage
     /// <summary>Other paths, relative to the page, for the list at the end of the page.</summary>
     public IReadOnlyList<string> Links { get; init; } = [];
 
+    /// <summary>A warning about the server that everybody must see; null for none.</summary>
+    public string? Warning { get; init; }
+
     /// <summary>The page.</summary>
     /// <param name="template"><c>index.html</c>, whose comments <c>raft-…</c> are places to fill in.</param>
     /// <param name="operations">The operations of the API, such as <c>POST snapshot</c>, which the page offers.</param>
@@ -30,6 +34,10 @@ internal sealed record DashboardPage
         return Encoding.UTF8.GetBytes(template
             .Replace("<!--raft-api-->", api, StringComparison.Ordinal)
             .Replace("<!--raft-operations-->", string.Join(',', operations), StringComparison.Ordinal)
+            .Replace(
+                "<!--raft-warning-->",
+                Warning is null ? "" : $"<p class=\"server-warning\" role=\"alert\">{WebUtility.HtmlEncode(Warning)}</p>",
+                StringComparison.Ordinal)
             .Replace(
                 "<!--raft-document-->",
                 Document is null ? "" : $"<link rel=\"service-desc\" href=\"{Document.TrimStart('/')}\">",

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Raft.Actors.Configuration;
+using Raft.Actors.Links;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using ClusterStatus = Akka.Cluster.MemberStatus;
@@ -11,7 +12,7 @@ namespace Raft.Actors.Groups;
 /// Fills a <see cref="NodeDirectory"/> from Akka.Cluster, where a role of each member names its Raft node. A node that left or is
 /// unreachable keeps its last address: Raft finds out by itself which nodes answer. The address changes only when the process at
 /// the old address has been removed from the Akka cluster: until then, a process that joins under the same name does not replace
-/// it.
+/// it. With TLS, a role counts only once the process at that address has proven the name.
 /// </summary>
 /// <example>
 /// <code>
@@ -61,8 +62,26 @@ internal static class ClusterDirectory
         }
     }
 
-    private sealed class Listener : ReceiveActor
+    /// <summary>Returns the Raft node of a member that has proven its name, or need not; otherwise null.</summary>
+    /// <param name="system">The ActorSystem.</param>
+    /// <param name="member">The member.</param>
+    public static NodeId? ProvenNodeOf(ActorSystem system, Akka.Cluster.Member member) =>
+        NodeOf(member) is { } node
+        && (member.Address == Cluster.Get(system).SelfAddress || PeerProofs.Of(system).Is(member.Address, node))
+            ? node
+            : null;
+
+    /// <summary>On the event stream: a member has proven its name.</summary>
+    internal sealed record NodeProven : INoSerializationVerificationNeeded;
+
+    private sealed record ProofDue(UniqueAddress Member) : INoSerializationVerificationNeeded;
+
+    private sealed record ProofEnded(UniqueAddress Member) : INoSerializationVerificationNeeded;
+
+    private sealed class Listener : ReceiveActor, IWithTimers
     {
+        private static readonly TimeSpan ProofPause = TimeSpan.FromSeconds(1);
+
         private readonly NodeDirectory _directory;
         private readonly Dictionary<UniqueAddress, Akka.Cluster.Member> _members = [];
 
@@ -71,21 +90,49 @@ internal static class ClusterDirectory
             _directory = directory;
             Receive<ClusterEvent.CurrentClusterState>(state =>
             {
-                foreach (var member in state.Members) _members[member.UniqueAddress] = member;
+                foreach (var member in state.Members) Put(member);
                 foreach (var node in state.Members.Select(NodeOf).OfType<NodeId>().Distinct()) Update(node);
             });
             Receive<ClusterEvent.IMemberEvent>(OnMember);
+            Receive<ProofDue>(due => Prove(due.Member));
+            Receive<ProofEnded>(OnProofEnded);
             Cluster.Get(Context.System).Subscribe(
                 Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsSnapshot, typeof(ClusterEvent.IMemberEvent));
         }
+
+        public ITimerScheduler Timers { get; set; } = null!;
 
         protected override void PostStop() => Cluster.Get(Context.System).Unsubscribe(Self);
 
         private void OnMember(ClusterEvent.IMemberEvent e)
         {
             if (e is ClusterEvent.MemberRemoved) _members.Remove(e.Member.UniqueAddress);
-            else _members[e.Member.UniqueAddress] = e.Member;
+            else Put(e.Member);
             if (NodeOf(e.Member) is { } node) Update(node);
+        }
+
+        private void Put(Akka.Cluster.Member member)
+        {
+            var isNew = !_members.ContainsKey(member.UniqueAddress);
+            _members[member.UniqueAddress] = member;
+            if (isNew && NodeOf(member) != ProvenNodeOf(Context.System, member)) Prove(member.UniqueAddress);
+        }
+
+        private void Prove(UniqueAddress member) =>
+            PeerProofs.Of(Context.System).Transport!.ProveAsync(member.Address)
+                .PipeTo(Self, success: () => new ProofEnded(member));
+
+        private void OnProofEnded(ProofEnded ended)
+        {
+            if (!_members.TryGetValue(ended.Member, out var member)) return;
+            if (ProvenNodeOf(Context.System, member) is not { } node)
+            {
+                Timers.StartSingleTimer(ended.Member, new ProofDue(ended.Member), ProofPause);
+                return;
+            }
+
+            Update(node);
+            Context.System.EventStream.Publish(new NodeProven());
         }
 
         /// <summary>
@@ -93,7 +140,8 @@ internal static class ClusterDirectory
         /// </summary>
         private void Update(NodeId node)
         {
-            var processes = _members.Values.Where(m => NodeOf(m) == node).Order(Akka.Cluster.Member.AgeOrdering).ToArray();
+            var processes = _members.Values.Where(m => ProvenNodeOf(Context.System, m) == node)
+                .Order(Akka.Cluster.Member.AgeOrdering).ToArray();
             var known = _directory.Find(node);
             if (processes.Any(m => AddressOf(node, m) is { } address && address == known)) return;
             var next = processes.FirstOrDefault(

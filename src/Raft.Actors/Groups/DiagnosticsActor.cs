@@ -23,6 +23,7 @@ internal sealed class DiagnosticsActor : ReceiveActor
     private readonly PeerLinks _links;
     private readonly IDiskProbe? _disk;
     private readonly IScheduler _clock = Context.System.Scheduler;
+    private readonly PeerProofs _proofs = PeerProofs.Of(Context.System);
     private readonly HeardPeers _heard;
     private Task<NodeDiagnostics>? _last;
     private TimeSpan _lastBegan;
@@ -62,7 +63,10 @@ internal sealed class DiagnosticsActor : ReceiveActor
         var peers = (await Task.WhenAll(pongs).ConfigureAwait(false))
             .Select(peer => WithRenewals(peer with { HeardMillisecondsAgo = HeardAgo(peer.NodeId) }));
         return new NodeDiagnostics(
-            _settings.NodeId, SettingTexts.Of(_settings), OwnVersions.All, [.. peers], await disk.ConfigureAwait(false));
+            _settings.NodeId, SettingTexts.Of(_settings), OwnVersions.All, [.. peers], await disk.ConfigureAwait(false))
+        {
+            Transport = _proofs.Transport?.Diagnose(),
+        };
     }
 
     private async Task<PeerView> PingAsync(NodeId node, IActorRef diagnostics)

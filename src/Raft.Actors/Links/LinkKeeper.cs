@@ -51,7 +51,7 @@ internal sealed class LinkKeeper : ReceiveActor, IWithTimers
 
     private void OnProbe(LinkProbe probe)
     {
-        if (!_links.IsKnown(probe.From)) return;
+        if (!_links.IsKnown(probe.From) || !PeerProofs.Of(Context.System).Is(Sender.Path.Address, probe.From)) return;
         _peers.Heard(probe.From);
         _told[probe.From] = probe.HearsNothing;
     }

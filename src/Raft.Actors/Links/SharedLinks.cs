@@ -115,9 +115,10 @@ internal sealed class SharedLinks : IExtension
     /// <param name="from">The process that sent them. A node that was just added may not know its leader's address yet.</param>
     public void Deliver(RpcBatch batch, Address from)
     {
+        var proofs = PeerProofs.Of(_system);
         foreach (var (group, message) in batch.Messages)
         {
-            if (!_nodes.TryGetValue(group, out var node)) continue;
+            if (!_nodes.TryGetValue(group, out var node) || !proofs.Is(from, message.From)) continue;
             var name = node.Supervisor.Path.Name;
             var sender = node.Directory.Find(message.From) is { } member
                 ? batch.IsUrgent ? Find(group, member, name).Node : Find(group, member, name).Heartbeats

@@ -12,6 +12,7 @@ internal sealed class SignalKeeper : ReceiveActor, IWithTimers
     private readonly NodeId _self;
     private readonly TimeSpan _interval;
     private readonly ProcessSignals _signals;
+    private readonly PeerProofs _proofs = PeerProofs.Of(Context.System);
     private readonly Func<IEnumerable<IActorRef>> _others;
 
     /// <summary>The nodes by the signals that they rely on, so that a check costs the same however many there are.</summary>
@@ -25,7 +26,7 @@ internal sealed class SignalKeeper : ReceiveActor, IWithTimers
     {
         (_self, _interval, _signals, _others) = (self, interval, signals, others);
         signals.Keeper = Self;
-        Receive<ProcessSignal>(signal => _signals.OnSignal(signal, Now));
+        Receive<ProcessSignal>(OnSignal);
         Receive<HibernatesWith>(OnHibernates);
         Receive<SignalDue>(_ => OnSignalDue());
     }
@@ -35,6 +36,11 @@ internal sealed class SignalKeeper : ReceiveActor, IWithTimers
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     protected override void PreStart() => OnSignalDue();
+
+    private void OnSignal(ProcessSignal signal)
+    {
+        if (_proofs.Is(Sender.Path.Address, signal.From)) _signals.OnSignal(signal, Now);
+    }
 
     private void OnHibernates(HibernatesWith node)
     {

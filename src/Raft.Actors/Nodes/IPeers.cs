@@ -32,6 +32,9 @@ internal interface IPeers
     /// <summary>The signals between the processes, which stand for the heartbeats of groups that hibernate.</summary>
     ProcessSignals Signals { get; }
 
+    /// <summary>Which process is which node.</summary>
+    PeerProofs Proofs { get; }
+
     /// <summary>The address of a node as <c>host:port</c>; empty if it is unknown.</summary>
     string AddressOf(NodeId node);
 
@@ -72,6 +75,8 @@ internal sealed class RemotePeers(ExtendedActorSystem system, GroupId group, Nod
     }
 
     public ProcessSignals Signals => links.Signals;
+
+    public PeerProofs Proofs { get; } = PeerProofs.Of(system);
 
     public string AddressOf(NodeId node) => directory.Find(node)?.Address ?? "";
 

@@ -17,7 +17,7 @@ internal sealed partial class RaftNode
     /// <summary>A node that does not lead forwards the request to the leader.</summary>
     private void PassOn(ChangeMembers request)
     {
-        if (_leader is { } leader && leader != Id) _peers[leader].Forward(request with { Cluster = Cluster });
+        if (_leader is { } leader && leader != Id && MayForward) _peers[leader].Forward(request with { Cluster = Cluster });
         else Refuse(MembersRefusal.NoLeader, "No leader is known; try again after an election.");
     }
 

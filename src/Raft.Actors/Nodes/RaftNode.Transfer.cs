@@ -12,7 +12,7 @@ internal sealed partial class RaftNode
     /// <summary>A node that does not lead forwards the request to the leader.</summary>
     private void PassOn(TransferLeadership transfer)
     {
-        if (_leader is { } leader && leader != Id) _peers[leader].Forward(transfer with { Cluster = Cluster });
+        if (_leader is { } leader && leader != Id && MayForward) _peers[leader].Forward(transfer with { Cluster = Cluster });
         else Refuse(Sender, TransferRefusal.NoLeader, "No leader is known; try again after an election.");
     }
 

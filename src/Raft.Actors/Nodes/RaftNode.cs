@@ -112,7 +112,10 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     private IEnumerable<NodeId> Others => _members.Current.VoterIds.Union(_members.Current.OutgoingIds).Where(v => v != Id);
 
     /// <inheritdoc/>
-    protected override void OnCommand(object message) => _current.Receive(message);
+    protected override void OnCommand(object message)
+    {
+        if (!IsForged(message)) _current.Receive(message);
+    }
 
     /// <inheritdoc/>
     protected override void PostStop()

@@ -20,7 +20,19 @@ public sealed record NodeDiagnostics(
     IReadOnlyList<NamedText> Settings,
     IReadOnlyList<NamedText> Versions,
     IReadOnlyList<PeerView> Peers,
-    DiskDiagnostics? Disk);
+    DiskDiagnostics? Disk)
+{
+    /// <summary>The protection of its connections; null unless it is a process of the <c>raft</c> program.</summary>
+    internal TransportDiagnostics? Transport { get; init; }
+}
+
+/// <summary>The protection of a process's connections to the others.</summary>
+/// <param name="CertificateSecondsLeft">The time until its certificate expires; null without TLS.</param>
+/// <param name="IsExposed">Whether it listens on a network without TLS.</param>
+/// <param name="RefusedConnections">How many connections it has refused since its start.</param>
+/// <param name="DroppedMessages">How many messages it has dropped since then.</param>
+internal sealed record TransportDiagnostics(
+    long? CertificateSecondsLeft, bool IsExposed, long RefusedConnections, long DroppedMessages);
 
 /// <summary>A text with a name.</summary>
 /// <param name="Name">The name.</param>

@@ -35,6 +35,7 @@ internal static partial class RaftCodec
         foreach (var version in m.Versions) proto.Versions.Add(ToProto(version));
         foreach (var peer in m.Peers) proto.Peers.Add(ToProto(peer));
         if (m.Disk is { } disk) proto.Disk = ToProto(disk);
+        if (m.Transport is { } transport) proto.Transport = ToProto(transport);
         return proto;
     }
 
@@ -43,7 +44,25 @@ internal static partial class RaftCodec
         Map(p.Settings, FromProto),
         Map(p.Versions, FromProto),
         Map(p.Peers, FromProto),
-        p.Disk is null ? null : FromProto(p.Disk));
+        p.Disk is null ? null : FromProto(p.Disk))
+    {
+        Transport = p.Transport is null ? null : FromProto(p.Transport),
+    };
+
+    private static TransportDiagnosticsMessage ToProto(TransportDiagnostics m)
+    {
+        var proto = new TransportDiagnosticsMessage
+        {
+            IsExposed = m.IsExposed,
+            RefusedConnections = m.RefusedConnections,
+            DroppedMessages = m.DroppedMessages,
+        };
+        if (m.CertificateSecondsLeft is { } left) proto.CertificateSecondsLeft = left;
+        return proto;
+    }
+
+    private static TransportDiagnostics FromProto(TransportDiagnosticsMessage p) => new(
+        p.HasCertificateSecondsLeft ? p.CertificateSecondsLeft : null, p.IsExposed, p.RefusedConnections, p.DroppedMessages);
 
     private static NamedTextMessage ToProto(NamedText m) => new() { Name = m.Name, Text = m.Text };
 

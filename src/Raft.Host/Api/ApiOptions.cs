@@ -45,4 +45,7 @@ internal sealed record ApiOptions
     /// The host names to accept besides <c>localhost</c> and IP addresses. <c>*.example.com</c> stands for all subdomains.
     /// </summary>
     public IReadOnlyList<string> Hosts { get; init; } = [];
+
+    /// <summary>A warning at the top of the dashboard; null for none.</summary>
+    public string? Warning { get; init; }
 }

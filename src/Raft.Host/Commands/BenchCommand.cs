@@ -29,6 +29,7 @@ internal static class BenchCommand
         {
             Description = "Folder for the journals. It must not exist yet and is deleted afterwards. Default: a new folder here.",
         };
+        var tls = new Option<bool>("--tls") { Description = "Connect the nodes in this process with mutual TLS." };
         var json = new Option<bool>("--json") { Description = "Print the result as one JSON object." };
         var command = new Command(
             "bench",
@@ -42,12 +43,15 @@ internal static class BenchCommand
             warmup,
             urls,
             data,
+            tls,
             json,
         };
         command.Validators.Add(result =>
         {
             if (result.GetResult(urls) is not null && result.GetResult(data) is not null)
                 result.AddError($"{NodeOption.Urls} and --data exclude each other: a running cluster has its own folders.");
+            if (result.GetResult(urls) is not null && result.GetValue(tls))
+                result.AddError($"{NodeOption.Urls} and --tls exclude each other: a running cluster has its own settings.");
         });
         command.SetAction((parsed, cancellationToken) =>
         {
@@ -64,7 +68,8 @@ internal static class BenchCommand
                 () => parsed.GetValue(urls) is { Length: > 0 } nodes
                     ? run.OverHttpAsync(
                         nodes, ApiEnvironment.Prefix(new Variables(Environment.GetEnvironmentVariable)), cancellationToken)
-                    : run.EmbeddedAsync(parsed.GetValue(data) ?? $"raft-bench-{Guid.NewGuid():N}", cancellationToken),
+                    : run.EmbeddedAsync(
+                        parsed.GetValue(data) ?? $"raft-bench-{Guid.NewGuid():N}", parsed.GetValue(tls), cancellationToken),
                 cancellationToken);
         });
         return command;

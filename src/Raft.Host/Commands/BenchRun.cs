@@ -15,11 +15,12 @@ internal sealed class BenchRun(BenchLoad load, bool isJson, InvocationConfigurat
 {
     /// <summary>Measures three nodes in this process.</summary>
     /// <param name="data">The folder for the journals, which must not exist.</param>
+    /// <param name="hasTls">Whether the nodes connect with TLS.</param>
     /// <param name="cancellationToken">Ends the run.</param>
     /// <returns>The exit code.</returns>
-    public async Task<int> EmbeddedAsync(string data, CancellationToken cancellationToken)
+    public async Task<int> EmbeddedAsync(string data, bool hasTls, CancellationToken cancellationToken)
     {
-        await using var target = await EmbeddedBenchTarget.StartAsync(data, cancellationToken);
+        await using var target = await EmbeddedBenchTarget.StartAsync(data, hasTls, cancellationToken);
         return await RunAsync(target, sharesProcess: true, cancellationToken);
     }
 

@@ -7,6 +7,7 @@ using Raft.Host.Hosting;
 using Raft.Host.Telemetry;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
+using Raft.Programs.Security;
 
 namespace Raft.Host.Commands;
 
@@ -85,6 +86,9 @@ internal static class DevCommand
             Postgres = JournalEnvironment.Read(variables),
             Http = new HostPort("localhost", port + i),
             Remote = new OwnAddress(new HostPort("127.0.0.1", 0)),
+
+            // .NET has no TLS 1.3 server on macOS and on Windows 10. The nodes listen on loopback, so they may go without.
+            Security = OperatingSystem.IsLinux() ? PeerSecurity.Automatic(Path.Combine(data, "certs")) : new PeerSecurity(),
             Api = ApiEnvironment.Read(variables),
             Hooks = RoleHookOptions.Read(variables),
             Overrides = $"{LocalCluster.StopsTogether}\n{RaftKeys.Overrides(variables)}{variables.LogLevel()}",

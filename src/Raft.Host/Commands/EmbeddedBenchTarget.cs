@@ -2,6 +2,7 @@ using Raft.Actors.Clients;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Hosting;
 using Raft.Programs.Configuration;
+using Raft.Programs.Security;
 
 namespace Raft.Host.Commands;
 
@@ -23,9 +24,10 @@ internal sealed class EmbeddedBenchTarget : IBenchTarget, IAsyncDisposable
 
     /// <summary>Starts the nodes and waits for a leader.</summary>
     /// <param name="data">The folder for the journals. It must not exist; disposal deletes it.</param>
+    /// <param name="hasTls">Whether the nodes connect with TLS.</param>
     /// <param name="cancellationToken">Cancels the start.</param>
     /// <exception cref="StartupException">The folder exists, or a node can't start.</exception>
-    public static async Task<EmbeddedBenchTarget> StartAsync(string data, CancellationToken cancellationToken)
+    public static async Task<EmbeddedBenchTarget> StartAsync(string data, bool hasTls, CancellationToken cancellationToken)
     {
         if (Directory.Exists(data))
             throw new StartupException(
@@ -33,8 +35,9 @@ internal sealed class EmbeddedBenchTarget : IBenchTarget, IAsyncDisposable
         LocalCluster? cluster = null;
         try
         {
-            cluster = await LocalCluster.StartAsync([.. Enumerable.Range(1, Nodes).Select(i => BenchNode.Options(data, i))])
-                .ConfigureAwait(false);
+            var security = hasTls ? PeerSecurity.Automatic(Path.Combine(data, "certs")) : new PeerSecurity();
+            var nodes = Enumerable.Range(1, Nodes).Select(i => BenchNode.Options(data, i) with { Security = security });
+            cluster = await LocalCluster.StartAsync([.. nodes]).ConfigureAwait(false);
             var leader = await cluster.WaitForLeaderAsync(cancellationToken).ConfigureAwait(false);
             return new EmbeddedBenchTarget(cluster, data, leader);
         }

@@ -21,6 +21,8 @@ internal static class GatewayCommand
               RAFT_REMOTE                 host:port that the nodes connect to; default: the address of the interface that
                                           reaches the seed nodes, with port 4053
               RAFT_REMOTE_BIND            host:port to listen on for the nodes; default: that of RAFT_REMOTE
+              RAFT_CERTS                  folder with the files of raft cert; required unless peers connect over loopback
+              RAFT_INSECURE               1 allows peers without TLS on a network that you trust
               RAFT_CLUSTER                name of the ActorSystem, the same in all processes; default: raft
               RAFT_CLUSTER_ID             id of the cluster; default: learned from the leader and the members
               RAFT_API_TITLE, RAFT_API_PREFIX, RAFT_API_BASE_PATH, ...

@@ -30,6 +30,8 @@ internal static class NodeCommand
               RAFT_REMOTE                 host:port that peers connect to; default: this node's address in RAFT_MEMBERS, else the
                                           address of the interface that reaches the seed nodes, with port 4053
               RAFT_REMOTE_BIND            host:port to listen on for peers; default: that of RAFT_REMOTE
+              RAFT_CERTS                  folder with the files of raft cert; required unless peers connect over loopback
+              RAFT_INSECURE               1 allows peers without TLS on a network that you trust
               RAFT_CLUSTER                name of the ActorSystem, the same in all processes; default: raft
               RAFT_ELECTION_TIMEOUT_MIN, RAFT_ELECTION_TIMEOUT_MAX, RAFT_HEARTBEAT_INTERVAL
                                           timing, such as 150ms or 1s; defaults: 500ms, 1s, 100ms

@@ -33,6 +33,7 @@ internal static class RaftCommandLine
         DevCommand.Create(),
         NodeCommand.Create(),
         GatewayCommand.Create(),
+        CertCommand.Create(),
         StatusCommand.Create(),
         MembersCommand.Create(),
         GroupsCommand.Create(),

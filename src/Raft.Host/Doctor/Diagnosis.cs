@@ -17,6 +17,7 @@ internal static class Diagnosis
         ElectionsRule.Check,
         ConnectivityRule.Check,
         LinksRule.Check,
+        TlsRule.Check,
         ReplicationRule.Check,
         SnapshotRule.Check,
         DiskRule.Check,

@@ -63,15 +63,15 @@ internal sealed class GatewayHost : IRunningSystem
         var config = Hocon.Parse("the options", options.Overrides + learned + Hocon.Remote(options.Remote))
             .WithFallback(Hocon.Load("gateway.conf", "common.conf"))
             .WithFallback(RaftConfig.Reference);
-        var system = ActorSystems.Start(options.Cluster, options.Remote, config);
+        var system = ProvingTransport.StartSystem(options.Cluster, options.Remote, config, options.Security, node: null);
         try
         {
             var gateway = new RaftGateway(system, ClusterDirectory.Start(system, known: []));
             var isConfigured = options.Learned is null && gateway.Cluster is not null;
             var client = gateway.CreateClient();
             tools?.Invoke(system, gateway, client);
-            var server = await NodeServer.StartAsync(gateway, client, options.Http, options.Api)
-                .ConfigureAwait(false);
+            var api = options.Api with { Warning = options.Security.Warning(options.Remote) };
+            var server = await NodeServer.StartAsync(gateway, client, options.Http, api).ConfigureAwait(false);
             var joining = new JoiningOptions
             {
                 Seeds = options.Seeds,

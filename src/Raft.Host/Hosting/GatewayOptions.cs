@@ -2,6 +2,7 @@ using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
+using Raft.Programs.Security;
 
 namespace Raft.Host.Hosting;
 
@@ -18,6 +19,9 @@ internal sealed record GatewayOptions(
     /// <summary>The Raft cluster that an earlier ActorSystem of the process has learned; null if there is none.</summary>
     public ClusterId? Learned { get; init; }
 
+    /// <summary>How the process protects its connections to the others.</summary>
+    public PeerSecurity Security { get; init; } = new();
+
     /// <param name="read">Returns the value of a variable; null if it is not set.</param>
     /// <exception cref="BadVariableException">A value is missing or invalid. The message names the variable.</exception>
     public static GatewayOptions Read(Func<string, string?> read)
@@ -32,6 +36,9 @@ internal sealed record GatewayOptions(
             ApiEnvironment.Read(variables),
             OwnAddress.Of(variables, seeds),
             seeds,
-            RaftKeys.Overrides(variables) + variables.LogLevel());
+            RaftKeys.Overrides(variables) + variables.LogLevel())
+        {
+            Security = PeerSecurity.Read(variables),
+        };
     }
 }

@@ -21,6 +21,8 @@ internal sealed class KnownMembersKeeper : ReceiveActor
         _known = known;
         Receive<ClusterEvent.IClusterDomainEvent>(_ => Put());
         Receive<ClusterEvent.CurrentClusterState>(_ => Put());
+        Receive<ClusterDirectory.NodeProven>(_ => Put());
+        Context.System.EventStream.Subscribe(Self, typeof(ClusterDirectory.NodeProven));
     }
 
     protected override void PreStart() => _cluster.Subscribe(Self, typeof(ClusterEvent.IMemberEvent));
@@ -34,7 +36,7 @@ internal sealed class KnownMembersKeeper : ReceiveActor
     private void Put()
     {
         var members = _cluster.State.Members.Order(Member.AgeOrdering).Reverse()
-            .Select(m => (Node: ClusterDirectory.NodeOf(m), Address: HostPort.Of(m.Address)))
+            .Select(m => (Node: ClusterDirectory.ProvenNodeOf(Context.System, m), Address: HostPort.Of(m.Address)))
             .ToLookup(m => m.Node is not null);
         if (members.Count == 0) return;
         try

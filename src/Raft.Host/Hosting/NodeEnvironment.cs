@@ -5,6 +5,7 @@ using Raft.Host.Api;
 using Raft.Host.Hooks;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
+using Raft.Programs.Security;
 
 namespace Raft.Host.Hosting;
 
@@ -75,6 +76,7 @@ internal static class NodeEnvironment
         Api = ApiEnvironment.Read(variables),
         Hooks = RoleHookOptions.Read(variables),
         Remote = remote,
+        Security = PeerSecurity.Read(variables),
     };
 
     private static int? ParseExpect(string text) =>

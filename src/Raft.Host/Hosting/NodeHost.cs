@@ -75,7 +75,8 @@ internal sealed class NodeHost : IAsyncDisposable
         try
         {
             var config = NodeConfig.Build(options, data);
-            return new NodeHost(options, journals, data, ActorSystems.Start(options.Cluster, options.Remote, config));
+            var system = ProvingTransport.StartSystem(options.Cluster, options.Remote, config, options.Security, data.Node);
+            return new NodeHost(options, journals, data, system);
         }
         catch
         {
@@ -98,6 +99,7 @@ internal sealed class NodeHost : IAsyncDisposable
         _client = _group.CreateClient();
         _metrics?.Dispose();
         _metrics = JournalMetrics.Measure(_group.Scope!, _data.Journal, health);
+        ProvingTransport.Measure(_system, _group.Scope!, _metrics);
     }
 
     /// <summary>The options of the node.</summary>

@@ -3,6 +3,7 @@ using Raft.Host.Api;
 using Raft.Host.Hooks;
 using Raft.Host.Storage.Postgres;
 using Raft.Programs.Addresses;
+using Raft.Programs.Security;
 
 namespace Raft.Host.Hosting;
 
@@ -38,6 +39,9 @@ internal sealed record NodeOptions
 
     /// <summary>The address that peers connect to, and the address to listen on. Port 0 takes a free port.</summary>
     public required OwnAddress Remote { get; init; }
+
+    /// <summary>How the process protects its connections to the others.</summary>
+    public PeerSecurity Security { get; init; } = new();
 
     /// <summary>The addresses through which to join the Akka cluster.</summary>
     public IReadOnlyList<HostPort> Seeds { get; init; } = [];

@@ -29,8 +29,11 @@ internal sealed class NodeServer : IAsyncDisposable
 
     /// <summary>Starts the server for a node.</summary>
     /// <exception cref="AddressException">It can't listen on the address.</exception>
-    public static Task<NodeServer> StartAsync(NodeHost node) =>
-        StartAsync(node.Group, node.Client, node.Options.Http, node.Options.Api);
+    public static Task<NodeServer> StartAsync(NodeHost node) => StartAsync(
+        node.Group,
+        node.Client,
+        node.Options.Http,
+        node.Options.Api with { Warning = node.Options.Security.Warning(node.Options.Remote) });
 
     /// <summary>Starts the server for a group.</summary>
     /// <exception cref="AddressException">It can't listen on the address.</exception>

@@ -8,6 +8,7 @@ using Raft.Actors.StateMachines.KeyValue;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
+using Raft.Programs.Security;
 
 namespace Raft.Host.Hosting;
 
@@ -117,7 +118,9 @@ internal sealed class OfflineNode : IAsyncDisposable
         var data = DataFolder.Open(folder, wanted, NodeConfig.Journals(options));
         try
         {
-            return (data, ActorSystems.Start(options.Cluster, options.Remote, NodeConfig.Build(options, data)));
+            var config = NodeConfig.Build(options, data);
+            var self = new PeerName(options.Cluster, PeerKind.Node, data.Node.Value);
+            return (data, ActorSystems.Start(options.Cluster, options.Remote, config, options.Security, self));
         }
         catch
         {

@@ -66,6 +66,7 @@ internal static class RaftApi
         DashboardRoutes.Map(api, new DashboardPage
         {
             Api = options.Prefix,
+            Warning = options.Warning,
             Document = options.DocumentPath,
             Links = [.. options.DocsPath is { } docs ? [docs] : Array.Empty<string>(), options.DocumentPath, $"{Health}/ready"],
         });

@@ -1,3 +1,4 @@
+using System.Net;
 using Akka.Actor;
 using Raft.Actors.Membership;
 
@@ -33,6 +34,9 @@ internal sealed record HostPort(string Host, int Port)
 
     /// <summary>Whether it stands for all addresses of a machine, which a process can listen on but not connect to.</summary>
     public bool IsAny => Host is "0.0.0.0" or "[::]";
+
+    /// <summary>Whether only this machine reaches it.</summary>
+    public bool IsLoopback => Host == "localhost" || (IPAddress.TryParse(Host, out var ip) && IPAddress.IsLoopback(ip));
 
     /// <summary>Returns the address of an ActorSystem.</summary>
     public static HostPort Of(Address address) => new(address.Host ?? "", address.Port ?? 0);

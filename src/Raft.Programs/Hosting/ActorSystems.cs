@@ -1,8 +1,10 @@
 using Akka.Actor;
+using Akka.Actor.Setup;
 using Akka.Configuration;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
 using Raft.Programs.Remoting;
+using Raft.Programs.Security;
 
 namespace Raft.Programs.Hosting;
 
@@ -18,16 +20,20 @@ internal static class ActorSystems
     /// <summary>Starts an ActorSystem.</summary>
     /// <param name="name">The name of the ActorSystem.</param>
     /// <param name="remote">The address on which Akka.Remote listens, as in the configuration.</param>
+    /// <param name="security">How the process protects its connections.</param>
+    /// <param name="self">The name that its certificate must have.</param>
     /// <param name="config">The complete configuration.</param>
     /// <exception cref="AddressException">It can't listen on the address.</exception>
     /// <exception cref="StartupException">The configuration can't be used.</exception>
-    public static ActorSystem Start(string name, OwnAddress remote, Config config)
+    public static ActorSystem Start(string name, OwnAddress remote, Config config, PeerSecurity security, PeerName self)
     {
         Listening.RequireRemote(remote);
-        RequireTransportWithTls(config);
+        RequireTransportWithTls(config, security);
+        var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config));
+        if (security.Open(self, remote) is { } credentials) setup = setup.And(credentials);
         try
         {
-            return ActorSystem.Create(name, config);
+            return ActorSystem.Create(name, setup);
         }
         catch (Exception e)
         {
@@ -37,15 +43,17 @@ internal static class ActorSystems
         }
     }
 
-    /// <summary>The programs' own transport would ignore that it is to use TLS, and send everything in the clear.</summary>
-    private static void RequireTransportWithTls(Config config)
+    /// <summary>Each transport would ignore the TLS settings of the other, and send everything in the clear.</summary>
+    private static void RequireTransportWithTls(Config config, PeerSecurity security)
     {
         const string Tcp = "akka.remote.dot-netty.tcp";
-        var transport = Type.GetType(config.GetString($"{Tcp}.transport-class", ""));
-        if (transport == typeof(TcpTransport) && config.GetBoolean($"{Tcp}.enable-ssl"))
+        var isOwn = Type.GetType(config.GetString($"{Tcp}.transport-class", "")) == typeof(TcpTransport);
+        if (isOwn && config.GetBoolean($"{Tcp}.enable-ssl"))
             throw new StartupException(
-                $"{Tcp}.enable-ssl is on, but this program's transport has no TLS. Set {Tcp}.transport-class to "
-                + "\"Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote\", which has.");
+                $"{Tcp}.enable-ssl is on, but this program's transport does not read it. Turn it off, and set RAFT_CERTS.");
+        if (!isOwn && security.Folder is not null)
+            throw new StartupException(
+                $"RAFT_CERTS is set, but {Tcp}.transport-class names a transport that does not read it. Use the program's own.");
     }
 
     /// <summary>Leaves the Akka cluster and stops the ActorSystem.</summary>

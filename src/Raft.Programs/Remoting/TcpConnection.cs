@@ -1,10 +1,10 @@
-using System.Net;
-using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
-using Akka.Event;
 using Akka.Remote.Transport;
 using Google.Protobuf;
 using Raft.Programs.Dispatching;
+using Raft.Programs.Security;
 
 namespace Raft.Programs.Remoting;
 
@@ -16,36 +16,45 @@ internal sealed class TcpConnection : AssociationHandle
 {
     private const int ReceiveBytes = 64 * 1024;
 
-    private readonly Socket _socket;
-    private readonly IPAddress _peer;
+    private readonly Wire _wire;
     private readonly FrameReader _frames;
+    private readonly FrameFilter _filter;
     private readonly FrameWriter _writer;
-    private readonly ILoggingAdapter _log;
+    private readonly Dialer _dialer;
+    private readonly Refusals _refusals;
     private readonly Action<TcpConnection> _onClosed;
     private readonly byte[] _received = new byte[ReceiveBytes];
+    private bool _hasDropped;
 
-    /// <param name="socket">The socket, which is connected; this object closes it.</param>
+    /// <param name="wire">The connection; this object closes it.</param>
     /// <param name="local">The address of this process.</param>
-    /// <param name="remote">The address of the other process.</param>
-    /// <param name="maxFrameBytes">Maximum length of a message in bytes.</param>
-    /// <param name="log">The log of the transport.</param>
+    /// <param name="remote">The address of the other process. With TLS it is proven.</param>
+    /// <param name="first">A frame that was read already; null for none.</param>
+    /// <param name="transport">The transport.</param>
     /// <param name="onClosed">Called when the connection is closed.</param>
     public TcpConnection(
-        Socket socket, Address local, Address remote, int maxFrameBytes, ILoggingAdapter log, Action<TcpConnection> onClosed)
+        Wire wire, Address local, Address remote, byte[]? first, Transport transport, Action<TcpConnection> onClosed)
         : base(local, remote)
     {
-        _socket = socket;
-        _peer = ((IPEndPoint)socket.RemoteEndPoint!).Address;
-        _frames = new FrameReader(maxFrameBytes);
-        _writer = new FrameWriter(socket, Close);
-        _log = log;
+        _wire = wire;
+        _frames = new FrameReader((int)transport.MaximumPayloadBytes);
+        _filter = new FrameFilter(
+            new AcceptedMessages(transport.Config, wire.Name?.Kind ?? PeerKind.Node), wire.Name is null ? null : remote);
+        _writer = new FrameWriter(wire.Stream, Close);
+        _dialer = Dialer.Of(transport.System);
+        _refusals = Refusals.Of(transport.System);
         _onClosed = onClosed;
         ReadHandlerSource.Task.ContinueWith(
-            registered => _ = ReadAsync(registered.Result),
+            registered => _ = ReadAsync(registered.Result, first),
             CancellationToken.None,
             TaskContinuationOptions.OnlyOnRanToCompletion,
             TaskScheduler.Default);
     }
+
+    private string Peer => _wire.Name is { } name ? $"{name} at {_wire.Remote.Address}" : $"{_wire.Remote.Address}";
+
+    /// <summary>A peer must not go on with an address that another process has by now.</summary>
+    private bool HasItsAddress => _wire.Name is null || _dialer.NameAt(RemoteAddress) == _wire.Name;
 
     /// <inheritdoc/>
     public override bool Write(ByteString payload) => _writer.Write(payload.Span);
@@ -55,44 +64,67 @@ internal sealed class TcpConnection : AssociationHandle
     public override void Disassociate() => Close();
 #pragma warning restore CS0618, CS0672
 
-    /// <summary>Closes the connection. What the peer was too slow to take is lost.</summary>
+    /// <summary>Closes the connection.</summary>
     public void Close()
     {
-        try
-        {
-            // Without it, the peer could lose what it has received but not read.
-            _socket.Shutdown(SocketShutdown.Both);
-        }
-        catch (Exception e) when (e is SocketException or ObjectDisposedException)
-        {
-            // The connection is closed already.
-        }
-
-        _socket.Dispose();
+        _wire.Dispose();
         _onClosed(this);
     }
 
-    private async Task ReadAsync(IHandleEventListener listener)
+    /// <summary>Closes the connection if the peer's certificate has expired, or if its CA is no longer trusted.</summary>
+    public void Recheck(Credentials credentials)
     {
-        void OnMessage(byte[] message) => listener.Notify(new InboundPayload(UnsafeByteOperations.UnsafeWrap(message)));
+        try
+        {
+            using var certificate = X509CertificateLoader.LoadCertificate(_wire.Certificate!);
+            credentials.Verify(certificate);
+        }
+        catch (AuthenticationException e)
+        {
+            _refusals.OnConnection($"{Peer} was disconnected and must show a new certificate. {e.Message}");
+            Close();
+        }
+    }
 
-        var onReceived = (int count) => _frames.Read(_received.AsSpan(0, count), OnMessage);
+    private async Task ReadAsync(IHandleEventListener listener, byte[]? first)
+    {
+        var onFrame = (byte[] frame) => OnFrame(listener, frame);
+        var onReceived = (int count) => _frames.Read(_received.AsSpan(0, count), onFrame);
         var reason = DisassociateInfo.Unknown;
         try
         {
-            while (await _socket.ReceiveAsync(_received, SocketFlags.None).ConfigureAwait(false) is > 0 and var count)
+            if (first is not null) onFrame(first);
+            while (await _wire.Stream.ReadAsync(_received).ConfigureAwait(false) is > 0 and var count && HasItsAddress)
                 RunBatch.Run(onReceived, count);
         }
-        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        catch (Exception e) when (Wire.IsBroken(e))
         {
             reason = DisassociateInfo.Shutdown;
         }
-        catch (InvalidDataException e)
+        catch (InvalidDataException)
         {
-            _log.Warning(e, "{Peer} sent data that is not an Akka message and was disconnected.", _peer);
+            _refusals.OnConnection($"{Peer} sent data that is not an Akka message and was disconnected.");
+        }
+        catch (FormatException e)
+        {
+            _refusals.OnConnection($"{Peer} sent data that is not an Akka message and was disconnected. {e.Message}");
+        }
+        finally
+        {
+            Close();
+            listener.Notify(new Disassociated(reason));
+        }
+    }
+
+    private void OnFrame(IHandleEventListener listener, byte[] frame)
+    {
+        if (_filter.Objection(frame) is not { } what)
+        {
+            listener.Notify(new InboundPayload(UnsafeByteOperations.UnsafeWrap(frame)));
+            return;
         }
 
-        Close();
-        listener.Notify(new Disassociated(reason));
+        _refusals.OnMessage(_hasDropped ? null : $"{Peer} sent {what}. This process drops and counts such messages.");
+        _hasDropped = true;
     }
 }

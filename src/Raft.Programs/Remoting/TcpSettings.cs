@@ -36,6 +36,18 @@ internal sealed class TcpSettings(Config config)
     /// <summary>How long an attempt to connect may take.</summary>
     public TimeSpan ConnectTimeout { get; } = config.GetTimeSpan("connection-timeout");
 
+    /// <summary>How long a peer may take to prove its name.</summary>
+    public TimeSpan HandshakeTimeout { get; } = config.GetTimeSpan("tls.handshake-timeout");
+
+    /// <summary>Maximum number of connections whose peers have not proven their names yet.</summary>
+    public int MaxHandshakes { get; } = config.GetInt("tls.max-handshakes");
+
+    /// <summary>Maximum number of those from one IP address.</summary>
+    public int MaxHandshakesPerAddress { get; } = config.GetInt("tls.max-handshakes-per-address");
+
+    /// <summary>How often the certificates of open connections are checked again.</summary>
+    public TimeSpan RecheckInterval { get; } = config.GetTimeSpan("tls.recheck-interval");
+
     /// <summary>Sets the options of a connection.</summary>
     public void Apply(Socket socket)
     {

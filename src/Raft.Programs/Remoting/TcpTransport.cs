@@ -6,13 +6,14 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Remote;
 using Akka.Remote.Transport;
+using Raft.Programs.Security;
 
 namespace Raft.Programs.Remoting;
 
 /// <summary>
-/// The TCP transport below Akka.Remote. On the wire it is the same as Akka.NET's own, which is built on DotNetty and passes each
-/// message through two more threads on either side. <c>akka.remote.dot-netty.tcp.transport-class</c> selects it, and it reads the
-/// addresses, limits and timeouts in that section.
+/// The TCP transport below Akka.Remote. It has mutual TLS if its ActorSystem has credentials. Without, it is on the wire the same
+/// as Akka.NET's own, which is built on DotNetty and passes each message through two more threads on either side.
+/// <c>akka.remote.dot-netty.tcp.transport-class</c> selects it, and it reads the addresses, limits and timeouts in that section.
 /// </summary>
 #pragma warning disable CA1001 // Akka.Remote ends a transport with Shutdown.
 internal sealed class TcpTransport : Transport
@@ -22,10 +23,14 @@ internal sealed class TcpTransport : Transport
     private static readonly TimeSpan AcceptPause = TimeSpan.FromMilliseconds(100);
 
     private readonly TcpSettings _settings;
+    private readonly Dialer _dialer;
+    private readonly Admission _admission;
     private readonly ILoggingAdapter _log;
     private readonly TaskCompletionSource<IAssociationEventListener> _listener =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentDictionary<TcpConnection, bool> _connections = [];
+    private volatile bool _isShutDown;
+    private Timer? _rechecks;
     private Socket? _server;
     private Address? _local;
 
@@ -36,6 +41,8 @@ internal sealed class TcpTransport : Transport
         System = system;
         Config = config;
         _settings = new TcpSettings(config);
+        _dialer = Dialer.Of(system);
+        _admission = new Admission(_settings, _dialer, Refusals.Of(system));
         _log = Akka.Event.Logging.GetLogger(system, this);
         SchemeIdentifier = "tcp";
         MaximumPayloadBytes = _settings.MaxFrameBytes;
@@ -68,45 +75,20 @@ internal sealed class TcpTransport : Transport
         var bound = (IPEndPoint)_server.LocalEndPoint!;
         _local = AddressOf(bound, _settings.PublicHost, _settings.PublicPort);
         _ = AcceptAsync(_server);
+        if (_dialer.Credentials is { } credentials)
+            _rechecks = new Timer(_ => Recheck(credentials.Current()), null, TimeSpan.Zero, _settings.RecheckInterval);
         return (_local, _listener);
     }
 
     /// <inheritdoc/>
-    public override async Task<AssociationHandle> Associate(Address remoteAddress)
-    {
-        using var timeout = new CancellationTokenSource(_settings.ConnectTimeout);
-        try
-        {
-            var host = remoteAddress.Host!;
-            IPAddress[] addresses = IPAddress.TryParse(host, out var ip)
-                ? [ip]
-                : await Dns.GetHostAddressesAsync(host, _settings.Family, timeout.Token).ConfigureAwait(false);
-            var socket = new Socket(addresses[0].AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-            try
-            {
-                await socket.ConnectAsync(addresses, remoteAddress.Port!.Value, timeout.Token).ConfigureAwait(false);
-                return Open(socket, remoteAddress);
-            }
-            catch
-            {
-                socket.Dispose();
-                throw;
-            }
-        }
-        catch (OperationCanceledException e)
-        {
-            throw new InvalidAssociationException(
-                $"{remoteAddress} did not answer within {_settings.ConnectTimeout.TotalMilliseconds} ms.", e);
-        }
-        catch (SocketException e)
-        {
-            throw new InvalidAssociationException($"{e.Message} {remoteAddress}", e);
-        }
-    }
+    public override async Task<AssociationHandle> Associate(Address remoteAddress) =>
+        Open(await _dialer.DialAsync(remoteAddress).ConfigureAwait(false), remoteAddress);
 
     /// <inheritdoc/>
     public override Task<bool> Shutdown()
     {
+        _isShutDown = true;
+        _rechecks?.Dispose();
         _server?.Dispose();
         foreach (var connection in _connections.Keys) connection.Close();
         return Task.FromResult(true);
@@ -120,7 +102,7 @@ internal sealed class TcpTransport : Transport
             try
             {
                 var socket = await server.AcceptAsync().ConfigureAwait(false);
-                Accept(socket, listener);
+                _ = AdmitAsync(socket, listener);
             }
             catch (ObjectDisposedException)
             {
@@ -138,26 +120,37 @@ internal sealed class TcpTransport : Transport
         }
     }
 
-    private void Accept(Socket socket, IAssociationEventListener listener)
+    private async Task AdmitAsync(Socket socket, IAssociationEventListener listener)
     {
         try
         {
-            listener.Notify(new InboundAssociation(Open(socket, AddressOf((IPEndPoint)socket.RemoteEndPoint!))));
+            _settings.Apply(socket);
+            var wire = new Wire(socket);
+            if (_dialer.Credentials is null) listener.Notify(new InboundAssociation(Open(wire, AddressOf(wire.Remote))));
+            else if (await _admission.AdmitAsync(wire, _local!).ConfigureAwait(false) is var (origin, first))
+                listener.Notify(new InboundAssociation(Open(wire, origin, first)));
+            else wire.Dispose();
         }
-        catch (SocketException)
+        catch (Exception e) when (Wire.IsBroken(e))
         {
             // The peer closed the connection at once.
             socket.Dispose();
         }
     }
 
-    private TcpConnection Open(Socket socket, Address remote)
+    private TcpConnection Open(Wire wire, Address remote, byte[]? first = null)
     {
-        _settings.Apply(socket);
-        var connection = new TcpConnection(
-            socket, _local!, remote, _settings.MaxFrameBytes, _log, closed => _connections.TryRemove(closed, out _));
+        var connection = new TcpConnection(wire, _local!, remote, first, this, closed => _connections.TryRemove(closed, out _));
         _connections[connection] = true;
+
+        // A handshake can end after the transport.
+        if (_isShutDown) connection.Close();
         return connection;
+    }
+
+    private void Recheck(Credentials credentials)
+    {
+        foreach (var connection in _connections.Keys) connection.Recheck(credentials);
     }
 
     private Address AddressOf(IPEndPoint endpoint, string? host = null, int? port = null) =>

@@ -172,6 +172,8 @@ internal abstract class NodeMachine : Machine, IDisposable
 
         public ProcessSignals Signals => process.Signals;
 
+        public PeerProofs Proofs { get; } = new();
+
         public string AddressOf(NodeId node) => world.NodeOf(node).NodeEndpoint.Path.Address.ToString();
 
         public string OwnAddress => self.NodeEndpoint.Path.Address.ToString();

@@ -10,8 +10,9 @@ internal static class ProgramsArrows
         ("Addresses", ["Configuration"]),
         ("Logging", ["Configuration"]),
         ("Dispatching", []),
-        ("Remoting", ["Dispatching"]),
-        ("Hosting", ["Configuration", "Addresses", "Logging", "Dispatching", "Remoting"]),
+        ("Security", ["Configuration", "Addresses", "Logging"]),
+        ("Remoting", ["Dispatching", "Security"]),
+        ("Hosting", ["Configuration", "Addresses", "Logging", "Dispatching", "Security", "Remoting"]),
         ("Joining", ["Addresses", "Hosting"]),
     ]);
 }

@@ -6,7 +6,7 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Tests.Fixtures;
 
 /// <summary>Peers of a node that are probes.</summary>
-internal sealed class ProbePeers(IReadOnlyDictionary<NodeId, IActorRef> probes) : IPeers
+internal sealed class ProbePeers(IReadOnlyDictionary<NodeId, IActorRef> probes, PeerProofs proofs) : IPeers
 {
     public IEnumerable<NodeId> Known => probes.Keys;
 
@@ -17,6 +17,8 @@ internal sealed class ProbePeers(IReadOnlyDictionary<NodeId, IActorRef> probes) 
     public TimeSpan UntilHeartbeat(TimeSpan interval) => interval;
 
     public ProcessSignals Signals { get; } = new(epoch: 1);
+
+    public PeerProofs Proofs => proofs;
 
     public string AddressOf(NodeId node) => $"{node}:1";
 

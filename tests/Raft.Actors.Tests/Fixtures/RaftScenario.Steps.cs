@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Raft.Actors.Configuration;
 using Raft.Actors.Events;
+using Raft.Actors.Links;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
@@ -105,7 +106,7 @@ public abstract partial class RaftScenario
         ClusterRecovery? recovery = null)
     {
         var checkedSettings = Settings(members, settings, loss, recovery);
-        var peers = new ProbePeers(_peers.ToDictionary(p => p.Key, p => p.Value.Ref));
+        var peers = new ProbePeers(_peers.ToDictionary(p => p.Key, p => p.Value.Ref), PeerProofs.Of(Sys));
         random ??= new FixedRandom(MiddleDraw);
         var changes = new ChangeLog(checkedSettings.WatchBufferBytes);
         _supervisor = Sys.ActorOf(RaftNodeSupervisor.Props(

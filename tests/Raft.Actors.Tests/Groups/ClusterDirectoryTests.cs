@@ -1,9 +1,12 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Configuration;
 using Raft.Actors.Groups;
+using Raft.Actors.Links;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
+using Raft.Actors.Tests.Fixtures;
 using Xunit;
 
 namespace Raft.Actors.Tests.Groups;
@@ -63,6 +66,27 @@ public sealed class ClusterDirectoryTests
         await Cluster.Get(first).LeaveAsync();
         Assert.Equal(At("n8", second), await moved.WaitAsync(Patience));
         await Task.WhenAll(system.Terminate(), first.Terminate(), second.Terminate(), third.Terminate());
+    }
+
+    [Fact]
+    public async Task With_TLS_a_role_counts_only_once_its_process_has_proven_the_name()
+    {
+        using var system = Start("n7");
+        using var claimant = Start("n8");
+        using var third = Start("n9");
+        var proven = new ConcurrentDictionary<Address, string> { [Cluster.Get(third).SelfAddress] = "n9" };
+        proven[Cluster.Get(claimant).SelfAddress] = "n5";
+        PeerProofs.Of(system).Transport = new FixedProofs(proven.GetValueOrDefault);
+        var directory = ClusterDirectory.Start(system, known: []);
+        var (last, accepted) = (Until(directory, "n9"), Until(directory, "n8"));
+
+        await JoinAsync(system, claimant, third);
+        await last.WaitAsync(Patience);
+        Assert.Null(directory.Find(new NodeId("n8")));
+
+        proven[Cluster.Get(claimant).SelfAddress] = "n8";
+        await accepted.WaitAsync(Patience);
+        await Task.WhenAll(system.Terminate(), claimant.Terminate(), third.Terminate());
     }
 
     private static ActorSystem Start(string node) => ActorSystem.Create("directory", ConfigurationFactory.ParseString($$"""

@@ -140,6 +140,21 @@ public sealed class SharedLinksTests : IDisposable
         Assert.Equal("akka.tcp://raft@127.0.0.1:4711/user/raft-stock", stock.Senders[0].Path.ToSerializationFormat());
     }
 
+    [Theory]
+    [InlineData("n2", 1)]
+    [InlineData("n3", 0)]
+    public void With_TLS_a_batch_delivers_only_the_RPCs_of_the_node_that_sent_it(string proven, int delivered)
+    {
+        PeerProofs.Of(_system).Transport = new FixedProofs(_ => proven);
+        var (links, orders) = (SharedLinks.Of(_system), new RecordingRef("raft-orders"));
+        links.Start(Settings(Orders));
+        links.Add(Orders, orders, new NodeDirectory([N2]));
+
+        links.Deliver(new RpcBatch([new(Orders, Heartbeat(1))]), ProcessOfN2);
+
+        Assert.Equal(delivered, orders.Received.Count);
+    }
+
     private RaftSettings Settings(GroupId group) => new(ConfigurationFactory.ParseString($$"""
         raft { node-id = n1, group = {{group}}, members = ["n1=127.0.0.1:4710", "{{N2}}"] }
         """).WithFallback(_system.Settings.Config));

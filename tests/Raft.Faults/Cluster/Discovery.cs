@@ -9,7 +9,8 @@ namespace Raft.Faults.Cluster;
 /// </summary>
 /// <param name="network">The network of the lighthouse.</param>
 /// <param name="size">The number of nodes that bootstrap the cluster.</param>
-internal sealed class Discovery(FaultNetwork network, int size) : IAsyncDisposable
+/// <param name="certificates">The folder of the CA, which all processes share.</param>
+internal sealed class Discovery(FaultNetwork network, int size, string certificates) : IAsyncDisposable
 {
     private const string Address = $"{FaultNetwork.LighthouseAddress}:4053";
 
@@ -24,11 +25,13 @@ internal sealed class Discovery(FaultNetwork network, int size) : IAsyncDisposab
     {
         ["RAFT_SEED_NODES"] = Address,
         ["RAFT_BOOTSTRAP_EXPECT"] = $"{size}",
+        ["RAFT_CERTS"] = certificates,
+        ["RAFT_CERTS_AUTO"] = "1",
     };
 
     /// <summary>Starts the lighthouse.</summary>
     public async Task StartAsync() => _lighthouse = await RaftProcess.StartAsync(
-        "listens on", [], new() { ["RAFT_REMOTE"] = Address }, network.EnterLighthouse, Program);
+        "listens on", [], new(Variables) { ["RAFT_REMOTE"] = Address }, network.EnterLighthouse, Program);
 
     /// <summary>Kills the lighthouse with SIGKILL.</summary>
     public async ValueTask DisposeAsync()

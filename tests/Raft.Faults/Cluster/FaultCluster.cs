@@ -38,7 +38,7 @@ internal sealed class FaultCluster(FaultNetwork network, HttpClient http, string
     public static string NameOf(int node) => $"n{node + 1}";
 
     /// <summary>How the nodes discover each other.</summary>
-    public Discovery Discovery { get; } = new(network, size);
+    public Discovery Discovery { get; } = new(network, size, Path.Combine(folder, "certs"));
 
     /// <summary>The disk of all nodes; null if their data folders are in <see cref="Folder"/>.</summary>
     public PowerDisk? Disk { get; init; }

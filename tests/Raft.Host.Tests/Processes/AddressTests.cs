@@ -71,6 +71,7 @@ public sealed class AddressTests
     public async Task A_process_that_is_not_told_its_address_says_which_one_it_takes()
     {
         using var data = new TempFolder();
+        using var certs = new TempFolder();
         var port = RaftProcess.FreePorts(5);
         var seeds = $"[::1]:{port + 2}";
         await using var node = await RaftProcess.StartAsync("→ leader", ["node"], new()
@@ -81,12 +82,16 @@ public sealed class AddressTests
             ["RAFT_SEED_NODES"] = seeds,
             ["RAFT_HTTP"] = $"[::1]:{port + 1}",
             ["RAFT_REMOTE_BIND"] = $"[::]:{port + 2}",
+            ["RAFT_CERTS"] = certs.Path,
+            ["RAFT_CERTS_AUTO"] = "1",
         });
         await using var gateway = await RaftProcess.StartAsync("listens on", ["gateway"], new()
         {
             ["RAFT_SEED_NODES"] = seeds,
             ["RAFT_HTTP"] = $"[::1]:{port + 3}",
             ["RAFT_REMOTE"] = $"[::1]:{port + 4}",
+            ["RAFT_CERTS"] = certs.Path,
+            ["RAFT_CERTS_AUTO"] = "1",
         });
 
         Assert.Contains(

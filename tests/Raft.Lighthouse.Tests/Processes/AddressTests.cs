@@ -23,7 +23,7 @@ public sealed class AddressTests
     {
         var (port, other) = (FreePort(), FreePort());
         await using var lighthouse = new LighthouseProcess(
-            ("RAFT_SEED_NODES", $"[::1]:{other}"), ("RAFT_REMOTE_BIND", $"[::]:{port}"));
+            ("RAFT_SEED_NODES", $"[::1]:{other}"), ("RAFT_REMOTE_BIND", $"[::]:{port}"), ("RAFT_INSECURE", "1"));
 
         var lines = await lighthouse.UntilAsync("listens on");
 

@@ -2,6 +2,7 @@ using Akka.Configuration;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
+using Raft.Programs.Security;
 using Xunit;
 
 namespace Raft.Programs.Tests.Hosting;
@@ -9,15 +10,17 @@ namespace Raft.Programs.Tests.Hosting;
 /// <summary>What keeps an ActorSystem from starting.</summary>
 public sealed class ActorSystemsTests
 {
-    [Fact]
-    public void A_program_does_not_start_where_it_would_ignore_that_it_is_to_use_TLS()
+    [Theory]
+    [InlineData("enable-ssl = on", null, "akka.remote.dot-netty.tcp.enable-ssl is on, but")]
+    [InlineData("transport-class = \"Akka.Remote.Transport.DotNetty.TcpTransport,Akka.Remote\"", "certs", "RAFT_CERTS is set")]
+    public void A_program_does_not_start_where_it_would_ignore_that_it_is_to_use_TLS(string key, string? folder, string why)
     {
-        var config = ConfigurationFactory.ParseString("akka.remote.dot-netty.tcp.enable-ssl = on")
-            .WithFallback(Hocon.Load("common.conf"));
+        var config = ConfigurationFactory.ParseString($"akka.remote.dot-netty.tcp.{key}").WithFallback(Hocon.Load("common.conf"));
         var address = new OwnAddress(new HostPort("127.0.0.1", 0));
 
-        var refusal = Assert.Throws<StartupException>(() => ActorSystems.Start("tls", address, config));
+        var refusal = Assert.Throws<StartupException>(() => ActorSystems.Start(
+            "tls", address, config, new PeerSecurity { Folder = folder }, new PeerName("tls", PeerKind.Gateway)));
 
-        Assert.StartsWith("akka.remote.dot-netty.tcp.enable-ssl is on, but", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith(why, refusal.Message, StringComparison.Ordinal);
     }
 }

@@ -5,6 +5,7 @@ using Akka.Cluster;
 using Raft.Programs.Addresses;
 using Raft.Programs.Hosting;
 using Raft.Programs.Joining;
+using Raft.Programs.Security;
 using Xunit;
 
 namespace Raft.Programs.Tests.Joining;
@@ -241,7 +242,8 @@ public sealed class JoiningTests : IAsyncLifetime
         var own = new OwnAddress(remote);
         var config = Hocon.Parse("the test", "akka.loglevel = WARNING\n" + Hocon.Remote(own))
             .WithFallback(Hocon.Load("common.conf"));
-        var system = ActorSystems.Start("raft", own, config);
+        var system = ActorSystems.Start(
+            "raft", own, config, new PeerSecurity(), new PeerName("raft", PeerKind.Lighthouse));
         _systems.Add(system);
         return system;
     }

@@ -20,7 +20,6 @@ public sealed class FrameWriterTests : IDisposable
         listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         listener.Listen();
         _sender.Connect(listener.LocalEndPoint!);
-        _sender.Blocking = false;
         _receiver = listener.Accept();
     }
 
@@ -33,7 +32,7 @@ public sealed class FrameWriterTests : IDisposable
     [Fact]
     public void A_peer_that_does_not_read_blocks_no_caller_and_gets_every_accepted_message_in_order_later()
     {
-        var writer = new FrameWriter(_sender, () => _isClosed = true);
+        var writer = new FrameWriter(new NetworkStream(_sender), () => _isClosed = true);
         var accepted = 0;
         while (writer.Write(Message(accepted))) accepted++;
 
@@ -50,9 +49,10 @@ public sealed class FrameWriterTests : IDisposable
     [Fact]
     public void A_closed_connection_refuses_messages()
     {
+        var writer = new FrameWriter(new NetworkStream(_sender), () => { });
         _sender.Dispose();
 
-        Assert.False(new FrameWriter(_sender, () => { }).Write([1]));
+        Assert.False(writer.Write([1]));
     }
 
     private static byte[] Message(int number)

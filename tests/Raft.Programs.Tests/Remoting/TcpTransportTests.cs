@@ -72,9 +72,4 @@ public sealed class TcpTransportTests : IAsyncLifetime
         _systems.Add(system);
         return system;
     }
-
-    private sealed class Echo : ReceiveActor
-    {
-        public Echo() => ReceiveAny(message => Sender.Tell(message));
-    }
 }

@@ -26,7 +26,8 @@ public sealed class RefusingSerializerTests : IAsyncLifetime
     [Fact]
     public void A_type_without_a_format_of_its_own_cannot_be_sent()
     {
-        var refusing = Assert.IsType<RefusingSerializer>(Serialization.FindSerializerFor(new Tripwire()));
+        Assert.Throws<SerializationException>(() => Serialization.FindSerializerFor(new Tripwire()));
+        var refusing = Assert.IsType<RefusingSerializer>(Serialization.FindSerializerForType(typeof(object)));
 
         var refusal = Assert.Throws<SerializationException>(() => refusing.ToBinary(new Tripwire()));
 

@@ -1,0 +1,101 @@
+using System.CommandLine;
+using System.Security.Cryptography.X509Certificates;
+using Raft.Host.Client;
+using Raft.Programs.Configuration;
+using Raft.Programs.Security;
+
+namespace Raft.Host.Commands;
+
+/// <summary><c>raft cert</c>: creates the CA of a cluster and the certificates of its processes.</summary>
+internal sealed class CertCommand
+{
+    private static readonly Variables Own = new(Environment.GetEnvironmentVariable);
+
+    private readonly Option<string> _folder = new("--certs")
+    {
+        Description = "The folder of the CA and the certificates. Overrides RAFT_CERTS.",
+        HelpName = "FOLDER",
+        DefaultValueFactory = _ => Own["RAFT_CERTS"] ?? "certs",
+        Recursive = true,
+    };
+
+    public static Command Create() => new CertCommand().Build();
+
+    private static string Init(CertificateFolder folder) => folder.Init(DateTimeOffset.UtcNow)
+        ? $"Created a CA. Every process needs {folder.Bundle}. Keep {folder.Authority} to yourself.\nNext: raft cert node n1"
+        : throw new CommandFailedException($"{folder.Bundle} exists already. To change the CA, run raft cert rotate-ca.");
+
+    private static string Rotate(CertificateFolder folder)
+    {
+        if (!File.Exists(folder.Bundle)) throw NoAuthority(folder.Bundle);
+        folder.RotateAuthority(DateTimeOffset.UtcNow);
+        return $"Created a new CA. First copy {folder.Bundle} to all processes, then give each a new certificate.\n"
+            + "When all have one: raft cert retire-ca";
+    }
+
+    private static string Retire(CertificateFolder folder)
+    {
+        if (!File.Exists(folder.Authority)) throw NoAuthority(folder.Authority);
+        folder.RetireAuthorities();
+        return $"{folder.Bundle} has only the newest CA now. Copy it to all processes.";
+    }
+
+    private static string Issue(CertificateFolder folder, PeerName name, int days)
+    {
+        if (PeerName.Parse(name.ToString()) != name)
+            throw new CommandFailedException(
+                $"'{name.Name}' is not a name. Use 1 to 64 letters, digits, dots, dashes and underscores.", ExitCode.BadUsage);
+        if (!File.Exists(folder.Authority)) throw NoAuthority(folder.Authority);
+        folder.Issue(name, DateTimeOffset.UtcNow, days);
+        using var issued = X509Certificate2.CreateFromPem(File.ReadAllText(folder.FileOf(name)));
+        return $"Created {folder.FileOf(name)} for {name}, valid until {issued.NotAfter:yyyy-MM-dd}. It contains the key.";
+    }
+
+    private static CommandFailedException NoAuthority(string file) =>
+        new($"{file} does not exist. Name the folder of your CA with --certs, or create one with raft cert init.");
+
+    private Command Build() => new("cert", "Create the certificates by which the processes of a cluster prove who they are.")
+    {
+        _folder,
+        Does(new Command("init", "Create the CA of a cluster."), (folder, _) => Init(folder)),
+        Issuing(PeerKind.Node, "a node"),
+        Issuing(PeerKind.Gateway, "the gateways"),
+        Issuing(PeerKind.Lighthouse, "the lighthouses"),
+        Issuing(PeerKind.Client, "a process that may only send commands and queries"),
+        Does(new Command("rotate-ca", "Create a new CA, and trust it beside the old one."), (folder, _) => Rotate(folder)),
+        Does(new Command("retire-ca", "Stop trusting all CAs but the newest."), (folder, _) => Retire(folder)),
+    };
+
+    private Command Issuing(PeerKind kind, string whose)
+    {
+        var days = NumberOption.Create(
+            "--days", "For how many days it is valid.", Certificates.DefaultDays, 1, Certificates.AuthorityDays);
+        var command = new Command(PeerName.TextOf(kind), $"Create or renew the certificate of {whose} in RAFT_CLUSTER.") { days };
+        var name = kind is PeerKind.Node or PeerKind.Client ? new Argument<string>("NAME") { Description = "Its name." } : null;
+        if (name is not null) command.Add(name);
+        return Does(command, (folder, parsed) => Issue(
+            folder, new PeerName(Own.Cluster(), kind, name is null ? "" : parsed.GetRequiredValue(name)), parsed.GetValue(days)));
+    }
+
+    /// <summary>Gives a command its action, which returns what to print.</summary>
+    private Command Does(Command command, Func<CertificateFolder, ParseResult, string> action)
+    {
+        async Task<int> RunAsync(ParseResult parsed)
+        {
+            var folder = parsed.GetRequiredValue(_folder);
+            try
+            {
+                await parsed.InvocationConfiguration.Output.WriteLineAsync(action(new CertificateFolder(folder), parsed));
+                return ExitCode.Done;
+            }
+            catch (Exception e) when (CertificateFolder.IsProblem(e))
+            {
+                throw new CommandFailedException($"The folder '{folder}' can't be used. {e.Message}");
+            }
+        }
+
+        command.SetAction((parsed, cancellationToken) =>
+            ClientCommand.ReportAsync(parsed.InvocationConfiguration, () => RunAsync(parsed), cancellationToken));
+        return command;
+    }
+}

@@ -1,0 +1,53 @@
+using Raft.Actors.Protocol;
+
+namespace Raft.Host.Doctor;
+
+/// <summary>Checks whether strangers can act as nodes, whether some have tried, and whether certificates expire.</summary>
+internal static class TlsRule
+{
+    private const string Subject = "tls";
+    private const int WarningDays = 30;
+
+    public static IEnumerable<Finding> Check(ClusterFacts facts)
+    {
+        var nodes = facts.Diagnostics.Where(node => node.Transport is not null).ToArray();
+        var findings = nodes.SelectMany(node => Check(node.NodeId, node.Transport!)).ToList();
+        if (findings.Count == 0 && nodes.Length > 0)
+            findings.Add(new Finding(
+                Severity.Ok,
+                Subject,
+                null,
+                nodes.Min(node => node.Transport!.CertificateSecondsLeft) is { } left
+                    ? $"The nodes prove their names with certificates; the first expires in {Days(left)}."
+                    : "The nodes have no TLS, and only processes of their machine reach them."));
+        return findings;
+    }
+
+    private static IEnumerable<Finding> Check(NodeId node, TransportDiagnostics transport)
+    {
+        if (transport.IsExposed)
+            yield return new Finding(
+                Severity.Warning,
+                Subject,
+                node,
+                $"{node} runs with RAFT_INSECURE: whoever reaches its port for peers can read and change all data.",
+                "Create certificates with raft cert, and start all processes with RAFT_CERTS instead (docs/security.md).");
+        if (transport.CertificateSecondsLeft is { } left and < WarningDays * TimeSpan.SecondsPerDay)
+            yield return new Finding(
+                left > 0 ? Severity.Warning : Severity.Problem,
+                Subject,
+                node,
+                $"The certificate of {node} {(left > 0 ? $"expires in {Days(left)}" : "has expired")}.",
+                $"Run raft cert node {node}, and copy the file to the node's RAFT_CERTS. It needs no restart.");
+        if (transport is not { RefusedConnections: 0, DroppedMessages: 0 })
+            yield return new Finding(
+                Severity.Note,
+                Subject,
+                node,
+                $"Since its start, {node} has refused connections ({transport.RefusedConnections}) or dropped messages "
+                + $"({transport.DroppedMessages}) of other processes. Its log names them.");
+    }
+
+    private static string Days(long seconds) =>
+        seconds / TimeSpan.SecondsPerDay is > 1 and var days ? $"{days} days" : "less than 2 days";
+}

@@ -1,0 +1,32 @@
+using System.Globalization;
+using System.Text;
+using Akka.Configuration;
+using Raft.Programs.Security;
+
+namespace Raft.Programs.Remoting;
+
+/// <summary>The messages that a kind of process may send: <c>accepted-messages</c> in <c>common.conf</c>.</summary>
+/// <param name="config">The section of the transport.</param>
+/// <param name="kind">The kind of process.</param>
+internal sealed class AcceptedMessages(Config config, PeerKind kind)
+{
+    private readonly (ulong Serializer, byte[] Manifest)[] _accepted =
+    [
+        .. from set in config.GetConfig("accepted-messages").Root.GetObject().Items.Keys
+           let messages = config.GetConfig($"accepted-messages.{set}")
+           where messages.GetStringList("from").Contains(PeerName.TextOf(kind))
+           from manifest in messages.HasPath("manifests") ? messages.GetStringList("manifests") : [""]
+           select (ulong.Parse(messages.GetString("serializer"), CultureInfo.InvariantCulture), Encoding.UTF8.GetBytes(manifest)),
+    ];
+
+    /// <summary>Returns whether a message is among them.</summary>
+    public bool Contains(ulong serializer, ReadOnlySpan<byte> manifest)
+    {
+        foreach (var accepted in _accepted)
+        {
+            if (accepted.Serializer == serializer && manifest.StartsWith(accepted.Manifest)) return true;
+        }
+
+        return false;
+    }
+}

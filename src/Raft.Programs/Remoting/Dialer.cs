@@ -1,0 +1,106 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using Akka.Actor;
+using Akka.Remote.Transport;
+using Raft.Programs.Security;
+
+namespace Raft.Programs.Remoting;
+
+/// <summary>
+/// Opens the connections of an ActorSystem, and remembers who answered at each address. Addresses change too often to be in
+/// certificates, so this is what ties an address to a name (docs/decisions/044-proven-peers.md). Thread-safe.
+/// </summary>
+internal sealed class Dialer : IExtension
+{
+    /// <summary>A multiple of the number of processes in any cluster.</summary>
+    private const int MaxAddresses = 4096;
+
+    private readonly ConcurrentDictionary<(string? Host, int? Port), PeerName> _names = new();
+    private readonly TcpSettings _settings;
+    private readonly Refusals _refusals;
+
+    private Dialer(ActorSystem system)
+    {
+        _settings = new TcpSettings(system.Settings.Config.GetConfig("akka.remote.dot-netty.tcp"));
+        _refusals = Refusals.Of(system);
+        Credentials = system.Settings.Setup.Get<CredentialSource>().Value;
+    }
+
+    /// <summary>The credentials of this process; null without TLS.</summary>
+    public CredentialSource? Credentials { get; }
+
+    /// <summary>The dialer of an ActorSystem.</summary>
+    public static Dialer Of(ActorSystem system) => system.WithExtension<Dialer, Provider>();
+
+    /// <summary>Returns the name that was last proven at an address; null if none was.</summary>
+    public PeerName? NameAt(Address address) => _names.GetValueOrDefault((address.Host, address.Port));
+
+    /// <summary>Finds out who listens at an address now, for <see cref="NameAt"/>.</summary>
+    public async Task ProveAsync(Address address)
+    {
+        try
+        {
+            using var wire = await DialAsync(address).ConfigureAwait(false);
+        }
+        catch (InvalidAssociationException)
+        {
+            // Nobody has proven a name.
+        }
+    }
+
+    /// <summary>Opens a connection.</summary>
+    /// <exception cref="InvalidAssociationException">Nobody answers, or the peer proves no name of this cluster.</exception>
+    public async Task<Wire> DialAsync(Address address)
+    {
+        using var timeout = new CancellationTokenSource(_settings.ConnectTimeout);
+        Wire? wire = null;
+        try
+        {
+            wire = await ConnectAsync(address.Host!, address.Port!.Value, timeout.Token).ConfigureAwait(false);
+            if (Credentials is null) return wire;
+            await wire.SecureAsync(Credentials.Current(), isServer: false, timeout.Token).ConfigureAwait(false);
+
+            // Connections whose addresses are forgotten close, and the next ones are proven again.
+            if (_names.Count >= MaxAddresses) _names.Clear();
+            _names[(address.Host, address.Port)] = wire.Name!;
+            return wire;
+        }
+        catch (Exception e) when (Wire.IsBroken(e) || e is OperationCanceledException or ArgumentException)
+        {
+            wire?.Dispose();
+            if (e is AuthenticationException)
+                _refusals.OnConnection($"{address.Host}:{address.Port} is not trusted. {e.GetBaseException().Message}");
+            throw new InvalidAssociationException(
+                e is OperationCanceledException
+                    ? $"{address} did not answer within {_settings.ConnectTimeout.TotalMilliseconds} ms."
+                    : $"{e.Message} {address}",
+                e);
+        }
+    }
+
+    private async Task<Wire> ConnectAsync(string host, int port, CancellationToken cancellationToken)
+    {
+        IPAddress[] addresses = IPAddress.TryParse(host, out var ip)
+            ? [ip]
+            : await Dns.GetHostAddressesAsync(host, _settings.Family, cancellationToken).ConfigureAwait(false);
+        var socket = new Socket(ip?.AddressFamily ?? _settings.Family, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            await socket.ConnectAsync(addresses, port, cancellationToken).ConfigureAwait(false);
+            _settings.Apply(socket);
+            return new Wire(socket);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    private sealed class Provider : ExtensionIdProvider<Dialer>
+    {
+        public override Dialer CreateExtension(ExtendedActorSystem system) => new(system);
+    }
+}

@@ -1,0 +1,81 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Raft.Programs.Security;
+
+namespace Raft.Programs.Remoting;
+
+/// <summary>The bytes of a connection, with or without TLS, and who is at its other end.</summary>
+/// <param name="socket">The socket, which is connected; this object closes it.</param>
+internal sealed class Wire(Socket socket) : IDisposable
+{
+    /// <summary>The other end of the socket.</summary>
+    public IPEndPoint Remote { get; } = (IPEndPoint)socket.RemoteEndPoint!;
+
+    /// <summary>The bytes.</summary>
+    public Stream Stream { get; private set; } = new NetworkStream(socket, ownsSocket: true);
+
+    /// <summary>The name that the peer has proven; null without TLS.</summary>
+    public PeerName? Name { get; private set; }
+
+    /// <summary>The certificate by which it did so, in DER; null without TLS.</summary>
+    public byte[]? Certificate { get; private set; }
+
+    /// <summary>Whether an exception says that a connection has failed or was closed.</summary>
+    public static bool IsBroken(Exception e) =>
+        e is IOException or SocketException or InvalidOperationException or AuthenticationException or CryptographicException;
+
+    /// <summary>Starts mutual TLS 1.3. No session is resumed, so each connection shows a certificate that is valid now.</summary>
+    /// <exception cref="AuthenticationException">The peer proved no name of this cluster, or does not speak TLS.</exception>
+    /// <exception cref="IOException">The peer closed the connection.</exception>
+    public Task SecureAsync(Credentials credentials, bool isServer, CancellationToken cancellationToken)
+    {
+        var tls = new SslStream(Stream, leaveInnerStreamOpen: false, (_, certificate, _, _) =>
+        {
+            var shown = certificate as X509Certificate2 ?? throw new AuthenticationException("It has no certificate.");
+            (Name, Certificate) = (credentials.Verify(shown), shown.RawData);
+            return Name is not null;
+        });
+        Stream = tls;
+        return isServer
+            ? tls.AuthenticateAsServerAsync(
+                new SslServerAuthenticationOptions
+                {
+                    ServerCertificateContext = credentials.Own,
+                    ClientCertificateRequired = true,
+                    CertificateChainPolicy = credentials.Policy(),
+                    EnabledSslProtocols = SslProtocols.Tls13,
+                    AllowTlsResume = false,
+                },
+                cancellationToken)
+            : tls.AuthenticateAsClientAsync(
+                new SslClientAuthenticationOptions
+                {
+                    TargetHost = "",
+                    ClientCertificateContext = credentials.Own,
+                    CertificateChainPolicy = credentials.Policy(),
+                    EnabledSslProtocols = SslProtocols.Tls13,
+                    AllowTlsResume = false,
+                },
+                cancellationToken);
+    }
+
+    /// <summary>Closes the connection. What the peer was too slow to take is lost.</summary>
+    public void Dispose()
+    {
+        try
+        {
+            // Without it, the peer could lose what it has received but not read.
+            socket.Shutdown(SocketShutdown.Both);
+        }
+        catch (Exception e) when (IsBroken(e))
+        {
+            // The connection is closed already.
+        }
+
+        Stream.Dispose();
+    }
+}

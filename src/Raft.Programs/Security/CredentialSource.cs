@@ -1,0 +1,80 @@
+using System.Security.Authentication;
+using Akka.Actor.Setup;
+using Raft.Programs.Configuration;
+using Raft.Programs.Logging;
+
+namespace Raft.Programs.Security;
+
+/// <summary>
+/// Reads the credentials of this process for each handshake, so that new ones need no restart. The transport finds it in the
+/// setup of its ActorSystem. Thread-safe.
+/// </summary>
+internal sealed class CredentialSource : Setup
+{
+    /// <summary>A process that issues its own certificate does so again after this time.</summary>
+    private static readonly TimeSpan RenewAfter = TimeSpan.FromDays(30);
+
+    private readonly Lock _lock = new();
+    private readonly CertificateFolder _folder;
+    private readonly bool _issuesOwn;
+    private (string Own, string Bundle) _files;
+    private DateTimeOffset _readAt;
+    private Credentials? _credentials;
+    private string? _problem;
+
+    /// <param name="folder">The files.</param>
+    /// <param name="name">The name of this process.</param>
+    /// <param name="issuesOwn">Whether the process issues its own certificate, and creates the CA if there is none.</param>
+    /// <exception cref="BadVariableException">The files are missing, or are not those of this process.</exception>
+    public CredentialSource(CertificateFolder folder, PeerName name, bool issuesOwn)
+    {
+        (_folder, Name, _issuesOwn) = (folder, name, issuesOwn);
+        try
+        {
+            if (issuesOwn) folder.Init(DateTimeOffset.UtcNow);
+            Read();
+        }
+        catch (Exception e) when (IsProblem(e))
+        {
+            var advice = issuesOwn ? "" : $" Create it with '{name.Command}', and copy it there together with ca.pem.";
+            throw new BadVariableException($"RAFT_CERTS: {OwnFile} can't be used. {e.Message}{advice}", e);
+        }
+    }
+
+    /// <summary>The name of this process.</summary>
+    public PeerName Name { get; }
+
+    private string OwnFile => _issuesOwn ? _folder.Authority : _folder.FileOf(Name);
+
+    /// <summary>Returns what the files have now. While they are wrong, as in the middle of a copy, the last ones count.</summary>
+    public Credentials Current()
+    {
+        lock (_lock)
+        {
+            try
+            {
+                Read();
+                _problem = null;
+            }
+            catch (Exception e) when (IsProblem(e))
+            {
+                if (_problem != e.Message)
+                    ProgramLog.Warn($"{OwnFile} can't be used, so the former certificate and CAs stay in use. {e.Message}");
+                _problem = e.Message;
+            }
+
+            return _credentials!;
+        }
+    }
+
+    private static bool IsProblem(Exception e) => e is AuthenticationException || CertificateFolder.IsProblem(e);
+
+    private void Read()
+    {
+        var now = DateTimeOffset.UtcNow;
+        var files = (Own: File.ReadAllText(OwnFile), Bundle: File.ReadAllText(_folder.Bundle));
+        if (files == _files && now - _readAt < RenewAfter) return;
+        _credentials = new Credentials(Name, _issuesOwn ? Certificates.Issue(files.Own, Name, now) : files.Own, files.Bundle);
+        (_files, _readAt) = (files, now);
+    }
+}

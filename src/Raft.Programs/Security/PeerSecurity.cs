@@ -1,0 +1,65 @@
+using Raft.Programs.Addresses;
+using Raft.Programs.Configuration;
+using Raft.Programs.Logging;
+
+namespace Raft.Programs.Security;
+
+/// <summary>How a process protects its connections to the others. By default it has no TLS, and only loopback.</summary>
+internal sealed record PeerSecurity
+{
+    /// <summary>The folder of the certificates; null for no TLS.</summary>
+    public string? Folder { get; init; }
+
+    /// <summary>Whether the process issues its own certificate, and creates the CA if there is none.</summary>
+    public bool IssuesOwn { get; init; }
+
+    /// <summary>Whether the process may listen on a network without TLS.</summary>
+    public bool AllowsInsecure { get; init; }
+
+    /// <summary>Reads <c>RAFT_CERTS</c>, <c>RAFT_CERTS_AUTO</c> and <c>RAFT_INSECURE</c>.</summary>
+    /// <exception cref="BadVariableException">A value is invalid, or the values contradict each other.</exception>
+    public static PeerSecurity Read(Variables variables) => new PeerSecurity
+    {
+        Folder = variables["RAFT_CERTS"],
+        IssuesOwn = variables.Parse("RAFT_CERTS_AUTO", Flag),
+        AllowsInsecure = variables.Parse("RAFT_INSECURE", Flag),
+    }.Checked();
+
+    /// <summary>TLS for the processes that share a folder, without any preparation.</summary>
+    public static PeerSecurity Automatic(string folder) => new() { Folder = folder, IssuesOwn = true };
+
+    /// <summary>Returns what operators must know if strangers can reach the process; otherwise null.</summary>
+    public string? Warning(OwnAddress address) => Folder is null && !address.Listening.IsLoopback
+        ? $"RAFT_INSECURE is set: whoever reaches {address.Listening} can read and change all data, and act as any node."
+        : null;
+
+    /// <summary>Returns the credentials of a process that is about to listen; null if it has no TLS.</summary>
+    /// <exception cref="BadVariableException">They can't be used, or the address needs some.</exception>
+    public CredentialSource? Open(PeerName name, OwnAddress address)
+    {
+        if (Folder is not null) return new CredentialSource(new CertificateFolder(Folder), name, IssuesOwn);
+        if (Warning(address) is not { } warning) return null;
+        if (!AllowsInsecure)
+            throw new BadVariableException(
+                $"Without TLS, anybody who reaches {address.Listening} could act as a node. Run 'raft cert init' and "
+                + $"'{name.Command}', and name their folder in RAFT_CERTS; or set RAFT_INSECURE=1 if you trust the network.");
+        ProgramLog.Warn(warning);
+        return null;
+    }
+
+    private static bool Flag(string text) => text switch
+    {
+        "1" or "on" or "true" => true,
+        "0" or "off" or "false" => false,
+        _ => throw new FormatException($"'{text}' is neither 1 nor 0."),
+    };
+
+    private PeerSecurity Checked() => this switch
+    {
+        { Folder: null, IssuesOwn: true } => throw new BadVariableException(
+            "RAFT_CERTS_AUTO needs RAFT_CERTS. Name a folder that all processes of the cluster share."),
+        { Folder: not null, AllowsInsecure: true } => throw new BadVariableException(
+            "RAFT_CERTS and RAFT_INSECURE are both set. Set only one of them."),
+        _ => this,
+    };
+}

@@ -1,0 +1,137 @@
+using System.Security.Cryptography.X509Certificates;
+using Akka.Actor;
+using Akka.Dispatch.SysMsg;
+using Akka.Event;
+using Raft.Actors.Clients;
+using Raft.Actors.Configuration;
+using Raft.Actors.Links;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines.KeyValue;
+using Raft.Host.Commands;
+using Raft.Host.Hosting;
+using Raft.Host.Tests.Processes;
+using Raft.Programs.Addresses;
+using Raft.Programs.Hosting;
+using Raft.Programs.Remoting;
+using Raft.Programs.Security;
+using Xunit;
+
+namespace Raft.Host.Tests.Security;
+
+/// <summary>Three nodes with TLS, and hostile processes that have certificates of their CA.</summary>
+[Collection(nameof(ProcessTests))]
+public sealed class TlsClusterTests : IAsyncLifetime, IDisposable
+{
+    private const string Patient = """
+        akka.loglevel = OFF
+        akka.remote.dot-netty.tcp { connection-timeout = 60s, tls { handshake-timeout = 60s, recheck-interval = 500ms } }
+        raft { client.request-timeout = 60s, transfer-at-shutdown = off }
+        """;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly Term Forged = new(1000);
+
+    private readonly TempFolder _data = new();
+    private readonly List<ActorSystem> _hostile = [];
+    private LocalCluster _cluster = null!;
+    private NodeHost _leader = null!;
+
+    private string Certs => _data.File("certs");
+
+    private NodeHost Follower => _cluster.Nodes.First(node => node != _leader);
+
+    public async Task InitializeAsync()
+    {
+        new CertificateFolder(Certs).Init(DateTimeOffset.UtcNow);
+        IssueAll();
+        _cluster = await LocalCluster.StartAsync([.. Enumerable.Range(1, 3).Select(i =>
+            BenchNode.Options(_data.File("nodes"), i) with { Security = new() { Folder = Certs }, Overrides = Patient })]);
+        using var patience = new CancellationTokenSource(Patience);
+        _leader = await _cluster.WaitForLeaderAsync(patience.Token);
+    }
+
+    public Task DisposeAsync() =>
+        Task.WhenAll(_hostile.Select(system => system.Terminate()).Concat(_cluster.Nodes.Select(node => node.KillAsync())));
+
+    public void Dispose() => _data.Dispose();
+
+    /// <summary>Hazard R6.</summary>
+    [Fact]
+    public async Task Only_the_certificate_of_a_member_speaks_as_that_member()
+    {
+        var cluster = (await _leader.Group.GetStatusAsync(Patience)).ClusterId;
+        var append = new AppendEntries(cluster, Follower.Self.Id, Forged, LogIndex.Zero, Term.Zero, [], LogIndex.Zero, 0);
+        async Task<Term> TermAfterAttackAsync(NodeId? certificate)
+        {
+            var provider = StartHostile(certificate);
+            var victim = provider.ResolveActorRef(PathOf(_leader));
+            victim.Tell(append, provider.Guardian);
+            victim.Tell(append, provider.ResolveActorRef(PathOf(Follower)));
+            victim.Tell(append, ActorRefs.NoSender);
+            return (await victim.Ask<NodeStatus>(GetStatus.Instance, Patience)).Term;
+        }
+
+        Assert.True(await TermAfterAttackAsync(new NodeId("n9")) < Forged);
+        Assert.True(await TermAfterAttackAsync(certificate: null) < Forged);
+        Assert.True(await TermAfterAttackAsync(Follower.Self.Id) >= Forged);
+    }
+
+    /// <summary>Hazard 32.</summary>
+    [Fact]
+    public async Task System_messages_and_exceptions_are_dropped_and_counted()
+    {
+        var victim = (IInternalActorRef)StartHostile(new NodeId("n9")).ResolveActorRef(PathOf(_leader));
+        await victim.Ask<NodeStatus>(GetStatus.Instance, Patience);
+        Assert.Equal(0, Refusals.Of(_leader.System).Messages);
+
+        victim.SendSystemMessage(new Suspend());
+        victim.Tell(new Status.Failure(new InvalidOperationException()));
+        victim.Tell(PoisonPill.Instance);
+
+        await victim.Ask<NodeStatus>(GetStatus.Instance, Patience);
+        Assert.True(Refusals.Of(_leader.System).Messages >= 3);
+    }
+
+    [Fact]
+    public async Task No_write_fails_while_all_certificates_change_a_hundred_times_and_the_CA_once()
+    {
+        var (folder, store) = (new CertificateFolder(Certs), new KeyValueClient(Follower.Client));
+        for (var round = 0; round < 100; round++)
+        {
+            var writes = Task.WhenAll(
+                Enumerable.Range(0, 32).Select(i => store.PutAsync($"key-{i}", new byte[100], WriteCondition.None)));
+            if (round == 40) folder.RotateAuthority(DateTimeOffset.UtcNow);
+            if (round == 60) folder.RetireAuthorities();
+            IssueAll();
+            var (from, to) = (_cluster.Nodes[round % 3], _cluster.Nodes[(round + 1) % 3]);
+            if (round % 20 == 0)
+                OpenLinks.Of(from.System).Find(to.Self.Host, to.Self.Port)?.Disassociate("test", NoLogger.Instance);
+
+            using var wire = await Dialer.Of(from.System).DialAsync(ActorPath.Parse(PathOf(to)).Address);
+
+            using var newest = X509Certificate2.CreateFromPem(await File.ReadAllTextAsync(folder.FileOf(wire.Name!)));
+            Assert.Equal(newest.RawData, wire.Certificate);
+            await writes;
+        }
+
+        Assert.All(_cluster.Nodes, node => Assert.Equal(0, Refusals.Of(node.System).Messages));
+    }
+
+    private static string PathOf(NodeHost node) => $"akka.tcp://raft@{node.Self.Address}/user/raft-default";
+
+    private void IssueAll()
+    {
+        for (var i = 1; i <= 3; i++)
+            new CertificateFolder(Certs).Issue(new PeerName("raft", PeerKind.Node, $"n{i}"), DateTimeOffset.UtcNow);
+    }
+
+    /// <param name="node">The name in its certificate; null for that of a gateway.</param>
+    private IActorRefProvider StartHostile(NodeId? node)
+    {
+        var address = new OwnAddress(new HostPort("127.0.0.1", 0));
+        var config = Hocon.Parse("the test", $"{Patient}\nakka.actor.provider = remote\n{Hocon.Remote(address)}")
+            .WithFallback(Hocon.Load("common.conf")).WithFallback(RaftConfig.Reference);
+        _hostile.Add(ProvingTransport.StartSystem("raft", address, config, PeerSecurity.Automatic(Certs), node));
+        return ((ExtendedActorSystem)_hostile[^1]).Provider;
+    }
+}

@@ -1,0 +1,63 @@
+using Raft.Programs.Remoting;
+using Raft.Programs.Security;
+using Xunit;
+using static Raft.Programs.Tests.Remoting.Frames;
+
+namespace Raft.Programs.Tests.Remoting;
+
+/// <summary>What reaches Akka.Remote with the settings of <c>common.conf</c>.</summary>
+public sealed class FrameFilterTests
+{
+    private static readonly byte[] Append = Message(RaftSerializer, "AE");
+
+    private readonly FrameFilter _ofNode = new(Accepted(PeerKind.Node), Origin);
+
+    [Theory]
+    [InlineData(RaftSerializer, "AE", "node")]
+    [InlineData(RaftSerializer, "CR", "node")]
+    [InlineData(RaftSerializer, "MC", "node gateway")]
+    [InlineData(RaftSerializer, "CP", "node gateway client")]
+    [InlineData(5, "Akka.Cluster.GossipEnvelope, Akka.Cluster", "node gateway lighthouse")]
+    [InlineData(5, "Akka.Cluster.Routing.ClusterRouterPool, Akka.Cluster", "")]
+    [InlineData(9, "E", "")]
+    [InlineData(1, "", "")]
+    [InlineData(16, "STF", "")]
+    [InlineData(22, "", "")]
+    public void A_message_passes_only_from_the_kinds_of_process_that_need_it(int serializer, string manifest, string kinds)
+    {
+        string Passing(byte[] message) => string.Join(' ', Enum.GetValues<PeerKind>()
+            .Where(kind => new FrameFilter(Accepted(kind), Origin).Objection(Frame(message)) is null).Select(PeerName.TextOf));
+
+        Assert.Equal(kinds, Passing(Message(serializer, manifest)));
+        Assert.Equal(kinds, Passing(Selection(Message(serializer, manifest))));
+    }
+
+    [Fact]
+    public void A_selection_neither_names_a_type_nor_contains_another()
+    {
+        Assert.NotNull(_ofNode.Objection(Frame(Selection(Append, "Some.Type, Some.Assembly"))));
+        Assert.NotNull(_ofNode.Objection(Frame(Selection(Selection(Append)))));
+    }
+
+    [Fact]
+    public void No_message_is_delivered_as_a_system_message() =>
+        Assert.Equal("a system message", _ofNode.Objection(Frame(Append, sequence: 0)));
+
+    [Theory]
+    [InlineData("akka.tcp://raft@10.0.0.3:4053/user/a")]
+    [InlineData("akka.tcp://raft@10.0.0.2:40531/user/a")]
+    [InlineData("akka://raft/user/a")]
+    public void Each_sender_has_the_address_of_the_peer(string sender) =>
+        Assert.Equal("a message in the name of another process", _ofNode.Objection(Frame(Append, sender)));
+
+    [Fact]
+    public void A_second_field_cannot_replace_the_one_that_was_checked() =>
+        Assert.Throws<FormatException>(() => _ofNode.Objection(Frame([.. Append, .. Message(22, "")])));
+
+    [Theory]
+    [InlineData("10.0.0.3:4053/user", 4053, "raft")]
+    [InlineData("10.0.0.2", 4053, "raft@10.0.0.3:4053/user/")]
+    [InlineData("10.0.0.2", 70000, "raft")]
+    public void A_handshake_cannot_hide_another_address_in_its_own(string host, int port, string system) =>
+        Assert.Throws<FormatException>(() => FrameFilter.OriginOf(Handshake(host, port, system), Origin));
+}
