@@ -19,6 +19,9 @@ internal sealed class AcceptedMessages(Config config, PeerKind kind)
            select (ulong.Parse(messages.GetString("serializer"), CultureInfo.InvariantCulture), Encoding.UTF8.GetBytes(manifest)),
     ];
 
+    /// <summary>Whether it may say that it has quarantined this process, which then restarts its ActorSystem.</summary>
+    public bool MayQuarantine => kind != PeerKind.Client;
+
     /// <summary>Returns whether a message is among them.</summary>
     public bool Contains(ulong serializer, ReadOnlySpan<byte> manifest)
     {

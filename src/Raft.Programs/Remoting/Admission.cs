@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Net;
 using System.Security.Authentication;
 using Akka.Actor;
@@ -11,9 +10,6 @@ namespace Raft.Programs.Remoting;
 /// </summary>
 internal sealed class Admission(TcpSettings settings, Dialer dialer, Refusals refusals)
 {
-    /// <summary>The handshake of Akka.Remote is an address and a number.</summary>
-    private const int MaxHandshakeBytes = 1024;
-
     private readonly List<IPAddress> _pending = [];
 
     /// <summary>Checks a connection.</summary>
@@ -30,7 +26,8 @@ internal sealed class Admission(TcpSettings settings, Dialer dialer, Refusals re
             // The thread that accepts connections must not compute handshakes.
             await Task.Yield();
             await wire.SecureAsync(dialer.Credentials!.Current(), isServer: true, timeout.Token).ConfigureAwait(false);
-            var frame = await ReadFrameAsync(wire.Stream, timeout.Token).ConfigureAwait(false);
+            await wire.WriteHandshakeAsync(Dialer.Greeting(local), timeout.Token).ConfigureAwait(false);
+            var frame = await wire.ReadHandshakeAsync(timeout.Token).ConfigureAwait(false);
             var origin = FrameFilter.OriginOf(frame, local);
             if (dialer.NameAt(origin) != wire.Name) await dialer.ProveAsync(origin).ConfigureAwait(false);
             return dialer.NameAt(origin) is { } name && name == wire.Name
@@ -50,16 +47,6 @@ internal sealed class Admission(TcpSettings settings, Dialer dialer, Refusals re
         {
             lock (_pending) _pending.Remove(source);
         }
-    }
-
-    private static async Task<byte[]> ReadFrameAsync(Stream stream, CancellationToken cancellationToken)
-    {
-        var header = new byte[FrameReader.HeaderBytes];
-        await stream.ReadExactlyAsync(header, cancellationToken).ConfigureAwait(false);
-        var length = BinaryPrimitives.ReadUInt32LittleEndian(header);
-        var frame = length <= MaxHandshakeBytes ? new byte[length] : throw new FormatException("The first message is too long.");
-        await stream.ReadExactlyAsync(frame, cancellationToken).ConfigureAwait(false);
-        return frame;
     }
 
     private bool TryBegin(IPAddress source)

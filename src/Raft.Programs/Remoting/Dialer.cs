@@ -1,7 +1,7 @@
-using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Text;
 using Akka.Actor;
 using Akka.Remote.Transport;
 using Raft.Programs.Security;
@@ -14,10 +14,7 @@ namespace Raft.Programs.Remoting;
 /// </summary>
 internal sealed class Dialer : IExtension
 {
-    /// <summary>A multiple of the number of processes in any cluster.</summary>
-    private const int MaxAddresses = 4096;
-
-    private readonly ConcurrentDictionary<(string? Host, int? Port), PeerName> _names = new();
+    private readonly ProvenNames _names = new();
     private readonly TcpSettings _settings;
     private readonly Refusals _refusals;
 
@@ -34,8 +31,14 @@ internal sealed class Dialer : IExtension
     /// <summary>The dialer of an ActorSystem.</summary>
     public static Dialer Of(ActorSystem system) => system.WithExtension<Dialer, Provider>();
 
+    /// <summary>
+    /// What a listener says first: its address. Otherwise anybody could pass a connection on to a node, and so get that node's
+    /// name for an address of their own.
+    /// </summary>
+    public static byte[] Greeting(Address listener) => Encoding.UTF8.GetBytes($"{listener.Host}:{listener.Port}");
+
     /// <summary>Returns the name that was last proven at an address; null if none was.</summary>
-    public PeerName? NameAt(Address address) => _names.GetValueOrDefault((address.Host, address.Port));
+    public PeerName? NameAt(Address address) => _names.At(address);
 
     /// <summary>Finds out who listens at an address now, for <see cref="NameAt"/>.</summary>
     public async Task ProveAsync(Address address)
@@ -61,13 +64,14 @@ internal sealed class Dialer : IExtension
             wire = await ConnectAsync(address.Host!, address.Port!.Value, timeout.Token).ConfigureAwait(false);
             if (Credentials is null) return wire;
             await wire.SecureAsync(Credentials.Current(), isServer: false, timeout.Token).ConfigureAwait(false);
-
-            // Connections whose addresses are forgotten close, and the next ones are proven again.
-            if (_names.Count >= MaxAddresses) _names.Clear();
-            _names[(address.Host, address.Port)] = wire.Name!;
+            var greeting = await wire.ReadHandshakeAsync(timeout.Token).ConfigureAwait(false);
+            if (!greeting.SequenceEqual(Greeting(address)))
+                throw new AuthenticationException(
+                    $"{wire.Name} answers there, but has another address. Check its RAFT_REMOTE, and RAFT_SEED_NODES here.");
+            _names.Add(address, wire.Name!);
             return wire;
         }
-        catch (Exception e) when (Wire.IsBroken(e) || e is OperationCanceledException or ArgumentException)
+        catch (Exception e) when (Wire.IsBroken(e) || e is OperationCanceledException or ArgumentException or FormatException)
         {
             wire?.Dispose();
             if (e is AuthenticationException)

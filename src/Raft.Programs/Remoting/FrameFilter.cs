@@ -16,10 +16,14 @@ internal sealed partial class FrameFilter(AcceptedMessages accepted, Address? or
     private const int FramePayload = 1, FrameInstruction = 2;
     private const int InstructionCommand = 1, InstructionHandshake = 2, HandshakeOrigin = 1;
     private const int AddressSystem = 1, AddressHost = 2, AddressPort = 3, AddressProtocol = 4;
-    private const int ContainerEnvelope = 2, EnvelopeMessage = 2, EnvelopeSender = 4, EnvelopeSequence = 5, SenderPath = 1;
+    private const int ContainerEnvelope = 2, RefPath = 1;
+    private const int EnvelopeRecipient = 1, EnvelopeMessage = 2, EnvelopeSender = 4, EnvelopeSequence = 5;
     private const int MessageBytes = 1, MessageSerializer = 2, MessageManifest = 3, SelectionMessage = 1;
-    private const ulong Associate = 1;
+    private const ulong Associate = 1, Quarantined = 5;
     private const ulong SelectionSerializer = 6;
+
+    /// <summary>Akka.Remote and the nodes keep the paths of many senders in memory.</summary>
+    private const int MaxPathBytes = 2048;
 
     private readonly byte[] _senders = origin is null ? [] : Encoding.UTF8.GetBytes($"akka.{origin}/");
 
@@ -44,13 +48,16 @@ internal sealed partial class FrameFilter(AcceptedMessages accepted, Address? or
     /// <exception cref="FormatException">The frame is not one of Akka.Remote.</exception>
     public string? Objection(ReadOnlySpan<byte> frame)
     {
+        if (!accepted.MayQuarantine && new ProtoFields(frame).Message(FrameInstruction).Number(InstructionCommand) >= Quarantined)
+            return "a notice of quarantine";
         var envelope = new ProtoFields(frame).Message(FramePayload).Message(ContainerEnvelope);
         if (envelope.IsEmpty) return null;
 
         // Only system messages have a sequence number. For all others each of its bits is set.
         var sequence = envelope.Fixed64(EnvelopeSequence);
         if (sequence.IsEmpty || sequence.ContainsAnyExcept(byte.MaxValue)) return "a system message";
-        var sender = envelope.Message(EnvelopeSender).Bytes(SenderPath);
+        var sender = envelope.Message(EnvelopeSender).Bytes(RefPath);
+        if (sender.Length + envelope.Message(EnvelopeRecipient).Bytes(RefPath).Length > MaxPathBytes) return "a very long path";
         if (!sender.IsEmpty && !sender.StartsWith(_senders)) return "a message in the name of another process";
         var message = envelope.Message(EnvelopeMessage);
         if (message.Number(MessageSerializer) == SelectionSerializer && message.Bytes(MessageManifest).IsEmpty)

@@ -1,4 +1,5 @@
 using System.Security.Authentication;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
 using Akka.Remote.Transport;
@@ -79,7 +80,7 @@ internal sealed class TcpConnection : AssociationHandle
             using var certificate = X509CertificateLoader.LoadCertificate(_wire.Certificate!);
             credentials.Verify(certificate);
         }
-        catch (AuthenticationException e)
+        catch (Exception e) when (e is AuthenticationException or CryptographicException)
         {
             _refusals.OnConnection($"{Peer} was disconnected and must show a new certificate. {e.Message}");
             Close();

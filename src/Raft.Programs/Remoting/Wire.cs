@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -12,6 +13,9 @@ namespace Raft.Programs.Remoting;
 /// <param name="socket">The socket, which is connected; this object closes it.</param>
 internal sealed class Wire(Socket socket) : IDisposable
 {
+    /// <summary>A message of a handshake is little more than an address.</summary>
+    private const int MaxHandshakeBytes = 1024;
+
     /// <summary>The other end of the socket.</summary>
     public IPEndPoint Remote { get; } = (IPEndPoint)socket.RemoteEndPoint!;
 
@@ -61,6 +65,26 @@ internal sealed class Wire(Socket socket) : IDisposable
                     AllowTlsResume = false,
                 },
                 cancellationToken);
+    }
+
+    /// <summary>Sends a frame, before Akka.Remote has the connection.</summary>
+    public ValueTask WriteHandshakeAsync(byte[] message, CancellationToken cancellationToken)
+    {
+        byte[] frame = [.. new byte[FrameReader.HeaderBytes], .. message];
+        BinaryPrimitives.WriteInt32LittleEndian(frame, message.Length);
+        return Stream.WriteAsync(frame, cancellationToken);
+    }
+
+    /// <summary>Reads one frame and nothing behind it, before Akka.Remote has the connection.</summary>
+    /// <exception cref="FormatException">The frame is too long for a handshake.</exception>
+    public async Task<byte[]> ReadHandshakeAsync(CancellationToken cancellationToken)
+    {
+        var header = new byte[FrameReader.HeaderBytes];
+        await Stream.ReadExactlyAsync(header, cancellationToken).ConfigureAwait(false);
+        var length = BinaryPrimitives.ReadUInt32LittleEndian(header);
+        var frame = length <= MaxHandshakeBytes ? new byte[length] : throw new FormatException("The first message is too long.");
+        await Stream.ReadExactlyAsync(frame, cancellationToken).ConfigureAwait(false);
+        return frame;
     }
 
     /// <summary>Closes the connection. What the peer was too slow to take is lost.</summary>

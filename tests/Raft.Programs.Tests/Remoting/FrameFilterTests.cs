@@ -51,6 +51,17 @@ public sealed class FrameFilterTests
         Assert.Equal("a message in the name of another process", _ofNode.Objection(Frame(Append, sender)));
 
     [Fact]
+    public void A_peer_cannot_fill_the_memory_with_paths() =>
+        Assert.Equal("a very long path", _ofNode.Objection(Frame(Append, OwnSender + new string('a', 4096))));
+
+    [Fact]
+    public void A_client_cannot_make_a_process_restart_its_ActorSystem()
+    {
+        Assert.NotNull(new FrameFilter(Accepted(PeerKind.Client), Origin).Objection(Quarantine()));
+        Assert.Null(_ofNode.Objection(Quarantine()));
+    }
+
+    [Fact]
     public void A_second_field_cannot_replace_the_one_that_was_checked() =>
         Assert.Throws<FormatException>(() => _ofNode.Objection(Frame([.. Append, .. Message(22, "")])));
 

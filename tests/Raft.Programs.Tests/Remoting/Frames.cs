@@ -24,6 +24,8 @@ internal static class Frames
         return Field(2, [.. Number(1, 1), .. Field(2, [.. Field(1, address), 0x11, .. BitConverter.GetBytes(7L)])]);
     }
 
+    public static byte[] Quarantine() => Field(2, Number(1, 5));
+
     public static byte[] Message(int serializer, string manifest, byte[]? bytes = null) =>
         [.. Field(1, bytes ?? [1]), .. Number(2, serializer), .. Field(3, manifest)];
 

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
@@ -108,6 +109,24 @@ public sealed class TlsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Who_passes_a_connection_on_to_a_node_does_not_get_its_name()
+    {
+        using var relay = new TcpListener(IPAddress.Loopback, 0);
+        relay.Start();
+        var address = At(_n1).WithPort(((IPEndPoint)relay.LocalEndpoint).Port);
+
+        var proof = Dialer.Of(_n2).ProveAsync(address);
+        using var from = await relay.AcceptTcpClientAsync();
+        using var to = await ConnectAsync();
+        _ = from.GetStream().CopyToAsync(to.GetStream());
+        _ = to.GetStream().CopyToAsync(from.GetStream());
+        await proof.WaitAsync(Patience);
+
+        Assert.Null(Dialer.Of(_n2).NameAt(address));
+        Assert.Equal(1, Refusals.Of(_n2).Connections);
+    }
+
+    [Fact]
     public async Task One_address_cannot_keep_more_handshakes_pending_than_its_limit()
     {
         var silent = new List<TcpClient>();
@@ -158,7 +177,8 @@ public sealed class TlsTests : IAsyncLifetime
             }
 
             new FrameWriter(stream, () => { }).Write(Frames.Handshake("127.0.0.1", At(_n2).Port!.Value));
-            await stream.ReadExactlyAsync(new byte[20], patience.Token);
+            var greeting = FrameReader.HeaderBytes + Dialer.Greeting(At(_n1)).Length;
+            await stream.ReadExactlyAsync(new byte[greeting + 1], patience.Token);
             return true;
         }
         catch (Exception e) when (e is IOException or AuthenticationException)
