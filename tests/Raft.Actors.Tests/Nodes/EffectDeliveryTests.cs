@@ -1,0 +1,30 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.TestKit.Xunit2;
+using Raft.Actors.Configuration;
+using Raft.Actors.Nodes;
+using Raft.Actors.StateMachines;
+using Xunit;
+
+namespace Raft.Actors.Tests.Nodes;
+
+/// <summary>The actor that delivers effects; the test is its node.</summary>
+public sealed class EffectDeliveryTests() : TestKit(ConfigurationFactory.ParseString("""
+    akka.test.single-expect-default = 20s
+    akka.remote.dot-netty.tcp.maximum-frame-size = 1MiB
+    raft { node-id = n1, bootstrap-expect = 1 }
+    """).WithFallback(RaftConfig.Reference))
+{
+    [Fact]
+    public void An_effect_that_is_emitted_while_the_leader_asks_is_asked_for_next()
+    {
+        var settings = new RaftSettings(Sys.Settings.Config);
+        var delivery = ChildActorOf(ActorProps.Create(() => new EffectDelivery(settings, (_, _) => Task.CompletedTask)));
+        ExpectMsg<TakeEffects>();
+
+        delivery.Tell(EffectsEmitted.Instance);
+        delivery.Tell(new DueEffects([], NextIn: null));
+
+        ExpectMsg<TakeEffects>();
+    }
+}
