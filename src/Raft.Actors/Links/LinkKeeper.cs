@@ -106,7 +106,8 @@ internal sealed class LinkKeeper : ReceiveActor, IWithTimers
         _peers.Renewed(peer, Context.System.Scheduler.MonotonicClock);
     }
 
-    private sealed record LookNow
+    /// <summary>Checks all connections.</summary>
+    public sealed record LookNow
     {
         public static readonly LookNow Instance = new();
     }

@@ -69,11 +69,15 @@ internal sealed class SharedLinks : IExtension
         }
     }
 
-    /// <summary>Adds this process's node of a group.</summary>
+    /// <summary>Adds this process's node of a group. With the first, the link keeper has connections to check.</summary>
     /// <param name="group">The group.</param>
     /// <param name="node">The node's supervisor.</param>
     /// <param name="directory">Addresses of the other nodes.</param>
-    public void Add(GroupId group, IActorRef node, NodeDirectory directory) => _nodes[group] = new LocalNode(node, directory);
+    public void Add(GroupId group, IActorRef node, NodeDirectory directory)
+    {
+        _nodes[group] = new LocalNode(node, directory);
+        if (!HasSeveralGroups) _keeper?.Actor.Tell(LinkKeeper.LookNow.Instance, ActorRefs.NoSender);
+    }
 
     /// <summary>Removes this process's node of a group that was dropped. The link keeper goes on.</summary>
     public void Remove(GroupId group)

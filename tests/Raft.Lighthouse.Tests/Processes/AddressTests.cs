@@ -22,10 +22,15 @@ public sealed class AddressTests
     public async Task One_that_is_not_told_its_address_says_which_one_it_takes()
     {
         var (port, other) = (FreePort(), FreePort());
+        var certs = Directory.CreateTempSubdirectory("raft-certs");
         await using var lighthouse = new LighthouseProcess(
-            ("RAFT_SEED_NODES", $"[::1]:{other}"), ("RAFT_REMOTE_BIND", $"[::]:{port}"), ("RAFT_INSECURE", "1"));
+            ("RAFT_SEED_NODES", $"[::1]:{other}"),
+            ("RAFT_REMOTE_BIND", $"[::]:{port}"),
+            ("RAFT_CERTS", certs.FullName),
+            ("RAFT_CERTS_AUTO", "1"));
 
         var lines = await lighthouse.UntilAsync("listens on");
+        certs.Delete(recursive: true);
 
         Assert.Equal(
             [
