@@ -21,7 +21,9 @@ internal sealed class LosingDisk : IDisposable
             var image = Path.Combine(_store.Path, "image");
             using (var file = new FileStream(image, FileMode.CreateNew)) file.SetLength(2L * Megabytes << 20);
             SmallDisk.Run("mkfs.ext4", "-q", "-O", "^has_journal", image);
-            SmallDisk.Run("mount", "-o", "loop", image, _place.Path);
+
+            // Without dioread_lock, some kernels fail the reads of lost blocks, and do not show what the disk has there.
+            SmallDisk.Run("mount", "-o", "loop,dioread_lock", image, _place.Path);
         }
         catch
         {
