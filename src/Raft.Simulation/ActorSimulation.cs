@@ -11,9 +11,18 @@ public sealed class ActorSimulation
     private Func<Random, ActorCall>? _next;
     private Func<ActorStates, string?> _always = _ => null;
     private Func<ActorStates, string?> _atTheEnd = _ => null;
-    private SimulationOptions _options = new() { Faults = FaultOptions.All, Duration = TimeSpan.FromSeconds(20) };
+    private SimulationOptions _options;
 
-    internal ActorSimulation(ActorCatalog catalog) => _catalog = catalog;
+    internal ActorSimulation(ActorCatalog catalog)
+    {
+        _catalog = catalog;
+        _options = new SimulationOptions
+        {
+            Faults = FaultOptions.All,
+            Duration = TimeSpan.FromSeconds(20),
+            Groups = Math.Min(catalog.Groups, SimulationOptions.MaxGroups),
+        };
+    }
 
     /// <summary>Sets the messages that clients send.</summary>
     /// <param name="next">Returns the next one. The random numbers are the only source of randomness.</param>
@@ -23,7 +32,7 @@ public sealed class ActorSimulation
         return this;
     }
 
-    /// <summary>Sets what must hold after each command, on each node.</summary>
+    /// <summary>Sets what must hold after each command, on each node, for the actors in the group of the command.</summary>
     /// <param name="problem">Returns what is wrong, as a clause; null if nothing is.</param>
     public ActorSimulation Always(Func<ActorStates, string?> problem)
     {
@@ -31,7 +40,7 @@ public sealed class ActorSimulation
         return this;
     }
 
-    /// <summary>Sets what must hold at the end, when all messages that actors sent without a delay have arrived.</summary>
+    /// <summary>Sets what must hold for all actors at the end, when all messages without a delay have arrived.</summary>
     /// <param name="problem">Returns what is wrong, as a clause; null if nothing is.</param>
     public ActorSimulation AtTheEnd(Func<ActorStates, string?> problem)
     {
@@ -40,7 +49,8 @@ public sealed class ActorSimulation
     }
 
     /// <summary>
-    /// Changes the options, such as the number of nodes and the faults. Without it: five nodes, 20 s, all faults.
+    /// Changes the options, such as the number of nodes and the faults. Without it: five nodes, 20 s, all faults, and as many
+    /// groups as the actors have, up to <see cref="SimulationOptions.MaxGroups"/>.
     /// </summary>
     /// <param name="change">Returns the changed options. Their workload has no effect.</param>
     public ActorSimulation With(Func<SimulationOptions, SimulationOptions> change)

@@ -24,4 +24,8 @@ public sealed record RunResult(
     long Elections,
     long Operations,
     IReadOnlyDictionary<FaultKind, long> Faults,
-    IReadOnlyDictionary<string, long> Checks);
+    IReadOnlyDictionary<string, long> Checks)
+{
+    /// <summary>The number of the group that violated the property; 0 if there is none.</summary>
+    internal int FailedGroup { get; init; }
+}

@@ -18,13 +18,12 @@ public static class Simulate
     /// Assert.Empty(failures);
     /// </code>
     /// </example>
-    /// <param name="configure">Adds the actors, as in <c>WithReplicatedActors</c>. All of them are in one group.</param>
+    /// <param name="configure">Adds the actors, as in <c>WithReplicatedActors</c>.</param>
     /// <exception cref="Raft.ReplicatedActors.ActorDefinitionException">An actor or an option is wrong.</exception>
     public static ActorSimulation Actors(Action<ReplicatedActorsOptions> configure)
     {
         var options = new ReplicatedActorsOptions();
         configure(options);
-        options.Groups = 1;
         return new ActorSimulation(options.ToCatalog());
     }
 }

@@ -12,6 +12,15 @@ public sealed record SimulationOptions
     /// <summary>The maximum number of nodes in a cluster.</summary>
     public const int MaxNodes = SimulatedWorld.MaxNodes;
 
+    /// <summary>The maximum number of groups in a run.</summary>
+    public const int MaxGroups = 32;
+
+    /// <summary>
+    /// The number of Raft groups, from 1 to <see cref="MaxGroups"/>. Each process has a node of every group. They share its
+    /// crashes, clock, disk, links and limits. Each group has its own workload, and each client uses all groups.
+    /// </summary>
+    public int Groups { get; init; } = 1;
+
     /// <summary>The number of nodes in the cluster, from 1 to <see cref="MaxNodes"/>.</summary>
     public int Nodes { get; init; } = 5;
 
@@ -62,6 +71,7 @@ public sealed record SimulationOptions
     internal SimulationOptions Checked() =>
         Nodes is < 1 or > MaxNodes
             ? throw new ArgumentException($"A cluster of {Nodes} nodes can't be simulated. Use 1 to {MaxNodes}.")
+        : Groups is < 1 or > MaxGroups ? throw new ArgumentException($"{Groups} groups can't be simulated. Use 1 to {MaxGroups}.")
         : BootstrapExpect < 0 || BootstrapExpect > Nodes || (BootstrapExpect > 0 && BootstrapExpect <= Nodes / 2)
             ? throw new ArgumentException(
                 $"{BootstrapExpect} of {Nodes} nodes can't bootstrap a cluster. Use more than half of them, or 0 for fixed "

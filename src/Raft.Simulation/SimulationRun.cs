@@ -12,17 +12,8 @@ namespace Raft.Simulation;
 /// </summary>
 internal sealed class SimulationRun
 {
-    /// <summary>The time after the last fault within which the cluster must elect, commit, converge and serve.</summary>
-    private static readonly TimeSpan RecoveryBound = TimeSpan.FromSeconds(60);
-
     /// <summary>The share of clusters with fixed members that are bootstrapped in the run.</summary>
     private const double BlankStart = 0.125;
-
-    /// <summary>The number of requests per client that must be done in that time.</summary>
-    private const int RequestsInPeace = 3;
-
-    /// <summary>The number of client requests in that time, in addition to the plan's.</summary>
-    private const int MaxRecoveryOperations = 500;
 
     /// <summary>The longest time until a node without a cluster learns another's address.</summary>
     private static readonly TimeSpan LatestDiscovery = TimeSpan.FromSeconds(8);
@@ -45,20 +36,22 @@ internal sealed class SimulationRun
         return toTrace(title, command);
     }
 
-    private RunResult Run(out Func<string, string, Trace> toTrace)
+    private SimulatedWorld NewWorld()
     {
         var options = _plan.Options;
         var draws = new SeededRandom(_plan.ScheduleSeed, "world");
         var limits = options.DrawLimits ? SimulatedSettings.Draw(draws, options.Settings) : "";
         var startsBlank = options.BootstrapExpect == 0 && draws.Chance(BlankStart);
         var fastest = TimeSpan.FromMicroseconds(100 + draws.Next(2000));
-        using var world = new SimulatedWorld(_plan.ScheduleSeed, new WorldOptions(
-            SimulatedSettings.Of(
-                options.Nodes,
-                $"{limits}\n{options.Settings}{BootstrapSetting(options)}{JoinSettings(options)}",
-                RunPlan.OutsidersOf(options)),
+        if (options is { DrawLimits: true, Groups: > 1 }) limits += $"\n{SimulatedSettings.DrawForProcess(draws)}";
+        var hocon = $"{limits}\n{options.Settings}{BootstrapSetting(options)}{JoinSettings(options)}";
+        var groups = options.Groups == 1
+            ? [hocon]
+            : Enumerable.Range(1, options.Groups).Select(g => $"{hocon}\nraft.group = g{g}");
+        return new SimulatedWorld(_plan.ScheduleSeed, new WorldOptions(
+            [.. groups.Select(group => SimulatedSettings.Of(options.Nodes, group, RunPlan.OutsidersOf(options)))],
             options.Clients,
-            options.Workload(),
+            options.Workload,
             options.ThinkTime,
             _plan.MaxOperations,
             new Latency(fastest, fastest * 4),
@@ -68,12 +61,18 @@ internal sealed class SimulationRun
             IsWithoutFaults: _plan.Faults.Count == 0,
             MembersChange: _plan.Faults.Any(f => f.Kind == FaultKind.MemberChange),
             HasTwin: _plan.Faults.Any(f => f.Kind == FaultKind.ClonedNode)));
+    }
+
+    private RunResult Run(out Func<string, string, Trace> toTrace)
+    {
+        using var world = NewWorld();
+        SimulatedGroup? Failed() => world.Groups.FirstOrDefault(group => group.Observer.Violation is not null);
         Violation? violation = null;
         try
         {
             Trouble(world);
-            Recover(world);
-            world.Observer.End();
+            new Recovery(world).Run();
+            foreach (var group in world.Groups) group.Observer.End();
         }
         catch (ViolationException e)
         {
@@ -83,15 +82,17 @@ internal sealed class SimulationRun
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            violation = world.Observer.Violation ?? new Violation(
+            violation = Failed()?.Observer.Violation ?? new Violation(
                 "no uncaught exception",
                 "design: no exception leaves the simulation",
                 "the simulation ends a run without an exception",
                 $"{e.GetType().Name}: {e.Message}");
         }
 
-        toTrace = (title, command) => _recorder!.ToTrace(title, command, world, violation);
-        return Result(world, violation);
+        if (violation is not null && world.Groups.Count > 1 && Failed() is { } failed)
+            violation = violation with { Fact = $"in group {failed.Settings.Group}, {violation.Fact}" };
+        toTrace = (title, command) => _recorder!.ToTrace(title, command, world.Groups[_recorder.Group], violation);
+        return Result(world, violation, Failed());
     }
 
     /// <summary>
@@ -107,96 +108,39 @@ internal sealed class SimulationRun
 
     private void Trouble(SimulatedWorld world)
     {
-        foreach (var node in world.Nodes) node.Start("start");
-        foreach (var client in world.Clients)
-        {
-            client.Start();
-            client.Work();
-        }
-
-        world.Effects?.Start();
+        foreach (var host in world.Hosts) host.Start("start");
+        foreach (var client in world.Groups.SelectMany(group => group.Clients)) client.Start();
+        foreach (var caller in world.Callers) caller.Work();
+        foreach (var group in world.Groups) group.Effects?.Start();
         new FaultInjector(world).Arm(_plan.Faults);
-        new LeaderWork(world).Begin();
+        foreach (var group in world.Groups) new LeaderWork(group).Begin();
         world.RunUntil(_plan.Options.Duration);
     }
 
-    /// <summary>All faults have ended. Every client must get an answer, and all nodes must converge.</summary>
-    private static void Recover(SimulatedWorld world)
+    private RunResult Result(SimulatedWorld world, Violation? violation, SimulatedGroup? failed)
     {
-        world.RunUntil(world.Loop.Now + TimeSpan.FromMilliseconds(1));
-        foreach (var node in world.Nodes) node.Start("restart after the last fault");
-        var bound = world.Loop.Now + RecoveryBound;
-        if (!world.RunUntil(bound, () => world.Members.Count == world.Observer.Cluster.CommittedMembers.All.Count))
-            throw Unrecovered(world, "the cluster is not bootstrapped, or a member that was added does not know it");
-        var done = world.Clients.Select(c => c.Done).ToArray();
-        var peace = world.Loop.Steps;
-        world.AllowOperations(MaxRecoveryOperations);
-        foreach (var client in world.Clients.Where(c => !c.IsWaiting)) client.Work();
-
-        if (!world.RunUntil(bound, () => world.Clients.All(c => c.Done >= done[c.Index] + RequestsInPeace)))
-            throw Unrecovered(world, "clients still wait for an answer");
-        if (!world.RunUntil(bound, () => world.Observer.Served.IsEveryKindServedSince(peace)))
-            throw Unrecovered(world, "commands or queries are not answered");
-        world.IsLoaded = false;
-        if (!world.RunUntil(bound, () => world.Effects?.AreDelivered != false))
-            throw Unrecovered(world, "effects are not delivered");
-        if (!world.RunUntil(bound, () => world.Clients.All(c => !c.IsWaiting) && HasConverged(world)))
-            throw Unrecovered(world, "the nodes have not converged");
-    }
-
-    private static bool HasConverged(SimulatedWorld world)
-    {
-        if (world.Observer.Cluster.CommittedMembers.IsChanging) return false;
-        var members = world.Members;
-        var first = members[0].View.State;
-        if (first.Leader is not { } leader) return false;
-        var leaders = 0;
-        foreach (var node in members)
-        {
-            var state = node.View.State;
-            if (state.Role == Actors.Protocol.RaftRole.Leader) leaders++;
-            if (!state.IsRunning || state.Term != first.Term || state.Leader != leader || state.LastIndex != first.LastIndex
-                || state.CommitIndex != state.LastIndex || state.LastApplied != state.LastIndex
-                || state.DurableIndex != state.LastIndex)
-                return false;
-        }
-
-        return leaders == 1;
-    }
-
-    private static ViolationException Unrecovered(SimulatedWorld world, string what)
-    {
-        var states = string.Join(", ", world.Nodes.Select(n => n.View.State is var s
-            ? $"{n.Name} {(s.IsRunning ? s.Role.ToString().ToLowerInvariant() : "down")} of term {s.Term} with log to "
-                + $"{s.LastIndex}, committed {s.CommitIndex}"
-            : ""));
-        return new ViolationException(new Violation(
-            "recovery",
-            "liveness: Raft §5.4.3, dissertation §3.9",
-            $"the last fault ended {RecoveryBound.TotalSeconds:0} s ago",
-            $"{what}: {states}"));
-    }
-
-    private RunResult Result(SimulatedWorld world, Violation? violation)
-    {
-        var observer = world.Observer;
+        RunObserver[] observers = [.. world.Groups.Select(group => group.Observer)];
+        var checks = observers.SelectMany(o => o.Checks).AggregateBy(c => c.Name, 0L, (sum, check) => sum + check.Examined);
         return new RunResult(
             _plan.Seed,
             violation,
             world.Loop.Hash,
             world.Loop.Steps,
             world.Loop.Now,
-            observer.Committed.Value,
-            observer.Elections,
-            observer.History.Count,
-            new Dictionary<FaultKind, long>(observer.Faults),
-            new Dictionary<string, long>(observer.Checks.Select(c => KeyValuePair.Create(c.Name, c.Examined)))
+            observers.Sum(o => o.Committed.Value),
+            observers.Sum(o => o.Elections),
+            observers.Sum(o => o.History.Count),
+            new Dictionary<FaultKind, long>(observers[0].Faults),
+            new Dictionary<string, long>(checks)
             {
-                [WorkloadInvariant.Name] = observer.Invariant.Examined,
-                [StateReplay.Name] = observer.Replay.Examined,
-                [world.Workload.Criterion] = observer.Judged,
-                ["recovery"] = violation is null ? 1 : 0,
-            });
+                [WorkloadInvariant.Name] = observers.Sum(o => o.Invariant.Examined),
+                [StateReplay.Name] = observers.Sum(o => o.Replay.Examined),
+                [world.Groups[0].Workload.Criterion] = observers.Sum(o => o.Judged),
+                [Recovery.Name] = violation is null ? 1 : 0,
+            })
+        {
+            FailedGroup = failed?.Number ?? 0,
+        };
     }
 }
 

@@ -32,7 +32,7 @@ public sealed class Simulator(SimulationOptions options)
         var original = new SimulationRun(plan).Run();
         if (original.Violation is null) throw new ArgumentException($"Seed {seed} violates no property.", nameof(seed));
         var (smallest, shrunken) = Shrinker.Shrink(plan, original, cancellationToken);
-        var trace = new SimulationRun(smallest, new TraceRecorder())
+        var trace = new SimulationRun(smallest, new TraceRecorder(shrunken.FailedGroup))
             .RunTraced($"Seed {seed}: {original.Violation.Check} violated", command);
         return new Investigation(
             original,

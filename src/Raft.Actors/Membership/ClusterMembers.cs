@@ -106,6 +106,9 @@ internal sealed class ClusterMembers(
     /// <summary>The journal lacks acknowledged data: the node is a new incarnation that waits for readmission.</summary>
     public void SeekReadmission(Incarnation self) => (Self, AwaitsReadmission, _isReadmissionNoted) = (self, true, false);
 
+    /// <summary>Whether the node waits for readmission after all events so far, also those that are not on disk yet.</summary>
+    public bool AwaitsReadmissionInJournal => AwaitsReadmission && !_isReadmissionNoted;
+
     /// <summary>Restores from a snapshot in the journal whether the node waits for readmission.</summary>
     public void Restore(bool awaitsReadmission) => AwaitsReadmission = awaitsReadmission;
 

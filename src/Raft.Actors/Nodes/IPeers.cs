@@ -66,9 +66,12 @@ internal sealed class RemotePeers(ExtendedActorSystem system, GroupId group, Nod
 
     public IActorRef Heartbeats(NodeId node) => Find(node).Heartbeats;
 
-    public TimeSpan UntilHeartbeat(TimeSpan interval)
+    public TimeSpan UntilHeartbeat(TimeSpan interval) => UntilMultiple(interval, system.Scheduler.MonotonicClock);
+
+    /// <summary>The time until a clock shows the next multiple of an interval.</summary>
+    public static TimeSpan UntilMultiple(TimeSpan interval, TimeSpan now)
     {
-        var left = interval.Ticks - (system.Scheduler.MonotonicClock.Ticks % interval.Ticks);
+        var left = interval.Ticks - (now.Ticks % interval.Ticks);
 
         // A timer may ring a little early, and the next one must not follow at once.
         return TimeSpan.FromTicks(left < interval.Ticks / 4 ? left + interval.Ticks : left);

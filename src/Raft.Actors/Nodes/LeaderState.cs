@@ -160,9 +160,11 @@ internal sealed partial class LeaderState
     /// <returns>False if a limit is reached; the caller must refuse the proposal.</returns>
     public bool TryEnqueue(Proposal proposal, IActorRef client)
     {
+        // A group has room for one command in any case; otherwise a few stalled groups would stop all others of the process.
+        var maxOfProcess = _unapplied == 0 ? long.MaxValue : _settings.MaxPendingBytesOfProcess;
         if (_unapplied >= _settings.MaxPendingProposals
             || _inheritedBytes + _unappliedBytes + proposal.Command.Length > _settings.MaxPendingBytes
-            || !PendingOfProcess.TryAdd(proposal.Command.Length, _settings.MaxPendingBytesOfProcess))
+            || !PendingOfProcess.TryAdd(proposal.Command.Length, maxOfProcess))
             return false;
 
         _unapplied++;

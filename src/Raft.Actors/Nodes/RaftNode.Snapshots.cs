@@ -109,7 +109,7 @@ internal sealed partial class RaftNode
             Kept = kept,
             Hash = snapshot.Parts.Hash,
             Incarnations = _members.History.Start.Incarnations,
-            AwaitsReadmission = _members.AwaitsReadmission,
+            AwaitsReadmission = _members.AwaitsReadmissionInJournal,
         });
         _journal.WhenDurable(() => OnSnapshotSaved(snapshot, replacedTo, began));
     }

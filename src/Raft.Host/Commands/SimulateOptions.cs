@@ -12,6 +12,9 @@ internal sealed class SimulateOptions
     private readonly Option<string> _nodes =
         Text("--nodes", "N", "5", $"Number of nodes in each cluster. From 1 to {SimulationOptions.MaxNodes}.");
 
+    private readonly Option<string> _groups =
+        Text("--groups", "N", "1", $"Number of Raft groups that share the processes. From 1 to {SimulationOptions.MaxGroups}.");
+
     private readonly Option<string> _bootstrap = Text(
         "--bootstrap", "N", "0", "Number of nodes that bootstrap the cluster, more than half of all nodes; 0 for a fixed "
         + "member list.");
@@ -47,7 +50,8 @@ internal sealed class SimulateOptions
     /// <summary>Adds all options to a command, in the order of its help text.</summary>
     public void AddTo(Command command)
     {
-        Option[] options = [_seeds, _nodes, _bootstrap, _duration, _faults, _clients, _workload, _folder, _parallel, Json, Stop];
+        Option[] options =
+            [_seeds, _nodes, _groups, _bootstrap, _duration, _faults, _clients, _workload, _folder, _parallel, Json, Stop];
         foreach (var option in options) command.Add(option);
     }
 
@@ -58,6 +62,7 @@ internal sealed class SimulateOptions
     public SimulatePlan Plan(ParseResult parsed, SimulationOptions standard) => SimulatePlan.Read(
         parsed.GetRequiredValue(_seeds),
         parsed.GetRequiredValue(_nodes),
+        parsed.GetRequiredValue(_groups),
         parsed.GetRequiredValue(_bootstrap),
         parsed.GetRequiredValue(_duration),
         parsed.GetRequiredValue(_faults),

@@ -33,6 +33,7 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
     public static SimulatePlan Read(
         string seeds,
         string nodes,
+        string groups,
         string bootstrap,
         string duration,
         string faults,
@@ -46,6 +47,7 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
         var options = standard with
         {
             Nodes = Named("--nodes", () => Number(nodes, 1, SimulationOptions.MaxNodes)),
+            Groups = Named("--groups", () => Number(groups, 1, SimulationOptions.MaxGroups)),
             BootstrapExpect = Named("--bootstrap", () => Number(bootstrap, 0, SimulationOptions.MaxNodes)),
             Duration = Named("--duration", () => Duration(duration)),
             Faults = Named("--faults", () => FaultOptions.Parse(faults)),
@@ -61,7 +63,8 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
             parallelism,
             folder is null ? Path.GetFullPath(DefaultFolder) : Named("--out", () => Writable(folder)),
             $"--nodes {options.Nodes}{Bootstrap(options)} --duration {Bare(duration)} --faults {Bare(faults)} "
-            + $"--clients {options.Clients}{(workload == KeyValue ? "" : $" --workload {workload}")}");
+            + $"--clients {options.Clients}{(workload == KeyValue ? "" : $" --workload {workload}")}"
+            + (options.Groups == 1 ? "" : $" --groups {options.Groups}"));
     }
 
     /// <summary>Returns the command that repeats a seed.</summary>

@@ -10,19 +10,19 @@ internal abstract class ClientMachine : Machine
 {
     private readonly Endpoint _endpoint;
 
-    /// <param name="world">The run.</param>
+    /// <param name="group">The group.</param>
     /// <param name="name">The machine's name.</param>
     /// <param name="number">Its number among all machines.</param>
     /// <param name="firstContact">The node that the client contacts first; each client starts with a different one.</param>
-    protected ClientMachine(SimulatedWorld world, string name, int number, int firstContact)
-        : base(name, number)
+    protected ClientMachine(SimulatedGroup group, string name, int number, int firstContact)
+        : base(name, number, group.Number)
     {
-        World = world;
+        Group = group;
         FirstContact = firstContact;
-        _endpoint = world.Network.Add(this, "client", () => Process!.Root);
+        _endpoint = group.Network.Add(this, $"client-{group.Settings.Group}", () => Process!.Root);
     }
 
-    protected SimulatedWorld World { get; }
+    protected SimulatedGroup Group { get; }
 
     private int FirstContact { get; }
 
@@ -33,15 +33,15 @@ internal abstract class ClientMachine : Machine
 
     public void Start()
     {
-        var process = new NetworkedProcess(World.NewProcessName(Name, out var number), number, this, World.Network);
+        var process = new NetworkedProcess(Group.World.NewProcessName(Name, out var number), number, [this], Group.Network);
         Process = process;
-        World.Loop.Add(process);
+        Group.Loop.Add(process);
         Func<string, IActorRef> resolve = path =>
-            World.Network.Find(path) is { } endpoint ? process.RefTo(endpoint) : ActorRefs.Nobody;
-        var settings = World.Settings.Client;
+            Group.Network.Find(path) is { } endpoint ? process.RefTo(endpoint) : ActorRefs.Nobody;
+        var settings = Group.Settings.Client;
         (SimulatedNode Node, IActorRef Ref)[] nodes =
         [
-            .. World.Nodes.Skip(FirstContact % World.Nodes.Count).Concat(World.Nodes.Take(FirstContact % World.Nodes.Count))
+            .. Group.Nodes.Skip(FirstContact % Group.Nodes.Count).Concat(Group.Nodes.Take(FirstContact % Group.Nodes.Count))
                 .Select(node => (node, process.RefTo(node.SupervisorEndpoint))),
         ];
 
@@ -49,16 +49,16 @@ internal abstract class ClientMachine : Machine
         (ClusterConfiguration? Members, IReadOnlyList<IActorRef> Refs) known = (null, []);
         IReadOnlyList<IActorRef> Contacts()
         {
-            var members = World.Observer.Cluster.CommittedMembers;
+            var members = Group.Observer.Cluster.CommittedMembers;
             if (!ReferenceEquals(members, known.Members))
-                known = (members, [.. nodes.Where(contact => World.IsContact(contact.Node)).Select(contact => contact.Ref)]);
+                known = (members, [.. nodes.Where(contact => Group.IsContact(contact.Node)).Select(contact => contact.Ref)]);
             return known.Refs;
         }
 
         // Props compiles the expression of an argument at run time, unless it is a variable.
         Func<IReadOnlyList<IActorRef>> contacts = Contacts;
         var cluster = new OwnCluster();
-        process.Root = World.System.ActorOf(
+        process.Root = Group.System.ActorOf(
             Props.Create(() => new RaftClientActor(contacts, resolve, settings, ContactKind.Named, cluster)), process.Name);
     }
 }

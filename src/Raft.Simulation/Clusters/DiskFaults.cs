@@ -9,6 +9,17 @@ internal sealed class DiskFaults(SimulatedWorld world)
     /// <returns>An action that ends the fault.</returns>
     public Action Begin(Fault fault, SimulatedNode node)
     {
+        SimulatedNode[] ofHost = [.. node.Host.Nodes.Cast<SimulatedNode>()];
+        return fault.Kind switch
+        {
+            FaultKind.DamagedJournal => Damage(fault, node),
+            FaultKind.BlankDisk or FaultKind.TruncatedJournal => Lose(fault, ofHost),
+            _ => ofHost.Select(each => Trouble(fault, each)).Aggregate((ends, end) => ends + end),
+        };
+    }
+
+    private Action Trouble(Fault fault, SimulatedNode node)
+    {
         var trouble = node.Disk.Trouble;
         switch (fault.Kind)
         {
@@ -29,13 +40,9 @@ internal sealed class DiskFaults(SimulatedWorld world)
                 trouble.FalseFailures += fault.Strength;
                 return () => trouble.FalseFailures -= fault.Strength;
             case FaultKind.FullDisk: return Fill(fault, node);
-            case FaultKind.UnreadableJournal:
+            default:
                 trouble.UnreadableFaults++;
                 return () => trouble.UnreadableFaults--;
-            case FaultKind.BlankDisk or FaultKind.TruncatedJournal:
-                return Lose(fault, node);
-            default:
-                return Damage(fault, node);
         }
     }
 
@@ -57,16 +64,26 @@ internal sealed class DiskFaults(SimulatedWorld world)
     /// Fewer than a majority of nodes may lose data. The others remember all promises; with fewer nodes nothing could be
     /// required.
     /// </summary>
-    private Action Lose(Fault fault, SimulatedNode node)
+    private static bool MayLoseData(SimulatedNode node)
     {
-        var isBootstrapped = world.Nodes.Count(other => other.View.Disk.Cluster is not null) >= world.Observer.Cluster.VoterCount;
-        if (node.IsDamaged || !isBootstrapped || node.View.Disk.Cluster is null || !new MemberChanges(world).MayLoseData(node))
-            return () => { };
+        var group = node.Group;
+        var isBootstrapped = group.Nodes.Count(other => other.View.Disk.Cluster is not null) >= group.Observer.Cluster.VoterCount;
+        return !node.IsDamaged && isBootstrapped && node.View.Disk.Cluster is not null
+            && new MemberChanges(group).MayLoseData(node);
+    }
 
-        node.Crash("crash; its disk loses data");
-        if (fault.Kind == FaultKind.BlankDisk) node.LoseDisk(isNoticed: fault.Strength < 0.5);
-        else node.TruncateJournal(fault.Strength);
-        return () => node.Start("restart with the remaining data");
+    private static Action Lose(Fault fault, SimulatedNode[] nodes)
+    {
+        if (!nodes.All(MayLoseData)) return () => { };
+        var host = nodes[0].Host;
+        host.Crash("crash; its disk loses data");
+        foreach (var node in nodes)
+        {
+            if (fault.Kind == FaultKind.BlankDisk) node.LoseDisk(isNoticed: fault.Strength < 0.5);
+            else node.TruncateJournal(fault.Strength);
+        }
+
+        return () => host.Start("restart with the remaining data");
     }
 
     /// <summary>
@@ -75,17 +92,17 @@ internal sealed class DiskFaults(SimulatedWorld world)
     private static Action Damage(Fault fault, SimulatedNode node)
     {
         if (node.IsDamaged || node.Disk.Rows == 0) return () => { };
-        node.Crash("crash; a bit flips in its journal");
+        node.Host.Crash("crash; a bit flips in its journal");
         var row = (int)(fault.Strength * node.Disk.Rows);
         node.Disk.FlipBit(row);
         node.IsDamaged = true;
-        node.Start("restart with a damaged journal");
+        node.Host.Start("restart with a damaged journal");
         return () =>
         {
-            node.Crash("stopped, to restore its journal");
+            node.Host.Crash("stopped, to restore its journal");
             node.Disk.FlipBit(row);
             node.IsDamaged = false;
-            node.Start("restart with its restored journal");
+            node.Host.Start("restart with its restored journal");
         };
     }
 }

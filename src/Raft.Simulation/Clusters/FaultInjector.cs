@@ -1,10 +1,14 @@
 using Akka.Actor;
 using Raft.Actors.Protocol;
+using Raft.Simulation.Engine;
 using Raft.Simulation.Faults;
 
 namespace Raft.Simulation.Clusters;
 
-/// <summary>Injects each fault at its start and ends it at its end.</summary>
+/// <summary>
+/// Injects each fault at its start and ends it at its end. Faults of a process, a clock, a disk or a link hit all groups; the
+/// others hit one.
+/// </summary>
 internal sealed class FaultInjector(SimulatedWorld world)
 {
     private static readonly TimeSpan LatestCrash = TimeSpan.FromMilliseconds(200);
@@ -14,8 +18,8 @@ internal sealed class FaultInjector(SimulatedWorld world)
     private const double Strangers = 0.3;
 
     private readonly DiskFaults _disks = new(world);
-    private readonly NetworkFaults _network = new(world);
-    private readonly MemberChanges _members = new(world);
+    private readonly NetworkFaults _network = new(world.Groups[0]);
+    private readonly SeededRandom _groups = world.Random("groups of faults");
 
     public void Arm(IReadOnlyList<Fault> faults)
     {
@@ -24,28 +28,28 @@ internal sealed class FaultInjector(SimulatedWorld world)
 
     private void Begin(Fault fault)
     {
-        world.Observer.OnFault(fault);
+        foreach (var each in world.Groups) each.Observer.OnFault(fault);
+        var group = world.Groups[_groups.Next(world.Groups.Count)];
+        SimulatedNode Victim() => group.Nodes[fault.Nodes[0]];
         var end = fault.Kind switch
         {
             FaultKind.Crash => Crash(fault),
             FaultKind.CrashAll => CrashAll(),
-            FaultKind.Pause => Pause(Victim(fault)),
-            FaultKind.SlowStateMachine => Slow(Victim(fault), TimeSpan.FromMilliseconds(fault.Strength)),
-            FaultKind.ClockDrift => Drift(Victim(fault), fault.Strength),
-            FaultKind.ClockJump => Jump(Victim(fault), TimeSpan.FromMilliseconds(fault.Strength)),
-            FaultKind.LeadershipTransfer => Transfer(fault),
-            FaultKind.MemberChange => _members.Begin(fault),
-            FaultKind.ClonedNode => Clone(Victim(fault), isBlank: fault.Strength < Strangers),
+            FaultKind.Pause => Pause(Victim()),
+            FaultKind.SlowStateMachine => Slow(Victim(), TimeSpan.FromMilliseconds(fault.Strength)),
+            FaultKind.ClockDrift => Drift(Victim(), fault.Strength),
+            FaultKind.ClockJump => Jump(Victim(), TimeSpan.FromMilliseconds(fault.Strength)),
+            FaultKind.LeadershipTransfer => Transfer(fault, group),
+            FaultKind.MemberChange => new MemberChanges(group).Begin(fault),
+            FaultKind.ClonedNode => Clone(Victim(), isBlank: fault.Strength < Strangers),
             FaultKind.SlowDisk or FaultKind.StalledDisk or FaultKind.FailingWrites or FaultKind.RejectedWrites
                 or FaultKind.FalseFailures or FaultKind.FullDisk or FaultKind.UnreadableJournal or FaultKind.DamagedJournal
                 or FaultKind.BlankDisk or FaultKind.TruncatedJournal
-                => _disks.Begin(fault, Victim(fault)),
+                => _disks.Begin(fault, Victim()),
             _ => _network.Begin(fault),
         };
         world.Loop.Schedule(fault.Duration, end);
     }
-
-    private SimulatedNode Victim(Fault fault) => world.Nodes[fault.Nodes[0]];
 
     /// <summary>
     /// Crashes the node after it has handled this many messages: anywhere between receiving and answering, or writing and
@@ -53,11 +57,11 @@ internal sealed class FaultInjector(SimulatedWorld world)
     /// </summary>
     private Action Crash(Fault fault)
     {
-        var node = Victim(fault);
-        var process = node.Process;
+        var host = world.Hosts[fault.Nodes[0]];
+        var process = host.Process;
         void Die()
         {
-            if (process is { IsDead: false }) node.Crash("crash");
+            if (process is { IsDead: false }) host.Crash("crash");
         }
 
         process?.DieAfter((int)fault.Strength, Die);
@@ -65,16 +69,16 @@ internal sealed class FaultInjector(SimulatedWorld world)
         return () =>
         {
             Die();
-            node.Start("restart");
+            host.Start("restart");
         };
     }
 
     private Action CrashAll()
     {
-        foreach (var node in world.Nodes) node.Crash("crash of all nodes");
+        foreach (var host in world.Hosts) host.Crash("crash of all nodes");
         return () =>
         {
-            foreach (var node in world.Nodes) node.Start("restart of all nodes");
+            foreach (var host in world.Hosts) host.Start("restart of all nodes");
         };
     }
 
@@ -91,33 +95,27 @@ internal sealed class FaultInjector(SimulatedWorld world)
         return () => node.StateMachineSlowness -= slowness;
     }
 
-    private Action Drift(SimulatedNode node, double rate)
+    private static Action Drift(SimulatedNode node, double rate)
     {
-        SetRate(node, rate);
-        return () => SetRate(node, 1);
-    }
-
-    private void SetRate(SimulatedNode node, double rate)
-    {
-        node.View.ClockRate = rate;
-        node.Process?.SetClockRate(rate, world.Loop.Now);
+        node.Host.ClockRate = rate;
+        return () => node.Host.ClockRate = 1;
     }
 
     /// <summary>
     /// Asks the first node to transfer the leadership to the second or, if there is none, to the node that the leader chooses.
     /// </summary>
-    private Action Transfer(Fault fault)
+    private static Action Transfer(Fault fault, SimulatedGroup group)
     {
-        NodeId? target = fault.Nodes.Count > 1 ? world.Nodes[fault.Nodes[1]].View.Id : null;
-        Victim(fault).Process?.Root.Tell(new TransferLeadership(target), ActorRefs.NoSender);
+        NodeId? target = fault.Nodes.Count > 1 ? group.Nodes[fault.Nodes[1]].View.Id : null;
+        group.Nodes[fault.Nodes[0]].Supervisor?.Tell(new TransferLeadership(target), ActorRefs.NoSender);
         return () => { };
     }
 
     /// <summary>Clones a member's machine, and starts the clone as soon as the cluster has left it behind.</summary>
     private Action Clone(SimulatedNode member, bool isBlank)
     {
-        if (world.Twin is not { IsFree: true } twin || member.IsDamaged || member.View.Disk.Cluster is null
-            || !_members.MayLoseData(member))
+        if (member.Group.Twin is not { IsFree: true } twin || member.IsDamaged || member.View.Disk.Cluster is null
+            || !new MemberChanges(member.Group).MayLoseData(member))
             return () => { };
 
         twin.Clone(member, isBlank);

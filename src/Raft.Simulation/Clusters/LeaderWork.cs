@@ -5,8 +5,8 @@ using Raft.Simulation.Engine;
 namespace Raft.Simulation.Clusters;
 
 /// <summary>Each process asks its node for the leadership again and again, as work that only the leader may do.</summary>
-/// <param name="world">The run.</param>
-internal sealed class LeaderWork(SimulatedWorld world)
+/// <param name="group">The group.</param>
+internal sealed class LeaderWork(SimulatedGroup group)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(150);
 
@@ -15,31 +15,31 @@ internal sealed class LeaderWork(SimulatedWorld world)
 
     public void Begin()
     {
-        if (world.Settings is { IsPreVoteOn: true, IsCheckQuorumOn: true, MaxClockDrift: >= Drift }) Ask();
+        if (group.Settings is { IsPreVoteOn: true, IsCheckQuorumOn: true, MaxClockDrift: >= Drift }) Ask();
     }
 
     private void Ask()
     {
-        foreach (var node in world.Nodes)
+        foreach (var node in group.Nodes)
         {
             if (node.Process is { IsPaused: false } process)
-                process.Root.Tell(LeaseLeadership.Instance, new Worker(world, node, process));
+                node.Supervisor!.Tell(LeaseLeadership.Instance, new Worker(group, node, process));
         }
 
-        world.Loop.Schedule(Interval, Ask);
+        group.Loop.Schedule(Interval, Ask);
     }
 
-    private sealed class Worker(SimulatedWorld world, SimulatedNode node, SimulatedProcess process) : MinimalActorRef
+    private sealed class Worker(SimulatedGroup group, SimulatedNode node, SimulatedProcess process) : MinimalActorRef
     {
         public override ActorPath Path { get; } = new RootActorPath(Address.AllSystems) / "worker";
 
-        public override IActorRefProvider Provider => world.System.Provider;
+        public override IActorRefProvider Provider => group.System.Provider;
 
         protected override void TellInternal(object message, IActorRef sender)
         {
             if (message is not LeadershipLease lease || lease == LeadershipLease.None) return;
-            world.Observer.OnLeadershipLeased(
-                node.View, lease, () => !process.IsDead && process.Clock(world.Loop.Now) < lease.Until);
+            group.Observer.OnLeadershipLeased(
+                node.View, lease, () => !process.IsDead && process.Clock(group.Loop.Now) < lease.Until);
         }
     }
 }

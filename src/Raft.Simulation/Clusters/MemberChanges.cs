@@ -8,18 +8,18 @@ namespace Raft.Simulation.Clusters;
 /// Requests changes of the members, as an operator who looks at them first. Some requests are wrong or come too early, and the
 /// leader refuses them.
 /// </summary>
-internal sealed class MemberChanges(SimulatedWorld world)
+internal sealed class MemberChanges(SimulatedGroup group)
 {
     /// <summary>Sends the request to a node that may not lead and does not answer an operator who is gone.</summary>
     /// <returns>An action that ends the fault.</returns>
     public Action Begin(Fault fault)
     {
-        var (asked, node, other) = (world.Nodes[fault.Nodes[0]], world.Nodes[fault.Nodes[1]], world.Nodes[fault.Nodes[2]]);
+        var (asked, node, other) = (group.Nodes[fault.Nodes[0]], group.Nodes[fault.Nodes[1]], group.Nodes[fault.Nodes[2]]);
         var change = Choose(node.View.Id, other.View.Id, fault.Strength);
         if (IsSafe(change))
         {
-            world.Observer.OnNote(asked, $"an operator requests: {MessageDescription.Of(new ChangeMembers(change))}");
-            asked.Process?.Root.Tell(new ChangeMembers(change), ActorRefs.NoSender);
+            group.Observer.OnNote(asked, $"an operator requests: {MessageDescription.Of(new ChangeMembers(change))}");
+            asked.Supervisor?.Tell(new ChangeMembers(change), ActorRefs.NoSender);
         }
 
         return () => { };
@@ -32,11 +32,11 @@ internal sealed class MemberChanges(SimulatedWorld world)
     public bool MayLoseData(SimulatedNode node)
     {
         // If all first members were blank, they would bootstrap another cluster, as their settings say.
-        var first = world.Observer.Cluster.FirstMembers.VoterIds.Select(world.NodeOf);
+        var first = group.Observer.Cluster.FirstMembers.VoterIds.Select(group.NodeOf);
         if (first.All(n => n == node || n.View.HasLostData)) return false;
-        foreach (var other in world.Nodes)
+        foreach (var other in group.Nodes)
         {
-            var members = world.Observer.Cluster.MembersOf(other.View);
+            var members = group.Observer.Cluster.MembersOf(other.View);
             if (!CanLose(members.VoterIds, node) || !CanLose(members.OutgoingIds, node)) return false;
         }
 
@@ -59,20 +59,20 @@ internal sealed class MemberChanges(SimulatedWorld world)
     private bool IsSafe(MembersChange change)
     {
         if (change.Kind != MembersChangeKind.Remove) return true;
-        var left = world.Observer.Cluster.CommittedMembers.VoterIds.Where(v => v != change.Node).ToArray();
-        return 2 * left.Count(v => Remembers(world.NodeOf(v))) > left.Length;
+        var left = group.Observer.Cluster.CommittedMembers.VoterIds.Where(v => v != change.Node).ToArray();
+        return 2 * left.Count(v => Remembers(group.NodeOf(v))) > left.Length;
     }
 
     /// <summary>
     /// Whether the others still count the node. A clone can write more to its journal than the node has, which then counts for
     /// nothing until it is readmitted.
     /// </summary>
-    private bool Remembers(SimulatedNode node) => !node.View.HasLostData && world.Twin?.WasCloned(node) != true;
+    private bool Remembers(SimulatedNode node) => !node.View.HasLostData && group.Twin?.WasCloned(node) != true;
 
     private bool CanLose(NodeId[] voters, SimulatedNode node)
     {
         if (!voters.Contains(node.View.Id)) return true;
-        var sound = voters.Select(world.NodeOf).Count(v => v != node && Remembers(v) && !v.IsDamaged);
-        return world.MembersChange ? 2 * (sound - 1) > voters.Length - 1 : 2 * sound > voters.Length;
+        var sound = voters.Select(group.NodeOf).Count(v => v != node && Remembers(v) && !v.IsDamaged);
+        return group.World.Options.MembersChange ? 2 * (sound - 1) > voters.Length - 1 : 2 * sound > voters.Length;
     }
 }

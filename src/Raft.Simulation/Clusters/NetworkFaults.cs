@@ -3,8 +3,8 @@ using Raft.Simulation.Network;
 
 namespace Raft.Simulation.Clusters;
 
-/// <summary>Injects the faults of the network and ends them.</summary>
-internal sealed class NetworkFaults(SimulatedWorld world)
+/// <summary>Injects the faults of the network and ends them. All groups use the same links.</summary>
+internal sealed class NetworkFaults(SimulatedGroup group)
 {
     /// <returns>An action that ends the fault.</returns>
     public Action Begin(Fault fault) => fault.Kind switch
@@ -16,7 +16,7 @@ internal sealed class NetworkFaults(SimulatedWorld world)
         FaultKind.Reordering => On(
             Touching(fault), link => link.Reordering += fault.Strength, link => link.Reordering -= fault.Strength),
         FaultKind.SlowLink => Slow(fault),
-        FaultKind.Flapping => Flap(fault, world.Loop.Now + fault.Duration),
+        FaultKind.Flapping => Flap(fault, group.Loop.Now + fault.Duration),
         _ => Cut(CutLinks(fault)),
     };
 
@@ -31,10 +31,10 @@ internal sealed class NetworkFaults(SimulatedWorld world)
 
     private Action Cut(IReadOnlyList<(Machine From, Machine To)> links)
     {
-        foreach (var (from, to) in links) world.Network[from, to].Cuts++;
+        foreach (var (from, to) in links) group.Network[from, to].Cuts++;
         return () =>
         {
-            foreach (var (from, to) in links) world.Network[from, to].Cuts--;
+            foreach (var (from, to) in links) group.Network[from, to].Cuts--;
         };
     }
 
@@ -45,14 +45,14 @@ internal sealed class NetworkFaults(SimulatedWorld world)
         var isCut = true;
         void Turn()
         {
-            if (world.Loop.Now >= end) return;
+            if (group.Loop.Now >= end) return;
             if (isCut) heal();
             else heal = Cut(CutLinks(fault));
             isCut = !isCut;
-            world.Loop.Schedule(period, Turn);
+            group.Loop.Schedule(period, Turn);
         }
 
-        world.Loop.Schedule(period, Turn);
+        group.Loop.Schedule(period, Turn);
         return () =>
         {
             if (isCut) heal();
@@ -69,29 +69,29 @@ internal sealed class NetworkFaults(SimulatedWorld world)
 
     private Action On(IReadOnlyList<(Machine From, Machine To)> links, Action<Link> begin, Action<Link> end)
     {
-        foreach (var (from, to) in links) begin(world.Network[from, to]);
+        foreach (var (from, to) in links) begin(group.Network[from, to]);
         return () =>
         {
-            foreach (var (from, to) in links) end(world.Network[from, to]);
+            foreach (var (from, to) in links) end(group.Network[from, to]);
         };
     }
 
     /// <summary>Returns all links of these nodes, to and from clients too, or all links if no node is named.</summary>
     private IReadOnlyList<(Machine From, Machine To)> Touching(Fault fault)
     {
-        var nodes = fault.Nodes.Count == 0 ? world.Nodes : [.. Group(fault.Nodes)];
+        var nodes = fault.Nodes.Count == 0 ? group.Nodes : [.. Group(fault.Nodes)];
         return
         [
-            .. from one in world.Machines
-               from other in world.Machines
+            .. from one in @group.Machines
+               from other in @group.Machines
                where one != other && (nodes.Contains(one) || nodes.Contains(other))
                select (one, other),
         ];
     }
 
-    private IEnumerable<SimulatedNode> Group(IEnumerable<int> nodes) => nodes.Select(n => world.Nodes[n]);
+    private IEnumerable<SimulatedNode> Group(IEnumerable<int> nodes) => nodes.Select(n => group.Nodes[n]);
 
-    private IEnumerable<SimulatedNode> Rest(IEnumerable<int> nodes) => world.Nodes.Except(Group(nodes));
+    private IEnumerable<SimulatedNode> Rest(IEnumerable<int> nodes) => group.Nodes.Except(Group(nodes));
 
     private static IEnumerable<(Machine From, Machine To)> Between(
         IEnumerable<SimulatedNode> group, IEnumerable<SimulatedNode> rest) =>

@@ -13,28 +13,27 @@ using Raft.Simulation.Network;
 
 namespace Raft.Simulation.Clusters;
 
-/// <summary>A machine with a disk that runs one Raft node: the real supervisor, and under it the real node.</summary>
+/// <summary>The part of a host that belongs to one group: the real supervisor, and under it the real node.</summary>
 internal abstract class NodeMachine : Machine, IDisposable
 {
-    /// <summary>No node stops so often that a process gets an epoch of the next one.</summary>
-    private const int EpochBits = 32;
-
     private readonly SeededRandom _elections;
     private readonly NodeTelemetry _telemetry;
-    private readonly Endpoint _signalsEndpoint;
 
-    protected NodeMachine(SimulatedWorld world, string name, int number, RaftSettings settings)
-        : base(name, number)
+    /// <summary>The reference to the node's actor, as the supervisor gave it last.</summary>
+    private IActorRef? _child;
+
+    protected NodeMachine(SimulatedGroup group, SimulatedHost host, string name, int number, RaftSettings settings)
+        : base(name, number, group.Number)
     {
-        World = world;
+        (Group, Host) = (group, host);
         Settings = settings;
-        _elections = world.Random($"elections {name}");
+        _elections = group.Random($"elections {name}");
         _telemetry = new NodeTelemetry(
-            new NodeScope(settings.Group, new RaftMember(settings.NodeId, name, number)), world.System.Scheduler);
+            new NodeScope(settings.Group, new RaftMember(settings.NodeId, name, number)), group.System.Scheduler);
         var supervisor = RaftNodeSupervisor.NameOf(settings.Group);
-        SupervisorEndpoint = world.Network.Add(this, supervisor, () => Process!.Root);
-        NodeEndpoint = world.Network.Add(this, $"{supervisor}/{RaftNodeSupervisor.NodeName}", RunningNode);
-        _signalsEndpoint = world.Network.Add(this, "signals", () => ((NodeProcess)Process!).Signals.Keeper);
+        SupervisorEndpoint = group.Network.Add(this, supervisor, () => Supervisor!);
+        NodeEndpoint = group.Network.Add(this, $"{supervisor}/{RaftNodeSupervisor.NodeName}", RunningNode);
+        host.Add(this);
     }
 
     public RaftSettings Settings { get; protected set; }
@@ -45,13 +44,18 @@ internal abstract class NodeMachine : Machine, IDisposable
 
     public Endpoint NodeEndpoint { get; }
 
-    protected SimulatedWorld World { get; }
+    public SimulatedGroup Group { get; }
+
+    public SimulatedHost Host { get; }
+
+    /// <summary>The node's supervisor; null while the host is down.</summary>
+    public IActorRef? Supervisor { get; private set; }
 
     /// <summary>The running node; null while there is none.</summary>
-    protected RaftNode? Node => (Process as NodeProcess)?.Node;
+    protected RaftNode? Node { get; private set; }
 
     /// <summary>What the node's state machine published in the current process; null if none runs.</summary>
-    public ChangeLog? Changes => (Process as NodeProcess)?.Changes;
+    public ChangeLog? Changes { get; private set; }
 
     /// <summary>How long the node's state machine takes for each message.</summary>
     public TimeSpan StateMachineSlowness { get; set; }
@@ -68,70 +72,53 @@ internal abstract class NodeMachine : Machine, IDisposable
 
     protected abstract IStateMachine NewStateMachine();
 
-    protected void StartProcess(double clockRate)
+    /// <summary>The host has started a process.</summary>
+    public virtual void StartIn(HostProcess process, string why)
     {
-        var process = new NodeProcess(this, World);
-        Process = process;
-        World.Loop.Add(process);
-        process.SetClockRate(clockRate, World.Loop.Now);
-        process.Root = World.System.ActorOf(
-            RaftNodeSupervisor.Props(Settings, _ => Props.CreateBy(new NodeProducer(this, process))), process.Name);
-        if (Settings.HibernateAfter > TimeSpan.Zero) StartSignals(process);
+        (Process, Changes) = (process, new ChangeLog(Settings.WatchBufferBytes));
+        Supervisor = process.StartSupervisor(
+            this, RaftNodeSupervisor.Props(Settings, _ => Props.CreateBy(new NodeProducer(this, process))));
     }
 
-    /// <summary>Kills the process between two messages; nothing in it runs again.</summary>
-    /// <returns>False if none runs.</returns>
-    protected bool KillProcess()
+    /// <summary>The process of the host was killed.</summary>
+    public virtual void OnKilled(string why)
     {
-        if (Process is not { } process) return false;
-        process.Kill();
-        World.Loop.Remove(process);
-        Process = null;
+        (Process, Changes, Supervisor, Node, _child) = (null, null, null, null, null);
         Disk.Crash();
-        return true;
-    }
-
-    private void StartSignals(NodeProcess process)
-    {
-        IActorRef[] others = [.. World.Nodes.Where(n => n != this).Select(n => process.RefTo(n._signalsEndpoint))];
-        Func<IEnumerable<IActorRef>> all = () => others;
-        var (self, interval, signals) = (Settings.NodeId, Settings.HeartbeatInterval, process.Signals);
-        var keeper = Props.Create(() => new SignalKeeper(self, interval, signals, all));
-        process.Companions.Add(World.System.ActorOf(keeper, $"{process.Name}{EventLoop.Separator}signals"));
     }
 
     /// <summary>The supervisor is asked for its child only after the last one has ended.</summary>
     private IActorRef RunningNode()
     {
-        if (Process is not NodeProcess { Root: ActorRefWithCell supervisor } process) return ActorRefs.Nobody;
-        if (process.Child is not ActorRefWithCell { Underlying.IsTerminated: false })
-            process.Child = supervisor.GetSingleChild(RaftNodeSupervisor.NodeName);
-        return process.Child!;
+        if (Supervisor is not ActorRefWithCell supervisor) return ActorRefs.Nobody;
+        if (_child is not ActorRefWithCell { Underlying.IsTerminated: false })
+            _child = supervisor.GetSingleChild(RaftNodeSupervisor.NodeName);
+        return _child!;
     }
 
-    private RaftNode Produce(NodeProcess process)
+    private RaftNode Produce(HostProcess process)
     {
         var settings = OnStarting();
 #pragma warning disable AK1000 // This is how Props.CreateBy makes an actor.
-        return process.Node = new RaftNode(
+        return Node = new RaftNode(
             settings,
-            new Peers(World, this, process),
+            new Peers(Group, this, process),
             NewStateMachine,
-            process.Changes,
+            Changes!,
             _elections,
             _telemetry,
-            new SharedByNodes());
+            process.Shared);
 #pragma warning restore AK1000
     }
 
-    private void Release(NodeProcess process)
+    private void Release(HostProcess process)
     {
         if (process.IsDead) return;
-        process.Node = null;
+        Node = null;
         OnStopped();
     }
 
-    private sealed class NodeProducer(NodeMachine machine, NodeProcess process) : IIndirectActorProducer
+    private sealed class NodeProducer(NodeMachine machine, HostProcess process) : IIndirectActorProducer
     {
         public Type ActorType => typeof(RaftNode);
 
@@ -140,41 +127,22 @@ internal abstract class NodeMachine : Machine, IDisposable
         public void Release(ActorBase actor) => machine.Release(process);
     }
 
-    private sealed class NodeProcess(NodeMachine machine, SimulatedWorld world)
-        : NetworkedProcess(world.NewProcessName(machine.Name, out var number), number, machine, world.Network), IHasDisk
+    private sealed class Peers(SimulatedGroup group, NodeMachine self, HostProcess process) : IPeers
     {
-        public RaftNode? Node { get; set; }
+        public IEnumerable<NodeId> Known => group.Nodes.Where(n => group.Knows(self, n)).Select(n => n.Settings.NodeId);
 
-        /// <summary>What the node's state machine published in this process.</summary>
-        public ChangeLog Changes { get; } = new(machine.Settings.WatchBufferBytes);
+        public IActorRef this[NodeId node] => Find(node, isUrgent: true);
 
-        public ProcessSignals Signals => field ??= new ProcessSignals((long)Number << EpochBits);
+        public IActorRef Heartbeats(NodeId node) => Find(node, isUrgent: false);
 
-        /// <summary>The reference to the node's actor, as the supervisor gave it last.</summary>
-        public IActorRef? Child { get; set; }
-
-        public SimulatedDisk Disk => machine.Disk;
-
-        public override TimeSpan StateMachineSlowness => machine.StateMachineSlowness;
-    }
-
-    private sealed class Peers(SimulatedWorld world, NodeMachine self, NodeProcess process) : IPeers
-    {
-        public IEnumerable<NodeId> Known => world.Nodes.Where(n => world.Knows(self, n)).Select(n => n.Settings.NodeId);
-
-        public IActorRef this[NodeId node] => world.NodeOf(node) is var other && world.Knows(self, other)
-            ? process.RefTo(other.NodeEndpoint)
-            : ActorRefs.Nobody;
-
-        public IActorRef Heartbeats(NodeId node) => this[node];
-
-        public TimeSpan UntilHeartbeat(TimeSpan interval) => interval;
+        public TimeSpan UntilHeartbeat(TimeSpan interval) =>
+            process.Links is null ? interval : RemotePeers.UntilMultiple(interval, group.System.Scheduler.MonotonicClock);
 
         public ProcessSignals Signals => process.Signals;
 
         public PeerProofs Proofs { get; } = new();
 
-        public string AddressOf(NodeId node) => world.NodeOf(node).NodeEndpoint.Path.Address.ToString();
+        public string AddressOf(NodeId node) => group.NodeOf(node).NodeEndpoint.Path.Address.ToString();
 
         public string OwnAddress => self.NodeEndpoint.Path.Address.ToString();
 
@@ -187,5 +155,9 @@ internal abstract class NodeMachine : Machine, IDisposable
         public void Heard(NodeId node)
         {
         }
+
+        private IActorRef Find(NodeId node, bool isUrgent) => group.NodeOf(node) is var other && group.Knows(self, other)
+            ? process.Links?.To(other, isUrgent) ?? process.RefTo(other.NodeEndpoint)
+            : ActorRefs.Nobody;
     }
 }

@@ -9,9 +9,9 @@ namespace Raft.Simulation.Clusters;
 /// Wraps the user's state machine and observes it. Its snapshots begin with the index of the last command, which tells what a
 /// restored state contains.
 /// </summary>
-internal sealed class ObservedStateMachine(SimulatedWorld world, SimulatedNode? node) : ICapturingStateMachine
+internal sealed class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node) : ICapturingStateMachine
 {
-    private readonly IStateMachine _machine = world.Workload.CreateStateMachine();
+    private readonly IStateMachine _machine = group.Workload.CreateStateMachine();
     private LogIndex _lastCommand = LogIndex.Zero;
     private bool _isRestoring;
 
@@ -19,7 +19,7 @@ internal sealed class ObservedStateMachine(SimulatedWorld world, SimulatedNode? 
     {
         var result = _machine.Apply(context, command);
         _lastCommand = context.Index;
-        if (node is not null) world.Observer.OnApplied(node.View, context, command, result, _machine);
+        if (node is not null) group.Observer.OnApplied(node.View, context, command, result, _machine);
         return result;
     }
 
@@ -43,12 +43,12 @@ internal sealed class ObservedStateMachine(SimulatedWorld world, SimulatedNode? 
         if (node is null || !isLast) return;
         var restored = new ArrayBufferWriter<byte>();
         _machine.TakeSnapshot(restored);
-        world.Observer.OnSnapshot(node.View, _lastCommand, restored.WrittenSpan, _machine);
+        group.Observer.OnSnapshot(node.View, _lastCommand, restored.WrittenSpan, _machine);
     }
 
     private void OnCaptured(LogIndex lastCommand, ReadOnlySpan<byte> bytes)
     {
-        if (node is not null) world.Observer.OnSnapshot(node.View, lastCommand, bytes, restored: null);
+        if (node is not null) group.Observer.OnSnapshot(node.View, lastCommand, bytes, restored: null);
     }
 
     private sealed class ObservedCapture(ObservedStateMachine machine, IStateCapture capture) : IStateCapture

@@ -15,9 +15,8 @@ using Raft.Simulation.Workloads;
 
 namespace Raft.Simulation.Clusters;
 
-/// <summary>Observes a run: informs the checks, counts, and records a trace on request.</summary>
-internal sealed class RunObserver(SimulatedWorld world, IReadOnlyList<Check> checks, TraceRecorder? recorder)
-    : INetworkObserver
+/// <summary>Observes a group in a run: informs the checks, counts, and records a trace on request.</summary>
+internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> checks, TraceRecorder? recorder)
 {
     private readonly CheckList _checks = new(checks);
     private readonly List<Operation> _history = [];
@@ -42,16 +41,16 @@ internal sealed class RunObserver(SimulatedWorld world, IReadOnlyList<Check> che
     {
         get
         {
-            _cluster.Now = world.Loop.Now;
+            _cluster.Now = group.Loop.Now;
             return _cluster;
         }
     }
 
     public ServedRequests Served { get; } = new();
 
-    public WorkloadInvariant Invariant { get; } = new(world.Workload);
+    public WorkloadInvariant Invariant { get; } = new(group.Workload);
 
-    public StateReplay Replay { get; } = new(world.Workload);
+    public StateReplay Replay { get; } = new(group.Workload);
 
     /// <summary>The number of operations that the workload checked.</summary>
     public long Judged { get; private set; }
@@ -61,29 +60,33 @@ internal sealed class RunObserver(SimulatedWorld world, IReadOnlyList<Check> che
 
     public void Begin()
     {
-        _cluster = new ClusterView([.. world.Nodes.Select(n => n.View)], world.Settings)
+        _cluster = new ClusterView([.. group.Nodes.Select(n => n.View)], group.Settings)
         {
-            IsWithoutFaults = world.IsWithoutFaults,
+            IsWithoutFaults = group.World.Options.IsWithoutFaults,
         };
-        _watchers = new Watchers(world);
-        foreach (var check in _checks.All) check.Found = violation => Violation ??= violation;
+        _watchers = new Watchers(group);
+        foreach (var check in _checks.All) check.Found = Found;
     }
+
+    public void Found(Violation violation) => Violation ??= violation;
 
     public static void OnStep(SimulatedProcess process)
     {
-        if (process is not NetworkedProcess { Machine: var machine }) return;
-        if (machine is SimulatedNode node) node.Observe();
-        else (machine as ClientMachine)?.Observe();
+        foreach (var machine in (process as NetworkedProcess)?.Machines ?? [])
+        {
+            if (machine is SimulatedNode node) node.Observe();
+            else (machine as ClientMachine)?.Observe();
+        }
     }
 
     public void OnNodeChanged(NodeChange change)
     {
         if (change.After.Role == RaftRole.Leader && change.Before.Role != RaftRole.Leader) Elections++;
         Committed = LogIndex.Max(Committed, change.After.CommitIndex);
-        world.Committed.Observe(change);
-        world.Loop.Record(change.After.Term.Value);
-        world.Loop.Record(change.After.CommitIndex.Value);
-        recorder?.OnNodeChanged(world, change);
+        group.Committed.Observe(change);
+        group.Loop.Record(change.After.Term.Value);
+        group.Loop.Record(change.After.CommitIndex.Value);
+        recorder?.OnNodeChanged(group, change);
         var cluster = Cluster;
         foreach (var check in _checks.OnNodeChanged) check.OnNodeChanged(cluster, change);
     }
@@ -98,8 +101,7 @@ internal sealed class RunObserver(SimulatedWorld world, IReadOnlyList<Check> che
         if (from is not SimulatedNode node) return;
         if (packet.Message is RaftRpc rpc)
         {
-            var receiver = ((NodeMachine)packet.To.Machine).Settings.NodeId;
-            foreach (var check in _checks.OnRpcSent) check.OnRpcSent(cluster, node.View, receiver, rpc);
+            OnRpcSent(node, (NodeMachine)packet.To.Machine, rpc);
         }
         else if (packet.Message is ClientReplies replies)
         {
@@ -110,6 +112,13 @@ internal sealed class RunObserver(SimulatedWorld world, IReadOnlyList<Check> che
         }
     }
 
+    /// <summary>A node has passed an RPC on, which may still wait for those of other groups.</summary>
+    public void OnRpcSent(SimulatedNode sender, NodeMachine receiver, RaftRpc rpc)
+    {
+        var cluster = Cluster;
+        foreach (var check in _checks.OnRpcSent) check.OnRpcSent(cluster, sender.View, receiver.Settings.NodeId, rpc);
+    }
+
     public void OnUnderWay(Packet packet, int count)
     {
         foreach (var check in _checks.OnQueue) check.OnQueue(packet.From.Machine.Name, count);
@@ -117,7 +126,7 @@ internal sealed class RunObserver(SimulatedWorld world, IReadOnlyList<Check> che
 
     public void OnDelivered(Packet packet, object message)
     {
-        recorder?.OnMessage(packet, MessageFate.Delivered, world.Loop.Now);
+        recorder?.OnMessage(packet, MessageFate.Delivered, group.Loop.Now);
         if (packet.To.Machine is not SimulatedNode node) return;
         var cluster = Cluster;
         if (message is RaftRpc rpc)
@@ -165,7 +174,7 @@ internal sealed class RunObserver(SimulatedWorld world, IReadOnlyList<Check> che
         Violation ??= Invariant.Examine(node, index, machine);
         foreach (var check in _checks.OnApplied) check.OnApplied(cluster, node, index, command, result);
         foreach (var check in _checks.OnCommandApplied) check.OnCommandApplied(cluster, node, context);
-        world.Effects?.OnApplied(context);
+        group.Effects?.OnApplied(context);
         Replay.OnApplied(context, command);
         var published = context.Published;
         foreach (var check in _checks.OnPublished) check.OnPublished(published);
@@ -202,7 +211,7 @@ internal sealed class RunObserver(SimulatedWorld world, IReadOnlyList<Check> che
     /// <summary>A node lost its disk: from now on checks see a different node.</summary>
     public void OnDiskLost(SimulatedNode node)
     {
-        _cluster = new ClusterView([.. world.Nodes.Select(n => n.View)], world.Settings) { FirstMembers = _cluster.FirstMembers };
+        _cluster = new ClusterView([.. group.Nodes.Select(n => n.View)], group.Settings) { FirstMembers = _cluster.FirstMembers };
         OnNote(node, "its disk lost data");
         var cluster = Cluster;
         foreach (var check in _checks.OnDiskLost) check.OnDiskLost(cluster, node.View);
@@ -216,25 +225,25 @@ internal sealed class RunObserver(SimulatedWorld world, IReadOnlyList<Check> che
 
     public void OnUpOrDown(SimulatedNode node, bool isUp, string why)
     {
-        world.Loop.Record(isUp ? node.Number : -1 - node.Number);
-        recorder?.OnUpOrDown(world.Loop.Now, node.Name, isUp, why);
+        group.Loop.Record(isUp ? node.Number : -1 - node.Number);
+        recorder?.OnUpOrDown(group.Loop.Now, node.Name, isUp, why);
     }
 
-    public void OnNote(SimulatedNode node, string text) => recorder?.OnNote(world.Loop.Now, node.Name, text);
+    public void OnNote(SimulatedNode node, string text) => recorder?.OnNote(group.Loop.Now, node.Name, text);
 
     public void OnFault(Fault fault)
     {
         Faults[fault.Kind] = Faults.TryGetValue(fault.Kind, out var count) ? count + 1 : 1;
-        recorder?.OnFault(world, fault);
+        recorder?.OnFault(group, fault);
     }
 
     public Operation OnInvoked(SimulatedClient client, Request request)
     {
-        var operation = new Operation(client.Index, request, world.Loop.Steps, world.Loop.Now);
+        var operation = new Operation(client.Index, request, group.Loop.Steps, group.Loop.Now);
         _history.Add(operation);
         Served.OnInvoked(operation);
         OnInvoked(operation);
-        world.Loop.Record(request.Payload.Span);
+        group.Loop.Record(request.Payload.Span);
         return operation;
     }
 
@@ -244,12 +253,12 @@ internal sealed class RunObserver(SimulatedWorld world, IReadOnlyList<Check> che
         operation.Outcome = outcome;
         operation.Result = result;
         operation.Index = index.Value;
-        (operation.Returned, operation.ReturnedAt) = (world.Loop.Steps, world.Loop.Now);
-        world.Loop.Record((long)outcome);
-        world.Loop.Record(result.Span);
+        (operation.Returned, operation.ReturnedAt) = (group.Loop.Steps, group.Loop.Now);
+        group.Loop.Record((long)outcome);
+        group.Loop.Record(result.Span);
         if (outcome == OperationOutcome.Done) Served.OnDone(operation);
         OnReturned(operation);
-        world.Workload.OnReturned(operation);
+        group.Workload.OnReturned(operation);
     }
 
     /// <summary>
@@ -267,9 +276,8 @@ internal sealed class RunObserver(SimulatedWorld world, IReadOnlyList<Check> che
     }
 
     /// <summary>An actor failed or logged an error. If a fault explains it, this is correct behaviour.</summary>
-    public void OnError(SimulatedProcess? process, Error error)
+    public void OnError(Machine? machine, Error error)
     {
-        var machine = (process as NetworkedProcess)?.Machine;
         var node = machine as SimulatedNode;
         if (IsExplained(node, error.Cause) || (machine is SimulatedTwin && error.Cause is null or NodeHaltedException)) return;
         var cluster = Cluster;
@@ -283,7 +291,15 @@ internal sealed class RunObserver(SimulatedWorld world, IReadOnlyList<Check> che
         var cluster = Cluster;
         _watchers.End();
         foreach (var check in _checks.OnEnd) check.OnEnd(cluster);
-        Judged = world.Workload.Verify(_history);
+        try
+        {
+            Judged = group.Workload.Verify(_history);
+        }
+        catch (ViolationException e)
+        {
+            Found(e.Violation);
+            throw;
+        }
     }
 
     private static bool IsExplained(SimulatedNode? node, Exception? cause) =>

@@ -1,44 +1,21 @@
 using Akka.Actor;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
-using Raft.Simulation.Engine;
 using Raft.Simulation.Workloads;
 
 namespace Raft.Simulation.Clusters;
 
-/// <summary>
-/// A client of the workload. It has one request in flight at a time and pauses between requests.
-/// </summary>
-internal sealed class SimulatedClient : ClientMachine
+/// <summary>The client by which a <see cref="Caller"/> reaches a group. It has one request in flight at a time.</summary>
+internal sealed class SimulatedClient(SimulatedGroup group, int client, int number)
+    : ClientMachine(group, $"c{client + 1}", number, firstContact: client)
 {
-    private readonly SeededRandom _random;
     private Operation? _operation;
     private ClientRequest? _request;
 
-    public SimulatedClient(SimulatedWorld world, int client, int number)
-        : base(world, $"c{client + 1}", number, firstContact: client)
-    {
-        _random = world.Random($"client {Name}");
-        Index = client;
-    }
-
-    public int Index { get; }
+    public int Index { get; } = client;
 
     /// <summary>Whether a request is in flight.</summary>
     public bool IsWaiting => _operation is not null;
-
-    /// <summary>The number of completed requests.</summary>
-    public int Done { get; private set; }
-
-    /// <summary>Works until it is stopped: a request, a pause, a request …</summary>
-    public void Work()
-    {
-        var pause = _random.Between(TimeSpan.Zero, 2 * World.ThinkTime);
-        World.Loop.Schedule(pause, () =>
-        {
-            if (World.IsLoaded && !IsWaiting && World.MayInvoke()) Invoke(World.Workload.NextRequest(Index, _random));
-        });
-    }
 
     public Operation Invoke(Request request)
     {
@@ -48,7 +25,7 @@ internal sealed class SimulatedClient : ClientMachine
             Consistency = ConsistencyOf(request.Kind),
             Key = request.Key,
         };
-        _operation = World.Observer.OnInvoked(this, request);
+        _operation = Group.Observer.OnInvoked(this, request);
         Process!.Root.Tell(_request, ActorRefs.NoSender);
         return _operation;
     }
@@ -58,7 +35,7 @@ internal sealed class SimulatedClient : ClientMachine
     {
         RequestType.StaleQuery => ReadConsistency.Stale,
         RequestType.FollowerQuery => ReadConsistency.Follower,
-        RequestType.LeaseQuery when World.Settings.AreLeaseReadsOn => ReadConsistency.Lease,
+        RequestType.LeaseQuery when Group.Settings.AreLeaseReadsOn => ReadConsistency.Lease,
         _ => ReadConsistency.Linearizable,
     };
 
@@ -75,17 +52,16 @@ internal sealed class SimulatedClient : ClientMachine
                 CommandApplied applied => (applied.Result, applied.Index),
                 var other => (((QueryAnswered)other).Result, ((QueryAnswered)other).AppliedIndex),
             };
-            World.Observer.OnReturned(operation, OperationOutcome.Done, result, index);
-            Done++;
+            Group.Observer.OnReturned(operation, OperationOutcome.Done, result, index);
         }
         else
         {
             var outcome = reply.Exception!.InnerException is OutcomeUnknownException
                 ? OperationOutcome.Unknown
                 : OperationOutcome.NotDone;
-            World.Observer.OnReturned(operation, outcome, default, LogIndex.Zero);
+            Group.Observer.OnReturned(operation, outcome, default, LogIndex.Zero);
         }
 
-        Work();
+        Group.World.Callers[Index].OnReturned(isDone: reply.IsCompletedSuccessfully);
     }
 }

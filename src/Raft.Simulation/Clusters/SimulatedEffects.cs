@@ -11,7 +11,7 @@ namespace Raft.Simulation.Clusters;
 
 /// <summary>
 /// Delivers the effects of the workload's state machine: each node has the real actor for that, and the commands that effects
-/// cause go through one client. Some deliveries fail, before or after the command is done.
+/// cause go through one client of the receiving group. Some deliveries fail, before or after the command is done.
 /// </summary>
 internal sealed class SimulatedEffects : ClientMachine
 {
@@ -23,8 +23,8 @@ internal sealed class SimulatedEffects : ClientMachine
     private readonly HashSet<Guid> _awaited = [];
     private LogIndex _last = LogIndex.Zero;
 
-    public SimulatedEffects(SimulatedWorld world, int number)
-        : base(world, "effects", number, firstContact: 0) => _random = world.Random("effects");
+    public SimulatedEffects(SimulatedGroup group, int number)
+        : base(group, "effects", number, firstContact: 0) => _random = group.Random("effects");
 
     /// <summary>Whether all effects without a delay were delivered.</summary>
     public bool AreDelivered => _awaited.Count == 0;
@@ -33,7 +33,7 @@ internal sealed class SimulatedEffects : ClientMachine
     public void DeliverFrom(SimulatedNode node)
     {
         Func<Effect, CancellationToken, Task> deliver = (effect, _) => DeliverAsync(node, effect);
-        node.Process!.Root.Tell(new DeliverEffects(deliver), ActorRefs.NoSender);
+        node.Supervisor!.Tell(new DeliverEffects(deliver), ActorRefs.NoSender);
     }
 
     public void OnApplied(CommandContext context)
@@ -49,32 +49,32 @@ internal sealed class SimulatedEffects : ClientMachine
         for (var i = _sent.Count - 1; i >= 0; i--)
         {
             if (!_sent[i].Request.IsDone) continue;
-            var (effect, request, operation, delivered) = _sent[i];
+            var (source, effect, request, operation, delivered) = _sent[i];
             _sent.RemoveAt(i);
             operation.Outcome = request.Reply.IsCompletedSuccessfully ? OperationOutcome.Done : OperationOutcome.Unknown;
-            (operation.Returned, operation.ReturnedAt) = (World.Loop.Steps, World.Loop.Now);
-            World.Observer.OnReturned(operation);
-            if (request.Reply.IsCompletedSuccessfully && !_random.Chance(FailureAfter)) End(effect, delivered);
+            (operation.Returned, operation.ReturnedAt) = (Group.Loop.Steps, Group.Loop.Now);
+            Group.Observer.OnReturned(operation);
+            if (request.Reply.IsCompletedSuccessfully && !_random.Chance(FailureAfter)) source.End(effect, delivered);
             else delivered.SetException(new IOException("The delivery failed."));
         }
     }
 
     private Task DeliverAsync(SimulatedNode node, Effect effect)
     {
-        World.Observer.OnEffectDelivered(node.View, effect);
+        Group.Observer.OnEffectDelivered(node.View, effect);
         if (_random.Chance(FailureBefore)) return Task.FromException(new IOException("The delivery failed."));
         var delivered = new TaskCompletionSource();
-        if (World.Workload.RequestOf(effect) is { } request) Send(effect, request, delivered);
-        else End(effect, delivered);
+        if (Group.Workload.RequestOf(effect) is not { } request) End(effect, delivered);
+        else Group.World.Groups[request.Group ?? Group.Number].Effects!.Send(this, effect, request, delivered);
         return delivered.Task;
     }
 
-    private void Send(Effect effect, Request caused, TaskCompletionSource delivered)
+    private void Send(SimulatedEffects source, Effect effect, Request caused, TaskCompletionSource delivered)
     {
         var request = new ClientRequest(RequestKind.Command, caused.Payload) { Key = caused.Key };
-        var operation = new Operation(World.Clients.Count, caused, World.Loop.Steps, World.Loop.Now);
-        _sent.Add(new Sent(effect, request, operation, delivered));
-        World.Observer.OnInvoked(operation);
+        var operation = new Operation(Group.Clients.Count, caused, Group.Loop.Steps, Group.Loop.Now);
+        _sent.Add(new Sent(source, effect, request, operation, delivered));
+        Group.Observer.OnInvoked(operation);
         Process!.Root.Tell(request, ActorRefs.NoSender);
     }
 
@@ -85,5 +85,5 @@ internal sealed class SimulatedEffects : ClientMachine
     }
 
     private readonly record struct Sent(
-        Effect Effect, ClientRequest Request, Operation Operation, TaskCompletionSource Delivered);
+        SimulatedEffects Source, Effect Effect, ClientRequest Request, Operation Operation, TaskCompletionSource Delivered);
 }

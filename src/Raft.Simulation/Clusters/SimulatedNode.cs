@@ -17,12 +17,12 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
     private int _incarnations;
     private string _whyItStarts = "";
 
-    public SimulatedNode(SimulatedWorld world, RaftSettings settings, int number)
-        : base(world, settings.NodeId.Value, number, settings)
+    public SimulatedNode(SimulatedGroup group, RaftSettings settings, int number)
+        : base(group, group.World.Hosts[number], settings.NodeId.Value, number, settings)
     {
-        _shadow = new LogShadow(world.Committed);
+        _shadow = new LogShadow(group.Committed);
         View = NewView(former: null);
-        Disk = new SimulatedDisk(world.Loop, world.System.Serialization, world.Random($"disk {Name}"), this);
+        Disk = new SimulatedDisk(group.Loop, group.System.Serialization, group.Random($"disk {Name}"), this);
         Settings = settings.With(() => Disk.Trouble.FullFaults > 0 ? "its disk is full" : null);
     }
 
@@ -43,7 +43,7 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
         var members = Settings.Members.Select(m => m.Id).ToArray();
         var formed = new ClusterFormed(
             Settings.ConfiguredClusterId ?? SimulatedClusterId, Settings.Group, Settings.NodeId, members);
-        if (World.HasOldJournals)
+        if (Group.World.Options.HasOldJournals)
         {
             Disk.Store(formed);
             return;
@@ -67,22 +67,20 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
         Lose(Math.Min(BootstrapEvents + (int)(left * Disk.Rows), Disk.Rows), "its journal is shorter than it was");
     }
 
-    public void Start(string why)
+    public override void StartIn(HostProcess process, string why)
     {
-        if (Process is not null) return;
-        var isMember = World.Settings.Members.Any(m => m.Id == Settings.NodeId);
-        if (Disk.IsNew && isMember && !World.StartsBlank) WriteBootstrap();
+        var isMember = Group.Settings.Members.Any(m => m.Id == Settings.NodeId);
+        if (Disk.IsNew && isMember && !Group.World.Options.StartsBlank) WriteBootstrap();
         _whyItStarts = why;
-        StartProcess(View.ClockRate);
-        World.Effects?.DeliverFrom(this);
+        base.StartIn(process, why);
+        Group.Effects?.DeliverFrom(this);
     }
 
-    /// <summary>Kills the process between two messages; nothing in it runs again.</summary>
-    public void Crash(string why)
+    public override void OnKilled(string why)
     {
-        if (!KillProcess()) return;
+        base.OnKilled(why);
         Down();
-        World.Observer.OnUpOrDown(this, isUp: false, why);
+        Group.Observer.OnUpOrDown(this, isUp: false, why);
     }
 
     /// <summary>Compares the node with its state before this step, and informs the checks of changes.</summary>
@@ -93,17 +91,17 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
         var after = NodeState.Of(node, _incarnations, before);
         if (ReferenceEquals(after, before)) return;
         View.State = after;
-        if (!before.IsRunning) World.Observer.OnUpOrDown(this, isUp: true, _whyItStarts);
+        if (!before.IsRunning) Group.Observer.OnUpOrDown(this, isUp: true, _whyItStarts);
         var changed = _shadow.FirstChange(node.Entries);
         if (changed is { } first) View.Members.Read(_shadow.Whole, first);
-        World.Observer.OnNodeChanged(new NodeChange(View, before, changed));
+        Group.Observer.OnNodeChanged(new NodeChange(View, before, changed));
     }
 
     void IDiskObserver.OnStored(IReadOnlyList<RaftEvent> events)
     {
         foreach (var e in events)
         {
-            View.Disk.Replay(e, World.Committed.EndAt);
+            View.Disk.Replay(e, Group.Committed.EndAt);
             if (e is Readmitted || (e is ClusterFormed { Members: { } members } && View.Disk.IsNamedBy(members)))
                 View.HasLostData = false;
 
@@ -111,12 +109,12 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
             if (e is ReadmissionSought or JournalBegun { IsSuccessor: true }) _loss = null;
         }
 
-        World.Observer.OnWritten(View, events);
+        Group.Observer.OnWritten(View, events);
     }
 
-    void IDiskObserver.OnDeleted(long toSequenceNr) => World.Observer.OnDeleted(View, toSequenceNr);
+    void IDiskObserver.OnDeleted(long toSequenceNr) => Group.Observer.OnDeleted(View, toSequenceNr);
 
-    void IDiskObserver.OnTrouble(string what) => World.Observer.OnNote(this, what);
+    void IDiskObserver.OnTrouble(string what) => Group.Observer.OnNote(this, what);
 
     protected override RaftSettings OnStarting()
     {
@@ -128,17 +126,17 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
     {
         _whyItStarts = "restarted by its supervisor";
         Down();
-        World.Observer.OnUpOrDown(this, isUp: false, "the node stopped");
+        Group.Observer.OnUpOrDown(this, isUp: false, "the node stopped");
     }
 
-    protected override IStateMachine NewStateMachine() => new ObservedStateMachine(World, this);
+    protected override IStateMachine NewStateMachine() => new ObservedStateMachine(Group, this);
 
     private void Down()
     {
         if (!View.State.IsRunning) return;
         var before = View.State;
         View.State = before with { IsRunning = false };
-        World.Observer.OnNodeChanged(new NodeChange(View, before, FirstChanged: null));
+        Group.Observer.OnNodeChanged(new NodeChange(View, before, FirstChanged: null));
     }
 
     private NodeView NewView(NodeView? former) =>
@@ -155,9 +153,9 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
     private void Lose(int left, string? loss)
     {
         var events = Disk.Lose(left);
-        _shadow = new LogShadow(World.Committed);
+        _shadow = new LogShadow(Group.Committed);
         View = NewView(View);
-        World.Observer.OnDiskLost(this);
+        Group.Observer.OnDiskLost(this);
         ((IDiskObserver)this).OnStored(events);
         (View.HasLostData, _loss) = (true, loss);
     }

@@ -77,6 +77,10 @@ internal static class SimulatedSettings
     /// <summary>The workload is hardly ever idle, so groups that hibernate do so soon.</summary>
     private static readonly string[] Hibernation = ["", "", "raft.hibernate-after = 50ms"];
 
+    /// <summary>One group can use up the room for the commands of a whole process.</summary>
+    private static readonly string[] ProcessLimits =
+        ["", "raft.max-command-bytes = 1KiB\nraft.max-pending-bytes = 1KiB\nraft.max-pending-bytes-of-process = 1KiB"];
+
     private static readonly Config Base = ConfigurationFactory.ParseString(
         "akka.remote.dot-netty.tcp.maximum-frame-size = 1MiB\nraft.hibernate-after = 0s");
 
@@ -95,6 +99,9 @@ internal static class SimulatedSettings
         var drawn = $"{RareSearches}\n{limits}\n{preferences}\n{snapshots}\n{hibernation}";
         return SaysHowToLead(given) ? drawn : $"{drawn}\n{leadership}";
     }
+
+    /// <summary>Returns the settings that a run with several groups also draws.</summary>
+    public static string DrawForProcess(SeededRandom random) => ProcessLimits[random.Next(ProcessLimits.Length)];
 
     /// <summary>Returns the settings of each node: n1, n2 …</summary>
     /// <param name="nodes">The number of members.</param>

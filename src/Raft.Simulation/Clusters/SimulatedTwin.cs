@@ -11,8 +11,8 @@ namespace Raft.Simulation.Clusters;
 /// A machine whose node calls itself like a member: a clone of the member's machine, or a stranger with a blank disk. The member
 /// runs as well, and others send to the member, not to its twin. Checks do not observe the twin, but what it does to the others.
 /// </summary>
-internal sealed class SimulatedTwin(SimulatedWorld world, int number)
-    : NodeMachine(world, "twin", number, world.Settings), IDiskObserver
+internal sealed class SimulatedTwin(SimulatedGroup group, int number)
+    : NodeMachine(group, new SimulatedHost(group.World), "twin", number, group.Settings), IDiskObserver
 {
     private readonly HashSet<SimulatedNode> _originals = [];
     private LogIndex _lastIndex;
@@ -22,7 +22,7 @@ internal sealed class SimulatedTwin(SimulatedWorld world, int number)
     public bool IsFree => _members is null;
 
     public override SimulatedDisk Disk => field ??= new SimulatedDisk(
-        World.Loop, World.System.Serialization, World.Random("disk twin"), this);
+        Group.Loop, Group.System.Serialization, Group.Random("disk twin"), this);
 
     /// <summary>Whether a clone of this node has run.</summary>
     public bool WasCloned(SimulatedNode node) => _originals.Contains(node);
@@ -35,7 +35,7 @@ internal sealed class SimulatedTwin(SimulatedWorld world, int number)
         Settings = member.Settings;
         _originals.Add(member);
         _lastIndex = member.View.Disk.Log.LastIndex;
-        _members = World.Observer.Cluster.MembersOf(member.View);
+        _members = Group.Observer.Cluster.MembersOf(member.View);
         if (isBlank) Disk.Lose(left: 0);
         else Disk.Copy(member.Disk);
     }
@@ -47,12 +47,12 @@ internal sealed class SimulatedTwin(SimulatedWorld world, int number)
     public void StartIfOutdated()
     {
         if (Process is null && _members is { } members && !CanWin(members.VoterIds) && !CanWin(members.OutgoingIds))
-            StartProcess(clockRate: 1);
+            Host.Start("start of a clone");
     }
 
     public void Stop()
     {
-        KillProcess();
+        Host.Crash("end of a clone");
         _members = null;
     }
 
@@ -74,12 +74,12 @@ internal sealed class SimulatedTwin(SimulatedWorld world, int number)
     {
     }
 
-    protected override IStateMachine NewStateMachine() => new ObservedStateMachine(World, node: null);
+    protected override IStateMachine NewStateMachine() => new ObservedStateMachine(Group, node: null);
 
     /// <summary>Whether a majority of these voters could still elect the clone, because their logs are not newer.</summary>
     private bool CanWin(NodeId[] voters)
     {
-        bool IsNewer(NodeId voter) => World.NodeOf(voter).View.State is var state
+        bool IsNewer(NodeId voter) => Group.NodeOf(voter).View.State is var state
             && LogIndex.Min(state.CommitIndex, state.DurableIndex) > _lastIndex;
         return voters.Length > 0 && voters.Count(v => v == Settings.NodeId || !IsNewer(v)) >= Majority.Of(voters.Length);
     }

@@ -24,8 +24,15 @@ internal static class StandardChecks
 {
     /// <summary>Creates all checks for one run, always in the same order.</summary>
     /// <param name="hasEffects">Whether the workload has effects; otherwise their check would have nothing to examine.</param>
-    public static IReadOnlyList<Check> Create(bool hasEffects = true) =>
-        [.. OfNodes(), .. OfClients(), .. OfTime(), .. hasEffects ? [new EffectsFollowCommands()] : Array.Empty<Check>()];
+    /// <param name="hasSeveralGroups">The same for the check of what groups share.</param>
+    public static IReadOnlyList<Check> Create(bool hasEffects = true, bool hasSeveralGroups = true) =>
+    [
+        .. OfNodes(),
+        .. OfClients(),
+        .. OfTime(),
+        .. hasEffects ? [new EffectsFollowCommands()] : Array.Empty<Check>(),
+        .. hasSeveralGroups ? [new NoGroupStarves()] : Array.Empty<Check>(),
+    ];
 
     private static Check[] OfNodes() =>
     [

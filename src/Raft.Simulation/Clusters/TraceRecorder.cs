@@ -10,9 +10,12 @@ using Raft.Simulation.Workloads;
 namespace Raft.Simulation.Clusters;
 
 /// <summary>Records what happens in a run, in words, for the diagram.</summary>
-internal sealed class TraceRecorder
+/// <param name="group">The number of the group that the diagram shows.</param>
+internal sealed class TraceRecorder(int group = 0)
 {
     private readonly List<TraceEvent> _events = [];
+
+    public int Group { get; } = group;
 
     public void OnMessage(Packet packet, MessageFate fate, TimeSpan? arrival) => _events.Add(new MessageTraveled(
         packet.SentAt,
@@ -23,14 +26,14 @@ internal sealed class TraceRecorder
         arrival,
         fate));
 
-    public void OnNodeChanged(SimulatedWorld world, NodeChange change)
+    public void OnNodeChanged(SimulatedGroup group, NodeChange change)
     {
         var node = change.Node;
         var state = change.After;
         var kept = change.FirstChanged is { } first ? first.Previous() : node.Log.LastIndex;
         if (!change.IsSameIncarnation) kept = LogIndex.Zero;
         _events.Add(new NodeChanged(
-            world.Loop.Now,
+            group.Loop.Now,
             node.Id.Value,
             state.Role,
             state.Term.Value,
@@ -40,7 +43,7 @@ internal sealed class TraceRecorder
             state.LastApplied.Value,
             state.DurableIndex.Value,
             kept.Value,
-            [.. node.Log.Range(kept.Next(), node.Log.LastIndex).Select(e => Words(world, e))]));
+            [.. node.Log.Range(kept.Next(), node.Log.LastIndex).Select(e => Words(group, e))]));
     }
 
     public void OnUpOrDown(TimeSpan now, string machine, bool isUp, string why) =>
@@ -48,10 +51,10 @@ internal sealed class TraceRecorder
 
     public void OnNote(TimeSpan now, string machine, string text) => _events.Add(new Noted(now, machine, text));
 
-    public void OnFault(SimulatedWorld world, Fault fault)
+    public void OnFault(SimulatedGroup group, Fault fault)
     {
-        var cut = new NetworkFaults(world).CutLinks(fault);
-        var machine = fault.Nodes.Count == 1 && cut.Count == 0 ? world.Nodes[fault.Nodes[0]].Name : "";
+        var cut = new NetworkFaults(group).CutLinks(fault);
+        var machine = fault.Nodes.Count == 1 && cut.Count == 0 ? group.Nodes[fault.Nodes[0]].Name : "";
         _events.Add(new FaultLasted(
             fault.At,
             machine,
@@ -62,24 +65,24 @@ internal sealed class TraceRecorder
     }
 
     /// <summary>Returns all recorded events in order of time, with the clients' operations and the violation.</summary>
-    public Trace ToTrace(string title, string command, SimulatedWorld world, Violation? violation)
+    public Trace ToTrace(string title, string command, SimulatedGroup group, Violation? violation)
     {
-        var operations = world.Observer.History.Select(o => (TraceEvent)new OperationLasted(
-            o.InvokedAt, $"c{o.Client + 1}", Words(world, o.Request), Outcome(o), o.ReturnedAt));
+        var operations = group.Observer.History.Select(o => (TraceEvent)new OperationLasted(
+            o.InvokedAt, $"c{o.Client + 1}", Words(group, o.Request), Outcome(o), o.ReturnedAt));
         TraceEvent[] end = violation is { } v
-            ? [new PropertyViolated(world.Loop.Now, MachineOf(world, v), v.Check, v.Source, v.Fact, v.Contradiction)]
+            ? [new PropertyViolated(group.Loop.Now, MachineOf(group, v), v.Check, v.Source, v.Fact, v.Contradiction)]
             : [];
         return new Trace(
             title,
             command,
-            [.. world.Nodes.Select(n => n.Name)],
-            [.. world.Machines.Except(world.Nodes).Select(m => m.Name)],
+            [.. group.Nodes.Select(n => n.Name)],
+            [.. group.Machines.Except(group.Nodes).Select(m => m.Name)],
             [.. _events.Concat(operations).OrderBy(e => e.At), .. end]);
     }
 
     /// <summary>Returns the last node that the contradiction names, as the place of the violation.</summary>
-    private static string MachineOf(SimulatedWorld world, Violation violation) =>
-        violation.Contradiction.Split(' ', ',', ':').LastOrDefault(word => world.Nodes.Any(n => n.Name == word)) ?? "";
+    private static string MachineOf(SimulatedGroup group, Violation violation) =>
+        violation.Contradiction.Split(' ', ',', ':').LastOrDefault(word => group.Nodes.Any(n => n.Name == word)) ?? "";
 
     private static string Outcome(Operation operation) => operation.Outcome switch
     {
@@ -89,15 +92,15 @@ internal sealed class TraceRecorder
         _ => "under way",
     };
 
-    private static string Words(SimulatedWorld world, Request request) =>
-        request.Text.Length > 0 ? request.Text : world.Workload.Describe(request.Payload);
+    private static string Words(SimulatedGroup group, Request request) =>
+        request.Text.Length > 0 ? request.Text : group.Workload.Describe(request.Payload);
 
-    private static TracedEntry Words(SimulatedWorld world, LogEntry entry) => new(
+    private static TracedEntry Words(SimulatedGroup group, LogEntry entry) => new(
         entry.Index.Value,
         entry.Term.Value,
         entry.Kind switch
         {
-            EntryKind.Command => world.Workload.Describe(entry.Command),
+            EntryKind.Command => group.Workload.Describe(entry.Command),
             EntryKind.OpenSession or EntryKind.OpenSaltedSession => "open session",
             EntryKind.Readmission => "readmission",
             EntryKind.EffectsDelivered => "effects delivered",

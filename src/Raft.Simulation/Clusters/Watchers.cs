@@ -8,22 +8,22 @@ namespace Raft.Simulation.Clusters;
 /// Those who watch the changes of the group. They read when a command is applied anywhere, so they have no influence on the run.
 /// Now and then, and when their node has died, they go on at another node.
 /// </summary>
-/// <param name="world">The run.</param>
-internal sealed class Watchers(SimulatedWorld world)
+/// <param name="group">The group.</param>
+internal sealed class Watchers(SimulatedGroup group)
 {
     /// <summary>How often a watcher reads, and how often it then moves to another node.</summary>
     private const double Reading = 0.3;
     private const double Moving = 0.05;
 
-    private readonly SeededRandom _random = world.Random("watchers");
-    private readonly Watcher[] _watchers = [new(world, ""), new(world, ""), new(world, "k1")];
+    private readonly SeededRandom _random = group.Random("watchers");
+    private readonly Watcher[] _watchers = [new(group, ""), new(group, ""), new(group, "k1")];
 
     public void OnApplied()
     {
         foreach (var watcher in _watchers)
         {
             if (!_random.Chance(Reading)) continue;
-            if (watcher.HasLostItsNode || _random.Chance(Moving)) watcher.MoveTo(world.Nodes[_random.Next(world.Nodes.Count)]);
+            if (watcher.HasLostItsNode || _random.Chance(Moving)) watcher.MoveTo(group.Nodes[_random.Next(group.Nodes.Count)]);
             watcher.Read();
         }
     }
@@ -33,7 +33,7 @@ internal sealed class Watchers(SimulatedWorld world)
     {
         foreach (var watcher in _watchers)
         {
-            foreach (var node in world.Nodes)
+            foreach (var node in group.Nodes)
             {
                 watcher.MoveTo(node);
                 watcher.Read();
@@ -41,9 +41,9 @@ internal sealed class Watchers(SimulatedWorld world)
         }
     }
 
-    private sealed class Watcher(SimulatedWorld world, string prefix)
+    private sealed class Watcher(SimulatedGroup group, string prefix)
     {
-        private SimulatedNode _node = world.Nodes[0];
+        private SimulatedNode _node = group.Nodes[0];
         private ChangeLog? _changes;
         private ChangeWatch? _watch;
         private ChangePosition _position = new(LogIndex.Zero);
@@ -71,7 +71,7 @@ internal sealed class Watchers(SimulatedWorld world)
 
         private void Report(Change? change, ChangePosition upTo)
         {
-            world.Observer.OnWatched(_node.View, prefix, _position, change, upTo);
+            group.Observer.OnWatched(_node.View, prefix, _position, change, upTo);
             _position = upTo;
         }
 

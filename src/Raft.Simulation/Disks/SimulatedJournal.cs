@@ -25,7 +25,9 @@ internal sealed class SimulatedJournal : UntypedActor
 
     /// <summary>Null if the process is dead; then its requests are ignored.</summary>
     private SimulatedDisk? DiskOf(IActorRef persistentActor) =>
-        _loop.ProcessOf(persistentActor.Path.Parent.Name) is IHasDisk { IsDead: false } process ? process.Disk : null;
+        persistentActor.Path.Parent.Name is var supervisor && _loop.ProcessOf(supervisor) is IHasDisks { IsDead: false } process
+            ? process.DiskOf(supervisor)
+            : null;
 }
 
 /// <summary>The snapshot plugin: it never has a snapshot, because a node keeps its snapshots in its journal.</summary>
@@ -38,10 +40,10 @@ internal sealed class SimulatedSnapshotStore : UntypedActor
     }
 }
 
-/// <summary>A process with a disk.</summary>
-internal interface IHasDisk
+/// <summary>A process with a disk for each of its nodes.</summary>
+internal interface IHasDisks
 {
     bool IsDead { get; }
 
-    SimulatedDisk Disk { get; }
+    SimulatedDisk DiskOf(string supervisor);
 }

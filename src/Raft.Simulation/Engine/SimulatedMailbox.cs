@@ -13,14 +13,13 @@ internal sealed class SimulatedMailbox(Settings settings, Config config)
 {
     private readonly EventLoop _loop = EventLoop.Of(settings.Config);
 
-    public override IMessageQueue Create(IActorRef owner, ActorSystem system) =>
-        new SimulatedQueue(_loop, ProcessOf(owner.Path), isStateMachine: owner.Path.Name == "state-machine");
-
-    /// <summary>/user is at depth 1, a top-level actor at depth 2.</summary>
-    private SimulatedProcess? ProcessOf(ActorPath path)
+    public override IMessageQueue Create(IActorRef owner, ActorSystem system)
     {
-        while (path.Depth > 2) path = path.Parent;
-        return path.Depth == 2 ? _loop.ProcessOf(path.Name) : null;
+        // /user is at depth 1, a top-level actor at depth 2.
+        var top = owner.Path;
+        while (top.Depth > 2) top = top.Parent;
+        var process = top.Depth == 2 ? _loop.ProcessOf(top.Name) : null;
+        return new SimulatedQueue(_loop, process, owner.Path.Name == "state-machine" ? top.Name : null);
     }
 }
 
@@ -30,8 +29,8 @@ internal sealed class SimulatedMailbox(Settings settings, Config config)
 /// </summary>
 /// <param name="loop">The event loop.</param>
 /// <param name="process">The process of the mailbox's actor; null if it belongs to none.</param>
-/// <param name="isStateMachine">Whether the actor is a node's state machine.</param>
-internal sealed class SimulatedQueue(EventLoop loop, SimulatedProcess? process, bool isStateMachine)
+/// <param name="supervisor">The name of the node's supervisor if the actor is a state machine; else null.</param>
+internal sealed class SimulatedQueue(EventLoop loop, SimulatedProcess? process, string? supervisor)
     : IMessageQueue, IUnboundedDequeBasedMessageQueueSemantics
 {
     private readonly Stack<Envelope> _unstashed = new();
@@ -41,7 +40,8 @@ internal sealed class SimulatedQueue(EventLoop loop, SimulatedProcess? process, 
     public SimulatedProcess? Process { get; } = process;
 
     /// <summary>How long the actor takes for each message.</summary>
-    public TimeSpan Slowness => isStateMachine && Process is { } slow ? slow.StateMachineSlowness : TimeSpan.Zero;
+    public TimeSpan Slowness =>
+        supervisor is not null && Process is { } slow ? slow.StateMachineSlowness(supervisor) : TimeSpan.Zero;
 
     public bool HasMessages => Count > 0;
 

@@ -43,8 +43,8 @@ internal class SimulatedProcess(string name, int number)
     /// <param name="now">True time.</param>
     public void SetClockRate(double rate, TimeSpan now) => (_clockThen, _rateSince, ClockRate) = (Clock(now), now, rate);
 
-    /// <summary>How long its state machine takes for each message.</summary>
-    public virtual TimeSpan StateMachineSlowness => TimeSpan.Zero;
+    /// <summary>How long the state machine below a top-level actor takes for each message.</summary>
+    public virtual TimeSpan StateMachineSlowness(string supervisor) => TimeSpan.Zero;
 
     /// <summary>The offset of the wall clock.</summary>
     public TimeSpan WallClockError { get; set; }

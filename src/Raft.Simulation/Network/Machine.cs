@@ -3,14 +3,17 @@ using Raft.Simulation.Engine;
 
 namespace Raft.Simulation.Network;
 
-/// <summary>A machine of the simulation; at most one process runs on it at a time.</summary>
+/// <summary>A machine as one group sees it; at most one process runs on it at a time.</summary>
 /// <param name="name">Its name, for example <c>n1</c>.</param>
-/// <param name="number">Its number among all machines.</param>
-internal abstract class Machine(string name, int number)
+/// <param name="number">Its number among all machines, the same in each group.</param>
+/// <param name="groupNumber">The number of the group.</param>
+internal abstract class Machine(string name, int number, int groupNumber)
 {
     public string Name { get; } = name;
 
     public int Number { get; } = number;
+
+    public int GroupNumber { get; } = groupNumber;
 
     /// <summary>The process on it; null while it is down.</summary>
     public NetworkedProcess? Process { get; protected set; }
@@ -40,14 +43,17 @@ internal sealed class Endpoint(Machine machine, int number, string path, Func<IA
 /// <summary>A process that reaches others through the network.</summary>
 /// <param name="name">The name of its top-level actor.</param>
 /// <param name="number">Its number among the processes of a run.</param>
-/// <param name="machine">The machine that it runs on.</param>
+/// <param name="machines">The machine that it runs on, as each of its groups sees it.</param>
 /// <param name="network">The network.</param>
-internal class NetworkedProcess(string name, int number, Machine machine, SimulatedNetwork network)
+internal class NetworkedProcess(string name, int number, Machine[] machines, SimulatedNetwork network)
     : SimulatedProcess(name, number)
 {
     private readonly NetworkRef?[] _references = new NetworkRef?[network.Endpoints.Count];
 
-    public Machine Machine { get; } = machine;
+    public Machine[] Machines { get; } = machines;
+
+    /// <summary>Returns its machine as the group of the receiver sees it.</summary>
+    public Machine MachineFor(Endpoint receiver) => Machines[Machines.Length == 1 ? 0 : receiver.Machine.GroupNumber];
 
     /// <summary>Returns this process's reference to an endpoint.</summary>
     public IActorRef RefTo(Endpoint endpoint) =>

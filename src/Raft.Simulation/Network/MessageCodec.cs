@@ -43,7 +43,7 @@ internal sealed class EncodedMessage(object message, SerializerWithStringManifes
     public long Hash => field == 0 ? field = (long)XxHash3.HashToUInt64(Bytes) : field;
 
     /// <summary>Receivers share a decoded message, but no entries: checks tell the entries of two logs apart.</summary>
-    public object Decode() => Message is AppendEntries { Entries.Count: > 0 }
+    public object Decode() => Message is AppendEntries { Entries.Count: > 0 } or RpcBatch
         ? Serializer.FromBinary(Bytes, Manifest)
         : _decoded ??= Serializer.FromBinary(Bytes, Manifest);
 }

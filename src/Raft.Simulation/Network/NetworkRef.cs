@@ -6,7 +6,7 @@ namespace Raft.Simulation.Network;
 /// <param name="network">The network.</param>
 /// <param name="origin">The process that holds the reference.</param>
 /// <param name="endpoint">The receiver.</param>
-internal sealed class NetworkRef(SimulatedNetwork network, NetworkedProcess origin, Endpoint endpoint) : MinimalActorRef
+internal class NetworkRef(SimulatedNetwork network, NetworkedProcess origin, Endpoint endpoint) : MinimalActorRef
 {
     public Endpoint Endpoint { get; } = endpoint;
 

@@ -56,7 +56,7 @@ internal sealed class SimulatedNetwork(
     {
         if (origin.IsDead) return;
         var encoded = _codec.Encode(message);
-        var from = origin.Machine.EndpointOf(sender);
+        var from = origin.MachineFor(to).EndpointOf(sender);
         var replyTo = (sender as NetworkRef)?.Endpoint ?? from;
         var packet = new Packet(from, to, replyTo, message, encoded, loop.Now);
         loop.Record(encoded.Hash);

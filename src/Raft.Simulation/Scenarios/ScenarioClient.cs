@@ -17,13 +17,13 @@ internal sealed class ScenarioClient : Machine
     private long _lastId;
     private Action<object>? _onAnswer;
 
-    public ScenarioClient(SimulatedWorld world)
-        : base("client", world.Machines.Count)
+    public ScenarioClient(SimulatedGroup group)
+        : base("client", group.Machines.Count, group.Number)
     {
-        _inbox = new Inbox(this, world.System);
-        _endpoint = world.Network.Add(this, "client", () => _inbox);
-        world.Network.Connect(world.Machines.Count + 1);
-        Process = new NetworkedProcess(world.NewProcessName(Name, out var number), number, this, world.Network);
+        _inbox = new Inbox(this, group.System);
+        _endpoint = group.Network.Add(this, "client", () => _inbox);
+        group.Network.Connect(group.Machines.Count + 1);
+        Process = new NetworkedProcess(group.World.NewProcessName(Name, out var number), number, [this], group.Network);
     }
 
     public override Endpoint EndpointOf(IActorRef actor) => _endpoint;

@@ -17,7 +17,7 @@ public sealed partial class SimulatedCluster
     {
         ExpectRole(node, RaftRole.Leader);
         var term = StateOf(node).Term;
-        var rival = _world.Nodes.FirstOrDefault(
+        var rival = _group.Nodes.FirstOrDefault(
             n => n.Name != node && n.View.State is { IsRunning: true, Role: RaftRole.Leader } state && state.Term >= term);
         if (rival is not null) throw Failed($"{node} is expected to lead alone", $"{rival} leads term {rival.View.State.Term}");
     }
@@ -28,7 +28,7 @@ public sealed partial class SimulatedCluster
     public void ExpectNoLeader(string? nodes = null)
     {
         Settle();
-        foreach (var node in nodes is null ? _world.Nodes : Nodes(nodes))
+        foreach (var node in nodes is null ? _group.Nodes : Nodes(nodes))
         {
             if (node.View.State is { IsRunning: true, Role: RaftRole.Leader } state)
                 throw Failed($"{node} is expected not to lead", $"it leads term {state.Term}");
@@ -156,7 +156,7 @@ public sealed partial class SimulatedCluster
     public void ExpectConverged()
     {
         Settle();
-        var running = _world.Nodes.Where(n => n.View.State.IsRunning).ToArray();
+        var running = _group.Nodes.Where(n => n.View.State.IsRunning).ToArray();
         var leader = running.FirstOrDefault(n => n.View.State.Role == RaftRole.Leader)
             ?? throw Failed("one node is expected to lead", "none does");
         var state = leader.View.State;
@@ -176,7 +176,7 @@ public sealed partial class SimulatedCluster
     public override string ToString()
     {
         var picture = new StringBuilder();
-        foreach (var node in _world.Nodes) picture.AppendLine(Draw(node));
+        foreach (var node in _group.Nodes) picture.AppendLine(Draw(node));
         foreach (var packet in _network.Held)
         {
             var (from, to, message) = (packet.From.Machine, packet.To.Machine, packet.Message);
@@ -215,7 +215,7 @@ public sealed partial class SimulatedCluster
     {
         ClientReply? answer = null;
         _client.AskLocally(
-            node.Process!.Root, id => new ClientQuery([new Query(id, default)], ReadConsistency.Stale), reply => answer = reply);
+            node.Supervisor!, id => new ClientQuery([new Query(id, default)], ReadConsistency.Stale), reply => answer = reply);
         Settle();
         return answer is QueryAnswered answered ? $"'{Encoding.UTF8.GetString(answered.Result.Span)}'" : "not told";
     }

@@ -80,7 +80,7 @@ public sealed partial class SimulatedCluster
         }
     }
 
-    private ClusterConfiguration MembersOf(string node) => _world.Observer.Cluster.MembersOf(Node(node).View);
+    private ClusterConfiguration MembersOf(string node) => _group.Observer.Cluster.MembersOf(Node(node).View);
 
     private static string Words(IEnumerable<NodeId> nodes) =>
         string.Join(' ', nodes.Select(n => n.Value).Order(StringComparer.Ordinal));

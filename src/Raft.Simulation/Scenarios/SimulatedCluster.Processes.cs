@@ -10,8 +10,8 @@ public sealed partial class SimulatedCluster
     /// <returns>The cluster.</returns>
     public SimulatedCluster Start(string? nodes = null)
     {
-        foreach (var node in nodes is null ? _world.Nodes : Nodes(nodes)) node.Start("start");
-        foreach (var client in _hasStarted ? [] : _world.Clients) client.Start();
+        foreach (var node in nodes is null ? _group.Nodes : Nodes(nodes)) node.Host.Start("start");
+        foreach (var client in _hasStarted ? [] : _group.Clients) client.Start();
         _hasStarted = true;
         Settle();
         return this;
@@ -44,7 +44,7 @@ public sealed partial class SimulatedCluster
     {
         foreach (var node in Nodes(nodes))
         {
-            if (node.Process is { } process) _world.System.Stop(process.Root);
+            if (node.Process is { } process) _group.System.Stop(process.Root);
         }
 
         Settle();
@@ -56,7 +56,7 @@ public sealed partial class SimulatedCluster
     public void Restart(string nodes)
     {
         Crash(nodes);
-        foreach (var node in Nodes(nodes)) node.Start("restart");
+        foreach (var node in Nodes(nodes)) node.Host.Start("restart");
         Settle();
     }
 
@@ -64,7 +64,7 @@ public sealed partial class SimulatedCluster
     /// <param name="nodes">The nodes, such as <c>n1 n2</c>.</param>
     public void Pause(string nodes)
     {
-        foreach (var node in Nodes(nodes)) node.Process?.Pause(_world.Loop);
+        foreach (var node in Nodes(nodes)) node.Process?.Pause(_group.Loop);
         Settle();
     }
 
@@ -72,7 +72,7 @@ public sealed partial class SimulatedCluster
     /// <param name="nodes">The nodes, such as <c>n1 n2</c>.</param>
     public void Resume(string nodes)
     {
-        foreach (var node in Nodes(nodes)) node.Process?.Resume(_world.Loop);
+        foreach (var node in Nodes(nodes)) node.Process?.Resume(_group.Loop);
         Settle();
     }
 
@@ -80,6 +80,6 @@ public sealed partial class SimulatedCluster
     {
         node.Disk.KeptAtCrash = unfinished == UnfinishedWrite.Done ? 1 : 0;
         node.Disk.IsHeld = false;
-        node.Crash("crash");
+        node.Host.Crash("crash");
     }
 }

@@ -64,7 +64,7 @@ public sealed partial class SimulatedCluster
         return transfer;
     }
 
-    internal void OnEnded(Operation operation) => _world.Observer.OnReturned(operation);
+    internal void OnEnded(Operation operation) => _group.Observer.OnReturned(operation);
 
     private ScenarioRequest Query(string via, RequestType type, string text)
     {
@@ -82,9 +82,9 @@ public sealed partial class SimulatedCluster
 
     private ScenarioRequest AskNode(SimulatedNode node, Request request)
     {
-        var operation = new Operation(-1, request, _world.Loop.Steps, _world.Loop.Now);
+        var operation = new Operation(-1, request, _group.Loop.Steps, _group.Loop.Now);
         var scenarioRequest = new ScenarioRequest(this, operation);
-        _world.Observer.OnInvoked(operation);
+        _group.Observer.OnInvoked(operation);
         _client.Send(node.SupervisorEndpoint, id => MessageOf(request, id), scenarioRequest.End);
         return scenarioRequest;
     }

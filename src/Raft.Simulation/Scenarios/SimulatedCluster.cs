@@ -56,7 +56,7 @@ public sealed partial class SimulatedCluster : IDisposable
         raft.check-quorum = off
         """;
 
-    private readonly SimulatedWorld _world;
+    private readonly SimulatedGroup _group;
     private readonly ScenarioNetwork _network;
     private readonly ScenarioClient _client;
     private readonly TraceRecorder _recorder = new();
@@ -74,43 +74,44 @@ public sealed partial class SimulatedCluster : IDisposable
         if (nodes < 1 || options.Outsiders < 0 || nodes + options.Outsiders > SimulatedWorld.MaxNodes)
             throw new ArgumentException($"A cluster of {nodes} nodes can't be simulated. Use 1 to {SimulatedWorld.MaxNodes}.");
         var timers = options.HasElectionTimers ? "" : TimeStandsStill;
-        _world = new SimulatedWorld(seed, new WorldOptions(
-            SimulatedSettings.Of(nodes, $"{timers}\n{options.Settings}", options.Outsiders),
+        var world = new SimulatedWorld(seed, new WorldOptions(
+            [SimulatedSettings.Of(nodes, $"{timers}\n{options.Settings}", options.Outsiders)],
             options.Clients,
-            new ScenarioWorkload(options.StateMachine),
+            () => new ScenarioWorkload(options.StateMachine),
             ThinkTime: TimeSpan.FromTicks(1),
             MaxOperations: 0,
             new Latency(options.Latency, options.Latency),
             _recorder,
             [.. StandardChecks.Create().Where(check => check is not CampaignsNotEarly)],
             HasOldJournals: options.HasOldJournals));
-        foreach (var node in _world.Nodes) node.Disk.Latency = new Latency(options.DiskLatency, options.DiskLatency);
-        _world.IsLoaded = false;
-        _client = new ScenarioClient(_world);
-        _network = new ScenarioNetwork(_world.Network);
+        _group = world.Groups[0];
+        foreach (var node in _group.Nodes) node.Disk.Latency = new Latency(options.DiskLatency, options.DiskLatency);
+        world.IsLoaded = false;
+        _client = new ScenarioClient(_group);
+        _network = new ScenarioNetwork(_group.Network);
         _halts = new HaltListener(this);
-        _world.System.EventStream.Subscribe(_halts, typeof(NodeHalted));
+        _group.System.EventStream.Subscribe(_halts, typeof(NodeHalted));
     }
 
     /// <summary>The virtual time since the start.</summary>
-    public TimeSpan Now => _world.Loop.Now;
+    public TimeSpan Now => _group.Loop.Now;
 
     /// <summary>Returns the names of all other nodes, in the form that verbs accept.</summary>
     /// <param name="nodes">The nodes, such as <c>n1</c>.</param>
-    public string Others(string nodes) => string.Join(' ', _world.Nodes.Except(Nodes(nodes)));
+    public string Others(string nodes) => string.Join(' ', _group.Nodes.Except(Nodes(nodes)));
 
     /// <summary>Ends the simulation. The cluster can't be used any more.</summary>
     public void Dispose()
     {
-        _world.System.EventStream.Unsubscribe(_halts);
-        _world.Dispose();
+        _group.System.EventStream.Unsubscribe(_halts);
+        _group.World.Dispose();
     }
 
     /// <summary>Lets virtual time pass, with heartbeats, election timeouts and restarts of failed nodes.</summary>
     /// <param name="time">The duration.</param>
     public void Run(TimeSpan time)
     {
-        _world.RunUntil(_world.Loop.Now + time);
+        _group.World.RunUntil(_group.Loop.Now + time);
         Settle();
     }
 
@@ -121,7 +122,7 @@ public sealed partial class SimulatedCluster : IDisposable
     /// <exception cref="ScenarioException">The cluster does not settle.</exception>
     public void Settle()
     {
-        if (!_world.RunUntil(_world.Loop.Now + Patience, IsAtRest))
+        if (!_group.World.RunUntil(_group.Loop.Now + Patience, IsAtRest))
             throw Failed("the cluster is expected to come to rest", $"it has not within {Patience.TotalSeconds} s");
     }
 
@@ -163,9 +164,9 @@ public sealed partial class SimulatedCluster : IDisposable
     /// <exception cref="ScenarioException">None of them leads by then.</exception>
     public string AwaitLeader(TimeSpan within, string? among = null)
     {
-        var nodes = among is null ? _world.Nodes : Nodes(among);
+        var nodes = among is null ? _group.Nodes : Nodes(among);
         SimulatedNode? Leader() => nodes.FirstOrDefault(n => n.View.State is { IsRunning: true, Role: RaftRole.Leader });
-        if (!_world.RunUntil(_world.Loop.Now + within, () => Leader() is not null))
+        if (!_group.World.RunUntil(_group.Loop.Now + within, () => Leader() is not null))
             throw Failed($"one of {string.Join(", ", nodes)} is expected to lead within {within.TotalSeconds} s", "none does");
         var name = Leader()!.Name;
         Settle();
@@ -174,7 +175,7 @@ public sealed partial class SimulatedCluster : IDisposable
 
     /// <summary>Returns the trace so far, for the space-time diagram.</summary>
     /// <param name="title">The title of the diagram.</param>
-    public Trace ToTrace(string title) => _recorder.ToTrace(title, command: "", _world, _world.Observer.Violation);
+    public Trace ToTrace(string title) => _recorder.ToTrace(title, command: "", _group, _group.Observer.Violation);
 
     private void TellNodes(string nodes, object message)
     {
@@ -189,12 +190,12 @@ public sealed partial class SimulatedCluster : IDisposable
 
     private bool IsAtRest()
     {
-        if (_world.Loop.IsBusy || _world.Nodes.Any(n => !n.Disk.IsIdle)) return false;
+        if (_group.Loop.IsBusy || _group.Nodes.Any(n => !n.Disk.IsIdle)) return false;
         var machines = Everybody.ToArray();
-        return !machines.Any(one => machines.Any(other => _world.Network[one, other].UnderWay > 0));
+        return !machines.Any(one => machines.Any(other => _group.Network[one, other].UnderWay > 0));
     }
 
-    private IEnumerable<Machine> Everybody => _world.Machines.Append(_client);
+    private IEnumerable<Machine> Everybody => _group.Machines.Append(_client);
 
     private Machine[] Machines(string names) => [.. Names(names).Select(Machine)];
 
@@ -216,9 +217,9 @@ public sealed partial class SimulatedCluster : IDisposable
 
     private sealed class HaltListener(SimulatedCluster cluster) : MinimalActorRef
     {
-        public override ActorPath Path { get; } = cluster._world.System.DeadLetters.Path.Root / "halts";
+        public override ActorPath Path { get; } = cluster._group.System.DeadLetters.Path.Root / "halts";
 
-        public override IActorRefProvider Provider => cluster._world.System.Provider;
+        public override IActorRefProvider Provider => cluster._group.System.Provider;
 
         protected override void TellInternal(object message, IActorRef sender)
         {

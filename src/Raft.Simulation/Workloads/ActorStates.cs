@@ -6,13 +6,13 @@ using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.Simulation.Workloads;
 
-/// <summary>The states of all actors on one node.</summary>
+/// <summary>The states of actors: of one group after a command, or of all groups at the end.</summary>
 public sealed class ActorStates
 {
     private readonly ActorCatalog _catalog;
-    private readonly ActorStateMachine _machine;
+    private readonly ActorStateMachine[] _machines;
 
-    internal ActorStates(ActorCatalog catalog, ActorStateMachine machine) => (_catalog, _machine) = (catalog, machine);
+    internal ActorStates(ActorCatalog catalog, ActorStateMachine[] machines) => (_catalog, _machines) = (catalog, machines);
 
     /// <summary>The states of all actors of a class, by their names.</summary>
     /// <typeparam name="TActor">The class of the actors.</typeparam>
@@ -22,7 +22,8 @@ public sealed class ActorStates
         where TState : class
     {
         var kind = _catalog.KindOf(typeof(TActor)).Name;
-        return _machine.Actors
+        return _machines
+            .SelectMany(machine => machine.Actors)
             .Select(actor => (Key: ActorKey.Parse(actor.Key), actor.Record.State))
             .Where(actor => actor.Key.Kind == kind)
             .ToDictionary(actor => actor.Key.Name, actor => _catalog.Codec.Read<TState>(new ReadOnlySequence<byte>(actor.State)));

@@ -27,6 +27,9 @@ internal sealed class ActorWorkload(
 
     private readonly List<ActorStateMachine> _machines = [];
     private readonly Dictionary<LogIndex, string> _states = [];
+    private ActorCatalog _catalog = catalog;
+    private IReadOnlyList<Workload> _all = [];
+    private int _group;
     private string? _failure;
 
     /// <inheritdoc/>
@@ -39,7 +42,7 @@ internal sealed class ActorWorkload(
     public override IStateMachine CreateStateMachine()
     {
         var machine = new ActorStateMachine(
-            catalog,
+            _catalog,
             MaxActive[_machines.Count % MaxActive.Length],
             new RecentCommands(max: 0, () => TimeSpan.Zero),
             (exception, actor) => _failure ??= $"a handler of {actor} failed: {exception.Message}");
@@ -51,42 +54,49 @@ internal sealed class ActorWorkload(
     public override Request NextRequest(int client, Random random)
     {
         var call = next(random);
-        var message = catalog.KindOf(call.Actor).CallOf(catalog.Codec, call.Name, call.Message);
+        var message = _catalog.KindOf(call.Actor).CallOf(_catalog.Codec, call.Name, call.Message);
         var text = $"{ActorKey.Of(message.Kind, message.Name)}: {call.Message}";
+        var group = GroupOf(message);
         if (call.Message is not ICommand)
-            return new Request(RequestType.Query, new ActorQuery { Call = message }.ToByteArray(), text, call);
-        var command = catalog.NewCommand();
+            return new Request(RequestType.Query, new ActorQuery { Call = message }.ToByteArray(), text, call) { Group = group };
+        var command = _catalog.NewCommand();
         command.Call = message;
-        return new Request(RequestType.Command, command.ToByteArray(), text, call);
+        return new Request(RequestType.Command, command.ToByteArray(), text, call) { Group = group };
     }
 
     /// <inheritdoc/>
-    public override Request? RequestOf(Effect effect) => catalog.CommandOf(group: 0, effect) is { } command
-        ? new Request(RequestType.Command, command.ToByteArray(), Describe(command))
+    public override Request? RequestOf(Effect effect) => _catalog.CommandOf(_group, effect) is { } command
+        ? new Request(RequestType.Command, command.ToByteArray(), Describe(command)) { Group = GroupOf(command.Call) }
         : null;
 
     /// <inheritdoc/>
     public override string? Examine(IStateMachine machine)
     {
         var actors = (ActorStateMachine)machine;
-        return _failure ?? Difference(actors) ?? always(new ActorStates(catalog, actors));
+        return _failure ?? Difference(actors) ?? always(new ActorStates(_catalog, [actors]));
     }
 
     /// <inheritdoc/>
     public override long Verify(IReadOnlyList<Operation> history)
     {
-        var newest = _machines.MaxBy(machine => machine.LastApplied)!;
-        return atTheEnd(new ActorStates(catalog, newest)) is { } problem
+        if (_group > 0) return history.Count;
+        ActorStateMachine[] newest = [.. _all.Cast<ActorWorkload>().Select(w => w._machines.MaxBy(m => m.LastApplied)!)];
+        return atTheEnd(new ActorStates(_catalog, newest)) is { } problem
             ? throw new ViolationException(new Violation(
                 Criterion,
                 "the check for the end of the simulation",
-                $"all nodes have applied entry {newest.LastApplied}",
+                "all nodes have applied all entries",
                 problem))
             : history.Count;
     }
 
     /// <inheritdoc/>
     public override string Describe(ReadOnlyMemory<byte> command) => Describe(ActorCommand.Parser.ParseFrom(command.Span));
+
+    internal override void Join(int group, IReadOnlyList<Workload> all) =>
+        (_group, _all, _catalog) = (group, all, new ActorCatalog(_catalog.Kinds, _catalog.Codec, all.Count, _catalog.Version));
+
+    private int GroupOf(Call call) => ActorKey.GroupOf(call.Kind, call.Name, _catalog.Groups);
 
     /// <summary>Names the actor whose states differ from node to node after the same commands.</summary>
     private string? Difference(ActorStateMachine machine)

@@ -5,8 +5,8 @@ using Raft.Actors.StateMachines;
 namespace Raft.Simulation.Workloads;
 
 /// <summary>
-/// The user's part of a simulation: the replicated state machine, and the requests of the clients. Each run has its own workload,
-/// used by one thread. With the same random numbers it must produce the same requests.
+/// The user's part of a simulation: the replicated state machine, and the requests of the clients. Each group of a run has its
+/// own workload, used by one thread. With the same random numbers it must produce the same requests.
 /// </summary>
 public abstract class Workload
 {
@@ -47,6 +47,9 @@ public abstract class Workload
     /// <summary>Describes a command for people who read a log.</summary>
     /// <param name="command">The bytes of the command.</param>
     public virtual string Describe(ReadOnlyMemory<byte> command) => $"{command.Length} bytes";
+
+    /// <summary>Called before a run with the number of this workload's group, and with the workloads of all groups.</summary>
+    internal virtual void Join(int group, IReadOnlyList<Workload> all) { }
 }
 
 /// <summary>The type of a request.</summary>
@@ -81,6 +84,9 @@ public sealed record Request(RequestType Kind, ReadOnlyMemory<byte> Payload, str
 {
     /// <summary>The idempotency key of a command; null for a command in the session of the client.</summary>
     public IdempotencyKey? Key { get; init; }
+
+    /// <summary>The number of the group that gets the request; null for that of the workload which made it.</summary>
+    internal int? Group { get; init; }
 }
 
 /// <summary>The outcome of a request.</summary>

@@ -67,6 +67,19 @@ public sealed class LeaderStateTests
     }
 
     [Fact]
+    public void A_leader_accepts_one_command_when_other_groups_have_used_up_the_limit_of_the_process()
+    {
+        var settings = TestSettings.With("""
+            raft { max-command-bytes = 100, max-pending-bytes = 100, max-pending-bytes-of-process = 100, max-append-bytes = 5KiB }
+            """);
+        var (stalled, other) = (Leader(10, settings), Leader(10, settings));
+
+        Assert.True(stalled.TryEnqueue(Proposal(1, bytes: 100), _ann));
+        Assert.True(other.TryEnqueue(Proposal(1, bytes: 10), _ann));
+        Assert.False(other.TryEnqueue(Proposal(2, bytes: 10), _ann));
+    }
+
+    [Fact]
     public void Proposals_are_refused_at_the_limit_of_their_bytes()
     {
         var leader = Leader();

@@ -92,7 +92,7 @@ internal sealed class CampaignsInTime : Check
 
     private void Compare(ClusterView cluster, NodeView node, Waiting waiting, TimeSpan asked, RaftRpc answer)
     {
-        if (node.State is not { IsRunning: true, Role: RaftRole.Follower }) return;
+        if (node.State is not { IsRunning: true, Role: RaftRole.Follower, IsHibernating: false }) return;
         if (node.HasLostData || node.Disk.AwaitsReadmission) return;
         if (!cluster.MembersOf(node).IsVoter(node.Id) || !cluster.CommittedMembers.IsVoter(node.Id)) return;
         if (waiting.IsStalled(cluster))

@@ -7,7 +7,7 @@ namespace Raft.Simulation.Checks.LostJournals;
 /// <summary>
 /// A node is readmitted only when the entry that names its journal is on its own disk and on the disks of a majority without it
 /// (docs/decisions/020). Then every majority that could elect a candidate with one of the node's lost votes has a newer log
-/// than the candidate.
+/// than the candidate. No snapshot takes the readmission back.
 /// </summary>
 internal sealed class ReadmittedByOthers : Check
 {
@@ -35,6 +35,9 @@ internal sealed class ReadmittedByOthers : Check
         for (var i = 0; i < events.Count; i++)
         {
             if (events[i] is Readmitted) Compare(cluster, node);
+            if (events[i] is SnapshotSaved { AwaitsReadmission: true } && !node.Disk.AwaitsReadmission
+                && !events.Skip(i).Any(later => later is Readmitted))
+                throw Violated($"the journal of {node} says that it was readmitted", "a later snapshot says that it still waits");
         }
     }
 

@@ -1,0 +1,43 @@
+using Raft.Actors.Protocol;
+
+namespace Raft.Simulation.Checks.Liveness;
+
+/// <summary>
+/// A leader that has applied its whole log accepts the next command, however many commands of other groups wait in its process.
+/// </summary>
+internal sealed class NoGroupStarves : Check
+{
+    public const string Property = "no group starves";
+    public const string Decision = "docs/decisions/039";
+
+    /// <summary>Whether a request was the first of each message that it came in. Others can meet the group's own limit.</summary>
+    private readonly Dictionary<(string Client, long Request), bool> _isFirst = [];
+
+    /// <inheritdoc/>
+    public override string Name => Property;
+
+    /// <inheritdoc/>
+    public override string Source => Decision;
+
+    /// <inheritdoc/>
+    public override void OnProposalsDelivered(
+        ClusterView cluster, NodeView node, string client, IReadOnlyList<Proposal> proposals)
+    {
+        for (var i = 0; i < proposals.Count; i++)
+        {
+            var request = (client, proposals[i].RequestId);
+            _isFirst[request] = i == 0 && _isFirst.GetValueOrDefault(request, true);
+        }
+    }
+
+    /// <inheritdoc/>
+    public override void OnReplySent(ClusterView cluster, NodeView node, string client, ClientReply reply)
+    {
+        if (!_isFirst.GetValueOrDefault((client, reply.RequestId))) return;
+        Examine();
+        if (reply is Overloaded && node.State is { PendingProposals: 0 } state && state.LastApplied == state.LastIndex)
+            throw Violated(
+                $"{node} has applied its whole log, up to {state.LastIndex}, and no command of its group waits",
+                $"{node} told {client} that it is overloaded");
+    }
+}

@@ -1,0 +1,37 @@
+using Raft.Simulation.Engine;
+
+namespace Raft.Simulation.Clusters;
+
+/// <summary>A user of the workload. It has one request in flight at a time, to any group, and pauses between requests.</summary>
+internal sealed class Caller(SimulatedWorld world, int index)
+{
+    private readonly SeededRandom _requests = world.Random($"client c{index + 1}");
+    private readonly SeededRandom _groups = world.Random($"groups of c{index + 1}");
+    private SimulatedClient? _client;
+
+    /// <summary>Whether a request is in flight.</summary>
+    public bool IsWaiting => _client is { IsWaiting: true };
+
+    /// <summary>The number of completed requests.</summary>
+    public int Done { get; private set; }
+
+    /// <summary>Works until it is stopped: a pause, a request, a pause …</summary>
+    public void Work() => world.Loop.Schedule(_requests.Between(TimeSpan.Zero, 2 * world.Options.ThinkTime), Invoke);
+
+    public void OnReturned(bool isDone)
+    {
+        if (isDone) Done++;
+        Work();
+    }
+
+    private void Invoke()
+    {
+        if (!world.IsLoaded || IsWaiting || !world.MayInvoke()) return;
+
+        // The first groups are busy, and the last ones have time to hibernate.
+        var group = _groups.Next(_groups.Next(world.Groups.Count) + 1);
+        var request = world.Groups[group].Workload.NextRequest(index, _requests);
+        _client = world.Groups[request.Group ?? group].Clients[index];
+        _client.Invoke(request);
+    }
+}

@@ -1,0 +1,61 @@
+using Akka.Actor;
+using Raft.Actors.Links;
+using Raft.Actors.Nodes;
+using Raft.Simulation.Disks;
+using Raft.Simulation.Engine;
+using Raft.Simulation.Network;
+
+namespace Raft.Simulation.Clusters;
+
+/// <summary>The process of a host, with the real parts that the groups of a process share (docs/decisions/039).</summary>
+internal sealed class HostProcess(SimulatedHost host, SimulatedWorld world)
+    : NetworkedProcess(world.NewProcessName(host.Nodes[0].Name, out var number), number, [.. host.Nodes], world.Network),
+    IHasDisks
+{
+    /// <summary>No node stops so often that a process gets an epoch of the next one.</summary>
+    private const int EpochBits = 32;
+
+    private readonly Dictionary<string, NodeMachine> _bySupervisor = [];
+
+    public SharedByNodes Shared { get; } = new();
+
+    public ProcessSignals Signals => field ??= new ProcessSignals((long)Number << EpochBits);
+
+    /// <summary>Sends and receives batches; null in a process with one group.</summary>
+    public SimulatedLinks? Links { get; private set; }
+
+    public IActorRef StartSupervisor(NodeMachine node, Props props)
+    {
+        var isFirst = _bySupervisor.Count == 0;
+        _bySupervisor.Add(isFirst ? Name : NameOf(node.Settings.Group.Value), node);
+        return isFirst ? Root = world.System.ActorOf(props, Name) : StartCompanion(props, node.Settings.Group.Value);
+    }
+
+    public IActorRef StartCompanion(Props props, string name)
+    {
+        Companions.Add(world.System.ActorOf(props, NameOf(name)));
+        return Companions[^1];
+    }
+
+    public void StartKeepers()
+    {
+        var settings = host.Nodes[0].Settings;
+        if (host.Nodes.Count > 1) Links = new SimulatedLinks(world, host, this);
+        if (settings.HibernateAfter == TimeSpan.Zero) return;
+
+        IActorRef[] others = [.. world.Hosts.Where(other => other != host).Select(other => RefTo(other.SignalsEndpoint))];
+        Func<IEnumerable<IActorRef>> all = () => others;
+        var (self, interval, signals) = (settings.NodeId, settings.HeartbeatInterval, Signals);
+        StartCompanion(Props.Create(() => new SignalKeeper(self, interval, signals, all)), "signals");
+    }
+
+    /// <summary>Returns the node whose supervisor is in the path of an actor; else the first node.</summary>
+    public NodeMachine NodeAt(string path) =>
+        path.Split('/', '#', ']').Select(_bySupervisor.GetValueOrDefault).FirstOrDefault(n => n is not null) ?? host.Nodes[0];
+
+    public SimulatedDisk DiskOf(string supervisor) => _bySupervisor[supervisor].Disk;
+
+    public override TimeSpan StateMachineSlowness(string supervisor) => _bySupervisor[supervisor].StateMachineSlowness;
+
+    private string NameOf(string companion) => $"{Name}{EventLoop.Separator}{companion}";
+}

@@ -1,0 +1,111 @@
+using Akka.Actor;
+using Raft.Actors.Configuration;
+using Raft.Actors.Protocol;
+using Raft.Simulation.Engine;
+using Raft.Simulation.Network;
+using Raft.Simulation.Workloads;
+
+namespace Raft.Simulation.Clusters;
+
+/// <summary>A Raft group of a run: its nodes, its clients, its workload, and the checks that observe them.</summary>
+internal sealed class SimulatedGroup
+{
+    private readonly TimeSpan[,]? _discoveries;
+
+    public SimulatedGroup(SimulatedWorld world, int number)
+    {
+        (World, Number, var options) = (world, number, world.Options);
+        Workload = options.Workload();
+        Settings = options.Settings[number][0];
+        Observer = new RunObserver(
+            this,
+            options.Checks ?? StandardChecks.Create(Workload.HasEffects, hasSeveralGroups: options.Settings.Count > 1),
+            options.Recorder?.Group == number ? options.Recorder : null);
+        Nodes = [.. options.Settings[number].Select((settings, i) => new SimulatedNode(this, settings, i))];
+        if (Settings.BootstrapExpect > 0) _discoveries = Discoveries(options.LatestDiscovery);
+        Clients = [.. Enumerable.Range(0, options.Clients).Select(i => new SimulatedClient(this, i, Nodes.Count + i))];
+        if (options.HasTwin) Twin = new SimulatedTwin(this, Nodes.Count + Clients.Count);
+        if (Workload.HasEffects) Effects = new SimulatedEffects(this, Nodes.Count + Clients.Count + (Twin is null ? 0 : 1));
+        Machines = [.. Nodes, .. Clients, .. new Machine?[] { Twin, Effects }.OfType<Machine>()];
+        Observer.Begin();
+    }
+
+    public SimulatedWorld World { get; }
+
+    /// <summary>Its number among the groups of the run, from 0.</summary>
+    public int Number { get; }
+
+    public EventLoop Loop => World.Loop;
+
+    public ExtendedActorSystem System => World.System;
+
+    public SimulatedNetwork Network => World.Network;
+
+    public IReadOnlyList<SimulatedNode> Nodes { get; }
+
+    public IReadOnlyList<SimulatedClient> Clients { get; }
+
+    /// <summary>A machine that can become a member's clone; null if nobody clones machines in this run.</summary>
+    public SimulatedTwin? Twin { get; }
+
+    /// <summary>Delivers effects; null if the workload has none.</summary>
+    public SimulatedEffects? Effects { get; }
+
+    public IReadOnlyList<Machine> Machines { get; }
+
+    /// <summary>The nodes that belong to the cluster according to its log, and know it.</summary>
+    public IReadOnlyList<SimulatedNode> Members =>
+        Observer.Cluster.CommittedMembers is var members
+            ? [.. Nodes.Where(n => members.Contains(n.View.Id) && n.View.Disk.Cluster is not null)]
+            : [];
+
+    public RunObserver Observer { get; }
+
+    /// <summary>All entries that were ever committed.</summary>
+    public CommittedLog Committed { get; } = new();
+
+    public Workload Workload { get; }
+
+    /// <summary>
+    /// The settings of the first node; other nodes have a different name, and possibly a different preference.
+    /// </summary>
+    public RaftSettings Settings { get; }
+
+    /// <summary>
+    /// Whether a node has learned another's address; members of a fixed group know all addresses from the start.
+    /// </summary>
+    public bool Knows(NodeMachine node, SimulatedNode other) =>
+        _discoveries is null || node == other || node == Twin || Loop.Now >= _discoveries[node.Number, other.Number];
+
+    /// <summary>
+    /// Whether clients know a node: operators tell them the members. While a cluster is bootstrapped, they know all nodes.
+    /// </summary>
+    public bool IsContact(SimulatedNode node) =>
+        Settings.BootstrapExpect > 0 || Observer.Cluster.CommittedMembers.Contains(node.View.Id);
+
+    public SimulatedNode NodeOf(NodeId id)
+    {
+        // Each message asks for its receiver, so this allocates no iterator.
+        for (var i = 0; i < Nodes.Count; i++)
+        {
+            if (Nodes[i].Settings.NodeId == id) return Nodes[i];
+        }
+
+        throw new ArgumentException($"There is no node {id}.", nameof(id));
+    }
+
+    /// <summary>Returns the random number generator for a purpose.</summary>
+    public SeededRandom Random(string stream) => World.Random(Number == 0 ? stream : $"{stream} of group {Number}");
+
+    private TimeSpan[,] Discoveries(TimeSpan latest)
+    {
+        var random = Random("discovery");
+        var discoveries = new TimeSpan[Nodes.Count, Nodes.Count];
+        foreach (var node in Nodes)
+        {
+            foreach (var other in Nodes) discoveries[node.Number, other.Number] = random.Between(TimeSpan.Zero, latest);
+        }
+
+        return discoveries;
+    }
+}
