@@ -50,7 +50,7 @@ public sealed record SimulationOptions
     /// Creates the workload of a run: the state machine and the requests of the clients. The default is the key-value store,
     /// whose histories must be linearizable.
     /// </summary>
-    public Func<Workload> Workload { get; init; } = () => new KeyValueWorkload();
+    public Func<Workload> Workload { get; init; } = KeyValue;
 
     /// <summary>
     /// Settings of the nodes as HOCON, such as <c>raft.heartbeat-interval = 50ms</c>. Settings of a single node are below its
@@ -65,6 +65,9 @@ public sealed record SimulationOptions
     /// precedence.
     /// </summary>
     public bool DrawLimits { get; init; } = true;
+
+    /// <summary>Creates the default workload.</summary>
+    internal static Func<Workload> KeyValue { get; } = () => new KeyValueWorkload();
 
     /// <summary>Validates the options.</summary>
     /// <exception cref="ArgumentException">An option is invalid. The message says which, and what is allowed.</exception>

@@ -44,7 +44,7 @@ internal sealed class SimulationRun
         var startsBlank = options.BootstrapExpect == 0 && draws.Chance(BlankStart);
         var fastest = TimeSpan.FromMicroseconds(100 + draws.Next(2000));
         if (options is { DrawLimits: true, Groups: > 1 }) limits += $"\n{SimulatedSettings.DrawForProcess(draws)}";
-        var hocon = $"{limits}\n{options.Settings}{BootstrapSetting(options)}{JoinSettings(options)}";
+        var hocon = $"{limits}{QuotaSetting(options)}\n{options.Settings}{BootstrapSetting(options)}{JoinSettings(options)}";
         var groups = options.Groups == 1
             ? [hocon]
             : Enumerable.Range(1, options.Groups).Select(g => $"{hocon}\nraft.group = g{g}");
@@ -101,6 +101,13 @@ internal sealed class SimulationRun
     private string JoinSettings(SimulationOptions options) =>
         options.DrawLimits && options.Faults.MemberChange > 0 && new SeededRandom(_plan.ScheduleSeed, "joining").Chance(0.5)
             ? "\nraft.join = on\nraft.max-voters = 4\nraft.dead-node-timeout = 8s"
+            : "";
+
+    /// <summary>Some runs of the key-value store have room for two keys. Another workload might never delete anything.</summary>
+    private string QuotaSetting(SimulationOptions options) =>
+        options.DrawLimits && options.Workload == SimulationOptions.KeyValue
+        && new SeededRandom(_plan.ScheduleSeed, "quota").Chance(0.06)
+            ? "\nraft.max-state-bytes = 300"
             : "";
 
     private static string BootstrapSetting(SimulationOptions options) =>

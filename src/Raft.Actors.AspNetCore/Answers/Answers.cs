@@ -60,6 +60,10 @@ internal sealed record StatusAnswer(
     [Description("The members without a vote.")]
     public IReadOnlyList<LearnerAnswer> Learners { get; init; } = Learners ?? [];
 
+    [Description("Says that the state exceeds its quota or that the disk is full; absent if there is space.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? SpaceAlarm { get; init; }
+
     public static StatusAnswer Of(NodeStatus status) => new(
         status.NodeId.Value,
         status.ClusterId.Value,
@@ -83,7 +87,10 @@ internal sealed record StatusAnswer(
         [.. status.Learners.Select(LearnerAnswer.Of)],
         status.IsChangingMembers,
         status.IsRemoved,
-        status.SnapshotProblem);
+        status.SnapshotProblem)
+    {
+        SpaceAlarm = status.SpaceAlarm,
+    };
 
     private static string NameOf(MemberPhase phase) => phase.ToString().ToLowerInvariant();
 

@@ -38,6 +38,7 @@ internal static class KeyValueDocument
         {
             [412] = Condition,
             [413] = "The key or the value is too large. Nothing was changed.",
+            [507] = "The state exceeds its quota, or the disks are full. Nothing was changed. Reads and deletions go on.",
         }),
         ProblemExamples = WritingExamples,
     };

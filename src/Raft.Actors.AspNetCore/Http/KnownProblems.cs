@@ -18,6 +18,7 @@ internal static class KnownProblems
         RequestProblemException known => known.Problem,
         RaftUnavailableException => Problem(StatusCodes.Status503ServiceUnavailable, "Unavailable", e.Message),
         OverloadedException => Problem(StatusCodes.Status429TooManyRequests, "Overloaded", e.Message),
+        NoSpaceException => Problem(StatusCodes.Status507InsufficientStorage, "No space", e.Message),
         RequestRefusedException => Problem(StatusCodes.Status400BadRequest, "Refused", e.Message),
         OutcomeUnknownException => Problem(StatusCodes.Status504GatewayTimeout, ApiNames.OutcomeUnknown, e.Message),
         NoSuchNodeException => Problem(StatusCodes.Status404NotFound, "No such node", e.Message),

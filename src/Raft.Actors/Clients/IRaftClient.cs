@@ -25,6 +25,7 @@ public interface IRaftClient : IAsyncDisposable, IDisposable
     /// <exception cref="RaftUnavailableException">
     /// No leader accepted the command within <c>raft.client.request-timeout</c>; it was not and will not be applied.
     /// </exception>
+    /// <exception cref="NoSpaceException">The quota or the disks are full; the command was not applied.</exception>
     /// <exception cref="OverloadedException">The client has too many pending requests; the command was not applied.</exception>
     /// <exception cref="RequestRefusedException">The command is too large; it was not applied.</exception>
     /// <exception cref="OutcomeUnknownException">
@@ -46,6 +47,7 @@ public interface IRaftClient : IAsyncDisposable, IDisposable
     /// <exception cref="RaftUnavailableException">
     /// No leader accepted the command within <c>raft.client.request-timeout</c>; this attempt will not be applied.
     /// </exception>
+    /// <exception cref="NoSpaceException">The quota or the disks are full; this attempt was not applied.</exception>
     /// <exception cref="OverloadedException">
     /// The client has too many pending requests, or the group too many young keys; the command was not applied.
     /// </exception>

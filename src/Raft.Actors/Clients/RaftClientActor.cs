@@ -203,6 +203,9 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
             case CommandApplied: request.Succeed(reply); break;
             case QueryAnswered: OnAnswered(request, reply); break;
             case RequestRefused refused: request.Fail(new RequestRefusedException(refused.Reason)); break;
+            case ReadOnly { LacksSpace: true } full:
+                request.Fail(new NoSpaceException($"{full.Reason} Nothing was done."));
+                break;
             case ReadOnly readOnly: request.Fail(new RaftUnavailableException($"{readOnly.Reason} Nothing was done.")); break;
             case OutcomeUnknown unknown: request.Fail(new OutcomeUnknownException(unknown.Reason)); break;
             default: request.Fail(new OverloadedException("The leader's queue is full; try again after a pause.")); break;

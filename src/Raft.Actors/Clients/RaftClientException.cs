@@ -22,6 +22,13 @@ public sealed class RaftUnavailableException(string message) : RaftClientExcepti
 /// <param name="message">The limit.</param>
 public sealed class OverloadedException(string message) : RaftClientException(message);
 
+/// <summary>
+/// The state exceeds <c>raft.max-state-bytes</c>, or the disks are full, and the command was not applied. Queries and deletions
+/// go on. Retry when there is space.
+/// </summary>
+/// <param name="message">What is short, and what to do.</param>
+public sealed class NoSpaceException(string message) : RaftClientException(message);
+
 /// <summary>The request can't succeed as it is, and the command was not applied. A retry does not help.</summary>
 /// <param name="message">What to change.</param>
 public sealed class RequestRefusedException(string message) : RaftClientException(message);

@@ -134,6 +134,12 @@ public sealed partial class RaftOptions
     /// </summary>
     public int? MaxPendingBytesOfProcess { get; set; }
 
+    /// <summary>
+    /// Size of the state in bytes above which the leader refuses commands that need space; 0 for no quota. It applies to a state
+    /// machine that implements <c>ISizedStateMachine</c>. Default 8 GiB.
+    /// </summary>
+    public long? MaxStateBytes { get; set; }
+
     /// <summary>Maximum number of queries that wait for an answer; at least 1. Default 16,384.</summary>
     public int? MaxPendingReads { get; set; }
 
@@ -243,6 +249,7 @@ public sealed partial class RaftOptions
         ("max-pending-proposals", MaxPendingProposals),
         ("max-pending-bytes", MaxPendingBytes),
         ("max-pending-bytes-of-process", MaxPendingBytesOfProcess),
+        ("max-state-bytes", MaxStateBytes),
         ("max-pending-reads", MaxPendingReads),
         ("max-command-bytes", MaxCommandBytes),
         ("max-append-entries", MaxAppendEntries),

@@ -90,6 +90,9 @@ public sealed class RaftSettings
     /// </summary>
     public Func<string?> WhyReadOnly { get => _whyReadOnly; init => _whyReadOnly = value; }
 
+    /// <summary>Returns whether the disk is full but has a reserve, from which it still takes deletions.</summary>
+    internal Func<bool> IsOnReserve { get; init; } = static () => false;
+
     /// <summary>Set once, to continue without a majority that is gone for good; otherwise null.</summary>
     public ClusterRecovery? Recovery { get; init; }
 
@@ -233,6 +236,13 @@ public sealed class RaftSettings
     /// </summary>
     [Bytes("raft.max-pending-bytes-of-process")]
     public int MaxPendingBytesOfProcess { get; private init; }
+
+    /// <summary>
+    /// Size of the state in bytes above which the leader refuses commands that need space; 0 for no quota. It applies to a state
+    /// machine that implements <c>ISizedStateMachine</c>.
+    /// </summary>
+    [ManyBytes("raft.max-state-bytes")]
+    public long MaxStateBytes { get; private init; }
 
     /// <summary>Maximum number of queries that wait for an answer; at least 1.</summary>
     [Count("raft.max-pending-reads")]

@@ -32,6 +32,12 @@ internal sealed class BytesAttribute(string key) : SettingAttribute(key)
     public override object Read(SettingsReader read) => read.Bytes(Key, Min);
 }
 
+/// <summary>A number of bytes that may be 0, or many gigabytes.</summary>
+internal sealed class ManyBytesAttribute(string key) : SettingAttribute(key)
+{
+    public override object Read(SettingsReader read) => read.Bytes(Key, 0, long.MaxValue);
+}
+
 /// <summary>A <see cref="double"/> from 0 to below a limit.</summary>
 internal sealed class FractionAttribute(string key, double limit) : SettingAttribute(key)
 {

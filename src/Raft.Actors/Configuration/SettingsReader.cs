@@ -79,12 +79,14 @@ internal sealed class SettingsReader(Config config)
         return value >= min ? value : throw new RaftConfigurationException($"{key} is {value}; it must be at least {min}.");
     }
 
-    public int Bytes(string key, int min = 1)
+    public int Bytes(string key, int min = 1) => (int)Bytes(key, min, int.MaxValue);
+
+    public long Bytes(string key, long min, long max)
     {
         var value = Read(key, "a size such as 512KiB", () => config.GetByteSize(key)) ?? 0;
-        return value >= min && value <= int.MaxValue
-            ? (int)value
-            : throw new RaftConfigurationException($"{key} is {value} bytes; it must be {min} to {int.MaxValue}.");
+        return value >= min && value <= max
+            ? value
+            : throw new RaftConfigurationException($"{key} is {value} bytes; it must be {min} to {max}.");
     }
 
     private T Read<T>(string key, string expected, Func<T> read)

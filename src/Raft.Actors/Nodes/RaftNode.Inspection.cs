@@ -28,6 +28,8 @@ internal sealed partial class RaftNode
 
     public LogIndex SnapshotIndex => _snapshots.Index;
 
+    public long StateBytes => _machine.Quota.StateBytes;
+
     public RaftLog Entries => _log;
 
     public ClusterConfiguration Members => _members.Current;
@@ -83,6 +85,7 @@ internal sealed partial class RaftNode
         SnapshotProblem = _snapshots.Failure,
         IsRemoved = _leader is null && _members.IsRemoved(_commitIndex),
         WhyReadOnly = _settings.WhyReadOnly(),
+        SpaceAlarm = _machine.Quota.Alarm,
         Preference = _transfer.Preference,
         IsHibernating = IsHibernating,
     };
@@ -109,7 +112,11 @@ internal sealed partial class RaftNode
     }
 
     private NodeReading Reading() => new(
-        Role, _term, _commitIndex, _machine.LastApplied, _log.LastIndex, _journal.Unwritten, _machine.Unanswered);
+        Role, _term, _commitIndex, _machine.LastApplied, _log.LastIndex, _journal.Unwritten, _machine.Unanswered)
+    {
+        StateBytes = StateBytes,
+        LacksSpace = _machine.Quota.IsShort,
+    };
 
     private void OnGetLog(GetLog page)
     {

@@ -98,29 +98,35 @@ internal sealed partial class RaftNode
 
     private void OnPropose(LeaderState leader, Propose propose)
     {
-        if (_settings.WhyReadOnly() is { } why)
+        if (_settings.WhyReadOnly() is { } why && (!_settings.IsOnReserve() || HasSuccessor(leader)))
         {
             RefuseWrites(leader, propose, why);
             return;
         }
 
-        List<ClientReply>? refusals = null;
+        var noSpace = _machine.Quota.Alarm;
+        ReplyBatches? refusals = null;
+        void Refuse(ClientReply reply, string reason)
+        {
+            (refusals ??= new ReplyBatches(Context.Parent, _settings.MaxAppendBytes)).Add(Sender, reply);
+            _telemetry.Refused(reason);
+        }
+
         foreach (var proposal in propose.Proposals)
         {
             if (ProposalGuard.Problem(proposal, _settings) is { } problem)
-            {
-                (refusals ??= []).Add(new RequestRefused(proposal.RequestId, problem));
-                _telemetry.Refused("invalid");
-            }
+                Refuse(new RequestRefused(proposal.RequestId, problem), "invalid");
+            else if (noSpace is not null && _machine.Quota.NeedsSpace(proposal))
+                Refuse(new ReadOnly(proposal.RequestId, noSpace) { LacksSpace = true }, "no-space");
             else if (_machine.IsLagging || !leader.TryEnqueue(proposal, Sender))
-            {
-                (refusals ??= []).Add(new Overloaded(proposal.RequestId));
-                _telemetry.Refused("overloaded");
-            }
+                Refuse(new Overloaded(proposal.RequestId), "overloaded");
         }
 
-        if (refusals is not null) Answer(new ClientReplies(refusals));
+        refusals?.Send();
     }
+
+    private bool HasSuccessor(LeaderState leader) =>
+        leader.PreferredSuccessor(_transfer.Preference, _commitIndex, Now) is not null;
 
     /// <summary>
     /// The disk takes no commands. While another node can take over, clients look for it; otherwise they learn the reason.
@@ -128,7 +134,7 @@ internal sealed partial class RaftNode
     private void RefuseWrites(LeaderState leader, Propose propose, string why)
     {
         foreach (var _ in propose.Proposals) _telemetry.Refused("read-only");
-        if (leader.PreferredSuccessor(_transfer.Preference, _commitIndex, Now) is not null)
+        if (HasSuccessor(leader))
         {
             Redirect(propose.Proposals.Select(p => p.RequestId));
             return;

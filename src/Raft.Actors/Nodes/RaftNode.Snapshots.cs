@@ -63,11 +63,12 @@ internal sealed partial class RaftNode
 
     /// <summary>
     /// The first entry to keep. Entries that followers may lack are kept, and entries after a snapshot that is being sent to a
-    /// follower, which needs them next.
+    /// follower, which needs them next. The reserve of a full disk has no room for the former.
     /// </summary>
     private LogIndex FirstKept(LogIndex last)
     {
-        var before = _log.BeforeTail(last, _settings.SnapshotKeepEntries, _settings.SnapshotKeepBytes);
+        var entries = _settings.IsOnReserve() ? 0 : _settings.SnapshotKeepEntries;
+        var before = _log.BeforeTail(last, entries, _settings.SnapshotKeepBytes);
         return _current.OutgoingSnapshot() is { } outgoing ? LogIndex.Min(before, outgoing.Last.Index) : before;
     }
 

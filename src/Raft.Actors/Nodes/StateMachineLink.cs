@@ -30,6 +30,9 @@ internal sealed class StateMachineLink(
     /// <summary>The newest entry that the state machine has applied.</summary>
     public LogIndex LastApplied { get; private set; } = LogIndex.Zero;
 
+    /// <summary>Whether there is space for more commands.</summary>
+    public SpaceQuota Quota { get; } = new(settings);
+
     /// <summary>Queries that were sent and not answered yet.</summary>
     public int Unanswered { get; private set; }
 
@@ -64,8 +67,10 @@ internal sealed class StateMachineLink(
     {
         // A state machine writes a little more than it is asked for, and the journal would need a second event for the rest.
         var partBytes = Math.Max(1, settings.SnapshotChunkBytes / 8 * 7);
+        var empty = machine();
+        Quota.Machine = empty as ISizedStateMachine;
         var actor = StateMachineActor.Props(
-            machine(), settings.Group, context.Parent, settings.MaxAppendBytes, partBytes, telemetry, changes);
+            empty, settings.Group, context.Parent, settings.MaxAppendBytes, partBytes, telemetry, changes);
         _actor = context.ActorOf(actor.WithDispatcher(RaftDispatchers.StateMachines), "state-machine");
         context.Watch(_actor);
     }
@@ -141,6 +146,7 @@ internal sealed class StateMachineLink(
     public void OnApplied(EntriesApplied applied)
     {
         LastApplied = applied.LastApplied;
+        Quota.StateBytes = applied.StateBytes;
         _queue.OnApplied(LastApplied);
         if (_restoring?.Snapshot is { } snapshot && snapshot.Last.Index <= LastApplied)
         {

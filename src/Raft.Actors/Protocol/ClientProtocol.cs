@@ -136,10 +136,14 @@ internal sealed record NotLeader(long RequestId) : ClientReply(RequestId);
 /// <param name="RequestId">The answered request.</param>
 internal sealed record Overloaded(long RequestId) : ClientReply(RequestId);
 
-/// <summary>The leader's disk takes no commands; the request had no effect. Try again later.</summary>
+/// <summary>The leader's disk or quota takes no commands; the request had no effect. Try again later.</summary>
 /// <param name="RequestId">The answered request.</param>
-/// <param name="Reason">What is wrong with the disk, as a sentence.</param>
-internal sealed record ReadOnly(long RequestId, string Reason) : ClientReply(RequestId);
+/// <param name="Reason">What is wrong, as a sentence.</param>
+internal sealed record ReadOnly(long RequestId, string Reason) : ClientReply(RequestId)
+{
+    /// <summary>Whether only space is lacking, so that deletions go on.</summary>
+    public bool LacksSpace { get; init; }
+}
 
 /// <summary>The request can never succeed as it is; it had no effect.</summary>
 /// <param name="RequestId">The answered request.</param>

@@ -91,6 +91,11 @@ public sealed record NodeStatus(
     public string? WhyReadOnly { get; init; }
 
     /// <summary>
+    /// Says that the state exceeds <c>raft.max-state-bytes</c> or that the disk is full, and what to do; null if there is space.
+    /// </summary>
+    public string? SpaceAlarm { get; init; }
+
+    /// <summary>
     /// Whether the node hibernates, because nobody has used its group for <c>raft.hibernate-after</c>. The next request wakes the
     /// group.
     /// </summary>

@@ -112,7 +112,7 @@ internal static partial class RaftCodec
                 proto.Refused = m.Reason;
                 break;
             case ReadOnly m:
-                proto.ReadOnly = m.Reason;
+                (proto.ReadOnly, proto.LacksSpace) = (m.Reason, m.LacksSpace);
                 break;
             case OutcomeUnknown m:
                 (proto.Unknown, proto.IsFinal) = (m.Reason, m.IsFinal);
@@ -139,7 +139,7 @@ internal static partial class RaftCodec
         Reply.OutcomeOneofCase.NotLeader => new NotLeader(p.RequestId),
         Reply.OutcomeOneofCase.Overloaded => new Overloaded(p.RequestId),
         Reply.OutcomeOneofCase.Refused => new RequestRefused(p.RequestId, p.Refused),
-        Reply.OutcomeOneofCase.ReadOnly => new ReadOnly(p.RequestId, p.ReadOnly),
+        Reply.OutcomeOneofCase.ReadOnly => new ReadOnly(p.RequestId, p.ReadOnly) { LacksSpace = p.LacksSpace },
         Reply.OutcomeOneofCase.Unknown => new OutcomeUnknown(p.RequestId, p.Unknown) { IsFinal = p.IsFinal },
         Reply.OutcomeOneofCase.SessionOpened => new SessionOpened(p.RequestId, new SessionId(p.SessionOpened)),
         Reply.OutcomeOneofCase.SessionExpired => new SessionExpired(p.RequestId),
@@ -199,6 +199,7 @@ internal static partial class RaftCodec
         proto.IsHibernating = m.IsHibernating;
         proto.SnapshotProblem = m.SnapshotProblem ?? "";
         if (m.WhyReadOnly is { } why) proto.WhyReadOnly = why;
+        if (m.SpaceAlarm is { } space) proto.SpaceAlarm = space;
         proto.Preference = (int)m.Preference;
         return proto;
     }
@@ -229,6 +230,7 @@ internal static partial class RaftCodec
         IsRemoved = p.IsRemoved,
         SnapshotProblem = p.SnapshotProblem.Length == 0 ? null : p.SnapshotProblem,
         WhyReadOnly = p.HasWhyReadOnly ? p.WhyReadOnly : null,
+        SpaceAlarm = p.HasSpaceAlarm ? p.SpaceAlarm : null,
         Preference = (LeadershipPreference)p.Preference,
         IsHibernating = p.IsHibernating,
     };

@@ -77,13 +77,15 @@ internal sealed class StateMachineActor(
         telemetry.Applied(apply.CommittedAt);
 
         // First the leader makes room, so that a client that has its answer is not refused because of the same command.
-        Context.Parent.Tell(new EntriesApplied(_lastApplied));
+        Context.Parent.Tell(Progress());
         replies.Send();
         changes.Announce();
         if (!_state.HasEmitted || _waitsForEffects is null) return;
         _waitsForEffects.Tell(EffectsEmitted.Instance);
         _waitsForEffects = null;
     }
+
+    private EntriesApplied Progress() => new(_lastApplied, (machine as ISizedStateMachine)?.StateBytes ?? 0);
 
     private ClientReply? Apply(LogEntry entry)
     {
@@ -189,7 +191,7 @@ internal sealed class StateMachineActor(
         telemetry.SnapshotEnds("restore", _readingSince);
         _lastApplied = part.Index;
         changes.OnRestored(part.Index);
-        Context.Parent.Tell(new EntriesApplied(_lastApplied));
+        Context.Parent.Tell(Progress());
     }
 
     private ClientReply Answer(Query query)
@@ -267,7 +269,8 @@ internal sealed record PartRestored
 
 /// <summary>All entries up to an index are applied.</summary>
 /// <param name="LastApplied">Last index applied.</param>
-internal sealed record EntriesApplied(LogIndex LastApplied);
+/// <param name="StateBytes">The size of the state; 0 if the state machine does not know it.</param>
+internal sealed record EntriesApplied(LogIndex LastApplied, long StateBytes = 0);
 
 /// <summary>A client that waits for an entry.</summary>
 /// <param name="Index">The entry's index.</param>

@@ -24,6 +24,8 @@ internal sealed class NodeGauges
         Observe(meter, "raft.commit.index", "{entry}", "Last index known to be committed.", n => n.CommitIndex.Value);
         Observe(meter, "raft.applied.index", "{entry}", "Last index that the state machine applied.", n => n.LastApplied.Value);
         Observe(meter, "raft.log.last_index", "{entry}", "Index of the last entry in its log.", n => n.LastIndex.Value);
+        Observe(meter, "raft.state.size", "By", "Size of the state; 0 if the state machine does not know it.", n => n.StateBytes);
+        Observe(meter, "raft.alarm.space", null, "1 while the quota or the disk is full.", n => n.LacksSpace ? 1 : 0);
         meter.CreateObservableGauge(
             "raft.queue.length", ReadQueues, "{item}", "Items that wait in the node, by queue, and appends in flight by peer.");
         meter.CreateObservableGauge(
@@ -98,7 +100,14 @@ internal sealed class NodeGauges
 /// <param name="Unwritten">Changes that are not on disk yet.</param>
 /// <param name="Queries">Queries that its state machine has not answered.</param>
 internal sealed record NodeReading(
-    RaftRole Role, Term Term, LogIndex CommitIndex, LogIndex LastApplied, LogIndex LastIndex, long Unwritten, int Queries);
+    RaftRole Role, Term Term, LogIndex CommitIndex, LogIndex LastApplied, LogIndex LastIndex, long Unwritten, int Queries)
+{
+    /// <summary>The size of its state.</summary>
+    public long StateBytes { get; init; }
+
+    /// <summary>Whether the state exceeds its quota, or the disk is full.</summary>
+    public bool LacksSpace { get; init; }
+}
 
 /// <summary>A leader's state at one moment.</summary>
 /// <param name="Proposals">Accepted commands that are not applied.</param>

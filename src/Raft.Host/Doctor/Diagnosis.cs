@@ -11,6 +11,7 @@ internal static class Diagnosis
 {
     private static readonly Func<ClusterFacts, IEnumerable<Finding>>[] Rules =
     [
+        AlarmRule.Check,
         LeaderRule.Check,
         MembersRule.Check,
         ClusterRule.Check,

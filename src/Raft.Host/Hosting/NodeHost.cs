@@ -92,7 +92,12 @@ internal sealed class NodeHost : IAsyncDisposable
     {
         var config = ConfigurationFactory.ParseString(overrides).WithFallback(_system.Settings.Config);
         var health = JournalHealth.Of(_system);
-        var settings = new RaftSettings(config) { JournalLoss = _data.JournalLoss, WhyReadOnly = () => health.WhyReadOnly };
+        var settings = new RaftSettings(config)
+        {
+            JournalLoss = _data.JournalLoss,
+            WhyReadOnly = () => health.WhyReadOnly,
+            IsOnReserve = () => health.IsOnReserve,
+        };
         var directory = ClusterDirectory.Start(_system, KnownMembers.Nodes, [.. settings.Members, Self]);
         RoleHooks.Start(_system, _options.Hooks, settings.Group, settings.NodeId);
         _group = RaftGroup.Start(_system, settings, () => new KeyValueStore(), directory, _data.Journal.NewProbe(health));

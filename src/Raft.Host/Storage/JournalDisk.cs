@@ -53,6 +53,7 @@ internal sealed class JournalDisk(JournalFile journal, long reserve, JournalHeal
 
     private void Report()
     {
+        health.IsOnReserve = _trouble is null && _room.IsShort;
         var why = _trouble ?? (_room.IsShort ? Full : null);
         if (why == health.WhyReadOnly) return;
         health.WhyReadOnly = why;

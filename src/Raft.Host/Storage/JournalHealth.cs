@@ -8,12 +8,20 @@ namespace Raft.Host.Storage;
 internal sealed class JournalHealth : IExtension
 {
     private volatile string? _whyReadOnly;
+    private volatile bool _isOnReserve;
 
     /// <summary>Why the disk takes no commands, as a clause; null while it works.</summary>
     public string? WhyReadOnly
     {
         get => _whyReadOnly;
         set => _whyReadOnly = value;
+    }
+
+    /// <summary>Whether the disk is full, and the journal writes to its reserve.</summary>
+    public bool IsOnReserve
+    {
+        get => _isOnReserve;
+        set => _isOnReserve = value;
     }
 
     /// <summary>Returns the health of a system's journal.</summary>

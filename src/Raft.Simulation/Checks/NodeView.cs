@@ -1,5 +1,6 @@
 using Raft.Actors.Log;
 using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
 
 namespace Raft.Simulation.Checks;
 
@@ -15,6 +16,12 @@ internal sealed class NodeView(NodeId id, Func<RaftLog>? wholeLog = null)
 
     /// <summary>The state of the node after this step.</summary>
     public NodeState State { get; internal set; } = NodeState.Initial;
+
+    /// <summary>Its state machine; null before its first start.</summary>
+    public ISizedStateMachine? Machine { get; set; }
+
+    /// <summary>The size that its state machine reported last.</summary>
+    public long StateBytes { get; set; }
 
     /// <summary>
     /// The log in the memory of the node, with the entries that snapshots replaced; while the node is down, its last log.

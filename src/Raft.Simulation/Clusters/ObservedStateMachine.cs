@@ -9,11 +9,15 @@ namespace Raft.Simulation.Clusters;
 /// Wraps the user's state machine and observes it. Its snapshots begin with the index of the last command, which tells what a
 /// restored state contains.
 /// </summary>
-internal sealed class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node) : ICapturingStateMachine
+internal sealed class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node) : ICapturingStateMachine, ISizedStateMachine
 {
     private readonly IStateMachine _machine = group.Workload.CreateStateMachine();
     private LogIndex _lastCommand = LogIndex.Zero;
     private bool _isRestoring;
+
+    public long StateBytes => (_machine as ISizedStateMachine)?.StateBytes ?? 0;
+
+    public bool NeedsSpace(ReadOnlyMemory<byte> command) => (_machine as ISizedStateMachine)?.NeedsSpace(command) ?? true;
 
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {

@@ -90,7 +90,7 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
         var before = View.State;
         var after = NodeState.Of(node, _incarnations, before);
         if (ReferenceEquals(after, before)) return;
-        View.State = after;
+        (View.State, View.StateBytes) = (after, node.StateBytes);
         if (!before.IsRunning) Group.Observer.OnUpOrDown(this, isUp: true, _whyItStarts);
         var changed = _shadow.FirstChange(node.Entries);
         if (changed is { } first) View.Members.Read(_shadow.Whole, first);
@@ -129,7 +129,7 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
         Group.Observer.OnUpOrDown(this, isUp: false, "the node stopped");
     }
 
-    protected override IStateMachine NewStateMachine() => new ObservedStateMachine(Group, this);
+    protected override IStateMachine NewStateMachine() => View.Machine = new ObservedStateMachine(Group, this);
 
     private void Down()
     {

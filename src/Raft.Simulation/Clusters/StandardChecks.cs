@@ -107,6 +107,7 @@ internal static class StandardChecks
         new FrameLimit(),
         new AppendLimits(),
         new SnapshotLimits(),
+        new QuotaHolds(),
         new BoundedQueues(),
         new NoUnexplainedFailure(),
         new AcknowledgedIsKept(),

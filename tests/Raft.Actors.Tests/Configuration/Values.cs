@@ -20,6 +20,7 @@ internal static class Values
         GroupId => new GroupId("other"),
         bool flag => !flag,
         int and > 1 and < 10 and var number => number - 1,
+        long number => number / 10 * 9,
         int number => number / 10 * 9,
         double number => number / 2,
         TimeSpan time => time == TimeSpan.Zero ? TimeSpan.FromMinutes(1) : time * 0.9,

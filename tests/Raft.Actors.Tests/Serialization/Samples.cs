@@ -57,6 +57,7 @@ internal static class Samples
 
     public static IReadOnlyList<object> All { get; } =
     [
+        .. WithJournals(WithAlarms()),
         .. WithJournals(WithHibernation()),
         .. WithFullDisks(),
         .. WithJournals(WithHashes()),
@@ -76,7 +77,14 @@ internal static class Samples
 
     public static IEnumerable<RaftEvent> Events => All.OfType<RaftEvent>();
 
-    /// <summary>What says whether a group hibernates, and the status with everything that a node may have.</summary>
+    /// <summary>The status with everything that a node may have, and what a leader over its quota answers.</summary>
+    private static IEnumerable<object> WithAlarms() =>
+    [
+        WithHibernation().OfType<NodeStatus>().First() with { SpaceAlarm = "The disk is full." },
+        new ClientReplies([new ReadOnly(7, "The disk is full.") { LacksSpace = true }]),
+    ];
+
+    /// <summary>What says whether a group hibernates.</summary>
     private static IEnumerable<object> WithHibernation() =>
     [
         WholeStatus with

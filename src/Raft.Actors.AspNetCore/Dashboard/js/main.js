@@ -14,7 +14,7 @@ import { KeyList } from "./key-list.js";
 import { LogView } from "./log-view.js";
 import { memberActions } from "./member-actions.js";
 import { Nodes } from "./nodes.js";
-import { storyOf, storyWithout } from "./story.js";
+import { alarmsOf, storyOf, storyWithout } from "./story.js";
 import { offerThemes } from "./themes.js";
 
 offerThemes(byId("theme"));
@@ -55,6 +55,9 @@ function tell() {
   mark(byId("story"), "data-look", look);
   say(byId("headline"), headline);
   refill(byId("remarks"), remarks.map(textContent => make("li", { textContent })));
+  const alarms = alarmsOf(cluster);
+  byId("alarms").hidden = alarms.length === 0;
+  refill(byId("alarms"), alarms.map(textContent => make("p", { className: "server-warning", textContent })));
   const id = cluster.nodes.map(node => node.status?.clusterId).find(Boolean);
   say(byId("seen-from"), `Seen from ${cluster.seenFrom ?? "the gateway"}${id ? `, cluster ${id}` : ""}`);
   const leadership = cluster.leader ? `${cluster.leader.nodeId} leads` : "No leader";

@@ -22,6 +22,9 @@ export function storyOf(cluster) {
   return cluster.unseenLeader ? ledUnseen(cluster) : leaderless(cluster);
 }
 
+/** What an operator must see at once. All nodes report the same quota, so each text appears once. */
+export const alarmsOf = cluster => [...new Set(cluster.upNodes.flatMap(({ status }) => [status.spaceAlarm]))].filter(Boolean);
+
 function led(cluster) {
   const { nodeId, term } = cluster.leader;
   const { voters, majority } = cluster;

@@ -14,12 +14,23 @@ public sealed partial class KeyValueStore
     /// <exception cref="FormatException">The bytes are no snapshot of the key-value store.</exception>
     public void RestoreNext(ref ReadOnlySequence<byte> snapshot, bool isFirst, bool isLast)
     {
-        if (isFirst) _values.Clear();
-        while (SnapshotRecords.TryRead(Item.Parser, ref snapshot, out var item))
-            _values.Set(item.Key, new Value(item.Value.Memory, item.Revision));
+        if (isFirst) Clear();
+        while (SnapshotRecords.TryRead(Item.Parser, ref snapshot, out var item)) Restore(item);
 
         if (isLast && !snapshot.IsEmpty)
             throw new FormatException($"The snapshot of the store ends within a key: {snapshot.Length} bytes are left.");
+    }
+
+    private void Clear()
+    {
+        _values.Clear();
+        StateBytes = 0;
+    }
+
+    private void Restore(Item item)
+    {
+        _values.Set(item.Key, new Value(item.Value.Memory, item.Revision));
+        StateBytes += BytesOf(item.Key, item.Value.Length);
     }
 
     private static int Write(IBufferWriter<byte> snapshot, string key, Value value)

@@ -9,7 +9,7 @@ namespace Raft.Actors.StateMachines.KeyValue;
 /// index of the write that set its value. Revisions are never reused, so compare-and-set is safe against a key that was deleted
 /// and created again. It publishes each change with the key as the topic, and the new value, or null for a deletion.
 /// </summary>
-public sealed partial class KeyValueStore : ICapturingStateMachine
+public sealed partial class KeyValueStore : ICapturingStateMachine, ISizedStateMachine
 {
     /// <summary>Maximum length of a key in bytes of UTF-8.</summary>
     public const int MaxKeyBytes = 1024;
@@ -20,7 +20,13 @@ public sealed partial class KeyValueStore : ICapturingStateMachine
     private const int MaxRangeBytes = 256 * 1024;
     private const int RangeKeyOverhead = 32;
 
+    /// <summary>About the memory of a key besides its characters and its value, so that empty values count, too.</summary>
+    private const int KeyOverhead = 128;
+
     private readonly CapturableMap<Value> _values = new();
+
+    /// <summary>The characters of all keys, the bytes of all values, and 128 bytes for each key.</summary>
+    public long StateBytes { get; private set; }
 
     /// <summary>Whether <paramref name="key"/> may be used: 1 to <see cref="MaxKeyBytes"/> bytes of valid UTF-8.</summary>
     /// <param name="key">The key.</param>
@@ -34,6 +40,11 @@ public sealed partial class KeyValueStore : ICapturingStateMachine
             : null;
         return problem is null;
     }
+
+    /// <inheritdoc/>
+    public bool NeedsSpace(ReadOnlyMemory<byte> command) =>
+        !TryParse(Command.Parser, command, out var parsed)
+        || parsed.OperationCase is Command.OperationOneofCase.Put or Command.OperationOneofCase.None;
 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
@@ -64,24 +75,26 @@ public sealed partial class KeyValueStore : ICapturingStateMachine
     private byte[] Put(CommandContext context, Put put)
     {
         if (!IsValidKey(put.Key, out _)) return Result(WriteOutcome.Invalid, 0);
-        var current = RevisionOf(put.Key);
+        var (current, bytes) = Find(put.Key);
         if (put.HasExpectedRevision && put.ExpectedRevision != current)
             return Result(WriteOutcome.ConditionFailed, current);
 
         var revision = context.Index.Value;
         _values.Set(put.Key, new Value(put.Value.Memory, revision));
+        StateBytes += BytesOf(put.Key, put.Value.Length) - bytes;
         context.Publish(put.Key, put.Value.Memory);
         return Result(WriteOutcome.Done, revision);
     }
 
     private byte[] Delete(CommandContext context, Delete delete)
     {
-        var current = RevisionOf(delete.Key);
+        var (current, bytes) = Find(delete.Key);
         if (delete.HasExpectedRevision && delete.ExpectedRevision != current)
             return Result(WriteOutcome.ConditionFailed, current);
         if (current == 0) return Result(WriteOutcome.NotFound, 0);
 
         _values.Remove(delete.Key);
+        StateBytes -= bytes;
         context.Publish(delete.Key, value: null);
         return Result(WriteOutcome.Done, current);
     }
@@ -122,7 +135,10 @@ public sealed partial class KeyValueStore : ICapturingStateMachine
         return result.ToByteArray();
     }
 
-    private long RevisionOf(string key) => _values.TryGetValue(key, out var value) ? value.Revision : 0;
+    private (long Revision, int Bytes) Find(string key) =>
+        _values.TryGetValue(key, out var value) ? (value.Revision, BytesOf(key, value.Bytes.Length)) : default;
+
+    private static int BytesOf(string key, int valueBytes) => key.Length + valueBytes + KeyOverhead;
 
     private static byte[] Result(WriteOutcome outcome, long revision) =>
         new WriteResult { Outcome = (int)outcome, Revision = revision }.ToByteArray();

@@ -35,7 +35,7 @@ internal static class KeyTable
     {
         DurationAttribute => "duration",
         CountAttribute => "count",
-        BytesAttribute => "bytes",
+        BytesAttribute or ManyBytesAttribute => "bytes",
         FractionAttribute => "fraction",
         FlagAttribute => "on or off",
         MembersAttribute => "list",

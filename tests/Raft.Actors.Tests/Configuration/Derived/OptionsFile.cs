@@ -59,6 +59,7 @@ internal static partial class OptionsFile
     {
         DurationAttribute => nameof(TimeSpan),
         CountAttribute or BytesAttribute => "int",
+        ManyBytesAttribute => "long",
         FractionAttribute => "double",
         FlagAttribute => "bool",
         NodeNameAttribute or ClusterNameAttribute => "string",
@@ -73,6 +74,7 @@ internal static partial class OptionsFile
         if (ReferenceKey.All.Single(key => key.Name == setting.Key).Default.Length == 0) return " No default.";
         var text = (setting.Declaration, value) switch
         {
+            (ManyBytesAttribute, long bytes) => $"{bytes / (KiB * KiB * KiB)} GiB",
             (BytesAttribute, int bytes) when bytes % (KiB * KiB) == 0 => $"{bytes / (KiB * KiB)} MiB",
             (BytesAttribute, int bytes) when bytes % KiB == 0 => $"{bytes / KiB} KiB",
             (_, int count) => count.ToString("N0", CultureInfo.InvariantCulture),

@@ -18,6 +18,7 @@ public sealed class DocumentedProblemsTests
         new("putKey", 429, Scene.Busy, "PUT", "/api/kv/x", "v"),
         new("putKey", 503, Scene.Leaderless, "PUT", "/api/kv/x", "v"),
         new("putKey", 504, Scene.Silent, "PUT", "/api/kv/x", "v"),
+        new("putKey", 507, Scene.Full, "PUT", "/api/kv/x", "v"),
         new("getKey", 400, Scene.Healthy, "GET", "/api/kv/x?consistency=strong"),
         new("getKey", 404, Scene.Healthy, "GET", "/api/kv/none"),
         new("getKey", 412, Scene.Healthy, "GET", "/api/kv/there", null, "If-Match: \"999999\""),

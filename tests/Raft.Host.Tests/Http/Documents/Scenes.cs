@@ -16,6 +16,9 @@ internal enum Scene
     /// <summary>The node's only peer does not answer.</summary>
     Leaderless,
 
+    /// <summary>The state exceeds its quota.</summary>
+    Full,
+
     /// <summary>The node has halted.</summary>
     Halted,
 
@@ -103,6 +106,10 @@ internal sealed class Scenes : IAsyncDisposable
                 await forgetful.PutAsync("/api/kv/first", "x");
                 await forgetful.PutAsync("/api/kv/second", "x");
                 return forgetful;
+            case Scene.Full:
+                var full = await TestNode.StartAsync(overrides: "raft.max-state-bytes = 1");
+                await full.PutAsync("/api/kv/there", "x");
+                return full;
             case Scene.Leaderless:
                 return await TestNode.StartAsync(", \"n2=127.0.0.1:1\"", Hasty, contact: (_, group) => group.Node);
             case Scene.Halted:

@@ -1,0 +1,19 @@
+using Raft.Actors.Protocol;
+
+namespace Raft.Host.Doctor;
+
+/// <summary>Reports the alarms that the nodes have raised.</summary>
+internal static class AlarmRule
+{
+    public static IEnumerable<Finding> Check(ClusterFacts facts)
+    {
+        NodeStatus[] nodes = [.. facts.Nodes.Select(node => node.Status).OfType<NodeStatus>()];
+        foreach (var node in nodes.Where(node => node.SpaceAlarm is not null).DistinctBy(node => node.SpaceAlarm))
+            yield return new Finding(
+                Severity.Problem,
+                "space",
+                node.NodeId,
+                node.SpaceAlarm!,
+                "Reads and deletions go on. Other writes go on by themselves when the leader has space.");
+    }
+}

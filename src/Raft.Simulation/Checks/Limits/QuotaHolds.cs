@@ -1,0 +1,53 @@
+using Raft.Actors.Protocol;
+
+namespace Raft.Simulation.Checks.Limits;
+
+/// <summary>A leader whose state exceeds the quota accepts no command that needs space, and refuses nothing else.</summary>
+internal sealed class QuotaHolds : Check
+{
+    private readonly Dictionary<(string Client, long Request), Proposal> _proposals = [];
+
+    /// <inheritdoc/>
+    public override string Name => "the quota holds";
+
+    /// <inheritdoc/>
+    public override string Source => "docs/decisions/045";
+
+    /// <summary>If no proposal waited before a step, the leader has accepted its new entries in that step.</summary>
+    public override void OnNodeChanged(ClusterView cluster, NodeChange change)
+    {
+        if (change is not { Before: { Role: RaftRole.Leader, PendingProposals: 0 }, After.Role: RaftRole.Leader }) return;
+        Examine();
+        var node = change.Node;
+        if (!IsExceeded(cluster, node)) return;
+        foreach (var entry in node.Log.Range(change.Before.LastIndex.Next(), change.After.LastIndex))
+        {
+            if (NeedsSpace(node, entry.Kind, entry.Command))
+                throw Violated(Size(cluster, node), $"{node} accepted entry {entry.Index}, which needs space");
+        }
+    }
+
+    /// <inheritdoc/>
+    public override void OnProposalsDelivered(
+        ClusterView cluster, NodeView node, string client, IReadOnlyList<Proposal> proposals)
+    {
+        foreach (var proposal in proposals) _proposals[(client, proposal.RequestId)] = proposal;
+    }
+
+    /// <inheritdoc/>
+    public override void OnReplySent(ClusterView cluster, NodeView node, string client, ClientReply reply)
+    {
+        if (!_proposals.Remove((client, reply.RequestId), out var proposal) || reply is not ReadOnly { LacksSpace: true }) return;
+        if (!IsExceeded(cluster, node) || !NeedsSpace(node, proposal.Kind, proposal.Command))
+            throw Violated(Size(cluster, node), $"{node} told {client} that there is no space for a request that fits");
+    }
+
+    private static bool IsExceeded(ClusterView cluster, NodeView node) =>
+        cluster.Settings.MaxStateBytes is > 0 and var quota && node.StateBytes > quota;
+
+    private static bool NeedsSpace(NodeView node, EntryKind kind, ReadOnlyMemory<byte> command) =>
+        kind == EntryKind.Command && node.Machine!.NeedsSpace(command);
+
+    private static string Size(ClusterView cluster, NodeView node) =>
+        $"the state of {node} has {node.StateBytes} bytes, and the quota is {cluster.Settings.MaxStateBytes}";
+}

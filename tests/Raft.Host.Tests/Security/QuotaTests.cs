@@ -1,0 +1,60 @@
+using System.Net;
+using System.Net.Http.Json;
+using Raft.Host.Tests.Http;
+using Raft.Host.Tests.Processes;
+using Raft.Host.Tests.Storage;
+using Xunit;
+
+namespace Raft.Host.Tests.Security;
+
+[Collection(nameof(ProcessTests))]
+public sealed class QuotaTests
+{
+    [Fact]
+    public async Task Over_the_quota_writes_get_507_and_an_alarm_until_a_key_is_deleted()
+    {
+        await using var node = await TestNode.StartAsync(overrides: "raft.max-state-bytes = 1000");
+        await node.PutAsync("/api/kv/small", "x");
+        await node.PutAsync("/api/kv/large", new string('x', 1000));
+
+        var refusal = await Problems.DetailOf(await node.SendAsync(HttpMethod.Put, "/api/kv/more", "x"), 507);
+
+        Assert.All(
+            [refusal, await node.Http.GetStringAsync("/api/status"), await node.Http.GetStringAsync("/api/doctor")],
+            text => Assert.Contains("The state exceeds its quota of 1000 bytes.", text, StringComparison.Ordinal));
+        Assert.Matches(@"raft_alarm_space\{.*\} 1\s", await node.Http.GetStringAsync("/metrics"));
+        Assert.Equal("x", await node.Http.GetStringAsync("/api/kv/small"));
+        (await node.Http.DeleteAsync("/api/kv/large")).EnsureSuccessStatusCode();
+        await node.PutAsync("/api/kv/more", "x");
+        Assert.DoesNotContain("spaceAlarm", await node.Http.GetStringAsync("/api/status"), StringComparison.Ordinal);
+    }
+
+    [SmallDiskFact]
+    public async Task A_disk_that_the_keys_have_filled_is_cleaned_up_from_its_reserve()
+    {
+        using var disk = new SmallDisk(megabytes: 64);
+        var port = RaftProcess.FreePorts(2);
+        await using var node = await RaftProcess.StartAsync("→ leader", ["node"], new()
+        {
+            ["RAFT_NODE_ID"] = "n1",
+            ["RAFT_DATA"] = disk.Path,
+            ["RAFT_HTTP"] = $"127.0.0.1:{port}",
+            ["RAFT_MEMBERS"] = $"n1=127.0.0.1:{port + 1}",
+            ["RAFT_SNAPSHOT_AFTER_BYTES"] = "0",
+        });
+        using var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{port}/api/") };
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(90));
+        async Task<HttpStatusCode> PutAsync(int key) =>
+            (await http.PutAsync($"kv/{key}", new ByteArrayContent(new byte[200_000]), timeout.Token)).StatusCode;
+
+        var keys = 0;
+        while (await PutAsync(keys) == HttpStatusCode.OK) keys++;
+        Assert.Equal(HttpStatusCode.InsufficientStorage, await PutAsync(keys));
+        for (var key = 1; key < keys; key++) (await http.DeleteAsync($"kv/{key}")).EnsureSuccessStatusCode();
+        (await http.PostAsJsonAsync("snapshot", new { })).EnsureSuccessStatusCode();
+
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
+        while (await PutAsync(keys) != HttpStatusCode.OK) await timer.WaitForNextTickAsync(timeout.Token);
+        Assert.Equal(200_000, (await http.GetByteArrayAsync("kv/0")).Length);
+    }
+}
