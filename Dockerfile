@@ -41,7 +41,7 @@ COPY --from=build --chown=$APP_UID:$APP_UID /out/data /data
 COPY --from=build --chown=$APP_UID:$APP_UID /out/data /certs
 COPY docker/health /usr/local/bin/
 RUN ln -s /app/raft /usr/local/bin/raft
-ENV RAFT_DATA=/data RAFT_HTTP=0.0.0.0:8080
+ENV RAFT_DATA=/data RAFT_HTTP=0.0.0.0:8080 RAFT_HTTP_MONITORING=127.0.0.1:8079
 WORKDIR /data
 VOLUME /data
 EXPOSE 8080 4053

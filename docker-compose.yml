@@ -2,7 +2,8 @@
 #
 #   docker-compose up -d --build
 #
-# Then http://localhost:8000 has the page and the API. `docker-compose up -d --scale node=5` makes it a cluster of five.
+# Then https://localhost:8000 has the page and the API, and `docker-compose exec -T node raft token create --role admin` prints a
+# token for them. `docker-compose up -d --scale node=5` makes it a cluster of five.
 # For docker-compose 1.29 as well as for docker compose.
 
 services:
@@ -33,6 +34,8 @@ services:
       RAFT_DEAD_NODE_TIMEOUT: ${RAFT_DEAD_NODE_TIMEOUT:-1m}
       # Names under which HTTP is asked, beside localhost and IP addresses: docs/http-api.md, "Who may ask".
       RAFT_HTTP_HOSTS: &hosts node,gateway,${RAFT_HTTP_HOSTS:-}
+      # For `docker-compose exec node raft status`.
+      RAFT_NODE: &own https://localhost:8080
     volumes: ["data:/data", "certs:/certs"]
     deploy:
       replicas: 3
@@ -47,6 +50,7 @@ services:
       <<: *tls
       RAFT_SEED_NODES: *seeds
       RAFT_HTTP_HOSTS: *hosts
+      RAFT_NODE: *own
     volumes: ["certs:/certs"]
     ports: ["${RAFT_PORT:-8000}:8080"]
     # Healthy means here that the cluster serves.

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -10,12 +9,6 @@ namespace Raft.Actors.AspNetCore.Http;
 /// <summary>Serves <c>/api/groups</c>: lists, creates and drops the Raft groups of a service.</summary>
 internal sealed class GroupsRoutes(Func<RaftGroups> groups)
 {
-    private static readonly JsonSerializerOptions Strict = new(JsonSerializerDefaults.Web)
-    {
-        UnmappedMemberHandling = System.Text.Json.Serialization.JsonUnmappedMemberHandling.Disallow,
-        AllowDuplicateProperties = false,
-    };
-
     /// <param name="routes">The route group at the prefix of the API.</param>
     /// <param name="allowChanges">Whether groups can be created and dropped.</param>
     public void Map(IEndpointRouteBuilder routes, bool allowChanges)
@@ -35,7 +28,9 @@ internal sealed class GroupsRoutes(Func<RaftGroups> groups)
 
     private async Task<IResult> CreateAsync(HttpRequest request, CancellationToken cancellationToken)
     {
-        var wanted = Read(await RequestBody.ReadJsonAsync(request, cancellationToken).ConfigureAwait(false));
+        var wanted = RaftJson.Read<WantedGroup>(
+            await RequestBody.ReadJsonAsync(request, cancellationToken).ConfigureAwait(false),
+            "Send the name and the kind of the group: {\"name\":\"tenant-7\",\"kind\":\"orders\"}.");
         var created = await groups().CreateAsync(wanted.Name, wanted.Kind, cancellationToken).ConfigureAwait(false);
         var listed = await groups().ListAsync(cancellationToken).ConfigureAwait(false);
         return RaftJson.Answer(GroupAnswer.Of(listed.First(group => group.Id == created.Settings.Group)));
@@ -46,22 +41,6 @@ internal sealed class GroupsRoutes(Func<RaftGroups> groups)
             ? TypedResults.NoContent()
             : throw new RequestProblemException(
                 StatusCodes.Status404NotFound, "No such group", $"There is no group {name}. Nothing was changed.");
-
-    private static WantedGroup Read(ReadOnlyMemory<byte> body)
-    {
-        try
-        {
-            if (JsonSerializer.Deserialize<WantedGroup>(body.Span, Strict) is { Name: not null, Kind: not null } wanted)
-                return wanted;
-        }
-        catch (JsonException)
-        {
-            // The answer says what is expected.
-        }
-
-        throw RequestProblemException.BadRequest(
-            "Invalid body", "Send the name and the kind of the group: {\"name\":\"tenant-7\",\"kind\":\"orders\"}.");
-    }
 
     private sealed record WantedGroup(string Name, string Kind);
 }

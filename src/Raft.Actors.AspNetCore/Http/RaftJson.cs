@@ -10,6 +10,27 @@ internal static class RaftJson
 {
     private static readonly JsonSerializerOptions Options = Configure(new JsonSerializerOptions(JsonSerializerDefaults.Web));
 
+    private static readonly JsonSerializerOptions Strict = new(JsonSerializerDefaults.Strict)
+    {
+        PropertyNameCaseInsensitive = true,
+    };
+
+    /// <summary>Reads a request body that has the fields of a record, and no others.</summary>
+    /// <param name="body">The body.</param>
+    /// <param name="advice">What to send instead, as a sentence.</param>
+    /// <exception cref="RequestProblemException">The body is something else.</exception>
+    public static T Read<T>(ReadOnlyMemory<byte> body, string advice)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<T>(body.Span, Strict) ?? throw new JsonException();
+        }
+        catch (JsonException)
+        {
+            throw RequestProblemException.BadRequest("Invalid body", advice);
+        }
+    }
+
     /// <summary>Creates a successful response.</summary>
     public static IResult Answer<T>(T answer, int status = StatusCodes.Status200OK) =>
         new BodyAnswer(JsonSerializer.SerializeToUtf8Bytes(answer, Options), "application/json; charset=utf-8", status);

@@ -104,7 +104,7 @@ public sealed class KeyValueClient(IRaftClient client)
             answer.AppliedIndex.Value);
     }
 
-    private async Task<KeyValueWrite> WriteAsync(
+    internal async Task<KeyValueWrite> WriteAsync(
         Command command, IdempotencyKey? idempotencyKey, CancellationToken cancellationToken)
     {
         var bytes = command.ToByteArray();
@@ -116,7 +116,7 @@ public sealed class KeyValueClient(IRaftClient client)
             (WriteOutcome)result.Outcome, result.Revision, applied.Index.Value, applied.Term.Value);
     }
 
-    private Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(
+    internal Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(
         KeyQuery query, ReadConsistency consistency, CancellationToken cancellationToken) =>
         client.QueryAsync(query.ToByteArray(), consistency, cancellationToken);
 

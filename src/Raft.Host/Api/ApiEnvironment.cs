@@ -1,7 +1,9 @@
 using System.Net.Mail;
 using System.Text.RegularExpressions;
 using Microsoft.OpenApi;
+using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
+using Raft.Programs.Security;
 
 namespace Raft.Host.Api;
 
@@ -38,6 +40,16 @@ internal static partial class ApiEnvironment
         RequireApart(options);
         return options;
     }
+
+    /// <summary>Reads the options together with the protection of a listener.</summary>
+    /// <exception cref="BadVariableException">A value is invalid. The message names the variable.</exception>
+    public static ApiOptions Read(Variables variables, HostPort http, PeerSecurity peers) =>
+        Read(variables) with { Security = ApiSecurity.Read(variables, http, peers) };
+
+    /// <summary>Reads the address on which HTTP listens.</summary>
+    /// <exception cref="BadVariableException">It is not an address.</exception>
+    public static HostPort Listener(Variables variables) =>
+        variables.Parse("RAFT_HTTP", HostPort.Parse) ?? new HostPort("0.0.0.0", 8080);
 
     /// <summary>Reads the prefix of the API.</summary>
     /// <exception cref="BadVariableException">It is not a path.</exception>
@@ -80,7 +92,8 @@ internal static partial class ApiEnvironment
                     $"'{name}' is not a host name. Use NAME,NAME,… without ports, such as raft.example.com,*.raft.svc.")),
     ];
 
-    private static bool IsHostName(string text) =>
+    /// <summary>Returns whether a text is a host name, or a wildcard such as <c>*.example.com</c>.</summary>
+    public static bool IsHostName(string text) =>
         Uri.CheckHostName(text.StartsWith("*.", StringComparison.Ordinal) ? text[2..] : text) is UriHostNameType.Dns;
 
     private static string Path(string text) => Segments().IsMatch(text) && !text.Split('/').Any(s => s is "." or "..")

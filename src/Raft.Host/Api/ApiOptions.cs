@@ -1,4 +1,5 @@
 using Microsoft.OpenApi;
+using Raft.Programs.Security;
 
 namespace Raft.Host.Api;
 
@@ -45,6 +46,12 @@ internal sealed record ApiOptions
     /// The host names to accept besides <c>localhost</c> and IP addresses. <c>*.example.com</c> stands for all subdomains.
     /// </summary>
     public IReadOnlyList<string> Hosts { get; init; } = [];
+
+    /// <summary>HTTPS, tokens and limits.</summary>
+    public ApiSecurity Security { get; init; } = new();
+
+    /// <summary>The certificate for HTTPS; null if the process has none.</summary>
+    public CredentialSource? Credentials { get; init; }
 
     /// <summary>A warning at the top of the dashboard; null for none.</summary>
     public string? Warning { get; init; }

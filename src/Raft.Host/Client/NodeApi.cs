@@ -2,6 +2,7 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Mvc;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Host.Api;
+using Raft.Programs.Configuration;
 
 namespace Raft.Host.Client;
 
@@ -26,11 +27,9 @@ internal sealed class NodeApi : IDisposable
         _node = node;
         _prefix = prefix;
         _option = option;
-        _http = new HttpClient(new SocketsHttpHandler { UseProxy = !node.IsLoopback })
-        {
-            BaseAddress = new UriBuilder(node) { Path = $"{node.AbsolutePath.TrimEnd('/')}/", Query = "" }.Uri,
-            Timeout = System.Threading.Timeout.InfiniteTimeSpan,
-        };
+        _http = ClientCredentials.Connect(node, new Variables(Environment.GetEnvironmentVariable));
+        _http.BaseAddress = new UriBuilder(node) { Path = $"{node.AbsolutePath.TrimEnd('/')}/", Query = "" }.Uri;
+        _http.Timeout = System.Threading.Timeout.InfiniteTimeSpan;
     }
 
     /// <summary>The JSON format of the API.</summary>
@@ -173,12 +172,19 @@ internal sealed class NodeApi : IDisposable
 
     private CommandFailedException Unreachable(HttpRequestMessage request, HttpRequestException e)
     {
+        if (e.HttpRequestError == HttpRequestError.SecureConnectionError)
+            return new CommandFailedException(
+                $"there is no secure connection to {_node} ({e.GetBaseException().Message}). Name the folder with the "
+                + "cluster's ca.pem in RAFT_CERTS; a node on loopback has http:// by default.",
+                ExitCode.NotReachable);
+        var hint = _node.Scheme == Uri.UriSchemeHttp ? " If the node has HTTPS, name it with https://." : "";
         var neverSent = e.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError;
         return neverSent
             ? new CommandFailedException(
                 $"no node responds at {_node} ({e.Message}). Start one with 'raft dev', or name another one with {_option} URL.",
                 ExitCode.NotReachable)
-            : new CommandFailedException($"the connection to {_node} broke ({e.Message}){Fate(request)}.", CodeOf(request));
+            : new CommandFailedException(
+                $"the connection to {_node} broke ({e.Message}){Fate(request)}.{hint}", CodeOf(request));
     }
 
     /// <summary>Returns the exit code for a request that was sent but got no response.</summary>

@@ -1,5 +1,7 @@
 using System.CommandLine;
+using System.Net;
 using System.Security.Cryptography.X509Certificates;
+using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Programs.Configuration;
 using Raft.Programs.Security;
@@ -21,9 +23,21 @@ internal sealed class CertCommand
 
     public static Command Create() => new CertCommand().Build();
 
-    private static string Init(CertificateFolder folder) => folder.Init(DateTimeOffset.UtcNow)
-        ? $"Created a CA. Every process needs {folder.Bundle}. Keep {folder.Authority} to yourself.\nNext: raft cert node n1"
-        : throw new CommandFailedException($"{folder.Bundle} exists already. To change the CA, run raft cert rotate-ca.");
+    private static string Init(CertificateFolder folder)
+    {
+        if (!folder.Init(DateTimeOffset.UtcNow))
+            throw new CommandFailedException($"{folder.Bundle} exists already. To change the CA, run raft cert rotate-ca.");
+        folder.InitRootToken();
+        return $"Created a CA. Every process needs {folder.Bundle}. Keep {folder.Authority} to yourself.\n"
+            + $"{folder.RootToken} has the first token of the API. Copy it to the nodes, too.\nNext: raft cert node n1";
+    }
+
+    private static string NewRootToken(CertificateFolder folder)
+    {
+        if (!File.Exists(folder.Bundle)) throw NoAuthority(folder.Bundle);
+        folder.ReplaceRootToken();
+        return $"{folder.RootToken} has a new token. Copy it over each former one; no process needs a restart.";
+    }
 
     private static string Rotate(CertificateFolder folder)
     {
@@ -40,13 +54,15 @@ internal sealed class CertCommand
         return $"{folder.Bundle} has only the newest CA now. Copy it to all processes.";
     }
 
-    private static string Issue(CertificateFolder folder, PeerName name, int days)
+    private static string Issue(CertificateFolder folder, PeerName name, int days, string[] hosts)
     {
         if (PeerName.Parse(name.ToString()) != name)
             throw new CommandFailedException(
                 $"'{name.Name}' is not a name. Use 1 to 64 letters, digits, dots, dashes and underscores.", ExitCode.BadUsage);
+        if (hosts.FirstOrDefault(host => !ApiEnvironment.IsHostName(host) && !IPAddress.TryParse(host, out _)) is { } wrong)
+            throw new CommandFailedException($"'{wrong}' is not a host. Use a name or an IP address.", ExitCode.BadUsage);
         if (!File.Exists(folder.Authority)) throw NoAuthority(folder.Authority);
-        folder.Issue(name, DateTimeOffset.UtcNow, days);
+        folder.Issue(name, DateTimeOffset.UtcNow, days, hosts);
         using var issued = X509Certificate2.CreateFromPem(File.ReadAllText(folder.FileOf(name)));
         return $"Created {folder.FileOf(name)} for {name}, valid until {issued.NotAfter:yyyy-MM-dd}. It contains the key.";
     }
@@ -62,6 +78,7 @@ internal sealed class CertCommand
         Issuing(PeerKind.Gateway, "the gateways"),
         Issuing(PeerKind.Lighthouse, "the lighthouses"),
         Issuing(PeerKind.Client, "a process that may only send commands and queries"),
+        Does(new Command("root-token", "Create or replace the token that has all rights."), (folder, _) => NewRootToken(folder)),
         Does(new Command("rotate-ca", "Create a new CA, and trust it beside the old one."), (folder, _) => Rotate(folder)),
         Does(new Command("retire-ca", "Stop trusting all CAs but the newest."), (folder, _) => Retire(folder)),
     };
@@ -73,8 +90,13 @@ internal sealed class CertCommand
         var command = new Command(PeerName.TextOf(kind), $"Create or renew the certificate of {whose} in RAFT_CLUSTER.") { days };
         var name = kind is PeerKind.Node or PeerKind.Client ? new Argument<string>("NAME") { Description = "Its name." } : null;
         if (name is not null) command.Add(name);
+        var hosts = new Option<string[]>("--host") { Description = "A name or IP address for HTTPS, besides localhost." };
+        if (kind is PeerKind.Node or PeerKind.Gateway) command.Add(hosts);
         return Does(command, (folder, parsed) => Issue(
-            folder, new PeerName(Own.Cluster(), kind, name is null ? "" : parsed.GetRequiredValue(name)), parsed.GetValue(days)));
+            folder,
+            new PeerName(Own.Cluster(), kind, name is null ? "" : parsed.GetRequiredValue(name)),
+            parsed.GetValue(days),
+            parsed.GetValue(hosts) ?? []));
     }
 
     /// <summary>Gives a command its action, which returns what to print.</summary>

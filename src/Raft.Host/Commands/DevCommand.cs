@@ -79,17 +79,23 @@ internal static class DevCommand
     private static NodeOptions Options(Variables variables, string data, int i, int port)
     {
         var node = new NodeId($"n{i + 1}");
+        var http = new HostPort("localhost", port + i);
+
+        // .NET has no TLS 1.3 server on macOS and on Windows 10. The nodes listen on loopback, so they may go without.
+        var security = OperatingSystem.IsLinux() ? PeerSecurity.Automatic(Path.Combine(data, "certs")) : new PeerSecurity();
+        var api = ApiEnvironment.Read(variables, http, security);
         return new NodeOptions
         {
             NodeId = node,
             DataFolder = Path.Combine(data, node.Value),
             Postgres = JournalEnvironment.Read(variables),
-            Http = new HostPort("localhost", port + i),
+            Http = http,
             Remote = new OwnAddress(new HostPort("127.0.0.1", 0)),
 
-            // .NET has no TLS 1.3 server on macOS and on Windows 10. The nodes listen on loopback, so they may go without.
-            Security = OperatingSystem.IsLinux() ? PeerSecurity.Automatic(Path.Combine(data, "certs")) : new PeerSecurity(),
-            Api = ApiEnvironment.Read(variables),
+            Security = security,
+
+            // The variable names one address, and here are several nodes.
+            Api = api with { Security = api.Security with { Monitoring = null, Exposure = null } },
             Hooks = RoleHookOptions.Read(variables),
             Overrides = $"{LocalCluster.StopsTogether}\n{RaftKeys.Overrides(variables)}{variables.LogLevel()}",
         };
@@ -124,6 +130,8 @@ internal static class DevCommand
         Console.WriteLine("Every node accepts every request. Try:");
         Console.WriteLine($"  curl -X PUT {servers[0].Api}/kv/colour -d red");
         Console.WriteLine($"  curl {servers[^1].Api}/kv/colour");
+        if (cluster.Nodes[0].Options.Api.Security is { RequiresTokens: true, Folder: { } folder })
+            Console.WriteLine($"Requests need a token: -H \"Authorization: Bearer $(cat {folder.RootToken})\"");
         Console.WriteLine("Press Ctrl-C to stop the cluster. Its data is kept.");
     }
 }

@@ -16,13 +16,14 @@ internal static class GatewayCommand
             """
             Run a gateway: API and dashboard in front of a cluster, not a member, without data. Environment variables:
               RAFT_SEED_NODES             host:port,... of lighthouses or nodes; required
-              RAFT_HTTP                   host:port for HTTP; default: 0.0.0.0:8080
+              RAFT_HTTP                   host:port for HTTP, with HTTPS and tokens unless it is loopback; default: 0.0.0.0:8080
+              RAFT_HTTP_MONITORING        host:port of a second listener, for metrics and health without a token
               RAFT_HTTP_HOSTS             host names to accept besides localhost and IP addresses: a,*.b.example
               RAFT_REMOTE                 host:port that the nodes connect to; default: the address of the interface that
                                           reaches the seed nodes, with port 4053
               RAFT_REMOTE_BIND            host:port to listen on for the nodes; default: that of RAFT_REMOTE
-              RAFT_CERTS                  folder with the files of raft cert; required unless peers connect over loopback
-              RAFT_INSECURE               1 allows peers without TLS on a network that you trust
+              RAFT_CERTS                  folder with the files of raft cert; required unless all listeners are on loopback
+              RAFT_INSECURE               1 allows listeners without TLS or tokens on a network that you trust
               RAFT_CLUSTER                name of the ActorSystem, the same in all processes; default: raft
               RAFT_CLUSTER_ID             id of the cluster; default: learned from the leader and the members
               RAFT_API_TITLE, RAFT_API_PREFIX, RAFT_API_BASE_PATH, ...

@@ -25,13 +25,14 @@ internal static class NodeCommand
               RAFT_DATA                   data folder; default: data
               RAFT_JOURNAL                sqlite, for a file in the data folder, or postgres; default: sqlite
               RAFT_JOURNAL_CONNECTION     the PostgreSQL database: Host=...;Database=...;Username=...;Password=...
-              RAFT_HTTP                   host:port for HTTP; default: 0.0.0.0:8080
+              RAFT_HTTP                   host:port for HTTP, with HTTPS and tokens unless it is loopback; default: 0.0.0.0:8080
+              RAFT_HTTP_MONITORING        host:port of a second listener, for metrics and health without a token
               RAFT_HTTP_HOSTS             host names to accept besides localhost and IP addresses: a,*.b.example
               RAFT_REMOTE                 host:port that peers connect to; default: this node's address in RAFT_MEMBERS, else the
                                           address of the interface that reaches the seed nodes, with port 4053
               RAFT_REMOTE_BIND            host:port to listen on for peers; default: that of RAFT_REMOTE
-              RAFT_CERTS                  folder with the files of raft cert; required unless peers connect over loopback
-              RAFT_INSECURE               1 allows peers without TLS on a network that you trust
+              RAFT_CERTS                  folder with the files of raft cert; required unless all listeners are on loopback
+              RAFT_INSECURE               1 allows listeners without TLS or tokens on a network that you trust
               RAFT_CLUSTER                name of the ActorSystem, the same in all processes; default: raft
               RAFT_ELECTION_TIMEOUT_MIN, RAFT_ELECTION_TIMEOUT_MAX, RAFT_HEARTBEAT_INTERVAL
                                           timing, such as 150ms or 1s; defaults: 500ms, 1s, 100ms

@@ -34,6 +34,8 @@ internal static class RaftCommandLine
         NodeCommand.Create(),
         GatewayCommand.Create(),
         CertCommand.Create(),
+        AccessCommands.CreateToken(),
+        AccessCommands.CreateAudit(),
         StatusCommand.Create(),
         MembersCommand.Create(),
         GroupsCommand.Create(),

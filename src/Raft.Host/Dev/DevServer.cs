@@ -14,8 +14,8 @@ internal static class DevServer
         RaftApi.Build(
             new DevGroup(node, cluster.Observer),
             () => node.Down is { } down ? throw new NodeDownException(down) : node.Client,
-            $"http://{node.Options.Http}",
-            node.Options.Api,
+            node.Options.Http,
+            ProvingTransport.Serve(node.Options.Api, cluster.Observer.Inspection.System, warningOfPeers: null),
             more: routes => new FaultRoutes(cluster).Map(routes)),
         node.Options.Http,
         node.Options.Api);

@@ -30,8 +30,8 @@ internal static class TlsRule
                 Severity.Warning,
                 Subject,
                 node,
-                $"{node} runs with RAFT_INSECURE: whoever reaches its port for peers can read and change all data.",
-                "Create certificates with raft cert, and start all processes with RAFT_CERTS instead (docs/security.md).");
+                $"{node} runs with RAFT_INSECURE: it listens on a network without TLS or without tokens.",
+                "Create certificates with raft cert, and start all processes with RAFT_CERTS alone (docs/security.md).");
         if (transport.CertificateSecondsLeft is { } left and < WarningDays * TimeSpan.SecondsPerDay)
             yield return new Finding(
                 left > 0 ? Severity.Warning : Severity.Problem,

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
-using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
 using Raft.Programs.Joining;
@@ -58,19 +57,20 @@ internal sealed class GatewayHost : IRunningSystem
     /// <exception cref="StartupException">An address or the configuration can't be used.</exception>
     public static async Task<GatewayHost> StartAsync(GatewayOptions options, FormerLives former, OperatorTools? tools = null)
     {
-        Listening.RequireHttp(options.Http);
+        options.Api.Security.RequireListeners(options.Http, options.Security);
         var learned = options.Learned is { } cluster ? $"raft.cluster-id = \"{cluster}\"\n" : "";
         var config = Hocon.Parse("the options", options.Overrides + learned + Hocon.Remote(options.Remote))
             .WithFallback(Hocon.Load("gateway.conf", "common.conf"))
             .WithFallback(RaftConfig.Reference);
-        var system = ProvingTransport.StartSystem(options.Cluster, options.Remote, config, options.Security, node: null);
+        var system = ProvingTransport.StartSystem(
+            options.Cluster, options.Remote, config, options.Security, options.Api, node: null);
         try
         {
             var gateway = new RaftGateway(system, ClusterDirectory.Start(system, known: []));
             var isConfigured = options.Learned is null && gateway.Cluster is not null;
             var client = gateway.CreateClient();
             tools?.Invoke(system, gateway, client);
-            var api = options.Api with { Warning = options.Security.Warning(options.Remote) };
+            var api = ProvingTransport.Serve(options.Api, system, options.Security.Warning(options.Remote));
             var server = await NodeServer.StartAsync(gateway, client, options.Http, api).ConfigureAwait(false);
             var joining = new JoiningOptions
             {

@@ -32,8 +32,8 @@ internal sealed record GatewayOptions(
                 "RAFT_SEED_NODES is not set. A gateway finds the nodes through lighthouses or nodes, such as lighthouse:4053.");
         return new GatewayOptions(
             variables.Cluster(),
-            variables.Parse("RAFT_HTTP", HostPort.Parse) ?? new HostPort("0.0.0.0", 8080),
-            ApiEnvironment.Read(variables),
+            ApiEnvironment.Listener(variables),
+            ApiEnvironment.Read(variables, ApiEnvironment.Listener(variables), PeerSecurity.Read(variables)),
             OwnAddress.Of(variables, seeds),
             seeds,
             RaftKeys.Overrides(variables) + variables.LogLevel())

@@ -75,7 +75,8 @@ internal sealed class NodeHost : IAsyncDisposable
         try
         {
             var config = NodeConfig.Build(options, data);
-            var system = ProvingTransport.StartSystem(options.Cluster, options.Remote, config, options.Security, data.Node);
+            var system = ProvingTransport.StartSystem(
+                options.Cluster, options.Remote, config, options.Security, options.Api, data.Node);
             return new NodeHost(options, journals, data, system);
         }
         catch

@@ -33,12 +33,12 @@ internal sealed class NodeServer : IAsyncDisposable
         node.Group,
         node.Client,
         node.Options.Http,
-        node.Options.Api with { Warning = node.Options.Security.Warning(node.Options.Remote) });
+        ProvingTransport.Serve(node.Options.Api, node.System, node.Options.Security.Warning(node.Options.Remote)));
 
     /// <summary>Starts the server for a group.</summary>
     /// <exception cref="AddressException">It can't listen on the address.</exception>
     public static Task<NodeServer> StartAsync(IRaftGroup group, IRaftClient client, HostPort http, ApiOptions options) =>
-        StartAsync(RaftApi.Build(group, client, $"http://{http}", options), http, options);
+        StartAsync(RaftApi.Build(group, client, http, options), http, options);
 
     /// <summary>Starts a server that has been built before.</summary>
     /// <param name="app">The server.</param>

@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Raft.Actors.Links;
 using Raft.Actors.Protocol;
 using Raft.Actors.Telemetry;
+using Raft.Host.Api;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
@@ -20,14 +21,19 @@ internal sealed class ProvingTransport(Dialer dialer, Refusals refusals, bool is
 
     /// <summary>Starts the ActorSystem of a node, or of a gateway if <paramref name="node"/> is null.</summary>
     /// <exception cref="StartupException">The address, the certificates or the configuration can't be used.</exception>
-    public static ActorSystem StartSystem(string cluster, OwnAddress remote, Config config, PeerSecurity security, NodeId? node)
+    public static ActorSystem StartSystem(
+        string cluster, OwnAddress remote, Config config, PeerSecurity security, ApiOptions api, NodeId? node)
     {
         var self = node is { } id ? new PeerName(cluster, PeerKind.Node, id.Value) : new PeerName(cluster, PeerKind.Gateway);
-        var system = ActorSystems.Start(cluster, remote, config, security, self);
-        PeerProofs.Of(system).Transport =
-            new ProvingTransport(Dialer.Of(system), Refusals.Of(system), security.Warning(remote) is not null);
+        var system = ActorSystems.Start(cluster, remote, config, security with { Hosts = api.Hosts }, self);
+        var isExposed = (security.Warning(remote) ?? api.Security.Warning) is not null;
+        PeerProofs.Of(system).Transport = new ProvingTransport(Dialer.Of(system), Refusals.Of(system), isExposed);
         return system;
     }
+
+    /// <summary>Gives the options of an API the certificate of its process, and the gravest warning.</summary>
+    public static ApiOptions Serve(ApiOptions api, ActorSystem system, string? warningOfPeers) =>
+        api with { Credentials = Dialer.Of(system).Credentials, Warning = warningOfPeers ?? api.Security.Warning };
 
     /// <summary>Adds the figures of an ActorSystem's transport to the metrics of its node.</summary>
     public static void Measure(ActorSystem system, NodeScope scope, Meter meter)

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Raft.Actors.Groups;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
-using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
 using Raft.Programs.Joining;
@@ -45,7 +44,7 @@ internal sealed class RunningNode : IRunningSystem
     /// <exception cref="StartupException">The folder, an address or the configuration can't be used.</exception>
     public static async Task<RunningNode> StartAsync(NodeOptions options, FormerLives former, OperatorTools? tools = null)
     {
-        Listening.RequireHttp(options.Http);
+        options.Api.Security.RequireListeners(options.Http, options.Security);
         var node = NodeHost.Prepare(options);
         try
         {

@@ -4,8 +4,10 @@ using Raft.Actors.AspNetCore.Health;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Actors.Clients;
 using Raft.Actors.Groups;
+using Raft.Host.Access;
 using Raft.Host.Api;
 using Raft.Host.Telemetry;
+using Raft.Programs.Addresses;
 using Raft.Programs.Logging;
 
 namespace Raft.Host.Http;
@@ -25,29 +27,29 @@ internal static class RaftApi
     /// </summary>
     /// <param name="group">The node or the gateway. The caller stops it after the API.</param>
     /// <param name="client">The client for reads and writes. The caller disposes it after the API.</param>
-    /// <param name="listenUrl">
-    /// The address to listen on, such as <c>http://127.0.0.1:8080</c>. Port 0 takes a free port, which <c>Urls</c> names after
+    /// <param name="listener">
+    /// The address to listen on, such as <c>127.0.0.1:8080</c>. Port 0 takes a free port, which <c>Urls</c> names after
     /// the start. With a host that is neither an IP address nor <c>localhost</c>, the API listens on all addresses.
     /// </param>
     /// <param name="options">The path and description of the API.</param>
-    public static WebApplication Build(IRaftGroup group, IRaftClient client, string listenUrl, ApiOptions options) =>
-        Build(group, () => client, listenUrl, options, more: _ => { });
+    public static WebApplication Build(IRaftGroup group, IRaftClient client, HostPort listener, ApiOptions options) =>
+        Build(group, () => client, listener, options, more: _ => { });
 
     /// <summary>Creates the API for a node that it outlives, with additional routes.</summary>
     /// <param name="group">The node.</param>
     /// <param name="client">Returns the current client; throws a <see cref="RequestProblemException"/> if there is none.</param>
-    /// <param name="listenUrl">The address to listen on.</param>
+    /// <param name="listener">The address to listen on.</param>
     /// <param name="options">The path and description of the API.</param>
     /// <param name="more">Maps additional routes under the prefix of the API.</param>
     public static WebApplication Build(
-        IRaftGroup group, Func<IRaftClient> client, string listenUrl, ApiOptions options, Action<IEndpointRouteBuilder> more)
+        IRaftGroup group, Func<IRaftClient> client, HostPort listener, ApiOptions options, Action<IEndpointRouteBuilder> more)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions
         {
             ApplicationName = "raft",
             ContentRootPath = AppContext.BaseDirectory,
         });
-        AddServer(builder);
+        AddServer(builder, listener, options);
         builder.Services.AddRouting();
         NodeMetrics.Add(builder.Services, group);
         builder.Services.AddSingleton(group);
@@ -56,11 +58,14 @@ internal static class RaftApi
         builder.Services.ConfigureHttpJsonOptions(json => RaftJson.Configure(json.SerializerOptions));
 
         var api = builder.Build();
-        api.Urls.Add(listenUrl);
-        Use(api, options);
+        KeyValueClient Store() => new(client());
+        var tokens = options.Security.RequiresTokens ? new TokenCache(Store, options.Security.Folder, TimeProvider.System) : null;
+        var limits = api.Services.GetRequiredService<ClientLimits>();
+        Use(api, options, new AccessGuard(options, tokens, new AuditTrail(Store), limits));
         var routes = api.MapGroup(options.Prefix).WithKnownProblems();
-        new RaftRoutes { Group = () => group, Store = () => new KeyValueClient(client()), AllowChanges = true }.Map(routes);
+        new RaftRoutes { Group = () => group, Store = Store, AllowChanges = true }.Map(routes);
         new OperatorRoutes(group).Map(routes);
+        if (tokens is not null) new AccessRoutes(Store, tokens).Map(routes);
         more(routes);
         api.MapRaftHealthChecks(Health);
         DashboardRoutes.Map(api, new DashboardPage
@@ -76,7 +81,7 @@ internal static class RaftApi
     }
 
     /// <summary>What every request goes through.</summary>
-    private static void Use(WebApplication api, ApiOptions options)
+    private static void Use(WebApplication api, ApiOptions options, AccessGuard access)
     {
         var guard = new OriginGuard(options.Hosts, HowToList);
         api.UsePathBase(options.BasePath);
@@ -85,18 +90,21 @@ internal static class RaftApi
         api.UseRouting();
         api.UseRoutingProblems(options);
         api.Use(guard.InvokeAsync);
+        if (options.Security is not { RequiresTokens: false, MaxRate: 0, Monitoring: null }) api.Use(access.InvokeAsync);
         api.UseDocs(options);
         api.UseHeadAgain();
     }
 
-    private static void AddServer(WebApplicationBuilder builder)
+    private static void AddServer(WebApplicationBuilder builder, HostPort listener, ApiOptions options)
     {
+        builder.Services.AddSingleton(_ => new ClientLimits(options.Security));
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
             kestrel.Limits.MaxRequestBodySize = ServerLimits.MaxDrainedBytes;
             kestrel.Limits.MaxRequestLineSize = ServerLimits.MaxRequestLineBytes;
             kestrel.Limits.MaxConcurrentConnections = ServerLimits.MaxConnections;
+            Listeners.Add(kestrel, listener, options);
         });
         builder.Services.AddSingleton(ProgramLog.Factory);
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = StopTimeout);

@@ -17,6 +17,7 @@ internal static class ServedDocument
             made.Info.Version = options.Version;
             made.Info.Description = options.Description;
             made.Info.Contact = options.Contact;
+            if (options.Security.RequiresTokens) AccessDocument.RequireTokens(made);
 
             // No host name, so that the document is valid behind any proxy.
             made.Servers = [new OpenApiServer { Url = options.BasePath.Length == 0 ? "/" : options.BasePath }];

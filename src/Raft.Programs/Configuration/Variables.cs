@@ -33,6 +33,15 @@ internal sealed partial class Variables(Func<string, string?> read)
     /// <summary>Whether the format of the log is JSON instead of text.</summary>
     public static bool IsJson(string? format) => string.Equals(format, "json", StringComparison.OrdinalIgnoreCase);
 
+    /// <summary>Reads a variable that is 1 or 0; null if it is not set.</summary>
+    /// <exception cref="BadVariableException">It is neither.</exception>
+    public bool? Flag(string variable) => Parse<bool?>(variable, text => text switch
+    {
+        "1" or "on" or "true" => true,
+        "0" or "off" or "false" => false,
+        _ => throw new FormatException($"'{text}' is neither 1 nor 0."),
+    });
+
     /// <summary>Parses the value of a variable; the default of its type if it is not set.</summary>
     /// <exception cref="BadVariableException">The value does not parse.</exception>
     public T? Parse<T>(string variable, Func<string, T> parse)

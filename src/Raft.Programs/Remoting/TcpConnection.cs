@@ -78,7 +78,7 @@ internal sealed class TcpConnection : AssociationHandle
         try
         {
             using var certificate = X509CertificateLoader.LoadCertificate(_wire.Certificate!);
-            credentials.Verify(certificate);
+            credentials.Authorities.Verify(certificate);
         }
         catch (Exception e) when (e is AuthenticationException or CryptographicException)
         {

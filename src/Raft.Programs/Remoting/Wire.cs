@@ -40,7 +40,7 @@ internal sealed class Wire(Socket socket) : IDisposable
         var tls = new SslStream(Stream, leaveInnerStreamOpen: false, (_, certificate, _, _) =>
         {
             var shown = certificate as X509Certificate2 ?? throw new AuthenticationException("It has no certificate.");
-            (Name, Certificate) = (credentials.Verify(shown), shown.RawData);
+            (Name, Certificate) = (credentials.Authorities.Verify(shown), shown.RawData);
             return Name is not null;
         });
         Stream = tls;
@@ -50,7 +50,7 @@ internal sealed class Wire(Socket socket) : IDisposable
                 {
                     ServerCertificateContext = credentials.Own,
                     ClientCertificateRequired = true,
-                    CertificateChainPolicy = credentials.Policy(),
+                    CertificateChainPolicy = credentials.Authorities.Policy(),
                     EnabledSslProtocols = SslProtocols.Tls13,
                     AllowTlsResume = false,
                 },
@@ -60,7 +60,7 @@ internal sealed class Wire(Socket socket) : IDisposable
                 {
                     TargetHost = "",
                     ClientCertificateContext = credentials.Own,
-                    CertificateChainPolicy = credentials.Policy(),
+                    CertificateChainPolicy = credentials.Authorities.Policy(),
                     EnabledSslProtocols = SslProtocols.Tls13,
                     AllowTlsResume = false,
                 },

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Raft.Programs.Configuration;
 
 namespace Raft.Programs.Security;
 
@@ -19,6 +20,9 @@ internal sealed class CertificateFolder(string path)
 
     /// <summary>The file with the CA that issues certificates, and its key.</summary>
     public string Authority => PathOf("ca-key.pem");
+
+    /// <summary>The file with a token that has all rights, at each process that has the file.</summary>
+    public string RootToken => PathOf("root-token");
 
     /// <summary>Whether an exception says that a file can't be read or written, or has something else in it.</summary>
     public static bool IsProblem(Exception e) =>
@@ -40,6 +44,45 @@ internal sealed class CertificateFolder(string path)
         return true;
     }
 
+    /// <summary>Reads the CAs, for a command that has no certificate of its own.</summary>
+    /// <exception cref="BadVariableException">The file can't be used.</exception>
+    public Authorities ReadAuthorities(string cluster)
+    {
+        try
+        {
+            return new Authorities(cluster, File.ReadAllText(Bundle));
+        }
+        catch (Exception e) when (IsProblem(e))
+        {
+            throw new BadVariableException($"{Bundle} can't be used. {e.Message} Name the cluster's folder in RAFT_CERTS.", e);
+        }
+    }
+
+    /// <summary>Creates the root token, unless there is one. Several processes may try at the same time.</summary>
+    public void InitRootToken()
+    {
+        if (File.Exists(RootToken)) return;
+        using var held = TakeLock();
+        if (!File.Exists(RootToken)) ReplaceRootToken();
+    }
+
+    /// <summary>Creates or replaces the root token.</summary>
+    public void ReplaceRootToken() => Replace(RootToken, $"{TokenSecret.New()}\n", Private);
+
+    /// <summary>Returns the root token; null if there is none that this process can read. It does not throw.</summary>
+    public string? ReadRootToken()
+    {
+        try
+        {
+            var text = File.Exists(RootToken) ? File.ReadAllText(RootToken).Trim() : "";
+            return TokenSecret.IsWellFormed(text) ? text : null;
+        }
+        catch (Exception e) when (IsProblem(e))
+        {
+            return null;
+        }
+    }
+
     /// <summary>Creates a new CA for all further certificates. The former ones are still trusted.</summary>
     public void RotateAuthority(DateTimeOffset now)
     {
@@ -52,8 +95,8 @@ internal sealed class CertificateFolder(string path)
     public void RetireAuthorities() => Replace(Bundle, Certificates.WithoutKey(File.ReadAllText(Authority)), Public);
 
     /// <summary>Creates or replaces the certificate of a process.</summary>
-    public void Issue(PeerName name, DateTimeOffset now, int days = Certificates.DefaultDays) =>
-        Replace(FileOf(name), Certificates.Issue(File.ReadAllText(Authority), name, now, days), Private);
+    public void Issue(PeerName name, DateTimeOffset now, int days = Certificates.DefaultDays, params string[] hosts) =>
+        Replace(FileOf(name), Certificates.Issue(File.ReadAllText(Authority), name, now, days, hosts), Private);
 
     private static void Replace(string file, string content, UnixFileMode mode)
     {

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
@@ -30,9 +31,12 @@ internal static class Certificates
         return Pem(certificate, key);
     }
 
-    /// <summary>Creates the certificate of a process. It expires with the CA at the latest.</summary>
+    /// <summary>
+    /// Creates the certificate of a process. It expires with the CA at the latest. For HTTPS, that of a node or a gateway also
+    /// names loopback and the given hosts.
+    /// </summary>
     /// <exception cref="CryptographicException">The text is no CA with its key, or the CA has expired.</exception>
-    public static string Issue(string authority, PeerName name, DateTimeOffset now, int days = DefaultDays)
+    public static string Issue(string authority, PeerName name, DateTimeOffset now, int days = DefaultDays, params string[] hosts)
     {
         using var issuer = X509Certificate2.CreateFromPem(authority, authority);
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -40,6 +44,12 @@ internal static class Certificates
             name.Name.Length > 0 ? name.Name : PeerName.TextOf(name.Kind), key, X509KeyUsageFlags.DigitalSignature);
         var names = new SubjectAlternativeNameBuilder();
         names.AddUri(new Uri(name.ToString()));
+        foreach (var host in name.ServesHttp ? hosts.Union(["localhost", "127.0.0.1", "::1"]) : [])
+        {
+            if (IPAddress.TryParse(host, out var address)) names.AddIpAddress(address);
+            else names.AddDnsName(host);
+        }
+
         request.CertificateExtensions.Add(names.Build());
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForEndEntity());
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(Usages, critical: false));

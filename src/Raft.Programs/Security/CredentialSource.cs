@@ -17,6 +17,7 @@ internal sealed class CredentialSource : Setup
     private readonly Lock _lock = new();
     private readonly CertificateFolder _folder;
     private readonly bool _issuesOwn;
+    private readonly string[] _hosts;
     private (string Own, string Bundle) _files;
     private DateTimeOffset _readAt;
     private Credentials? _credentials;
@@ -25,13 +26,15 @@ internal sealed class CredentialSource : Setup
     /// <param name="folder">The files.</param>
     /// <param name="name">The name of this process.</param>
     /// <param name="issuesOwn">Whether the process issues its own certificate, and creates the CA if there is none.</param>
+    /// <param name="hosts">The host names for a certificate that it issues.</param>
     /// <exception cref="BadVariableException">The files are missing, or are not those of this process.</exception>
-    public CredentialSource(CertificateFolder folder, PeerName name, bool issuesOwn)
+    public CredentialSource(CertificateFolder folder, PeerName name, bool issuesOwn, params string[] hosts)
     {
-        (_folder, Name, _issuesOwn) = (folder, name, issuesOwn);
+        (_folder, Name, _issuesOwn, _hosts) = (folder, name, issuesOwn, hosts);
         try
         {
             if (issuesOwn) folder.Init(DateTimeOffset.UtcNow);
+            if (issuesOwn) folder.InitRootToken();
             Read();
         }
         catch (Exception e) when (IsProblem(e))
@@ -74,7 +77,8 @@ internal sealed class CredentialSource : Setup
         var now = DateTimeOffset.UtcNow;
         var files = (Own: File.ReadAllText(OwnFile), Bundle: File.ReadAllText(_folder.Bundle));
         if (files == _files && now - _readAt < RenewAfter) return;
-        _credentials = new Credentials(Name, _issuesOwn ? Certificates.Issue(files.Own, Name, now) : files.Own, files.Bundle);
+        var own = _issuesOwn ? Certificates.Issue(files.Own, Name, now, hosts: _hosts) : files.Own;
+        _credentials = new Credentials(Name, own, files.Bundle);
         (_files, _readAt) = (files, now);
     }
 }

@@ -25,6 +25,9 @@ internal sealed partial record PeerName(string Cluster, PeerKind Kind, string Na
     /// <summary>The name of the cluster. It is the host of a URI, so its case means nothing.</summary>
     public string Cluster { get; } = Cluster.ToLowerInvariant();
 
+    /// <summary>Whether such a process serves the HTTP API.</summary>
+    public bool ServesHttp => Kind is PeerKind.Node or PeerKind.Gateway;
+
     /// <summary>The name of the file with certificate and key.</summary>
     public string FileName => Name.Length > 0 ? $"{TextOf(Kind)}-{Name}.pem" : $"{TextOf(Kind)}.pem";
 

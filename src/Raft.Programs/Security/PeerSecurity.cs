@@ -13,6 +13,9 @@ internal sealed record PeerSecurity
     /// <summary>Whether the process issues its own certificate, and creates the CA if there is none.</summary>
     public bool IssuesOwn { get; init; }
 
+    /// <summary>The host names for a certificate that it issues.</summary>
+    public IReadOnlyList<string> Hosts { get; init; } = [];
+
     /// <summary>Whether the process may listen on a network without TLS.</summary>
     public bool AllowsInsecure { get; init; }
 
@@ -21,8 +24,8 @@ internal sealed record PeerSecurity
     public static PeerSecurity Read(Variables variables) => new PeerSecurity
     {
         Folder = variables["RAFT_CERTS"],
-        IssuesOwn = variables.Parse("RAFT_CERTS_AUTO", Flag),
-        AllowsInsecure = variables.Parse("RAFT_INSECURE", Flag),
+        IssuesOwn = variables.Flag("RAFT_CERTS_AUTO") ?? false,
+        AllowsInsecure = variables.Flag("RAFT_INSECURE") ?? false,
     }.Checked();
 
     /// <summary>TLS for the processes that share a folder, without any preparation.</summary>
@@ -37,7 +40,7 @@ internal sealed record PeerSecurity
     /// <exception cref="BadVariableException">They can't be used, or the address needs some.</exception>
     public CredentialSource? Open(PeerName name, OwnAddress address)
     {
-        if (Folder is not null) return new CredentialSource(new CertificateFolder(Folder), name, IssuesOwn);
+        if (Folder is not null) return new CredentialSource(new CertificateFolder(Folder), name, IssuesOwn, [.. Hosts]);
         if (Warning(address) is not { } warning) return null;
         if (!AllowsInsecure)
             throw new BadVariableException(
@@ -47,19 +50,7 @@ internal sealed record PeerSecurity
         return null;
     }
 
-    private static bool Flag(string text) => text switch
-    {
-        "1" or "on" or "true" => true,
-        "0" or "off" or "false" => false,
-        _ => throw new FormatException($"'{text}' is neither 1 nor 0."),
-    };
-
-    private PeerSecurity Checked() => this switch
-    {
-        { Folder: null, IssuesOwn: true } => throw new BadVariableException(
-            "RAFT_CERTS_AUTO needs RAFT_CERTS. Name a folder that all processes of the cluster share."),
-        { Folder: not null, AllowsInsecure: true } => throw new BadVariableException(
-            "RAFT_CERTS and RAFT_INSECURE are both set. Set only one of them."),
-        _ => this,
-    };
+    private PeerSecurity Checked() => this is { Folder: null, IssuesOwn: true }
+        ? throw new BadVariableException("RAFT_CERTS_AUTO needs RAFT_CERTS. Name a folder that all processes share.")
+        : this;
 }

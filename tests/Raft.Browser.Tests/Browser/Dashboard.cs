@@ -46,12 +46,20 @@ public sealed class Dashboard : IAsyncLifetime
     internal async Task<DashboardPage> OpenAsync(
         Uri url, BrowserNewContextOptions? options = null, Func<IBrowserContext, Task>? before = null)
     {
+        var page = await LoadAsync(url, options, before);
+        await page.Leader.WaitForAsync();
+        return page;
+    }
+
+    /// <summary>Opens a dashboard, whatever it shows.</summary>
+    internal async Task<DashboardPage> LoadAsync(
+        Uri url, BrowserNewContextOptions? options, Func<IBrowserContext, Task>? before = null)
+    {
         var context = await _browser!.NewContextAsync(options ?? new());
         context.SetDefaultTimeout(Patience);
         if (before is not null) await before(context);
         var page = new DashboardPage(context, await context.NewPageAsync(), url);
         await page.Page.GotoAsync(url.ToString());
-        await page.Leader.WaitForAsync();
         return page;
     }
 }

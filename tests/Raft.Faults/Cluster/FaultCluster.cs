@@ -62,6 +62,9 @@ internal sealed class FaultCluster(FaultNetwork network, HttpClient http, string
             ["RAFT_NODE_ID"] = NameOf(node),
             ["RAFT_DATA"] = DataOf(node),
             ["RAFT_HTTP"] = $"{FaultNetwork.AddressOf(node)}:8080",
+            ["RAFT_HTTPS"] = "0",
+            ["RAFT_REQUIRE_TOKENS"] = "0",
+            ["RAFT_INSECURE"] = "1",
             ["RAFT_REMOTE"] = $"{FaultNetwork.AddressOf(node)}:4053",
         },
         network.EnterNode(node));

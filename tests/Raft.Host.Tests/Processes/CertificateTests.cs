@@ -1,3 +1,7 @@
+using System.Net;
+using System.Text.RegularExpressions;
+using Raft.Host.Client;
+using Raft.Programs.Security;
 using Xunit;
 
 namespace Raft.Host.Tests.Processes;
@@ -7,7 +11,7 @@ namespace Raft.Host.Tests.Processes;
 public sealed class CertificateTests : IDisposable
 {
     private readonly TempFolder _data = new();
-    private readonly int _port = RaftProcess.FreePorts(2);
+    private readonly int _port = RaftProcess.FreePorts(3);
 
     private string Url => $"http://127.0.0.1:{_port}";
 
@@ -42,6 +46,41 @@ public sealed class CertificateTests : IDisposable
         Assert.All(
             [await GetAsync("/"), await GetAsync("/api/doctor"), node.Output],
             text => Assert.Contains("RAFT_INSECURE", text, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task On_a_network_the_API_has_HTTPS_and_tokens_which_outlive_a_crash()
+    {
+        var root = OnAllAddresses("RAFT_CERTS", _data.File("certs"));
+        (root["RAFT_HTTP"], root["RAFT_HTTP_MONITORING"]) = ($"0.0.0.0:{_port}", $"127.0.0.1:{_port + 2}");
+        root["RAFT_NODE"] = $"https://127.0.0.1:{_port}";
+        await SaysAsync("cert init", root, 0, "root-token");
+        await SaysAsync("cert node n1", root, 0, "Created");
+        Dictionary<string, string> ann = new(root);
+        await using (await RaftProcess.StartAsync("listens on https://", ["node"], root))
+        {
+            var created = await RaftProcess.RunAsync(["token", "create", "ann", "--role", "write"], root);
+            ann["RAFT_TOKEN"] = Regex.Match(created.Output, "raft_[0-9a-f]+").Value;
+            await SaysAsync("snapshot", root, 0, "snapshot");
+        }
+
+        await using var node = await RaftProcess.StartAsync("listens on", ["node"], root);
+        await SaysAsync("kv put colour red", ann, 0, "colour is set");
+        await SaysAsync("audit", ann, 1, "this needs admin");
+        await SaysAsync("audit", root, 0, "POST /api/tokens");
+        await SaysAsync("token revoke ann", root, 0, "ann is revoked");
+        await SaysAsync("status", ann, 1, "wrong or revoked");
+        await SaysAsync("cert init", new() { ["RAFT_CERTS"] = _data.File("other") }, 0, "Created");
+        await SaysAsync("status", new(root) { ["RAFT_CERTS"] = _data.File("other") }, ExitCode.NotReachable, "No CA in ca.pem");
+
+        var trust = new CertificateFolder(root["RAFT_CERTS"]).ReadAuthorities("raft").Policy();
+        using var http = new HttpClient(
+            new SocketsHttpHandler { UseProxy = false, SslOptions = { CertificateChainPolicy = trust } });
+        Assert.Equal(HttpStatusCode.OK, (await http.GetAsync($"http://127.0.0.1:{_port + 2}/metrics")).StatusCode);
+        Assert.Equal(HttpStatusCode.NotFound, (await http.GetAsync($"http://127.0.0.1:{_port + 2}/api/kv/colour")).StatusCode);
+        await Assert.ThrowsAsync<HttpRequestException>(() => http.GetAsync($"https://127.0.0.2:{_port}/metrics"));
+        await SaysAsync("cert node n1 --host 127.0.0.2", root, 0, "Created");
+        Assert.Equal(HttpStatusCode.Unauthorized, (await http.GetAsync($"https://127.0.0.2:{_port}/metrics")).StatusCode);
     }
 
     private static async Task SaysAsync(string command, Dictionary<string, string> variables, int exitCode, string text)

@@ -131,7 +131,7 @@ public sealed class TlsClusterTests : IAsyncLifetime, IDisposable
         var address = new OwnAddress(new HostPort("127.0.0.1", 0));
         var config = Hocon.Parse("the test", $"{Patient}\nakka.actor.provider = remote\n{Hocon.Remote(address)}")
             .WithFallback(Hocon.Load("common.conf")).WithFallback(RaftConfig.Reference);
-        _hostile.Add(ProvingTransport.StartSystem("raft", address, config, PeerSecurity.Automatic(Certs), node));
+        _hostile.Add(ProvingTransport.StartSystem("raft", address, config, PeerSecurity.Automatic(Certs), api: new(), node));
         return ((ExtendedActorSystem)_hostile[^1]).Provider;
     }
 }

@@ -62,7 +62,7 @@ public sealed class CredentialsTests : IDisposable
         var all = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Factory.StartNew(
             () => new CredentialSource(Folder, N1, issuesOwn: true).Current(), TaskCreationOptions.LongRunning)));
 
-        Assert.All(all, other => Assert.Equal(N1, all[0].Verify(other.Own.TargetCertificate)));
+        Assert.All(all, other => Assert.Equal(N1, all[0].Authorities.Verify(other.Own.TargetCertificate)));
     }
 
     [Fact]
@@ -94,7 +94,6 @@ public sealed class CredentialsTests : IDisposable
     [Theory]
     [InlineData("RAFT_INSECURE=yes", "RAFT_INSECURE: 'yes' is neither")]
     [InlineData("RAFT_CERTS_AUTO=1", "RAFT_CERTS_AUTO needs RAFT_CERTS")]
-    [InlineData("RAFT_CERTS=certs RAFT_INSECURE=1", "RAFT_CERTS and RAFT_INSECURE are both set")]
     public void Variables_that_make_no_sense_are_refused(string variables, string why)
     {
         var values = variables.Split(' ').Select(v => v.Split('=')).ToDictionary(v => v[0], v => v[1]);

@@ -4,7 +4,13 @@ const patience = 15_000;
 const prefix = document.querySelector('meta[name="raft-api"]').content;
 
 /** Returns the URL of a path of the API. */
-export const addressOf = path => `${prefix}/${path}`;
+const addressOf = path => `${prefix}/${path}`;
+
+/** The token stays in this tab. A cookie would also go to every other port of the host. */
+const tokenKey = `raft-token ${location.pathname}`;
+export const token = () => (operations.has("GET whoami") ? sessionStorage.getItem(tokenKey) : null);
+export const keepToken = secret => sessionStorage.setItem(tokenKey, secret);
+export const forgetToken = () => sessionStorage.removeItem(tokenKey);
 
 /** A failed request. The message is for the user. */
 export class Problem extends Error {
@@ -16,16 +22,18 @@ export class Problem extends Error {
 }
 
 /** Sends a request to a path of the API. Throws a Problem if it fails. */
-export async function send(method, path, { body, headers } = {}) {
+export async function send(method, path, { body, headers, signal = AbortSignal.timeout(patience) } = {}) {
+  if (token()) headers = { ...headers, Authorization: `Bearer ${token()}` };
   let answer;
   try {
-    answer = await fetch(addressOf(path), { method, body, headers, cache: "no-store", signal: AbortSignal.timeout(patience) });
+    answer = await fetch(addressOf(path), { method, body, headers, cache: "no-store", signal });
   } catch (e) {
     throw new Problem(e.name === "TimeoutError"
       ? `${location.host} did not respond within ${patience / 1000} seconds.`
       : `The connection to ${location.host} failed.`);
   }
   if (answer.ok) return answer;
+  if (answer.status === 401) dispatchEvent(new Event("unauthorized"));
   const problem = await answer.json().catch(() => ({}));
   throw new Problem(problem.detail ?? `${location.host} responded with status ${answer.status}.`, answer.status, problem);
 }

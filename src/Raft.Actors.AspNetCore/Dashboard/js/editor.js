@@ -1,11 +1,18 @@
 // Reads and writes a key. A write names the revision that it replaces, so that no concurrent change is overwritten unnoticed.
-import { addressOf, keyPath, send } from "./api.js";
+import { keyPath, send } from "./api.js";
 import { sizeOf } from "./bytes.js";
 import { confirmed } from "./confirm.js";
-import { byId, say } from "./dom.js";
+import { byId, make, say } from "./dom.js";
 import { ValueField } from "./value-field.js";
 
 const revisionOf = answer => Number(answer.headers.get("ETag").replace(/^W\//, "").replaceAll('"', ""));
+
+/** A link could not send the token. */
+async function download(key) {
+  const href = URL.createObjectURL(await (await send("GET", keyPath(key))).blob());
+  make("a", { href, download: key }).click();
+  URL.revokeObjectURL(href);
+}
 
 export class Editor {
   #value = new ValueField();
@@ -24,6 +31,7 @@ export class Editor {
     });
     byId("new-key").onclick = () => this.#clear();
     byId("reload").onclick = () => this.#try(() => this.#read(this.#key));
+    byId("download").onclick = () => this.#try(() => download(this.#key));
     byId("delete").onclick = () => this.#try(() => this.#delete());
     byId("take-theirs").onclick = () => this.#try(() => (this.#newer === 0 ? this.#gone() : this.#read(byId("key").value)));
     byId("keep-mine").onclick = () => this.#try(() => this.#save(this.#newer === 0 ? null : this.#newer));
@@ -87,7 +95,6 @@ export class Editor {
     say(byId("editor-title"), isNew ? "New key" : `Revision ${revision}`);
     say(byId("save"), isNew ? "Create" : "Save");
     for (const id of ["reload", "delete", "download"]) byId(id).hidden = isNew;
-    if (!isNew) byId("download").href = addressOf(keyPath(key));
     this.#onChange(key);
   }
 

@@ -1,5 +1,5 @@
 // The live event stream of api/events. It reconnects automatically for as long as the page is open.
-import { addressOf } from "./api.js";
+import { send } from "./api.js";
 
 const retryAfter = 1000;
 const silence = 6000;
@@ -17,26 +17,38 @@ export class EventStream extends EventTarget {
     if (!document.hidden) this.#open();
   }
 
-  #open() {
+  /** An EventSource could not send the token. */
+  async #open() {
     this.#close();
-    const source = new EventSource(addressOf("events"));
-    this.#source = source;
-    for (const kind of kinds) {
-      source.addEventListener(kind, event => {
-        this.#expectMore();
-        this.#tell("heard");
-        if (kind === "cluster") this.#tell("connection", "live");
-        this.#tell(kind, JSON.parse(event.data));
-      });
-    }
-    source.addEventListener("error", () => this.#lost());
+    const { signal } = this.#source = new AbortController();
     this.#expectMore();
+    try {
+      const text = (await send("GET", "events", { signal })).body.pipeThrough(new TextDecoderStream()).getReader();
+      for (let rest = "", part; !(part = await text.read()).done;) {
+        const events = (rest + part.value).split("\n\n");
+        rest = events.pop();
+        for (const event of events) this.#take(event.split("\n"));
+      }
+    } catch {
+      // Every end is a lost connection.
+    }
+    if (!signal.aborted) this.#lost();
+  }
+
+  #take(lines) {
+    const field = name => lines.find(line => line.startsWith(`${name}: `))?.slice(name.length + 2);
+    const kind = field("event");
+    if (!kinds.includes(kind)) return;
+    this.#expectMore();
+    this.#tell("heard");
+    if (kind === "cluster") this.#tell("connection", "live");
+    this.#tell(kind, JSON.parse(field("data")));
   }
 
   #close() {
     clearTimeout(this.#watch);
     clearTimeout(this.#retry);
-    this.#source?.close();
+    this.#source?.abort();
     this.#source = null;
   }
 

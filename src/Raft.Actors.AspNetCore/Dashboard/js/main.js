@@ -2,6 +2,7 @@
 import { actions } from "./actions.js";
 import { Actors } from "./actors.js";
 import { operations } from "./api.js";
+import { watchAudit } from "./audit.js";
 import { Cluster } from "./cluster.js";
 import { byId, mark, onNextFrame, refill, make, say } from "./dom.js";
 import { Editor } from "./editor.js";
@@ -12,6 +13,7 @@ import { watchGroups } from "./groups.js";
 import { History } from "./history.js";
 import { KeyList } from "./key-list.js";
 import { LogView } from "./log-view.js";
+import { logIn } from "./login.js";
 import { memberActions } from "./member-actions.js";
 import { Nodes } from "./nodes.js";
 import { alarmsOf, storyOf, storyWithout } from "./story.js";
@@ -20,8 +22,11 @@ import { offerThemes } from "./themes.js";
 offerThemes(byId("theme"));
 byId("help-open").onclick = () => byId("help").showModal();
 
+const role = operations.has("GET whoami") ? (await logIn()).role : "admin";
+if (role === "admin" && operations.has("GET audit")) watchAudit();
+
 const cluster = new Cluster();
-const nodes = new Nodes(cluster, [...actions, ...memberActions]);
+const nodes = new Nodes(cluster, role === "admin" ? [...actions, ...memberActions] : []);
 const log = new LogView(cluster);
 const history = new History();
 const events = new Events();

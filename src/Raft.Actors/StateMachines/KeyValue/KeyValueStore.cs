@@ -24,6 +24,7 @@ public sealed partial class KeyValueStore : ICapturingStateMachine, ISizedStateM
     private const int KeyOverhead = 128;
 
     private readonly CapturableMap<Value> _values = new();
+    private AccessState _access = new();
 
     /// <summary>The characters of all keys, the bytes of all values, and 128 bytes for each key.</summary>
     public long StateBytes { get; private set; }
@@ -54,6 +55,9 @@ public sealed partial class KeyValueStore : ICapturingStateMachine, ISizedStateM
         {
             Command.OperationOneofCase.Put => Put(context, parsed.Put),
             Command.OperationOneofCase.Delete => Delete(context, parsed.Delete),
+            Command.OperationOneofCase.CreateToken => Result(_access.Create(parsed.CreateToken), 0),
+            Command.OperationOneofCase.RevokeToken => Result(_access.Revoke(parsed.RevokeToken), 0),
+            Command.OperationOneofCase.Audit => Result(_access.Record(parsed.Audit, context.Index.Value), 0),
             _ => Result(WriteOutcome.Invalid, 0),
         };
     }
@@ -68,6 +72,8 @@ public sealed partial class KeyValueStore : ICapturingStateMachine, ISizedStateM
         {
             Proto.KeyQuery.QueryOneofCase.Get => Get(parsed.Get),
             Proto.KeyQuery.QueryOneofCase.Range => Range(parsed.Range),
+            Proto.KeyQuery.QueryOneofCase.Tokens => _access.Tokens.ToByteArray(),
+            Proto.KeyQuery.QueryOneofCase.Audit => _access.Read(parsed.Audit).ToByteArray(),
             _ => throw new FormatException("The query is empty."),
         };
     }

@@ -1,0 +1,76 @@
+using System.Buffers;
+using Raft.Actors.StateMachines.KeyValue.Proto;
+
+namespace Raft.Actors.StateMachines.KeyValue;
+
+/// <summary>
+/// The tokens of the store's HTTP API, and its audit trail (docs/decisions/046). The limits are constants, because all nodes must
+/// have the same state.
+/// </summary>
+internal sealed class AccessState
+{
+    public const int MaxTokens = 1000;
+
+    /// <summary>The number of records that are kept of each kind: writes must not push out what administrators did.</summary>
+    public const int MaxRecords = 10_000;
+
+    /// <summary>So many records fit into an answer.</summary>
+    public const int MaxPage = 200;
+
+    private const int MaxTokenBytes = 128;
+    private const int MaxRecordBytes = 1024;
+
+    private readonly SortedDictionary<string, Token> _tokens = new(StringComparer.Ordinal);
+    private readonly Queue<AuditRecord> _writes = new();
+    private readonly Queue<AuditRecord> _others = new();
+
+    public TokenList Tokens => new() { Tokens = { _tokens.Values } };
+
+    public WriteOutcome Create(Token token) =>
+        _tokens.Count >= MaxTokens || token.CalculateSize() > MaxTokenBytes ? WriteOutcome.Invalid
+        : _tokens.TryAdd(token.Name, token) ? WriteOutcome.Done
+        : WriteOutcome.ConditionFailed;
+
+    public WriteOutcome Revoke(string name) => _tokens.Remove(name) ? WriteOutcome.Done : WriteOutcome.NotFound;
+
+    public WriteOutcome Record(AuditRecord record, long index)
+    {
+        record.Index = index;
+        if (record.CalculateSize() > MaxRecordBytes) return WriteOutcome.Invalid;
+        var records = record.IsWrite ? _writes : _others;
+        if (records.Count == MaxRecords) records.Dequeue();
+        records.Enqueue(record);
+        return WriteOutcome.Done;
+    }
+
+    public AuditPage Read(AuditRange range)
+    {
+        var newest = _others.Concat(_writes).Where(r => r.Index < range.Before).OrderByDescending(r => r.Index);
+        return new AuditPage { Records = { newest.Take(Math.Clamp(range.Limit, 1, MaxPage)) } };
+    }
+
+    /// <summary>Captures this state, to be written before the keys. Tokens and records never change.</summary>
+    public IStateCapture CaptureBefore(IStateCapture keys) => new Capture(
+        new Queue<Item>(_tokens.Values.Select(token => new Item { Token = token })
+            .Concat(_others.Concat(_writes).Select(record => new Item { Audit = record }))),
+        keys);
+
+    public void Restore(Item item)
+    {
+        if (item.Token is { } token) Create(token);
+        if (item.Audit is { } record) Record(record, record.Index);
+    }
+
+    private sealed class Capture(Queue<Item> items, IStateCapture keys) : IStateCapture
+    {
+        public bool WriteNext(IBufferWriter<byte> snapshot, int bytes)
+        {
+            if (items.Count == 0) return keys.WriteNext(snapshot, bytes);
+            for (; bytes > 0 && items.TryDequeue(out var item); bytes -= item.CalculateSize())
+                SnapshotRecords.Write(snapshot, item);
+            return true;
+        }
+
+        public void Dispose() => keys.Dispose();
+    }
+}

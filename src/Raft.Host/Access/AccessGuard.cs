@@ -1,0 +1,115 @@
+using Microsoft.AspNetCore.Http.Metadata;
+using Raft.Actors.AspNetCore.Api;
+using Raft.Actors.AspNetCore.Http;
+using Raft.Host.Api;
+
+namespace Raft.Host.Access;
+
+/// <summary>Decides whether a request may run: listener, token, rate and role. Then it records the request.</summary>
+/// <param name="options">The paths and the protection of the API.</param>
+/// <param name="tokens">The tokens; null if the server requires none.</param>
+/// <param name="audit">The audit trail.</param>
+/// <param name="limits">The limits of clients.</param>
+internal sealed class AccessGuard(ApiOptions options, TokenCache? tokens, AuditTrail audit, ClientLimits limits)
+{
+    private const string Scheme = "Bearer ";
+
+    public async Task InvokeAsync(HttpContext context, RequestDelegate next)
+    {
+        Caller? caller;
+        try
+        {
+            caller = await AdmitAsync(context).ConfigureAwait(false);
+        }
+        catch (Exception e) when (KnownProblems.Of(e) is { } problem)
+        {
+            await KnownProblems.WriteAsync(context, problem).ConfigureAwait(false);
+            return;
+        }
+
+        context.Features.Set(caller);
+        await (caller is not null && IsStream(context) ? StreamAsync(context, next) : next(context)).ConfigureAwait(false);
+    }
+
+    private static bool IsStream(HttpContext context) => context.GetEndpoint()!.Metadata
+        .GetOrderedMetadata<IProducesResponseTypeMetadata>().Any(answer => answer.ContentTypes.Contains("text/event-stream"));
+
+    private static string SecretOf(HttpRequest request) =>
+        request.Headers.Authorization is [{ } header] && header.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase)
+            ? header[Scheme.Length..].Trim()
+            : "";
+
+    private static RequestProblemException Unauthorized(HttpContext context)
+    {
+        context.Response.Headers.WWWAuthenticate = Scheme.TrimEnd();
+        return new RequestProblemException(
+            StatusCodes.Status401Unauthorized,
+            "Unauthorized",
+            SecretOf(context.Request).Length == 0
+                ? "The request has no token. Send Authorization: Bearer TOKEN, or set RAFT_TOKEN for the raft program."
+                : "The token is wrong or revoked. An administrator creates one with raft token create.");
+    }
+
+    /// <returns>The caller; null if the request needs no token.</returns>
+    private async ValueTask<Caller?> AdmitAsync(HttpContext context)
+    {
+        var route = (context.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText;
+        var needed = Needed(context, route);
+        var caller = needed == Role.None
+            ? null
+            : await tokens!.FindAsync(SecretOf(context.Request), mayBeStale: needed == Role.Read).ConfigureAwait(false);
+        limits.Count(context, caller);
+        if (needed == Role.None) return null;
+        if (caller is null) throw Unauthorized(context);
+        if (caller.Role < needed)
+            throw new RequestProblemException(
+                StatusCodes.Status403Forbidden,
+                "Forbidden",
+                $"The token {caller.Name} has the role {Roles.NameOf(caller.Role)}, and this needs {Roles.NameOf(needed)}. "
+                + "Nothing was done.");
+
+        if (needed == Role.Write && options.Security.AuditsWrites)
+            await audit.RecordWriteAsync(context, caller).ConfigureAwait(false);
+        else if (needed == Role.Admin && (!HttpMethods.IsGet(context.Request.Method) || route == $"{options.Prefix}/backup"))
+            await audit.RecordAsync(context, caller).ConfigureAwait(false);
+        return caller;
+    }
+
+    /// <summary>A request without a route gets a problem, or a file of Swagger UI.</summary>
+    private Role Needed(HttpContext context, string? route)
+    {
+        if (!Listeners.IsMonitoring(context))
+            return tokens is null || route is null ? Role.None : Roles.Needed(context.Request.Method, route, options);
+        return Roles.IsMonitoring(route ?? "")
+            ? Role.None
+            : throw new RequestProblemException(
+                StatusCodes.Status404NotFound,
+                ApiNames.UnknownPath,
+                "This listener has only /metrics, /health/live and /health/ready. The API is at the address in RAFT_HTTP.");
+    }
+
+    /// <summary>A stream of events ends when its token is revoked.</summary>
+    private async Task StreamAsync(HttpContext context, RequestDelegate next)
+    {
+        var secret = SecretOf(context.Request);
+        var stream = next(context);
+        while (await Task.WhenAny(stream, Task.Delay(TokenCache.MaxAge)).ConfigureAwait(false) != stream)
+        {
+            if (!await IsValidAsync(secret).ConfigureAwait(false)) context.Abort();
+        }
+
+        await stream.ConfigureAwait(false);
+    }
+
+    private async Task<bool> IsValidAsync(string secret)
+    {
+        try
+        {
+            return await tokens!.FindAsync(secret, mayBeStale: true).ConfigureAwait(false) is not null;
+        }
+        catch (RequestProblemException)
+        {
+            return false;
+        }
+    }
+}

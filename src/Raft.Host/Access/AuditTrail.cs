@@ -1,0 +1,61 @@
+using System.Text;
+using Microsoft.AspNetCore.Http.Extensions;
+using Raft.Actors.AspNetCore.Http;
+using Raft.Actors.Clients;
+using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Programs.Logging;
+
+namespace Raft.Host.Access;
+
+/// <summary>Appends who asks for what to the log, before the request runs (docs/decisions/046).</summary>
+internal sealed class AuditTrail(Func<KeyValueClient> store)
+{
+    private const int MaxPartChars = 400;
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+
+    /// <summary>Records the write of a key.</summary>
+    /// <exception cref="RaftClientException">The record may be missing, so the write must not run.</exception>
+    public Task RecordWriteAsync(HttpContext context, Caller caller) => store().WriteAsync(
+        new Command { Audit = RecordOf(context, caller, body: "", isWrite: true) }, null, context.RequestAborted);
+
+    /// <summary>
+    /// Records the request of an administrator, who must be able to mend a cluster without a leader. Then only the log of this
+    /// process has the record.
+    /// </summary>
+    public async Task RecordAsync(HttpContext context, Caller caller)
+    {
+        var record = RecordOf(context, caller, await BodyOfAsync(context).ConfigureAwait(false), isWrite: false);
+        var line = $"Audit: {record.Who} from {record.From}: {record.What}";
+        using var late = new CancellationTokenSource(Patience);
+        try
+        {
+            await store().WriteAsync(new Command { Audit = record }, null, late.Token).ConfigureAwait(false);
+            ProgramLog.Info(line);
+        }
+        catch (Exception e) when (e is OperationCanceledException || KnownProblems.Of(e) is not null)
+        {
+            ProgramLog.Warn($"{line} (raft audit may lack this: no leader confirmed the record)");
+        }
+    }
+
+    private static AuditRecord RecordOf(HttpContext context, Caller caller, string body, bool isWrite) => new()
+    {
+        At = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(),
+        Who = caller.Name,
+        From = $"{context.Connection.RemoteIpAddress}",
+        What = $"{context.Request.Method} {Short(context.Request.GetEncodedPathAndQuery())} {Short(body)}".TrimEnd(),
+        IsWrite = isWrite,
+    };
+
+    /// <summary>Keeps only visible ASCII, so that a request can neither forge a line nor hide behind spaces.</summary>
+    private static string Short(string text) => string.Concat(text.Where(c => c is > ' ' and <= '~').Take(MaxPartChars));
+
+    /// <summary>The body of a POST says which node or token is meant. The route reads it again.</summary>
+    private static async Task<string> BodyOfAsync(HttpContext context)
+    {
+        if (!HttpMethods.IsPost(context.Request.Method)) return "";
+        var body = await RequestBody.ReadJsonAsync(context.Request, context.RequestAborted).ConfigureAwait(false);
+        context.Request.Body = new MemoryStream(body.ToArray());
+        return Encoding.UTF8.GetString(body.Span);
+    }
+}

@@ -1,0 +1,37 @@
+using Raft.Host.Api;
+
+namespace Raft.Host.Access;
+
+/// <summary>Which role each route needs. A route that is not named here needs <see cref="Role.Admin"/>.</summary>
+internal static class Roles
+{
+    private const string Key = "kv/{**key}";
+
+    /// <summary>The roles that a token can have, by their names.</summary>
+    public static IReadOnlyDictionary<string, Role> ByName { get; } =
+        new[] { Role.Read, Role.Write, Role.Admin }.ToDictionary(NameOf);
+
+    public static string NameOf(Role role) => role.ToString().ToLowerInvariant();
+
+    /// <summary>Returns whether a route is one of metrics or health.</summary>
+    public static bool IsMonitoring(string route) => route is "/metrics" or "/health/live" or "/health/ready";
+
+    /// <param name="method">The method of the request.</param>
+    /// <param name="route">The pattern of the route, not the path of the request, which has many spellings.</param>
+    /// <param name="options">The paths of the API.</param>
+    public static Role Needed(string method, string route, ApiOptions options)
+    {
+        var prefix = $"{options.Prefix}/";
+        var inApi = route.StartsWith(prefix, StringComparison.Ordinal) ? route[prefix.Length..] : null;
+        if (!HttpMethods.IsGet(method)) return inApi == Key ? Role.Write : Role.Admin;
+        return inApi switch
+        {
+            Key or "kv" or "changes" or "status" or "cluster" or "members" or "log" or "events" => Role.Read,
+            "whoami" or "dev/faults" => Role.Read,
+            null when route == "/metrics" => Role.Read,
+            null when route == "/" || route == options.DocumentPath || IsMonitoring(route) => Role.None,
+            null when route.StartsWith("/page/", StringComparison.Ordinal) => Role.None,
+            _ => Role.Admin,
+        };
+    }
+}

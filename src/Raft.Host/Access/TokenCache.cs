@@ -1,0 +1,106 @@
+using System.Security.Cryptography;
+using Google.Protobuf;
+using Raft.Actors.AspNetCore.Http;
+using Raft.Actors.Clients;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Programs.Security;
+
+namespace Raft.Host.Access;
+
+/// <summary>
+/// Finds the owners of tokens, without a read of the replicated state for each request. Whatever strangers send, one read is
+/// under way at a time. Thread-safe.
+/// </summary>
+/// <param name="store">Returns the client of the store.</param>
+/// <param name="folder">Has the root token.</param>
+/// <param name="time">The clock.</param>
+internal sealed class TokenCache(Func<KeyValueClient> store, CertificateFolder? folder, TimeProvider time)
+{
+    /// <summary>A revoked token changes nothing with a request that arrives this much later.</summary>
+    public static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long one read may take, and so how long a reader waits while there is no leader.</summary>
+    private static readonly TimeSpan ReadPatience = TimeSpan.FromSeconds(1);
+
+    /// <summary>So many reads outlast an election.</summary>
+    private const int AttemptsOfWriters = 5;
+
+    private readonly Lock _lock = new();
+    private volatile Known _known = new([], LogIndex.Zero, AskedAt: long.MinValue, IsConfirmed: false);
+    private volatile RootHash _root = new(null, long.MinValue);
+    private Task _reading = Task.CompletedTask;
+
+    /// <summary>Returns the owner of a token; null if there is no such token.</summary>
+    /// <param name="secret">The token.</param>
+    /// <param name="mayBeStale">Whether the last known tokens count while no leader confirms them.</param>
+    /// <exception cref="RequestProblemException">Nobody can tell at the moment.</exception>
+    public async ValueTask<Caller?> FindAsync(string secret, bool mayBeStale)
+    {
+        if (!TokenSecret.IsWellFormed(secret)) return null;
+        var (hash, arrived) = (UnsafeByteOperations.UnsafeWrap(TokenSecret.HashOf(secret)), time.GetTimestamp());
+        var age = (long)(MaxAge.TotalSeconds * time.TimestampFrequency);
+        if (_root.ReadAt < arrived - age)
+            _root = new RootHash(folder?.ReadRootToken() is { } root ? TokenSecret.HashOf(root) : null, arrived);
+        if (CryptographicOperations.FixedTimeEquals(_root.Hash, hash.Span)) return Caller.Root;
+
+        // Under load the next read is done before anybody has to wait for it.
+        if (_known.AskedAt < arrived - (age / 2)) _ = Refresh();
+        for (var attempt = 0; ; attempt++)
+        {
+            var known = _known;
+            var caller = known.Callers.GetValueOrDefault(hash);
+
+            // Another server may have created an unknown token a moment ago.
+            var isRecent = known.AskedAt >= (caller is null ? arrived : arrived - age);
+            if (isRecent && (known.IsConfirmed || (mayBeStale && caller is not null))) return caller;
+            if (attempt == AttemptsOfWriters) throw Unconfirmed();
+            await Refresh().ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Reads the tokens after a change, so that this server applies it at once.</summary>
+    public async Task OnChangedAsync()
+    {
+        var changed = time.GetTimestamp();
+        do await Refresh().ConfigureAwait(false);
+        while (_known.AskedAt < changed);
+    }
+
+    private static RequestProblemException Unconfirmed() => new(
+        StatusCodes.Status503ServiceUnavailable,
+        "Unavailable",
+        "No leader confirms the token at the moment. Nothing was done. Try again; only the root token needs no leader.");
+
+    private Task Refresh()
+    {
+        lock (_lock) return _reading.IsCompleted ? _reading = Task.Run(RefreshAsync) : _reading;
+    }
+
+    /// <summary>An older state must not bring a revoked token back.</summary>
+    private async Task RefreshAsync() => _known = await ReadAsync(ReadConsistency.Linearizable).ConfigureAwait(false)
+        ?? (await ReadAsync(ReadConsistency.Stale).ConfigureAwait(false) is { } stale && stale.Index >= _known.Index
+            ? stale
+            : _known with { AskedAt = time.GetTimestamp(), IsConfirmed = false });
+
+    private async Task<Known?> ReadAsync(ReadConsistency consistency)
+    {
+        var askedAt = time.GetTimestamp();
+        using var late = new CancellationTokenSource(ReadPatience);
+        try
+        {
+            var read = await store().QueryAsync(new KeyQuery { Tokens = true }, consistency, late.Token).ConfigureAwait(false);
+            var callers = TokenList.Parser.ParseFrom(read.Answer.Span).Tokens.DistinctBy(token => token.Hash)
+                .ToDictionary(token => token.Hash, token => new Caller(token.Name, (Role)token.Role));
+            return new Known(callers, read.AppliedIndex, askedAt, consistency == ReadConsistency.Linearizable);
+        }
+        catch (Exception e) when (e is OperationCanceledException || KnownProblems.Of(e) is not null)
+        {
+            return null;
+        }
+    }
+
+    private sealed record Known(Dictionary<ByteString, Caller> Callers, LogIndex Index, long AskedAt, bool IsConfirmed);
+
+    private sealed record RootHash(byte[]? Hash, long ReadAt);
+}

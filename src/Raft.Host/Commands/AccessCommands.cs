@@ -1,0 +1,92 @@
+using System.CommandLine;
+using System.Net.Http.Json;
+using Raft.Actors.StateMachines.KeyValue;
+using Raft.Host.Access;
+using Raft.Host.Answers;
+using Raft.Host.Client;
+using Raft.Host.Rendering;
+using Raft.Programs.Security;
+
+namespace Raft.Host.Commands;
+
+/// <summary><c>raft token</c> and <c>raft audit</c>: who may use the API, and who did what.</summary>
+internal static class AccessCommands
+{
+    private const string Tokens = "/api/tokens";
+
+    public static Command CreateToken()
+    {
+        var command = new ClientCommand("token", "Create, list and revoke the tokens of the API.", "the response of /api/tokens");
+        AddCreate(command);
+        Does(
+            command.AddSubcommand("list", "List the tokens, without their secrets."),
+            (call, cancellationToken) => call.ShowAsync<TokensAnswer>(Tokens, AccessText.Write, cancellationToken));
+        AddRevoke(command);
+        return command;
+    }
+
+    public static Command CreateAudit()
+    {
+        var limit = NumberOption.Create("--limit", "Number of records.", standard: 50, min: 1, AccessState.MaxPage);
+        var before = PositionOption.Create("--before", "Show only records with a lower index.");
+        var command = new ClientCommand("audit", "Show who did what, when and from where.", "the records") { limit, before };
+        Does(command, (call, cancellationToken) => call.ShowAsync<AuditAnswer>(
+            $"/api/audit?limit={call.Parsed.GetValue(limit)}&before={call.Parsed.GetValue(before) ?? long.MaxValue}",
+            AccessText.Write,
+            cancellationToken));
+        return command;
+    }
+
+    private static void AddCreate(ClientCommand tokens)
+    {
+        var name = new Argument<string?>("NAME") { Description = "Who uses the token.", Arity = ArgumentArity.ZeroOrOne };
+        var role = ChoiceOption.Create("--role", "What the token allows.", [.. Roles.ByName.Keys]);
+        var command = tokens.AddSubcommand("create", "Create a token, and print its secret.");
+        command.Add(name);
+        command.Add(role);
+        Does(command, async (call, cancellationToken) =>
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Post, Tokens)
+            {
+                Content = JsonContent.Create(new { name = call.Parsed.GetValue(name), role = call.Parsed.GetValue(role) }),
+            };
+            using var answer = await call.Api.SendAsync(request, cancellationToken).ConfigureAwait(false);
+            var text = await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
+            await call.PrintAsync(call.Api.Parse<NewTokenAnswer>(text), text, (output, token) =>
+            {
+                call.Error.WriteLine($"Created {token.Name} with the role {token.Role}. Keep the token: it is shown only now.");
+                output.WriteLine(token.Token);
+            }).ConfigureAwait(false);
+        });
+    }
+
+    private static void AddRevoke(ClientCommand tokens)
+    {
+        var name = new Argument<string>("NAME") { Description = "The name of the token, not its secret." };
+        var command = tokens.AddSubcommand("revoke", "Revoke a token.");
+        command.Add(name);
+        Does(command, async (call, cancellationToken) =>
+        {
+            var token = call.Parsed.GetRequiredValue(name);
+            if (TokenSecret.IsWellFormed(token))
+                throw new CommandFailedException("this is a secret. Use the name that raft token list shows.", ExitCode.BadUsage);
+            using var request = new HttpRequestMessage(HttpMethod.Delete, $"{Tokens}/{Uri.EscapeDataString(token)}");
+            using var answer = await call.Api.SendAsync(request, cancellationToken).ConfigureAwait(false);
+            if (!call.IsJson) Terminal.WriteLine(call.Out, $"{token} is revoked.", Tone.Good);
+        });
+    }
+
+    private static void Does(ClientCommand command, Func<ClientCall, CancellationToken, Task> action) =>
+        command.Does(async (call, cancellationToken) =>
+        {
+            try
+            {
+                await action(call, cancellationToken).ConfigureAwait(false);
+            }
+            catch (CommandFailedException e) when (e.IsUnknownPath)
+            {
+                throw new CommandFailedException(
+                    "this node requires no tokens, and has no audit trail. Start it with RAFT_REQUIRE_TOKENS=1.");
+            }
+        });
+}

@@ -1,0 +1,104 @@
+using System.Text.Json.Nodes;
+using Microsoft.OpenApi;
+using Raft.Actors.AspNetCore.Http;
+using Raft.Actors.StateMachines.KeyValue;
+using Raft.Host.Access;
+using Raft.Host.Answers;
+
+namespace Raft.Host.Http;
+
+/// <summary>The documentation of <see cref="AccessRoutes"/>.</summary>
+internal static class AccessDocument
+{
+    public const string NameRule = "a letter or a digit, then up to 63 of these, dots, dashes and underscores. It is not root.";
+
+    private const string Tag = "Access";
+    private const string NoLeader = "There is no leader. Nothing was changed.";
+    private static readonly DateTimeOffset Time = new(2026, 12, 25, 9, 30, 0, TimeSpan.Zero);
+
+    public static RouteDocument WhoAmI => new("whoAmI", Tag, "Get the name and the role of the request's token")
+    {
+        Answer = "The owner of the token.",
+        Example = new CallerAnswer("shop", "write"),
+    };
+
+    public static RouteDocument List => new("listTokens", Tag, "List the tokens")
+    {
+        Answer = "All tokens but the root token, without their secrets.",
+        Example = new TokensAnswer([new TokenAnswer("shop", "write", Time)]),
+        Problems = new Dictionary<int, string> { [503] = NoLeader },
+    };
+
+    public static RouteDocument Create => new("createToken", Tag, "Create a token")
+    {
+        JsonBody = new OpenApiSchema
+        {
+            Type = JsonSchemaType.Object,
+            AdditionalPropertiesAllowed = false,
+            Required = new HashSet<string> { "role" },
+            Properties = new Dictionary<string, IOpenApiSchema>
+            {
+                ["name"] = new OpenApiSchema { Type = JsonSchemaType.String, Description = $"It has {NameRule}" },
+                ["role"] = new OpenApiSchema { Type = JsonSchemaType.String, Enum = [.. Roles.ByName.Keys] },
+            },
+        },
+        BodyExample = new JsonObject { ["name"] = "shop", ["role"] = "write" },
+        Answer = "The token. No other response has its secret.",
+        Example = new NewTokenAnswer("shop", "write", "raft_…"),
+        Problems = new Dictionary<int, string>
+        {
+            [400] = "The body is invalid. Nothing was changed.",
+            [409] = "The name is taken, or there are too many tokens. Nothing was changed.",
+            [415] = ApiDocument.NotJson,
+            [503] = NoLeader,
+            [504] = "The token may exist, but nobody has its secret. Revoke it, and create it again.",
+        },
+        ProblemExamples = Examples,
+    };
+
+    public static RouteDocument Revoke => new("revokeToken", Tag, "Revoke a token")
+    {
+        Description = "After one second, no server accepts a change with the token.",
+        Parameters = [ApiDocument.Path("name", "The name of the token.", "shop")],
+        Answer = "The token is revoked.",
+        Problems = new Dictionary<int, string>
+        {
+            [404] = "There is no such token.",
+            [503] = NoLeader,
+            [504] = "The token may still be valid. Repeat the request.",
+        },
+        ProblemExamples = Examples,
+    };
+
+    public static RouteDocument Audit => new("getAudit", Tag, "Get a page of the audit trail")
+    {
+        Parameters =
+        [
+            ApiDocument.Query(
+                "before", "Only records with a lower index.", new OpenApiSchema { Type = JsonSchemaType.Integer }, 4711),
+            ApiDocument.Query("limit", "Maximum number of records.", InspectionDocument.Limit(AccessState.MaxPage)),
+        ],
+        Answer = "The records, the newest first.",
+        Example = new AuditAnswer([new AuditRecordAnswer(4710, Time, "ann", "10.0.0.7", "DELETE /api/members/n4")]),
+        Problems = new Dictionary<int, string> { [400] = "A parameter is invalid.", [503] = NoLeader },
+    };
+
+    private static Dictionary<int, ProblemExample> Examples => new()
+    {
+        [400] = new("Invalid role", "The role must be read, write or admin."),
+        [404] = new("No such token", "There is no token shop. Nothing was changed."),
+        [409] = new("Refused", "There is a token shop already. Revoke it, or choose another name."),
+    };
+
+    /// <summary>Says in a document that requests need a token. Swagger UI then asks for one.</summary>
+    public static void RequireTokens(OpenApiDocument document)
+    {
+        document.AddComponent<IOpenApiSecurityScheme>("token", new OpenApiSecurityScheme
+        {
+            Type = SecuritySchemeType.Http,
+            Scheme = "bearer",
+            Description = "A token of `raft token create`. Without one the answer is 401, with too low a role 403.",
+        });
+        document.Security = [new OpenApiSecurityRequirement { [new OpenApiSecuritySchemeReference("token", document)] = [] }];
+    }
+}

@@ -1,0 +1,20 @@
+using Raft.Host.Answers;
+using Raft.Host.Formatting;
+
+namespace Raft.Host.Rendering;
+
+/// <summary>Formats the output of <c>raft token list</c> and <c>raft audit</c>.</summary>
+internal static class AccessText
+{
+    public static void Write(TextWriter output, TokensAnswer answer) => Terminal.WriteTable(
+        output,
+        ["NAME", "ROLE", "CREATED"],
+        answer.Tokens.Select(token => new TableRow(Tone.Plain, token.Name, token.Role, $"{token.CreatedAt:u}")));
+
+    /// <summary>Writes the newest record last, as a log does.</summary>
+    public static void Write(TextWriter output, AuditAnswer answer) => Terminal.WriteTable(
+        output,
+        ["#INDEX", "WHEN", "WHO", "FROM", "WHAT"],
+        answer.Records.Reverse().Select(record => new TableRow(
+            Tone.Plain, Readable.Number(record.Index), $"{record.At:u}", record.Who, record.From, record.What)));
+}

@@ -1,0 +1,70 @@
+using Microsoft.Playwright;
+using Raft.Browser.Tests.Browser;
+using Raft.Host.Tests.Processes;
+using Raft.Simulation.Tests.Traces;
+using Xunit;
+using static Microsoft.Playwright.Assertions;
+
+namespace Raft.Browser.Tests;
+
+/// <summary>The page of a cluster with HTTPS and tokens.</summary>
+[Collection(DashboardTestGroup.Name)]
+public sealed class LoginTests(Dashboard dashboard)
+{
+    [BrowserFact]
+    public async Task The_page_shows_what_the_token_allows_until_it_is_revoked()
+    {
+        using var data = new TempFolder();
+        var url = new Uri($"https://localhost:{RaftProcess.FreePorts(3)}/");
+        Dictionary<string, string> root = new() { ["RAFT_CERTS"] = data.File("certs"), ["RAFT_NODE"] = $"{url}" };
+        await using var cluster = await RaftProcess.StartAsync(
+            "Requests need a token",
+            ["dev", "--data", data.Path, "--port", $"{url.Port}"],
+            new() { ["RAFT_HTTPS"] = "1", ["RAFT_MAX_STATE_BYTES"] = "100" });
+        var ann = (await RaftProcess.RunAsync(["token", "create", "ann"], root)).Output.Split('\n')
+            .Single(line => line.StartsWith("raft_", StringComparison.Ordinal));
+        await RaftProcess.RunAsync(["kv", "put", "colour", "red"], root);
+        await using var page = await dashboard.LoadAsync(url, new() { IgnoreHTTPSErrors = true });
+        page.Expected = "Failed to load resource";
+
+        await LogInAsync(page, "wrong");
+        await Expect(page.Page.Locator("#login-answer")).ToContainTextAsync("wrong or revoked");
+        await LooksRightAsync(page, "login");
+
+        await LogInAsync(page, await File.ReadAllTextAsync(data.File("certs/root-token")));
+        await Expect(page.Page.Locator("#audit-rows")).ToContainTextAsync("POST /api/tokens");
+        await Expect(page.Page.Locator("#alarms p")).ToContainTextAsync("The state exceeds its quota");
+        await LooksRightAsync(page, "alarm");
+        await Pictures.TakeAsync(page.Page, "audit", "#audit");
+
+        await page.Button("Log out root (admin)").ClickAsync();
+        await LogInAsync(page, ann);
+        await page.Page.Locator("#store button", new() { HasText = "colour" }).ClickAsync();
+        var download = await page.Page.RunAndWaitForDownloadAsync(() => page.Button("Download").ClickAsync());
+        Assert.Equal("red", await File.ReadAllTextAsync(await download.PathAsync()));
+        await Expect(page.Page.Locator("#audit")).ToBeHiddenAsync();
+
+        await RaftProcess.RunAsync(["token", "revoke", "ann"], root);
+        await page.Page.Locator("#login").WaitForAsync();
+        await Expect(page.Leader).ToHaveCountAsync(0);
+    }
+
+    private static async Task LogInAsync(DashboardPage page, string token)
+    {
+        await page.Page.FillAsync("#token", token.Trim());
+        await page.Button("Log in").ClickAsync();
+    }
+
+    private static async Task LooksRightAsync(DashboardPage page, string picture)
+    {
+        foreach (var (width, colours) in new[] { (360, ColorScheme.Dark), (1440, ColorScheme.Light) })
+        {
+            await page.Page.SetViewportSizeAsync(width, 700);
+            await page.Page.EmulateMediaAsync(new() { ColorScheme = colours, ReducedMotion = ReducedMotion.Reduce });
+            await page.Page.WaitForFunctionAsync("() => document.documentElement.scrollWidth <= innerWidth");
+            await LookTests.HasNoViolationAsync(page.Page);
+        }
+
+        await Pictures.TakeAsync(page.Page, picture);
+    }
+}

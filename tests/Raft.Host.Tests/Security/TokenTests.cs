@@ -1,0 +1,191 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Microsoft.AspNetCore.Routing;
+using Raft.Actors.AspNetCore.Http;
+using Raft.Actors.Clients;
+using Raft.Host.Access;
+using Raft.Host.Tests.Http;
+using Raft.Host.Tests.Http.Documents;
+using Raft.Programs.Security;
+using Xunit;
+
+namespace Raft.Host.Tests.Security;
+
+public sealed class TokenTests
+{
+    [Fact]
+    public async Task Without_a_token_only_pages_and_health_answer()
+    {
+        await using var node = await GuardedNode.StartAsync();
+        var open = new List<string>();
+        foreach (var route in node.Node.Routes)
+        {
+            var path = Regex.Replace(route.RoutePattern.RawText!, "{.*?}", "x");
+            foreach (var method in route.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? ["GET", "PUT"])
+            {
+                if (await node.StatusAsync(null, $"{method} {path}") != 401) open.Add(path);
+            }
+        }
+
+        Assert.Equal(
+            ["/", "/health/live", "/health/ready", "/openapi.json"],
+            open.Where(path => !path.StartsWith("/page/", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
+        Assert.Equal(401, await node.StatusAsync(null, "HEAD /API/Status/"));
+        Assert.Equal(401, await node.StatusAsync(TokenSecret.New(), "GET /api/status"));
+        Assert.Equal(401, await node.StatusAsync("x", "GET /api/status"));
+    }
+
+    [Theory]
+    [InlineData("read", "200 200 403 403 403 403")]
+    [InlineData("write", "200 200 200 403 403 403")]
+    [InlineData("admin", "200 200 200 200 200 200")]
+    public async Task A_role_includes_the_lower_ones(string role, string statuses)
+    {
+        await using var node = await GuardedNode.StartAsync();
+        var token = await node.CreateAsync("ann", role);
+
+        var found = new List<int>();
+        string[] lines =
+            ["GET /api/kv", "GET /metrics", "PUT /api/kv/x", "POST /api/snapshot", "GET /api/backup", "GET /api/audit"];
+        foreach (var line in lines) found.Add(await node.StatusAsync(token, line));
+
+        Assert.Equal(statuses, string.Join(' ', found));
+    }
+
+    [Fact]
+    public async Task A_backup_has_the_hash_of_a_token_and_not_its_secret()
+    {
+        await using var node = await GuardedNode.StartAsync();
+        var token = await node.CreateAsync("ann", "read");
+
+        var backup = await (await node.SendAsync(node.Root, "GET /api/backup")).Content.ReadAsByteArrayAsync();
+
+        Assert.NotEqual(-1, backup.AsSpan().IndexOf(TokenSecret.HashOf(token)));
+        Assert.Equal(-1, backup.AsSpan().IndexOf(Encoding.ASCII.GetBytes(token)));
+    }
+
+    [Fact]
+    public async Task A_revoked_token_loses_its_requests_and_its_streams_also_over_the_quota()
+    {
+        await using var node = await GuardedNode.StartAsync(overrides: "raft.max-state-bytes = 1");
+        var token = await node.CreateAsync("ann", "write");
+        Assert.Equal(200, await node.StatusAsync(token, "PUT /api/kv/x"));
+        using var stream = await node.SendAsync(token, "GET /api/events");
+
+        Assert.Equal(204, await node.StatusAsync(node.Root, "DELETE /api/tokens/ann"));
+
+        Assert.Equal(401, await node.StatusAsync(token, "GET /api/kv"));
+        await Assert.ThrowsAsync<HttpRequestException>(
+            () => stream.Content.CopyToAsync(Stream.Null).WaitAsync(TimeSpan.FromMinutes(1)));
+    }
+
+    [Fact]
+    public async Task Another_server_knows_a_new_token_at_once_and_a_revoked_one_after_a_second()
+    {
+        await using var node = await GuardedNode.StartAsync();
+        var clock = new Clock();
+        var other = new TokenCache(() => new KeyValueClient(node.Node.Client), folder: null, clock);
+        Assert.Null(await other.FindAsync(TokenSecret.New(), mayBeStale: false));
+
+        var token = await node.CreateAsync("ann", "write");
+        Assert.Equal(new Caller("ann", Role.Write), await other.FindAsync(token, mayBeStale: false));
+
+        await node.StatusAsync(node.Root, "DELETE /api/tokens/ann");
+        clock.Advance(TokenCache.MaxAge);
+        Assert.Null(await other.FindAsync(token, mayBeStale: false));
+    }
+
+    [Fact]
+    public async Task A_server_that_is_cut_off_lets_known_tokens_read_and_nothing_else()
+    {
+        await using var node = await GuardedNode.StartAsync();
+        var (clock, client) = (new Clock(), node.Node.Group.CreateClient());
+        var other = new TokenCache(() => new KeyValueClient(client), folder: null, clock);
+        var token = await node.CreateAsync("ann", "admin");
+        await other.FindAsync(token, mayBeStale: false);
+
+        await client.DisposeAsync();
+        clock.Advance(TokenCache.MaxAge);
+
+        Assert.NotNull(await other.FindAsync(token, mayBeStale: true));
+        var refusal = await Assert.ThrowsAsync<RequestProblemException>(async () => await other.FindAsync(token, false));
+        Assert.Equal(503, refusal.Problem.Status);
+    }
+
+    [Fact]
+    public async Task The_root_token_needs_no_leader()
+    {
+        await using var node = await GuardedNode.StartAsync(members: ", \"n2=127.0.0.1:1\"");
+
+        Assert.Equal(200, await node.StatusAsync(node.Root, "GET /api/actors"));
+        Assert.Equal(404, await node.StatusAsync(node.Root, "POST /api/snapshot?node=n9"));
+    }
+
+    [Fact]
+    public async Task A_bad_request_creates_no_token()
+    {
+        await using var node = await GuardedNode.StartAsync();
+        await node.CreateAsync("ann", "read");
+
+        object[] bodies =
+            [new { }, "x", new { role = "none" }, new { role = "read", name = "ROOT" }, new { role = "read", name = "a\n" }];
+        foreach (var body in bodies) Assert.Equal(400, await node.StatusAsync(node.Root, "POST /api/tokens", body));
+        Assert.Equal(409, await node.StatusAsync(node.Root, "POST /api/tokens", new { role = "admin", name = "ann" }));
+        Assert.Equal(413, await node.StatusAsync(node.Root, "POST /api/tokens", new string('x', 5000)));
+        Assert.Equal(404, await node.StatusAsync(node.Root, "DELETE /api/tokens/root"));
+
+        var tokens = (await TestNode.JsonOf(await node.SendAsync(node.Root, "GET /api/tokens"))).GetProperty("tokens");
+        Assert.Equal("read", Assert.Single(tokens.EnumerateArray()).GetProperty("role").GetString());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_audit_trail_says_who_did_what_from_where(bool auditsWrites)
+    {
+        await using var node = await GuardedNode.StartAsync(new() { AuditsWrites = auditsWrites });
+        var token = await node.CreateAsync("ann", "admin");
+        await node.StatusAsync(token, "PUT /api/kv/colour", "a secret value");
+        await node.StatusAsync(token, "GET /api/kv/colour");
+        await node.StatusAsync(token, "POST /api/snapshot");
+
+        var records = (await TestNode.JsonOf(await node.SendAsync(token, "GET /api/audit"))).GetProperty("records");
+
+        Assert.Equal(
+            [
+                "ann 127.0.0.1 POST /api/snapshot {}",
+                .. auditsWrites ? ["ann 127.0.0.1 PUT /api/kv/colour"] : Array.Empty<string>(),
+                """root 127.0.0.1 POST /api/tokens {"name":"ann","role":"admin"}""",
+            ],
+            records.EnumerateArray().Select(r => $"{r.GetProperty("who")} {r.GetProperty("from")} {r.GetProperty("what")}"));
+    }
+
+    [Fact]
+    public async Task The_routes_answer_as_documented()
+    {
+        await using var node = await GuardedNode.StartAsync();
+        var http = node.Node.Http;
+        http.DefaultRequestHeaders.Authorization = new("Bearer", node.Root);
+        var document = await ReadDocument.FetchAsync(http, "/openapi.json");
+        var operations = ReadDocument.Operations(document).ToDictionary(operation => operation.Id);
+
+        Assert.Equal("bearer", document.Components!.SecuritySchemes!["token"].Scheme);
+        foreach (var id in (string[])["whoAmI", "createToken", "listTokens", "getAudit", "revokeToken"])
+        {
+            using var request = DocumentedCall.Request(operations[id], url: "", optional: null, value: null);
+            Assert.Empty(await DocumentedCall.ProblemsAsync(http, operations[id], request, status => status < 300));
+        }
+    }
+
+    /// <summary>Moves by one tick at each look, and otherwise only on request.</summary>
+    private sealed class Clock : TimeProvider
+    {
+        private long _ticks;
+
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override long GetTimestamp() => Interlocked.Increment(ref _ticks);
+
+        public void Advance(TimeSpan time) => Interlocked.Add(ref _ticks, time.Ticks);
+    }
+}
