@@ -32,6 +32,8 @@ services:
       # New replicas get a vote, up to five voters, and those of replicas that are gone for this long end.
       RAFT_JOIN: "on"
       RAFT_DEAD_NODE_TIMEOUT: ${RAFT_DEAD_NODE_TIMEOUT:-1m}
+      # 1 signs the log of a new cluster: docs/signed-log.md.
+      RAFT_SIGN_LOG: ${RAFT_SIGN_LOG:-0}
       # Names under which HTTP is asked, beside localhost and IP addresses: docs/http-api.md, "Who may ask".
       RAFT_HTTP_HOSTS: &hosts node,gateway,${RAFT_HTTP_HOSTS:-}
       # For `docker-compose exec node raft status`.

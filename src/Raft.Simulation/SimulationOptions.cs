@@ -40,6 +40,12 @@ public sealed record SimulationOptions
     /// <summary>The kinds and probabilities of faults.</summary>
     public FaultOptions Faults { get; init; } = FaultOptions.None;
 
+    /// <summary>
+    /// Whether the nodes sign their logs, and an adversary takes over one of them at the end of each run. Its attack must be
+    /// detected, and no honest node may be accused. It needs one group with at least three nodes.
+    /// </summary>
+    public bool HasAdversary { get; init; }
+
     /// <summary>The number of clients, each with one request in flight.</summary>
     public int Clients { get; init; } = 5;
 
@@ -75,6 +81,8 @@ public sealed record SimulationOptions
         Nodes is < 1 or > MaxNodes
             ? throw new ArgumentException($"A cluster of {Nodes} nodes can't be simulated. Use 1 to {MaxNodes}.")
         : Groups is < 1 or > MaxGroups ? throw new ArgumentException($"{Groups} groups can't be simulated. Use 1 to {MaxGroups}.")
+        : HasAdversary && (Groups > 1 || Nodes < 3)
+            ? throw new ArgumentException("An adversary needs one group with at least 3 nodes.")
         : BootstrapExpect < 0 || BootstrapExpect > Nodes || (BootstrapExpect > 0 && BootstrapExpect <= Nodes / 2)
             ? throw new ArgumentException(
                 $"{BootstrapExpect} of {Nodes} nodes can't bootstrap a cluster. Use more than half of them, or 0 for fixed "

@@ -1,3 +1,4 @@
+using Raft.Simulation.Attacks;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Engine;
 using Raft.Simulation.Faults;
@@ -43,6 +44,9 @@ internal sealed class SimulationRun
         var limits = options.DrawLimits ? SimulatedSettings.Draw(draws, options.Settings) : "";
         var startsBlank = options.BootstrapExpect == 0 && draws.Chance(BlankStart);
         var fastest = TimeSpan.FromMicroseconds(100 + draws.Next(2000));
+
+        // Members compare their heads only while their group is awake. The program has one group, which never hibernates.
+        if (options.HasAdversary) limits += "\nraft.hibernate-after = 0s";
         if (options is { DrawLimits: true, Groups: > 1 }) limits += $"\n{SimulatedSettings.DrawForProcess(draws)}";
         var hocon = $"{limits}{QuotaSetting(options)}\n{options.Settings}{BootstrapSetting(options)}{JoinSettings(options)}";
         var groups = options.Groups == 1
@@ -60,6 +64,7 @@ internal sealed class SimulationRun
             LatestDiscovery: LatestDiscovery,
             IsWithoutFaults: _plan.Faults.Count == 0,
             MembersChange: _plan.Faults.Any(f => f.Kind == FaultKind.MemberChange),
+            SignsLog: options.HasAdversary,
             HasTwin: _plan.Faults.Any(f => f.Kind == FaultKind.ClonedNode)));
     }
 
@@ -67,12 +72,14 @@ internal sealed class SimulationRun
     {
         using var world = NewWorld();
         SimulatedGroup? Failed() => world.Groups.FirstOrDefault(group => group.Observer.Violation is not null);
+        var adversary = _plan.Options.HasAdversary ? new Adversary(world.Groups[0]) : null;
         Violation? violation = null;
         try
         {
             Trouble(world);
             new Recovery(world).Run();
             foreach (var group in world.Groups) group.Observer.End();
+            adversary?.Run();
         }
         catch (ViolationException e)
         {
@@ -92,7 +99,7 @@ internal sealed class SimulationRun
         if (violation is not null && world.Groups.Count > 1 && Failed() is { } failed)
             violation = violation with { Fact = $"in group {failed.Settings.Group}, {violation.Fact}" };
         toTrace = (title, command) => _recorder!.ToTrace(title, command, world.Groups[_recorder.Group], violation);
-        return Result(world, violation, Failed());
+        return Result(world, violation, Failed(), adversary);
     }
 
     /// <summary>
@@ -124,10 +131,12 @@ internal sealed class SimulationRun
         world.RunUntil(_plan.Options.Duration);
     }
 
-    private RunResult Result(SimulatedWorld world, Violation? violation, SimulatedGroup? failed)
+    private RunResult Result(SimulatedWorld world, Violation? violation, SimulatedGroup? failed, Adversary? adversary)
     {
         RunObserver[] observers = [.. world.Groups.Select(group => group.Observer)];
         var checks = observers.SelectMany(o => o.Checks).AggregateBy(c => c.Name, 0L, (sum, check) => sum + check.Examined);
+        if (adversary is not null)
+            checks = [.. checks, new(Adversary.Detection, adversary.HasAttacked ? 1 : 0), new(RunObserver.Innocence, 1)];
         return new RunResult(
             _plan.Seed,
             violation,

@@ -64,6 +64,10 @@ internal sealed record StatusAnswer(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? SpaceAlarm { get; init; }
 
+    [Description("The tampering with a signed log that the node has found since its start; absent if there is none.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? TamperAlarm { get; init; }
+
     public static StatusAnswer Of(NodeStatus status) => new(
         status.NodeId.Value,
         status.ClusterId.Value,
@@ -90,6 +94,7 @@ internal sealed record StatusAnswer(
         status.SnapshotProblem)
     {
         SpaceAlarm = status.SpaceAlarm,
+        TamperAlarm = status.TamperAlarm,
     };
 
     private static string NameOf(MemberPhase phase) => phase.ToString().ToLowerInvariant();

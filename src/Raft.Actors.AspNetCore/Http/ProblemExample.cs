@@ -17,6 +17,8 @@ internal sealed record ProblemExample(string Title, string Detail)
         [429] = new("Overloaded", "The leader has 16384 requests under way, the limit. Nothing was done; try again later."),
         [503] = new("No answer", "No node leads: n1 follows nobody in term 7; n2 and n3 did not answer."),
         [504] = new("Outcome unknown", "No answer came within 5 s; the write may or may not be done, now or later."),
-        [507] = new("No space", "The disk of n1 is full. Enlarge it, or free space outside the data folder. Nothing was done."),
+        [507] = new(
+            "No space",
+            "The disk of n1 is full. Enlarge it, or free space outside the data folder. This attempt changed nothing."),
     };
 }

@@ -11,7 +11,7 @@ namespace Raft.Actors.Backups;
 /// </summary>
 internal static class BackupFormat
 {
-    private const int MaxHeaderBytes = 4096;
+    private const int MaxHeaderBytes = 64 * 1024;
     private const string HeaderManifest = "SB";
 
     private static ReadOnlySpan<byte> Letters => "raftsnap"u8;

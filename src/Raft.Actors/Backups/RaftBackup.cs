@@ -1,8 +1,10 @@
 using System.IO.Hashing;
+using System.Security.Cryptography;
 using Akka.Actor;
 using Raft.Actors.Configuration;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.Signing;
 
 namespace Raft.Actors.Backups;
 
@@ -66,6 +68,17 @@ public sealed class RaftBackup
         return header.Last.Index;
     }
 
+    /// <summary>Reads a whole backup and compares it with its signature.</summary>
+    /// <returns>What was signed.</returns>
+    /// <exception cref="InvalidDataException">The stream is no backup, or not the one that a node has signed.</exception>
+    internal static async Task<Head> VerifyAsync(Stream backup, INodeKeys keys, CancellationToken cancellationToken)
+    {
+        var header = await BackupFormat.ReadHeaderAsync(backup, cancellationToken).ConfigureAwait(false);
+        var state = await ReadBytesAsync(backup, header, _ => Task.CompletedTask, cancellationToken).ConfigureAwait(false);
+        RequireSignature(header, state, keys);
+        return header.Signature!.Head;
+    }
+
     /// <summary>
     /// Writes a backup to the empty journal of a node, which becomes the only voter of a cluster of its own. Start the node
     /// afterwards with <see cref="RaftSettings.Recovery"/>, which gives the cluster an id that was never used and names the other
@@ -77,8 +90,13 @@ public sealed class RaftBackup
     /// <param name="cancellationToken">Stops writing.</param>
     /// <exception cref="InvalidDataException">The stream is no backup, or it is damaged or incomplete.</exception>
     /// <exception cref="IOException">The journal is not empty, or it failed.</exception>
-    public static async Task RestoreAsync(
-        ActorSystem system, RaftSettings settings, Stream backup, CancellationToken cancellationToken = default)
+    public static Task RestoreAsync(
+        ActorSystem system, RaftSettings settings, Stream backup, CancellationToken cancellationToken = default) =>
+        ImportAsync(system, settings, backup, isTrusted: false, cancellationToken);
+
+    /// <summary>Restores a backup. A node that signs its log requires a valid signature, unless the backup is trusted.</summary>
+    internal static async Task ImportAsync(
+        ActorSystem system, RaftSettings settings, Stream backup, bool isTrusted, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(system);
         ArgumentNullException.ThrowIfNull(settings);
@@ -91,8 +109,9 @@ public sealed class RaftBackup
         Task WriteAsync(ReadOnlyMemory<byte> bytes) => AskAsync(import, bytes, cancellationToken);
         try
         {
-            await ReadBytesAsync(backup, header, WriteAsync, cancellationToken).ConfigureAwait(false);
-            await AskAsync(import, SnapshotImport.Complete, cancellationToken).ConfigureAwait(false);
+            var state = await ReadBytesAsync(backup, header, WriteAsync, cancellationToken).ConfigureAwait(false);
+            if (settings.Keys is { } keys && !isTrusted) RequireSignature(header, state, keys);
+            await AskAsync(import, new SnapshotImport.Complete(state), cancellationToken).ConfigureAwait(false);
         }
         finally
         {
@@ -111,10 +130,17 @@ public sealed class RaftBackup
         if (answer is Status.Failure { Cause: var cause }) throw new IOException(cause.Message, cause);
     }
 
-    private static async Task ReadBytesAsync(
+    private static void RequireSignature(SnapshotBytes header, Digest state, INodeKeys keys)
+    {
+        if (LogWitness.ProblemOf(header.Signature, header.Last, state, keys) is { } problem)
+            throw new InvalidDataException($"The backup fails verification: {problem}. See docs/signed-log.md.");
+    }
+
+    private static async Task<Digest> ReadBytesAsync(
         Stream backup, SnapshotBytes header, Func<ReadOnlyMemory<byte>, Task> handle, CancellationToken cancellationToken)
     {
         var hash = new XxHash128();
+        using var digest = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         for (var left = header.Length; left > 0;)
         {
             var buffer = new byte[Math.Min(left, BufferBytes)];
@@ -123,11 +149,13 @@ public sealed class RaftBackup
             if (read < buffer.Length)
                 throw new InvalidDataException($"The backup is incomplete: {left - read} bytes are missing.");
             hash.Append(buffer);
+            digest.AppendData(buffer);
             await handle(buffer).ConfigureAwait(false);
             left -= read;
         }
 
         if (hash.GetCurrentHashAsUInt128() != header.Hash)
             throw new InvalidDataException("The backup is damaged: its bytes do not match their hash.");
+        return Digest.Read(digest.GetCurrentHash());
     }
 }

@@ -17,9 +17,6 @@ namespace Raft.Actors.Backups;
 internal sealed class SnapshotImport(RaftSettings settings, SnapshotBytes snapshot, UnusedNumbers numbers)
     : UntypedPersistentActor
 {
-    /// <summary>All bytes were sent.</summary>
-    public static readonly object Complete = new();
-
     private long _offset;
 
     /// <summary>Whether a node has used the journal. Parts without a snapshot are those of an import that was cut off.</summary>
@@ -46,9 +43,9 @@ internal sealed class SnapshotImport(RaftSettings settings, SnapshotBytes snapsh
             _offset += bytes.Length;
             Persist<RaftEvent>(part, _ => Sender.Tell(Akka.Done.Instance));
         }
-        else if (message == Complete)
+        else if (message is Complete complete)
         {
-            Persist<RaftEvent>(Saved(), _ => Sender.Tell(Akka.Done.Instance));
+            Persist<RaftEvent>(Saved(complete.State), _ => Sender.Tell(Akka.Done.Instance));
         }
         else
         {
@@ -65,11 +62,12 @@ internal sealed class SnapshotImport(RaftSettings settings, SnapshotBytes snapsh
         Sender.Tell(new Status.Failure(cause));
 
     /// <summary>The node is the only voter of a new cluster.</summary>
-    private SnapshotSaved Saved()
+    private SnapshotSaved Saved(Digest state)
     {
         var self = new Incarnation(settings.NodeId, numbers.Next() + 1);
+        var (cluster, last) = (numbers.NextClusterId(), snapshot.Last);
         return new SnapshotSaved(
-            new ClusterFormed(numbers.NextClusterId(), settings.Group, settings.NodeId, [settings.NodeId]),
+            new ClusterFormed(cluster, settings.Group, settings.NodeId, [settings.NodeId]),
             self,
             snapshot.Last.Term,
             VotedFor: null,
@@ -80,6 +78,11 @@ internal sealed class SnapshotImport(RaftSettings settings, SnapshotBytes snapsh
         {
             Hash = snapshot.Hash,
             Incarnations = [self],
+            Signature = settings.Keys?.Sign(new(Claim.Snapshot, cluster, settings.Group, self.Node, last.Term, last, state)),
         };
     }
+
+    /// <summary>All bytes were sent.</summary>
+    /// <param name="State">Their hash.</param>
+    public sealed record Complete(Digest State);
 }

@@ -204,7 +204,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
             case QueryAnswered: OnAnswered(request, reply); break;
             case RequestRefused refused: request.Fail(new RequestRefusedException(refused.Reason)); break;
             case ReadOnly { LacksSpace: true } full:
-                request.Fail(new NoSpaceException($"{full.Reason} Nothing was done."));
+                request.Fail(new NoSpaceException($"{full.Reason} This attempt changed nothing."));
                 break;
             case ReadOnly readOnly: request.Fail(new RaftUnavailableException($"{readOnly.Reason} Nothing was done.")); break;
             case OutcomeUnknown unknown: request.Fail(new OutcomeUnknownException(unknown.Reason)); break;

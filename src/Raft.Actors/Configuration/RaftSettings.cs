@@ -1,6 +1,7 @@
 using Akka.Configuration;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
+using Raft.Actors.Signing;
 
 namespace Raft.Actors.Configuration;
 
@@ -9,13 +10,14 @@ namespace Raft.Actors.Configuration;
 /// contradicts another one, so that a node never starts on a bad configuration. <see cref="RaftOptions"/> is generated from its
 /// properties.
 /// </summary>
-public sealed class RaftSettings
+public sealed partial class RaftSettings
 {
     private const int FrameOverhead = 16 * 1024;
     private const int EntryOverhead = 4 * 1024;
     private const int MaxMembers = 9;
     private const double DriftLimit = 0.5;
     private string? _journalLoss;
+    private INodeKeys? _keys;
     private Func<string?> _whyReadOnly = static () => null;
 
     /// <summary>Reads and checks the <c>raft</c> section.</summary>
@@ -93,6 +95,9 @@ public sealed class RaftSettings
     /// <summary>Returns whether the disk is full but has a reserve, from which it still takes deletions.</summary>
     internal Func<bool> IsOnReserve { get; init; } = static () => false;
 
+    /// <summary>Signs and verifies the log; null if it is not signed (docs/decisions/047).</summary>
+    internal INodeKeys? Keys { get => _keys; init => _keys = value; }
+
     /// <summary>Set once, to continue without a majority that is gone for good; otherwise null.</summary>
     public ClusterRecovery? Recovery { get; init; }
 
@@ -105,12 +110,13 @@ public sealed class RaftSettings
         return copy;
     }
 
-    /// <summary>Returns the same settings for a node on a disk that may get full.</summary>
+    /// <summary>Returns the same settings for a node with a simulated disk and simulated keys.</summary>
     /// <param name="whyReadOnly">Describes the disk; see <see cref="WhyReadOnly"/>.</param>
-    internal RaftSettings With(Func<string?> whyReadOnly)
+    /// <param name="keys">See <see cref="Keys"/>.</param>
+    internal RaftSettings With(Func<string?> whyReadOnly, INodeKeys? keys = null)
     {
         var copy = (RaftSettings)MemberwiseClone();
-        copy._whyReadOnly = whyReadOnly;
+        (copy._whyReadOnly, copy._keys) = (whyReadOnly, keys);
         return copy;
     }
 
@@ -339,63 +345,4 @@ public sealed class RaftSettings
 
     /// <summary>The settings of the group's clients.</summary>
     public ClientSettings Client { get; }
-
-    private void Check(int frameSize)
-    {
-        Require(
-            Members.Count > 0 || BootstrapExpect > 0,
-            "raft.members is empty: name every member as NAME=HOST:PORT, or set raft.bootstrap-expect.");
-        Require(
-            Members.Count == 0 || BootstrapExpect == 0,
-            "raft.members and raft.bootstrap-expect are both set: members are either named or found, so remove one of the two.");
-        Require(
-            BootstrapExpect <= MaxMembers, $"raft.bootstrap-expect is {BootstrapExpect}; at most {MaxMembers} are allowed.");
-        Require(
-            BootstrapExpect == 0 || ConfiguredClusterId is null,
-            "raft.cluster-id can't be set with raft.bootstrap-expect: the nodes draw it.");
-        Require(
-            BootstrapExpect > 0 || Members.Any(m => m.Id == NodeId),
-            $"raft.members does not name this node, {NodeId}: it has {string.Join(", ", Members)}.");
-        Require(Members.Count <= MaxMembers, $"raft.members has {Members.Count} members; at most {MaxMembers} are allowed.");
-        Require(
-            ElectionTimeoutMin >= 2 * HeartbeatInterval,
-            $"raft.election-timeout-min ({Show(ElectionTimeoutMin)}) must be at least twice raft.heartbeat-interval "
-            + $"({Show(HeartbeatInterval)}).");
-        Require(
-            ElectionTimeoutMax > ElectionTimeoutMin,
-            $"raft.election-timeout-max ({Show(ElectionTimeoutMax)}) must be above raft.election-timeout-min "
-            + $"({Show(ElectionTimeoutMin)}).");
-        Require(
-            Math.Max(MaxAppendBytes, Client.MaxBatchBytes) <= frameSize - FrameOverhead,
-            $"raft.max-append-bytes ({MaxAppendBytes}) and raft.client.max-batch-bytes ({Client.MaxBatchBytes}) must be "
-            + $"at least {FrameOverhead} below akka.remote.dot-netty.tcp.maximum-frame-size ({frameSize}).");
-        Require(
-            MaxCommandBytes <= Math.Min(MaxAppendBytes, Client.MaxBatchBytes) - EntryOverhead,
-            $"raft.max-command-bytes ({MaxCommandBytes}) must be at least {EntryOverhead} below raft.max-append-bytes "
-            + $"({MaxAppendBytes}) and raft.client.max-batch-bytes ({Client.MaxBatchBytes}).");
-        Require(
-            MaxPendingBytes >= MaxCommandBytes,
-            $"raft.max-pending-bytes ({MaxPendingBytes}) must be at least raft.max-command-bytes ({MaxCommandBytes}).");
-        Require(
-            MaxPendingBytesOfProcess >= MaxPendingBytes,
-            $"raft.max-pending-bytes-of-process ({MaxPendingBytesOfProcess}) must be at least raft.max-pending-bytes "
-            + $"({MaxPendingBytes}).");
-        Require(
-            MaxInflightBytes >= MaxAppendBytes,
-            $"raft.max-inflight-bytes ({MaxInflightBytes}) must be at least raft.max-append-bytes ({MaxAppendBytes}).");
-        Require(
-            !AreLeaseReadsOn || (IsPreVoteOn && IsCheckQuorumOn),
-            "raft.lease-reads is on, and needs raft.pre-vote and raft.check-quorum to be on too.");
-        Require(
-            RestartBackoffMax >= RestartBackoffMin,
-            $"raft.restart-backoff-max ({Show(RestartBackoffMax)}) must not be below raft.restart-backoff-min "
-            + $"({Show(RestartBackoffMin)}).");
-    }
-
-    private static void Require(bool condition, string message)
-    {
-        if (!condition) throw new RaftConfigurationException(message);
-    }
-
-    private static string Show(TimeSpan time) => $"{time.TotalMilliseconds} ms";
 }

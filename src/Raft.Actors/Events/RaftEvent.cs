@@ -78,6 +78,9 @@ internal sealed record EntriesAppended(IReadOnlyList<LogEntry> Entries) : RaftEv
 {
     /// <summary>The node's commit index when it wrote the event. Entries up to there must never be removed.</summary>
     public LogIndex Committed { get; init; } = LogIndex.Zero;
+
+    /// <summary>In a signed log: the newest signature of one of the entries. Each write ends with a signed entry.</summary>
+    public SignedHead? Head { get; init; }
 }
 
 /// <summary>Entries that contradict the leader's were removed from the end of the log (Raft §5.3).</summary>
@@ -147,6 +150,12 @@ internal sealed record SnapshotSaved(
 
     /// <summary>Whether the node waits for readmission.</summary>
     public bool AwaitsReadmission { get; init; }
+
+    /// <summary>The signature of the snapshot; null in a log that is not signed.</summary>
+    public SignedHead? Signature { get; init; }
+
+    /// <summary>In a signed log: the newest signature of entries, whose event may be deleted now.</summary>
+    public SignedHead? Head { get; init; }
 }
 
 /// <summary>

@@ -67,7 +67,8 @@ internal sealed class RpcBatcher(IActorRef own, IActorRef other, int maxBytes, I
     /// <summary>The rare RPCs with members or texts travel alone.</summary>
     private long BytesOf(RaftRpc rpc) => rpc switch
     {
-        AppendEntries append => HeaderBytes + append.Entries.Sum(entry => (long)entry.EncodedBytes),
+        AppendEntries append => HeaderBytes + append.Entries.Sum(entry => (long)entry.EncodedBytes)
+            + (append.Head is { } head ? HeaderBytes + head.Certificate.Length + head.Signature.Length : 0),
         InstallSnapshot or RpcRefused or JournalForgot => maxBytes,
         _ => HeaderBytes,
     };

@@ -14,6 +14,9 @@ internal sealed class RaftLog
     /// <summary>The terms of the entries that are not in memory, each with the first index of it.</summary>
     private readonly List<(LogIndex First, Term Term)> _olderTerms = [];
 
+    /// <summary>Their hashes, in a signed log: what is read back from the journal must have them.</summary>
+    private readonly List<Digest> _olderHashes = [];
+
     /// <summary>The newest entries as they were appended, with their encoded form; null if they have changed since.</summary>
     private EntryBatch? _newest;
 
@@ -64,7 +67,23 @@ internal sealed class RaftLog
     public LogPoint PointAt(LogIndex index) =>
         index == Start.Index ? Start
         : index == InMemoryAfter.Index ? InMemoryAfter
-        : new LogPoint(index, this[index].Term, this[index].Time);
+        : this[index].Point;
+
+    /// <summary>The last entry; <see cref="LogPoint.Zero"/> if the log never had one.</summary>
+    public LogPoint Last => PointAt(LastIndex);
+
+    /// <summary>The hash of the entry at <paramref name="index"/>; null if the signed log does not have it.</summary>
+    public Digest? HashAt(LogIndex index) =>
+        index < Start.Index || index > LastIndex ? null
+        : index == Start.Index || index >= InMemoryAfter.Index ? PointAt(index).Hash
+        : _olderHashes[(int)(index - FirstIndex)];
+
+    /// <summary>The same as <see cref="OlderTerms"/>, for the hashes of a signed log.</summary>
+    public Func<LogIndex, Digest?> OlderHashes()
+    {
+        var (hashes, first) = (_olderHashes.ToArray(), FirstIndex);
+        return index => hashes[index - first];
+    }
 
     /// <summary>Whether the log has an entry with this index and term.</summary>
     public bool Contains(LogIndex index, Term term) => TermAt(index) == term;
@@ -116,6 +135,7 @@ internal sealed class RaftLog
         if (last.Index > InMemoryAfter.Index) Forget(last.Index);
         _olderTerms.RemoveRange(0, Math.Max(0, _olderTerms.FindLastIndex(older => older.First <= last.Index.Next())));
         if (last.Index >= InMemoryAfter.Index) _olderTerms.Clear();
+        if (_olderHashes.Count > 0) _olderHashes.RemoveRange(0, (int)(last.Index - Start.Index));
         Start = last;
     }
 
@@ -146,6 +166,7 @@ internal sealed class RaftLog
         {
             var entry = _entries[i];
             BytesInMemory -= entry.EncodedBytes;
+            if (entry.Link is { } link) _olderHashes.Add(link.Hash);
             if (_olderTerms.Count == 0 || _olderTerms[^1].Term != entry.Term) _olderTerms.Add((entry.Index, entry.Term));
         }
 
@@ -160,6 +181,7 @@ internal sealed class RaftLog
     {
         _entries.Clear();
         _olderTerms.Clear();
+        _olderHashes.Clear();
         _newest = null;
         BytesInMemory = 0;
         Start = InMemoryAfter = start;

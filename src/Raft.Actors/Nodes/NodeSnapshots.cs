@@ -36,6 +36,9 @@ internal sealed class NodeSnapshots(
 
     private TimeSpan _pauseEnd;
 
+    /// <summary>The snapshots that are being read for backups.</summary>
+    public ReadBackups Backups { get; } = new();
+
     /// <summary>Why the last attempt failed; null if it did not.</summary>
     public string? Failure { get; private set; }
 
@@ -79,7 +82,7 @@ internal sealed class NodeSnapshots(
         for (var i = 0; i < events.Count; i++)
         {
             if (events[i] is not SnapshotPartSaved part) continue;
-            if (part.Offset == 0) _written = new SnapshotParts(part.Index);
+            if (part.Offset == 0) _written = new SnapshotParts(part.Index, isSigned: settings.Keys is not null);
             _written.Add(part, firstSequenceNr + i);
         }
     }

@@ -8,7 +8,7 @@ internal sealed partial class RaftNode
     private void OnReadSnapshot(ReadSnapshot read)
     {
         var requester = Sender;
-        if (_backups.Find(read.Index, _snapshots.Newest, Now) is not { } snapshot)
+        if (_snapshots.Backups.Find(read.Index, _snapshots.Newest, Now) is not { } snapshot)
         {
             var why = read.Index == LogIndex.Zero
                 ? $"{Id} has no snapshot yet. Take one first."
@@ -25,8 +25,8 @@ internal sealed partial class RaftNode
             snapshot.Read(_journal, read.Offset, maxParts: 1, parts =>
             {
                 var bytes = parts[0].Bytes[(int)(read.Offset - parts[0].Offset)..];
-                requester.Tell(
-                    new SnapshotBytes(Id, Cluster, snapshot.Last, snapshot.Length, snapshot.Parts.Hash, bytes), Context.Parent);
+                var part = new SnapshotBytes(Id, Cluster, snapshot.Last, snapshot.Length, snapshot.Parts.Hash, bytes);
+                requester.Tell(part with { Signature = snapshot.Signature }, Context.Parent);
             });
         }
     }

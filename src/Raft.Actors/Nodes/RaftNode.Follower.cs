@@ -44,7 +44,7 @@ internal sealed partial class RaftNode
     /// <summary>Handles AppendEntries (Raft §5.3, Figure 2: AppendEntries RPC, receiver).</summary>
     private void OnAppendEntries(AppendEntries append)
     {
-        if (!AcceptLeader(append)) return;
+        if (!IsGenuine(append) || !AcceptLeader(append)) return;
         if (!_log.Fits(append.PreviousIndex, append.PreviousTerm))
         {
             var conflict = _log.ConflictAt(append.PreviousIndex);
@@ -54,7 +54,7 @@ internal sealed partial class RaftNode
         }
 
         _telemetry.Journal.Follow(append, _log.LastIndex);
-        Merge(append.Entries, append.LeaderCommit);
+        Merge(append.Entries, append.LeaderCommit, append.Head);
         var verified = append.PreviousIndex + append.Entries.Count;
         Commit(LogIndex.Min(append.LeaderCommit, verified), waiting: []);
         Acknowledge(append, verified);
@@ -85,7 +85,7 @@ internal sealed partial class RaftNode
         PublishRole();
     }
 
-    private void Merge(IReadOnlyList<LogEntry> entries, LogIndex leaderCommit)
+    private void Merge(IReadOnlyList<LogEntry> entries, LogIndex leaderCommit, SignedHead? head)
     {
         var difference = _log.Compare(entries);
         if (difference.TruncateFrom is { } from)
@@ -99,7 +99,7 @@ internal sealed partial class RaftNode
             TruncateLog(from);
         }
 
-        if (difference.Missing.Count == 0 || !AppendToLog(difference.Missing)) return;
+        if (difference.Missing.Count == 0 || !AppendToLog(difference.Missing, head)) return;
         _members.OnChanged(leaderCommit);
         CheckOwnIncarnation();
     }
@@ -132,7 +132,7 @@ internal sealed partial class RaftNode
     /// </summary>
     private void OnInstallSnapshot(InstallSnapshot part)
     {
-        if (!AcceptLeader(part)) return;
+        if (!IsGenuine(part) || !AcceptLeader(part)) return;
         if (_log.Contains(part.Last.Index, part.Last.Term)) Commit(part.Last.Index, waiting: []);
         if (part.Last.Index <= _commitIndex)
         {
@@ -158,8 +158,8 @@ internal sealed partial class RaftNode
     private void OnReceived(SnapshotReception reception)
     {
         if (_snapshots.Reception != reception) return;
-        var snapshot = _snapshots.OnPartsSaved(reception.Last);
-        if (reception.Hash is { } hash && hash != snapshot.Parts.Hash)
+        var snapshot = _snapshots.OnPartsSaved(reception.Last) with { Signature = reception.Signature };
+        if (!IsGenuine(snapshot, reception.Sender) || (reception.Hash is { } hash && hash != snapshot.Parts.Hash))
         {
             WarnOnce(
                 $"{Id} received a snapshot of entry {reception.Last.Index} that differs from the leader's. It asks for it "

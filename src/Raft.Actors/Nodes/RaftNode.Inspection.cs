@@ -86,6 +86,7 @@ internal sealed partial class RaftNode
         IsRemoved = _leader is null && _members.IsRemoved(_commitIndex),
         WhyReadOnly = _settings.WhyReadOnly(),
         SpaceAlarm = _machine.Quota.Alarm,
+        TamperAlarm = Findings.Count == 0 ? null : string.Join(' ', Findings.Select(finding => finding.Text)),
         Preference = _transfer.Preference,
         IsHibernating = IsHibernating,
     };
@@ -116,6 +117,7 @@ internal sealed partial class RaftNode
     {
         StateBytes = StateBytes,
         LacksSpace = _machine.Quota.IsShort,
+        FoundTampering = Findings.Count > 0,
     };
 
     private void OnGetLog(GetLog page)
@@ -124,9 +126,13 @@ internal sealed partial class RaftNode
         var (requester, limit) = (Sender, Math.Clamp(page.Limit, 1, MaxEntries));
         var from = LogIndex.Max(page.From, _log.FirstIndex);
         void Reply(IReadOnlyList<LogEntry> entries) => requester.Tell(
-            new LogPage(entries, _commitIndex, _machine.LastApplied, _log.LastIndex) { FirstIndex = _log.FirstIndex }, Self);
-        if (from <= _log.InMemoryAfter.Index)
-            _journal.ReadEntries(from, _log.TermAt, entries => Reply([.. Fitting(entries).Take(limit)]));
+            new LogPage(entries, _commitIndex, _machine.LastApplied, _log.LastIndex)
+            {
+                FirstIndex = _log.FirstIndex,
+                Receipt = ReceiptOf(entries),
+            },
+            Self);
+        if (from <= _log.InMemoryAfter.Index) ReadEntries(from, entries => Reply([.. Fitting(entries).Take(limit)]));
         else Reply(_log.Slice(from, limit, _settings.MaxAppendBytes));
     }
 }

@@ -163,7 +163,7 @@ internal sealed partial class RaftNode
 
     private void Append(LeaderState leader, IReadOnlyList<LogEntry> entries)
     {
-        if (AppendToLog(entries)) leader.OnMembers(_members.Current, _log.LastIndex, Now);
+        if (AppendOwn(entries)) leader.OnMembers(_members.Current, _log.LastIndex, Now);
         _journal.WhenDurable(() => OnOwnWriteDurable(leader));
         foreach (var (id, progress) in leader.Followers) Replicate(leader, id, progress);
     }
@@ -210,6 +210,7 @@ internal sealed partial class RaftNode
         {
             HasChangedMembers = _members.Current.IsChanged,
             HibernationEpoch = hibernation,
+            Head = HeadOf(entries, previous),
             Journal = Stamp,
         };
         to.Tell(leader.Telemetry.Sending(id, append));
@@ -243,6 +244,7 @@ internal sealed partial class RaftNode
         ConfirmRounds(leader);
         if (_telemetry.Gauges.AreRead) _telemetry.Gauges.Leader = leader.Reading(_log.LastIndex, _commitIndex, Now);
         PursueTransfer(leader);
+        ShareHeads();
         TransferToPreferred(leader);
         ContinueChange(leader);
     }

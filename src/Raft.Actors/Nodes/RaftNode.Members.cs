@@ -141,7 +141,7 @@ internal sealed partial class RaftNode
         _journal.Append(new ClusterRecovered(recovery.Cluster));
         StartTerm(_term.Next(), votedFor: null);
         var command = MembersCodec.Encode(members);
-        AppendToLog([new(_log.LastIndex.Next(), _term, EntryKind.Configuration, command) { Time = _log.LastTime }]);
+        AppendOwn([new(_log.LastIndex.Next(), _term, EntryKind.Configuration, command) { Time = _log.LastTime }]);
     }
 
     /// <summary>

@@ -69,6 +69,7 @@ internal sealed partial class RaftNode
             case Readmitted when _members.AwaitsReadmission: _members.OnReadmitted(); break;
             case EntriesAppended appended when _members.IsFormed && appended.Entries.All(entry => entry.Term <= _term):
                 ReplayEntries(appended.Entries);
+                if (appended.Head is { } head) _witness?.Keep(head);
                 _committedOnDisk = LogIndex.Max(_committedOnDisk, appended.Committed);
                 _log.Forget(_settings.LogCacheBytes, _committedOnDisk);
                 break;
@@ -86,6 +87,8 @@ internal sealed partial class RaftNode
 
     private void ReplayEntries(IReadOnlyList<LogEntry> entries)
     {
+        RequireKeys(isSigned: entries is [{ Link: not null }, ..]);
+        RequireGenuine(_witness?.OnEntriesReplayed(entries));
         _log.Append(entries);
         _members.History.Append(entries);
     }
@@ -128,11 +131,14 @@ internal sealed partial class RaftNode
         _members.Restore(saved.AwaitsReadmission);
         (_term, _votedFor) = (saved.Term, saved.VotedFor);
         _log.Restart(saved.Start);
+        RequireKeys(isSigned: saved.Signature is not null);
+        RequireGenuine(_witness?.OnSnapshotReplayed(saved.Last));
         ReplayEntries(saved.Kept is null ? saved.Entries : _replay.Kept);
         foreach (var e in saved.Kept is null ? [] : _replay.LogEventsSince) Replay(e, LastSequenceNr);
         if (!_log.Contains(saved.Last.Index, saved.Last.Term))
             throw new InvalidOperationException($"its log ends at {_log.LastIndex}, and it replaces entry {saved.Last.Index}");
         _replay.Complete(saved);
+        if (saved.Head is { } head) _witness?.Keep(head);
         _committedOnDisk = LogIndex.Max(_committedOnDisk, saved.Last.Index);
     }
 
@@ -173,6 +179,13 @@ internal sealed partial class RaftNode
             throw Damaged(
                 1, $"it is missing, as are all up to {_replay.DeletedTo}, and no whole snapshot follows that replaces them");
 
+        RequireGenuine(_witness?.OnRecovered(_replay.Snapshot, Cluster));
+        if (_settings.Keys is { CanSign: false }) _current = new RoleBehaviour(RaftRole.Follower, OnlyReport);
+        else Start();
+    }
+
+    private void Start()
+    {
         _machine.Start(Context);
         _replacedTo = _replay.ReplacedTo;
         _journal.OnRecovered(_log.LastIndex, _replay.DeletedTo);
@@ -209,7 +222,7 @@ internal sealed partial class RaftNode
     {
         if (_log.InMemoryAfter.Index is var last && last > _commitIndex)
         {
-            _machine.Reapply(_commitIndex.Next(), last, _log.OlderTerms(), _snapshots.Count);
+            _machine.Reapply(_commitIndex.Next(), last, _log.OlderTerms(), Verifying(_log.OlderHashes(), _snapshots.Count));
             _commitIndex = last;
         }
 

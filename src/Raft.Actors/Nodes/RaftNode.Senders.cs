@@ -20,6 +20,7 @@ internal sealed partial class RaftNode
     private NodeId? AuthorOf(object message) => message switch
     {
         RaftRpc rpc => rpc.From,
+        HeadsSeen seen => seen.From,
         BootstrapPresence presence => presence.From.Node,
         ProposeBootstrap { Plan.Participants: [var planner, ..] } => planner.Node,
         BootstrapPromise promise => promise.From.Node,

@@ -23,7 +23,7 @@ internal sealed partial class RaftNode
     {
         progress.IsReading = true;
         var next = progress.Next;
-        _journal.ReadEntries(next, _log.TermAt, entries =>
+        ReadEntries(next, entries =>
         {
             progress.IsReading = false;
             if (Role != RaftRole.Leader || _term != leader.Term || !leader.Followers.ContainsValue(progress)) return;
@@ -116,6 +116,7 @@ internal sealed partial class RaftNode
         _peers[id].Tell(new InstallSnapshot(Cluster, Id, _term, snapshot.Last, snapshot.Length, offset, data, part, round)
         {
             Hash = snapshot.Parts.Hash,
+            Signature = snapshot.Signature,
             Incarnations = members.Incarnations,
             Members = members.IfChanged(),
             Journal = Stamp,

@@ -91,7 +91,7 @@ internal sealed partial class RaftNode
         if (_snapshots.Saving != saving) return;
         _log.Compact(saving.Start);
         _members.History.Compact(saving.Start.Index);
-        Complete(_snapshots.OnPartsSaved(saving.Last), saving.ReplacedTo, saving.Kept, saving.Began);
+        Complete(Signed(_snapshots.OnPartsSaved(saving.Last)), saving.ReplacedTo, saving.Kept, saving.Began);
     }
 
     /// <summary>Writes the event without which the parts of a snapshot have no meaning.</summary>
@@ -108,6 +108,8 @@ internal sealed partial class RaftNode
             Entries: [])
         {
             Kept = kept,
+            Signature = snapshot.Signature,
+            Head = _witness?.Newest,
             Hash = snapshot.Parts.Hash,
             Incarnations = _members.History.Start.Incarnations,
             AwaitsReadmission = _members.AwaitsReadmissionInJournal,
@@ -134,7 +136,7 @@ internal sealed partial class RaftNode
         var to = _replacedTo;
         if (_current.OutgoingSnapshot() is { } outgoing) to = Math.Min(to, outgoing.Parts.Before);
         to = Math.Min(to, _machine.NeedsEventsAfter);
-        if (_backups.Oldest(Now) is { } copied) to = Math.Min(to, copied.Parts.Before);
+        if (_snapshots.Backups.Oldest(Now) is { } copied) to = Math.Min(to, copied.Parts.Before);
         _journal.DeleteTo(to);
     }
 }

@@ -8,6 +8,7 @@ using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.Quorums;
 using Raft.Actors.Serialization;
+using Raft.Actors.Signing;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Storage;
 using Raft.Actors.Telemetry;
@@ -26,10 +27,10 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     private readonly IPeers _peers;
     private readonly NodeTelemetry _telemetry;
     private readonly DurableJournal _journal;
-    private readonly JournalReplay _replay = new();
+    private readonly JournalReplay _replay;
     private readonly StateMachineLink _machine;
     private readonly NodeSnapshots _snapshots;
-    private readonly ReadBackups _backups = new();
+    private readonly LogWitness? _witness;
     private readonly RoleNews _news = new();
     private readonly ClusterMembers _members;
     private readonly ElectionTimer _election;
@@ -87,6 +88,8 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
         _snapshots = new NodeSnapshots(
             settings, telemetry, _machine.WriteSnapshot, new SnapshotTurn(shared.Turns, Self, random), Context.Parent);
         _shared = shared;
+        _witness = settings.Keys is { } keys ? new LogWitness(settings.NodeId, settings.Group, keys, _log) : null;
+        _replay = new JournalReplay(isSigned: _witness is not null);
         _members = new ClusterMembers(settings.NodeId, settings.Members.Select(m => m.Id), MembersCodec.Decode);
         _election = new ElectionTimer(settings.ElectionTimeoutMin, settings.ElectionTimeoutMax, random);
         _transfer = new LeadershipTransfer(settings);
@@ -216,6 +219,7 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
             case TakeEffects: Answer(new DueEffects([], NextIn: null)); return true;
             case GetStatus: Sender.Tell(Status()); return true;
             case GetLog page: OnGetLog(page); return true;
+            case HeadsSeen seen: OnHeadsSeen(seen); return true;
             case Links.WakeUp: return true;
             case Terminated: throw _machine.Failure();
             default: return false;
@@ -332,10 +336,11 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     }
 
     /// <returns>Whether the entries change the members.</returns>
-    private bool AppendToLog(IReadOnlyList<LogEntry> entries)
+    private bool AppendToLog(IReadOnlyList<LogEntry> entries, SignedHead? head)
     {
         _log.Append(entries);
-        _journal.Append(new EntriesAppended(entries));
+        _journal.Append(new EntriesAppended(entries) { Head = head });
+        if (head is not null) _witness!.Keep(head);
         if (!_members.History.Append(entries)) return false;
         OnMembersChanged();
         return true;

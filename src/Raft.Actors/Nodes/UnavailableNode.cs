@@ -24,7 +24,7 @@ internal static class UnavailableNode
             TransferLeadership => new TransferRefused(TransferRefusal.NoLeader, $"{node} is unavailable: {why}."),
             ChangeMembers => new MembersRefused(MembersRefusal.NoLeader, $"{node} is unavailable: {why}."),
             TakeSnapshot or ReadSnapshot => new SnapshotRefused($"{node} is unavailable: {why}."),
-            RaftRpc or BootstrapMessage => null,
+            RaftRpc or BootstrapMessage or HeadsSeen => null,
             _ => new NodeDown(node, why, isHalted),
         };
         if (answer is not null) requester.Tell(answer, self);

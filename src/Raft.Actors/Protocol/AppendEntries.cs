@@ -34,6 +34,9 @@ internal sealed record AppendEntries(
     /// for a heartbeat of the leader. Otherwise 0.
     /// </summary>
     public long HibernationEpoch { get; init; }
+
+    /// <summary>In a signed log: the leader's signature of the last entry, or of the previous one in a heartbeat.</summary>
+    public SignedHead? Head { get; init; }
 }
 
 /// <summary>The follower's log equals the leader's up to <paramref name="MatchIndex"/>, durably.</summary>

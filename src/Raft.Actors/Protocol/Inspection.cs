@@ -95,6 +95,12 @@ public sealed record NodeStatus(
     /// </summary>
     public string? SpaceAlarm { get; init; }
 
+    /// <summary>What the node has found against a signed log since its start, as sentences; null if nothing.</summary>
+    public string? TamperAlarm { get; init; }
+
+    /// <summary>The signatures of its journal, if the node only verifies that. They do not travel.</summary>
+    internal IReadOnlyList<Head>? Verified { get; init; }
+
     /// <summary>
     /// Whether the node hibernates, because nobody has used its group for <c>raft.hibernate-after</c>. The next request wakes the
     /// group.
@@ -187,4 +193,7 @@ public sealed record LogPage(
 {
     /// <summary>Index of the first entry that the node has; a snapshot replaces those before it.</summary>
     public LogIndex FirstIndex { get; init; } = LogIndex.Zero.Next();
+
+    /// <summary>The node's signature that the last entry is committed; null if it is not, or the log is not signed.</summary>
+    internal SignedHead? Receipt { get; init; }
 }

@@ -35,6 +35,9 @@ internal sealed record InstallSnapshot(
 
     /// <summary>The members according to the replaced log; null if they are those with which the cluster was formed.</summary>
     public ClusterConfiguration? Members { get; init; }
+
+    /// <summary>The signature of the snapshot; null in a log that is not signed.</summary>
+    public SignedHead? Signature { get; init; }
 }
 
 /// <summary>The follower has written a part of the snapshot to its journal. The message promises nothing.</summary>

@@ -54,6 +54,12 @@ public sealed record LogEntry(LogIndex Index, Term Term, EntryKind Kind, ReadOnl
     /// <summary>Identifies the command when it is sent again; null if each attempt is a new command.</summary>
     public CommandOrigin? Origin { get; init; }
 
+    /// <summary>Its place in the hash chain; null in a log that is not signed.</summary>
+    internal ChainLink? Link { get; init; }
+
+    /// <summary>What identifies it without its content.</summary>
+    internal LogPoint Point => new(Index, Term, Time, Link?.Hash ?? default);
+
     /// <summary>Upper bound of the encoded size in bytes, by which batches are limited.</summary>
     internal int EncodedBytes => Command.Length + EncodedOverhead + (Origin?.EncodedBytes ?? 0);
 

@@ -43,4 +43,8 @@ internal sealed record ReadSnapshot(LogIndex Index, long Offset) : IClusterReque
 /// <param name="Hash">A hash of the whole snapshot.</param>
 /// <param name="Bytes">The bytes.</param>
 internal sealed record SnapshotBytes(
-    NodeId NodeId, ClusterId Cluster, LogPoint Last, long Length, UInt128 Hash, ReadOnlyMemory<byte> Bytes);
+    NodeId NodeId, ClusterId Cluster, LogPoint Last, long Length, UInt128 Hash, ReadOnlyMemory<byte> Bytes)
+{
+    /// <summary>The signature of the snapshot; null in a log that is not signed.</summary>
+    public SignedHead? Signature { get; init; }
+}

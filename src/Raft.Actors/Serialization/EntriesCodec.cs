@@ -36,7 +36,15 @@ internal static class EntriesCodec
         proto.Commands = UnsafeByteOperations.UnsafeWrap(commands);
         AddTimes(proto, entries);
         OriginsCodec.Add(proto, entries);
+        if (entries[0].Link is { } link) proto.PreviousHash = BytesOf(link.Previous);
         return proto.ToByteArray();
+    }
+
+    public static ByteString BytesOf(Digest hash)
+    {
+        Span<byte> bytes = stackalloc byte[Digest.Bytes];
+        hash.Write(bytes);
+        return ByteString.CopyFrom(bytes);
     }
 
     /// <summary>Reads entries. They keep their encoded form.</summary>
@@ -45,7 +53,9 @@ internal static class EntriesCodec
     public static IReadOnlyList<LogEntry> Decode(ByteString encoded)
     {
         if (encoded.IsEmpty) return [];
-        var entries = FromProto(Entries.Parser.ParseFrom(encoded.Span));
+        var proto = Entries.Parser.ParseFrom(encoded.Span);
+        var entries = FromProto(proto);
+        if (!proto.PreviousHash.IsEmpty) entries = ChainLink.Chain(entries, Digest.Read(proto.PreviousHash.Span));
         return entries.Length == 0 ? [] : new EntryBatch(entries, encoded.Memory);
     }
 

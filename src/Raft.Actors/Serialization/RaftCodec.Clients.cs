@@ -200,6 +200,7 @@ internal static partial class RaftCodec
         proto.SnapshotProblem = m.SnapshotProblem ?? "";
         if (m.WhyReadOnly is { } why) proto.WhyReadOnly = why;
         if (m.SpaceAlarm is { } space) proto.SpaceAlarm = space;
+        if (m.TamperAlarm is { } tampering) proto.TamperAlarm = tampering;
         proto.Preference = (int)m.Preference;
         return proto;
     }
@@ -231,6 +232,7 @@ internal static partial class RaftCodec
         SnapshotProblem = p.SnapshotProblem.Length == 0 ? null : p.SnapshotProblem,
         WhyReadOnly = p.HasWhyReadOnly ? p.WhyReadOnly : null,
         SpaceAlarm = p.HasSpaceAlarm ? p.SpaceAlarm : null,
+        TamperAlarm = p.HasTamperAlarm ? p.TamperAlarm : null,
         Preference = (LeadershipPreference)p.Preference,
         IsHibernating = p.IsHibernating,
     };
@@ -274,6 +276,7 @@ internal static partial class RaftCodec
         CommitIndex = m.CommitIndex.Value,
         LastApplied = m.LastApplied.Value,
         LastIndex = m.LastIndex.Value,
+        Receipt = ToProto(m.Receipt),
 
         // Omitted if nothing is compacted, as in versions without snapshots.
         FirstIndex = m.FirstIndex > LogIndex.Zero.Next() ? m.FirstIndex.Value : 0,
@@ -283,5 +286,6 @@ internal static partial class RaftCodec
         EntriesCodec.Decode(p.Entries), new LogIndex(p.CommitIndex), new LogIndex(p.LastApplied), new LogIndex(p.LastIndex))
     {
         FirstIndex = LogIndex.Max(new LogIndex(p.FirstIndex), LogIndex.Zero.Next()),
+        Receipt = FromProto(p.Receipt),
     };
 }

@@ -38,10 +38,10 @@ internal static partial class RaftCodec
         new(new Term(p.Term), p.HasVotedFor ? new NodeId(p.VotedFor) : null);
 
     private static EntriesAppendedEvent ToProto(EntriesAppended e) =>
-        new() { Entries = EntriesCodec.Encode(e.Entries), Committed = e.Committed.Value };
+        new() { Entries = EntriesCodec.Encode(e.Entries), Committed = e.Committed.Value, Head = ToProto(e.Head) };
 
     private static EntriesAppended FromProto(EntriesAppendedEvent p) =>
-        new(EntriesCodec.Decode(p.Entries)) { Committed = new LogIndex(p.Committed) };
+        new(EntriesCodec.Decode(p.Entries)) { Committed = new LogIndex(p.Committed), Head = FromProto(p.Head) };
 
     private static LogTruncatedEvent ToProto(LogTruncated e) => new() { From = e.From.Value };
 

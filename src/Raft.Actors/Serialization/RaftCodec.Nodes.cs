@@ -60,6 +60,7 @@ internal static partial class RaftCodec
         LeaderCommit = m.LeaderCommit.Value,
         Round = m.Round,
         Traces = { m.Traces.Select(ToProto) },
+        Head = ToProto(m.Head),
         HasChangedMembers = m.HasChangedMembers,
         HibernationEpoch = m.HibernationEpoch,
     };
@@ -81,6 +82,7 @@ internal static partial class RaftCodec
             p.Round)
         {
             Traces = Map(p.Traces, trace => new EntryTrace(new LogIndex(trace.Index), new TraceParent(trace.Parent))),
+            Head = FromProto(p.Head),
             HasChangedMembers = p.HasChangedMembers,
             HibernationEpoch = p.HibernationEpoch,
         };

@@ -14,11 +14,12 @@ internal static partial class RaftCodec
         Index = point.Index.Value,
         Term = point.Term.Value,
         Time = point.Time.Ticks / TimeSpan.TicksPerMillisecond,
+        Hash = ToProto(point.Hash),
     };
 
     private static LogPoint FromProto(Point? p) => p is null
         ? throw new FormatException("A snapshot's last entry is missing.")
-        : new LogPoint(new LogIndex(p.Index), new Term(p.Term), EntriesCodec.ToTime(p.Time));
+        : new LogPoint(new LogIndex(p.Index), new Term(p.Term), EntriesCodec.ToTime(p.Time), Digest.Read(p.Hash.Span));
 
     private static ByteString ToProto(UInt128? hash)
     {
@@ -57,6 +58,7 @@ internal static partial class RaftCodec
         Incarnations = { m.Incarnations.Select(ToProto) },
         Members = ToProto(m.Members),
         Hash = ToProto(m.Hash),
+        Signature = ToProto(m.Signature),
     };
 
     private static InstallSnapshot FromProto(InstallSnapshotRpc p)
@@ -69,6 +71,7 @@ internal static partial class RaftCodec
             Incarnations = Map(p.Incarnations, Incarnation),
             Members = FromProto(p.Members),
             Hash = Hash(p.Hash),
+            Signature = FromProto(p.Signature),
         };
     }
 
@@ -109,6 +112,7 @@ internal static partial class RaftCodec
         Length = m.Length,
         Hash = ToProto((UInt128?)m.Hash),
         Data = UnsafeByteOperations.UnsafeWrap(m.Bytes),
+        Signature = ToProto(m.Signature),
     };
 
     private static SnapshotBytes FromProto(SnapshotBytesMessage p) => new(
@@ -117,7 +121,10 @@ internal static partial class RaftCodec
         FromProto(p.Last),
         p.Length,
         Hash(p.Hash) ?? throw new FormatException("A snapshot's hash is missing."),
-        p.Data.Memory);
+        p.Data.Memory)
+    {
+        Signature = FromProto(p.Signature),
+    };
 
     private static SnapshotPartSavedEvent ToProto(SnapshotPartSaved e) =>
         new() { Index = e.Index.Value, Offset = e.Offset, Bytes = UnsafeByteOperations.UnsafeWrap(e.Bytes) };
@@ -145,6 +152,8 @@ internal static partial class RaftCodec
             Incarnations = { e.Incarnations.Select(ToProto) },
             AwaitsReadmission = e.AwaitsReadmission,
             Hash = ToProto(e.Hash),
+            Signature = ToProto(e.Signature),
+            Head = ToProto(e.Head),
         };
         if (e.VotedFor is { } votedFor) proto.VotedFor = votedFor.Value;
         if (e.Kept is { } kept) proto.Kept = kept;
@@ -165,5 +174,7 @@ internal static partial class RaftCodec
         Hash = Hash(p.Hash),
         Incarnations = Map(p.Incarnations, Incarnation),
         AwaitsReadmission = p.AwaitsReadmission,
+        Signature = FromProto(p.Signature),
+        Head = FromProto(p.Head),
     };
 }

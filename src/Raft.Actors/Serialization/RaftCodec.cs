@@ -68,6 +68,7 @@ internal static partial class RaftCodec
         Format.Of<DiagnosticsPong, DiagnosticsPongMessage>("IR", ToProto, DiagnosticsPongMessage.Parser, FromProto),
         Format.Of<LinkProbe, LinkProbeMessage>("IL", ToProto, LinkProbeMessage.Parser, FromProto),
         Format.Of<ProcessSignal, ProcessSignalMessage>("PS", ToProto, ProcessSignalMessage.Parser, FromProto),
+        Format.Of<HeadsSeen, HeadsSeenMessage>("HS", ToProto, HeadsSeenMessage.Parser, FromProto),
         Format.Of<RpcBatch, RpcBatchMessage>("HB", ToProto, RpcBatchMessage.Parser, FromProto),
         Format.Of<ClusterFormed, ClusterFormedEvent>("E1", ToProto, ClusterFormedEvent.Parser, FromProto),
         Format.Of<TermStarted, TermStartedEvent>("E2", ToProto, TermStartedEvent.Parser, FromProto),

@@ -33,6 +33,9 @@ internal sealed class JournalBuffer(int maxEntries, int maxBytes)
         else if (e is EntriesAppended appended)
         {
             foreach (var entry in appended.Entries) Add(entry);
+
+            // The newest signature covers all entries before it.
+            if (appended.Head is { } head) _events[^1] = (EntriesAppended)_events[^1] with { Head = head };
             return;
         }
 

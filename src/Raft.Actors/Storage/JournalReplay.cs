@@ -7,7 +7,8 @@ namespace Raft.Actors.Storage;
 /// The progress of recovery, and the snapshots found. A complete snapshot replaces every event before it; if events were deleted,
 /// there must be one. Pure.
 /// </summary>
-internal sealed class JournalReplay
+/// <param name="isSigned">Whether the log is signed.</param>
+internal sealed class JournalReplay(bool isSigned = false)
 {
     /// <summary>The parts since the last one at offset 0.</summary>
     private SnapshotParts _parts = new(LogIndex.Zero);
@@ -75,7 +76,7 @@ internal sealed class JournalReplay
         if (part.Offset == 0)
         {
             ForgetParts();
-            _parts = new SnapshotParts(part.Index);
+            _parts = new SnapshotParts(part.Index, isSigned);
         }
 
         // After deleted events, the last parts of an abandoned snapshot may remain.
@@ -106,7 +107,7 @@ internal sealed class JournalReplay
     /// <summary>A snapshot is complete: it replaces all events before its first part.</summary>
     public void Complete(SnapshotSaved saved)
     {
-        Snapshot = new StoredSnapshot(saved.Last, _parts);
+        Snapshot = new StoredSnapshot(saved.Last, _parts) { Signature = saved.Signature };
         ReplacedTo = _parts.Before;
         IsBehindDeleted = false;
         ForgetParts();

@@ -1,4 +1,5 @@
 using System.IO.Hashing;
+using System.Security.Cryptography;
 using Raft.Actors.Events;
 using Raft.Actors.Protocol;
 
@@ -9,7 +10,8 @@ namespace Raft.Actors.Storage;
 /// time. Pure.
 /// </summary>
 /// <param name="index">The last entry that the snapshot replaces.</param>
-internal sealed class SnapshotParts(LogIndex index)
+/// <param name="isSigned">Whether the snapshot needs a <see cref="Digest"/>.</param>
+internal sealed class SnapshotParts(LogIndex index, bool isSigned = false)
 {
     /// <summary>
     /// Between two parts that are read together, there may be this many other events, which are read in vain.
@@ -18,6 +20,7 @@ internal sealed class SnapshotParts(LogIndex index)
 
     private readonly List<(long Offset, long SequenceNr)> _parts = [];
     private readonly XxHash128 _hash = new();
+    private IncrementalHash? _digest = isSigned ? IncrementalHash.CreateHash(HashAlgorithmName.SHA256) : null;
 
     /// <summary>The last entry that the snapshot replaces.</summary>
     public LogIndex Index { get; } = index;
@@ -28,6 +31,9 @@ internal sealed class SnapshotParts(LogIndex index)
     /// <summary>A hash of all bytes. Two nodes whose snapshots have the same one can send each other's parts.</summary>
     public UInt128 Hash => _hash.GetCurrentHashAsUInt128();
 
+    /// <summary>The SHA-256 of all bytes; none if the log is not signed, or if a part was out of place.</summary>
+    public Digest Digest => Digest.Read(_digest?.GetCurrentHash());
+
     /// <summary>Sequence number of the event before the first part; 0 if there is no part.</summary>
     public long Before => _parts is [var first, ..] ? first.SequenceNr - 1 : 0;
 
@@ -35,7 +41,14 @@ internal sealed class SnapshotParts(LogIndex index)
     /// <returns>False if the part does not follow the last one.</returns>
     public bool Add(SnapshotPartSaved part, long sequenceNr)
     {
-        if (part.Index != Index || part.Offset != Length) return false;
+        if (part.Index != Index || part.Offset != Length)
+        {
+            // A part that somebody put between the others could be read with them.
+            _digest = null;
+            return false;
+        }
+
+        _digest?.AppendData(part.Bytes.Span);
         _parts.Add((part.Offset, sequenceNr));
         _hash.Append(part.Bytes.Span);
         Length += part.Bytes.Length;

@@ -18,6 +18,12 @@ internal sealed class SnapshotReception(InstallSnapshot first, long lastSequence
     /// <summary>The hash of the whole snapshot; null if the leader's version sends none.</summary>
     public UInt128? Hash { get; } = first.Hash;
 
+    /// <summary>The signature of the snapshot; null in a log that is not signed.</summary>
+    public SignedHead? Signature { get; } = first.Signature;
+
+    /// <summary>The leader that sent the first part. In a signed log it sends all, and so answers for them.</summary>
+    public NodeId Sender { get; } = first.From;
+
     /// <summary>The incarnations of the members according to the replaced log.</summary>
     public IReadOnlyList<Incarnation> Incarnations { get; } = first.Incarnations;
 
@@ -40,7 +46,7 @@ internal sealed class SnapshotReception(InstallSnapshot first, long lastSequence
 
     /// <summary>Whether a part is of the same snapshot, whoever sent it.</summary>
     public bool IsOf(InstallSnapshot part) => part.Last == Last && part.Length == first.Length && part.Hash == Hash
-        && (Hash is not null || (part.From == first.From && part.Term == first.Term));
+        && ((Hash is not null && Signature is null) || (part.From == first.From && part.Term == first.Term));
 
     /// <summary>Takes the next part. A duplicate or early part has no effect.</summary>
     /// <returns>The event to write; null if there is none.</returns>

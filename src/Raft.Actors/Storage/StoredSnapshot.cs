@@ -11,6 +11,9 @@ internal sealed record StoredSnapshot(LogPoint Last, SnapshotParts Parts)
     /// <summary>Total number of bytes.</summary>
     public long Length => Parts.Length;
 
+    /// <summary>The signature of the snapshot; null in a log that is not signed.</summary>
+    public SignedHead? Signature { get; init; }
+
     /// <summary>Reads some parts back from the journal.</summary>
     /// <param name="journal">The journal.</param>
     /// <param name="offset">The first byte that is needed; below <see cref="Length"/>.</param>

@@ -26,6 +26,7 @@ internal sealed class NodeGauges
         Observe(meter, "raft.log.last_index", "{entry}", "Index of the last entry in its log.", n => n.LastIndex.Value);
         Observe(meter, "raft.state.size", "By", "Size of the state; 0 if the state machine does not know it.", n => n.StateBytes);
         Observe(meter, "raft.alarm.space", null, "1 while the quota or the disk is full.", n => n.LacksSpace ? 1 : 0);
+        Observe(meter, "raft.alarm.tampering", null, "1 once the node has found tampering.", n => n.FoundTampering ? 1 : 0);
         meter.CreateObservableGauge(
             "raft.queue.length", ReadQueues, "{item}", "Items that wait in the node, by queue, and appends in flight by peer.");
         meter.CreateObservableGauge(
@@ -107,6 +108,9 @@ internal sealed record NodeReading(
 
     /// <summary>Whether the state exceeds its quota, or the disk is full.</summary>
     public bool LacksSpace { get; init; }
+
+    /// <summary>Whether it has found tampering with a signed log.</summary>
+    public bool FoundTampering { get; init; }
 }
 
 /// <summary>A leader's state at one moment.</summary>

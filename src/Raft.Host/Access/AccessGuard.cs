@@ -1,3 +1,6 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.Metadata;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.AspNetCore.Http;
@@ -68,11 +71,22 @@ internal sealed class AccessGuard(ApiOptions options, TokenCache? tokens, AuditT
                 $"The token {caller.Name} has the role {Roles.NameOf(caller.Role)}, and this needs {Roles.NameOf(needed)}. "
                 + "Nothing was done.");
 
-        if (needed == Role.Write && options.Security.AuditsWrites)
-            await audit.RecordWriteAsync(context, caller).ConfigureAwait(false);
-        else if (needed == Role.Admin && (!HttpMethods.IsGet(context.Request.Method) || route == $"{options.Prefix}/backup"))
-            await audit.RecordAsync(context, caller).ConfigureAwait(false);
+        if (!HttpMethods.IsGet(context.Request.Method) || route == $"{options.Prefix}/backup")
+            await PrepareChangeAsync(context, caller, isWrite: needed == Role.Write).ConfigureAwait(false);
         return caller;
+    }
+
+    /// <summary>A client can hold back the end of its body until its token is revoked, so the token counts only then.</summary>
+    private async Task PrepareChangeAsync(HttpContext context, Caller caller, bool isWrite)
+    {
+        var (request, aborted) = (context.Request, context.RequestAborted);
+        var body = await (isWrite ? RequestBody.ReadValueAsync(request, aborted) : RequestBody.ReadJsonAsync(request, aborted))
+            .ConfigureAwait(false);
+        context.Features.Set<IRequestBodyPipeFeature>(new ReadBody(PipeReader.Create(new ReadOnlySequence<byte>(body))));
+        if (await tokens!.FindAsync(SecretOf(request), mayBeStale: false).ConfigureAwait(false) is null)
+            throw Unauthorized(context);
+        if (!isWrite) await audit.RecordAsync(context, caller, body).ConfigureAwait(false);
+        else if (options.Security.AuditsWrites) await audit.RecordWriteAsync(context, caller).ConfigureAwait(false);
     }
 
     /// <summary>A request without a route gets a problem, or a file of Swagger UI.</summary>
@@ -112,4 +126,7 @@ internal sealed class AccessGuard(ApiOptions options, TokenCache? tokens, AuditT
             return false;
         }
     }
+
+    /// <summary>Lets the route read the body again.</summary>
+    private sealed record ReadBody(PipeReader Reader) : IRequestBodyPipeFeature;
 }

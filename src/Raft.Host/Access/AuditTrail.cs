@@ -1,4 +1,4 @@
-using System.Text;
+using System.Text.Json;
 using Microsoft.AspNetCore.Http.Extensions;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Actors.Clients;
@@ -22,9 +22,9 @@ internal sealed class AuditTrail(Func<KeyValueClient> store)
     /// Records the request of an administrator, who must be able to mend a cluster without a leader. Then only the log of this
     /// process has the record.
     /// </summary>
-    public async Task RecordAsync(HttpContext context, Caller caller)
+    public async Task RecordAsync(HttpContext context, Caller caller, ReadOnlyMemory<byte> body)
     {
-        var record = RecordOf(context, caller, await BodyOfAsync(context).ConfigureAwait(false), isWrite: false);
+        var record = RecordOf(context, caller, Plain(body), isWrite: false);
         var line = $"Audit: {record.Who} from {record.From}: {record.What}";
         using var late = new CancellationTokenSource(Patience);
         try
@@ -50,12 +50,16 @@ internal sealed class AuditTrail(Func<KeyValueClient> store)
     /// <summary>Keeps only visible ASCII, so that a request can neither forge a line nor hide behind spaces.</summary>
     private static string Short(string text) => string.Concat(text.Where(c => c is > ' ' and <= '~').Take(MaxPartChars));
 
-    /// <summary>The body of a POST says which node or token is meant. The route reads it again.</summary>
-    private static async Task<string> BodyOfAsync(HttpContext context)
+    /// <summary>The body says which node or token is meant. Escapes could push that out of the record.</summary>
+    private static string Plain(ReadOnlyMemory<byte> body)
     {
-        if (!HttpMethods.IsPost(context.Request.Method)) return "";
-        var body = await RequestBody.ReadJsonAsync(context.Request, context.RequestAborted).ConfigureAwait(false);
-        context.Request.Body = new MemoryStream(body.ToArray());
-        return Encoding.UTF8.GetString(body.Span);
+        try
+        {
+            return body.IsEmpty ? "" : JsonSerializer.Serialize(JsonElement.Parse(body.Span));
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        {
+            return "(no-JSON)";
+        }
     }
 }

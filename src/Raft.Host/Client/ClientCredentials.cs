@@ -11,7 +11,7 @@ internal static class ClientCredentials
 {
     /// <summary>
     /// Creates the client of a node. With <c>RAFT_CERTS</c> it trusts the nodes and gateways of the cluster at any address, and
-    /// nobody else. It sends the root token of that folder only to them, or over loopback.
+    /// nobody else. It sends the root token of that folder only to them: any user can open a port on loopback.
     /// </summary>
     /// <exception cref="BadVariableException">A variable can't be used.</exception>
     public static HttpClient Connect(Uri node, Variables variables)
@@ -28,9 +28,11 @@ internal static class ClientCredentials
                     : throw new AuthenticationException("The certificate is not that of a node or a gateway.");
         }
 
-        var token = variables["RAFT_TOKEN"]?.Trim() ?? (isHttps || node.IsLoopback ? folder?.ReadRootToken() : null);
+        var token = variables["RAFT_TOKEN"]?.Trim() ?? (isHttps ? folder?.ReadRootToken() : null);
         if (token is not null && token.Any(c => c is <= ' ' or > '~'))
             throw new BadVariableException("RAFT_TOKEN is not a token. Use the line that raft token create printed.");
+        if (token is not null && !isHttps && !node.IsLoopback && variables.Flag("RAFT_INSECURE") != true)
+            throw new BadVariableException($"RAFT_TOKEN would travel to {node} without TLS. Use https://, or RAFT_INSECURE=1.");
         var http = new HttpClient(handler);
         if (token is not null) http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
         return http;

@@ -51,7 +51,7 @@ internal sealed class CertCommand
     {
         if (!File.Exists(folder.Authority)) throw NoAuthority(folder.Authority);
         folder.RetireAuthorities();
-        return $"{folder.Bundle} has only the newest CA now. Copy it to all processes.";
+        return $"{folder.Bundle} trusts only the newest CA for connections now. Copy it to all processes.";
     }
 
     private static string Issue(CertificateFolder folder, PeerName name, int days, string[] hosts)

@@ -80,9 +80,12 @@ internal static class DevCommand
     {
         var node = new NodeId($"n{i + 1}");
         var http = new HostPort("localhost", port + i);
+        var signs = variables.Flag("RAFT_SIGN_LOG") ?? false;
 
         // .NET has no TLS 1.3 server on macOS and on Windows 10. The nodes listen on loopback, so they may go without.
-        var security = OperatingSystem.IsLinux() ? PeerSecurity.Automatic(Path.Combine(data, "certs")) : new PeerSecurity();
+        var security = OperatingSystem.IsLinux() || signs
+            ? PeerSecurity.Automatic(Path.Combine(data, "certs")) with { SignsLog = signs }
+            : new PeerSecurity();
         var api = ApiEnvironment.Read(variables, http, security);
         return new NodeOptions
         {

@@ -35,7 +35,10 @@ internal sealed class EmbeddedBenchTarget : IBenchTarget, IAsyncDisposable
         LocalCluster? cluster = null;
         try
         {
-            var security = hasTls ? PeerSecurity.Automatic(Path.Combine(data, "certs")) : new PeerSecurity();
+            var signs = new Variables(Environment.GetEnvironmentVariable).Flag("RAFT_SIGN_LOG") ?? false;
+            var security = hasTls || signs
+                ? PeerSecurity.Automatic(Path.Combine(data, "certs")) with { SignsLog = signs }
+                : new PeerSecurity();
             var nodes = Enumerable.Range(1, Nodes).Select(i => BenchNode.Options(data, i) with { Security = security });
             cluster = await LocalCluster.StartAsync([.. nodes]).ConfigureAwait(false);
             var leader = await cluster.WaitForLeaderAsync(cancellationToken).ConfigureAwait(false);

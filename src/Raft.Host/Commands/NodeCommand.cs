@@ -33,6 +33,7 @@ internal static class NodeCommand
               RAFT_REMOTE_BIND            host:port to listen on for peers; default: that of RAFT_REMOTE
               RAFT_CERTS                  folder with the files of raft cert; required unless all listeners are on loopback
               RAFT_INSECURE               1 allows listeners without TLS or tokens on a network that you trust
+              RAFT_SIGN_LOG               1 signs the log of a new cluster, so that tampering shows; the same on all nodes
               RAFT_CLUSTER                name of the ActorSystem, the same in all processes; default: raft
               RAFT_ELECTION_TIMEOUT_MIN, RAFT_ELECTION_TIMEOUT_MAX, RAFT_HEARTBEAT_INTERVAL
                                           timing, such as 150ms or 1s; defaults: 500ms, 1s, 100ms

@@ -45,6 +45,8 @@ internal static class RaftCommandLine
         SnapshotCommand.Create(),
         BackupCommand.Create(),
         RestoreCommand.Create(),
+        VerifyCommand.Create(),
+        VerifyCommand.CreateReceipt(),
         ActorsCommand.Create(),
         KindsCommand.Create(),
         WatchCommand.Create(),

@@ -23,6 +23,7 @@ internal static class RestoreCommand
             "All members of the new cluster, such as n1,n2,n3. The first one gets the data folder; start the others with empty "
             + "folders.");
         members.Required = true;
+        var trust = new Option<bool>("--trust") { Description = "With RAFT_SIGN_LOG: take a backup without a valid signature." };
         var command = new Command(
             "restore",
             "Start a new cluster from a backup. Don't use it for a single node of a running cluster: raft members replace does "
@@ -31,6 +32,7 @@ internal static class RestoreCommand
             file,
             data,
             members,
+            trust,
         };
         command.SetAction((parsed, cancellationToken) =>
         {
@@ -41,6 +43,7 @@ internal static class RestoreCommand
                     parsed.GetRequiredValue(file),
                     parsed.GetRequiredValue(data),
                     parsed.GetRequiredValue(members),
+                    parsed.GetValue(trust),
                     console,
                     cancellationToken),
                 cancellationToken);
@@ -49,7 +52,8 @@ internal static class RestoreCommand
     }
 
     private static async Task<int> RunAsync(
-        string file, string folder, NodeId[] members, InvocationConfiguration console, CancellationToken cancellationToken)
+        string file, string folder, NodeId[] members, bool isTrusted, InvocationConfiguration console,
+        CancellationToken cancellationToken)
     {
         if (Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any())
             throw new CommandFailedException(
@@ -61,7 +65,7 @@ internal static class RestoreCommand
         {
             if (Directory.Exists(unfinished)) Directory.Delete(unfinished, recursive: true);
             await using (var backup = File.OpenRead(file))
-                await OfflineNode.RestoreAsync(unfinished, members[0], RecoverCommand.Own, backup, cancellationToken)
+                await OfflineNode.RestoreAsync(unfinished, members[0], RecoverCommand.Own, backup, isTrusted, cancellationToken)
                     .ConfigureAwait(false);
             var others = members[1..];
             var node = await RecoverCommand.RecoverAsync(unfinished, others, cancellationToken).ConfigureAwait(false);

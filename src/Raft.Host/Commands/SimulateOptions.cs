@@ -31,6 +31,9 @@ internal sealed class SimulateOptions
     private readonly Option<string> _workload = Text(
         "--workload", "NAME", SimulatePlan.KeyValue, "What the clients do: key-value, or actors that send each other messages.");
 
+    private readonly Option<bool> _adversary =
+        new("--adversary") { Description = "Sign the log, and let one member forge, equivocate, replay or rewrite." };
+
     private readonly Option<string?> _folder = new("--out")
     {
         Description = $"Folder for the pages that show failed runs, created on demand. Default: {SimulatePlan.DefaultFolder}.",
@@ -51,7 +54,10 @@ internal sealed class SimulateOptions
     public void AddTo(Command command)
     {
         Option[] options =
-            [_seeds, _nodes, _groups, _bootstrap, _duration, _faults, _clients, _workload, _folder, _parallel, Json, Stop];
+        [
+            _seeds, _nodes, _groups, _bootstrap, _duration, _faults, _clients, _workload, _adversary, _folder, _parallel, Json,
+            Stop,
+        ];
         foreach (var option in options) command.Add(option);
     }
 
@@ -70,7 +76,7 @@ internal sealed class SimulateOptions
         parsed.GetRequiredValue(_workload),
         parsed.GetValue(_folder),
         parsed.GetRequiredValue(_parallel),
-        standard);
+        standard with { HasAdversary = parsed.GetValue(_adversary) });
 
     private static Option<string> Text(string name, string placeholder, string standard, string description) => new(name)
     {

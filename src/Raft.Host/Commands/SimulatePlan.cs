@@ -54,7 +54,8 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
             Clients = Named("--clients", () => Number(clients, 1, 1000)),
             Workload = Named("--workload", () => Workload(workload, standard)),
         };
-        Named("--bootstrap", () => new Simulator(options with { Duration = standard.Duration }));
+        Named("--bootstrap", () => new Simulator(options with { Duration = standard.Duration, HasAdversary = false }));
+        Named("--adversary", () => new Simulator(options with { Duration = standard.Duration }));
         var simulator = Named("--duration", () => new Simulator(options));
         var parallelism = Named("--parallel", () => Number(parallel, 0, MaxParallelism));
         return new SimulatePlan(
@@ -64,7 +65,8 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
             folder is null ? Path.GetFullPath(DefaultFolder) : Named("--out", () => Writable(folder)),
             $"--nodes {options.Nodes}{Bootstrap(options)} --duration {Bare(duration)} --faults {Bare(faults)} "
             + $"--clients {options.Clients}{(workload == KeyValue ? "" : $" --workload {workload}")}"
-            + (options.Groups == 1 ? "" : $" --groups {options.Groups}"));
+            + (options.Groups == 1 ? "" : $" --groups {options.Groups}")
+            + (options.HasAdversary ? " --adversary" : ""));
     }
 
     /// <summary>Returns the command that repeats a seed.</summary>

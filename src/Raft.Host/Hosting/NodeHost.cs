@@ -7,9 +7,11 @@ using Raft.Actors.Groups;
 using Raft.Actors.Membership;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Hooks;
+using Raft.Host.Signing;
 using Raft.Host.Storage;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
+using Raft.Programs.Remoting;
 
 namespace Raft.Host.Hosting;
 
@@ -98,6 +100,7 @@ internal sealed class NodeHost : IAsyncDisposable
             JournalLoss = _data.JournalLoss,
             WhyReadOnly = () => health.WhyReadOnly,
             IsOnReserve = () => health.IsOnReserve,
+            Keys = _options.Security.SignsLog ? new CertificateKeys(Dialer.Of(_system).Credentials!) : null,
         };
         var directory = ClusterDirectory.Start(_system, KnownMembers.Nodes, [.. settings.Members, Self]);
         RoleHooks.Start(_system, _options.Hooks, settings.Group, settings.NodeId);

@@ -4,7 +4,9 @@ using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
+using Raft.Actors.Signing;
 using Raft.Actors.StateMachines.KeyValue;
+using Raft.Host.Signing;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
@@ -27,6 +29,7 @@ internal sealed class OfflineNode : IAsyncDisposable
 
     /// <summary>A journal of gigabytes takes minutes to read.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromHours(1);
+    private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly DataFolder _data;
     private readonly ActorSystem _system;
@@ -39,12 +42,17 @@ internal sealed class OfflineNode : IAsyncDisposable
         _group = group;
     }
 
+    /// <summary>Why the journal may lack its newest events, as a clause; null if nothing says so.</summary>
+    public string? JournalLoss => _data.JournalLoss;
+
     /// <summary>Starts the node.</summary>
     /// <param name="folder">The data folder. Its node must be stopped.</param>
     /// <param name="variables">The variables of the node that say where its journal is.</param>
     /// <param name="recovery">What to change at the start; null for nothing.</param>
+    /// <param name="verifier">Keys with which the node only verifies its journal; null for a node that runs.</param>
     /// <exception cref="StartupException">The folder can't be used.</exception>
-    public static OfflineNode Start(string folder, Variables variables, ClusterRecovery? recovery = null)
+    public static OfflineNode Start(
+        string folder, Variables variables, ClusterRecovery? recovery = null, INodeKeys? verifier = null)
     {
         if (!DataFolder.IsOfOneNode(folder))
             throw new StartupException(
@@ -53,7 +61,12 @@ internal sealed class OfflineNode : IAsyncDisposable
         var (data, system) = Open(folder, wanted: null, variables);
         try
         {
-            var settings = new RaftSettings(system.Settings.Config) { JournalLoss = data.JournalLoss, Recovery = recovery };
+            var settings = new RaftSettings(system.Settings.Config)
+            {
+                JournalLoss = data.JournalLoss,
+                Recovery = recovery,
+                Keys = verifier ?? KeysOf(data.Node, variables),
+            };
             return new OfflineNode(data, system, RaftGroup.Start(system, settings, () => new KeyValueStore()));
         }
         catch
@@ -68,18 +81,19 @@ internal sealed class OfflineNode : IAsyncDisposable
     /// <param name="node">The node that gets the folder.</param>
     /// <param name="variables">The variables of the node that say where its journal is.</param>
     /// <param name="backup">The backup.</param>
+    /// <param name="isTrusted">Whether a node that signs its log takes the backup without a valid signature.</param>
     /// <param name="cancellationToken">Stops writing.</param>
     /// <exception cref="StartupException">The folder can't be used.</exception>
     /// <exception cref="IOException">The disk failed.</exception>
     /// <exception cref="InvalidDataException">The stream is no backup, or it is damaged or incomplete.</exception>
     public static async Task RestoreAsync(
-        string folder, NodeId node, Variables variables, Stream backup, CancellationToken cancellationToken)
+        string folder, NodeId node, Variables variables, Stream backup, bool isTrusted, CancellationToken cancellationToken)
     {
         var (data, system) = Open(folder, node, variables);
         try
         {
-            var settings = new RaftSettings(system.Settings.Config);
-            await RaftBackup.RestoreAsync(system, settings, backup, cancellationToken).ConfigureAwait(false);
+            var settings = new RaftSettings(system.Settings.Config) { Keys = KeysOf(node, variables) };
+            await RaftBackup.ImportAsync(system, settings, backup, isTrusted, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
@@ -90,8 +104,20 @@ internal sealed class OfflineNode : IAsyncDisposable
 
     /// <summary>Reads the journal and returns the node's status.</summary>
     /// <exception cref="NodeDownException">The journal belongs to no cluster, or is damaged.</exception>
-    public Task<NodeStatus> ReadAsync(CancellationToken cancellationToken) =>
-        _group.GetStatusAsync(Patience, cancellationToken: cancellationToken);
+    public async Task<NodeStatus> ReadAsync(CancellationToken cancellationToken)
+    {
+        for (var waited = TimeSpan.Zero; ; waited += AskInterval)
+        {
+            try
+            {
+                return await _group.GetStatusAsync(AskInterval, cancellationToken: cancellationToken).ConfigureAwait(false);
+            }
+            catch (NoAnswerException) when (waited < Patience)
+            {
+                // A node that halts while it reads its journal never answers. Its supervisor answers the next request.
+            }
+        }
+    }
 
     /// <summary>Waits until the node leads and has committed an entry of its term.</summary>
     /// <exception cref="NodeDownException">The node has halted.</exception>
@@ -102,6 +128,11 @@ internal sealed class OfflineNode : IAsyncDisposable
         await new KeyValueClient(client).GetAsync("any", cancellationToken: cancellationToken).ConfigureAwait(false);
         return await ReadAsync(cancellationToken).ConfigureAwait(false);
     }
+
+    private static CertificateKeys? KeysOf(NodeId node, Variables variables) =>
+        PeerSecurity.Read(variables) is { SignsLog: true, Folder: { } folder } security
+            ? new(new CredentialSource(new(folder), new(variables.Cluster(), PeerKind.Node, node.Value), security.IssuesOwn))
+            : null;
 
     private static (DataFolder Data, ActorSystem System) Open(string folder, NodeId? wanted, Variables variables)
     {

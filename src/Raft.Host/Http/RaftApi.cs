@@ -65,6 +65,7 @@ internal static class RaftApi
         var routes = api.MapGroup(options.Prefix).WithKnownProblems();
         new RaftRoutes { Group = () => group, Store = Store, AllowChanges = true }.Map(routes);
         new OperatorRoutes(group).Map(routes);
+        new ReceiptRoutes(group, options.Credentials is { } credentials ? new(credentials) : null).Map(routes);
         if (tokens is not null) new AccessRoutes(Store, tokens).Map(routes);
         more(routes);
         api.MapRaftHealthChecks(Health);

@@ -7,7 +7,11 @@ namespace Raft.Programs.Security;
 /// <summary>The CAs of a cluster. Immutable.</summary>
 internal sealed class Authorities
 {
+    /// <summary>The PEM label of a CA that opens no more connections. Other programs skip such blocks.</summary>
+    private const string RetiredLabel = "RETIRED RAFT CA";
+
     private readonly string _cluster;
+    private readonly X509Certificate2Collection _withRetired;
 
     /// <param name="cluster">The name of the cluster.</param>
     /// <param name="bundle">The CAs, as PEM.</param>
@@ -16,9 +20,29 @@ internal sealed class Authorities
     {
         _cluster = cluster.ToLowerInvariant();
         All.ImportFromPem(bundle);
+        _withRetired = WithRetired(bundle);
     }
 
     public X509Certificate2Collection All { get; } = [];
+
+    /// <summary>Returns the CAs of a bundle as retired ones.</summary>
+    public static string Retire(string bundle, string except) => string.Concat(WithRetired(bundle)
+        .Where(authority => authority.ExportCertificatePem() != except.TrimEnd())
+        .Select(authority => $"{PemEncoding.WriteString(RetiredLabel, authority.RawData)}\n"));
+
+    /// <summary>
+    /// Returns the name of a certificate that has signed something; null if it never was one of this cluster. A signature
+    /// outlives its certificate and its CA.
+    /// </summary>
+    public PeerName? SignerOf(X509Certificate2 certificate, out bool isRetired)
+    {
+        using var chain = new X509Chain { ChainPolicy = Policy() };
+        chain.ChainPolicy.CustomTrustStore.AddRange(_withRetired);
+        chain.ChainPolicy.VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid;
+        var isIssued = chain.Build(certificate);
+        isRetired = isIssued && !All.Contains(chain.ChainElements[^1].Certificate);
+        return isIssued && PeerName.Of(certificate) is { } name && name.Cluster == _cluster ? name : null;
+    }
 
     /// <summary>Trusts the CAs alone, and fetches nothing from addresses that a stranger's certificate names.</summary>
     public X509ChainPolicy Policy()
@@ -54,5 +78,12 @@ internal sealed class Authorities
             var name when name.Cluster == _cluster => name,
             var name => throw new AuthenticationException($"The certificate names {name}, but RAFT_CLUSTER is {_cluster}."),
         };
+    }
+
+    private static X509Certificate2Collection WithRetired(string bundle)
+    {
+        var all = new X509Certificate2Collection();
+        all.ImportFromPem(bundle.Replace(RetiredLabel, "CERTIFICATE", StringComparison.Ordinal));
+        return all;
     }
 }

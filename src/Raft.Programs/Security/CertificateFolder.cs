@@ -91,8 +91,12 @@ internal sealed class CertificateFolder(string path)
         Replace(Authority, authority, Private);
     }
 
-    /// <summary>Trusts only the newest CA.</summary>
-    public void RetireAuthorities() => Replace(Bundle, Certificates.WithoutKey(File.ReadAllText(Authority)), Public);
+    /// <summary>Trusts only the newest CA for connections. The others still verify the signatures of a log.</summary>
+    public void RetireAuthorities()
+    {
+        var newest = Certificates.WithoutKey(File.ReadAllText(Authority));
+        Replace(Bundle, newest + Authorities.Retire(File.Exists(Bundle) ? File.ReadAllText(Bundle) : "", except: newest), Public);
+    }
 
     /// <summary>Creates or replaces the certificate of a process.</summary>
     public void Issue(PeerName name, DateTimeOffset now, int days = Certificates.DefaultDays, params string[] hosts) =>

@@ -20,7 +20,7 @@ internal sealed class CredentialSource : Setup
     private readonly string[] _hosts;
     private (string Own, string Bundle) _files;
     private DateTimeOffset _readAt;
-    private Credentials? _credentials;
+    private volatile Credentials? _credentials;
     private string? _problem;
 
     /// <param name="folder">The files.</param>
@@ -46,6 +46,9 @@ internal sealed class CredentialSource : Setup
 
     /// <summary>The name of this process.</summary>
     public PeerName Name { get; }
+
+    /// <summary>What the files had at the last handshake or check of a connection.</summary>
+    public Credentials Recent => _credentials!;
 
     private string OwnFile => _issuesOwn ? _folder.Authority : _folder.FileOf(Name);
 

@@ -13,18 +13,22 @@ internal sealed record PeerSecurity
     /// <summary>Whether the process issues its own certificate, and creates the CA if there is none.</summary>
     public bool IssuesOwn { get; init; }
 
+    /// <summary>Whether a node signs its log with its key, and requires the others to do so.</summary>
+    public bool SignsLog { get; init; }
+
     /// <summary>The host names for a certificate that it issues.</summary>
     public IReadOnlyList<string> Hosts { get; init; } = [];
 
     /// <summary>Whether the process may listen on a network without TLS.</summary>
     public bool AllowsInsecure { get; init; }
 
-    /// <summary>Reads <c>RAFT_CERTS</c>, <c>RAFT_CERTS_AUTO</c> and <c>RAFT_INSECURE</c>.</summary>
+    /// <summary>Reads <c>RAFT_CERTS</c>, <c>RAFT_CERTS_AUTO</c>, <c>RAFT_SIGN_LOG</c> and <c>RAFT_INSECURE</c>.</summary>
     /// <exception cref="BadVariableException">A value is invalid, or the values contradict each other.</exception>
     public static PeerSecurity Read(Variables variables) => new PeerSecurity
     {
         Folder = variables["RAFT_CERTS"],
         IssuesOwn = variables.Flag("RAFT_CERTS_AUTO") ?? false,
+        SignsLog = variables.Flag("RAFT_SIGN_LOG") ?? false,
         AllowsInsecure = variables.Flag("RAFT_INSECURE") ?? false,
     }.Checked();
 
@@ -52,5 +56,7 @@ internal sealed record PeerSecurity
 
     private PeerSecurity Checked() => this is { Folder: null, IssuesOwn: true }
         ? throw new BadVariableException("RAFT_CERTS_AUTO needs RAFT_CERTS. Name a folder that all processes share.")
+        : this is { Folder: null, SignsLog: true }
+            ? throw new BadVariableException("RAFT_SIGN_LOG needs RAFT_CERTS. Create its files with raft cert.")
         : this;
 }

@@ -18,13 +18,16 @@ namespace Raft.Simulation.Clusters;
 /// <summary>Observes a group in a run: informs the checks, counts, and records a trace on request.</summary>
 internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> checks, TraceRecorder? recorder)
 {
-    private readonly CheckList _checks = new(checks);
+    /// <summary>The name of the property that a signed log accuses only who has lied.</summary>
+    public const string Innocence = "nobody is wrongly accused";
+
+    private CheckList _checks = new(checks);
     private readonly List<Operation> _history = [];
     private ClusterView _cluster = null!;
     private Watchers _watchers = null!;
     private bool _isFormed;
 
-    public IReadOnlyList<Check> Checks => _checks.All;
+    public IReadOnlyList<Check> Checks { get; } = checks;
 
     public IReadOnlyList<Operation> History => _history;
 
@@ -279,11 +282,16 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
     public void OnError(Machine? machine, Error error)
     {
         var node = machine as SimulatedNode;
+        if (node?.Findings is [var finding, ..])
+            Found(new Violation(Innocence, "docs/decisions/047", "all nodes are honest", $"{node} says: {finding.Text}"));
         if (IsExplained(node, error.Cause) || (machine is SimulatedTwin && error.Cause is null or NodeHaltedException)) return;
         var cluster = Cluster;
         foreach (var check in _checks.OnUnexplainedFailure)
             check.OnUnexplainedFailure(cluster, node?.Name ?? error.LogSource, error.Cause, error.Message.ToString() ?? "");
     }
+
+    /// <summary>Raft promises nothing while a member lies, so no check observes what follows.</summary>
+    public void EndChecks() => _checks = new CheckList([]);
 
     /// <summary>The run is over.</summary>
     public void End()

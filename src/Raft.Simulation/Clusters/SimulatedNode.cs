@@ -1,6 +1,7 @@
 using Raft.Actors.Configuration;
 using Raft.Actors.Events;
 using Raft.Actors.Protocol;
+using Raft.Actors.Signing;
 using Raft.Actors.StateMachines;
 using Raft.Simulation.Checks;
 using Raft.Simulation.Disks;
@@ -23,7 +24,9 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
         _shadow = new LogShadow(group.Committed);
         View = NewView(former: null);
         Disk = new SimulatedDisk(group.Loop, group.System.Serialization, group.Random($"disk {Name}"), this);
-        Settings = settings.With(() => Disk.Trouble.FullFaults > 0 ? "its disk is full" : null);
+        Settings = settings.With(
+            () => Disk.Trouble.FullFaults > 0 ? "its disk is full" : null,
+            group.World.Options.SignsLog ? new SimulatedKeys(settings.NodeId) : null);
     }
 
     /// <summary>
@@ -33,6 +36,9 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
     public NodeView View { get; private set; }
 
     public override SimulatedDisk Disk { get; }
+
+    /// <summary>The tampering that the running node has found.</summary>
+    public IReadOnlyList<Tampering> Findings => Node?.Findings ?? [];
 
     /// <summary>Whether its journal is damaged; then it is right to refuse to work.</summary>
     public bool IsDamaged { get; set; }
@@ -64,7 +70,10 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
     public void TruncateJournal(double left)
     {
         const int BootstrapEvents = 2;
-        Lose(Math.Min(BootstrapEvents + (int)(left * Disk.Rows), Disk.Rows), "its journal is shorter than it was");
+        var rows = Math.Min(BootstrapEvents + (int)(left * Disk.Rows), Disk.Rows);
+
+        // A database loses whole writes. Half of one would end without a signature, and the node would be right to halt.
+        Lose(Settings.Keys is null ? rows : Disk.WholeWrites(rows), "its journal is shorter than it was");
     }
 
     public override void StartIn(HostProcess process, string why)

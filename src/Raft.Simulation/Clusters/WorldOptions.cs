@@ -20,6 +20,7 @@ namespace Raft.Simulation.Clusters;
 /// <param name="MembersChange">Whether operators change the members in this run.</param>
 /// <param name="HasOldJournals">Whether an earlier version formed the cluster, whose journals have no numbers.</param>
 /// <param name="HasTwin">Whether members' machines are cloned in this run.</param>
+/// <param name="SignsLog">Whether the nodes sign their logs.</param>
 internal sealed record WorldOptions(
     IReadOnlyList<IReadOnlyList<RaftSettings>> Settings,
     int Clients,
@@ -34,4 +35,5 @@ internal sealed record WorldOptions(
     bool IsWithoutFaults = false,
     bool MembersChange = false,
     bool HasOldJournals = false,
-    bool HasTwin = false);
+    bool HasTwin = false,
+    bool SignsLog = false);

@@ -59,7 +59,8 @@ internal sealed class SimulatedDisk(EventLoop loop, Serialization serialization,
     public void Store(params IReadOnlyList<RaftEvent> events)
     {
         IsNew = false;
-        foreach (var e in events) _rows.Add(new Row(_serializer.Manifest(e), _serializer.ToBinary(e)));
+        for (var i = 0; i < events.Count; i++)
+            _rows.Add(new Row(_serializer.Manifest(events[i]), _serializer.ToBinary(events[i]), i == events.Count - 1));
         observer.OnStored(events);
     }
 
@@ -83,6 +84,19 @@ internal sealed class SimulatedDisk(EventLoop loop, Serialization serialization,
         Lose(left: 0);
         foreach (var row in other._rows) _rows.Add(row with { Bytes = [.. row.Bytes] });
         _deleted = other._deleted;
+    }
+
+    /// <summary>Returns how many of these first events belong to writes that are complete among them.</summary>
+    public int WholeWrites(int rows) => _rows[..rows].FindLastIndex(row => row.EndsWrite) + 1;
+
+    /// <summary>Changes events in their order, as an attacker does: their checksums are right afterwards.</summary>
+    public void Rewrite(Func<RaftEvent, RaftEvent> change)
+    {
+        for (var i = 0; i < _rows.Count; i++)
+        {
+            var stored = (RaftEvent)_serializer.FromBinary(_rows[i].Bytes, _rows[i].Manifest);
+            _rows[i] = _rows[i] with { Bytes = _serializer.ToBinary(change(stored)) };
+        }
     }
 
     /// <summary>Flips a bit of an event, as a bad sector does.</summary>
@@ -237,7 +251,7 @@ internal sealed class SimulatedDisk(EventLoop loop, Serialization serialization,
         request.PersistentActor.Tell(new RecoverySuccess(LastSequenceNr), ActorRefs.NoSender);
     }
 
-    private sealed record Row(string Manifest, byte[] Bytes);
+    private sealed record Row(string Manifest, byte[] Bytes, bool EndsWrite);
 
     private sealed record PendingWrite(WriteMessages Write, IPersistentRepresentation[] Events, WriteOutcome Outcome)
     {

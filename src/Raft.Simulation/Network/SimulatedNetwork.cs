@@ -26,6 +26,9 @@ internal sealed class SimulatedNetwork(
     /// <summary>The rule of a scenario, which decides first what happens to a message.</summary>
     public Func<Packet, Verdict> Rule { get; set; } = _ => Verdict.Pass;
 
+    /// <summary>Returns what a sender that lies sends to a receiver in place of a message; null if nobody lies.</summary>
+    public Func<Machine, Machine, object, object>? Lie { get; set; }
+
     /// <summary>The held messages, in the order in which they were sent.</summary>
     public List<Packet> Kept { get; } = [];
 
@@ -55,6 +58,7 @@ internal sealed class SimulatedNetwork(
     public void Send(NetworkedProcess origin, IActorRef sender, Endpoint to, object message)
     {
         if (origin.IsDead) return;
+        if (Lie is not null) message = Lie(origin.MachineFor(to), to.Machine, message);
         var encoded = _codec.Encode(message);
         var from = origin.MachineFor(to).EndpointOf(sender);
         var replyTo = (sender as NetworkRef)?.Endpoint ?? from;

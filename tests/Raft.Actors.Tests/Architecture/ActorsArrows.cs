@@ -5,7 +5,7 @@ internal static class ActorsArrows
 {
     /// <summary>Folders that know nothing of actors.</summary>
     public static readonly string[] Pure =
-        ["Protocol", "Effects", "Events", "Log", "Quorums", "Replication", "Membership", "Sessions", "Storage"];
+        ["Protocol", "Effects", "Events", "Log", "Quorums", "Replication", "Membership", "Sessions", "Storage", "Signing"];
 
     public static readonly Arrows Table = Arrows.Of("src/Raft.Actors",
     [
@@ -18,10 +18,11 @@ internal static class ActorsArrows
         ("Membership", ["Protocol", "Events", "Quorums"]),
         ("Sessions", ["Protocol", "Effects"]),
         ("Storage", ["Protocol", "Events"]),
+        ("Signing", ["Protocol", "Log", "Storage"]),
         ("Telemetry", ["Protocol", "Events", "Quorums", "Membership"]),
         ("Watching", ["Protocol"]),
         ("StateMachines", ["Protocol", "Effects", "Sessions", "Storage", "Telemetry", "Watching"]),
-        ("Configuration", ["Protocol", "Membership", "StateMachines"]),
+        ("Configuration", ["Protocol", "Membership", "Signing", "StateMachines"]),
         ("Serialization", ["Protocol", "Events"]),
         ("Links", ["Protocol", "Membership", "Configuration"]),
         ("Nodes", [.. Pure, "Configuration", "Serialization", "Telemetry", "StateMachines", "Links", "Watching"]),

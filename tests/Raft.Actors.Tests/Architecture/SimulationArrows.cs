@@ -15,7 +15,8 @@ internal static class SimulationArrows
         ("Checks", ["Workloads"]),
         ("Clusters", ["Engine", "Traces", "Network", "Disks", "Faults", "Workloads", "Checks"]),
         ("Scenarios", ["Engine", "Traces", "Network", "Workloads", "Checks", "Clusters"]),
-        (Arrows.Root, ["Engine", "Traces", "Faults", "Workloads", "Clusters"]),
+        ("Attacks", ["Engine", "Workloads", "Clusters"]),
+        (Arrows.Root, ["Engine", "Traces", "Faults", "Workloads", "Clusters", "Attacks"]),
     ]);
 
     /// <summary>The folders of the checks: a subject sees what all checks share, and no other subject.</summary>

@@ -57,6 +57,7 @@ internal static class Samples
 
     public static IReadOnlyList<object> All { get; } =
     [
+        .. WithJournals(WithSignatures()),
         .. WithJournals(WithAlarms()),
         .. WithJournals(WithHibernation()),
         .. WithFullDisks(),
@@ -77,7 +78,27 @@ internal static class Samples
 
     public static IEnumerable<RaftEvent> Events => All.OfType<RaftEvent>();
 
-    /// <summary>The status with everything that a node may have, and what a leader over its quota answers.</summary>
+    /// <summary>What a signed log adds. The golden bytes also hold the hash of each kind of entry.</summary>
+    private static IEnumerable<object> WithSignatures()
+    {
+        var entries = ChainLink.Chain(EntriesOfSessions, new Digest(1, 2));
+        var last = entries[^1].Point;
+        var signed = new SignedHead(
+            new Head(Claim.Snapshot, Cluster, Formed.Group, N1, Term7, last, new Digest(3, 4)), Bytes("who"), Bytes("proof"));
+        return
+        [
+            WithAlarms().OfType<NodeStatus>().First() with { TamperAlarm = "n2 sent a forged signature." },
+            WithHibernation().OfType<AppendEntries>().First() with { Entries = entries, Head = signed },
+            WithHashes().OfType<InstallSnapshot>().First() with { Last = last, Signature = signed },
+            WithHashes().OfType<SnapshotBytes>().First() with { Last = last, Signature = signed },
+            WithHashes().OfType<SnapshotSaved>().First() with { Last = last, Start = last, Signature = signed, Head = signed },
+            new EntriesAppended(entries) { Committed = new LogIndex(298), Head = signed },
+            new LogPage(entries, last.Index, last.Index, last.Index) { Receipt = signed },
+            new HeadsSeen(N2, [signed]),
+        ];
+    }
+
+    /// <summary>The status of a node without space, and what a leader over its quota answers.</summary>
     private static IEnumerable<object> WithAlarms() =>
     [
         WithHibernation().OfType<NodeStatus>().First() with { SpaceAlarm = "The disk is full." },

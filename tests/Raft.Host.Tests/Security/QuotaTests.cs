@@ -34,7 +34,7 @@ public sealed class QuotaTests
     {
         using var disk = new SmallDisk(megabytes: 64);
         var port = RaftProcess.FreePorts(2);
-        await using var node = await RaftProcess.StartAsync("→ leader", ["node"], new()
+        await using var node = await RaftProcess.StartAsync("listens on", ["node"], new()
         {
             ["RAFT_NODE_ID"] = "n1",
             ["RAFT_DATA"] = disk.Path,

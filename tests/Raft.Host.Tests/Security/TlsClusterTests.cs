@@ -8,7 +8,9 @@ using Raft.Actors.Links;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Commands;
+using Raft.Host.Doctor;
 using Raft.Host.Hosting;
+using Raft.Host.Signing;
 using Raft.Host.Tests.Processes;
 using Raft.Programs.Addresses;
 using Raft.Programs.Hosting;
@@ -18,7 +20,7 @@ using Xunit;
 
 namespace Raft.Host.Tests.Security;
 
-/// <summary>Three nodes with TLS, and hostile processes that have certificates of their CA.</summary>
+/// <summary>Three nodes with TLS and a signed log, and hostile processes that have certificates of their CA.</summary>
 [Collection(nameof(ProcessTests))]
 public sealed class TlsClusterTests : IAsyncLifetime, IDisposable
 {
@@ -44,8 +46,9 @@ public sealed class TlsClusterTests : IAsyncLifetime, IDisposable
     {
         new CertificateFolder(Certs).Init(DateTimeOffset.UtcNow);
         IssueAll();
+        var security = new PeerSecurity { Folder = Certs, SignsLog = true };
         _cluster = await LocalCluster.StartAsync([.. Enumerable.Range(1, 3).Select(i =>
-            BenchNode.Options(_data.File("nodes"), i) with { Security = new() { Folder = Certs }, Overrides = Patient })]);
+            BenchNode.Options(_data.File("nodes"), i) with { Security = security, Overrides = Patient })]);
         using var patience = new CancellationTokenSource(Patience);
         _leader = await _cluster.WaitForLeaderAsync(patience.Token);
     }
@@ -115,6 +118,44 @@ public sealed class TlsClusterTests : IAsyncLifetime, IDisposable
         }
 
         Assert.All(_cluster.Nodes, node => Assert.Equal(0, Refusals.Of(node.System).Messages));
+        foreach (var node in _cluster.Nodes) Assert.Null((await node.Group.GetStatusAsync(Patience)).TamperAlarm);
+    }
+
+    [Fact]
+    public async Task A_member_that_signs_two_logs_is_named_and_so_is_one_that_signs_in_its_name()
+    {
+        var status = await Follower.Group.GetStatusAsync(Patience);
+        var (liar, slanderer) = (_leader.Self.Id, _cluster.Nodes.Last(node => node != _leader).Self.Id);
+        await Task.WhenAll(_cluster.Nodes.Where(node => node != Follower).Select(node => node.KillAsync()));
+        var last = (await Follower.Group.GetLogAsync(new LogIndex(1), 1000, Patience)).Entries is [.., var e] ? e.Point : default;
+        AppendEntries Append(NodeId key, byte command)
+        {
+            LogEntry entry = new(last.Index.Next(), Forged, EntryKind.Command, new[] { command }) { Time = last.Time };
+            var entries = ChainLink.Chain([entry], last.Hash);
+            var keys = new CertificateKeys(new CredentialSource(new(Certs), new("raft", PeerKind.Node, key.Value), true));
+            return new AppendEntries(status.ClusterId, liar, Forged, last.Index, last.Term, entries, LogIndex.Zero, 0)
+            {
+                Head = keys.Sign(new Head(Claim.Appended, status.ClusterId, status.GroupId, liar, Forged, entries[0].Point)),
+            };
+        }
+
+        async Task<string?> AlarmAfterAsync(NodeId sender, object message)
+        {
+            var provider = StartHostile(sender);
+            var victim = provider.ResolveActorRef(PathOf(Follower));
+            victim.Tell(message, provider.Guardian);
+            return (await victim.Ask<NodeStatus>(GetStatus.Instance, Patience)).TamperAlarm;
+        }
+
+        Assert.Null(await AlarmAfterAsync(liar, Append(liar, 1)));
+        Assert.Null(await AlarmAfterAsync(slanderer, new HeadsSeen(liar, [Append(slanderer, 2).Head!])));
+        Assert.Equal(
+            $"{slanderer} sent a forged signature for entry {last.Index.Next()}.",
+            await AlarmAfterAsync(slanderer, new HeadsSeen(slanderer, [Append(slanderer, 2).Head!])));
+        var proof = $"{liar} signed two logs in term 1000";
+        Assert.Contains(proof, await AlarmAfterAsync(liar, Append(liar, 2)), StringComparison.Ordinal);
+        var findings = Diagnosis.Of(await Diagnosis.GatherAsync(Follower.Group, CancellationToken.None));
+        Assert.Contains(proof, $"{findings[0]}", StringComparison.Ordinal);
     }
 
     private static string PathOf(NodeHost node) => $"akka.tcp://raft@{node.Self.Address}/user/raft-default";

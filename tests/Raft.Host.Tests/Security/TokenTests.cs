@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Text;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Routing;
@@ -77,6 +78,33 @@ public sealed class TokenTests
         Assert.Equal(401, await node.StatusAsync(token, "GET /api/kv"));
         await Assert.ThrowsAsync<HttpRequestException>(
             () => stream.Content.CopyToAsync(Stream.Null).WaitAsync(TimeSpan.FromMinutes(1)));
+    }
+
+    [Fact]
+    public async Task A_request_whose_body_arrives_after_its_token_was_revoked_changes_nothing()
+    {
+        await using var node = await GuardedNode.StartAsync();
+        var token = await node.CreateAsync("ann", "write");
+        using var slow = new TcpClient("127.0.0.1", node.Node.Url.Port);
+        using var answers = new StreamReader(slow.GetStream());
+        await slow.Client.SendAsync(Encoding.ASCII.GetBytes($"PUT /api/kv/x HTTP/1.1\r\nAuthorization: Bearer {token}\r\n"
+            + "Host: localhost\r\nConnection: close\r\nContent-Length: 1\r\nExpect: 100-continue\r\n\r\n"));
+        Assert.Equal("HTTP/1.1 100 Continue", await answers.ReadLineAsync());
+
+        await node.StatusAsync(node.Root, "DELETE /api/tokens/ann");
+        await slow.Client.SendAsync("x"u8.ToArray());
+
+        Assert.Contains("HTTP/1.1 401", await answers.ReadToEndAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_receipt_does_not_show_the_audit_trail_to_a_reader()
+    {
+        await using var node = await GuardedNode.StartAsync();
+        var token = await node.CreateAsync("ann", "read");
+        var record = (await TestNode.JsonOf(await node.SendAsync(node.Root, "GET /api/audit"))).GetProperty("records")[0];
+
+        Assert.Equal(403, await node.StatusAsync(token, $"GET /api/receipts/{record.GetProperty("index")}"));
     }
 
     [Fact]

@@ -23,7 +23,10 @@ export function storyOf(cluster) {
 }
 
 /** What an operator must see at once. All nodes report the same quota, so each text appears once. */
-export const alarmsOf = cluster => [...new Set(cluster.upNodes.flatMap(({ status }) => [status.spaceAlarm]))].filter(Boolean);
+export const alarmsOf = cluster => [...new Set(cluster.upNodes.flatMap(({ status }) => [
+  status.tamperAlarm && `${status.nodeId} reports tampering: ${status.tamperAlarm}`,
+  status.spaceAlarm,
+]))].filter(Boolean);
 
 function led(cluster) {
   const { nodeId, term } = cluster.leader;

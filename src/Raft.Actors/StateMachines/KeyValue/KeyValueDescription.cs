@@ -24,6 +24,12 @@ internal static class KeyValueDescription
         };
     }
 
+    /// <summary>Returns whether a command puts or deletes a key.</summary>
+    public static bool IsWrite(ReadOnlyMemory<byte> command) => Parse(command) is { Put: not null } or { Delete: not null };
+
+    /// <summary>Returns the value that a command puts; null if it is another command.</summary>
+    public static ReadOnlyMemory<byte>? ValueOf(ReadOnlyMemory<byte> command) => Parse(command)?.Put?.Value.Memory;
+
     private static string Of(Put put) =>
         $"put {put.Key} ({Bytes(put.Value.Length)})" + Condition(put.HasExpectedRevision, put.ExpectedRevision);
 

@@ -42,7 +42,7 @@ internal sealed class CampaignsInTime : Check
 
         waiting.SlowestRate = Math.Min(waiting.SlowestRate, change.Node.ClockRate);
         if (!change.IsSameIncarnation || before.Role != RaftRole.Follower || after.Role != RaftRole.Follower
-            || MayHaveCampaigned(before, after) || before.IsHibernating)
+            || MayHaveCampaigned(before, after) || MayHaveEndedPreElection(cluster, change) || before.IsHibernating)
             waiting.Since = cluster.Now;
     }
 
@@ -89,6 +89,10 @@ internal sealed class CampaignsInTime : Check
     /// A step can handle two messages: the timeout, and a message of a newer term that ends the candidacy immediately.
     /// </summary>
     private static bool MayHaveCampaigned(NodeState before, NodeState after) => after.Term > before.Term.Next();
+
+    /// <summary>Requests for pre-votes wait until the term is on disk. A newer term ends the attempt unseen.</summary>
+    private static bool MayHaveEndedPreElection(ClusterView cluster, NodeChange change) =>
+        cluster.Settings.IsPreVoteOn && change.After.Term > change.Before.Term && change.Node.Disk.Term < change.Before.Term;
 
     private void Compare(ClusterView cluster, NodeView node, Waiting waiting, TimeSpan asked, RaftRpc answer)
     {

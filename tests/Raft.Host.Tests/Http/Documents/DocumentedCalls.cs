@@ -19,7 +19,9 @@ internal sealed class DocumentedCalls(HttpClient http, IReadOnlyList<string> url
         var document = await ReadDocument.FetchAsync(http, $"{urls[0]}/openapi.json");
         var isDev = document.Paths.ContainsKey("/api/dev/faults");
         var problems = new List<string>();
-        foreach (var operation in ReadDocument.Operations(document).Where(o => !ChangesMembers(o)))
+
+        // A receipt needs a signed log: SignedLogTests compares it with the document.
+        foreach (var operation in ReadDocument.Operations(document).Where(o => !ChangesMembers(o) && o.Id != "getReceipt"))
         {
             IOpenApiParameter?[] calls = [null, .. (operation.Said.Parameters ?? []).Where(p => !p.Required)];
             foreach (var optional in calls)

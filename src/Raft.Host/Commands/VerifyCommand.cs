@@ -1,0 +1,117 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using System.Text.Json;
+using Raft.Actors.Backups;
+using Raft.Actors.Groups;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines.KeyValue;
+using Raft.Host.Client;
+using Raft.Host.Hosting;
+using Raft.Host.Rendering;
+using Raft.Host.Signing;
+using Raft.Programs.Security;
+
+namespace Raft.Host.Commands;
+
+/// <summary><c>raft verify</c> and <c>raft receipt</c>: check what a cluster has signed, without the cluster.</summary>
+internal static class VerifyCommand
+{
+    private const string MayBeOld = "An older copy would pass, too. Compare the last entry with that of the other nodes.";
+
+    private static readonly JsonSerializerOptions Strict = new(JsonSerializerDefaults.Strict)
+    {
+        PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
+    };
+
+    public static Command Create()
+    {
+        var path = new Argument<string>("PATH") { Description = "The data folder of a stopped node, a backup, or a receipt." };
+        var certs = new Option<string>("--certs")
+        {
+            Description = "A folder with the cluster's ca.pem, from a source that you trust. Overrides RAFT_CERTS.",
+            HelpName = "FOLDER",
+            DefaultValueFactory = _ => RecoverCommand.Own["RAFT_CERTS"] ?? "certs",
+        };
+        var signers = NumberOption.Create("--signers", "How many nodes must have signed a receipt.", standard: 2, min: 1, max: 9);
+        Command command = new("verify", "Check a journal, a backup or a receipt by its signatures.") { path, certs, signers };
+        command.SetAction((parsed, cancellationToken) => ClientCommand.ReportAsync(
+            parsed.InvocationConfiguration,
+            async () =>
+            {
+                var trusted = new CertificateFolder(parsed.GetRequiredValue(certs)).ReadAuthorities(RecoverCommand.Own.Cluster());
+                var keys = new CertificateKeys(trusted);
+                var lines = await VerifyAsync(parsed.GetRequiredValue(path), keys, parsed.GetValue(signers), cancellationToken);
+                if (keys.HasSeenRetired) lines = [.. lines, "A signature is of a retired CA. A stolen key could have made it."];
+                foreach (var line in lines) Terminal.WriteLine(parsed.InvocationConfiguration.Output, Terminal.Printable(line));
+                return ExitCode.Done;
+            },
+            cancellationToken));
+        return command;
+    }
+
+    public static Command CreateReceipt()
+    {
+        var index = new Argument<long>("INDEX") { Description = "The index that the write printed." };
+        var command = new ClientCommand("receipt", "Print a receipt that a write is committed, for raft verify.", "it") { index };
+        command.Does(async (call, cancellationToken) => await call.Out.WriteLineAsync(
+            await call.Api.GetTextAsync($"/api/receipts/{call.Parsed.GetValue(index)}", cancellationToken)));
+        return command;
+    }
+
+    private static async Task<string[]> VerifyAsync(
+        string path, CertificateKeys keys, int signers, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (Directory.Exists(path)) return await VerifyJournalAsync(path, keys, cancellationToken);
+            await using var file = File.OpenRead(path);
+            var isJson = file.ReadByte() == '{';
+            file.Position = 0;
+            return isJson
+                ? VerifyReceipt((await JsonSerializer.DeserializeAsync<Receipt>(file, Strict, cancellationToken))!, keys, signers)
+                : ["The backup is as it was signed.", Describe(await RaftBackup.VerifyAsync(file, keys, cancellationToken))];
+        }
+        catch (NodeDownException e)
+        {
+            throw new CommandFailedException(e.Down.Reason);
+        }
+        catch (JsonException)
+        {
+            throw new CommandFailedException($"{path} is not a receipt. Save what raft receipt prints, unchanged.");
+        }
+        catch (Exception e) when (e is InvalidDataException or NotSupportedException || CertificateFolder.IsProblem(e))
+        {
+            throw new CommandFailedException($"{path}: {e.Message}");
+        }
+    }
+
+    private static async Task<string[]> VerifyJournalAsync(string folder, CertificateKeys keys, CancellationToken cancellation)
+    {
+        await using var node = OfflineNode.Start(folder, RecoverCommand.Own, verifier: keys);
+        var status = await node.ReadAsync(cancellation);
+        if (node.JournalLoss is { } loss) throw new CommandFailedException($"{status.NodeId} has lost data: {loss}.");
+        return status.Verified is { Count: > 0 } heads
+            ? [$"The journal of {status.NodeId} is as it was signed.", .. heads.Select(Describe), MayBeOld]
+            : throw new CommandFailedException($"the log of {status.NodeId} is empty, so nothing in it is signed.");
+    }
+
+    private static string[] VerifyReceipt(Receipt receipt, CertificateKeys keys, int needed)
+    {
+        var entry = receipt.Verify(keys);
+        var signers = string.Join(", ", receipt.Signatures.Select(signature => signature.NodeId).Order(StringComparer.Ordinal));
+        if (receipt.Signatures.Count < needed)
+            throw new CommandFailedException($"only {signers} signed the receipt, and --signers asks for {needed} nodes.");
+        return
+        [
+            $"{signers} signed that entry {entry.Index} of cluster {receipt.ClusterId} is committed:",
+            $"  {(entry.Kind == EntryKind.Command ? KeyValueDescription.Of(entry.Command) : "no command")}",
+            .. entry.Kind == EntryKind.Command && KeyValueDescription.ValueOf(entry.Command) is { } value
+                ? [$"  SHA-256 of the value: {Convert.ToHexStringLower(SHA256.HashData(value.Span))}"]
+                : Array.Empty<string>(),
+        ];
+    }
+
+    private static string Describe(Head head) =>
+        $"  {head.Signer} of cluster {head.Cluster} signed the {(head.Claim == Claim.Snapshot ? "snapshot" : "log")} up to entry "
+        + $"{head.Last.Index}, hash {head.Last.Hash}";
+}

@@ -1,0 +1,105 @@
+using Raft.Actors.AspNetCore.Api;
+using Raft.Actors.AspNetCore.Http;
+using Raft.Actors.Groups;
+using Raft.Actors.Protocol;
+using Raft.Actors.Quorums;
+using Raft.Actors.Signing;
+using Raft.Actors.StateMachines.KeyValue;
+using Raft.Host.Access;
+using Raft.Host.Signing;
+
+namespace Raft.Host.Http;
+
+/// <summary>Serves <c>/api/receipts</c>: collects the signatures of a majority that an entry is committed.</summary>
+/// <param name="group">The group.</param>
+/// <param name="keys">Verifies the signatures; null in a process without certificates.</param>
+internal sealed class ReceiptRoutes(IRaftGroup group, CertificateKeys? keys)
+{
+    /// <summary>Followers learn with the next heartbeat that an entry is committed.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(25);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly ProblemExample Unsigned =
+        new("Not signed", "The cluster does not sign its log. See RAFT_SIGN_LOG in docs/signed-log.md.");
+
+    private static RouteDocument Document => new("getReceipt", "Inspection", "Get a receipt that a write is committed")
+    {
+        Description = "Needs `RAFT_SIGN_LOG`. `raft verify` checks the receipt without the cluster. An entry "
+            + "that writes no key needs the role `admin`.",
+        Parameters = [ApiDocument.Path("index", "The `index` in the response to the write.", "1")],
+        Answer = "The entry, and the signatures of a majority of the voters.",
+        Example = new Receipt("81677e08", "default", 12, [8, 12], [new ReceiptSignature("n1", [48, 130], [48, 69])]),
+        Problems = new Dictionary<int, string>
+        {
+            [400] = "The index is invalid.",
+            [404] = "The entry is not committed, or a snapshot has replaced it.",
+            [409] = "The cluster does not sign its log.",
+            [503] = "No majority has signed in time.",
+        },
+        ProblemExamples = new Dictionary<int, ProblemExample>
+        {
+            [404] = new("No such entry", "The leader has the committed entries 1 to 12."),
+            [409] = Unsigned,
+        },
+    };
+
+    public void Map(IEndpointRouteBuilder routes) =>
+        routes.MapGet("/receipts/{index}", GetAsync).Produces<Receipt>().Documented(Document);
+
+    private async Task<IResult> GetAsync(HttpRequest request, CancellationToken cancellationToken)
+    {
+        var index = long.TryParse($"{request.RouteValues["index"]}", out var number) && number > 0
+            ? new LogIndex(number)
+            : throw RequestProblemException.BadRequest("Invalid index", "The index must be a whole number from 1 on.");
+        var leader = await group.GetMembersAsync(ApiLimits.NodeTimeout, cancellationToken).ConfigureAwait(false);
+        var page = await group.GetLogAsync(index, 1, Patience, leader.NodeId, cancellationToken).ConfigureAwait(false);
+        if (page.Entries is not [var entry] || entry.Index != index || index > page.CommitIndex)
+            throw new RequestProblemException(
+                StatusCodes.Status404NotFound,
+                "No such entry",
+                $"The leader has the committed entries {page.FirstIndex} to {page.CommitIndex}.");
+        if (request.HttpContext.Features.Get<Caller>() is { Role: < Role.Admin } && !KeyValueDescription.IsWrite(entry.Command))
+            throw new RequestProblemException(
+                StatusCodes.Status403Forbidden, "Forbidden", $"Entry {index} writes no key, so it needs the role admin.");
+        if (page.Receipt is not { Head: var head } || keys is null)
+            throw new RequestProblemException(StatusCodes.Status409Conflict, Unsigned.Title, Unsigned.Detail);
+        return RaftJson.Answer(Receipt.Of(entry, await CollectAsync(head, leader.Members).ConfigureAwait(false)));
+    }
+
+    private async Task<IReadOnlyList<SignedHead>> CollectAsync(Head head, IReadOnlyList<MemberStatus> voters)
+    {
+        using var done = new CancellationTokenSource(Patience);
+        var signatures = new List<SignedHead>();
+        await foreach (var asked in Task.WhenEach(voters.Select(v => AskAsync(head with { Signer = v.NodeId }, done.Token))))
+        {
+            if (await asked.ConfigureAwait(false) is { } signed) signatures.Add(signed);
+            if (signatures.Count >= Majority.Of(voters.Count)) await done.CancelAsync().ConfigureAwait(false);
+        }
+
+        return signatures.Count >= Majority.Of(voters.Count)
+            ? signatures
+            : throw new RequestProblemException(
+                StatusCodes.Status503ServiceUnavailable,
+                "No receipt",
+                $"Only {signatures.Count} of {voters.Count} voters have signed entry {head.Last.Index}. Try again, and run raft "
+                + "doctor.");
+    }
+
+    /// <returns>Null if the node does not sign this statement in time.</returns>
+    private async Task<SignedHead?> AskAsync(Head head, CancellationToken done)
+    {
+        try
+        {
+            while (true)
+            {
+                var page = await group.GetLogAsync(head.Last.Index, 1, Patience, head.Signer, done).ConfigureAwait(false);
+                if (page.Receipt is { } signed)
+                    return signed.Head == head && LogWitness.ProblemOf(signed, keys!) is null ? signed : null;
+                await Task.Delay(Pause, done).ConfigureAwait(false);
+            }
+        }
+        catch (Exception e) when (e is RaftGroupException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+}
