@@ -3,22 +3,29 @@
 #   docker build --target node -t raft .
 #   docker build --target lighthouse -t raft-lighthouse .
 
-FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
+# A release pins these by digest: --build-arg ASPNET=mcr.microsoft.com/dotnet/aspnet@sha256:…
+ARG SDK=mcr.microsoft.com/dotnet/sdk:10.0
+ARG ASPNET=mcr.microsoft.com/dotnet/aspnet:10.0
+ARG RUNTIME=mcr.microsoft.com/dotnet/runtime:10.0
+
+FROM $SDK AS build
 WORKDIR /source
 ENV DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
 
 # What is restored depends on these files alone, so that other changes leave this layer as it is.
 COPY Directory.Build.props Directory.Packages.props global.json ./
 COPY src/Directory.Build.props src/Directory.Build.targets src/
-COPY src/Raft.Actors/Raft.Actors.csproj src/Raft.Actors/
-COPY src/Raft.Analyzers/Raft.Analyzers.csproj src/Raft.Analyzers/
-COPY src/Raft.Actors.AspNetCore/Raft.Actors.AspNetCore.csproj src/Raft.Actors.AspNetCore/
-COPY src/Raft.ReplicatedActors/Raft.ReplicatedActors.csproj src/Raft.ReplicatedActors/
-COPY src/Raft.Simulation/Raft.Simulation.csproj src/Raft.Simulation/
-COPY src/Raft.Programs/Raft.Programs.csproj src/Raft.Programs/
-COPY src/Raft.Lighthouse/Raft.Lighthouse.csproj src/Raft.Lighthouse/
-COPY src/Raft.Host/Raft.Host.csproj src/Raft.Host/
-RUN dotnet restore src/Raft.Host --use-current-runtime && dotnet restore src/Raft.Lighthouse --use-current-runtime
+COPY src/Raft.Actors/Raft.Actors.csproj src/Raft.Actors/packages.lock.json src/Raft.Actors/
+COPY src/Raft.Analyzers/Raft.Analyzers.csproj src/Raft.Analyzers/packages.lock.json src/Raft.Analyzers/
+COPY src/Raft.Actors.AspNetCore/Raft.Actors.AspNetCore.csproj src/Raft.Actors.AspNetCore/packages.lock.json src/Raft.Actors.AspNetCore/
+COPY src/Raft.ReplicatedActors/Raft.ReplicatedActors.csproj src/Raft.ReplicatedActors/packages.lock.json src/Raft.ReplicatedActors/
+COPY src/Raft.Simulation/Raft.Simulation.csproj src/Raft.Simulation/packages.lock.json src/Raft.Simulation/
+COPY src/Raft.Programs/Raft.Programs.csproj src/Raft.Programs/packages.lock.json src/Raft.Programs/
+COPY src/Raft.Lighthouse/Raft.Lighthouse.csproj src/Raft.Lighthouse/packages.lock.json src/Raft.Lighthouse/
+COPY src/Raft.Host/Raft.Host.csproj src/Raft.Host/packages.lock.json src/Raft.Host/
+# The first restores check the hashes of the packages; the others add the compiler for this processor.
+RUN dotnet restore src/Raft.Host --locked-mode && dotnet restore src/Raft.Lighthouse --locked-mode \
+ && dotnet restore src/Raft.Host --use-current-runtime && dotnet restore src/Raft.Lighthouse --use-current-runtime
 
 # Neither symbols nor documentation, and native libraries for this processor only.
 COPY .editorconfig BannedSymbols.txt ./
@@ -31,7 +38,7 @@ RUN publish() { dotnet publish "src/$1" -c Release -o "$2" --no-restore --use-cu
  && mkdir /out/data
 
 
-FROM mcr.microsoft.com/dotnet/aspnet:10.0 AS node
+FROM $ASPNET AS node
 LABEL org.opencontainers.image.title="raft" \
       org.opencontainers.image.description="Raft consensus on Akka.NET: a replicated key-value store" \
       org.opencontainers.image.licenses="MIT"
@@ -53,7 +60,7 @@ ENTRYPOINT ["raft"]
 CMD ["node"]
 
 
-FROM mcr.microsoft.com/dotnet/runtime:10.0 AS lighthouse
+FROM $RUNTIME AS lighthouse
 LABEL org.opencontainers.image.title="raft-lighthouse" \
       org.opencontainers.image.description="Seed node: the processes of a cluster find each other through it" \
       org.opencontainers.image.licenses="MIT"

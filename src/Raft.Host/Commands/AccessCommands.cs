@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Net.Http.Json;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Access;
 using Raft.Host.Answers;
