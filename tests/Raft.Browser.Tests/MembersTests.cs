@@ -23,17 +23,17 @@ public sealed class MembersTests(Dashboard dashboard)
         });
         const members = (...names) => names.map(nodeId => ({ nodeId, phase: "stable" }));
         const reached = (...names) => names.map(nodeId => ({ nodeId, reached: true, matchIndex: 9, stalledSeconds: 0 }));
-        window.EventSource = class extends EventTarget {
-          constructor() {
-            super();
-            const tell = () => this.dispatchEvent(new MessageEvent("cluster", {
-              data: JSON.stringify({ seenFrom: "n1", nodes: report(), history: [], events: [] }),
-            }));
-            this.timer = setInterval(tell, 1000);
-            setTimeout(tell);
-          }
-          close() { clearInterval(this.timer); }
-        };
+        const fetchOther = window.fetch;
+        window.fetch = async (url, options) => !url.endsWith("/events") ? fetchOther(url, options) : new Response(
+          new ReadableStream({
+            start(stream) {
+              const data = JSON.stringify({ seenFrom: "n1", nodes: report(), history: [], events: [] });
+              const tell = () => stream.enqueue(new TextEncoder().encode(`event: cluster\ndata: ${data}\n\n`));
+              const timer = setInterval(tell, 1000);
+              options.signal.onabort = () => clearInterval(timer);
+              tell();
+            },
+          }));
         """;
 
     private const string Waiting = Events + """

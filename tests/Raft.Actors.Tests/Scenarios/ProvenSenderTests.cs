@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Raft.Actors.Links;
 using Raft.Actors.Protocol;
 using Raft.Actors.Tests.Fixtures;
@@ -20,6 +21,21 @@ public sealed class ProvenSenderTests : RaftScenario
 
         Assert.Equal(new Term(1), N2.Expects<AppendAccepted>().Term);
         N3.ExpectsNothing();
+    }
+
+    [Fact]
+    public void A_process_can_not_keep_the_groups_of_another_one_asleep()
+    {
+        var signals = new ProcessSignals(epoch: 1);
+        Func<IEnumerable<IActorRef>> nobody = () => [];
+        var keeper = ActorOfAsTestActorRef<SignalKeeper>(
+            Props.Create(() => new SignalKeeper(new NodeId("n1"), TimeSpan.FromSeconds(1), signals, nobody)));
+
+        keeper.Receive(new ProcessSignal(new NodeId("n3"), 1), TestActor);
+        keeper.Receive(new ProcessSignal(new NodeId("n2"), 1), TestActor);
+
+        Assert.Null(signals.HeardAt(new NodeId("n3")));
+        Assert.NotNull(signals.HeardAt(new NodeId("n2")));
     }
 
     [Fact]

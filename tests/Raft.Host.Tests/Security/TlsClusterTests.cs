@@ -79,6 +79,15 @@ public sealed class TlsClusterTests : IAsyncLifetime, IDisposable
         Assert.True(await TermAfterAttackAsync(Follower.Self.Id) >= Forged);
     }
 
+    [Fact]
+    public async Task A_follower_refuses_a_request_that_it_could_only_forward_in_the_name_of_another_process()
+    {
+        await new KeyValueClient(Follower.Client).GetAsync("any", ReadConsistency.Follower);
+        var follower = StartHostile(node: null).ResolveActorRef(PathOf(Follower));
+
+        Assert.IsType<TransferRefused>(await follower.Ask<object>(new TransferLeadership(Follower.Self.Id), Patience));
+    }
+
     /// <summary>Hazard 32.</summary>
     [Fact]
     public async Task System_messages_and_exceptions_are_dropped_and_counted()

@@ -16,8 +16,6 @@ export async function logIn() {
     }
   }
 
-  byId("login").hidden = true;
-  byId("token").value = "";
   byId("controls").hidden = byId("connection").hidden = byId("log-out").hidden = false;
   say(byId("log-out"), `Log out ${caller.name} (${caller.role})`);
   byId("log-out").onclick = logOut;

@@ -23,6 +23,7 @@ offerThemes(byId("theme"));
 byId("help-open").onclick = () => byId("help").showModal();
 
 const role = operations.has("GET whoami") ? (await logIn()).role : "admin";
+byId("login").remove();
 if (role === "admin" && operations.has("GET audit")) watchAudit();
 
 const cluster = new Cluster();

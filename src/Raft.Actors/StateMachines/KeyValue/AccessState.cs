@@ -27,7 +27,7 @@ internal sealed class AccessState
     public TokenList Tokens => new() { Tokens = { _tokens.Values } };
 
     public WriteOutcome Create(Token token) =>
-        _tokens.Count >= MaxTokens || token.CalculateSize() > MaxTokenBytes ? WriteOutcome.Invalid
+        _tokens.Count >= MaxTokens || token.Name.Length == 0 || token.CalculateSize() > MaxTokenBytes ? WriteOutcome.Invalid
         : _tokens.TryAdd(token.Name, token) ? WriteOutcome.Done
         : WriteOutcome.ConditionFailed;
 
