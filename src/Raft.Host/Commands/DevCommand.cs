@@ -134,7 +134,7 @@ internal static class DevCommand
         Console.WriteLine($"  curl -X PUT {servers[0].Api}/kv/colour -d red");
         Console.WriteLine($"  curl {servers[^1].Api}/kv/colour");
         if (cluster.Nodes[0].Options.Api.Security is { RequiresTokens: true, Folder: { } folder })
-            Console.WriteLine($"Requests need a token: -H \"Authorization: Bearer $(cat {folder.RootToken})\"");
+            Console.WriteLine($"Requests need a token: add --oauth2-bearer $(cat {folder.RootToken}) --cacert {folder.Bundle}");
         Console.WriteLine("Press Ctrl-C to stop the cluster. Its data is kept.");
     }
 }

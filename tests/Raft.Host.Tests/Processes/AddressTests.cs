@@ -35,6 +35,7 @@ public sealed class AddressTests
             ["RAFT_NODE_ID"] = "n1",
             ["RAFT_DATA"] = data.Path,
             ["RAFT_HTTP"] = $"{host}:{port}",
+            ["RAFT_INSECURE"] = "1",
             ["RAFT_MEMBERS"] = $"n1=127.0.0.1:{port + 1}",
         });
 
