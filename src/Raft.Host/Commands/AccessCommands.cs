@@ -45,9 +45,10 @@ internal static class AccessCommands
         command.Add(role);
         Does(command, async (call, cancellationToken) =>
         {
+            var owner = call.Parsed.GetValue(name) ?? $"{call.Parsed.GetValue(role)}-{Random.Shared.Next():x8}";
             using var request = new HttpRequestMessage(HttpMethod.Post, Tokens)
             {
-                Content = JsonContent.Create(new { name = call.Parsed.GetValue(name), role = call.Parsed.GetValue(role) }),
+                Content = JsonContent.Create(new { name = owner, role = call.Parsed.GetValue(role) }),
             };
             using var answer = await call.Api.SendAsync(request, cancellationToken).ConfigureAwait(false);
             var text = await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);

@@ -35,7 +35,7 @@ internal static class AccessDocument
         {
             Type = JsonSchemaType.Object,
             AdditionalPropertiesAllowed = false,
-            Required = new HashSet<string> { "role" },
+            Required = new HashSet<string> { "name", "role" },
             Properties = new Dictionary<string, IOpenApiSchema>
             {
                 ["name"] = new OpenApiSchema { Type = JsonSchemaType.String, Description = $"It has {NameRule}" },

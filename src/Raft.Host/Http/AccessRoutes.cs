@@ -38,7 +38,7 @@ internal sealed partial class AccessRoutes(Func<KeyValueClient> store, TokenCach
     {
         if (!Roles.ByName.TryGetValue(wanted.Role, out var role))
             throw RequestProblemException.BadRequest("Invalid role", "The role must be read, write or admin.");
-        var name = wanted.Name ?? $"{wanted.Role}-{Random.Shared.Next():x8}";
+        var name = wanted.Name;
         if (!Name().IsMatch(name) || name.Equals(Caller.Root.Name, StringComparison.OrdinalIgnoreCase))
             throw RequestProblemException.BadRequest("Invalid name", $"A name has {AccessDocument.NameRule}");
         return new Token
@@ -61,7 +61,7 @@ internal sealed partial class AccessRoutes(Func<KeyValueClient> store, TokenCach
     {
         var wanted = RaftJson.Read<WantedToken>(
             await RequestBody.ReadJsonAsync(request, cancellationToken).ConfigureAwait(false),
-            "Send the role of the token, and a name if you like: {\"name\":\"shop\",\"role\":\"write\"}.");
+            "Send the name and the role of the token: {\"name\":\"shop\",\"role\":\"write\"}.");
         var secret = TokenSecret.New();
         var token = TokenOf(wanted, secret);
         var write = await store().WriteAsync(new Command { CreateToken = token }, null, cancellationToken).ConfigureAwait(false);
@@ -112,5 +112,5 @@ internal sealed partial class AccessRoutes(Func<KeyValueClient> store, TokenCach
     [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9._-]{0,63}\z")]
     private static partial Regex Name();
 
-    private sealed record WantedToken(string Role, string? Name = null);
+    private sealed record WantedToken(string Name, string Role);
 }

@@ -156,7 +156,10 @@ public sealed class TokenTests
         await node.CreateAsync("ann", "read");
 
         object[] bodies =
-            [new { }, "x", new { role = "none" }, new { role = "read", name = "ROOT" }, new { role = "read", name = "a\n" }];
+        [
+            "x", new { role = "read" }, new { role = "none", name = "bob" }, new { role = "read", name = "ROOT" },
+            new { role = "read", name = "a\n" },
+        ];
         foreach (var body in bodies) Assert.Equal(400, await node.StatusAsync(node.Root, "POST /api/tokens", body));
         Assert.Equal(409, await node.StatusAsync(node.Root, "POST /api/tokens", new { role = "admin", name = "ann" }));
         Assert.Equal(413, await node.StatusAsync(node.Root, "POST /api/tokens", new string('x', 5000)));
