@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
 using Raft.Actors.Groups;
+using Raft.Actors.Links;
 using Raft.Actors.Protocol;
 using Raft.Programs.Addresses;
 
@@ -16,6 +17,7 @@ internal sealed class DepartedMembers : ReceiveActor, IWithTimers
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private readonly Cluster _cluster = Cluster.Get(Context.System);
+    private readonly PeerProofs _proofs = PeerProofs.Of(Context.System);
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Dictionary<Member, DateTimeOffset> _unreachableSince = [];
     private readonly HashSet<NodeId> _twins = [];
@@ -51,7 +53,7 @@ internal sealed class DepartedMembers : ReceiveActor, IWithTimers
 
     private AkkaMember Of(Member member, DateTimeOffset now) => new(
         member.Address, ClusterDirectory.NodeOf(member), member.Status,
-        _unreachableSince.TryGetValue(member, out var since) ? now - since : null);
+        _unreachableSince.TryGetValue(member, out var since) ? now - since : null, _proofs.Transport?.NodeAt(member.Address));
 
     private sealed class Tick : INoSerializationVerificationNeeded
     {

@@ -9,7 +9,8 @@ namespace Raft.Host.Hosting;
 /// <param name="Node">The Raft node that it runs; null if it runs none, such as a lighthouse.</param>
 /// <param name="Status">Its status in the Akka cluster.</param>
 /// <param name="Silence">How long it has been unreachable; null if it is reachable.</param>
-internal sealed record AkkaMember(Address Address, NodeId? Node, MemberStatus Status, TimeSpan? Silence);
+/// <param name="Listener">The Raft node that last showed its certificate at this address; null if none did.</param>
+internal sealed record AkkaMember(Address Address, NodeId? Node, MemberStatus Status, TimeSpan? Silence, string? Listener = null);
 
 /// <summary>
 /// Decides which unreachable processes of the Akka cluster are gone for good. The silence of a Raft node proves nothing: it
@@ -32,7 +33,8 @@ internal static class Departures
         {
             MemberStatus.Down => false,
             MemberStatus.Leaving or MemberStatus.Exiting => true,
-            _ when member.Node is not null => members.Skip(age + 1).Any(younger => younger.Node == member.Node),
+            _ when member.Node is { } node =>
+                members.Skip(age + 1).Any(younger => younger.Node == node) || members.Any(other => KeepsOut(other, node)),
             _ => silence >= Patience,
         });
 
@@ -44,4 +46,11 @@ internal static class Departures
         group member.Address by member.Node!.Value into addresses
         where addresses.Count() > 1
         select (addresses.Key, addresses.First(), addresses.Last());
+
+    /// <summary>
+    /// Returns whether a successor waits at the address of another process. Akka lets it join only after removing that process,
+    /// and removes nobody while the predecessor is unreachable.
+    /// </summary>
+    private static bool KeepsOut(AkkaMember other, NodeId node) =>
+        other.Status == MemberStatus.Down && other.Node != node && other.Listener == node.Value;
 }

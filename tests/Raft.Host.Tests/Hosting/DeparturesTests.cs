@@ -26,6 +26,14 @@ public sealed class DeparturesTests
     public void A_silent_successor_stays_while_its_predecessor_is_there() => Stay(Node("n1", 1), Node("n1", 2, Long));
 
     [Fact]
+    public void A_silent_Raft_node_goes_when_its_successor_waits_at_the_address_of_a_process_that_is_down() =>
+        Go(2, Lighthouse(1, Long) with { Status = MemberStatus.Down, Listener = "n1" }, Node("n1", 2, Long), Node("n2", 3, Long));
+
+    [Fact]
+    public void The_certificate_of_its_predecessor_does_not_make_a_silent_node_go() =>
+        Stay(Node("n1", 1, Long) with { Status = MemberStatus.Down, Listener = "n1" }, Node("n1", 2, Long));
+
+    [Fact]
     public void A_lighthouse_may_be_silent_for_less_than_half_a_minute() =>
         Stay(Lighthouse(1, TimeSpan.FromSeconds(29)), Node("n1", 2));
 
