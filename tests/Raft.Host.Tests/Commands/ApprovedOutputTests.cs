@@ -126,7 +126,10 @@ public sealed class ApprovedOutputTests(CommandCluster cluster) : IClassFixture<
     [Fact]
     public async Task Watch_once()
     {
-        var run = await CommandLine.RunAsync([], ["watch", "--once", "--node", "127.0.0.1:1", "--node", cluster.Urls[1]]);
+        // A follower may still lack the write of the previous test, and the frame shows that as a bar.
+        var run = await cluster.UntilAsync(
+            frame => !frame.Lines.Any(line => line.Contains(" follower ", StringComparison.Ordinal) && line.Contains('█')),
+            "watch", "--once", "--node", "127.0.0.1:1", "--node", cluster.Urls[1]);
 
         Assert.Equal((ExitCode.Done, ""), (run.ExitCode, run.Error));
         var lines = Normalised.Text(run.Output).Split('\n');

@@ -42,12 +42,14 @@ public sealed class CommandCluster : IAsyncLifetime, IDisposable
         status.Lines.Count(line => line.Contains($" {node} ", StringComparison.Ordinal)) >= 3
         && status.Output.Contains($"{node} *", StringComparison.Ordinal);
 
-    private async Task UntilAsync(Func<CommandRun, bool> isSo, params string[] args)
+    /// <summary>Runs a command until it reports a state, because gossip, followers and event streams lag behind.</summary>
+    internal async Task<CommandRun> UntilAsync(Func<CommandRun, bool> isSo, params string[] args)
     {
         string[] asked = args.Contains("--node") ? args : [.. args, "--node", Urls[0]];
-        while (!isSo(await CommandLine.RunAsync([], asked)))
+        while (true)
         {
-            // Gossip and event streams lag behind; each command takes some time.
+            var run = await CommandLine.RunAsync([], asked);
+            if (isSo(run)) return run;
         }
     }
 
