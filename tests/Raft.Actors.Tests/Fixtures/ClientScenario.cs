@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.TestKit.Xunit2;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
@@ -12,7 +11,7 @@ namespace Raft.Actors.Tests.Fixtures;
 /// A real <see cref="RaftClient"/> in virtual time. Its contacts, the nodes A to C, are probes; D is a node that it does not
 /// know.
 /// </summary>
-public abstract class ClientScenario : TestKit
+public abstract class ClientScenario : PatientTestKit
 {
     private protected static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(50);
     private protected static readonly TimeSpan SearchAfter = TimeSpan.FromMilliseconds(200);

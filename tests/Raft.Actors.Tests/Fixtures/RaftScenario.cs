@@ -4,7 +4,6 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Persistence;
 using Akka.TestKit;
-using Akka.TestKit.Xunit2;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Membership;
@@ -19,7 +18,7 @@ namespace Raft.Actors.Tests.Fixtures;
 /// clients are probes. It is the paper's Raft: pre-vote and check quorum are off unless a scenario is about them. Each step waits
 /// until node, journal and state machine are idle, so what has not happened by then does not happen.
 /// </summary>
-public abstract partial class RaftScenario : TestKit
+public abstract partial class RaftScenario : PatientTestKit
 {
     /// <summary>With these draws a node's election timeout is <see cref="ElectionTimeout"/>.</summary>
     private const double MiddleDraw = 0.5;
@@ -169,6 +168,9 @@ public abstract partial class RaftScenario : TestKit
         var node = Disk.Reader;
         _barrier.Watch(node);
         _barrier.ExpectTerminated(node);
+
+        // A stopping actor closes its mailbox before it tells its parent, and a closed mailbox answers a Watch at once.
+        while (((ActorRefWithCell)_supervisor).Children.Contains(node)) Pass(_supervisor);
         Pass(_supervisor);
     }
 

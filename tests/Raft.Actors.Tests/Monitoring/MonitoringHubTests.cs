@@ -2,17 +2,17 @@ using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Configuration;
 using Akka.TestKit;
-using Akka.TestKit.Xunit2;
 using Raft.Actors.Configuration;
 using Raft.Actors.Monitoring;
 using Raft.Actors.Protocol;
+using Raft.Actors.Tests.Fixtures;
 using Xunit;
 using static Raft.Actors.Tests.Monitoring.MonitoringViews;
 
 namespace Raft.Actors.Tests.Monitoring;
 
 /// <summary>A real hub in virtual time; the test answers for the nodes, and DistributedPubSub is a probe.</summary>
-public sealed class MonitoringHubTests : TestKit
+public sealed class MonitoringHubTests : PatientTestKit
 {
     private const string SystemConfig = """
         akka.loglevel = WARNING

@@ -1,14 +1,14 @@
 using Akka.Actor;
 using Akka.TestKit.TestActors;
-using Akka.TestKit.Xunit2;
 using Raft.Actors.Monitoring;
 using Raft.Actors.Protocol;
+using Raft.Actors.Tests.Fixtures;
 using Xunit;
 
 namespace Raft.Actors.Tests.Monitoring;
 
 /// <summary>The publishers of a process with two groups.</summary>
-public sealed class MonitoringRequestsTests() : TestKit("akka.test.single-expect-default = 60s")
+public sealed class MonitoringRequestsTests : PatientTestKit
 {
     private static readonly GroupId Orders = new("orders");
 

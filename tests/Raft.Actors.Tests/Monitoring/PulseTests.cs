@@ -1,12 +1,12 @@
 using Akka.Actor;
-using Akka.TestKit.Xunit2;
 using Raft.Actors.Monitoring;
+using Raft.Actors.Tests.Fixtures;
 using Xunit;
 
 namespace Raft.Actors.Tests.Monitoring;
 
 /// <summary>Real actors; the test provides the time.</summary>
-public sealed class PulseTests : TestKit
+public sealed class PulseTests : PatientTestKit
 {
     private readonly ManualResetEventSlim _mayGoOn = new();
 

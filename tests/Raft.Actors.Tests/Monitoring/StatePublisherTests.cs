@@ -3,18 +3,18 @@ using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Configuration;
 using Akka.TestKit;
-using Akka.TestKit.Xunit2;
 using Raft.Actors.Configuration;
 using Raft.Actors.Monitoring;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.Tests.Fixtures;
 using Xunit;
 using static Raft.Actors.Tests.Monitoring.MonitoringViews;
 
 namespace Raft.Actors.Tests.Monitoring;
 
 /// <summary>A real publisher in virtual time; the node and DistributedPubSub are probes.</summary>
-public sealed class StatePublisherTests : TestKit
+public sealed class StatePublisherTests : PatientTestKit
 {
     private const string SystemConfig = """
         akka.loglevel = WARNING

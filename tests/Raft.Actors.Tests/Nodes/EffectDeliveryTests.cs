@@ -1,16 +1,15 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.TestKit.Xunit2;
 using Raft.Actors.Configuration;
 using Raft.Actors.Nodes;
 using Raft.Actors.StateMachines;
+using Raft.Actors.Tests.Fixtures;
 using Xunit;
 
 namespace Raft.Actors.Tests.Nodes;
 
 /// <summary>The actor that delivers effects; the test is its node.</summary>
-public sealed class EffectDeliveryTests() : TestKit(ConfigurationFactory.ParseString("""
-    akka.test.single-expect-default = 20s
+public sealed class EffectDeliveryTests() : PatientTestKit(ConfigurationFactory.ParseString("""
     akka.remote.dot-netty.tcp.maximum-frame-size = 1MiB
     raft { node-id = n1, bootstrap-expect = 1 }
     """).WithFallback(RaftConfig.Reference))

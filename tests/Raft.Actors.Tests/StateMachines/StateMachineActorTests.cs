@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Text;
 using Akka.Actor;
-using Akka.TestKit.Xunit2;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
@@ -13,7 +12,7 @@ using Xunit;
 namespace Raft.Actors.Tests.StateMachines;
 
 /// <summary>A snapshot of many parts delays commands by one part at most.</summary>
-public sealed class StateMachineActorTests : TestKit
+public sealed class StateMachineActorTests : PatientTestKit
 {
     private readonly Letters _letters = new();
     private readonly NodeTelemetry _telemetry;
