@@ -6,6 +6,7 @@ using Examples.Shared;
 using Raft.Actors.AspNetCore;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
+using Raft.Actors.Sqlite;
 using Raft.ReplicatedActors.Hosting;
 
 const int Groups = 4;
@@ -22,7 +23,7 @@ var data = builder.Configuration["Data"]!;
 builder.WebHost.UseUrls(self.Http);
 builder.Services.AddAkka("bank", akka => akka
     .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
-    .AddHocon(SqliteJournal.Open(Path.Combine(data, self.Id)), HoconAddMode.Prepend)
+    .WithSqliteJournal(Path.Combine(data, self.Id))
     .WithReplicatedActors("bank", actors =>
     {
         actors.Version = 2;

@@ -3,6 +3,7 @@ using Examples.Shared;
 using Raft.Actors.AspNetCore;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
+using Raft.Actors.Sqlite;
 using Seats.Domain;
 using Seats.Http;
 
@@ -21,7 +22,7 @@ if (self is null)
 builder.WebHost.UseUrls(self.Http);
 builder.Services.AddAkka("seats", akka => akka
     .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
-    .AddHocon(SqliteJournal.Open(Path.Combine(builder.Configuration["Data"]!, self.Id)), HoconAddMode.Prepend)
+    .WithSqliteJournal(Path.Combine(builder.Configuration["Data"]!, self.Id))
     .WithRaft<SeatPlan>("seats", options =>
     {
         options.NodeId = self.Id;

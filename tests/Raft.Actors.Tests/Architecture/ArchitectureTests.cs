@@ -29,6 +29,7 @@ public sealed class ArchitectureTests
     /// <summary>The library is the lowest assembly; the lighthouse and the programs' shared code don't reference Raft.</summary>
     [Theory]
     [InlineData("Raft.Actors", "")]
+    [InlineData("Raft.Actors.Sqlite", "Raft.Actors")]
     [InlineData("Raft.ReplicatedActors", "Raft.Actors")]
     [InlineData("Raft.Simulation", "Raft.Actors Raft.ReplicatedActors")]
     [InlineData("Raft.Programs", "")]

@@ -1,0 +1,41 @@
+using Akka.Configuration;
+using Akka.Hosting;
+using Akka.Persistence.Sql;
+using Raft.Actors.Configuration;
+
+namespace Raft.Actors.Sqlite;
+
+/// <summary>Gives the Raft groups of a service a journal in a SQLite file.</summary>
+public static class SqliteHostingExtensions
+{
+    /// <summary>
+    /// Makes the file <c>journal.db</c> in a folder the default journal of the ActorSystem. Each write waits for the disk, as the
+    /// persistent state of Figure 2 of the paper requires. The folder is locked until the ActorSystem terminates.
+    /// </summary>
+    /// <param name="builder">The ActorSystem's builder.</param>
+    /// <param name="folder">A folder for this node alone, on a local disk. It is created if it does not exist.</param>
+    /// <exception cref="ArgumentException"><paramref name="folder"/> is empty.</exception>
+    /// <exception cref="RaftConfigurationException">Another node uses the folder, or the file can't be used.</exception>
+    public static AkkaConfigurationBuilder WithSqliteJournal(this AkkaConfigurationBuilder builder, string folder)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(folder);
+        var journal = JournalFolder.Open(Path.GetFullPath(folder));
+        return builder
+            .AddHocon(ConfigOf(journal.ConnectionString), HoconAddMode.Prepend)
+            .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
+            .WithActors((system, _) => system.RegisterOnTermination(journal.Dispose));
+    }
+
+    /// <summary>SQLite has one writer at a time, so more writers would only wait for each other.</summary>
+    private static Config ConfigOf(string connectionString) => $$"""
+        akka.persistence.journal {
+          plugin = "akka.persistence.journal.sql"
+          sql {
+            provider-name = "SQLite.MS"
+            connection-string = "{{connectionString.Replace("\\", "\\\\").Replace("\"", "\\\"")}}"
+            auto-initialize = on
+            parallelism = 1
+          }
+        }
+        """;
+}

@@ -1,0 +1,45 @@
+using Akka.Hosting;
+using Raft.Actors.AspNetCore;
+using Raft.Actors.Hosting;
+using Raft.Actors.Sqlite;
+using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Hosting;
+
+namespace RaftApp;
+
+/// <summary>One node of the service. Every node accepts every request.</summary>
+internal static class Node
+{
+    public static WebApplication Build(WebApplicationBuilder builder, NodeSettings node)
+    {
+        builder.WebHost.UseUrls(node.Http);
+        builder.Services.AddAkka("service", akka => akka
+            .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
+            .WithSqliteJournal(node.Folder)
+            .WithReplicatedActors("stock", actors =>
+            {
+                actors.Add<Stock>();
+                actors.Raft = raft =>
+                {
+                    raft.NodeId = node.Id;
+                    raft.Members = node.Members;
+                };
+            }));
+        builder.Services.AddRaftGroups();
+        builder.Services.AddReplicatedActors();
+        builder.Services.AddRaftProblemDetails();
+        builder.Services.AddHealthChecks();
+
+        var app = builder.Build();
+        app.UseExceptionHandler();
+        app.MapRaft("/raft", options => (options.Group, options.Actors) = ("stock-0", "stock"));
+        app.MapRaftHealthChecks();
+        app.MapGet("/stock/{item}", (string item, IActorClient actors) => actors.Get<Stock>(item).AskAsync(new GetCount()));
+        app.MapPost("/stock/{item}", async (string item, int by, IActorClient actors) =>
+        {
+            var result = await actors.Get<Stock>(item).AskAsync(new ChangeStock(by));
+            return result.Accepted ? Results.Ok(result) : Results.Conflict(result);
+        });
+        return app;
+    }
+}

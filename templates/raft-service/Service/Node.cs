@@ -1,0 +1,45 @@
+using Akka.Hosting;
+using Raft.Actors.AspNetCore;
+using Raft.Actors.Clients;
+using Raft.Actors.Hosting;
+using Raft.Actors.Sqlite;
+using Raft.Actors.StateMachines;
+
+namespace RaftApp;
+
+using StockClient = RaftClient<ChangeStock, ChangeResult, GetCount, long>;
+
+/// <summary>One node of the service. Every node accepts every request.</summary>
+internal static class Node
+{
+    public static WebApplication Build(WebApplicationBuilder builder, NodeSettings node)
+    {
+        builder.WebHost.UseUrls(node.Http);
+        builder.Services.AddAkka("service", akka => akka
+            .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
+            .WithSqliteJournal(node.Folder)
+            .WithRaft<Stock>("stock", options =>
+            {
+                options.NodeId = node.Id;
+                options.Members = node.Members;
+            }));
+        builder.Services.AddRaftGroups();
+        builder.Services.AddSingleton(services =>
+            new StockClient(services.GetRequiredService<IRaftClient>(), new JsonRaftCodec(StockJson.Default)));
+        builder.Services.AddRaftProblemDetails();
+        builder.Services.AddHealthChecks();
+
+        var app = builder.Build();
+        app.UseExceptionHandler();
+        app.MapRaft();
+        app.MapRaftHealthChecks();
+        app.MapGet("/stock/{item}", async (string item, StockClient stock) =>
+            (await stock.QueryAsync(new GetCount(item))).Answer);
+        app.MapPost("/stock/{item}", async (string item, int by, StockClient stock) =>
+        {
+            var result = (await stock.ProposeAsync(new ChangeStock(item, by))).Result;
+            return result.Accepted ? Results.Ok(result) : Results.Conflict(result);
+        });
+        return app;
+    }
+}

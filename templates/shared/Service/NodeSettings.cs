@@ -1,0 +1,20 @@
+using Raft.Actors.Configuration;
+
+namespace RaftApp;
+
+/// <summary>What appsettings.json, the environment and the command line say about one node.</summary>
+internal sealed record NodeSettings(string Id, string Http, string Folder, string[] Members)
+{
+    public static NodeSettings[] OfThisProcess(IConfiguration configuration)
+    {
+        var nodes = configuration.GetSection("Nodes").GetChildren().ToArray();
+        var members = nodes.Select(node => $"{node.Key}={node["Raft"]}").ToArray();
+        var data = configuration["Data"]!;
+        var all = nodes.Select(node => new NodeSettings(node.Key, node["Http"]!, Path.Combine(data, node.Key), members));
+        if (configuration["NodeId"] is not { } id) return [.. all];
+
+        var own = all.FirstOrDefault(node => node.Id == id) ?? throw new RaftConfigurationException(
+            $"There is no node {id}: use {string.Join(" or ", nodes.Select(node => node.Key))}.");
+        return [own with { Http = configuration["urls"] ?? own.Http }];
+    }
+}

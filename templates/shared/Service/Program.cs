@@ -1,0 +1,19 @@
+using Raft.Actors.Configuration;
+using RaftApp;
+
+// With --NodeId n1 the process is one node, as in production. Without, it runs all nodes.
+var options = new WebApplicationOptions { Args = args, ContentRootPath = AppContext.BaseDirectory };
+try
+{
+    var nodes = NodeSettings.OfThisProcess(WebApplication.CreateBuilder(options).Configuration);
+    var apps = nodes.Select(node => Node.Build(WebApplication.CreateBuilder(options), node)).ToArray();
+    await Task.WhenAll(apps.Select(app => app.StartAsync()));
+    foreach (var node in nodes) Console.WriteLine($"{node.Id} listens on {node.Http}, its dashboard is at /raft/");
+    await Task.WhenAll(apps.Select(app => app.WaitForShutdownAsync()));
+    return 0;
+}
+catch (RaftConfigurationException e)
+{
+    Console.Error.WriteLine(e.Message);
+    return 2;
+}
