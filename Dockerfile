@@ -3,10 +3,12 @@
 #   docker build --target node -t raft .
 #   docker build --target lighthouse -t raft-lighthouse .
 
-# A release pins these by digest: --build-arg ASPNET=mcr.microsoft.com/dotnet/aspnet@sha256:…
+# ./dev images pins the base images by digest, and sets the version and the commit.
 ARG SDK=mcr.microsoft.com/dotnet/sdk:10.0
 ARG ASPNET=mcr.microsoft.com/dotnet/aspnet:10.0
 ARG RUNTIME=mcr.microsoft.com/dotnet/runtime:10.0
+ARG VERSION=0.1.0-alpha.0
+ARG REVISION
 
 FROM $SDK AS build
 WORKDIR /source
@@ -27,11 +29,20 @@ COPY src/Raft.Host/Raft.Host.csproj src/Raft.Host/packages.lock.json src/Raft.Ho
 RUN dotnet restore src/Raft.Host --locked-mode && dotnet restore src/Raft.Lighthouse --locked-mode \
  && dotnet restore src/Raft.Host --use-current-runtime && dotnet restore src/Raft.Lighthouse --use-current-runtime
 
+ARG VERSION
+COPY .config .config
+RUN sbom() { dotnet tool exec --yes cyclonedx -- "src/$1/$1.csproj" --disable-package-restore --exclude-dev --no-serial-number \
+      --set-version "$VERSION" -o "$2" -fn sbom.cdx.json; } \
+ && sbom Raft.Host /out/node \
+ && sbom Raft.Lighthouse /out/lighthouse
+
 # Neither symbols nor documentation, and native libraries for this processor only.
 COPY .editorconfig BannedSymbols.txt ./
 COPY hocon hocon
 COPY src src
+ARG REVISION
 RUN publish() { dotnet publish "src/$1" -c Release -o "$2" --no-restore --use-current-runtime --no-self-contained \
+      -p:MinVerVersionOverride="$VERSION" -p:SourceRevisionId="$REVISION" \
       -p:DebugType=none -p:PublishDocumentationFiles=false -p:PublishReferencesDocumentationFiles=false; } \
  && publish Raft.Host /out/node \
  && publish Raft.Lighthouse /out/lighthouse \
@@ -39,9 +50,13 @@ RUN publish() { dotnet publish "src/$1" -c Release -o "$2" --no-restore --use-cu
 
 
 FROM $ASPNET AS node
+ARG ASPNET VERSION REVISION
 LABEL org.opencontainers.image.title="raft" \
       org.opencontainers.image.description="Raft consensus on Akka.NET: a replicated key-value store" \
-      org.opencontainers.image.licenses="MIT"
+      org.opencontainers.image.licenses="MIT" \
+      org.opencontainers.image.version="$VERSION" \
+      org.opencontainers.image.revision="$REVISION" \
+      org.opencontainers.image.base.name="$ASPNET"
 COPY --from=build /out/node /app
 # A named volume takes its first content and its owner from here.
 COPY --from=build --chown=$APP_UID:$APP_UID /out/data /data
@@ -61,9 +76,13 @@ CMD ["node"]
 
 
 FROM $RUNTIME AS lighthouse
+ARG RUNTIME VERSION REVISION
 LABEL org.opencontainers.image.title="raft-lighthouse" \
       org.opencontainers.image.description="Seed node: the processes of a cluster find each other through it" \
-      org.opencontainers.image.licenses="MIT"
+      org.opencontainers.image.licenses="MIT" \
+      org.opencontainers.image.version="$VERSION" \
+      org.opencontainers.image.revision="$REVISION" \
+      org.opencontainers.image.base.name="$RUNTIME"
 COPY --from=build /out/lighthouse /app
 COPY --from=build --chown=$APP_UID:$APP_UID /out/data /certs
 EXPOSE 4053
