@@ -39,8 +39,8 @@ internal static class AkkaRule
                 absent.NodeId,
                 $"{(absent.NodeId is { } node ? $"{node} at " : "")}{absent.Address} ({string.Join(", ", absent.Roles)}) is "
                 + "in the Akka cluster but is unreachable.",
-                "Start it again. The cluster removes a process that is gone for good (see docs/operate.md); until then, others "
-                + "may take longer to join."));
+                "Start it again. The cluster removes a process that is gone for good (see docs/operate/partition.md); until "
+                + "then, others may take longer to join."));
         if (findings.Count == 0 && facts.Akka.Count > 0)
             findings.Add(new Finding(
                 Severity.Ok, Subject, null, $"All {facts.Akka.Count} processes of the Akka cluster are reachable."));

@@ -58,7 +58,7 @@ internal static class MembersRule
             Subject,
             down.NodeId,
             $"{down.NodeId} halted: {down.Reason.TrimEnd('.')}.",
-            "It stays down until you remove the cause and start it again. See docs/operate.md for each cause.")
+            "It stays down until you remove the cause and start it again. See docs/operate/README.md for each cause.")
         : new Finding(
             Severity.Warning,
             Subject,

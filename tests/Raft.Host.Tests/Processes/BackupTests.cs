@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Raft.Host.Tests.Processes;
 
-/// <summary><c>raft backup</c> and <c>raft restore</c>, as docs/operate.md describes them.</summary>
+/// <summary><c>raft backup</c> and <c>raft restore</c>, as docs/operate/backup.md describes them.</summary>
 [Collection(nameof(ProcessTests))]
 public sealed class BackupTests
 {

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Raft.Host.Tests.Processes;
 
-/// <summary>The procedures of docs/operate.md, while clients write.</summary>
+/// <summary>The procedures of docs/operate, while clients write.</summary>
 [Collection(nameof(ProcessTests))]
 public sealed class MembersTests : IDisposable
 {

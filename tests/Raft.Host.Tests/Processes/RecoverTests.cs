@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Raft.Host.Tests.Processes;
 
-/// <summary><c>raft recover</c>, as docs/operate.md describes it, after two of three nodes have lost their disks.</summary>
+/// <summary><c>raft recover</c>, as in docs/operate/lost-majority.md, after two of three nodes have lost their disks.</summary>
 [Collection(nameof(ProcessTests))]
 public sealed class RecoverTests
 {
