@@ -68,7 +68,7 @@ public sealed class ReplicatedActorsOptions
     public ReplicatedActorsOptions Deliver<TEffect>(Func<TEffect, Guid, CancellationToken, Task> deliver) =>
         Deliver<TEffect>(_ => deliver);
 
-    /// <inheritdoc cref="Deliver{TEffect}(Func{TEffect, Guid, CancellationToken, Task})"/>
+    /// <inheritdoc cref="Deliver{TEffect}(Func{TEffect, Guid, CancellationToken, Task})" path="/*[not(self::param)]"/>
     /// <param name="deliver">Returns the method that delivers an effect; called with the application's services.</param>
     public ReplicatedActorsOptions Deliver<TEffect>(
         Func<IServiceProvider, Func<TEffect, Guid, CancellationToken, Task>> deliver)

@@ -1,0 +1,112 @@
+- name: Overview
+  href: README.md
+- name: Get started
+  href: get-started.md
+- name: Learn Raft on the real thing
+  href: learn.md
+- name: Install
+  href: install.md
+  items:
+    - name: Aspire
+      href: aspire.md
+    - name: Kubernetes
+      href: kubernetes.md
+    - name: Security
+      href: security.md
+    - name: Signed log
+      href: signed-log.md
+- name: Embed
+  href: embed.md
+- name: Replicated actors
+  href: actors.md
+  items:
+    - name: From Orleans
+      href: from-orleans.md
+- name: Operate
+  href: operate/README.md
+  items:
+    - name: Check the health
+      href: operate/health.md
+    - name: Restart
+      href: operate/restart.md
+    - name: Move the leadership
+      href: operate/transfer-leadership.md
+    - name: Upgrade
+      href: operate/upgrade.md
+    - name: Back up and restore
+      href: operate/backup.md
+    - name: Renew certificates
+      href: operate/certificates.md
+    - name: Snapshots
+      href: operate/snapshots.md
+    - name: Add a node
+      href: operate/add-node.md
+    - name: Remove a node
+      href: operate/remove-node.md
+    - name: Replace a machine
+      href: operate/replace-machine.md
+    - name: Create and drop groups
+      href: operate/groups.md
+    - name: A disk died
+      href: operate/lost-disk.md
+    - name: A majority is gone
+      href: operate/lost-majority.md
+    - name: A journal is damaged
+      href: operate/damaged-journal.md
+    - name: A disk is full
+      href: operate/full-disk.md
+    - name: A disk fails
+      href: operate/failing-disk.md
+    - name: The quota is exceeded
+      href: operate/quota.md
+    - name: Journals in PostgreSQL
+      href: operate/postgresql.md
+    - name: Consistency of reads
+      href: operate/read-consistency.md
+    - name: 429, 503, 504 and 507
+      href: operate/errors.md
+    - name: Repeat a write
+      href: operate/repeat-write.md
+    - name: Scripts on the leader
+      href: operate/leader-scripts.md
+    - name: How nodes find each other
+      href: operate/discovery.md
+    - name: A network partition
+      href: operate/partition.md
+    - name: A wrong address
+      href: operate/wrong-address.md
+    - name: The data of containers
+      href: operate/container-data.md
+    - name: Scale containers
+      href: operate/scale-containers.md
+- name: Simulate your own state machine
+  href: simulate-your-own.md
+  items:
+    - name: Faults and checks
+      href: simulate.md
+- name: Reference
+  href: reference.md
+  items:
+    - name: Configuration
+      href: configure.md
+    - name: Command line and exit codes
+      href: command-line.md
+    - name: HTTP API
+      href: http-api.md
+    - name: Metrics, traces and logs
+      href: observe.md
+    - name: Dashboard
+      href: dashboard.md
+    - name: Wire and journal formats
+      href: formats.md
+- name: How it works
+  href: how-it-works.md
+  items:
+    - name: From the paper to the code
+      href: paper-to-code.md
+    - name: Hazards
+      href: hazards.md
+    - name: Decisions
+      href: decisions/README.md
+- name: Comparison
+  href: comparison.md
