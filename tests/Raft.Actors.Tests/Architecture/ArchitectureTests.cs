@@ -33,6 +33,8 @@ public sealed class ArchitectureTests
     [InlineData("Raft.ReplicatedActors", "Raft.Actors")]
     [InlineData("Raft.Simulation", "Raft.Actors Raft.ReplicatedActors")]
     [InlineData("Raft.Programs", "")]
+    [InlineData("Raft.Aspire.Client", "")]
+    [InlineData("Raft.Aspire.Hosting", "")]
     [InlineData("Raft.Lighthouse", "Raft.Programs")]
     [InlineData("Raft.Actors.AspNetCore", "Raft.Actors Raft.ReplicatedActors")]
     [InlineData("Raft.Host", "Raft.Actors Raft.Actors.AspNetCore Raft.Programs Raft.Simulation")]

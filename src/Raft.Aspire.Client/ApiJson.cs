@@ -1,0 +1,16 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Raft.Aspire.Client;
+
+/// <summary>The JSON of the API, as far as the client reads it.</summary>
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+[JsonSerializable(typeof(Problem))]
+[JsonSerializable(typeof(KeyPage))]
+internal sealed partial class ApiJson : JsonSerializerContext;
+
+internal sealed record Problem(string? Title, string? Detail);
+
+internal sealed record KeyPage(ListedKey[] Keys, string? Cursor);
+
+internal sealed record ListedKey(string Key);

@@ -1,0 +1,111 @@
+using System.Net;
+using System.Net.Http.Headers;
+using System.Runtime.CompilerServices;
+using System.Text;
+using System.Text.Json;
+
+namespace Raft.Aspire.Client;
+
+/// <summary>
+/// The key-value store of a cluster, over HTTP. Reads are linearizable. If a node fails, the client repeats the request at the
+/// next one, a write with the same idempotency key. A request that fails throws <see cref="RaftRequestException"/>. Thread-safe;
+/// use one client for each cluster.
+/// </summary>
+public sealed class RaftKeyValueClient : IDisposable
+{
+    private readonly Failover _nodes;
+
+    /// <summary>Creates a client. It connects at its first request.</summary>
+    /// <param name="connectionString"><c>Endpoints=URL,URL,…</c>, and optionally Token, CaFile, Timeout and ApiPrefix.</param>
+    /// <exception cref="ArgumentException">The connection string is invalid.</exception>
+    public RaftKeyValueClient(string connectionString)
+    {
+        var settings = new ConnectionSettings(connectionString);
+        _nodes = new Failover(settings, settings.CreateHandler(), TimeProvider.System);
+    }
+
+    internal RaftKeyValueClient(Failover nodes) => _nodes = nodes;
+
+    /// <summary>Returns the value of a key; null if the key does not exist.</summary>
+    public async Task<StoredValue?> GetAsync(string key, CancellationToken cancellationToken = default)
+    {
+        var answer = await _nodes.SendAsync(HttpMethod.Get, PathOf(key), null, cancellationToken).ConfigureAwait(false);
+        return answer.Status == HttpStatusCode.OK ? new StoredValue(answer.Body, answer.Revision) : null;
+    }
+
+    /// <summary>Writes a key.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="value">The value. A text is stored as UTF-8.</param>
+    /// <param name="ifRevision">The revision that the key must have; 0 if it must not exist; null for no condition.</param>
+    /// <param name="idempotencyKey">Makes several calls one write; by default each call has a new one.</param>
+    /// <param name="cancellationToken">Ends the wait. The write may still be applied.</param>
+    /// <returns>The new revision; null if the condition failed.</returns>
+    public async Task<long?> PutAsync(
+        string key, ReadOnlyMemory<byte> value, long? ifRevision = null, Guid? idempotencyKey = null,
+        CancellationToken cancellationToken = default)
+    {
+        var write = WriteHeaders(ifRevision, idempotencyKey) + (request => request.Content = new ReadOnlyMemoryContent(value));
+        var answer = await _nodes.SendAsync(HttpMethod.Put, PathOf(key), write, cancellationToken).ConfigureAwait(false);
+        return answer.Status == HttpStatusCode.OK ? answer.Revision : null;
+    }
+
+    /// <inheritdoc cref="PutAsync(string, ReadOnlyMemory{byte}, long?, Guid?, CancellationToken)"/>
+    public Task<long?> PutAsync(
+        string key, string value, long? ifRevision = null, Guid? idempotencyKey = null,
+        CancellationToken cancellationToken = default) =>
+        PutAsync(key, Encoding.UTF8.GetBytes(value), ifRevision, idempotencyKey, cancellationToken);
+
+    /// <summary>Deletes a key.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="ifRevision">The revision that the key must have, at least 1; null for no condition.</param>
+    /// <param name="idempotencyKey">Makes several calls one write; by default each call has a new one.</param>
+    /// <param name="cancellationToken">Ends the wait. The key may still be deleted.</param>
+    /// <returns>False if the key does not exist, or the condition failed.</returns>
+    public async Task<bool> DeleteAsync(
+        string key, long? ifRevision = null, Guid? idempotencyKey = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfZero(ifRevision ?? 1, nameof(ifRevision));
+        var write = WriteHeaders(ifRevision, idempotencyKey);
+        var answer = await _nodes.SendAsync(HttpMethod.Delete, PathOf(key), write, cancellationToken).ConfigureAwait(false);
+        return answer.Status == HttpStatusCode.OK;
+    }
+
+    /// <summary>Lists the keys with a prefix, in order. Each page is a read of its own, so a long list is no snapshot.</summary>
+    public async IAsyncEnumerable<string> ListAsync(
+        string prefix = "", [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        for (var cursor = ""; cursor is not null;)
+        {
+            var path = $"kv?prefix={Uri.EscapeDataString(prefix)}&cursor={cursor}";
+            var answer = await _nodes.SendAsync(HttpMethod.Get, path, null, cancellationToken).ConfigureAwait(false);
+            var page = JsonSerializer.Deserialize(answer.Body, ApiJson.Default.KeyPage)!;
+            foreach (var listed in page.Keys) yield return listed.Key;
+            cursor = page.Cursor;
+        }
+    }
+
+    /// <summary>Closes the connections.</summary>
+    public void Dispose() => _nodes.Dispose();
+
+    private static Action<HttpRequestMessage> WriteHeaders(long? ifRevision, Guid? idempotencyKey)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(ifRevision ?? 0, nameof(ifRevision));
+        var id = (idempotencyKey ?? Guid.NewGuid()).ToString();
+        return request =>
+        {
+            request.Headers.Add("Idempotency-Key", id);
+            if (ifRevision == 0) request.Headers.IfNoneMatch.Add(EntityTagHeaderValue.Any);
+            if (ifRevision > 0) request.Headers.IfMatch.Add(new EntityTagHeaderValue($"\"{ifRevision}\""));
+        };
+    }
+
+    /// <summary>A URL would resolve dots, and replace half a surrogate pair: the request would miss its key.</summary>
+    private static string PathOf(string key)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(key);
+        var escaped = Uri.EscapeDataString(key);
+        return key is "." or ".." || Uri.UnescapeDataString(escaped) != key
+            ? throw new ArgumentException("A URL can't carry this key. Use valid Unicode other than . and ..", nameof(key))
+            : $"kv/{escaped}";
+    }
+}

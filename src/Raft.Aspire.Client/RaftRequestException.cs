@@ -1,0 +1,20 @@
+using System.Net;
+
+namespace Raft.Aspire.Client;
+
+/// <summary>A node refused a request, or no node served it in time.</summary>
+public sealed class RaftRequestException : Exception
+{
+    internal RaftRequestException(Uri node, Answer last, bool isOutcomeUnknown)
+        : base((isOutcomeUnknown ? "The write may have been applied, or may still be." : "The request changed nothing.")
+            + $" The last attempt failed at {node.Authority}: {last.Problem}") =>
+        (StatusCode, IsOutcomeUnknown) = (last.Status, isOutcomeUnknown);
+
+    /// <summary>The status of the last attempt; null if it got no response.</summary>
+    public HttpStatusCode? StatusCode { get; }
+
+    /// <summary>
+    /// Whether the write may have been applied, or may still be. Repeat such a write only with the same idempotency key.
+    /// </summary>
+    public bool IsOutcomeUnknown { get; }
+}
