@@ -18,7 +18,7 @@ internal static class BackupCommand
     /// <summary>Creates the command.</summary>
     public static ClientCommand Create()
     {
-        var file = new Argument<string>("file") { Description = "The file to write. It must not exist." };
+        var file = new Argument<string>("FILE") { Description = "The file to write. It must not exist." };
         var command = new ClientCommand(
             "backup",
             "Write the state of the cluster to a file while it serves. raft restore starts a new cluster from it.",

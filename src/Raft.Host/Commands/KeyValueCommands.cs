@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Api;
-using Raft.Host.Client;
+using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Formatting;
 using Raft.Host.Rendering;
 
@@ -11,15 +11,16 @@ namespace Raft.Host.Commands;
 internal static class KeyValueCommands
 {
     /// <summary>Creates the command with its subcommands get, put, delete, list and watch.</summary>
-    public static Command Create() => Create(Console.OpenStandardInput, Console.OpenStandardOutput);
+    public static Command Create() => Create(Console.OpenStandardInput, Console.OpenStandardOutput, !Console.IsOutputRedirected);
 
     /// <summary>Creates the command with other streams than those of the process.</summary>
     /// <param name="openInput">Opens the stream from which <c>put KEY -</c> reads the value.</param>
     /// <param name="openOutput">Opens the stream to which <c>get</c> writes the value.</param>
-    internal static Command Create(Func<Stream> openInput, Func<Stream> openOutput) =>
+    /// <param name="isTerminal">Whether that stream is a terminal.</param>
+    internal static Command Create(Func<Stream> openInput, Func<Stream> openOutput, bool isTerminal) =>
         new("kv", "Read and write keys.")
         {
-            KeyValueRead.Create(openOutput),
+            KeyValueRead.Create(openOutput, isTerminal),
             KeyValueWrite.CreatePut(openInput),
             KeyValueWrite.CreateDelete(),
             CreateList(),
@@ -27,7 +28,17 @@ internal static class KeyValueCommands
         };
 
     /// <summary>Creates the argument KEY.</summary>
-    internal static Argument<string> Key() => new("KEY") { Description = "The key; 1 to 1024 bytes of UTF-8." };
+    internal static Argument<string> Key()
+    {
+        var argument = new Argument<string>("KEY") { Description = "The key; 1 to 1024 bytes of UTF-8." };
+        argument.Validators.Add(result =>
+        {
+            if (result.Tokens is not [{ Value: var key }]) return;
+            if (!KeyValueStore.IsValidKey(key, out var problem)) result.AddError(problem!);
+            if (key is "." or "..") result.AddError($"The key '{key}' can't be used over HTTP, because every URL drops it.");
+        });
+        return argument;
+    }
 
     /// <summary>Creates the option <c>--consistency</c>.</summary>
     internal static Option<string> Consistency() => ChoiceOption.Create(
@@ -38,10 +49,7 @@ internal static class KeyValueCommands
         ConsistencyName.All);
 
     /// <summary>Returns the path of a key in the API.</summary>
-    /// <exception cref="CommandFailedException">The key can't be part of a URL.</exception>
-    internal static string PathOf(string key) => key is "." or ".."
-        ? throw new CommandFailedException($"the key '{key}' can't be used over HTTP, because every URL drops it.")
-        : $"/api/kv/{Uri.EscapeDataString(key)}";
+    internal static string PathOf(string key) => $"/api/kv/{Uri.EscapeDataString(key)}";
 
     private static ClientCommand CreateList()
     {

@@ -14,24 +14,31 @@ internal static class KeyValueRead
 
     /// <summary>Creates the command.</summary>
     /// <param name="openOutput">Opens the stream that receives the value.</param>
-    public static ClientCommand Create(Func<Stream> openOutput)
+    /// <param name="isTerminal">Whether it is a terminal, whose prompt needs a line of its own.</param>
+    public static ClientCommand Create(Func<Stream> openOutput, bool isTerminal)
     {
         var key = KeyValueCommands.Key();
         var consistency = KeyValueCommands.Consistency();
         var command = new ClientCommand(
             "get",
-            "Write the value of a key to standard output, byte for byte.",
+            "Print the value of a key. A pipe or a file gets its exact bytes.",
             "key, revision, value (base64), consistency and log index")
         {
             key, consistency,
         };
         command.Does((call, cancellationToken) => RunAsync(
-            call, call.Parsed.GetRequiredValue(key), call.Parsed.GetRequiredValue(consistency), openOutput, cancellationToken));
+            call,
+            call.Parsed.GetRequiredValue(key),
+            call.Parsed.GetRequiredValue(consistency),
+            openOutput,
+            isTerminal,
+            cancellationToken));
         return command;
     }
 
     private static async Task RunAsync(
-        ClientCall call, string key, string consistency, Func<Stream> openOutput, CancellationToken cancellationToken)
+        ClientCall call, string key, string consistency, Func<Stream> openOutput, bool isTerminal,
+        CancellationToken cancellationToken)
     {
         var path = $"{KeyValueCommands.PathOf(key)}?consistency={consistency}";
         using var answer = await call.Api.ReadAsync(path, call.Error, cancellationToken).ConfigureAwait(false);
@@ -48,6 +55,7 @@ internal static class KeyValueRead
             return;
         }
 
+        if (isTerminal && value is not [.., (byte)'\n']) value = [.. value, (byte)'\n'];
         await using var output = openOutput();
         await output.WriteAsync(value, cancellationToken).ConfigureAwait(false);
         await output.FlushAsync(cancellationToken).ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using Raft.Host.Client;
+using Raft.Host.Rendering;
 
 namespace Raft.Host.Commands;
 
@@ -16,55 +17,69 @@ internal static class RaftCommandLine
     /// <summary>Creates the command line with a <c>kv</c> command that uses other streams.</summary>
     internal static RootCommand Create(Command keyValue)
     {
-        var root = CreateRoot(keyValue);
+        var topics = Topics(keyValue);
+        var root = new RootCommand("Raft consensus on Akka.NET: a replicated key-value store.");
+        foreach (var (command, _) in topics.SelectMany(topic => topic.Commands)) root.Add(command);
+        var help = root.Options.OfType<HelpOption>().Single();
+        help.Action = new HelpOverview(topics);
 
         // Their Windows aliases could be keys and values.
-        var help = root.Options.OfType<HelpOption>().Single().Aliases;
-        foreach (var name in (string[])["/h", "/?"]) help.Remove(name);
+        foreach (var name in (string[])["/h", "/?"]) help.Aliases.Remove(name);
         return root;
     }
 
     /// <summary>Parses a line as typed, without the name of the program.</summary>
     public static ParseResult Parse(RootCommand root, string line) => root.Parse(line, Literally);
 
-    private static RootCommand CreateRoot(Command keyValue) => new(
-        "Raft consensus on Akka.NET: a replicated key-value store. Without a command, raft runs raft dev.")
-    {
-        DevCommand.Create(),
-        NodeCommand.Create(),
-        GatewayCommand.Create(),
-        CertCommand.Create(),
-        AccessCommands.CreateToken(),
-        AccessCommands.CreateAudit(),
-        StatusCommand.Create(),
-        MembersCommand.Create(),
-        GroupsCommand.Create(),
-        LogCommand.Create(),
-        keyValue,
-        TransferCommand.Create(),
-        SnapshotCommand.Create(),
-        BackupCommand.Create(),
-        RestoreCommand.Create(),
-        VerifyCommand.Create(),
-        VerifyCommand.CreateReceipt(),
-        ActorsCommand.Create(),
-        KindsCommand.Create(),
-        WatchCommand.Create(),
-        DoctorCommand.Create(),
-        RecoverCommand.Create(),
-        BenchCommand.Create(),
-        SimulateCommand.Create(),
-        CompletionCommand.Create(Create),
-    };
+    private static HelpTopic[] Topics(Command keyValue) =>
+    [
+        new(
+            "Run",
+            (DevCommand.Create(), "Run a cluster in one process; raft alone does the same"),
+            (NodeCommand.Create(), "Run one node; raft node --help lists its variables"),
+            (GatewayCommand.Create(), "Run the API and the dashboard in front of a cluster")),
+        new(
+            "Use",
+            (keyValue, "Read, write, list and watch keys"),
+            (CompletionCommand.Create(Create), "Print a completion script for a shell")),
+        new(
+            "Inspect",
+            (StatusCommand.Create(), "Show the roles, terms and log positions of the nodes"),
+            (WatchCommand.Create(), "Show the cluster live on the whole terminal"),
+            (DoctorCommand.Create(), "Say what is wrong with the cluster, and what to do"),
+            (LogCommand.Create(), "Show entries of a node's log"),
+            (ActorsCommand.Create(), "Show the actor tree of a node"),
+            (KindsCommand.Create(), "Show the replicated actors of a service")),
+        new(
+            "Operate",
+            (MembersCommand.Create(), "List, add, promote, remove or replace members"),
+            (GroupsCommand.Create(), "List, create or drop the Raft groups of a service"),
+            (TransferCommand.Create(), "Transfer the leadership to another node"),
+            (SnapshotCommand.Create(), "Take a snapshot of a node, and shorten its log"),
+            (BackupCommand.Create(), "Write the state of a running cluster to a file"),
+            (RestoreCommand.Create(), "Start a new cluster from a backup"),
+            (RecoverCommand.Create(), "Continue after a majority is gone for good; can lose writes")),
+        new(
+            "Secure",
+            (CertCommand.Create(), "Create the certificates of a cluster"),
+            (AccessCommands.CreateToken(), "Create, list or revoke the tokens of the API"),
+            (AccessCommands.CreateAudit(), "Show who did what, when and from where"),
+            (VerifyCommand.CreateReceipt(), "Print a signed receipt that a write is committed"),
+            (VerifyCommand.Create(), "Check the signatures of a journal, a backup or a receipt")),
+        new(
+            "Test",
+            (BenchCommand.Create(), "Measure writes or reads"),
+            (SimulateCommand.Create(), "Simulate clusters with faults, and check every step")),
+    ];
 
     /// <summary>Runs a command. If the command line is invalid, prints one line per error and does nothing else.</summary>
     /// <returns>The exit code, one of <see cref="ExitCode"/>.</returns>
     public static async Task<int> RunAsync(RootCommand root, IReadOnlyList<string> args, InvocationConfiguration configuration)
     {
-        var parsed = root.Parse(args, Literally);
-        if (parsed.Errors.Count == 0) return await parsed.InvokeAsync(configuration).ConfigureAwait(false);
-        foreach (var error in parsed.Errors) await configuration.Error.WriteLineAsync(error.Message).ConfigureAwait(false);
-        await configuration.Error.WriteLineAsync("Run raft --help or raft COMMAND --help for usage.").ConfigureAwait(false);
+        var parsed = root.Parse(args is ["help", ..] ? [.. args.Skip(1), "--help"] : args, Literally);
+        var errors = UsageErrors.Of(parsed);
+        if (errors.Count == 0) return await parsed.InvokeAsync(configuration).ConfigureAwait(false);
+        foreach (var line in errors) await configuration.Error.WriteLineAsync(Terminal.Printable(line)).ConfigureAwait(false);
         return ExitCode.BadUsage;
     }
 }

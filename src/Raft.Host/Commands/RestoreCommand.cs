@@ -12,7 +12,7 @@ internal static class RestoreCommand
     /// <summary>Creates the command.</summary>
     public static Command Create()
     {
-        var file = new Argument<string>("file") { Description = "The file that raft backup wrote." };
+        var file = new Argument<string>("FILE") { Description = "The file that raft backup wrote." };
         var data = new Option<string>("--data")
         {
             Description = "The data folder of the first node. It must be empty or missing.",

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Text.RegularExpressions;
+using Raft.Host.Formatting;
 using Raft.Programs.Logging;
 
 namespace Raft.Host.Hosting;
@@ -34,28 +35,9 @@ internal static partial class KnownVariables
         where name.StartsWith("RAFT_", StringComparison.OrdinalIgnoreCase)
             && !IsOfKubernetes().IsMatch(name)
             && !All.Contains(name)
-        let nearest = All.MinBy(known => Distance(name.ToUpperInvariant(), known))
+        let nearest = All.MinBy(known => Spelling.Distance(name.ToUpperInvariant(), known))
         orderby name
         select $"Ignoring the unknown variable {name}. Did you mean {nearest}?";
-
-    /// <summary>Returns the number of characters to add, remove or replace (Levenshtein distance).</summary>
-    private static int Distance(string one, string other)
-    {
-        var row = Enumerable.Range(0, other.Length + 1).ToArray();
-        for (var i = 1; i <= one.Length; i++)
-        {
-            var diagonal = row[0];
-            row[0] = i;
-            for (var j = 1; j <= other.Length; j++)
-            {
-                var replaced = diagonal + (one[i - 1] == other[j - 1] ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.Min(replaced, 1 + Math.Min(row[j], row[j - 1]));
-            }
-        }
-
-        return row[^1];
-    }
 
     /// <summary>Matches the variables that Kubernetes sets for a service with the name raft.</summary>
     [GeneratedRegex(@"\ARAFT_(?:PORT|SERVICE)(?:_|\z)")]

@@ -8,16 +8,19 @@ internal static class DoctorText
     private const int SeverityWidth = 9;
     private const int SubjectWidth = 15;
 
-    /// <summary>Writes the findings.</summary>
-    public static void Write(TextWriter output, DoctorAnswer doctor)
+    /// <summary>Writes the findings, within the width of the terminal.</summary>
+    public static void Write(TextWriter output, DoctorAnswer doctor) => Write(output, doctor, Terminal.For(output).Profile.Width);
+
+    /// <summary>Writes the findings within a number of columns.</summary>
+    public static void Write(TextWriter output, DoctorAnswer doctor, int width)
     {
         output.WriteLine(doctor.SeenFrom is { } node ? $"As seen from {node}:" : "As seen from a gateway:");
         foreach (var finding in doctor.Findings)
         {
-            var text = $"{finding.Severity.PadRight(SeverityWidth)}{finding.Subject.PadRight(SubjectWidth)}{finding.What}";
-            Terminal.WriteLine(output, Terminal.Printable(text), ToneOf(finding.Severity));
+            var label = finding.Severity.PadRight(SeverityWidth) + finding.Subject.PadRight(SubjectWidth);
+            Terminal.WriteHanging(output, label, finding.What, width, ToneOf(finding.Severity));
             if (finding.Severity != "ok" && finding.Advice is { } advice)
-                output.WriteLine($"{new string(' ', SeverityWidth + SubjectWidth)}→ {Terminal.Printable(advice)}");
+                Terminal.WriteHanging(output, $"{new string(' ', SeverityWidth + SubjectWidth)}→ ", advice, width);
         }
 
         output.WriteLine();

@@ -78,6 +78,21 @@ internal static class Terminal
         else For(output).WriteLine(text, StyleOf(tone));
     }
 
+    /// <summary>Writes a text after a label. What exceeds the width continues below the start of the text.</summary>
+    public static void WriteHanging(TextWriter output, string label, string text, int width, Tone tone = Tone.Plain)
+    {
+        var words = Printable(text).Split(' ');
+        var line = Printable(label) + words[0];
+        foreach (var word in words.Skip(1))
+        {
+            var fits = line.Length + 1 + word.Length <= width;
+            if (!fits) WriteLine(output, line, tone);
+            line = (fits ? $"{line} " : new string(' ', label.Length)) + word;
+        }
+
+        WriteLine(output, line, tone);
+    }
+
     /// <summary>Returns the colour of a tone.</summary>
     public static Style StyleOf(Tone tone) => tone switch
     {

@@ -19,7 +19,7 @@ internal static class HostArrows
         ("Watch", ["Formatting", "Api", "Rendering", "Client"]),
         ("Http", ["Telemetry", "Api", "Access", "Signing", "Doctor", "Answers"]),
         ("Inspection", ["Api", "Doctor", "Answers", "Rendering", "Http"]),
-        ("Hosting", ["Storage", "Hooks", "Api", "Signing", "Http"]),
+        ("Hosting", ["Storage", "Hooks", "Formatting", "Api", "Signing", "Http"]),
         ("Dev", ["Http", "Hosting"]),
         ("Commands",
         [

@@ -17,10 +17,10 @@ internal static class CommandLine
         RunAsync(input, [.. args, "--node", node.Url.ToString()]);
 
     /// <summary>Runs a command unchanged.</summary>
-    public static async Task<CommandRun> RunAsync(byte[] input, string[] args)
+    public static async Task<CommandRun> RunAsync(byte[] input, string[] args, bool isTerminal = false)
     {
         using var raw = new MemoryStream();
-        var root = RaftCommandLine.Create(KeyValueCommands.Create(() => new MemoryStream(input), () => raw));
+        var root = RaftCommandLine.Create(KeyValueCommands.Create(() => new MemoryStream(input), () => raw, isTerminal));
         using var output = new StringWriter();
         using var error = new StringWriter();
         var code = await RaftCommandLine.RunAsync(

@@ -144,7 +144,7 @@ public sealed class InspectionCommandsTests(SharedNode shared) : IClassFixture<S
         var run = await CommandLine.RunAsync([], args);
 
         Assert.Equal((ExitCode.BadUsage, ""), (run.ExitCode, run.Output));
-        Assert.Contains("Run raft --help", run.Error, StringComparison.Ordinal);
+        Assert.Matches("Run raft [a-z ]*--help for usage", run.Error);
     }
 
     [Theory]

@@ -27,6 +27,27 @@ public sealed class KeyValueCommandsTests(SharedNode shared) : IClassFixture<Sha
         Assert.Equal("", put.Error + get.Error);
     }
 
+    [Theory]
+    [InlineData("red", "red\n")]
+    [InlineData("red\n", "red\n")]
+    [InlineData("", "\n")]
+    public async Task A_value_ends_its_line_on_a_terminal_and_is_exact_in_a_pipe(string value, string shown)
+    {
+        await CommandLine.RunAsync(_node, "kv", "put", "line", value);
+        string[] get = ["kv", "get", "line", "--node", _node.Url.ToString()];
+
+        Assert.Equal(shown, (await CommandLine.RunAsync([], get, isTerminal: true)).Output);
+        Assert.Equal(value, (await CommandLine.RunAsync([], get)).Output);
+    }
+
+    [Fact]
+    public async Task A_value_that_looks_like_an_option_comes_after_two_dashes()
+    {
+        await CommandLine.RunAsync([], ["kv", "put", "--node", _node.Url.ToString(), "flag", "--", "--verbose"]);
+
+        Assert.Equal("--verbose", await _node.Http.GetStringAsync("/api/kv/flag"));
+    }
+
     [Fact]
     public async Task A_dash_reads_the_value_from_standard_input()
     {
@@ -59,6 +80,7 @@ public sealed class KeyValueCommandsTests(SharedNode shared) : IClassFixture<Sha
     /// <summary>A file of that name exists, but its contents must not be read.</summary>
     [Theory]
     [InlineData("@alice")]
+    [InlineData("-----BEGIN")]
     [InlineData("@")]
     [InlineData("/h")]
     [InlineData("/?")]
@@ -210,13 +232,13 @@ public sealed class KeyValueCommandsTests(SharedNode shared) : IClassFixture<Sha
     [InlineData(".", "every URL drops it")]
     [InlineData("..", "every URL drops it")]
     [InlineData("", "The key is empty")]
-    public async Task A_key_that_no_URL_can_name_is_refused(string key, string why)
+    public async Task A_key_that_no_URL_can_name_is_refused_without_a_node(string key, string why)
     {
         foreach (var args in new string[][] { ["kv", "put", key, "x"], ["kv", "get", key], ["kv", "delete", key] })
         {
-            var run = await CommandLine.RunAsync(_node, args);
+            var run = await CommandLine.RunAsync([], [.. args, "--node", "127.0.0.1:1"]);
 
-            Assert.Equal(1, run.ExitCode);
+            Assert.Equal(2, run.ExitCode);
             Assert.Contains(why, run.Error, StringComparison.Ordinal);
         }
     }
