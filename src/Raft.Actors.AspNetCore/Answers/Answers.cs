@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Text.Json.Serialization;
 using Raft.Actors.Monitoring;
 using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines.KeyValue;
 
 namespace Raft.Actors.AspNetCore.Answers;
 
@@ -180,9 +181,9 @@ internal sealed record LogAnswer(
     [property: Description("The index of the first entry that the log has; a snapshot covers all earlier ones.")] long FirstIndex)
 {
     /// <param name="page">The page.</param>
-    /// <param name="describe">Describes a command for people; null if it can't.</param>
-    public static LogAnswer Of(LogPage page, Func<ReadOnlyMemory<byte>, string?> describe) => new(
-        [.. page.Entries.Select(e => LogEntryAnswer.Of(e, page, describe))],
+    /// <param name="isKeyValue">Whether the state machine is the key-value store, whose commands are known.</param>
+    public static LogAnswer Of(LogPage page, bool isKeyValue) => new(
+        [.. page.Entries.Select(e => LogEntryAnswer.Of(e, page, isKeyValue))],
         page.CommitIndex.Value,
         page.LastApplied.Value,
         page.LastIndex.Value,
@@ -202,9 +203,13 @@ internal sealed record LogEntryAnswer(
         "A description of the command; null if the entry is not a command, or the state machine is not the key-value store.")]
     string? Command,
     [property: Description("Whether this node knows that it is committed.")] bool Committed,
-    [property: Description("Whether the state machine of this node has applied it.")] bool Applied)
+    [property: Description("Whether the state machine of this node has applied it.")] bool Applied,
+    [property: Description(
+        "Whether it is a put or a delete that changed nothing, for example because its condition failed. A node knows this only "
+        + "for entries whose changes it still keeps for watches.")]
+    bool NoChange = false)
 {
-    public static LogEntryAnswer Of(LogEntry entry, LogPage page, Func<ReadOnlyMemory<byte>, string?> describe) => new(
+    public static LogEntryAnswer Of(LogEntry entry, LogPage page, bool isKeyValue) => new(
         entry.Index.Value,
         entry.Term.Value,
         entry.Kind switch
@@ -217,9 +222,10 @@ internal sealed record LogEntryAnswer(
             _ => "no-op",
         },
         entry.Command.Length,
-        entry.Kind == EntryKind.Command ? describe(entry.Command) : null,
+        isKeyValue && entry.Kind == EntryKind.Command ? KeyValueDescription.Of(entry.Command) : null,
         Committed: entry.Index <= page.CommitIndex,
-        Applied: entry.Index <= page.LastApplied);
+        Applied: entry.Index <= page.LastApplied,
+        NoChange: isKeyValue && page.WithoutChanges.Contains(entry.Index) && KeyValueDescription.IsWrite(entry.Command));
 }
 
 /// <summary>The response to a leadership transfer.</summary>

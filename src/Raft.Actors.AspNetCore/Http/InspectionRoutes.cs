@@ -13,8 +13,8 @@ namespace Raft.Actors.AspNetCore.Http;
 /// default is the node of this process, or the leader at a gateway.
 /// </summary>
 /// <param name="group">Returns the group.</param>
-/// <param name="describe">Describes a command of the log for people; null if it can't.</param>
-internal sealed class InspectionRoutes(Func<IRaftGroup> group, Func<ReadOnlyMemory<byte>, string?> describe)
+/// <param name="isKeyValue">Whether the state machine is the key-value store.</param>
+internal sealed class InspectionRoutes(Func<IRaftGroup> group, bool isKeyValue)
 {
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -50,6 +50,6 @@ internal sealed class InspectionRoutes(Func<IRaftGroup> group, Func<ReadOnlyMemo
         var node = QueryParameters.Node(request);
         var page = await group().GetLogAsync(new LogIndex(from), (int)limit, ApiLimits.NodeTimeout, node, cancellationToken)
             .ConfigureAwait(false);
-        return RaftJson.Answer(LogAnswer.Of(page, describe));
+        return RaftJson.Answer(LogAnswer.Of(page, isKeyValue));
     }
 }

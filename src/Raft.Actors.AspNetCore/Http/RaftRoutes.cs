@@ -4,7 +4,6 @@ using Microsoft.Extensions.Hosting;
 using Raft.Actors.Clients;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
-using Raft.Actors.StateMachines.KeyValue;
 using Raft.ReplicatedActors.Inspection;
 
 namespace Raft.Actors.AspNetCore.Http;
@@ -42,7 +41,7 @@ internal sealed class RaftRoutes
             new ChangeRoutes(Group, Store, streams).Map(routes);
         }
 
-        new InspectionRoutes(Group, Store is null ? _ => null : KeyValueDescription.Of).Map(routes);
+        new InspectionRoutes(Group, isKeyValue: Store is not null).Map(routes);
         new EventRoutes(Group, streams).Map(routes);
         if (Groups is not null) new GroupsRoutes(Groups).Map(routes, AllowChanges);
         if (Actors is not null) new ReplicatedActorRoutes(Actors).Map(routes);

@@ -130,6 +130,7 @@ internal sealed partial class RaftNode
             {
                 FirstIndex = _log.FirstIndex,
                 Receipt = ReceiptOf(entries),
+                WithoutChanges = _machine.WithoutChanges(entries),
             },
             Self);
         if (from <= _log.InMemoryAfter.Index) ReadEntries(from, entries => Reply([.. Fitting(entries).Take(limit)]));

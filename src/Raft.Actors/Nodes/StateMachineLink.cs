@@ -62,6 +62,10 @@ internal sealed class StateMachineLink(
         : IsLagging ? LogIndex.Min(match, _queue.LagsAt)
         : match;
 
+    /// <summary>Returns the applied commands among some entries that are known to have published nothing.</summary>
+    public IReadOnlyList<LogIndex> WithoutChanges(IEnumerable<LogEntry> entries) =>
+        changes.WithoutChanges(entries.Where(e => e.Kind == EntryKind.Command && e.Index <= LastApplied).Select(e => e.Index));
+
     /// <summary>Starts the state machine's actor as a child of the node.</summary>
     public void Start(IActorContext context)
     {

@@ -196,4 +196,7 @@ public sealed record LogPage(
 
     /// <summary>The node's signature that the last entry is committed; null if it is not, or the log is not signed.</summary>
     internal SignedHead? Receipt { get; init; }
+
+    /// <summary>The applied commands that published no change, as far as the node still knows.</summary>
+    internal IReadOnlyList<LogIndex> WithoutChanges { get; init; } = [];
 }

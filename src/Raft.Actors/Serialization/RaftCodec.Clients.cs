@@ -277,6 +277,7 @@ internal static partial class RaftCodec
         LastApplied = m.LastApplied.Value,
         LastIndex = m.LastIndex.Value,
         Receipt = ToProto(m.Receipt),
+        WithoutChanges = { m.WithoutChanges.Select(index => index.Value) },
 
         // Omitted if nothing is compacted, as in versions without snapshots.
         FirstIndex = m.FirstIndex > LogIndex.Zero.Next() ? m.FirstIndex.Value : 0,
@@ -287,5 +288,6 @@ internal static partial class RaftCodec
     {
         FirstIndex = LogIndex.Max(new LogIndex(p.FirstIndex), LogIndex.Zero.Next()),
         Receipt = FromProto(p.Receipt),
+        WithoutChanges = [.. p.WithoutChanges.Select(index => new LogIndex(index))],
     };
 }

@@ -89,6 +89,30 @@ public sealed class ChangeLog
         Announce();
     }
 
+    /// <summary>
+    /// Returns those of some entries that were applied and published nothing. It leaves out an entry whose changes may be gone.
+    /// </summary>
+    internal IReadOnlyList<LogIndex> WithoutChanges(IEnumerable<LogIndex> entries)
+    {
+        // In this order: a snapshot moves the start before it counts as applied.
+        var applied = Applied;
+        var start = Start;
+        var left = new SortedSet<LogIndex>(entries.Where(index => index > start.After.Index && index <= applied));
+        for (var block = start; block is not null && left.Count > 0 && block.After.Index <= left.Max; block = block.Next)
+        {
+            if (block == ChangeBlock.Gone) return [];
+            if (block.Next is { } next && next.After.Index < left.Min) continue;
+            for (var offset = 0; offset < block.Written;)
+            {
+                var change = block.Read(offset);
+                left.Remove(change.Position.Index);
+                offset = change.End;
+            }
+        }
+
+        return [.. left];
+    }
+
     /// <summary>Wakes the watches that wait for a change, on another thread.</summary>
     internal void Announce() => _watches.Announce();
 

@@ -6,7 +6,6 @@ using Raft.Actors.Clients;
 using Raft.Actors.Groups;
 using Raft.Actors.Inspection;
 using Raft.Actors.Protocol;
-using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Answers;
 using Raft.Host.Api;
 using Raft.Host.Doctor;
@@ -53,7 +52,7 @@ internal sealed class InspectionConsole(IRaftGroup group, IRaftClient client)
         if (from is null)
             page = await PageAsync(NodeOf(node), Math.Max(1, page.LastIndex.Value - LogEntries + 1), LogEntries)
                 .ConfigureAwait(false);
-        LogText.Write(output, LogAnswer.Of(page, KeyValueDescription.Of));
+        LogText.Write(output, LogAnswer.Of(page, isKeyValue: true));
     });
 
     /// <summary>Like <c>raft kv get</c>, with the value as text.</summary>

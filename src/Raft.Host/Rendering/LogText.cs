@@ -22,6 +22,6 @@ internal static class LogText
         Readable.Number(entry.Term),
         entry.Kind,
         Readable.Number(entry.Bytes),
-        entry.Applied ? "applied" : entry.Committed ? "committed" : "appended",
+        entry.NoChange ? "no change" : entry.Applied ? "applied" : entry.Committed ? "committed" : "appended",
         entry.Command ?? "");
 }

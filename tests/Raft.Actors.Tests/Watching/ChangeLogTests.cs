@@ -186,6 +186,41 @@ public sealed class ChangeLogTests
         await Task.WhenAll(readers);
     }
 
+    [Fact]
+    public void An_entry_is_without_changes_only_once_it_is_applied_and_no_snapshot_replaces_it()
+    {
+        _log.OnRestored(new LogIndex(2));
+        Apply(3);
+        Apply(4, "seat", "show", "hall");
+        Apply(5);
+
+        Assert.Equal([3, 5], WithoutChanges(1, 6));
+        Assert.Equal([5], WithoutChanges(4, 6));
+    }
+
+    [Fact]
+    public async Task An_entry_whose_changes_are_being_dropped_is_never_without_changes()
+    {
+        const int Last = 100_000;
+        var applying = Task.Run(() =>
+        {
+            for (var i = 1; i <= Last; i++) Apply(i, i % 5 == 0 ? [] : ["a", "b", "c"]);
+        });
+
+        while (!applying.IsCompleted)
+        {
+            var applied = (int)_log.Applied.Value;
+            Assert.DoesNotContain(WithoutChanges(Math.Max(1, applied - 30), applied + 30), index => index % 5 != 0);
+        }
+
+        await applying;
+        Assert.Equal([Last - 5, Last], WithoutChanges(Last - 9, Last));
+        Assert.Empty(WithoutChanges(1, 100));
+    }
+
+    private IEnumerable<long> WithoutChanges(int first, int last) =>
+        _log.WithoutChanges(Enumerable.Range(first, last - first + 1).Select(i => new LogIndex(i))).Select(index => index.Value);
+
     private void Announce(long index, string topic)
     {
         Apply(index, topic);

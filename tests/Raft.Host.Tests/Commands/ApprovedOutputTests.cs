@@ -157,7 +157,8 @@ public sealed class ApprovedOutputTests(CommandCluster cluster) : IClassFixture<
         + "status: string, roles: [string], reachable: bool}}], others: []}",
         "members")]
     [InlineData(
-        "{entries: [{index: number, term: number, kind: string, bytes: number, command: null, committed: bool, applied: bool}], "
+        "{entries: [{index: number, term: number, kind: string, bytes: number, command: null, committed: bool, applied: bool, "
+        + "noChange: bool}], "
         + "commitIndex: number, lastApplied: number, lastIndex: number",
         "log", "--from", "1")]
     [InlineData(

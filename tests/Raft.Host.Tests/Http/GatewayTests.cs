@@ -101,6 +101,20 @@ public sealed class GatewayTests(ThreeNodes nodes) : IClassFixture<ThreeNodes>, 
     }
 
     [Fact]
+    public async Task The_log_says_which_writes_changed_nothing()
+    {
+        await RunAsync("kv", "put", "seat", "ann", "--if-absent");
+        await RunAsync("kv", "put", "seat", "berta", "--if-absent");
+        await RunAsync("kv", "delete", "no-seat");
+
+        var log = (await RunAsync("log")).Output;
+
+        Assert.Contains("applied   put seat (3 bytes) if absent", log, StringComparison.Ordinal);
+        Assert.Contains("no change put seat (5 bytes) if absent", log, StringComparison.Ordinal);
+        Assert.Contains("no change delete no-seat", log, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task One_that_knows_no_node_says_so_at_every_place()
     {
         await using var lonely = await StartAsync(new HostPort("127.0.0.1", 1), Hasty);
