@@ -9,6 +9,8 @@ namespace Raft.Host.Tests.Commands;
 /// <summary>Three nodes in this process with one key; n1 leads. Commands run against n1.</summary>
 public sealed class CommandCluster : IAsyncLifetime, IDisposable
 {
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+
     private readonly TempFolder _data = new();
     private readonly List<NodeServer> _servers = [];
     private LocalCluster _cluster = null!;
@@ -17,7 +19,8 @@ public sealed class CommandCluster : IAsyncLifetime, IDisposable
     {
         _cluster = await LocalCluster.StartAsync([.. Enumerable.Range(1, 3).Select(i => BenchNode.Options(_data.Path, i))]);
         foreach (var node in _cluster.Nodes) _servers.Add(await NodeServer.StartAsync(node));
-        await _cluster.WaitForLeaderAsync(CancellationToken.None);
+        using var deadline = new CancellationTokenSource(Patience);
+        await _cluster.WaitForLeaderAsync(deadline.Token);
         Assert.Equal(ExitCode.Done, (await RunAsync("kv", "put", "colour", "red")).ExitCode);
         await LeadAsync("n1");
         await UntilAsync(run => run.Lines.Count(line => line.Contains(" up ", StringComparison.Ordinal)) == 3, "members");
@@ -32,7 +35,13 @@ public sealed class CommandCluster : IAsyncLifetime, IDisposable
     /// <summary>Makes a node lead, and waits until all nodes and all event streams report that.</summary>
     internal async Task LeadAsync(string node)
     {
-        while (!IsLedBy(node, await RunAsync("status"))) await RunAsync("transfer", node);
+        using var deadline = new CancellationTokenSource(Patience);
+        while (await RunAsync("status") is var status && !IsLedBy(node, status))
+        {
+            Assert.False(deadline.IsCancellationRequested, $"{node} does not lead after {Patience}: {status}");
+            await RunAsync("transfer", node);
+        }
+
         foreach (var url in Urls)
             await UntilAsync(
                 run => run.Output.Contains($"{node} leads", StringComparison.Ordinal), "watch", "--once", "--node", url);
@@ -46,10 +55,12 @@ public sealed class CommandCluster : IAsyncLifetime, IDisposable
     internal async Task<CommandRun> UntilAsync(Func<CommandRun, bool> isSo, params string[] args)
     {
         string[] asked = args.Contains("--node") ? args : [.. args, "--node", Urls[0]];
+        using var deadline = new CancellationTokenSource(Patience);
         while (true)
         {
             var run = await CommandLine.RunAsync([], asked);
             if (isSo(run)) return run;
+            Assert.False(deadline.IsCancellationRequested, $"After {Patience}, raft {string.Join(' ', asked)} still says: {run}");
         }
     }
 

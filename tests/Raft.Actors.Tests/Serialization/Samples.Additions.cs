@@ -1,0 +1,126 @@
+using Raft.Actors.Events;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Tests.Serialization;
+
+/// <summary>Samples with the fields that later versions added.</summary>
+internal static partial class Samples
+{
+    /// <summary>What a signed log adds. The golden bytes also hold the hash of each kind of entry.</summary>
+    private static IEnumerable<object> WithSignatures()
+    {
+        var entries = ChainLink.Chain(EntriesOfSessions, new Digest(1, 2));
+        var last = entries[^1].Point;
+        var signed = new SignedHead(
+            new Head(Claim.Snapshot, Cluster, Formed.Group, N1, Term7, last, new Digest(3, 4)), Bytes("who"), Bytes("proof"));
+        return
+        [
+            WithAlarms().OfType<NodeStatus>().First() with { TamperAlarm = "n2 sent a forged signature." },
+            WithHibernation().OfType<AppendEntries>().First() with { Entries = entries, Head = signed },
+            WithHashes().OfType<InstallSnapshot>().First() with { Last = last, Signature = signed },
+            WithHashes().OfType<SnapshotBytes>().First() with { Last = last, Signature = signed },
+            WithHashes().OfType<SnapshotSaved>().First() with { Last = last, Start = last, Signature = signed, Head = signed },
+            new EntriesAppended(entries) { Committed = new LogIndex(298), Head = signed },
+            new LogPage(entries, last.Index, last.Index, last.Index) { Receipt = signed },
+            new HeadsSeen(N2, [signed]),
+        ];
+    }
+
+    /// <summary>The status of a node without space, and what a leader over its quota answers.</summary>
+    private static IEnumerable<object> WithAlarms() =>
+    [
+        WithHibernation().OfType<NodeStatus>().First() with { SpaceAlarm = "The disk is full." },
+        new ClientReplies([new ReadOnly(7, "The disk is full.") { LacksSpace = true }]),
+    ];
+
+    /// <summary>What says whether a group hibernates.</summary>
+    private static IEnumerable<object> WithHibernation() =>
+    [
+        WholeStatus with
+        {
+            SnapshotProblem = "The state can't be written.",
+            WhyReadOnly = "its disk is full",
+            IsHibernating = true,
+            Preference = LeadershipPreference.Avoid,
+        },
+        new AppendEntries(Cluster, N1, Term7, new LogIndex(299), new Term(6), EntriesOfSessions, new LogIndex(298), Round: 41)
+        {
+            Traces = [new EntryTrace(new LogIndex(300), Trace)],
+            HasChangedMembers = true,
+            HibernationEpoch = 1L << 40,
+        },
+        new AppendAccepted(Cluster, N2, Term7, new LogIndex(302), Round: 41, LeadershipPreference.Avoid)
+        {
+            ReadsMembers = true,
+            KeepsLeaderFor = TimeSpan.FromMilliseconds(500),
+            HibernationEpoch = 1L << 41,
+        },
+    ];
+
+    /// <summary>Snapshots since their bytes have a hash.</summary>
+    private static IEnumerable<object> WithHashes() =>
+    [
+        WholeStatus with { SnapshotProblem = "The state can't be written." },
+        new ReadSnapshot(new LogIndex(300), Offset: 512) { Cluster = Cluster },
+        new SnapshotBytes(N1, Cluster, Last, Length: 1000, Hash: new UInt128(1, 2), Bytes("state")),
+        new InstallSnapshot(Cluster, N1, Term7, Last, Length: 1000, Offset: 512, Bytes("state"), Part: 3, Round: 41)
+        {
+            Hash = new UInt128(1, 2),
+            Incarnations = Plan.Participants,
+            Members = Members,
+        },
+        new SnapshotSaved(Changed, Plan.Participants[0], Term7, N2, Last, Bytes: 1000, Last, EntriesOfSessions)
+        {
+            Kept = 3,
+            Hash = new UInt128(1, 2),
+            Incarnations = Plan.Participants,
+            AwaitsReadmission = true,
+        },
+    ];
+
+    /// <summary>What contains the members, or is about them, since they can change.</summary>
+    private static IEnumerable<object> WithMembers() =>
+    [
+        new AppendEntries(Cluster, N1, Term7, new LogIndex(299), new Term(6), EntriesOfSessions, new LogIndex(298), Round: 41)
+        {
+            Traces = [new EntryTrace(new LogIndex(300), Trace)],
+            HasChangedMembers = true,
+        },
+        new BootstrapPresence(Plan.Participants[0], Expect: 3) { Joins = true },
+        new AppendAccepted(Cluster, N2, Term7, new LogIndex(302), Round: 41, LeadershipPreference.Avoid)
+        {
+            ReadsMembers = true,
+            KeepsLeaderFor = TimeSpan.FromMilliseconds(500),
+        },
+        new InstallSnapshot(Cluster, N1, Term7, Last, Length: 1000, Offset: 512, Bytes("state"), Part: 3, Round: 41)
+        {
+            Incarnations = Plan.Participants,
+            Members = Members,
+        },
+        new RpcRefused(Cluster, N2, Term7, "n1 is no member of this group") { IsRemoved = true },
+        new ClusterExists(Cluster, N1, [N1, N2])
+        {
+            Incarnations = Plan.Participants,
+            Members = Members,
+            IsFromLeader = true,
+            NameTakenAt = "127.0.0.1:4054",
+        },
+        new ClusterFormed(Cluster, new GroupId("orders"), N1, [N1]) { Participants = Plan.Participants, Members = Members },
+        new ClusterFormed(Cluster, new GroupId("orders"), N1, []) { Members = Members },
+        new ReadmissionSought(Changed, Plan.Participants[0]),
+        new ClusterRecovered(Cluster),
+        new SnapshotSaved(Changed, Plan.Participants[0], Term7, N2, Last, Bytes: 1000, Last, EntriesOfSessions)
+        {
+            Kept = 3,
+            Incarnations = Plan.Participants,
+            AwaitsReadmission = true,
+        },
+    ];
+
+    /// <summary>A node's status with everything that it may have, and what a leader with a full disk answers.</summary>
+    private static IEnumerable<object> WithFullDisks() =>
+    [
+        WholeStatus with { SnapshotProblem = "The state can't be written.", WhyReadOnly = "its disk is full" },
+        new ClientReplies([new ReadOnly(7, "n1 leads and accepts no writes: its disk is full.")]),
+    ];
+}
