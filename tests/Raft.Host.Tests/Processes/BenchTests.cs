@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Raft.Host.Tests.Http;
+using Raft.Tests.Signals;
 using Xunit;
 
 namespace Raft.Host.Tests.Processes;
@@ -56,7 +57,7 @@ public sealed class BenchTests
     {
         using var data = new TempFolder();
         await using var bench = await RaftProcess.StartAsync(
-            "warming up", ["bench", "--count", "10000000", "--data", data.File("bench")]);
+            "warming up", ["bench", "--count", "10000000", "--data", data.File("bench")], launcher: Interruptible.Launcher);
 
         var code = await bench.SignalAsync("INT");
 
@@ -69,7 +70,7 @@ public sealed class BenchTests
     {
         await using var node = await TestNode.StartAsync();
         await using var bench = await RaftProcess.StartAsync(
-            "warming up", ["bench", "--url", node.Url.ToString(), "--count", "10000000"]);
+            "warming up", ["bench", "--url", node.Url.ToString(), "--count", "10000000"], launcher: Interruptible.Launcher);
         while (await KeysAsync(node) == 0)
         {
             // The first write is on its way.

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Threading.Channels;
+using Raft.Tests.Signals;
 
 namespace Raft.Lighthouse.Tests.Processes;
 
@@ -13,8 +14,8 @@ internal sealed class LighthouseProcess : IAsyncDisposable
 
     public LighthouseProcess(params (string Name, string Value)[] environment)
     {
-        var program = Path.Combine(AppContext.BaseDirectory, "raft-lighthouse.dll");
-        var start = new ProcessStartInfo("dotnet", [program]) { RedirectStandardOutput = true, RedirectStandardError = true };
+        string[] line = [.. Interruptible.Launcher, "dotnet", Path.Combine(AppContext.BaseDirectory, "raft-lighthouse.dll")];
+        var start = new ProcessStartInfo(line[0], line[1..]) { RedirectStandardOutput = true, RedirectStandardError = true };
         foreach (var (name, value) in environment) start.Environment[name] = value;
         _process = new Process { StartInfo = start };
         _process.OutputDataReceived += (_, e) => _lines.Writer.TryWrite(e.Data ?? "");
