@@ -18,6 +18,7 @@ internal static class AkkaMembership
         var ended = new TaskCompletionSource<Ending>(TaskCreationOptions.RunContinuationsAsynchronously);
         system.WhenTerminated.ContinueWith(_ => ended.TrySetResult(new Ending(WhyItEnded(system), [])), TaskScheduler.Default);
         system.ActorOf(Props.Create(() => new Joiner(options, ended)), Joiner.Name);
+        ((ExtendedActorSystem)system).SystemActorOf(Props.Create(() => new MembershipReporter(options.Seeds)), "membership");
         return ended.Task;
     }
 

@@ -21,9 +21,9 @@ internal sealed class AkkaLogger : ReceiveActor
 
     private void OnEvent(LogEvent log)
     {
-        if (_strangers.Describe(log) is { } stranger)
+        if ((_strangers.Describe(log) ?? ClusterWarnings.Describe(log)) is { } sentence)
         {
-            if (stranger.Length > 0) ProgramLog.Warn(stranger);
+            if (sentence.Length > 0) ProgramLog.Warn(sentence);
         }
         else if (!IsPeerGone(log))
         {
