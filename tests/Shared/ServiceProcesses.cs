@@ -73,6 +73,29 @@ internal sealed class ServiceProcesses : IDisposable
         ready.EnsureSuccessStatusCode();
     }
 
+    /// <summary>Returns the arguments that give three nodes a folder and six ports: first for HTTP, then for Raft.</summary>
+    public static IReadOnlyList<string> Settings(string data, int[] ports)
+    {
+        List<string> args = ["--Data", data];
+        for (var i = 0; i < Count; i++)
+        {
+            args.AddRange($"--Nodes:n{i + 1}:Http", $"http://127.0.0.1:{ports[i]}");
+            args.AddRange($"--Nodes:n{i + 1}:Raft", $"127.0.0.1:{ports[Count + i]}");
+        }
+
+        return args;
+    }
+
+    /// <summary>Returns ports that are free at the moment.</summary>
+    public static int[] FreePorts(int count)
+    {
+        var listeners = Enumerable.Range(0, count).Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToArray();
+        foreach (var listener in listeners) listener.Start();
+        var ports = listeners.Select(l => ((IPEndPoint)l.LocalEndpoint).Port).ToArray();
+        foreach (var listener in listeners) listener.Stop();
+        return ports;
+    }
+
     public void Dispose()
     {
         for (var node = 0; node < Count; node++)
@@ -86,22 +109,11 @@ internal sealed class ServiceProcesses : IDisposable
 
     private Process Start(int node)
     {
-        List<string> args = [_program, "--node", $"n{node + 1}", "--Data", _data];
-        for (var i = 0; i < Count; i++)
-            args.AddRange([$"--Nodes:n{i + 1}:Http", Urls[i], $"--Nodes:n{i + 1}:Raft", $"127.0.0.1:{_ports[Count + i]}"]);
+        string[] args = [_program, "--node", $"n{node + 1}", .. Settings(_data, _ports)];
         var start = new ProcessStartInfo("dotnet", args) { RedirectStandardOutput = true, RedirectStandardError = true };
         var process = Process.Start(start)!;
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();
         return process;
-    }
-
-    private static int[] FreePorts(int count)
-    {
-        var listeners = Enumerable.Range(0, count).Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToArray();
-        foreach (var listener in listeners) listener.Start();
-        var ports = listeners.Select(l => ((IPEndPoint)l.LocalEndpoint).Port).ToArray();
-        foreach (var listener in listeners) listener.Stop();
-        return ports;
     }
 }

@@ -7,6 +7,7 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
+using Raft.Actors.Reporting;
 using Raft.Actors.StateMachines;
 
 namespace Raft.Actors.Hosting;
@@ -22,7 +23,8 @@ public static class RaftHostingExtensions
     /// Akka.Remote listens at this node's address in the members, unless <c>WithRemoting</c> sets another. The application
     /// chooses the journal; a journal in memory is rejected. The method registers the health checks <c>raft.GROUP.live</c> and
     /// <c>raft.GROUP.ready</c>, with the tags <c>liveness</c> and <c>ready</c>. The host's start throws a
-    /// <see cref="RaftConfigurationException"/> if a setting is wrong.
+    /// <see cref="RaftConfigurationException"/> if a setting is wrong. Call <c>ConfigureLoggers</c> first: the method then
+    /// replaces the warnings of Akka.Remote about absent nodes with a few sentences.
     /// </remarks>
     /// <example>
     /// <code>
@@ -155,7 +157,9 @@ public static class RaftHostingExtensions
             .AddSetup(setup)
             .AddHocon(RaftConfig.Serialization, HoconAddMode.Append)
             .AddHocon(RaftConfig.Hosting, HoconAddMode.Append)
-            .StartActors((system, registry) => RaftGroups.Get(system).StartAll(registry));
+            .StartActors((system, registry) => RaftGroups.Get(system).StartAll(registry))
+            .StartActors((system, _) => QuietLog.Of(system).OnStarted());
+        QuietLog.AddTo(builder);
         return setup;
     }
 

@@ -25,6 +25,7 @@ internal static class ActorsArrows
         ("Configuration", ["Protocol", "Membership", "Signing", "StateMachines"]),
         ("Serialization", ["Protocol", "Events"]),
         ("Links", ["Protocol", "Membership", "Configuration"]),
+        ("Reporting", ["Protocol", "Membership", "Configuration", "Links"]),
         ("Nodes", [.. Pure, "Configuration", "Serialization", "Telemetry", "StateMachines", "Links", "Watching"]),
         ("Clients", [.. Pure, "Configuration", "Serialization", "Telemetry", "StateMachines", "Nodes"]),
         ("Inspection", ["Protocol", "Configuration", "Serialization"]),
@@ -40,7 +41,7 @@ internal static class ActorsArrows
         ("Hosting",
         [
             .. Pure, "Configuration", "Serialization", "Telemetry", "StateMachines", "Nodes", "Clients", "Monitoring", "Groups",
-            "Catalog",
+            "Catalog", "Reporting",
         ]),
     ]);
 }
