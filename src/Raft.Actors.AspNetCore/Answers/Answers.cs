@@ -69,6 +69,10 @@ internal sealed record StatusAnswer(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? TamperAlarm { get; init; }
 
+    [Description("How many times in a row this follower has asked for pre-votes; absent if it does not ask.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int PreVoteRounds { get; init; }
+
     public static StatusAnswer Of(NodeStatus status) => new(
         status.NodeId.Value,
         status.ClusterId.Value,
@@ -96,6 +100,7 @@ internal sealed record StatusAnswer(
     {
         SpaceAlarm = status.SpaceAlarm,
         TamperAlarm = status.TamperAlarm,
+        PreVoteRounds = status.PreVoteRounds,
     };
 
     private static string NameOf(MemberPhase phase) => phase.ToString().ToLowerInvariant();
@@ -226,6 +231,21 @@ internal sealed record LogEntryAnswer(
         Committed: entry.Index <= page.CommitIndex,
         Applied: entry.Index <= page.LastApplied,
         NoChange: isKeyValue && page.WithoutChanges.Contains(entry.Index) && KeyValueDescription.IsWrite(entry.Command));
+
+    [Description("The key that the command puts or deletes; absent for other entries.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Key { get; init; }
+
+    [Description("The value that the command puts, in Base64; absent for other entries, and without `values=true`.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Value { get; init; }
+
+    /// <summary>Adds the key, and on request the value, to a command of the key-value store.</summary>
+    public LogEntryAnswer WithKey(LogEntry entry, bool andValue) => Command is null ? this : this with
+    {
+        Key = KeyValueDescription.KeyOf(entry.Command),
+        Value = andValue && KeyValueDescription.ValueOf(entry.Command) is { } value ? Convert.ToBase64String(value.Span) : null,
+    };
 }
 
 /// <summary>The response to a leadership transfer.</summary>

@@ -21,7 +21,8 @@ internal sealed record ClusterEventAnswer(
 internal sealed record TransitionAnswer(
     DateTimeOffset At,
     string NodeId,
-    [property: Description("`role`, `leader`, `members`, `reachable`, `unreachable`, `down` or `halted`.")] string Kind,
+    [property: Description("`role`, `election`, `leader`, `members`, `reachable`, `unreachable`, `down` or `halted`.")]
+    string Kind,
     [property: Description("The node's term; null if unknown.")] long? Term,
     [property: Description("`follower`, `candidate` or `leader`; null if unknown.")] string? Role,
     [property: Description("The leader of that term; null if none is known.")] string? LeaderId,

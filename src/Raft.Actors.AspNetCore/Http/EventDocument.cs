@@ -13,14 +13,15 @@ internal static class EventDocument
             + "slow reader missed.\n"
             + "- `node`: a node as `/api/cluster` lists it, whenever it changes: role, term, leader and reachability at once, "
             + "indexes and election timers up to ten times a second.\n"
-            + "- `transition`: `at`, `nodeId`, `kind` (`role`, `leader`, `members`, `reachable`, `unreachable`, `down`, "
-            + "`halted`), `term`, `role`, `leaderId` and `text`, such as `n2 term 7: candidate → leader`.\n"
+            + "- `transition`: `at`, `nodeId`, `kind` (`role`, `election`, `leader`, `members`, `reachable`, `unreachable`, "
+            + "`down`, `halted`), `term`, `role`, `leaderId` and `text`, such as "
+            + "`n2 term 7: candidate → leader (2 of 3 votes)`.\n"
             + "- `sample`, about once a second: `at`, `writesPerSecond`, `commitP50Ms` and `commitP99Ms`, measured by the "
             + "leader; null if there is no leader or nothing was written.\n\n"
             + "A client that reconnects receives `cluster` first again.",
         Answer = "The events, until the reader or the server closes the connection.",
         Example = "event: transition\ndata: {\"at\":\"2026-01-31T12:00:00Z\",\"nodeId\":\"n2\",\"kind\":\"role\",\"term\":7,"
-            + "\"role\":\"leader\",\"leaderId\":\"n2\",\"text\":\"n2 term 7: candidate → leader\"}\n\n",
+            + "\"role\":\"leader\",\"leaderId\":\"n2\",\"text\":\"n2 term 7: candidate → leader (2 of 3 votes)\"}\n\n",
         Problems = new Dictionary<int, string>
         {
             [503] = $"{ApiLimits.MaxEventStreams} clients follow already. Try again after `Retry-After` seconds, or use "

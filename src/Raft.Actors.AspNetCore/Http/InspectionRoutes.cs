@@ -48,8 +48,10 @@ internal sealed class InspectionRoutes(Func<IRaftGroup> group, bool isKeyValue)
         var from = QueryParameters.Number(request, "from", otherwise: 1, min: 1, LogIndex.Limit.Value);
         var limit = QueryParameters.Number(request, "limit", ApiLimits.DefaultPage, min: 1, ApiLimits.MaxLogPage);
         var node = QueryParameters.Node(request);
+        var values = QueryParameters.Flag(request, "values");
         var page = await group().GetLogAsync(new LogIndex(from), (int)limit, ApiLimits.NodeTimeout, node, cancellationToken)
             .ConfigureAwait(false);
-        return RaftJson.Answer(LogAnswer.Of(page, isKeyValue));
+        var log = LogAnswer.Of(page, isKeyValue);
+        return RaftJson.Answer(log with { Entries = [.. log.Entries.Zip(page.Entries, (told, e) => told.WithKey(e, values))] });
     }
 }

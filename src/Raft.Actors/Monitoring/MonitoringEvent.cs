@@ -49,6 +49,9 @@ public enum TransitionKind
 
     /// <summary>The node stopped for good and needs an operator.</summary>
     Halted,
+
+    /// <summary>A follower asks for pre-votes, or has found no majority with them.</summary>
+    Election,
 }
 
 /// <summary>A transition of a node that operators want to know about.</summary>
@@ -58,7 +61,7 @@ public enum TransitionKind
 /// <param name="Term">The node's term; null if it did not report one.</param>
 /// <param name="Role">The node's role; null if it did not report one.</param>
 /// <param name="LeaderId">The leader of that term, if known.</param>
-/// <param name="Text">A sentence, such as <c>n2 term 7: candidate → leader</c>.</param>
+/// <param name="Text">A sentence, such as <c>n2 term 7: candidate → leader (2 of 3 votes)</c>.</param>
 public sealed record NodeTransition(
     DateTimeOffset At, NodeId NodeId, TransitionKind Kind, Term? Term, RaftRole? Role, NodeId? LeaderId, string Text)
     : MonitoringEvent;

@@ -18,7 +18,9 @@ internal static class TransitionDetector
             if (before is { IsReachable: false }) yield return Of(TransitionKind.Reachable, $"{node} answers again");
             if (before?.Down is not null) yield return Of(TransitionKind.Reachable, $"{node} is available");
             if (last is not null && status.Role != last.Role)
-                yield return Of(TransitionKind.Role, $"{node} term {status.Term}: {Name(last.Role)} → {Name(status.Role)}");
+                yield return Of(TransitionKind.Role, $"{node} term {status.Term}: {RoleChange(last, status)}");
+            if (last is not null && Asking(status) is { } asking && asking != Asking(last))
+                yield return Of(TransitionKind.Election, $"{node} term {status.Term}: {asking}");
             if (before is not null && status.Role == RaftRole.Follower
                 && status.LeaderId is { } leader && leader != last?.LeaderId)
                 yield return Of(TransitionKind.Leader, $"{node} term {status.Term}: follows {leader}");
@@ -56,6 +58,16 @@ internal static class TransitionDetector
                     Learners = a.Learners,
                     ElectionTimeoutLeft = a.ElectionTimeoutLeft,
                 };
+
+    private static string RoleChange(NodeStatus last, NodeStatus now) =>
+        $"{Name(last.Role)} → {Name(now.Role)}{(now.RoleReason is { } reason ? $" ({reason})" : "")}";
+
+    private static string? Asking(NodeStatus status) => status.PreVoteRounds switch
+    {
+        0 => null,
+        1 => "asks for pre-votes (no leader was heard)",
+        _ => "asks in vain for votes (no majority agrees)",
+    };
 
     private static IEnumerable<NodeId> Ids(NodeStatus status) => status.Members.Select(m => m.NodeId);
 

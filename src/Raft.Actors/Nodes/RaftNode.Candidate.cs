@@ -43,6 +43,7 @@ internal sealed partial class RaftNode
         var behaviour = new RoleBehaviour(RaftRole.Follower, InRole(message => RequestingPreVotes(election, message)))
         {
             Leave = _ => election.IsOver = true,
+            PreVoteRounds = _current.PreVoteRounds + 1,
         };
         Enter(behaviour, leader: null, Role == RaftRole.Follower ? null : "the election was undecided");
         _journal.WhenTermDurable(() => RequestPreVotes(election));

@@ -89,6 +89,8 @@ internal sealed partial class RaftNode
         TamperAlarm = Findings.Count == 0 ? null : string.Join(' ', Findings.Select(finding => finding.Text)),
         Preference = _transfer.Preference,
         IsHibernating = IsHibernating,
+        RoleReason = _current.Reason,
+        PreVoteRounds = _current.PreVoteRounds,
     };
 
     private NodeStatus LeaderStatus(LeaderState leader)

@@ -141,10 +141,11 @@ internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
     /// <summary>Enters a role. The role's state lives in its behaviour and ends with it.</summary>
     /// <param name="behaviour">The role. It must flush the journal after each message.</param>
     /// <param name="leader">The leader of the current term, if known.</param>
-    /// <param name="why">The reason for the log line; null logs nothing.</param>
+    /// <param name="why">The reason for the log line and the status; null logs nothing.</param>
     private void Enter(RoleBehaviour behaviour, NodeId? leader, string? why)
     {
         _current.Leave(Leaving.Role);
+        behaviour = behaviour with { Reason = why ?? _current.Reason };
         if (why is not null)
             Log.Info(
                 "{Node} term {Term}: {FromRole} → {Role} ({Reason})", Id, _term.Value, Name(Role), Name(behaviour.Role), why);

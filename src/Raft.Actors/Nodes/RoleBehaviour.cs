@@ -8,6 +8,12 @@ namespace Raft.Actors.Nodes;
 /// <param name="Receive">Handles all messages.</param>
 internal sealed record RoleBehaviour(RaftRole Role, Action<object> Receive)
 {
+    /// <summary>Why the node took the role.</summary>
+    public string Reason { get; init; } = "it has just started";
+
+    /// <summary>How many times in a row a follower has asked for pre-votes; 0 if it does not ask.</summary>
+    public int PreVoteRounds { get; init; }
+
     /// <summary>Called when the role ends.</summary>
     public Action<Leaving> Leave { get; init; } = _ => { };
 

@@ -64,6 +64,14 @@ public sealed record NodeStatus(
     /// <summary>The leader's view of its followers; empty if the node does not lead.</summary>
     public IReadOnlyList<FollowerStatus> Followers { get; init; } = [];
 
+    /// <summary>Why the node took its role, such as "2 of 3 votes"; null from a node of an earlier version.</summary>
+    public string? RoleReason { get; init; }
+
+    /// <summary>
+    /// How many times in a row this follower has asked for pre-votes; 0 if it does not ask. From 2 on, it finds no majority.
+    /// </summary>
+    public int PreVoteRounds { get; init; }
+
     /// <summary>The members without a vote.</summary>
     public IReadOnlyList<LearnerStatus> Learners { get; init; } = [];
 

@@ -201,6 +201,8 @@ internal static partial class RaftCodec
         if (m.WhyReadOnly is { } why) proto.WhyReadOnly = why;
         if (m.SpaceAlarm is { } space) proto.SpaceAlarm = space;
         if (m.TamperAlarm is { } tampering) proto.TamperAlarm = tampering;
+        if (m.RoleReason is { } reason) proto.RoleReason = reason;
+        proto.PreVoteRounds = m.PreVoteRounds;
         proto.Preference = (int)m.Preference;
         return proto;
     }
@@ -233,6 +235,8 @@ internal static partial class RaftCodec
         WhyReadOnly = p.HasWhyReadOnly ? p.WhyReadOnly : null,
         SpaceAlarm = p.HasSpaceAlarm ? p.SpaceAlarm : null,
         TamperAlarm = p.HasTamperAlarm ? p.TamperAlarm : null,
+        RoleReason = p.HasRoleReason ? p.RoleReason : null,
+        PreVoteRounds = p.PreVoteRounds,
         Preference = (LeadershipPreference)p.Preference,
         IsHibernating = p.IsHibernating,
     };

@@ -19,6 +19,26 @@ public sealed class MonitoringStateTests
     }
 
     [Fact]
+    public void A_new_role_comes_with_its_reason()
+    {
+        Put(ViewOf(Campaigns(N2, 7)));
+
+        Assert.Equal(
+            ["n2 term 7: candidate → leader (2 of 3 votes)"], Told(ViewOf(Leads(N2, 7) with { RoleReason = "2 of 3 votes" })));
+    }
+
+    [Fact]
+    public void A_follower_that_finds_no_majority_says_so_once()
+    {
+        var alone = Follows(N2, 6, leader: null);
+        Put(ViewOf(alone));
+
+        Assert.Equal(["n2 term 6: asks for pre-votes (no leader was heard)"], Told(ViewOf(alone with { PreVoteRounds = 1 })));
+        Assert.Equal(["n2 term 6: asks in vain for votes (no majority agrees)"], Told(ViewOf(alone with { PreVoteRounds = 2 })));
+        Assert.Equal([], Told(ViewOf(alone with { PreVoteRounds = 3 })));
+    }
+
+    [Fact]
     public void A_follower_tells_when_it_hears_of_another_leader()
     {
         Put(ViewOf(Follows(N3, 6, N1)));

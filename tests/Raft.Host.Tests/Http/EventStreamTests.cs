@@ -54,7 +54,7 @@ public sealed class EventStreamTests(ThreeNodes nodes) : IClassFixture<ThreeNode
 
         var told = await events.NextAsync("transition", t => Name(t) == next && t.GetProperty("role").GetString() == "leader");
         Assert.Equal("role", told.GetProperty("kind").GetString());
-        Assert.EndsWith("→ leader", told.GetProperty("text").GetString(), StringComparison.Ordinal);
+        Assert.EndsWith("→ leader (2 of 3 votes)", told.GetProperty("text").GetString(), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -27,6 +27,10 @@ internal static class KeyValueDescription
     /// <summary>Returns whether a command puts or deletes a key.</summary>
     public static bool IsWrite(ReadOnlyMemory<byte> command) => Parse(command) is { Put: not null } or { Delete: not null };
 
+    /// <summary>Returns the key that a command puts or deletes; null if it is another command.</summary>
+    public static string? KeyOf(ReadOnlyMemory<byte> command) =>
+        Parse(command) is { } parsed ? parsed.Put?.Key ?? parsed.Delete?.Key : null;
+
     /// <summary>Returns the value that a command puts; null if it is another command.</summary>
     public static ReadOnlyMemory<byte>? ValueOf(ReadOnlyMemory<byte> command) => Parse(command)?.Put?.Value.Memory;
 
