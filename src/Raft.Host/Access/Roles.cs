@@ -27,7 +27,7 @@ internal static class Roles
         return inApi switch
         {
             Key or "kv" or "changes" or "status" or "cluster" or "members" or "log" or "events" => Role.Read,
-            "whoami" or "receipts/{index}" or "dev/faults" => Role.Read,
+            "whoami" or "receipts/{index}" or "dev/faults" or "dev/motion" => Role.Read,
             null when route == "/metrics" => Role.Read,
             null when route == "/" || route == options.DocumentPath || IsMonitoring(route) => Role.None,
             null when route.StartsWith("/page/", StringComparison.Ordinal) => Role.None,

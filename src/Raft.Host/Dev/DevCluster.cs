@@ -20,11 +20,13 @@ internal sealed class DevCluster : IAsyncDisposable
     private readonly ActorSystem _observer;
     private readonly DevLinks _links;
 
-    private DevCluster(ActorSystem observer, RaftGateway group, DevLinks links, LocalCluster local, IReadOnlyList<DevNode> nodes)
+    private DevCluster(
+        ActorSystem observer, RaftGateway group, DevLinks links, SlowMotion motion, LocalCluster local, DevNode[] nodes)
     {
         _observer = observer;
         _links = links;
         Observer = group;
+        Motion = motion;
         Local = local;
         Nodes = nodes;
     }
@@ -38,6 +40,9 @@ internal sealed class DevCluster : IAsyncDisposable
     /// <summary>The nodes as they were first started.</summary>
     public LocalCluster Local { get; }
 
+    /// <summary>The speed of the nodes, and their messages.</summary>
+    public SlowMotion Motion { get; }
+
     /// <summary>The cut links.</summary>
     public IEnumerable<(NodeId From, NodeId To)> Cuts => _links.Cuts;
 
@@ -47,26 +52,29 @@ internal sealed class DevCluster : IAsyncDisposable
     /// <exception cref="StartupException">A node can't start.</exception>
     public static async Task<DevCluster> StartAsync(IReadOnlyList<NodeOptions> nodes, ClusterId? clusterId)
     {
+        nodes = [.. nodes.Select(node => node with { Overrides = $"{ConnectionTimeouts(nodes.Count)}\n{node.Overrides}" })];
         var free = new OwnAddress(new HostPort("127.0.0.1", 0));
         var config = Hocon.Parse("the options", $"{nodes[0].Overrides}\n{Hocon.Remote(free)}")
             .WithFallback(Hocon.Load("gateway.conf", "common.conf"))
             .WithFallback(RaftConfig.Reference);
         var observer = ProvingTransport.StartSystem(nodes[0].Cluster, free, config, nodes[0].Security, nodes[0].Api, node: null);
+        var motion = new SlowMotion(TimeProvider.System);
         try
         {
             var links = new DevLinks();
             var cluster = Cluster.Get(observer);
             cluster.Join(cluster.SelfAddress);
-            var processes = nodes.Select(n => new DevProcess(n.NodeId!.Value, links)).ToArray();
+            var processes = nodes.Select(n => new DevProcess(n.NodeId!.Value, links, motion)).ToArray();
             var local = await LocalCluster.StartAsync(
                 [.. processes.Zip(nodes, (process, node) => process.Inside(node))], clusterId, cluster.SelfAddress)
                 .ConfigureAwait(false);
             var directory = ClusterDirectory.Start(observer, local.Nodes.Select(n => n.Self));
             DevNode[] all = [.. nodes.Select((node, i) => new DevNode(local.Nodes[i], node, processes[i], links, local.Join))];
-            return new DevCluster(observer, new RaftGateway(observer, directory), links, local, all);
+            return new DevCluster(observer, new RaftGateway(observer, directory), links, motion, local, all);
         }
         catch
         {
+            motion.Dispose();
             await ActorSystems.StopAsync(observer).ConfigureAwait(false);
             throw;
         }
@@ -131,8 +139,21 @@ internal sealed class DevCluster : IAsyncDisposable
     /// <summary>Stops all nodes and the observer.</summary>
     public async ValueTask DisposeAsync()
     {
+        Motion.Dispose();
         await Task.WhenAll(Nodes.Select(n => n.StopAsync()).Append(ActorSystems.StopAsync(_observer))).ConfigureAwait(false);
         _oneAtATime.Dispose();
+    }
+
+    /// <summary>
+    /// Every node connects to every other one at the same moment. With the usual timeouts, the TLS handshakes of nine nodes on a
+    /// busy machine all time out and start again, without end.
+    /// </summary>
+    private static string ConnectionTimeouts(int nodes)
+    {
+        var seconds = nodes * (nodes - 1) / 2;
+        return nodes <= 3
+            ? ""
+            : $"akka.remote.dot-netty.tcp {{ connection-timeout = {seconds}s, tls.handshake-timeout = {seconds}s }}";
     }
 
     private static void RequireLink(DevNode a, DevNode b)

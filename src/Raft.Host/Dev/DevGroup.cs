@@ -12,7 +12,7 @@ namespace Raft.Host.Dev;
 /// The group behind the API of a <c>raft dev</c> node, which outlives the node. While the node runs, it reports its own status;
 /// the other nodes are seen through the observer, whose links are never cut.
 /// </summary>
-internal sealed class DevGroup(DevNode node, RaftGateway observer) : IRaftGroup
+internal sealed class DevGroup(DevNode node, RaftGateway observer, SlowMotion motion) : IRaftGroup
 {
     /// <inheritdoc/>
     public NodeId? Self => node.Id;
@@ -56,7 +56,7 @@ internal sealed class DevGroup(DevNode node, RaftGateway observer) : IRaftGroup
         node.Down is { } down
             ? Task.FromException<LeadershipTransferred>(
                 new TransferRefusedException(TransferRefusal.NoLeader, $"{node.Id} is unavailable: {down.Reason}."))
-            : node.Group.TransferLeadershipAsync(target, timeout, cancellationToken);
+            : node.Group.TransferLeadershipAsync(target, Stretched(timeout), cancellationToken);
 
     /// <inheritdoc/>
     public Task<SnapshotTaken> TakeSnapshotAsync(
@@ -81,7 +81,10 @@ internal sealed class DevGroup(DevNode node, RaftGateway observer) : IRaftGroup
     /// <inheritdoc/>
     public Task<NodeStatus> ChangeMembersAsync(
         MembersChange change, TimeSpan timeout, CancellationToken cancellationToken = default) =>
-        observer.ChangeMembersAsync(change, timeout, cancellationToken);
+        observer.ChangeMembersAsync(change, Stretched(timeout), cancellationToken);
+
+    /// <summary>These timeouts run in real time, and would end before nodes in slow motion have agreed.</summary>
+    private TimeSpan Stretched(TimeSpan timeout) => motion.IsOn ? timeout * SlowMotion.MaxSlowdown : timeout;
 
     private bool IsSelf(NodeId? other) => other is null || other == node.Id;
 }

@@ -20,6 +20,9 @@ internal sealed class DevLinks
         lock (_changes) _ports = _ports.SetItem(port, node);
     }
 
+    /// <summary>Returns the node that listens on a port; null if none does.</summary>
+    public NodeId? NodeAt(int? port) => port is { } known && _ports.TryGetValue(known, out var node) ? node : null;
+
     /// <summary>Cuts a link. Does nothing if it is already cut.</summary>
     public void Cut(NodeId a, NodeId b)
     {
@@ -39,8 +42,7 @@ internal sealed class DevLinks
     }
 
     /// <summary>Returns whether the link from a node to a port is cut.</summary>
-    public bool IsCut(NodeId from, int? port) =>
-        !_cuts.IsEmpty && port is { } known && _ports.TryGetValue(known, out var to) && _cuts.Contains(Link(from, to));
+    public bool IsCut(NodeId from, int? port) => !_cuts.IsEmpty && NodeAt(port) is { } to && _cuts.Contains(Link(from, to));
 
     private static (NodeId From, NodeId To) Link(NodeId a, NodeId b) =>
         string.CompareOrdinal(a.Value, b.Value) < 0 ? (a, b) : (b, a);

@@ -86,6 +86,7 @@ internal sealed class DevNode
         await _process.DisconnectAsync().ConfigureAwait(false);
         _process.Release();
         await _host.KillAsync().ConfigureAwait(false);
+        _process.Motion.Drop(flight => flight.Message.From == Id);
         _process.Dispose();
     }
 
@@ -95,7 +96,7 @@ internal sealed class DevNode
     public async Task RestartAsync()
     {
         if (State != DevNodeState.Crashed) throw new FaultRefusedException($"{Id} is {Name(State)}. Crash it first.");
-        var process = new DevProcess(Id, _links);
+        var process = new DevProcess(Id, _links, _process.Motion);
         try
         {
             var host = await Task.Run(() => NodeHost.Prepare(process.Inside(Options))).ConfigureAwait(false);

@@ -22,6 +22,8 @@ internal sealed class DevProcess : IDisposable
     /// </summary>
     private const string Parts = """
         akka {
+          scheduler.implementation = "Raft.Host.Dev.DevScheduler, raft"
+          actor.provider = "Raft.Host.Dev.DevActorRefProvider, raft"
           actor.default-dispatcher = ${raft-dev.dispatcher}
           actor.internal-dispatcher = ${raft-dev.dispatcher}
           actor.default-blocking-io-dispatcher = ${raft-dev.dispatcher}
@@ -50,10 +52,11 @@ internal sealed class DevProcess : IDisposable
     private volatile bool _isHeld;
     private Transport? _network;
 
-    public DevProcess(NodeId node, DevLinks links)
+    public DevProcess(NodeId node, DevLinks links, SlowMotion motion)
     {
         Node = node;
         Links = links;
+        Motion = motion;
         Running[_number] = this;
     }
 
@@ -62,6 +65,9 @@ internal sealed class DevProcess : IDisposable
 
     /// <summary>The links to other nodes.</summary>
     public DevLinks Links { get; }
+
+    /// <summary>The speed of all nodes.</summary>
+    public SlowMotion Motion { get; }
 
     /// <summary>Returns the options of a node that runs in this process.</summary>
     public NodeOptions Inside(NodeOptions node) => node with

@@ -16,7 +16,8 @@ public sealed class DevProcessTests
     [Fact]
     public void A_pause_stops_every_dispatcher_of_the_programs_but_the_journals()
     {
-        using var process = new DevProcess(new NodeId("n1"), new DevLinks());
+        using var motion = new SlowMotion(TimeProvider.System);
+        using var process = new DevProcess(new NodeId("n1"), new DevLinks(), motion);
         var config = Hocon.Parse("the options", process.Inside(BenchNode.Options("data", 1)).Overrides)
             .WithFallback(Hocon.Load("node.conf", "persistence-sqlite.conf", "common.conf"));
 

@@ -28,6 +28,7 @@ internal sealed class DocumentedCalls(HttpClient http, IReadOnlyList<string> url
             {
                 if (isDev) (await http.DeleteAsync($"{Api}/dev/faults")).Dispose();
                 problems.AddRange(await CallAsync(operation, optional));
+                if (isDev) (await http.PostAsJsonAsync($"{Api}/dev/motion/run", new { })).Dispose();
             }
         }
 

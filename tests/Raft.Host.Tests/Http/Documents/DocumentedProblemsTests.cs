@@ -102,6 +102,10 @@ public sealed class DocumentedProblemsTests
         new("restartNode", 404, Scene.Dev, "POST", "/api/dev/nodes/n9/restart", "{}"),
         new("restartNode", 409, Scene.Dev, "POST", "/api/dev/nodes/n1/restart", "{}"),
         new("restartNode", 415, Scene.Dev, "POST", "/api/dev/nodes/n3/restart"),
+        new("runTime", 400, Scene.Dev, "POST", "/api/dev/motion/run?slowdown=0", "{}"),
+        new("runTime", 415, Scene.Dev, "POST", "/api/dev/motion/run"),
+        new("stopTime", 415, Scene.Dev, "POST", "/api/dev/motion/stop"),
+        new("stepTime", 415, Scene.Dev, "POST", "/api/dev/motion/step"),
         new("cutLink", 404, Scene.Dev, "PUT", "/api/dev/links/n1/n9"),
         new("cutLink", 409, Scene.Dev, "PUT", "/api/dev/links/n1/n1"),
         new("healLink", 404, Scene.Dev, "DELETE", "/api/dev/links/n1/n9"),
@@ -114,6 +118,7 @@ public sealed class DocumentedProblemsTests
         [("transferLeadership", 504)] = "a node must die in the middle of a transfer; LeadershipRoutesTests has the answer",
         [("healAllFaults", 409)] = "the port or the journal of a crashed node must be taken by somebody else",
         [("followChanges", 501)] = "a gateway must answer; GatewayTests has the answer",
+        [("followMotion", 503)] = "so many readers must be there; EventStreamTests has the answer",
         [("followEvents", 503)] = "so many readers must be there; EventStreamTests has the answer",
     };
 
