@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Raft.Browser.Tests.Browser;
 using Raft.Simulation.Tests.Traces;
 using Xunit;
@@ -11,14 +12,7 @@ public sealed class FaultTests(Dashboard dashboard) : IAsyncLifetime
 {
     public Task InitializeAsync() => Task.CompletedTask;
 
-    /// <summary>The next test starts without faults.</summary>
-    public async Task DisposeAsync()
-    {
-        if (Chromium.Path is null) return;
-        await dashboard.Cluster.HealAsync();
-        await using var page = await dashboard.OpenAsync();
-        await Expect(page.Page.Locator("#headline")).ToContainTextAsync("3 of 3 nodes take part");
-    }
+    public Task DisposeAsync() => dashboard.HealAsync();
 
     [BrowserFact]
     public async Task After_the_leader_crashes_another_node_leads_and_the_crashed_one_can_return()
@@ -29,12 +23,13 @@ public sealed class FaultTests(Dashboard dashboard) : IAsyncLifetime
         // Requests of the page that the leader was just processing get no answer.
         page.Expected = "50";
 
-        await page.Button("Crash the leader").ClickAsync();
+        await page.StartAsync("Crash the leader");
 
         await Expect(page.Card(leader)).ToContainTextAsync("crashed");
         await Expect(page.Page.Locator($".node.is-leader:not([data-node=\"{leader}\"])")).ToBeVisibleAsync();
         await Expect(page.Page.Locator("#headline")).ToContainTextAsync("2 of 3 nodes take part");
-        await Pictures.TakeAsync(page.Page, "faults", "#faults");
+        await Expect(page.Page.Locator(".event.is-leader").First).ToHaveTextAsync(
+            new Regex(@"^\d\d:\d\d:\d\d\.\d{3}n\d term \d+: \w+ → leader \(2 of 3 votes\)$"));
 
         await page.Button("Restart the node").ClickAsync();
         await Expect(page.Card(leader)).ToContainTextAsync("follower");
@@ -52,6 +47,8 @@ public sealed class FaultTests(Dashboard dashboard) : IAsyncLifetime
 
         await Expect(page.Page.Locator("#headline")).ToHaveTextAsync("Only 1 of 3 nodes is up, and 2 are needed.");
         await Expect(page.Card("n1")).ToContainTextAsync("paused");
+        await Expect(page.Card("n3")).ToContainTextAsync("asks in vain for votes");
+        await Expect(page.Page.Locator("#remarks")).ToContainTextAsync("n3 asks in vain for votes.");
         await page.Button("Heal everything").ClickAsync();
         await Expect(page.Leader).ToBeVisibleAsync();
     }
@@ -63,7 +60,7 @@ public sealed class FaultTests(Dashboard dashboard) : IAsyncLifetime
         page.Expected = "50";
         await page.Entries.First.WaitForAsync();
 
-        await page.Button("Cut the leader off and write to it").ClickAsync();
+        await page.StartAsync("Replace an uncommitted entry");
         await Expect(page.Page.Locator("#log-grid td.differs").First).ToBeVisibleAsync();
 
         await page.Button("Heal the links").ClickAsync();

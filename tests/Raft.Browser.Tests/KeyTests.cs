@@ -1,3 +1,4 @@
+using Microsoft.Playwright;
 using Raft.Browser.Tests.Browser;
 using Raft.Simulation.Tests.Traces;
 using Xunit;
@@ -28,11 +29,14 @@ public sealed class KeyTests(Dashboard dashboard)
         Assert.Equal("blue ✓", await dashboard.Cluster.GetAsync("page/colour"));
 
         await page.Button("Delete …").ClickAsync();
+        await Expect(page.Button("Delete key")).ToHaveCSSAsync("background-color", "rgb(161, 38, 23)");
+        await LooksRightAsync(page, "#confirm");
         await page.Button("Delete key").ClickAsync();
         await Expect(page.Page.Locator("#no-keys")).ToHaveTextAsync("No key starts with “page/c”.");
     }
 
     [BrowserFact]
+    [Trait("Category", Pictures.Trait)]
     public async Task A_change_by_another_user_is_not_overwritten_unnoticed()
     {
         await dashboard.Cluster.PutAsync("page/shared", "first"u8.ToArray());
@@ -47,6 +51,10 @@ public sealed class KeyTests(Dashboard dashboard)
         await page.Button("Save").ClickAsync();
 
         await Expect(page.Page.Locator("#conflict")).ToContainTextAsync("This key was changed");
+        await Expect(page.Page.Locator("#conflict pre")).ToHaveTextAsync(["theirs", "mine"]);
+        await Expect(page.Page.Locator("#store-answer")).ToHaveTextAsync("Nothing was written.");
+        await LooksRightAsync(page, "#store");
+        await Pictures.TakeAsync(page.Page, "dashboard-conflict", "#store");
         Assert.Equal("theirs", await dashboard.Cluster.GetAsync("page/shared"));
 
         await page.Button("Overwrite it with mine").ClickAsync();
@@ -80,5 +88,31 @@ public sealed class KeyTests(Dashboard dashboard)
         await dashboard.Cluster.PutAsync("page/by-itself", "x"u8.ToArray());
 
         await Expect(page.Page.Locator("#keys")).ToContainTextAsync("page/by-itself");
+    }
+
+    [BrowserFact]
+    public async Task The_count_includes_keys_that_are_not_shown_and_follows_each_typed_letter()
+    {
+        await Task.WhenAll(Enumerable.Range(10, 60).Select(i => dashboard.Cluster.PutAsync($"tally/{i}", [1])));
+        await using var page = await dashboard.OpenAsync();
+
+        await page.Page.FillAsync("#prefix", "tally/");
+        await Expect(page.Page.Locator("#key-count")).ToHaveTextAsync("60 keys");
+        await Expect(page.Page.Locator("#keys li")).ToHaveCountAsync(50);
+        await page.Button("More keys").ClickAsync();
+        await Expect(page.Page.Locator("#keys li")).ToHaveCountAsync(60);
+
+        await page.Page.FillAsync("#prefix", "tally/3");
+        await Expect(page.Page.Locator("#key-count")).ToHaveTextAsync("10 keys");
+    }
+
+    private static async Task LooksRightAsync(DashboardPage page, string part)
+    {
+        foreach (var (width, colours) in new[] { (360, ColorScheme.Dark), (1440, ColorScheme.Light) })
+        {
+            await page.ResizeAsync(width);
+            await page.Page.EmulateMediaAsync(new() { ColorScheme = colours });
+            await LookTests.HasNoViolationAsync(page.Page, part);
+        }
     }
 }

@@ -10,18 +10,20 @@ namespace Raft.Browser.Tests;
 public sealed class LogTests(Dashboard dashboard)
 {
     [BrowserFact]
-    public async Task An_entry_shows_its_command_and_which_nodes_have_applied_it()
+    public async Task An_entry_shows_its_key_its_value_and_which_nodes_have_applied_it()
     {
         await using var page = await dashboard.OpenAsync();
         await dashboard.Cluster.PutAsync("page/entry", "12345"u8.ToArray());
 
         var cell = page.Page.Locator("#log-grid td.applied[title*=\"put page/entry (5 bytes)\"]");
         await Expect(cell).ToHaveCountAsync(3);
+        await Expect(cell.First.Locator(".cell-key")).ToHaveTextAsync("…/entry");
         await cell.First.ClickAsync();
 
         var entry = page.Page.Locator("#entry");
         await Expect(entry).ToContainTextAsync("put page/entry (5 bytes)");
         await Expect(entry).ToContainTextAsync("Applied onn1, n2, n3");
+        await Expect(entry).ToContainTextAsync("Value12345");
         await page.Button("Close").ClickAsync();
         await Expect(entry).ToBeEmptyAsync();
     }

@@ -12,6 +12,7 @@ namespace Raft.Browser.Tests;
 public sealed class LoginTests(Dashboard dashboard)
 {
     [BrowserFact]
+    [Trait("Category", Pictures.Trait)]
     public async Task The_page_shows_what_the_token_allows_until_it_is_revoked()
     {
         using var data = new TempFolder();
@@ -35,7 +36,7 @@ public sealed class LoginTests(Dashboard dashboard)
         await Expect(page.Page.Locator("#audit-rows")).ToContainTextAsync("POST /api/tokens");
         await Expect(page.Page.Locator("#alarms p")).ToContainTextAsync("The state exceeds its quota");
         await LooksRightAsync(page, "alarm");
-        await Pictures.TakeAsync(page.Page, "audit", "#audit");
+        await Pictures.TakeAsync(page.Page, "dashboard-audit", "#audit");
 
         await page.Button("Log out root (admin)").ClickAsync();
         await LogInAsync(page, ann);
@@ -65,6 +66,6 @@ public sealed class LoginTests(Dashboard dashboard)
             await LookTests.HasNoViolationAsync(page.Page);
         }
 
-        await Pictures.TakeAsync(page.Page, picture);
+        await Pictures.TakeAsync(page.Page, $"dashboard-{picture}");
     }
 }

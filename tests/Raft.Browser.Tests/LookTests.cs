@@ -1,3 +1,4 @@
+using Deque.AxeCore.Commons;
 using Deque.AxeCore.Playwright;
 using Microsoft.Playwright;
 using Raft.Browser.Tests.Browser;
@@ -22,7 +23,6 @@ public sealed class LookTests(Dashboard dashboard)
     [MemberData(nameof(Looks))]
     public async Task It_passes_the_checks_of_axe_and_fits_its_window(string name, ColorScheme colours, int width, int height)
     {
-        await Pictures.PrepareAsync(dashboard.Cluster);
         await dashboard.Cluster.PutAsync($"page/{new string('x', 300)}", [0]);
         await using var page = await dashboard.OpenAsync(new()
         {
@@ -31,7 +31,6 @@ public sealed class LookTests(Dashboard dashboard)
             ReducedMotion = ReducedMotion.Reduce,
         });
         await page.Entries.Last.WaitForAsync();
-        await Pictures.TakeAsync(page.Page, name);
         await page.Entries.Last.ClickAsync();
         await Expect(page.Page.Locator("#entry h3")).ToBeVisibleAsync();
         await Expect(page.Page.Locator("#keys button").First).ToBeVisibleAsync();
@@ -79,9 +78,24 @@ public sealed class LookTests(Dashboard dashboard)
         await Expect(page.Page.Locator("body")).ToHaveCSSAsync("background-color", "rgb(16, 19, 24)");
     }
 
-    internal static async Task HasNoViolationAsync(IPage page)
+    [BrowserFact]
+    public async Task The_documentation_of_the_API_leads_back_to_the_dashboard()
     {
-        var result = await page.RunAxe();
+        await using var page = await dashboard.LoadAsync(new Uri(dashboard.Cluster.Url, "docs"), options: null);
+        await HasNoViolationAsync(page.Page, "body > nav");
+
+        await page.Page.GetByRole(AriaRole.Link, new() { Name = "Back to the dashboard" }).ClickAsync();
+
+        await Expect(page.Leader).ToBeVisibleAsync();
+    }
+
+    /// <summary>Runs axe on the page, or only on the parts with these selectors, which is faster.</summary>
+    internal static async Task HasNoViolationAsync(IPage page, params string[] parts)
+    {
+        var options = new AxeRunOptions { ResultTypes = [ResultType.Violations] };
+        var result = parts.Length == 0
+            ? await page.RunAxe(options)
+            : await page.RunAxe(new AxeRunContext { Include = [.. parts.Select(part => new AxeSelector(part))] }, options);
         var violations = result.Violations.Select(v => $"{v.Help}: {string.Join("; ", v.Nodes.Take(3).Select(n => n.Html))}");
         Assert.True(result.Violations.Length == 0, string.Join('\n', violations));
     }

@@ -120,6 +120,7 @@ public sealed class MembersTests(Dashboard dashboard)
     }
 
     [BrowserFact]
+    [Trait("Category", Pictures.Trait)]
     public async Task A_learner_is_shown_with_its_progress_and_can_be_removed_to_cancel_the_change()
     {
         await using var page = await OpenAsync(Learner);
@@ -128,7 +129,8 @@ public sealed class MembersTests(Dashboard dashboard)
         await Expect(page.Page.Locator("#headline")).ToHaveTextAsync("n1 leads in term 2; 3 of 3 nodes take part.");
         await Expect(page.Page.Locator("#remarks")).ToContainTextAsync(
             "n4 is catching up (40 %). Then it takes the place of n3.");
-        await Pictures.TakeAsync(page.Page, "members", "#nodes");
+        await page.ResizeAsync(1600);
+        await Pictures.TakeAsync(page.Page, "dashboard-members", "#nodes");
         await Expect(page.Button("Remove n4 …")).ToBeVisibleAsync();
         await Expect(page.Button("Remove n3 …")).ToBeHiddenAsync();
     }

@@ -1,3 +1,4 @@
+using System.Text;
 using Microsoft.Net.Http.Headers;
 using Raft.Host.Api;
 
@@ -30,6 +31,8 @@ internal static class DocsRoutes
                 page.RoutePrefix = path[1..];
                 page.DocumentTitle = options.Title;
                 page.SwaggerEndpoint(FromPage(path, options.DocumentPath), options.Title);
+                var template = page.IndexStream;
+                page.IndexStream = () => WithWayBack(template(), FromPage(path, "/"));
                 page.EnableDeepLinking();
                 page.DisplayRequestDuration();
             });
@@ -38,6 +41,18 @@ internal static class DocsRoutes
 
     /// <summary>Adds the route of the document.</summary>
     public static void Map(IEndpointRouteBuilder routes, ApiOptions options) => routes.MapOpenApi(options.DocumentPath);
+
+    /// <summary>Puts a link to the dashboard above Swagger UI, which has no option for one.</summary>
+    private static MemoryStream WithWayBack(Stream template, string dashboard)
+    {
+        using var reader = new StreamReader(template);
+        var link = $"""
+            <nav aria-label="Dashboard" style="padding: 12px 20px; background: #1b1b1b; font: 600 16px system-ui, sans-serif">
+              <a href="{dashboard}" style="color: #fff">&larr; Back to the dashboard</a>
+            </nav>
+            """;
+        return new(Encoding.UTF8.GetBytes(reader.ReadToEnd().Replace("<body>", $"<body>{link}", StringComparison.Ordinal)));
+    }
 
     /// <summary>Returns a path relative to the folder of the page, so that it is valid behind any proxy.</summary>
     private static string FromPage(string page, string path) =>

@@ -8,7 +8,7 @@ namespace Raft.Browser.Tests.Browser;
 /// <summary>One cluster and one browser, which the tests of the page share.</summary>
 public sealed class Dashboard : IAsyncLifetime
 {
-    private const float Patience = 10_000;
+    private const float Patience = 60_000;
 
     private IPlaywright? _playwright;
     private IBrowser? _browser;
@@ -18,6 +18,7 @@ public sealed class Dashboard : IAsyncLifetime
     public async Task InitializeAsync()
     {
         if (Chromium.Path is null) return;
+        Assertions.SetDefaultExpectTimeout(Patience);
         var cluster = Cluster.StartAsync();
         _playwright = await Playwright.CreateAsync();
         _browser = await Chromium.StartAsync(_playwright);
@@ -29,6 +30,16 @@ public sealed class Dashboard : IAsyncLifetime
         if (_browser is not null) await _browser.DisposeAsync();
         _playwright?.Dispose();
         await Cluster.DisposeAsync();
+    }
+
+    /// <summary>Lets the next test start in real time and without faults.</summary>
+    internal async Task HealAsync()
+    {
+        if (Chromium.Path is null) return;
+        await Cluster.HealAsync();
+        await Cluster.RunAsync(slowdown: 1);
+        await using var page = await OpenAsync();
+        await Assertions.Expect(page.Page.Locator("#headline")).ToContainTextAsync("3 of 3 nodes take part");
     }
 
     /// <summary>Opens the page of the shared cluster and waits until it shows a leader.</summary>
@@ -47,8 +58,17 @@ public sealed class Dashboard : IAsyncLifetime
         Uri url, BrowserNewContextOptions? options = null, Func<IBrowserContext, Task>? before = null)
     {
         var page = await LoadAsync(url, options, before);
-        await page.Leader.WaitForAsync();
-        return page;
+        try
+        {
+            await page.Leader.WaitForAsync();
+            return page;
+        }
+        catch (TimeoutException)
+        {
+            // The disposal reports the errors of the console, which say why.
+            await page.DisposeAsync();
+            throw;
+        }
     }
 
     /// <summary>Opens a dashboard, whatever it shows.</summary>

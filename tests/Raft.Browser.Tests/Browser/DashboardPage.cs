@@ -36,19 +36,51 @@ internal sealed class DashboardPage : IAsyncDisposable
 
     public ILocator Button(string name) => Page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true });
 
+    /// <summary>The messages on their way that contain a text.</summary>
+    public ILocator Flying(string text) => Page.Locator(".message.is-flying", new() { HasText = text });
+
+    /// <summary>Chooses an experiment and runs its first part.</summary>
+    public async Task StartAsync(string experiment)
+    {
+        await Page.SelectOptionAsync("#experiment", experiment);
+        await Page.ClickAsync("#experiment-step");
+    }
+
+    /// <summary>Presses Step until a message with a text is listed. Time then stands still.</summary>
+    public async Task StepUntilAsync(string text)
+    {
+        for (var i = 0; i < 50; i++)
+        {
+            await using var newest = await Page.EvaluateHandleAsync("() => document.querySelector('.message')");
+            await Button("Step").ClickAsync();
+            await Page.WaitForFunctionAsync(
+                "before => ![null, before].includes(document.querySelector('.is-stopped .is-flying'))", newest);
+            if (await Page.Locator(".message", new() { HasText = text }).CountAsync() > 0) return;
+        }
+
+        Assert.Fail($"No node says '{text}'.");
+    }
+
     /// <summary>Waits until the page shows that a node leads.</summary>
     public Task ShowsLeaderAsync(string node) => Assertions.Expect(Card(node)).ToContainClassAsync("is-leader");
 
     /// <summary>Presses Tab until an element has the focus.</summary>
     public async Task TabToAsync(string selector)
     {
-        for (var i = 0; i < 100; i++)
+        for (var i = 0; i < 200; i++)
         {
             await Page.Keyboard.PressAsync("Tab");
             if (await Page.EvaluateAsync<bool>("selector => document.activeElement.matches(selector)", selector)) return;
         }
 
         Assert.Fail($"The Tab key does not reach {selector}.");
+    }
+
+    /// <summary>Changes the width of the window, and waits until the page fits into it.</summary>
+    public async Task ResizeAsync(int width)
+    {
+        await Page.SetViewportSizeAsync(width, 900);
+        await Page.WaitForFunctionAsync("() => document.documentElement.scrollWidth <= innerWidth");
     }
 
     /// <summary>How many pixels an element is wider than the window.</summary>

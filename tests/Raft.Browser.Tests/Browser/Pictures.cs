@@ -1,42 +1,31 @@
-using System.Text;
 using Microsoft.Playwright;
-using Raft.Browser.Tests.Cluster;
+using Xunit;
 
 namespace Raft.Browser.Tests.Browser;
 
-/// <summary>Takes pictures for the documentation if <c>RAFT_PICTURES</c> names a folder.</summary>
+/// <summary>Takes pictures for the documentation if <c>RAFT_PICTURES</c> names a folder, as in <c>./dev pictures</c>.</summary>
 internal static class Pictures
 {
-    private static readonly TimeSpan History = TimeSpan.FromSeconds(150);
-    private static readonly string[] Colours = ["red", "green", "blue", "white"];
-    private static readonly string? Folder = Environment.GetEnvironmentVariable("RAFT_PICTURES");
-    private static bool _hasHistory;
+    /// <summary>The trait of the tests that take pictures.</summary>
+    public const string Trait = "Pictures";
 
-    /// <summary>
-    /// Lets a cluster run under load for a while, with some leader changes, so that there is something to see.
-    /// </summary>
-    public static async Task PrepareAsync(DevCluster cluster)
-    {
-        if (Folder is null || _hasHistory) return;
-        _hasHistory = true;
-        var end = DateTime.UtcNow + History;
-        for (var i = 0; DateTime.UtcNow < end; i++)
-        {
-            await cluster.PutAsync($"lamp/{i % 40}/colour", Encoding.UTF8.GetBytes(Colours[i % Colours.Length]));
-            await Task.Delay(10 + (int)(9 * (1 + Math.Sin(i / 150.0))));
-            if (i % 1500 == 1499) await cluster.TransferAsync(await cluster.FollowerAsync());
-        }
-
-        await cluster.TransferAsync(await cluster.FollowerAsync());
-        for (var i = 0; i < 9; i++) await cluster.PutAsync($"door/{i}", "open"u8.ToArray());
-    }
+    public static readonly string? Folder = Environment.GetEnvironmentVariable("RAFT_PICTURES");
 
     /// <summary>Takes a picture of the window, or of one part of the page.</summary>
     public static async Task TakeAsync(IPage page, string name, string? part = null)
     {
         if (Folder is null) return;
-        var path = Path.Combine(Folder, $"dashboard-{name}.png");
+        var path = Path.Combine(Folder, $"{name}.png");
         if (part is null) await page.ScreenshotAsync(new() { Path = path });
         else await page.Locator(part).ScreenshotAsync(new() { Path = path });
+    }
+}
+
+/// <summary>A scene that is only played for its pictures.</summary>
+public sealed class PictureFactAttribute : FactAttribute
+{
+    public PictureFactAttribute()
+    {
+        if (Pictures.Folder is null) Skip = "./dev pictures plays this scene.";
     }
 }

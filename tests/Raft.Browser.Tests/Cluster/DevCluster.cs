@@ -5,13 +5,11 @@ using Raft.Host.Tests.Processes;
 namespace Raft.Browser.Tests.Cluster;
 
 /// <summary>A cluster of <c>raft dev</c>, in a separate process.</summary>
-internal sealed class DevCluster : IAsyncDisposable
+internal sealed class DevCluster(int nodes = 3) : IAsyncDisposable
 {
-    private const int Nodes = 3;
-
     private readonly TempFolder _data = new();
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
-    private readonly int _firstPort = RaftProcess.FreePorts(Nodes);
+    private readonly int _firstPort = RaftProcess.FreePorts(nodes);
     private RaftProcess? _process;
 
     /// <summary>The address of the first node.</summary>
@@ -19,11 +17,11 @@ internal sealed class DevCluster : IAsyncDisposable
 
     /// <summary>The address of each node.</summary>
     public IReadOnlyList<Uri> Urls =>
-        [.. Enumerable.Range(_firstPort, Nodes).Select(port => new Uri($"http://localhost:{port}/"))];
+        [.. Enumerable.Range(_firstPort, nodes).Select(port => new Uri($"http://localhost:{port}/"))];
 
     /// <summary>Starts it, with its previous data if there is any, and waits until a node leads.</summary>
     public async Task StartAsync() => _process = await RaftProcess.StartAsync(
-        "The nodes listen on", ["dev", "--nodes", $"{Nodes}", "--data", _data.Path, "--port", $"{_firstPort}"]);
+        "The nodes listen on", ["dev", "--nodes", $"{nodes}", "--data", _data.Path, "--port", $"{_firstPort}"]);
 
     /// <summary>Kills the process, like a crash.</summary>
     public async Task KillAsync() => await _process!.DisposeAsync();
@@ -67,6 +65,13 @@ internal sealed class DevCluster : IAsyncDisposable
     public async Task CutAsync(string a, string b)
     {
         using var answer = await _http.PutAsync(new Uri(Url, $"api/dev/links/{a}/{b}"), content: null);
+        answer.EnsureSuccessStatusCode();
+    }
+
+    /// <summary>Lets time run; 1 is real time.</summary>
+    public async Task RunAsync(int slowdown)
+    {
+        using var answer = await _http.PostAsJsonAsync(new Uri(Url, $"api/dev/motion/run?slowdown={slowdown}"), new { });
         answer.EnsureSuccessStatusCode();
     }
 

@@ -1,4 +1,5 @@
 // Requests to the API. All URLs are relative, so that the page works behind any reverse proxy path.
+import { nodeClock } from "./time.js";
 
 const patience = 15_000;
 const prefix = document.querySelector('meta[name="raft-api"]').content;
@@ -21,8 +22,16 @@ export class Problem extends Error {
   }
 }
 
+/** In slow motion a request has no deadline: the user decides when time goes on. */
+function deadline() {
+  const request = new AbortController();
+  const check = () => nodeClock.isSlow || request.abort(new DOMException("No response", "TimeoutError"));
+  setTimeout(check, patience);
+  return request.signal;
+}
+
 /** Sends a request to a path of the API. Throws a Problem if it fails. */
-export async function send(method, path, { body, headers, signal = AbortSignal.timeout(patience) } = {}) {
+export async function send(method, path, { body, headers, signal = deadline() } = {}) {
   if (token()) headers = { ...headers, Authorization: `Bearer ${token()}` };
   let answer;
   try {

@@ -18,6 +18,13 @@ export function hexOf(bytes) {
   return lines.join("\n");
 }
 
+/** Shows the beginning of a value: as text, or else as hexadecimal. */
+export function previewOf(bytes) {
+  const longest = 2000;
+  const text = textOf(bytes) ?? hexOf(bytes.subarray(0, longest));
+  return text.length > longest ? `${text.slice(0, longest)} … (${sizeOf(bytes.length)})` : text || "(empty)";
+}
+
 /** Parses hexadecimal digits with any whitespace. Throws an Error that says what is wrong. */
 export function bytesOfHex(text) {
   const digits = text.replace(/\s+/g, "");

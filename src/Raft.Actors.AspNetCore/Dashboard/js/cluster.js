@@ -1,5 +1,6 @@
 // The known state of the cluster, and what follows from it. Nothing here draws.
 import { learnerOf, membershipOf, progressOf } from "./membership.js";
+import { nodeClock } from "./time.js";
 
 /** A follower that lacks committed entries and receives none for this many milliseconds is stuck. */
 const tooLong = 10_000;
@@ -20,7 +21,7 @@ export class Cluster {
   }
 
   takeNode(node) {
-    const known = { ...node, seenAt: performance.now() };
+    const known = { ...node, seenAt: nodeClock.now };
     if (node.status) this.#last.set(node.nodeId, node.status);
     const at = this.nodes.findIndex(n => n.nodeId === node.nodeId);
     if (at >= 0) this.nodes[at] = known;
@@ -43,7 +44,7 @@ export class Cluster {
   stuckFor(node) {
     if (!this.leader || !this.isUp(node) || node.nodeId === this.leader.nodeId || node.status.removed) return 0;
     const told = this.leader.followers.find(f => f.nodeId === node.nodeId)?.stalledSeconds ?? 0;
-    const now = performance.now();
+    const now = nodeClock.now;
     const seen = now - (this.#lacking.get(node.nodeId)?.since ?? now);
     const longest = Math.max(told * 1000, seen);
     return longest < tooLong ? 0 : Math.floor(longest / 1000);
@@ -60,10 +61,18 @@ export class Cluster {
     return this.newest?.members.some(member => member.nodeId === nodeId) ?? true;
   }
 
+  /** Whether a node starts an election when it hears no leader. */
+  mayCampaign(node) {
+    return !["learner", "removed"].includes(membershipOf(this, node));
+  }
+
   /** Whether a node takes part: it has a vote, and it leads, or the leader reaches it and it makes progress. */
   takesPart(node) {
     if (!this.isVoter(node.nodeId)) return false;
     if (!this.leader || node.nodeId === this.leader.nodeId) return this.isUp(node);
+
+    // In slow motion the leader takes many seconds to notice a cut.
+    if (nodeClock.isSlow && this.isCut(node.nodeId, this.leader.nodeId)) return false;
     const follower = this.leader.followers.find(f => f.nodeId === node.nodeId);
     const isHeard = follower ? follower.reached : this.isUp(node) && node.status.leaderId === this.leader.nodeId;
     return isHeard && this.faultOf(node.nodeId) === "running" && this.stuckFor(node) === 0 && !this.awaitsReadmission(node);

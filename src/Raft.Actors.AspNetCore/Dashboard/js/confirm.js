@@ -11,12 +11,13 @@ export async function chosen(title, text, yes, label, options) {
   return isSure ? byId("confirm-options").value : null;
 }
 
-/** Returns whether the user confirmed. */
-export function confirmed(title, text, yes) {
+/** Returns whether the user confirmed. The button of an action that destroys something has the colour of danger. */
+export function confirmed(title, text, yes, { destroys = false } = {}) {
   const dialog = byId("confirm");
   byId("confirm-title").textContent = title;
   byId("confirm-text").textContent = text;
   byId("confirm-yes").textContent = yes;
+  byId("confirm-yes").classList.toggle("danger", destroys);
   dialog.returnValue = "no";
   dialog.showModal();
   return new Promise(resolve =>

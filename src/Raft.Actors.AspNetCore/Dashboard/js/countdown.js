@@ -1,9 +1,10 @@
 // A ring that empties while a follower waits for its leader's next heartbeat.
 import { makeSvg, mark, say } from "./dom.js";
+import { nodeClock } from "./time.js";
 
 const radius = 20;
 const length = 2 * Math.PI * radius;
-const stillness = matchMedia("(prefers-reduced-motion: reduce)");
+export const stillness = matchMedia("(prefers-reduced-motion: reduce)");
 
 /** The ring of a node. It is decorative, because it changes all the time; the card states the timeout as text. */
 export class Countdown {
@@ -17,15 +18,16 @@ export class Countdown {
     this.element.append(makeSvg("circle", { class: "ring-all", cx: 24, cy: 24, r: radius }), this.#arc, this.#text);
   }
 
-  /** Sets the status of a node; null if it does not wait for a heartbeat. */
-  take(total, left, seenAt) {
-    this.#total = total;
-    this.#endsAt = seenAt + left;
-    this.element.toggleAttribute("hidden", total === null);
-    if (stillness.matches) this.draw(seenAt);
+  /** Takes the status of a node. The ring is hidden unless the node waits for a heartbeat. */
+  take(cluster, node) {
+    const status = cluster.isUp(node) && cluster.mayCampaign(node) ? node.status : null;
+    this.#total = status?.electionTimeoutMs ?? null;
+    this.#endsAt = node.seenAt + (status?.electionTimeoutLeftMs ?? 0);
+    this.element.toggleAttribute("hidden", this.#total === null);
+    if (stillness.matches) this.draw(node.seenAt);
   }
 
-  /** Draws the remaining time at a given performance.now(). */
+  /** Draws the remaining time at a time of the nodes' clock. */
   draw(now) {
     if (this.#total === null) return;
     const left = Math.min(this.#total, Math.max(0, this.#endsAt - now));
@@ -36,8 +38,8 @@ export class Countdown {
 
 /** Draws all rings in each frame. If the user prefers reduced motion, draws them only when a node reports something new. */
 export function animate(countdowns) {
-  const draw = now => {
-    if (!stillness.matches) countdowns().forEach(countdown => countdown.draw(now));
+  const draw = () => {
+    if (!stillness.matches) countdowns().forEach(countdown => countdown.draw(nodeClock.now));
     requestAnimationFrame(draw);
   };
   requestAnimationFrame(draw);

@@ -1,6 +1,6 @@
 // Reads and writes a key. A write names the revision that it replaces, so that no concurrent change is overwritten unnoticed.
 import { keyPath, send } from "./api.js";
-import { sizeOf } from "./bytes.js";
+import { previewOf, sizeOf } from "./bytes.js";
 import { confirmed } from "./confirm.js";
 import { byId, make, say } from "./dom.js";
 import { ValueField } from "./value-field.js";
@@ -29,6 +29,7 @@ export class Editor {
       event.preventDefault();
       this.#try(() => this.#save(this.#revision));
     });
+    byId("editor").addEventListener("input", () => this.#newer === null || this.#showMine());
     byId("new-key").onclick = () => this.#clear();
     byId("reload").onclick = () => this.#try(() => this.#read(this.#key));
     byId("download").onclick = () => this.#try(() => download(this.#key));
@@ -66,7 +67,8 @@ export class Editor {
 
   async #delete() {
     const key = this.#key;
-    if (!await confirmed(`Delete ${key}?`, "This deletes the key and its value and can't be undone.", "Delete key")) return;
+    const warning = "This deletes the key and its value and can't be undone.";
+    if (!await confirmed(`Delete ${key}?`, warning, "Delete key", { destroys: true })) return;
     await send("DELETE", keyPath(key), { headers: { "If-Match": `"${this.#revision}"` } });
     this.#clear();
     this.#say(`${key} was deleted.`);
@@ -100,6 +102,7 @@ export class Editor {
 
   /** Handles a concurrent change: its revision, 0 if the key was deleted, null if there was none. */
   #warn(newer) {
+    if (newer === this.#newer) return;
     this.#newer = newer;
     byId("conflict").hidden = newer === null;
     if (newer === null) return;
@@ -107,6 +110,25 @@ export class Editor {
     say(byId("conflict-text"), newer === 0
       ? "This key was deleted after you read it."
       : `This key was changed: it now has revision ${newer}${seen}.`);
+    this.#showMine();
+    this.#showTheirs(newer);
+  }
+
+  #showMine() {
+    try {
+      say(byId("mine"), previewOf(this.#value.bytes));
+    } catch (e) {
+      say(byId("mine"), e.message);
+    }
+  }
+
+  async #showTheirs(revision) {
+    say(byId("theirs"), revision === 0 ? "(deleted)" : "…");
+    if (revision === 0) return;
+    const text = await send("GET", keyPath(byId("key").value))
+      .then(async answer => previewOf(new Uint8Array(await answer.arrayBuffer())))
+      .catch(e => e.message);
+    if (revision === this.#newer) say(byId("theirs"), text);
   }
 
   async #try(action) {

@@ -1,4 +1,6 @@
 // Details of an entry, opened from a cell of the log.
+import { get } from "./api.js";
+import { previewOf } from "./bytes.js";
 import { byId, make, refill } from "./dom.js";
 import { stageOf } from "./log-cells.js";
 import { firstIndexOf } from "./log-pages.js";
@@ -13,18 +15,30 @@ const kinds = {
 
 const difference = "The nodes differ here. At most one of these can be committed; the leader's replaces the others (§5.3).";
 
+async function readValue(nodeId, index, term) {
+  const [entry] = (await get(`log?node=${encodeURIComponent(nodeId)}&from=${index}&limit=1&values=true`)).entries;
+  if (entry?.index !== index || entry.term !== term) return `(${nodeId} no longer has this entry)`;
+  return entry.value === undefined ? null : previewOf(Uint8Array.from(atob(entry.value), letter => letter.charCodeAt(0)));
+}
+
 export class EntryPanel {
   /** The open index; null for none. */
   index = null;
   #pages;
   #panel = byId("entry");
+  /** The values at the open index, by the term of their entry; null for a deletion. */
+  #values = new Map();
+  #onChange;
 
-  constructor(pages) {
+  /** Calls `onChange` when a value has arrived. */
+  constructor(pages, onChange) {
+    this.#onChange = onChange;
     this.#pages = pages;
   }
 
   show(index) {
     this.index = index;
+    this.#values = new Map();
   }
 
   hide() {
@@ -39,7 +53,7 @@ export class EntryPanel {
     const title = make("h3", { textContent: `Entry ${this.index.toLocaleString("en")}` });
     const close = make("button", { type: "button", textContent: "Close", onclick: () => this.hide() });
     if (versions.length > 1) versions.sort((a, b) => b[0].entry.term - a[0].entry.term);
-    const parts = versions.map(version => this.#version(version, versions.length > 1));
+    const parts = versions.map(version => this.#version(cluster, version, versions.length > 1));
     const rest = copies.filter(c => !c.entry && c.word).map(c => `${c.nodeId}: ${c.word}`);
     const about = versions.length > 1
       ? [make("p", { textContent: difference })]
@@ -64,8 +78,21 @@ export class EntryPanel {
     return { nodeId, entry, word: "not loaded", stage: stageOf(status, this.index) };
   }
 
-  #version(copies, isOneOfSeveral) {
+  /** Values can be large, so the log comes without them, and the first look at an entry requests its value. */
+  #valueOf(cluster, copies) {
+    const { index, term } = copies[0].entry;
+    const values = this.#values;
+    if (values.has(term)) return values.get(term);
+    const source = copies.find(copy => cluster.upNodes.some(node => node.nodeId === copy.nodeId));
+    if (!source) return "(no running node has this entry)";
+    values.set(term, "…");
+    readValue(source.nodeId, index, term).catch(e => e.message).then(text => values.set(term, text)).then(this.#onChange);
+    return "…";
+  }
+
+  #version(cluster, copies, isOneOfSeveral) {
     const { entry } = copies[0];
+    const value = entry.key ? this.#valueOf(cluster, copies) : null;
     const on = stages => copies.filter(c => stages.includes(c.stage)).map(c => c.nodeId).join(", ") || "no node yet";
     const facts = [
       ["Term", entry.term],
@@ -75,8 +102,9 @@ export class EntryPanel {
       ["In the log of", on(["appended", "committed", "applied"])],
       ["Committed on", on(["committed", "applied"])],
       ["Applied on", on(["applied"])],
+      ...(value === null ? [] : [["Value", value, "entry-value"]]),
     ];
-    return make("dl", { className: isOneOfSeveral ? "facts one-of" : "facts" }, ...facts.map(([name, value]) =>
-      make("div", {}, make("dt", { textContent: name }), make("dd", { textContent: value }))));
+    return make("dl", { className: isOneOfSeveral ? "facts one-of" : "facts" }, ...facts.map(([name, text, className = ""]) =>
+      make("div", { className }, make("dt", { textContent: name }), make("dd", { textContent: text }))));
   }
 }

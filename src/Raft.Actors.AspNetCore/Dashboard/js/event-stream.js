@@ -1,15 +1,21 @@
-// The live event stream of api/events. It reconnects automatically for as long as the page is open.
+// A live event stream of the API. It reconnects automatically for as long as the page is open.
 import { send } from "./api.js";
 
 const retryAfter = 1000;
 const silence = 6000;
-const kinds = ["cluster", "node", "transition", "sample"];
 
-/** Dispatches a CustomEvent for each event, "heard" for any of them, and "connection" with "connecting", "live" or "lost". */
+/** Dispatches a CustomEvent for each event, "heard" for any of them, and "connection" with "live" or "lost". */
 export class EventStream extends EventTarget {
   #source = null;
   #watch = 0;
   #retry = 0;
+  #isLive = false;
+  #path;
+
+  constructor(path) {
+    super();
+    this.#path = path;
+  }
 
   /** A hidden page closes its connection, because a browser opens only six per server. */
   start() {
@@ -23,7 +29,7 @@ export class EventStream extends EventTarget {
     const { signal } = this.#source = new AbortController();
     this.#expectMore();
     try {
-      const text = (await send("GET", "events", { signal })).body.pipeThrough(new TextDecoderStream()).getReader();
+      const text = (await send("GET", this.#path, { signal })).body.pipeThrough(new TextDecoderStream()).getReader();
       for (let rest = "", part; !(part = await text.read()).done;) {
         const events = (rest + part.value).split("\n\n");
         rest = events.pop();
@@ -38,10 +44,11 @@ export class EventStream extends EventTarget {
   #take(lines) {
     const field = name => lines.find(line => line.startsWith(`${name}: `))?.slice(name.length + 2);
     const kind = field("event");
-    if (!kinds.includes(kind)) return;
+    if (!kind) return;
     this.#expectMore();
     this.#tell("heard");
-    if (kind === "cluster") this.#tell("connection", "live");
+    if (!this.#isLive) this.#tell("connection", "live");
+    this.#isLive = true;
     this.#tell(kind, JSON.parse(field("data")));
   }
 
@@ -50,9 +57,10 @@ export class EventStream extends EventTarget {
     clearTimeout(this.#retry);
     this.#source?.abort();
     this.#source = null;
+    this.#isLive = false;
   }
 
-  /** A sample arrives every second, so silence means that the connection is dead, even without an error. */
+  /** The server sends an event every few seconds, so silence means that the connection is dead, error or not. */
   #expectMore() {
     clearTimeout(this.#watch);
     this.#watch = setTimeout(() => this.#lost(), silence);

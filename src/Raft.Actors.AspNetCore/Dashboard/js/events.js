@@ -1,5 +1,6 @@
 // The list of events, newest first.
 import { byId, make } from "./dom.js";
+import { exactTimeOfDay } from "./time.js";
 
 const kept = 200;
 
@@ -15,8 +16,7 @@ export class Events {
   }
 
   take(event) {
-    const at = new Date(event.at);
-    const time = make("time", { dateTime: event.at, textContent: at.toLocaleTimeString() });
+    const time = make("time", { dateTime: event.at, textContent: exactTimeOfDay(event.at) });
     const item = make("li", { className: `event ${lookOf(event)}` }, time, make("span", { textContent: event.text }));
     this.#list.prepend(item);
     this.#newest = event.at;
@@ -27,5 +27,6 @@ export class Events {
 
 function lookOf({ kind, role }) {
   if (kind === "role") return `is-${role}`;
+  if (kind === "election") return "is-candidate";
   return ["unreachable", "halted"].includes(kind) ? "is-trouble" : "is-other";
 }

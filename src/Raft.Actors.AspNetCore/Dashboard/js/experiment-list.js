@@ -3,32 +3,65 @@
 import { keyPath, post, Problem, send } from "./api.js";
 
 const each = (names, run) => Promise.all(names.map(run));
-const value = () => new Date().toISOString();
+const colours = ["red", "green", "blue", "white"];
+let written = 0;
+
+const put = key => send("PUT", keyPath(key), { body: colours[written++ % colours.length] });
+
+export const writeColour = () => put("colour");
 
 /** Writes some keys in sequence. */
 async function write(count) {
-  for (let i = 1; i <= count; i++) await send("PUT", keyPath(`experiment/${i}`), { body: value() });
+  for (let i = 1; i <= count; i++) await put(`lamp/${i}`);
 }
 
 /**
  * Makes the node behind this page the leader: only this node lets the page reach a leader that is cut off from the others.
+ * The write opens the client's session, which would otherwise be the entry that waits.
  */
 async function leadHere({ leader, here }) {
-  if (leader === here) return;
-  await post("leadership/transfer", { to: here });
+  if (leader !== here) await post("leadership/transfer", { to: here });
+  await writeColour();
 }
 
 /** Starts a write that can't complete for now, without waiting for the response. */
-function writeInVain() {
-  send("PUT", keyPath("experiment/waiting"), { body: value() }).catch(e => {
+function startWrite(key) {
+  put(key).catch(e => {
     if (!(e instanceof Problem)) throw e;
   });
 }
 
+const followAWrite = {
+  title: "Follow a write",
+  will: "The leader appends an entry and sends it to its followers. When a majority has it on disk, it is committed. The "
+    + "followers learn that from the leader's next message.",
+  source: "§5.3",
+  steps: [
+    {
+      label: "Stop time and write a key",
+      run: async ({ leader }) => {
+        // A client's first write opens its session, with an entry of its own.
+        await post("dev/motion/run");
+        await writeColour();
+        await post("dev/motion/stop");
+        startWrite("door");
+        return `${leader} has appended the dashed entry. Press Step a few times, and read the messages.`;
+      },
+    },
+    {
+      label: "Return to real time",
+      run: async () => {
+        await post("dev/motion/run");
+        return "Every node applies the entry. In real time all this takes a few milliseconds.";
+      },
+    },
+  ],
+};
+
 const crashTheLeader = {
   title: "Crash the leader",
   will: "The followers receive no more heartbeats. The first one whose countdown ends asks for votes and becomes leader of a new "
-    + "term, usually within a second.",
+    + "term.",
   source: "§5.2",
   steps: [
     {
@@ -83,7 +116,7 @@ const loseTheMajority = {
       run: async (picked, faults) => {
         await leadHere(picked);
         await each(picked.elsewhere, name => faults.node(name, "pause"));
-        writeInVain();
+        startWrite("waiting");
         return `${picked.here} was the leader and is now alone. The dashed entry in its log is not committed.`;
       },
     },
@@ -108,7 +141,7 @@ const replaceATail = {
       run: async (picked, faults) => {
         await leadHere(picked);
         await each(picked.elsewhere, name => faults.link(picked.here, name, true));
-        writeInVain();
+        startWrite("lonely");
         return `${picked.here} has an entry that no other node receives. Soon the others elect their own leader, and the logs `
           + "differ.";
       },
@@ -117,7 +150,7 @@ const replaceATail = {
       label: "Heal the links",
       run: async ({ here, elsewhere }, faults) => {
         await each(elsewhere, name => faults.link(here, name, false));
-        return `The new leader replaces the entry that only ${here} had. All logs are equal again.`;
+        return `The new leader replaces the entry that only ${here} had. If the client still waits, it sends its write again.`;
       },
     },
   ],
@@ -169,4 +202,38 @@ const cutAFollowerOff = {
   ],
 };
 
-export const experiments = [crashTheLeader, leaveOneBehind, cutTheLeaderOff, cutAFollowerOff, loseTheMajority, replaceATail];
+const refuseAnOldLog = {
+  title: "An outdated log can't win",
+  will: "A follower that missed committed entries asks for votes. Nodes with a newer log refuse, so every leader has all "
+    + "committed entries.",
+  source: "§5.4.1",
+  steps: [
+    {
+      label: "Cut a follower off and write",
+      run: async ({ leader, others }, faults) => {
+        await each([leader, ...others.slice(1)], name => faults.link(others[0], name, true));
+        await write(3);
+        return `${others[0]} lacks three committed entries.`;
+      },
+    },
+    {
+      label: "Crash the leader",
+      run: async ({ leader }, faults) => {
+        await faults.node(leader, "crash");
+        return "Wait until the other nodes miss their leader.";
+      },
+    },
+    {
+      label: "Heal the links",
+      run: async ({ leader, others }, faults) => {
+        await each([leader, ...others.slice(1)], name => faults.link(others[0], name, false));
+        return `${others[0]} may ask first, but another node leads and sends it the missing entries.`;
+      },
+    },
+    crashTheLeader.steps[1],
+  ],
+};
+
+export const experiments = [
+  followAWrite, crashTheLeader, leaveOneBehind, cutTheLeaderOff, cutAFollowerOff, loseTheMajority, replaceATail, refuseAnOldLog,
+];

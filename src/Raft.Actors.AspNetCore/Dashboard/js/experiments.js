@@ -1,66 +1,67 @@
 // Guided experiments. One runs at a time, and each press of its button runs one step.
-import { byId, make, mark, say } from "./dom.js";
+import { byId, mark, say } from "./dom.js";
 import { experiments } from "./experiment-list.js";
+import { nodeClock } from "./time.js";
 
 export class Experiments {
   #cluster;
   #faults;
-  #say;
-  #cards;
+  #complain;
+  #choice = byId("experiment");
+  #button = byId("experiment-step");
   #running = null;
+  #told = "";
 
-  constructor(cluster, faults, tell) {
+  /** Calls `complain` with the problem of a step, or with an empty text. */
+  constructor(cluster, faults, complain) {
     this.#cluster = cluster;
     this.#faults = faults;
-    this.#say = tell;
-    this.#cards = experiments.map(experiment => this.#card(experiment));
-    byId("experiments").append(...this.#cards.map(card => card.element));
+    this.#complain = complain;
+    this.#choice.append(...experiments.map(({ title }) => new Option(title)));
+    this.#choice.onchange = () => this.reset();
+    this.#button.onclick = () => this.#button.hasAttribute("aria-disabled") || this.#step();
   }
 
-  /** The button names the next step. It is disabled while the experiment is not possible. */
+  get isRunning() {
+    return this.#running !== null;
+  }
+
+  /** The button names the next step. It is disabled while the step is not possible. */
   draw() {
+    const { will, source, steps } = experiments[this.#choice.selectedIndex];
     const obstacle = this.#obstacle();
-    say(byId("obstacle"), obstacle ?? "Choose an experiment. Each has two steps; the button names the next one.");
-    for (const { experiment, button, state } of this.#cards) {
-      const isRunning = this.#running?.experiment === experiment;
-      const { steps } = experiment;
-      say(button, steps[isRunning ? this.#running.next : 0].label);
-      mark(button, "aria-disabled", isRunning || obstacle === null ? null : true);
-      say(state, isRunning ? `Step ${this.#running.next} of ${steps.length} is done. ${this.#running.told}` : "");
-    }
+    this.#choice.disabled = this.isRunning;
+    say(byId("experiment-will"), `${will} (${source})`);
+    say(this.#button, steps[this.#running?.next ?? 0].label);
+    mark(this.#button, "aria-disabled", obstacle === null ? null : true);
+    say(byId("obstacle"), obstacle ?? `Part ${(this.#running?.next ?? 0) + 1} of ${steps.length}`);
+    say(byId("experiment-told"), this.#told);
   }
 
   #obstacle() {
     const cluster = this.#cluster;
-    if (this.#running) return "An experiment is running. Continue with its next step, or heal everything.";
+    if (this.#running?.isBusy) return nodeClock.isStopped ? "Let time run to finish this part." : "The nodes are at work …";
+    if (this.#running) return null;
     if (cluster.nodes.length < 3) return "Experiments need at least three nodes.";
     if (cluster.upNodes.length < cluster.nodes.length || cluster.faults?.cuts.length > 0) return "Heal everything first.";
     return cluster.leader ? null : "Wait for a leader.";
   }
 
-  #card(experiment) {
-    const button = make("button", { type: "button" });
-    const state = make("p", { className: "told" });
-    const element = make("li", { className: "experiment" },
-      make("h4", { textContent: experiment.title }),
-      make("p", {}, `${experiment.will} `, make("span", { className: "aside", textContent: `(${experiment.source})` })),
-      state, button);
-    const card = { experiment, element, button, state };
-    button.onclick = () => button.getAttribute("aria-disabled") || this.#step(experiment);
-    return card;
-  }
-
-  async #step(experiment) {
-    const run = this.#running ?? { experiment, next: 0, told: "", picked: pick(this.#cluster) };
-    this.#running = run;
+  async #step() {
+    const { steps } = experiments[this.#choice.selectedIndex];
+    const run = this.#running ??= { next: 0, picked: pick(this.#cluster) };
+    run.isBusy = true;
+    this.#complain("");
+    this.draw();
     try {
-      run.told = await experiment.steps[run.next].run(run.picked, this.#faults);
+      const told = await steps[run.next].run(run.picked, this.#faults);
+      if (run === this.#running) this.#told = told;
       run.next += 1;
-      this.#say(run.told);
     } catch (e) {
-      this.#say(e.message, true);
+      this.#complain(e.message);
     }
-    if (run.next === experiment.steps.length || run.next === 0) this.#running = null;
+    run.isBusy = false;
+    if (run === this.#running && (run.next === steps.length || run.next === 0)) this.#running = null;
     await this.#faults.refresh();
     this.draw();
   }
@@ -68,6 +69,8 @@ export class Experiments {
   /** After "heal everything" an experiment starts from its first step. */
   reset() {
     this.#running = null;
+    this.#told = "";
+    this.draw();
   }
 }
 

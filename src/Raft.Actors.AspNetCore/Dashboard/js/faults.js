@@ -1,8 +1,10 @@
 // The fault panel of `raft dev`: breaks and heals nodes and links.
 import { get, post, send } from "./api.js";
-import { byId, make, say } from "./dom.js";
+import { byId, make, mark, say } from "./dom.js";
+import { writeColour } from "./experiment-list.js";
 import { Experiments } from "./experiments.js";
 import { Links } from "./links.js";
+import { Motion } from "./motion.js";
 
 const rhythm = 2000;
 const verbs = {
@@ -17,6 +19,7 @@ export class Faults {
   #rows = new Map();
   #links;
   #experiments;
+  #motion;
 
   /** Calls `onChange` when the faults have been reloaded. */
   constructor(cluster, onChange) {
@@ -24,12 +27,20 @@ export class Faults {
     this.#onChange = onChange;
     this.#links = new Links((a, b, isCut) => this.#do(
       () => this.link(a, b, !isCut), `${a} and ${b} ${isCut ? "reach each other again" : "can no longer reach each other"}.`));
-    this.#experiments = new Experiments(cluster, this, (text, isProblem) => this.#say(text, isProblem));
+    this.#experiments = new Experiments(cluster, this, problem => this.#say(problem, true));
+    this.#motion = new Motion(cluster, request => this.#do(request, ""));
+    byId("write").onclick = () => this.#write();
     byId("heal").onclick = () => {
       this.#experiments.reset();
       return this.#do(() => this.heal(), "All nodes run and all links are healed.");
     };
     byId("faults").hidden = false;
+    byId("network").hidden = false;
+
+    // The picture shows the roles, so the log is what must fit into the window with it.
+    byId("network").after(byId("log"));
+    document.body.classList.add("is-dev");
+    byId("fault-tools").open = getComputedStyle(byId("faults")).position === "sticky";
     this.refresh();
     setInterval(() => document.hidden || this.refresh(), rhythm);
   }
@@ -64,8 +75,10 @@ export class Faults {
     }
     this.#links.draw(this.#cluster);
     this.#experiments.draw();
+    this.#motion.draw();
     const { faults } = this.#cluster;
-    byId("heal").disabled = !faults || (faults.cuts.length === 0 && faults.nodes.every(n => n.state === "running"));
+    const isWell = !faults || (faults.cuts.length === 0 && faults.nodes.every(n => n.state === "running"));
+    byId("heal").disabled = isWell && !this.#experiments.isRunning;
   }
 
   #drawRow(nodeId, row) {
@@ -77,12 +90,22 @@ export class Faults {
     row.dataset.look = look;
     row.replaceChildren(
       make("strong", { textContent: nodeId }),
-      make("span", { className: `state is-${state}`, textContent: isLeader && state === "running" ? "running, leads" : state }),
+      make("span", { className: `state is-${state}`, textContent: isLeader && state === "running" ? "leads" : state }),
       ...verbs[state].map(([verb, label]) => make("button", {
         type: "button", textContent: label, "aria-label": `${label} ${nodeId}`,
         onclick: () => this.#do(() => this.node(nodeId, verb), `${label} ${nodeId}: done.`),
       })));
     if (hadFocus) row.querySelector("button").focus();
+  }
+
+  /** One write at a time: a write that waits holds one of the browser's six connections. */
+  async #write() {
+    const button = byId("write");
+    if (button.hasAttribute("aria-disabled")) return;
+    mark(button, "aria-disabled", true);
+    this.#say("The write waits for a majority …");
+    await this.#do(writeColour, "The write is committed, and the client has its response.");
+    mark(button, "aria-disabled", null);
   }
 
   async #do(action, text) {

@@ -1,6 +1,7 @@
 // Throughput and latency of the last five minutes: two plots, and a table with the same data.
 import { byId, make, onNextFrame, refill } from "./dom.js";
 import { Plot, shown } from "./plot.js";
+import { timeOfDay } from "./time.js";
 
 const span = 300_000;
 const step = 10_000;
@@ -45,7 +46,7 @@ export class History {
     if (!byId("samples").open) return;
     const groups = [...Map.groupBy(this.#samples, s => Math.floor(s.time / step) * step)].reverse();
     refill(byId("samples").querySelector("tbody"), groups.map(([time, samples]) => make("tr", {},
-      make("th", { scope: "row", textContent: new Date(time).toLocaleTimeString() }),
+      make("th", { scope: "row", textContent: timeOfDay(time) }),
       ...[
         mean(samples.map(s => s.writesPerSecond)),
         mean(samples.map(s => s.commitP50Ms)),

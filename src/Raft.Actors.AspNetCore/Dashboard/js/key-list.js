@@ -2,14 +2,18 @@
 import { get } from "./api.js";
 import { sizeOf } from "./bytes.js";
 import { byId, make, refill, say } from "./dom.js";
+import { nodeClock } from "./time.js";
 
 const page = 50;
+/** The API has no count, so the list reads its largest page, and shows a part of it. */
+const limit = 1000;
 const pause = 2000;
 
 export class KeyList {
   #open;
   #onRead;
   #keys = [];
+  #shown = page;
   #cursor = null;
   #asked = 0;
   #commitIndex = 0;
@@ -23,7 +27,10 @@ export class KeyList {
     this.#open = open;
     this.#onRead = onRead;
     byId("filter").addEventListener("submit", event => event.preventDefault());
-    byId("prefix").addEventListener("input", () => this.read());
+    byId("prefix").addEventListener("input", () => {
+      this.#shown = page;
+      this.read();
+    });
     byId("more-keys").addEventListener("click", () => this.#more());
   }
 
@@ -44,11 +51,10 @@ export class KeyList {
     }, this.#shownAt < 0 ? 0 : pause);
   }
 
-  /** Reloads as many keys as are shown. Of several concurrent requests only the newest counts. */
+  /** Reloads the keys. Of several concurrent requests only the newest counts. */
   async read() {
     const asked = ++this.#asked;
-    const limit = Math.min(Math.max(page, this.#keys.length), 1000);
-    const answer = await this.#ask(limit, null);
+    const answer = await this.#ask(null);
     if (answer === null || asked !== this.#asked) return;
     this.#keys = answer.keys;
     this.#cursor = answer.cursor;
@@ -58,16 +64,21 @@ export class KeyList {
   }
 
   async #more() {
+    this.#shown += page;
+    if (this.#shown <= this.#keys.length || this.#cursor === null) return this.#draw();
     const asked = ++this.#asked;
-    const answer = await this.#ask(page, this.#cursor);
+    const answer = await this.#ask(this.#cursor);
     if (answer === null || asked !== this.#asked) return;
     this.#keys = [...this.#keys, ...answer.keys];
     this.#cursor = answer.cursor;
     this.#draw();
   }
 
-  async #ask(limit, cursor) {
+  async #ask(cursor) {
     const query = new URLSearchParams({ prefix: byId("prefix").value, limit, ...(cursor ? { cursor } : {}) });
+
+    // A linearizable read would add heartbeats to the picture, and wait while time stands still.
+    if (nodeClock.isSlow) query.set("consistency", "stale");
     try {
       return await get(`kv?${query}`);
     } catch (e) {
@@ -88,13 +99,20 @@ export class KeyList {
       !this.#isRead ? "Keys can be read once there is a leader."
         : prefix ? `No key starts with “${prefix}”.`
           : "There are no keys yet. Write one, and watch it appear in the log.");
-    byId("more-keys").hidden = this.#cursor === null;
+    byId("more-keys").hidden = this.#cursor === null && this.#shown >= this.#keys.length;
+    say(byId("key-count"), this.#count());
     const focused = document.activeElement?.closest("#keys button")?.dataset.key;
-    refill(byId("keys"), this.#keys.map(entry => this.#item(entry)));
+    refill(byId("keys"), this.#keys.slice(0, this.#shown).map(entry => this.#item(entry)));
     for (const button of byId("keys").querySelectorAll("button")) {
       button.onclick = () => this.#open(button.dataset.key);
       if (button.dataset.key === focused) button.focus({ preventScroll: true });
     }
+  }
+
+  #count() {
+    const { length } = this.#keys;
+    if (length === 0) return "";
+    return `${this.#cursor === null ? "" : "more than "}${length.toLocaleString("en")} ${length === 1 ? "key" : "keys"}`;
   }
 
   #item({ key, revision, bytes }) {

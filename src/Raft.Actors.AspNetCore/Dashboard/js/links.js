@@ -1,8 +1,8 @@
 // The links between nodes: a table with a button for each pair.
 import { byId, make, mark, say } from "./dom.js";
 
-/** With this many nodes or more, there is no room for words. */
-const dense = 5;
+/** With more nodes than this, there is no room for words. */
+const dense = 4;
 
 export class Links {
   #toggle;

@@ -1,6 +1,5 @@
 // Navigation in the log: arrow keys, mouse wheel, and dragging.
-
-const pixelsPerEntry = 38;
+import { cellWidth } from "./log-cells.js";
 
 /** The grid is a single tab stop; arrow keys move within it (the WAI-ARIA grid pattern). */
 export function moveByKeys(view, table) {
@@ -44,7 +43,7 @@ export function moveByPointer(view, grid) {
   });
   grid.addEventListener("pointermove", event => {
     if (!drag || event.buttons === 0) return;
-    const entries = Math.trunc((drag.x - event.clientX) / pixelsPerEntry);
+    const entries = Math.trunc((drag.x - event.clientX) / cellWidth);
     if (entries === 0) return;
     drag = { x: event.clientX, moved: drag.moved + Math.abs(entries) };
     view.move(() => view.window.moveBy(entries));
@@ -59,8 +58,8 @@ export function moveByPointer(view, grid) {
     if (sideways === 0) return;
     event.preventDefault();
     pending += sideways;
-    const entries = Math.trunc(pending / pixelsPerEntry);
-    pending -= entries * pixelsPerEntry;
+    const entries = Math.trunc(pending / cellWidth);
+    pending -= entries * cellWidth;
     if (entries !== 0) view.move(() => view.window.moveBy(entries));
   }, { passive: false });
 }

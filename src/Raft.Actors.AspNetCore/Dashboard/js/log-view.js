@@ -1,12 +1,11 @@
 // The log view: a row per node, a cell per entry, aligned by index.
-import { byId, make, mark, onNextFrame, say } from "./dom.js";
-import { cellOf } from "./log-cells.js";
+import { byId, make, mark, onNextFrame, refill, say } from "./dom.js";
+import { cellOf, cellWidth, whyEmpty } from "./log-cells.js";
 import { LogPages } from "./log-pages.js";
 import { LogWindow } from "./log-window.js";
 import { moveByKeys, moveByPointer } from "./log-moves.js";
 import { EntryPanel } from "./entry-panel.js";
 
-const cellWidth = 38;
 const nameWidth = 72;
 const labelWidth = 9;
 
@@ -22,7 +21,7 @@ export class LogView {
     this.#body);
   #draw = onNextFrame(() => this.#redraw());
   #pages = new LogPages(this.#draw);
-  #panel = new EntryPanel(this.#pages);
+  #panel = new EntryPanel(this.#pages, this.#draw);
 
   constructor(cluster) {
     this.#cluster = cluster;
@@ -67,10 +66,10 @@ export class LogView {
   #redraw() {
     const { nodes, lastIndex } = this.#cluster;
     const { window } = this;
+    this.#grid.hidden = lastIndex === 0;
     window.count = Math.max(1, Math.floor((this.#grid.clientWidth - nameWidth) / cellWidth));
     window.grow(lastIndex, this.#table.contains(document.activeElement));
     byId("log-empty").hidden = lastIndex > 0;
-    this.#grid.hidden = lastIndex === 0;
     byId("log-bar").hidden = lastIndex <= window.count;
     this.#shape(nodes.length, Math.min(window.count, lastIndex));
     this.#keepActive(nodes);
@@ -117,13 +116,16 @@ export class LogView {
     const [name, ...cells] = row.cells;
     say(name, node.nodeId);
     name.title = isUp ? "" : "State at its last response";
+    const note = whyEmpty(this.#cluster, this.#pages, node, this.window.from, this.window.to);
     cells.forEach((cell, i) => {
       const index = this.window.from + i;
-      const shown = cellOf(this.#cluster, this.#pages, node, index);
+      const shown = note ? null : cellOf(this.#cluster, this.#pages, node, index);
       const isActive = this.active?.nodeId === node.nodeId && this.active.index === index;
       mark(cell, "class", `cell ${shown?.look ?? "none"}${this.#panel.index === index ? " is-open" : ""}`);
-      say(cell, shown?.text ?? "");
-      mark(cell, "aria-label", `${node.nodeId}, index ${index}, ${shown?.name ?? "no entry"}`);
+      refill(cell, note && i === 0
+        ? [part("log-note", note)]
+        : [part("cell-term", shown?.text), part("cell-key", shown?.label)]);
+      mark(cell, "aria-label", `${node.nodeId}, index ${index}, ${shown?.name ?? note ?? "no entry"}`);
       mark(cell, "title", shown?.title ? `${index}: ${shown.title}` : null);
       mark(cell, "data-index", index);
       mark(cell, "tabindex", isActive ? 0 : -1);
@@ -144,4 +146,5 @@ export class LogView {
   }
 }
 
+const part = (className, textContent = "") => make("span", { className, textContent });
 const rowOf = head => make("tr", { role: "row" }, head);

@@ -18,6 +18,7 @@ import { memberActions } from "./member-actions.js";
 import { Nodes } from "./nodes.js";
 import { alarmsOf, storyOf, storyWithout } from "./story.js";
 import { offerThemes } from "./themes.js";
+import { nodeClock } from "./time.js";
 
 offerThemes(byId("theme"));
 byId("help-open").onclick = () => byId("help").showModal();
@@ -33,7 +34,7 @@ const history = new History();
 const events = new Events();
 const store = operations.has("PUT kv/{**key}") ? startStore() : null;
 const faults = operations.has("GET dev/faults") ? new Faults(cluster, () => draw()) : null;
-const stream = new EventStream();
+const stream = new EventStream("events");
 if (operations.has("GET kinds")) new Actors().start();
 
 /** Shows the keys, if the state machine is the key-value store and this page may change them. */
@@ -53,8 +54,11 @@ const draw = onNextFrame(() => {
   nodes.draw();
   faults?.draw();
   log.draw();
-  if (cluster.leader) store?.takeCommitIndex(cluster.leader.commitIndex);
+  if (cluster.leader) store?.takeCommitIndex(readableIndex());
 });
+
+/** In slow motion the keys come from this node's own state, which lags behind the leader's. */
+const readableIndex = () => (nodeClock.isSlow ? cluster.lastStatus(cluster.seenFrom)?.lastApplied : cluster.leader.commitIndex);
 
 function tell() {
   const { look, headline, remarks } = lostSince ? storyWithout(lostSince) : storyOf(cluster);

@@ -1,8 +1,10 @@
-// The cards of the nodes.
+// The nodes: a card for each, or a table if there are many.
 import { conditionOf } from "./cluster.js";
 import { animate, Countdown } from "./countdown.js";
-import { byId, make, mark, say } from "./dom.js";
-import { membershipOf } from "./membership.js";
+import { byId, make, say } from "./dom.js";
+
+/** From this many nodes on, cards would push the log out of the window. */
+const many = 5;
 
 const numbers = [
   ["Term", "term", "the newest term that it knows"],
@@ -11,28 +13,40 @@ const numbers = [
   ["Applied", "lastApplied", "entries up to this index are applied to the state"],
 ];
 
-/** A card. Its elements are kept as long as the node is known, to keep the focus. */
-class Card {
-  element = make("li", { className: "node" });
+/** A card or a row. Its elements are kept as long as the node is known, to keep the focus. */
+class NodeView {
+  element;
   countdown = new Countdown();
   #role = make("span", { className: "role" });
   #reason = make("p", { className: "reason" });
   #waits = make("p", { className: "waits aside" });
-  #values = numbers.map(() => make("dd"));
+  #values = numbers.map(() => make("span", { className: "value" }));
   #address = make("p", { className: "address" });
   #buttons = make("div", { className: "buttons" });
 
-  constructor(nodeId, cluster, actions) {
-    this.element.dataset.node = nodeId;
-    const title = make("h3", { textContent: nodeId });
-    const list = make("dl", {}, ...numbers.map(([label, , meaning], i) =>
-      make("div", { title: meaning }, make("dt", { textContent: label }), this.#values[i])));
+  constructor(nodeId, cluster, actions, isRow) {
     this.#buttons.append(...actions.map(([action, label, run]) => make("button", {
       type: "button", textContent: label(nodeId), "data-action": action, onclick: () => run(nodeId, cluster),
     })));
-    this.element.append(
-      make("div", { className: "node-head" }, title, this.#role, this.countdown.element),
+    this.element = isRow ? this.#row(nodeId) : this.#card(nodeId);
+    this.element.dataset.node = nodeId;
+  }
+
+  #card(nodeId) {
+    const list = make("dl", {}, ...numbers.map(([label, , meaning], i) =>
+      make("div", { title: meaning }, make("dt", { textContent: label }), make("dd", {}, this.#values[i]))));
+    return make("li", {},
+      make("div", { className: "node-head" }, make("h3", { textContent: nodeId }), this.#role, this.countdown.element),
       this.#reason, this.#waits, list, this.#address, this.#buttons);
+  }
+
+  #row(nodeId) {
+    const more = make("summary", { textContent: "More", "aria-label": `More about ${nodeId}` });
+    return make("tr", {},
+      make("th", { scope: "row", textContent: nodeId }),
+      make("td", {}, make("div", { className: "node-state" }, this.#role, this.countdown.element, this.#waits), this.#reason),
+      ...this.#values.map(value => make("td", { className: "number" }, value)),
+      make("td", {}, make("details", {}, more, this.#address, this.#buttons)));
   }
 
   draw(cluster, node, actions) {
@@ -42,26 +56,27 @@ class Card {
     this.element.className = `node is-${look}`;
     say(this.#role, look === "leader" ? "★ leader" : word);
     say(this.#reason, reason);
-    const hasVote = !["learner", "removed"].includes(membershipOf(cluster, node));
-    say(this.#waits, hasVote ? waiting(status, cluster) : "starts no election, because it has no vote");
+    say(this.#waits, cluster.mayCampaign(node) ? waiting(status, cluster) : "starts no election, because it has no vote");
     numbers.forEach(([, field], i) => say(this.#values[i], known ? known[field].toLocaleString("en") : "–"));
     this.element.classList.toggle("is-old", status === null && known !== null);
+    this.element.classList.toggle("is-asking", status?.preVoteRounds > 0);
     say(this.#address, node.address);
-    this.countdown.take(hasVote ? status?.electionTimeoutMs ?? null : null, status?.electionTimeoutLeftMs ?? 0, node.seenAt);
+    this.countdown.take(cluster, node);
     actions.forEach(([, , , isOffered], i) => { this.#buttons.children[i].hidden = !isOffered(node, cluster); });
-    mark(this.element, "aria-label", `${node.nodeId}, ${word}`);
   }
 }
 
 function waiting(status, cluster) {
   if (!status) return "";
   if (status.role === "leader") return cluster.voters > 1 ? "sends heartbeats to its followers" : "needs no other node";
-  return status.role === "candidate" ? "asks the other nodes for votes" : "starts an election when its countdown ends";
+  if (status.role === "candidate") return "asks the other nodes for votes";
+  if (status.preVoteRounds > 1) return "asks in vain for votes";
+  return status.preVoteRounds === 1 ? "asks who would vote for it" : "starts an election when its countdown ends";
 }
 
-/** The section with the cards. */
+/** The section with the nodes. */
 export class Nodes {
-  #cards = new Map();
+  #views = new Map();
   #cluster;
   #actions;
 
@@ -69,24 +84,29 @@ export class Nodes {
   constructor(cluster, actions) {
     this.#cluster = cluster;
     this.#actions = actions;
-    animate(() => [...this.#cards.values()].map(card => card.countdown));
+    byId("node-state-column").after(...numbers.map(([textContent, , title]) =>
+      make("th", { scope: "col", className: "number", textContent, title })));
+    animate(() => [...this.#views.values()].map(view => view.countdown));
   }
 
   draw() {
     const cluster = this.#cluster;
-    const list = byId("node-cards");
+    const isTable = cluster.nodes.length >= many;
+    const list = byId(isTable ? "node-rows" : "node-cards");
     byId("no-nodes").hidden = cluster.nodes.length > 0;
+    byId("node-table").hidden = !isTable;
+    document.body.classList.toggle("has-many-nodes", isTable);
     const names = cluster.nodes.map(node => node.nodeId);
-    for (const [name, card] of this.#cards) {
-      if (names.includes(name)) continue;
-      card.element.remove();
-      this.#cards.delete(name);
+    for (const [name, { element }] of this.#views) {
+      if (names.includes(name) && element.parentElement === list) continue;
+      element.remove();
+      this.#views.delete(name);
     }
     cluster.nodes.forEach((node, i) => {
-      if (!this.#cards.has(node.nodeId)) this.#cards.set(node.nodeId, new Card(node.nodeId, cluster, this.#actions));
-      const { element } = this.#cards.get(node.nodeId);
-      if (list.children[i] !== element) list.insertBefore(element, list.children[i] ?? null);
-      this.#cards.get(node.nodeId).draw(cluster, node, this.#actions);
+      if (!this.#views.has(node.nodeId)) this.#views.set(node.nodeId, new NodeView(node.nodeId, cluster, this.#actions, isTable));
+      const view = this.#views.get(node.nodeId);
+      if (list.children[i] !== view.element) list.insertBefore(view.element, list.children[i] ?? null);
+      view.draw(cluster, node, this.#actions);
     });
   }
 }

@@ -1,5 +1,6 @@
 // A plot over time: axes, lines, and a readout under the pointer.
 import { makeSvg, say } from "./dom.js";
+import { timeOfDay } from "./time.js";
 
 const height = 150;
 const margin = { left: 44, right: 12, top: 10, bottom: 22 };
@@ -53,7 +54,7 @@ export class Plot {
     const near = this.#pointer === null ? samples.at(-1) : samples.reduce((a, b) =>
       Math.abs(x(a.time) - this.#pointer) < Math.abs(x(b.time) - this.#pointer) ? a : b);
     const values = this.#lines.map(([field, , name]) => `${name}${shown(near[field])}${near[field] === null ? "" : this.#unit}`);
-    const when = this.#pointer === null ? "now" : `at ${new Date(near.time).toLocaleTimeString()}`;
+    const when = this.#pointer === null ? "now" : `at ${timeOfDay(near.time)}`;
     say(this.#caption, `${this.title}: ${values.join(", ")} ${when}`);
     if (this.#pointer === null) return;
     const at = x(near.time).toFixed(1);

@@ -1,5 +1,6 @@
 // Describes the state of the cluster in plain words, for someone who has never heard of Raft.
 import { changesOf, quorums } from "./membership.js";
+import { timeOfDay } from "./time.js";
 
 const plural = (count, word) => `${count} ${word}${count === 1 ? "" : "s"}`;
 const list = names => (names.length < 2 ? names.join("") : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`);
@@ -8,7 +9,7 @@ const list = names => (names.length < 2 ? names.join("") : `${names.slice(0, -1)
 export function storyWithout(since) {
   return {
     look: "lost",
-    headline: `No connection since ${since.toLocaleTimeString()}.`,
+    headline: `No connection since ${timeOfDay(since)}.`,
     remarks: ["The page shows the last known state, which may be outdated. It reconnects automatically."],
   };
 }
@@ -63,6 +64,13 @@ const spareOf = cluster => Math.min(...quorums(cluster).map(voters =>
 /** Others follow a leader that does not respond here. */
 function ledUnseen(cluster) {
   const { nodeId, term, followers } = cluster.unseenLeader;
+  if (cluster.faultOf(nodeId) !== "running") {
+    return {
+      look: "waiting",
+      headline: `The leader, ${nodeId}, ${cluster.faultOf(nodeId) === "paused" ? "is paused" : "has crashed"}.`,
+      remarks: ["Nobody tells its followers. They wait for a heartbeat until a countdown ends."],
+    };
+  }
   return {
     look: "waiting",
     headline: `${list(followers)} ${followers.length === 1 ? "follows" : "follow"} ${nodeId} in term ${term}, `
@@ -80,6 +88,7 @@ function withoutMajority(cluster) {
     headline: `${some} of ${plural(voters, "node")} ${up < 2 ? "is" : "are"} up, and ${majority} are needed.`,
     remarks: [
       "No leader can be elected, and writes wait. Committed entries are not lost. Writes continue when enough nodes are back.",
+      ...askingInVain(cluster),
     ],
   };
 }
@@ -91,7 +100,10 @@ function leaderless(cluster) {
     return {
       look: "waiting",
       headline: "No leader at the moment.",
-      remarks: ["The first node whose countdown ends asks the others for their votes. Writes wait for a leader."],
+      remarks: [
+        "The first node whose countdown ends asks the others for their votes. Writes wait for a leader.",
+        ...askingInVain(cluster),
+      ],
     };
   }
   const asking = candidates.map(({ nodeId, term }) => `${nodeId} asks for votes in term ${term}`);
@@ -105,6 +117,12 @@ function leaderless(cluster) {
           + "Writes wait.",
     ],
   };
+}
+
+/** Followers whose pre-votes find no majority. */
+function askingInVain(cluster) {
+  const names = cluster.upNodes.filter(({ status }) => status.preVoteRounds > 1).map(node => node.nodeId);
+  return names.length === 0 ? [] : [`${list(names)} ${names.length === 1 ? "asks" : "ask"} in vain for votes.`];
 }
 
 /** A leader that was cut off may not yet know that it was replaced. */

@@ -1,0 +1,56 @@
+using Raft.Browser.Tests.Browser;
+using Raft.Simulation.Tests.Traces;
+using Xunit;
+using static Microsoft.Playwright.Assertions;
+
+namespace Raft.Browser.Tests;
+
+/// <summary>Slow motion, and the messages between the nodes.</summary>
+[Collection(DashboardTestGroup.Name)]
+public sealed class MotionTests(Dashboard dashboard) : IAsyncLifetime
+{
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => dashboard.HealAsync();
+
+    [BrowserFact]
+    public async Task An_entry_reaches_a_follower_only_with_its_message_and_a_dropped_one_is_sent_again()
+    {
+        await using var page = await dashboard.OpenAsync();
+        var cells = page.Page.Locator("#log-grid td[title*=\"put door (\"]");
+        var appends = page.Flying("Append entry");
+
+        await page.Button("Stop time and write a key").ClickAsync();
+        await Expect(appends).ToHaveCountAsync(2);
+        await Expect(page.Page.Locator(".dot.is-entries")).ToHaveCountAsync(2);
+        await Expect(cells).ToHaveCountAsync(1);
+        await Expect(cells).ToContainClassAsync("appended");
+
+        await appends.First.Locator("button").ClickAsync();
+        await Expect(page.Page.Locator("#message-list")).ToContainTextAsync("dropped");
+        await page.StepUntilAsync("No: I have no entry");
+        await Expect(cells).ToHaveCountAsync(2);
+
+        await page.Button("10× slower").ClickAsync();
+        await Expect(cells.And(page.Entries)).ToHaveCountAsync(3);
+        await page.Button("Real time").ClickAsync();
+        await Expect(page.Page.Locator("#pace")).ToContainTextAsync("Real time");
+        await Expect(page.Page.Locator(".dot")).ToHaveCountAsync(0);
+    }
+
+    [BrowserFact]
+    public async Task No_countdown_ends_while_time_stands_still()
+    {
+        await using var page = await dashboard.OpenAsync();
+        page.Expected = "50";
+        await page.StepUntilAsync("I still lead");
+        var leader = await dashboard.Cluster.LeaderAsync();
+
+        await page.Button($"Pause {leader}").ClickAsync();
+
+        // The monitor gives up after a real second, which is the longest election timeout.
+        await Expect(page.Page.Locator(".event").First).ToContainTextAsync($"{leader} does not answer");
+        await Expect(page.Page.Locator("#headline")).ToHaveTextAsync($"The leader, {leader}, is paused.");
+        await Expect(page.Flying("vote")).ToHaveCountAsync(0);
+    }
+}
