@@ -15,7 +15,7 @@ namespace Raft.Actors.Backups;
 /// <param name="snapshot">The header of the backup.</param>
 /// <param name="numbers">Draws the ids of the new cluster and journal.</param>
 internal sealed class SnapshotImport(RaftSettings settings, SnapshotBytes snapshot, UnusedNumbers numbers)
-    : UntypedPersistentActor
+    : JournalOnlyActor
 {
     private long _offset;
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
+using Raft.Actors.Nodes;
 using Raft.Actors.Storage;
 
 namespace Raft.Actors.Catalog;
@@ -8,7 +9,7 @@ namespace Raft.Actors.Catalog;
 /// Deletes the journal of a dropped group, which also contains its snapshots. Like the node's own deletions, it deletes in
 /// batches with pauses, so that the writes of the other groups in the database don't wait for long.
 /// </summary>
-internal sealed class JournalDeletion : UntypedPersistentActor, IWithTimers
+internal sealed class JournalDeletion : JournalOnlyActor, IWithTimers
 {
     /// <summary>Events deleted at once. Some may have a part of a snapshot and thus be large.</summary>
     private const int BatchSize = ReplacedEvents.BatchSize / 4;

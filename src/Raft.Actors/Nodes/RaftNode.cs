@@ -21,7 +21,7 @@ namespace Raft.Actors.Nodes;
 /// roles share, and all fields; state with fields of its own is an object. The node is event-sourced: it writes only through its
 /// <see cref="DurableJournal"/>, and <c>RaftNode.Recovery.cs</c> reads the journal.
 /// </summary>
-internal sealed partial class RaftNode : UntypedPersistentActor, IWithTimers
+internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers
 {
     private readonly RaftSettings _settings;
     private readonly IPeers _peers;

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Persistence;
 using Raft.Actors.Configuration;
+using Raft.Actors.Nodes;
 using Raft.Simulation.Engine;
 
 namespace Raft.Simulation.Clusters;
@@ -79,12 +79,11 @@ internal sealed class SimulatedSystem
               default-stream-dispatcher = {{Dispatcher}}
             }
             journal.plugin = "raft.simulation.journal"
-            snapshot-store.plugin = "raft.simulation.snapshot-store"
+            no-snapshot-store.class = "Raft.Simulation.Disks.SimulatedSnapshotStore, Raft.Simulation"
           }
         }
         raft.simulation {
           journal.class = "Raft.Simulation.Disks.SimulatedJournal, Raft.Simulation"
-          snapshot-store.class = "Raft.Simulation.Disks.SimulatedSnapshotStore, Raft.Simulation"
         }
         """).WithFallback(RaftConfig.Reference);
 
@@ -93,7 +92,7 @@ internal sealed class SimulatedSystem
         ConfigurationFactory.ParseString($"{EventLoop.Key} = \"{loop.Id}\"\nakka.scheduler.{EventLoop.Key} = \"{loop.Id}\"")
             .WithFallback(Simulated));
 
-    private sealed class FirstPersistentActor : UntypedPersistentActor
+    private sealed class FirstPersistentActor : JournalOnlyActor
     {
         public override string PersistenceId => "first";
 

@@ -14,6 +14,20 @@ namespace Raft.Actors.Tests.Hosting;
 /// <summary>A service embeds groups with <c>AddAkka("app", akka => akka.WithRaft(…))</c>.</summary>
 public sealed class WithRaftTests
 {
+    /// <summary>Akka.NET's default store needs a folder in the working directory, which a container may not allow.</summary>
+    [Fact]
+    public async Task A_group_serves_although_the_snapshot_store_of_the_application_does_not_work()
+    {
+        using var host = TestHost.Build(akka => akka
+            .AddHocon("akka.persistence.snapshot-store.plugin = no-such-store", HoconAddMode.Prepend)
+            .WithRaft<TextMachine>("orders", options => TestHost.OneNode(options, TestHost.FreePort())));
+        await host.StartAsync();
+
+        await host.Services.GetRequiredService<IRaftClient>().ProposeAsync(TextMachine.Bytes("a")).WaitAsync(TestHost.Patience);
+
+        await host.StopAsync();
+    }
+
     [Fact]
     public async Task Two_groups_live_in_one_ActorSystem_each_with_its_own_state()
     {
