@@ -54,7 +54,7 @@ internal sealed partial class NoiseFilter : LogFilterBase
     {
         var text = TextOf(log);
         bool Begins(string start) => text.StartsWith(start, StringComparison.Ordinal);
-        if (log is Info && (StartAndStop.Any(Begins) || IsEarlyDeadLetter(text))) return true;
+        if (log is Info && (StartAndStop.Any(Begins) || IsEarlyDeadLetter(text) || RemotingSetup().IsMatch(text))) return true;
         if (log.LogClass.Assembly == typeof(RemoteTransport).Assembly && FailedSocket.Any(Begins)) return true;
         return FailedConnection.Any(Begins) && Addresses().Matches($"{Uri.UnescapeDataString(log.LogSource)} {text}")
             .Any(found => Address.TryParse(found.Value, out var address) && _isPeer(address!));
@@ -82,4 +82,8 @@ internal sealed partial class NoiseFilter : LogFilterBase
 
     [GeneratedRegex(@"\AMessage \[(?<type>\w+)\] .*?/user/raft[.-].*? was not delivered")]
     private static partial Regex DeadLetter();
+
+    /// <summary>Akka.Remote leaves this message of its own start unhandled. A busy machine logs it.</summary>
+    [GeneratedRegex(@"\AMessage \[Internals\] to \[[^\]]*/system/remoting-terminator#")]
+    private static partial Regex RemotingSetup();
 }

@@ -14,7 +14,7 @@ namespace Raft.Actors.Reporting;
 /// <summary>
 /// Replaces what Akka.NET logs because of an embedded node with a few sentences (docs/decisions/053-quiet-logs.md).
 /// </summary>
-internal sealed class QuietLog(ExtendedActorSystem system) : IExtension
+internal sealed class QuietLog(ExtendedActorSystem system, IActorRef deadLetterFilter) : IExtension
 {
     /// <summary>Adds the filter to the loggers and filters that the application has configured so far.</summary>
     public static void AddTo(AkkaConfigurationBuilder builder)
@@ -43,6 +43,7 @@ internal sealed class QuietLog(ExtendedActorSystem system) : IExtension
     /// <summary>Logs that the node has started, and later that it stops.</summary>
     public void OnStarted()
     {
+        deadLetterFilter.Tell(new DeadLetterFilter.SystemStarted());
         if (Self is not { } self) return;
         var log = Logging.GetLogger(system, typeof(QuietLog));
         log.Info("{Node} listens for the other nodes on {Address}", self.Id, self.Address);
@@ -58,13 +59,13 @@ internal sealed class QuietLog(ExtendedActorSystem system) : IExtension
     {
         public override QuietLog CreateExtension(ExtendedActorSystem system)
         {
-            var log = new QuietLog(system);
+            var filter = system.SystemActorOf(ActorProps.Create(() => new DeadLetterFilter()), "raft-dead-letters");
+            var log = new QuietLog(system, filter);
             NoiseFilter.Of(system)?.Start(
                 address => log.NodeAt(address) is { } node && node != log.Self,
                 () => system.EventStream.LogLevel == LogLevel.DebugLevel);
             var reporter = system.SystemActorOf(ActorProps.Create(() => new PeerReporter(log.NodeAt)), "raft-peers");
             system.EventStream.Subscribe(reporter, typeof(AssociationEvent));
-            system.SystemActorOf(ActorProps.Create(() => new DeadLetterFilter()), "raft-dead-letters");
             return log;
         }
     }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using Akka.Hosting;
@@ -13,6 +14,8 @@ namespace Raft.Actors.Tests.Hosting;
 internal static class TestHost
 {
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+
+    private static readonly ConcurrentDictionary<int, bool> GivenPorts = new();
 
     /// <summary>Quick elections; the journal is in memory unless the test says otherwise.</summary>
     private const string Common = """
@@ -44,7 +47,10 @@ internal static class TestHost
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
+        var port = ((IPEndPoint)listener.LocalEndpoint).Port;
+
+        // The port of a node that has stopped or not started yet is free, but the other nodes of its test still call it.
+        return GivenPorts.TryAdd(port, true) ? port : FreePort();
     }
 
     /// <summary>Runs the health checks whose names start with a prefix.</summary>

@@ -8,6 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
+using Raft.Actors.Reporting;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Actors.Tests.Hosting;
 using Xunit;
@@ -51,7 +52,7 @@ public sealed class QuietLogTests : IAsyncLifetime, IDisposable
         });
         await _hosts[0].StopAsync();
 
-        Assert.All(await logged, line => Assert.Matches("^(orders: )?n1 ", line));
+        Assert.All(await logged, AssertOwnSentence);
     }
 
     [Fact]
@@ -62,7 +63,7 @@ public sealed class QuietLogTests : IAsyncLifetime, IDisposable
 
         await StartAsync("n1");
 
-        Assert.All(await _log.UntilAsync("n1 waits for n2"), line => Assert.Matches("^(orders: )?n1 ", line));
+        Assert.All(await _log.UntilAsync("n1 waits for n2"), AssertOwnSentence);
     }
 
     [Fact]
@@ -78,17 +79,21 @@ public sealed class QuietLogTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Lost_messages_of_Raft_do_not_use_up_the_dead_letters_that_are_logged()
+    public Task Lost_messages_of_Raft_do_not_use_up_the_dead_letters_that_are_logged() =>
+        AssertNotCountedAsync(system => system.DeadLetters.Tell(GetStatus.Instance));
+
+    [Fact]
+    public Task Messages_that_a_closing_connection_ignores_do_not_use_them_up_either() => AssertNotCountedAsync(system =>
+        system.EventStream.Publish(new UnhandledMessage(new RemotingShutdownEvent(), ActorRefs.Nobody, system.DeadLetters)));
+
+    [Fact]
+    public async Task A_message_of_Raft_that_no_actor_handles_stays_in_the_log()
     {
-        var system = await StartAsync("n1");
+        var system = await StartFilteredAsync();
 
-        // The filter asks the listener, which answers; then the filter is in place.
-        foreach (var actor in (string[])["raft-dead-letters", "deadLetterListener", "raft-dead-letters"])
-            await system.ActorSelection($"/system/{actor}").ResolveOne(TestHost.Patience);
-        for (var i = 0; i < 100; i++) system.DeadLetters.Tell(GetStatus.Instance);
-        system.DeadLetters.Tell("my lost order");
+        system.EventStream.Publish(new UnhandledMessage(GetStatus.Instance, ActorRefs.Nobody, system.DeadLetters));
 
-        Assert.Single(await _log.UntilAsync("my lost order"), line => line.Contains("dead letters", StringComparison.Ordinal));
+        await _log.UntilAsync("Message [GetStatus]");
     }
 
     [Fact]
@@ -123,6 +128,30 @@ public sealed class QuietLogTests : IAsyncLifetime, IDisposable
         await _log.UntilAsync("Tried to associate with unreachable");
     }
 
+    /// <summary>Fails with the whole line; <c>Assert.Matches</c> would print only its time stamp.</summary>
+    private static void AssertOwnSentence(string line) =>
+        Assert.True(line.Split(' ') is ["n1", ..] or ["orders:", "n1", ..], line);
+
+    private async Task AssertNotCountedAsync(Action<ActorSystem> lose)
+    {
+        var system = await StartFilteredAsync();
+
+        for (var i = 0; i < 100; i++) lose(system);
+        system.DeadLetters.Tell("my lost order");
+
+        Assert.Single(await _log.UntilAsync("my lost order"), line => line.Contains("dead letters", StringComparison.Ordinal));
+    }
+
+    private async Task<ActorSystem> StartFilteredAsync()
+    {
+        var system = await StartAsync("n1");
+
+        // The filter asks the listener, which answers; then the filter is in place.
+        foreach (var actor in (string[])["raft-dead-letters", "deadLetterListener", "raft-dead-letters"])
+            await system.ActorSelection($"/system/{actor}").ResolveOne(TestHost.Patience);
+        return system;
+    }
+
     private async Task<ActorSystem> StartAsync(string node, LogLevel level = LogLevel.InfoLevel)
     {
         var host = TestHost.Build(
@@ -134,10 +163,22 @@ public sealed class QuietLogTests : IAsyncLifetime, IDisposable
                     options.NodeId = node;
                     options.Members = [$"n1=127.0.0.1:{_ports[0]}", $"n2=127.0.0.1:{_ports[1]}"];
                     options.AllowInMemoryJournal = true;
-                }),
+                })
+                .WithExtension<SlowExtension>(),
             node == "n1" ? services => services.AddSingleton<ILoggerProvider>(_log) : null);
         _hosts.Add(host);
         await host.StartAsync();
         return host.Services.GetRequiredService<ActorSystem>();
+    }
+
+    /// <summary>Holds the start until the filter runs. Akka.NET starts its listener for dead letters only afterwards.</summary>
+    private sealed class SlowExtension : ExtensionIdProvider<SlowExtension>, IExtension
+    {
+        public override SlowExtension CreateExtension(ExtendedActorSystem system)
+        {
+            QuietLog.Of(system);
+            system.ActorSelection("/system/raft-dead-letters").Ask(new Identify(null), TestHost.Patience).Wait();
+            return this;
+        }
     }
 }
