@@ -35,7 +35,6 @@ public abstract partial class RaftScenario : PatientTestKit
         akka.log-dead-letters = off
         akka.scheduler.implementation = "Raft.Actors.Tests.Fixtures.VirtualTime, Raft.Actors.Tests"
         akka.persistence.journal.plugin = "test.journal"
-        akka.persistence.snapshot-store.plugin = "akka.persistence.no-snapshot-store"
         test.journal.class = "Raft.Actors.Tests.Fixtures.DiskJournal, Raft.Actors.Tests"
         """;
 

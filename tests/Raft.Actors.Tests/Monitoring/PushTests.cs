@@ -88,7 +88,6 @@ public sealed class PushTests : IAsyncLifetime
           remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0, maximum-frame-size = 1MiB }
           remote.dot-netty.tcp { send-buffer-size = 2MiB, receive-buffer-size = 2MiB }
           persistence.journal.plugin = "akka.persistence.journal.inmem"
-          persistence.snapshot-store.plugin = "akka.persistence.no-snapshot-store"
           loglevel = OFF
           stdout-loglevel = OFF
         }
