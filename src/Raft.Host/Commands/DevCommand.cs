@@ -44,9 +44,9 @@ internal static class DevCommand
     private static async Task<int> RunAsync(int nodes, string data, int port, CancellationToken cancellationToken)
     {
         KnownVariables.WarnOfOthers();
-        using var telemetry = OtlpExport.Start(Environment.GetEnvironmentVariable);
         var variables = new Variables(Environment.GetEnvironmentVariable);
         var options = Enumerable.Range(0, nodes).Select(i => Options(variables, data, i, port)).ToArray();
+        using var telemetry = OtlpExport.Start(Environment.GetEnvironmentVariable, options[0].Api);
         foreach (var node in options) Listening.RequireHttp(node.Http);
         await using var cluster = await DevCluster.StartAsync(options, KeptClusterId(data));
         var servers = new List<NodeServer>();

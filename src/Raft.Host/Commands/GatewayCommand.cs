@@ -43,8 +43,8 @@ internal static class GatewayCommand
     private static async Task<int> RunAsync(CancellationToken cancellationToken)
     {
         KnownVariables.WarnOfOthers();
-        using var telemetry = OtlpExport.Start(Environment.GetEnvironmentVariable);
         var options = GatewayOptions.Read(Environment.GetEnvironmentVariable);
+        using var telemetry = OtlpExport.Start(Environment.GetEnvironmentVariable, options.Api);
         GatewayHost? last = null;
         if (options.Remote.Choice is { } choice) Console.WriteLine(choice);
         await RestartLoop.RunAsync(

@@ -56,8 +56,8 @@ internal static class NodeCommand
     private static async Task<int> RunAsync(CancellationToken cancellationToken)
     {
         KnownVariables.WarnOfOthers();
-        using var telemetry = OtlpExport.Start(Environment.GetEnvironmentVariable);
         var options = NodeEnvironment.Read(Environment.GetEnvironmentVariable);
+        using var telemetry = OtlpExport.Start(Environment.GetEnvironmentVariable, options.Api);
         if (options.Remote.Choice is { } choice) Console.WriteLine(choice);
         await RestartLoop.RunAsync(
             async former =>

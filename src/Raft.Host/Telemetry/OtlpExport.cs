@@ -4,6 +4,7 @@ using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
 using Raft.Actors.Telemetry;
+using Raft.Host.Api;
 using Raft.Programs.Configuration;
 using Raft.Programs.Logging;
 
@@ -22,9 +23,9 @@ internal sealed class OtlpExport : IDisposable
     private readonly MeterProvider? _metrics;
     private readonly ServiceProvider? _logs;
 
-    private OtlpExport(OtlpOptions options)
+    private OtlpExport(OtlpOptions options, ApiOptions api)
     {
-        _traces = options.AreTracesOn ? Traces() : null;
+        _traces = options.AreTracesOn ? Traces(api) : null;
         _metrics = options.AreMetricsOn ? Metrics() : null;
         _logs = options.AreLogsOn ? Logs() : null;
         if (_logs is not null) ProgramLog.Factory.AddProvider(_logs.GetRequiredService<ILoggerProvider>());
@@ -32,8 +33,9 @@ internal sealed class OtlpExport : IDisposable
 
     /// <summary>Starts the export, if the environment configures an endpoint.</summary>
     /// <param name="read">Returns the value of a variable; null if it is not set.</param>
+    /// <param name="api">The paths of the API.</param>
     /// <exception cref="BadVariableException">A value is invalid. The message names the variable.</exception>
-    public static OtlpExport Start(Func<string, string?> read) => new(OtlpOptions.Read(read));
+    public static OtlpExport Start(Func<string, string?> read, ApiOptions api) => new(OtlpOptions.Read(read), api);
 
     /// <summary>Exports what is pending, for at most one second.</summary>
     public void Dispose()
@@ -47,10 +49,10 @@ internal sealed class OtlpExport : IDisposable
         _logs?.Dispose();
     }
 
-    private static TracerProvider Traces() => Sdk.CreateTracerProviderBuilder()
+    private static TracerProvider Traces(ApiOptions api) => Sdk.CreateTracerProviderBuilder()
         .SetResourceBuilder(Resource())
         .AddSource(RaftTelemetry.Name)
-        .AddAspNetCoreInstrumentation(http => http.Filter = IsRequest)
+        .AddAspNetCoreInstrumentation(http => http.Filter = context => IsRequest(context.Request.Path, api))
         .AddOtlpExporter()
         .Build();
 
@@ -77,5 +79,7 @@ internal sealed class OtlpExport : IDisposable
         ResourceBuilder.CreateEmpty().AddService("raft").AddTelemetrySdk().AddEnvironmentVariableDetector();
 
     /// <summary>Traces reads and writes, but not the periodic requests of dashboards and health checks.</summary>
-    private static bool IsRequest(HttpContext context) => context.Request.Path.StartsWithSegments("/api/kv");
+    /// <remarks>A proxy may have removed the base path.</remarks>
+    private static bool IsRequest(PathString path, ApiOptions api) =>
+        (path.StartsWithSegments(api.BasePath, out var rest) ? rest : path).StartsWithSegments($"{api.Prefix}/kv");
 }

@@ -11,8 +11,10 @@ public sealed class OtlpTests
 {
     private const string All = "OTEL_EXPORTER_OTLP_ENDPOINT=http://localhost:4317";
 
-    [Fact]
-    public async Task A_collector_gets_the_spans_of_a_write_and_the_nodes_metrics_and_log()
+    [Theory]
+    [InlineData("", "/api")]
+    [InlineData("/raft", "/v1")]
+    public async Task A_collector_gets_the_spans_of_a_write_and_the_nodes_metrics_and_log(string basePath, string prefix)
     {
         using var data = new TempFolder();
         var ports = RaftProcess.FreePorts(2);
@@ -22,6 +24,8 @@ public sealed class OtlpTests
             ["dev", "--nodes", "1", "--data", data.Path, "--port", $"{ports}"],
             new Dictionary<string, string>
             {
+                ["RAFT_API_BASE_PATH"] = basePath,
+                ["RAFT_API_PREFIX"] = prefix,
                 ["OTEL_EXPORTER_OTLP_ENDPOINT"] = collector.Url,
                 ["OTEL_EXPORTER_OTLP_PROTOCOL"] = "http/protobuf",
                 ["OTEL_SERVICE_NAME"] = "raft-under-test",
@@ -30,13 +34,13 @@ public sealed class OtlpTests
                 ["OTEL_BLRP_SCHEDULE_DELAY"] = "100",
             });
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
-        using var put = new HttpRequestMessage(HttpMethod.Put, $"http://127.0.0.1:{ports}/api/kv/a");
+        using var put = new HttpRequestMessage(HttpMethod.Put, $"http://127.0.0.1:{ports}{basePath}{prefix}/kv/a");
         put.Headers.Add("traceparent", "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01");
         put.Content = new StringContent("x");
         using (var answer = await http.SendAsync(put)) answer.EnsureSuccessStatusCode();
 
         var callersTrace = string.Concat(Convert.FromHexString("0af7651916cd43dd8448eb211c80319c").Select(b => (char)b));
-        string[] spans = ["PUT /api/kv/{**key}", "raft.propose", "raft.commit", "raft.journal.write", "raft.apply"];
+        string[] spans = [$"PUT {prefix}/kv/{{**key}}", "raft.propose", "raft.commit", "raft.journal.write", "raft.apply"];
         foreach (var span in spans)
             Assert.Equal(
                 "application/x-protobuf", await collector.WaitForAsync("/v1/traces", "raft-under-test", span, callersTrace));
