@@ -108,11 +108,14 @@ public sealed class KeyTests(Dashboard dashboard)
 
     private static async Task LooksRightAsync(DashboardPage page, string part)
     {
-        foreach (var (width, colours) in new[] { (360, ColorScheme.Dark), (1440, ColorScheme.Light) })
+        foreach (var width in new[] { 360, 1440 })
         {
             await page.ResizeAsync(width);
-            await page.Page.EmulateMediaAsync(new() { ColorScheme = colours });
-            await LookTests.HasNoViolationAsync(page.Page, part);
+            foreach (var colours in new[] { ColorScheme.Dark, ColorScheme.Light })
+            {
+                await page.Page.EmulateMediaAsync(new() { ColorScheme = colours });
+                await LookTests.HasNoViolationAsync(page.Page, part);
+            }
         }
     }
 }
