@@ -12,10 +12,10 @@ public static class Simulate
     /// <example>
     /// <code>
     /// var failures = Simulate.Actors(actors =&gt; actors.Add&lt;Account&gt;())
-    ///     .Calls(random =&gt; ActorCall.To&lt;Account&gt;($"a{random.Next(5)}", new Transfer("ann", random.Next(10))))
-    ///     .AtTheEnd(states =&gt; Total(states.Of&lt;Account, AccountState&gt;().Values) == 0 ? null : "money is missing")
+    ///     .Calls(random =&gt; ActorCall.To&lt;Account&gt;($"a{random.Next(5)}", new Deposit(random.Next(-5, 10))))
+    ///     .Always(states =&gt; states.Of&lt;Account, AccountState&gt;().Values.Any(s =&gt; s.Balance &lt; 0) ? "in debt" : null)
     ///     .Run(new SeedRange(1, 100));
-    /// Assert.Empty(failures);
+    /// Assert.All(failures, Assert.Fail);
     /// </code>
     /// </example>
     /// <param name="configure">Adds the actors, as in <c>WithReplicatedActors</c>.</param>

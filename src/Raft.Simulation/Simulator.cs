@@ -9,7 +9,7 @@ namespace Raft.Simulation;
 /// <code>
 /// var simulator = new Simulator(new SimulationOptions { Faults = FaultOptions.All });
 /// var report = simulator.Run(new SeedRange(1, 1000));
-/// Assert.Empty(report.Failures);
+/// Assert.All(report.Failures, run =&gt; Assert.Fail($"seed {run.Seed}: {run.Violation}"));
 /// </code>
 /// </example>
 public sealed class Simulator(SimulationOptions options)

@@ -20,7 +20,7 @@ public sealed class SimulationTests
             .AtTheEnd(states => All(states).Sum(account => account.Balance) % Deposited == 0 ? null : "money is lost or doubled")
             .Run(new SeedRange(1, 10));
 
-        Assert.Empty(failures);
+        Assert.All(failures, Assert.Fail);
     }
 
     private static IEnumerable<AccountState> All(ActorStates states) => states.Of<Account, AccountState>().Values;

@@ -25,7 +25,7 @@ public sealed class SimulationTests
 
         var report = new Simulator(options).Run(new SeedRange(1, 10));
 
-        Assert.Empty(report.Failures.Select(run => $"seed {run.Seed}: {run.Violation}"));
+        Assert.All(report.Failures, run => Assert.Fail($"seed {run.Seed}: {run.Violation}"));
         Assert.InRange(report.Committed, 200, long.MaxValue);
     }
 

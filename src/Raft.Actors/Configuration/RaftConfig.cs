@@ -13,7 +13,7 @@ public static class RaftConfig
     /// for DistributedPubSub are included, because an ActorSystem ignores serializers that are configured after its start.
     /// </summary>
     /// <example>
-    /// <code>ActorSystem.Create("raft", applicationConfig.WithFallback(RaftConfig.Reference))</code>
+    /// <code>var system = ActorSystem.Create("raft", application.WithFallback(RaftConfig.Reference));</code>
     /// </example>
     public static Config Reference { get; } =
         ConfigurationFactory.FromResource("Raft.Actors.reference.conf", typeof(RaftConfig).Assembly)

@@ -14,13 +14,6 @@ namespace Raft.Actors.Groups;
 /// the old address has been removed from the Akka cluster: until then, a process that joins under the same name does not replace
 /// it. With TLS, a role counts only once the process at that address has proven the name.
 /// </summary>
-/// <example>
-/// <code>
-/// // akka.cluster.roles = ["raft-id-n1"]
-/// var directory = ClusterDirectory.Start(system, known: []);
-/// var group = RaftGroup.Start(system, new RaftSettings(system.Settings.Config), () =&gt; new KeyValueStore(), directory);
-/// </code>
-/// </example>
 internal static class ClusterDirectory
 {
     private const string RolePrefix = "raft-id-";

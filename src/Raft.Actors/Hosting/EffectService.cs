@@ -10,10 +10,10 @@ namespace Raft.Actors.Hosting;
 /// </summary>
 /// <example>
 /// <code>
-/// sealed class Mail(RaftGroup group, IMailServer server) : EffectService(group)
+/// internal sealed class Mail(RaftGroup group, IMailServer server) : EffectService(group)
 /// {
 ///     protected override Task DeliverAsync(Effect effect, CancellationToken cancellationToken) =&gt;
-///         server.SendAsync(messageId: effect.Id, Encoding.UTF8.GetString(effect.Payload.Span), cancellationToken);
+///         server.SendAsync(messageId: effect.Id, effect.Payload, cancellationToken);
 /// }
 /// </code>
 /// </example>

@@ -10,12 +10,13 @@ namespace Raft.Actors.Hosting;
 /// </summary>
 /// <example>
 /// <code>
-/// sealed class Invoices(RaftGroup group) : LeaderService(group)
+/// internal sealed class Invoices(RaftGroup group, IBilling billing) : LeaderService(group)
 /// {
 ///     protected override async Task ExecuteAsLeaderAsync(Term term, CancellationToken cancellationToken)
 ///     {
 ///         using var timer = new PeriodicTimer(TimeSpan.FromMinutes(1));
-///         while (await timer.WaitForNextTickAsync(cancellationToken)) await SendDueInvoicesAsync(term, cancellationToken);
+///         while (await timer.WaitForNextTickAsync(cancellationToken))
+///             await billing.SendDueInvoicesAsync(term, cancellationToken);
 ///     }
 /// }
 /// </code>

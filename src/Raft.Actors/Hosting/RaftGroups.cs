@@ -18,8 +18,8 @@ namespace Raft.Actors.Hosting;
 /// </summary>
 /// <example>
 /// <code>
-/// var client = RaftGroups.Get(system).GetClient("orders");
-/// var applied = await client.ProposeAsync(command);
+/// var groups = RaftGroups.Get(system);
+/// var applied = await groups.GetClient("orders").ProposeAsync(command);
 ///
 /// await groups.CreateAsync("tenant-7", kind: "orders");
 /// await groups.GetClient("tenant-7").ProposeAsync(command);

@@ -17,7 +17,8 @@ public static class RaftServiceExtensions
     /// <example>
     /// <code>
     /// builder.Services.AddRaftGroups();
-    /// app.MapPost("/orders", ([FromKeyedServices("orders")] IRaftClient client) =&gt; …);
+    /// var app = builder.Build();
+    /// app.MapPost("/orders", ([FromKeyedServices("orders")] IRaftClient client) =&gt; client.ProposeAsync(command));
     /// </code>
     /// </example>
     /// <param name="services">The application's services. <c>AddAkka</c> may come before or after.</param>

@@ -9,7 +9,7 @@ namespace Raft.Actors.StateMachines;
 /// <example>
 /// With the package MessagePack:
 /// <code>
-/// sealed class MessagePackCodec : IRaftCodec
+/// internal sealed class MessagePackCodec : IRaftCodec
 /// {
 ///     public void Write&lt;T&gt;(IBufferWriter&lt;byte&gt; bytes, T value) =&gt; MessagePackSerializer.Serialize(bytes, value);
 ///

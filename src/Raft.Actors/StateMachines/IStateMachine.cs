@@ -11,7 +11,7 @@ namespace Raft.Actors.StateMachines;
 /// <example>
 /// A counter:
 /// <code>
-/// sealed class Counter : IStateMachine
+/// internal sealed class Counter : IStateMachine
 /// {
 ///     private long _value;
 ///

@@ -9,9 +9,9 @@ namespace Raft.Actors.StateMachines;
 /// <example>
 /// <code>
 /// [JsonSerializable(typeof(int)), JsonSerializable(typeof(long))]
-/// sealed partial class CounterTypes : JsonSerializerContext;
+/// internal sealed partial class CounterTypes : JsonSerializerContext;
 ///
-/// sealed class Counter() : RaftStateMachine&lt;int, long, int, long&gt;(new JsonRaftCodec(CounterTypes.Default))
+/// internal sealed class Counter() : RaftStateMachine&lt;int, long, int, long&gt;(new JsonRaftCodec(CounterTypes.Default))
 /// {
 ///     private long _value;
 ///

@@ -4,13 +4,14 @@ namespace Raft.Simulation.Histories;
 /// <example>
 /// A counter that adds and answers with the sum:
 /// <code>
-/// sealed class Counter : DeterministicModel&lt;long, long, long&gt;
+/// internal sealed class Counter : DeterministicModel&lt;long, long, long&gt;
 /// {
 ///     public override long Initial => 0;
 ///
 ///     public override long Apply(long state, long input, out long output) => output = state + input;
 /// }
 ///
+/// // …
 /// var checker = new LinearizabilityChecker&lt;long, long, long&gt;(new Counter());
 /// var verdict = checker.Check(
 /// [

@@ -6,17 +6,6 @@ namespace Raft.Simulation.Histories;
 /// Checks whether a history of the <see cref="KeyValueStore"/> is linearizable. It reuses its memory between checks, so use one
 /// for many checks. It is not thread-safe.
 /// </summary>
-/// <example>
-/// <code>
-/// var checker = new KeyValueChecker();
-/// var verdict = checker.Check(
-/// [
-///     new("c1", new PutInput("k1", "7", WriteCondition.None), new WriteOutput(WriteOutcome.Done, 12), Invoked: 1, Returned: 3),
-///     new("c2", new GetInput("k1"), new GetOutput("7", 12), Invoked: 2, Returned: 4),
-///     new("c1", new DeleteInput("k1", WriteCondition.None), Output: null, Invoked: 5, Returned: null),
-/// ]);
-/// </code>
-/// </example>
 /// <param name="maxConfigurations">
 /// The maximum number of configurations that a check explores per key; at least 1. A check that needs more returns <see
 /// cref="Undecided"/>.

@@ -15,6 +15,6 @@ public sealed class SimulationTests
             .Always(states => states.Of<Stock, StockState>().Values.Any(stock => stock.Count < 0) ? "an item is oversold" : null)
             .Run(new SeedRange(1, 5));
 
-        Assert.Empty(failures);
+        Assert.All(failures, Assert.Fail);
     }
 }

@@ -14,7 +14,8 @@ internal sealed class Invoices(RaftGroup group, IBilling billing) : LeaderServic
     protected override async Task ExecuteAsLeaderAsync(Term term, CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromMinutes(1));
-        while (await timer.WaitForNextTickAsync(cancellationToken)) await billing.SendDueInvoicesAsync(term, cancellationToken);
+        while (await timer.WaitForNextTickAsync(cancellationToken))
+            await billing.SendDueInvoicesAsync(term, cancellationToken);
     }
 }
 
