@@ -55,4 +55,8 @@ internal sealed record ApiOptions
 
     /// <summary>A warning at the top of the dashboard; null for none.</summary>
     public string? Warning { get; init; }
+
+    /// <summary>Whether a request with this path reads or writes keys. A proxy may have removed the base path.</summary>
+    public bool IsKeyValuePath(PathString path) =>
+        (path.StartsWithSegments(BasePath, out var rest) ? rest : path).StartsWithSegments($"{Prefix}/kv");
 }

@@ -46,7 +46,7 @@ internal static class DevCommand
         KnownVariables.WarnOfOthers();
         var variables = new Variables(Environment.GetEnvironmentVariable);
         var options = Enumerable.Range(0, nodes).Select(i => Options(variables, data, i, port)).ToArray();
-        using var telemetry = OtlpExport.Start(Environment.GetEnvironmentVariable, options[0].Api);
+        using var telemetry = OtlpExport.Start(Environment.GetEnvironmentVariable, options[0].Api.IsKeyValuePath);
         foreach (var node in options) Listening.RequireHttp(node.Http);
         await using var cluster = await DevCluster.StartAsync(options, KeptClusterId(data));
         var servers = new List<NodeServer>();

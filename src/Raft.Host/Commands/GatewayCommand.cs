@@ -44,7 +44,7 @@ internal static class GatewayCommand
     {
         KnownVariables.WarnOfOthers();
         var options = GatewayOptions.Read(Environment.GetEnvironmentVariable);
-        using var telemetry = OtlpExport.Start(Environment.GetEnvironmentVariable, options.Api);
+        using var telemetry = OtlpExport.Start(Environment.GetEnvironmentVariable, options.Api.IsKeyValuePath);
         GatewayHost? last = null;
         if (options.Remote.Choice is { } choice) Console.WriteLine(choice);
         await RestartLoop.RunAsync(

@@ -57,7 +57,7 @@ internal static class NodeCommand
     {
         KnownVariables.WarnOfOthers();
         var options = NodeEnvironment.Read(Environment.GetEnvironmentVariable);
-        using var telemetry = OtlpExport.Start(Environment.GetEnvironmentVariable, options.Api);
+        using var telemetry = OtlpExport.Start(Environment.GetEnvironmentVariable, options.Api.IsKeyValuePath);
         if (options.Remote.Choice is { } choice) Console.WriteLine(choice);
         await RestartLoop.RunAsync(
             async former =>

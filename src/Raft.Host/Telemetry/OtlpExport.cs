@@ -4,7 +4,6 @@ using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
 using Raft.Actors.Telemetry;
-using Raft.Host.Api;
 using Raft.Programs.Configuration;
 using Raft.Programs.Logging;
 
@@ -23,9 +22,9 @@ internal sealed class OtlpExport : IDisposable
     private readonly MeterProvider? _metrics;
     private readonly ServiceProvider? _logs;
 
-    private OtlpExport(OtlpOptions options, ApiOptions api)
+    private OtlpExport(OtlpOptions options, Func<PathString, bool> isTraced)
     {
-        _traces = options.AreTracesOn ? Traces(api) : null;
+        _traces = options.AreTracesOn ? Traces(isTraced) : null;
         _metrics = options.AreMetricsOn ? Metrics() : null;
         _logs = options.AreLogsOn ? Logs() : null;
         if (_logs is not null) ProgramLog.Factory.AddProvider(_logs.GetRequiredService<ILoggerProvider>());
@@ -33,9 +32,10 @@ internal sealed class OtlpExport : IDisposable
 
     /// <summary>Starts the export, if the environment configures an endpoint.</summary>
     /// <param name="read">Returns the value of a variable; null if it is not set.</param>
-    /// <param name="api">The paths of the API.</param>
+    /// <param name="isTraced">Selects the requests to trace. Those of dashboards and health checks would drown the rest.</param>
     /// <exception cref="BadVariableException">A value is invalid. The message names the variable.</exception>
-    public static OtlpExport Start(Func<string, string?> read, ApiOptions api) => new(OtlpOptions.Read(read), api);
+    public static OtlpExport Start(Func<string, string?> read, Func<PathString, bool> isTraced) =>
+        new(OtlpOptions.Read(read), isTraced);
 
     /// <summary>Exports what is pending, for at most one second.</summary>
     public void Dispose()
@@ -49,10 +49,10 @@ internal sealed class OtlpExport : IDisposable
         _logs?.Dispose();
     }
 
-    private static TracerProvider Traces(ApiOptions api) => Sdk.CreateTracerProviderBuilder()
+    private static TracerProvider Traces(Func<PathString, bool> isTraced) => Sdk.CreateTracerProviderBuilder()
         .SetResourceBuilder(Resource())
         .AddSource(RaftTelemetry.Name)
-        .AddAspNetCoreInstrumentation(http => http.Filter = context => IsRequest(context.Request.Path, api))
+        .AddAspNetCoreInstrumentation(http => http.Filter = context => isTraced(context.Request.Path))
         .AddOtlpExporter()
         .Build();
 
@@ -77,9 +77,4 @@ internal sealed class OtlpExport : IDisposable
     /// </summary>
     private static ResourceBuilder Resource() =>
         ResourceBuilder.CreateEmpty().AddService("raft").AddTelemetrySdk().AddEnvironmentVariableDetector();
-
-    /// <summary>Traces reads and writes, but not the periodic requests of dashboards and health checks.</summary>
-    /// <remarks>A proxy may have removed the base path.</remarks>
-    private static bool IsRequest(PathString path, ApiOptions api) =>
-        (path.StartsWithSegments(api.BasePath, out var rest) ? rest : path).StartsWithSegments($"{api.Prefix}/kv");
 }
