@@ -59,7 +59,8 @@ internal sealed class DiagnosticsActor : ReceiveActor
     private async Task<NodeDiagnostics> DiagnoseAsync()
     {
         var disk = DiskAsync();
-        var pongs = _nodes.DiagnosticsActorsBut(_settings.NodeId).Select(p => PingAsync(p.Node, p.DiagnosticsActor));
+        var pongs = _nodes.DiagnosticsActorsBut(_settings.NodeId)
+            .Select(p => Pings.FastestAsync(timeout => PingAsync(p.Node, p.DiagnosticsActor, timeout), PeerTimeout));
         var peers = (await Task.WhenAll(pongs).ConfigureAwait(false))
             .Select(peer => WithRenewals(peer with { HeardMillisecondsAgo = HeardAgo(peer.NodeId) }));
         return new NodeDiagnostics(
@@ -69,13 +70,13 @@ internal sealed class DiagnosticsActor : ReceiveActor
         };
     }
 
-    private async Task<PeerView> PingAsync(NodeId node, IActorRef diagnostics)
+    private async Task<PeerView> PingAsync(NodeId node, IActorRef diagnostics, TimeSpan timeout)
     {
         var asked = _clock.HighResMonotonicClock;
         try
         {
             var ping = new DiagnosticsPing(_settings.NodeId, AsksOn: true);
-            var pong = await diagnostics.Ask<DiagnosticsPong>(ping, PeerTimeout).ConfigureAwait(false);
+            var pong = await diagnostics.Ask<DiagnosticsPong>(ping, timeout).ConfigureAwait(false);
             var roundTrip = _clock.HighResMonotonicClock - asked;
             var ahead = pong.UnixMilliseconds - (_clock.Now - (roundTrip / 2)).ToUnixTimeMilliseconds();
             return new PeerView(node, (long)roundTrip.TotalMicroseconds, ahead, null) { Hears = pong.Heard };

@@ -41,7 +41,7 @@ public sealed record NamedText(string Name, string Text);
 
 /// <summary>The view of another node's process.</summary>
 /// <param name="NodeId">The other node.</param>
-/// <param name="RoundTripMicroseconds">Time from a ping to its pong; null if none arrived within a second.</param>
+/// <param name="RoundTripMicroseconds">Shortest time from a ping to its pong; null if none arrived within a second.</param>
 /// <param name="ClockAheadMilliseconds">How far its wall clock is ahead, in milliseconds, assuming that the ping took half of the
 /// round trip; negative if it is behind; null without a pong.</param>
 /// <param name="HeardMillisecondsAgo">Time since the last ping from that node; null if none arrived since the process
