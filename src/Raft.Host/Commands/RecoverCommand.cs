@@ -74,10 +74,15 @@ internal static class RecoverCommand
         if (!request.IsConfirmed
             && !await Confirmation.IsGivenAsync(before.NodeId.Value, console.Output, cancellationToken).ConfigureAwait(false))
             throw new CommandFailedException("nothing was changed.");
-        RecoverText.WriteDone(
-            console.Output, await RecoverAsync(request.Folder, others, cancellationToken).ConfigureAwait(false), others);
+        var node = await RecoverAsync(request.Folder, others, cancellationToken).ConfigureAwait(false);
+        WriteDone(console.Output, request.Folder, node, others);
         return ExitCode.Done;
     }
+
+    /// <summary>Writes the result of <see cref="RecoverAsync"/>, and how to start the new cluster.</summary>
+    public static void WriteDone(TextWriter output, string folder, NodeStatus node, IReadOnlyList<NodeId> others) =>
+        RecoverText.WriteDone(
+            output, node, others, OfflineNode.JournalsOf(folder, Own).SetAsideStatement(others, node.ClusterId));
 
     private static async Task<NodeStatus> ReadAsync(string folder, CancellationToken cancellationToken)
     {

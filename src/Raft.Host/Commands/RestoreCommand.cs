@@ -2,7 +2,6 @@ using System.CommandLine;
 using Raft.Actors.Protocol;
 using Raft.Host.Client;
 using Raft.Host.Hosting;
-using Raft.Host.Rendering;
 
 namespace Raft.Host.Commands;
 
@@ -71,7 +70,7 @@ internal static class RestoreCommand
             var node = await RecoverCommand.RecoverAsync(unfinished, others, cancellationToken).ConfigureAwait(false);
             if (Directory.Exists(folder)) Directory.Delete(folder);
             Directory.Move(unfinished, folder);
-            RecoverText.WriteDone(console.Output, node, others);
+            RecoverCommand.WriteDone(console.Output, folder, node, others);
             return ExitCode.Done;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)

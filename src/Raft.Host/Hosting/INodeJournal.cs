@@ -41,4 +41,10 @@ internal interface INodeJournals
     /// <param name="wasThere">Whether the folder has had a journal.</param>
     /// <exception cref="StartupException">It can't be used. The message says why and what to do.</exception>
     INodeJournal Open(string folder, NodeId node, bool wasThere);
+
+    /// <summary>Returns the SQL that renames the journals of nodes, so that these start without data.</summary>
+    /// <param name="nodes">The nodes.</param>
+    /// <param name="successor">The new cluster, which becomes a part of the new names.</param>
+    /// <returns>Null if an empty data folder is enough.</returns>
+    string? SetAsideStatement(IReadOnlyList<NodeId> nodes, ClusterId successor);
 }

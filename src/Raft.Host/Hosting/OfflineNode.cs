@@ -102,6 +102,10 @@ internal sealed class OfflineNode : IAsyncDisposable
         }
     }
 
+    /// <summary>Returns where the node of a folder, and the other nodes of its cluster, keep their journals.</summary>
+    public static INodeJournals JournalsOf(string folder, Variables variables) =>
+        NodeConfig.Journals(OptionsOf(folder, variables));
+
     /// <summary>Reads the journal and returns the node's status.</summary>
     /// <exception cref="NodeDownException">The journal belongs to no cluster, or is damaged.</exception>
     public async Task<NodeStatus> ReadAsync(CancellationToken cancellationToken)
@@ -134,10 +138,10 @@ internal sealed class OfflineNode : IAsyncDisposable
             ? new(new CredentialSource(new(folder), new(variables.Cluster(), PeerKind.Node, node.Value), security.IssuesOwn))
             : null;
 
-    private static (DataFolder Data, ActorSystem System) Open(string folder, NodeId? wanted, Variables variables)
+    private static NodeOptions OptionsOf(string folder, Variables variables)
     {
         var nowhere = new HostPort("127.0.0.1", 0);
-        var options = new NodeOptions
+        return new NodeOptions
         {
             Cluster = variables.Cluster(),
             DataFolder = folder,
@@ -146,6 +150,11 @@ internal sealed class OfflineNode : IAsyncDisposable
             Remote = new OwnAddress(nowhere),
             Overrides = RaftKeys.Overrides(variables) + Overrides,
         };
+    }
+
+    private static (DataFolder Data, ActorSystem System) Open(string folder, NodeId? wanted, Variables variables)
+    {
+        var options = OptionsOf(folder, variables);
         var data = DataFolder.Open(folder, wanted, NodeConfig.Journals(options));
         try
         {

@@ -25,6 +25,11 @@ internal sealed class PostgresJournals(PostgresDatabase database, Func<NodeId, s
         return new Journal(database, Try(() => PostgresKeeper.Begin(database, nameOf(node), folder, hadFile)));
     }
 
+    /// <inheritdoc/>
+    public string SetAsideStatement(IReadOnlyList<NodeId> nodes, ClusterId successor) =>
+        $"UPDATE {PostgresDatabase.Table} SET persistence_id = 'before-{successor}/' || persistence_id "
+        + $"WHERE persistence_id IN ({string.Join(", ", nodes.Select(node => $"'{nameOf(node)}'"))});";
+
     private T Try<T>(Func<T> open)
     {
         try

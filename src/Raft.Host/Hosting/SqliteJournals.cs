@@ -24,6 +24,9 @@ internal sealed class SqliteJournals : INodeJournals
     }
 
     /// <inheritdoc/>
+    public string? SetAsideStatement(IReadOnlyList<NodeId> nodes, ClusterId successor) => null;
+
+    /// <inheritdoc/>
     public INodeJournal Open(string folder, NodeId node, bool wasThere)
     {
         var file = new JournalFile(Path.Combine(folder, FileName));

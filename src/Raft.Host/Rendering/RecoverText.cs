@@ -43,13 +43,25 @@ internal static class RecoverText
     }
 
     /// <summary>Writes the result and what to do next.</summary>
-    public static void WriteDone(TextWriter output, NodeStatus node, IReadOnlyList<NodeId> others)
+    /// <param name="output">Receives the text.</param>
+    /// <param name="node">The only voter of the new cluster.</param>
+    /// <param name="others">The nodes that join it.</param>
+    /// <param name="setAside">The SQL that renames their old journals; null if the journals are in the data folders.</param>
+    public static void WriteDone(TextWriter output, NodeStatus node, IReadOnlyList<NodeId> others, string? setAside)
     {
         Terminal.WriteLine(
             output,
             $"{node.NodeId} is the only voter of cluster {node.ClusterId}, which has all entries up to "
             + $"{Readable.Number(node.CommitIndex.Value)}.",
             Tone.Good);
+        output.WriteLine("Make sure that no node of the old cluster runs, or starts again with its data.");
+        if (others.Count > 0 && setAside is not null)
+            output.WriteLine(
+                $"""
+                In PostgreSQL, a node with an empty data folder finds its old journal, and would serve the old cluster.
+                So first rename these journals, once in each database of {Names(others)}. This deletes nothing:
+                  {setAside}
+                """);
         output.WriteLine(
             others.Count == 0
                 ? $"Start {node.NodeId} as before."

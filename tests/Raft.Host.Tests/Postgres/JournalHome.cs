@@ -34,6 +34,13 @@ internal sealed class JournalHome(JournalKind kind, TempFolder data, string data
             Change($"DELETE FROM raft_journal WHERE persistence_id = '{IdOf(node)}'", node);
     }
 
+    /// <summary>Does what the output of <c>raft recover</c> or <c>raft restore</c> asks for these nodes, and no more.</summary>
+    public void Follow(string output, params string[] nodes)
+    {
+        foreach (var node in nodes) Directory.Delete(data.File(node), recursive: true);
+        foreach (var line in output.Split('\n').Where(line => line.TrimEnd().EndsWith(';'))) Change(line, nodes[0]);
+    }
+
     /// <summary>Changes rows behind the back of a stopped node.</summary>
     /// <returns>The number of rows.</returns>
     public int Change(string sql, string node)

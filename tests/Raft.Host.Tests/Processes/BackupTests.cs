@@ -21,7 +21,7 @@ public sealed class BackupTests
         var again = await RaftProcess.RunAsync(["backup", file, "--node", cluster.Url(1)]);
         foreach (var node in Enumerable.Range(0, 3)) await cluster.KillAsync(node);
         var used = await RestoreAsync(data, file, "n1", journal);
-        foreach (var node in new[] { "n1", "n2", "n3" }) journal.Lose(node);
+        journal.Lose("n1");
 
         var restored = await RestoreAsync(data, file, "n1", journal);
 
@@ -29,9 +29,11 @@ public sealed class BackupTests
         Assert.Contains("exists already", again.Output, StringComparison.Ordinal);
         Assert.Contains("is not empty, and nothing was changed", used.Output, StringComparison.Ordinal);
         Assert.True(restored.ExitCode == ExitCode.Done, restored.Output);
+        journal.Follow(restored.Output, "n2", "n3");
         await Task.WhenAll(cluster.StartAsync(0), cluster.StartAsync(1), cluster.StartAsync(2));
         var read = await RaftProcess.RunAsync(["kv", "get", "first", "--consistency", "follower", "--node", cluster.Url(2)]);
         Assert.Contains("write", read.Output, StringComparison.Ordinal);
+        Assert.Contains($"cluster {await cluster.ClusterIdAsync(2)}, which", restored.Output, StringComparison.Ordinal);
     }
 
     [Fact]

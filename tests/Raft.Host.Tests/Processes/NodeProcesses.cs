@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Xunit;
 
 namespace Raft.Host.Tests.Processes;
@@ -59,6 +60,13 @@ internal sealed class NodeProcesses : IAsyncDisposable
     /// <param name="node">The node's number, from 0.</param>
     /// <param name="third">A wrong address for n3; null for the right one.</param>
     public Task StartAsync(int node, string? third = null) => StartAsync(node, third, began: null);
+
+    /// <summary>Asks a node which cluster it belongs to.</summary>
+    public async Task<string?> ClusterIdAsync(int node)
+    {
+        var status = await RaftProcess.RunAsync(["status", "--json", "--node", Url(node)]);
+        return (string?)JsonNode.Parse(status.Output)!["clusterId"];
+    }
 
     public Task KillAsync(int node) => _nodes[node]!.KillAsync();
 

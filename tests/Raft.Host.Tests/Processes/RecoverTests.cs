@@ -24,8 +24,6 @@ public sealed class RecoverTests
 
         var running = await RecoverAsync("--members", "n1,n2,n3", "--yes");
         await cluster.KillAsync(0);
-        journal.Lose("n2");
-        journal.Lose("n3");
 
         var look = await RecoverAsync();
         var other = await RecoverAsync("--members", "n2,n3", "--yes");
@@ -36,8 +34,10 @@ public sealed class RecoverTests
         Assert.Equal((ExitCode.Done, ExitCode.BadUsage), (look.ExitCode, other.ExitCode));
         Assert.True(done.ExitCode == ExitCode.Done, done.Output);
 
+        journal.Follow(done.Output, "n2", "n3");
         await Task.WhenAll(cluster.StartAsync(0), cluster.StartAsync(1), cluster.StartAsync(2));
         var read = await RaftProcess.RunAsync(["kv", "get", "first", "--consistency", "follower", "--node", cluster.Url(2)]);
         Assert.Contains("write", read.Output, StringComparison.Ordinal);
+        Assert.Contains($"cluster {await cluster.ClusterIdAsync(2)}, which", done.Output, StringComparison.Ordinal);
     }
 }
