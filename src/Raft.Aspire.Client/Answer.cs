@@ -1,6 +1,8 @@
 using System.Globalization;
 using System.Net;
+using System.Net.Http.Headers;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Raft.Aspire.Client;
 
@@ -9,13 +11,15 @@ namespace Raft.Aspire.Client;
 /// <param name="Problem">Why the attempt failed; null if the store answered.</param>
 internal sealed record Answer(HttpStatusCode? Status, string? Problem)
 {
+    private const string ReadIndexHeader = "Raft-Index";
+
     public byte[] Body { get; private init; } = [];
 
-    /// <summary>The revision of the key, from the ETag; 0 without one.</summary>
+    /// <summary>The revision of the key; 0 if the response names none.</summary>
     public long Revision { get; private init; }
 
     /// <summary>Whether another attempt may succeed.</summary>
-    public bool IsTransient => (int?)Status is null or 408 or 429 or (>= 500 and not 507);
+    public bool IsTransient => Problem is not null && (int?)Status is null or 200 or 408 or 429 or (>= 500 and not 507);
 
     /// <summary>
     /// Whether the response proves that this attempt changed nothing. A refused connection does not: HttpClient may have sent the
@@ -27,14 +31,10 @@ internal sealed record Answer(HttpStatusCode? Status, string? Problem)
     {
         var status = response.StatusCode;
         var body = await response.Content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false);
-        if (status == HttpStatusCode.OK)
-        {
-            _ = long.TryParse(response.Headers.ETag?.Tag.Trim('"'), CultureInfo.InvariantCulture, out var revision);
-            return new Answer(status, null) { Body = body, Revision = revision };
-        }
+        if (status == HttpStatusCode.OK) return OfSuccess(response.Headers, body);
 
         // A wrong path has the status 404, too, and must not look like a missing key.
-        var problem = ProblemOf(body);
+        var problem = Parse(body, ApiJson.Default.Problem);
         return problem?.Title is "No such key" or "Condition failed"
             ? new Answer(status, null)
             : new Answer(status, $"Status {(int)status}. {problem?.Detail}".TrimEnd())
@@ -43,11 +43,26 @@ internal sealed record Answer(HttpStatusCode? Status, string? Problem)
             };
     }
 
-    private static Problem? ProblemOf(byte[] body)
+    /// <summary>Another server can answer 200, too, such as a proxy with its maintenance page.</summary>
+    private static Answer OfSuccess(HttpResponseHeaders headers, byte[] body)
+    {
+        if (headers.Contains(ReadIndexHeader))
+        {
+            _ = long.TryParse(headers.ETag?.Tag.Trim('"'), CultureInfo.InvariantCulture, out var revision);
+            return new Answer(HttpStatusCode.OK, null) { Body = body, Revision = revision };
+        }
+
+        return Parse(body, ApiJson.Default.Written) is { Index: > 0 } written
+            ? new Answer(HttpStatusCode.OK, null) { Revision = written.Revision }
+            : new Answer(HttpStatusCode.OK, "The response is not from a Raft node. Check Endpoints and ApiPrefix.");
+    }
+
+    private static T? Parse<T>(byte[] body, JsonTypeInfo<T> type)
+        where T : class
     {
         try
         {
-            return JsonSerializer.Deserialize(body, ApiJson.Default.Problem);
+            return JsonSerializer.Deserialize(body, type);
         }
         catch (JsonException)
         {

@@ -6,10 +6,13 @@ namespace Raft.Aspire.Client;
 /// <summary>The JSON of the API, as far as the client reads it.</summary>
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
 [JsonSerializable(typeof(Problem))]
+[JsonSerializable(typeof(Written))]
 [JsonSerializable(typeof(KeyPage))]
 internal sealed partial class ApiJson : JsonSerializerContext;
 
 internal sealed record Problem(string? Title, string? Detail);
+
+internal sealed record Written(long Revision, long Index);
 
 internal sealed record KeyPage(ListedKey[] Keys, string? Cursor);
 

@@ -18,7 +18,7 @@ internal sealed class ConnectionSettings
     /// <exception cref="ArgumentException">The text is invalid.</exception>
     public ConnectionSettings(string connectionString)
     {
-        var parts = new DbConnectionStringBuilder { ConnectionString = connectionString };
+        var parts = PartsOf(connectionString);
         string? Part(string key) => parts.TryGetValue(key, out var value) ? (string)value : null;
         if (parts.Keys.Cast<string>().Except(Keys, StringComparer.OrdinalIgnoreCase).Any())
             throw Invalid($"has an unknown key. Use only {string.Join(", ", Keys)}.");
@@ -49,6 +49,18 @@ internal sealed class ConnectionSettings
         PooledConnectionLifetime = TimeSpan.FromMinutes(1),
         SslOptions = { CertificateChainPolicy = _caFile is null ? null : TrustOnly(_caFile) },
     };
+
+    private static DbConnectionStringBuilder PartsOf(string connectionString)
+    {
+        try
+        {
+            return new DbConnectionStringBuilder { ConnectionString = connectionString };
+        }
+        catch (ArgumentException)
+        {
+            throw Invalid("must consist of KEY=VALUE pairs, such as Endpoints=http://localhost:8080;Timeout=10.");
+        }
+    }
 
     private static X509ChainPolicy TrustOnly(string file)
     {

@@ -6,7 +6,7 @@ namespace Raft.Aspire.Client;
 public sealed class RaftRequestException : Exception
 {
     internal RaftRequestException(Uri node, Answer last, bool isOutcomeUnknown)
-        : base((isOutcomeUnknown ? "The write may have been applied, or may still be." : "The request changed nothing.")
+        : base((isOutcomeUnknown ? "The write may have been applied, or may still be." : "This call changed nothing.")
             + $" The last attempt failed at {node.Authority}: {last.Problem}") =>
         (StatusCode, IsOutcomeUnknown) = (last.Status, isOutcomeUnknown);
 
@@ -15,6 +15,7 @@ public sealed class RaftRequestException : Exception
 
     /// <summary>
     /// Whether the write may have been applied, or may still be. Repeat such a write only with the same idempotency key.
+    /// The value covers this call alone: a refused repetition says nothing about an earlier call with the same key.
     /// </summary>
     public bool IsOutcomeUnknown { get; }
 }

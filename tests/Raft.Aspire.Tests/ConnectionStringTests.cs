@@ -8,6 +8,7 @@ public sealed class ConnectionStringTests
 {
     [Theory]
     [InlineData(null, "call WithReference")]
+    [InlineData("http://localhost:8080", "such as Endpoints=")]
     [InlineData("Token=secret", "needs the URLs")]
     [InlineData("Endpoints=localhost:8080", "needs the URLs")]
     [InlineData("Endpoints=https://a;Tokn=secret", "unknown key")]

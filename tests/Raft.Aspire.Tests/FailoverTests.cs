@@ -19,6 +19,7 @@ public sealed class FailoverTests
     [InlineData("broken")]
     [InlineData("silent")]
     [InlineData("proxy")]
+    [InlineData("page")]
     [InlineData("429")]
     [InlineData("503")]
     [InlineData("504")]
@@ -43,6 +44,7 @@ public sealed class FailoverTests
     [InlineData("500 400", true)]
     [InlineData("broken 401", true)]
     [InlineData("proxy 401", true)]
+    [InlineData("page 401", true)]
     [InlineData("silent silent silent", true)]
     public async Task A_failed_write_has_an_unknown_outcome_unless_nodes_refused_each_attempt(string script, bool isUnknown)
     {
@@ -51,6 +53,14 @@ public sealed class FailoverTests
         var e = await Assert.ThrowsAsync<RaftRequestException>(() => store.DeleteAsync("k"));
 
         Assert.Equal((isUnknown, script.Split(' ').Length), (e.IsOutcomeUnknown, _sent.Count));
+    }
+
+    [Fact]
+    public async Task The_page_of_another_server_is_no_value()
+    {
+        using var store = Client("page 200");
+
+        Assert.Equal("red", (await store.GetAsync("k"))?.Text);
     }
 
     [Fact]
@@ -87,7 +97,7 @@ public sealed class FailoverTests
         var result = await check.CheckHealthAsync(new() { Registration = new("raft", check, null, null) });
 
         Assert.Equal(HealthStatus.Unhealthy, result.Status);
-        Assert.Equal("The request changed nothing. The last attempt failed at a: Status 401. Because.", result.Description);
+        Assert.Equal("This call changed nothing. The last attempt failed at a: Status 401. Because.", result.Description);
     }
 
     [Fact]
@@ -114,9 +124,13 @@ public sealed class FailoverTests
             {
                 "broken" => throw new HttpRequestException("The connection broke."),
                 "proxy" => (503, "The upstream closed the connection."),
+                "page" => (200, "<h1>We are back soon</h1>"),
+                "200" => (200, request.Method == HttpMethod.Get ? "red" : """{"key":"k","revision":3,"index":3,"term":1}"""),
                 _ => (int.Parse(step, CultureInfo.InvariantCulture), """{"title":"Title","detail":"Because."}"""),
             };
-            return Task.FromResult(new HttpResponseMessage((HttpStatusCode)status) { Content = new StringContent(body) });
+            var response = new HttpResponseMessage((HttpStatusCode)status) { Content = new StringContent(body) };
+            if (step == "200" && request.Method == HttpMethod.Get) response.Headers.Add("Raft-Index", "3");
+            return Task.FromResult(response);
         }
     }
 }
