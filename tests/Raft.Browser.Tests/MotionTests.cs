@@ -39,6 +39,30 @@ public sealed class MotionTests(Dashboard dashboard) : IAsyncLifetime
     }
 
     [BrowserFact]
+    public async Task Keys_can_be_read_while_time_stands_still_and_waiting_writes_do_not_block_the_page()
+    {
+        await dashboard.Cluster.PutAsync("motion/still", "first"u8.ToArray());
+        await using var page = await dashboard.OpenAsync();
+        page.Expected = "412";
+        var key = page.Page.Locator("#keys button", new() { HasText = "motion/still" });
+        var answer = page.Page.Locator("#store-answer");
+        await page.Page.FillAsync("#prefix", "motion/still");
+        await Expect(page.Page.Locator("#log-grid td[title*=\"put motion/still (\"]").And(page.Entries)).ToHaveCountAsync(3);
+        await page.StepUntilAsync("I still lead");
+
+        for (var write = 0; write < 4; write++)
+        {
+            await key.ClickAsync();
+            await Expect(answer).ToContainTextAsync("motion/still has 5 bytes");
+            await page.Button("Save").ClickAsync();
+        }
+
+        await Expect(answer).ToContainTextAsync("3 requests already wait");
+        await page.Button("Real time").ClickAsync();
+        await Expect(page.Page.Locator("#pace")).ToContainTextAsync("Real time");
+    }
+
+    [BrowserFact]
     public async Task No_countdown_ends_while_time_stands_still()
     {
         await using var page = await dashboard.OpenAsync();

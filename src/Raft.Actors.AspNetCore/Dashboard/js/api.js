@@ -24,14 +24,26 @@ export class Problem extends Error {
 
 /** In slow motion a request has no deadline: the user decides when time goes on. */
 function deadline() {
-  const request = new AbortController();
-  const check = () => nodeClock.isSlow || request.abort(new DOMException("No response", "TimeoutError"));
+  const controller = new AbortController();
+  const check = () => nodeClock.isSlow || controller.abort(new DOMException("No response", "TimeoutError"));
   setTimeout(check, patience);
-  return request.signal;
+  return controller.signal;
 }
 
+/** A browser has six connections. Two carry the streams, and one must stay free for the request that lets time go on. */
+const maxWaiting = 3;
+let waiting = 0;
+
 /** Sends a request to a path of the API. Throws a Problem if it fails. */
-export async function send(method, path, { body, headers, signal = deadline() } = {}) {
+export async function send(method, path, options) {
+  if (method === "GET" || path.startsWith("dev/")) return request(method, path, options);
+  if (nodeClock.isSlow && waiting >= maxWaiting)
+    throw new Problem(`Nothing was sent: ${maxWaiting} requests already wait for the nodes. Let time run first.`);
+  waiting += 1;
+  return request(method, path, options).finally(() => { waiting -= 1; });
+}
+
+async function request(method, path, { body, headers, signal = deadline() } = {}) {
   if (token()) headers = { ...headers, Authorization: `Bearer ${token()}` };
   let answer;
   try {
@@ -52,6 +64,12 @@ export const post = (path, body = {}) =>
   send("POST", path, { body: JSON.stringify(body), headers: { "Content-Type": "application/json" } });
 
 export const get = async path => (await send("GET", path)).json();
+
+/** Reads from the store. In slow motion a linearizable read would add heartbeats to the picture, or wait for ever. */
+export function read(path, parameters = {}) {
+  const query = new URLSearchParams({ ...parameters, ...(nodeClock.isSlow ? { consistency: "stale" } : {}) }).toString();
+  return send("GET", query ? `${path}?${query}` : path);
+}
 
 export const keyPath = key => `kv/${encodeURIComponent(key)}`;
 

@@ -1,5 +1,5 @@
 // Reads and writes a key. A write names the revision that it replaces, so that no concurrent change is overwritten unnoticed.
-import { keyPath, send } from "./api.js";
+import { keyPath, read, send } from "./api.js";
 import { previewOf, sizeOf } from "./bytes.js";
 import { confirmed } from "./confirm.js";
 import { byId, make, say } from "./dom.js";
@@ -9,7 +9,7 @@ const revisionOf = answer => Number(answer.headers.get("ETag").replace(/^W\//, "
 
 /** A link could not send the token. */
 async function download(key) {
-  const href = URL.createObjectURL(await (await send("GET", keyPath(key))).blob());
+  const href = URL.createObjectURL(await (await read(keyPath(key))).blob());
   make("a", { href, download: key }).click();
   URL.revokeObjectURL(href);
 }
@@ -50,7 +50,7 @@ export class Editor {
   }
 
   async #read(key) {
-    const answer = await send("GET", keyPath(key));
+    const answer = await read(keyPath(key));
     const bytes = new Uint8Array(await answer.arrayBuffer());
     this.#value.bytes = bytes;
     this.#show(key, revisionOf(answer));
@@ -125,7 +125,7 @@ export class Editor {
   async #showTheirs(revision) {
     say(byId("theirs"), revision === 0 ? "(deleted)" : "…");
     if (revision === 0) return;
-    const text = await send("GET", keyPath(byId("key").value))
+    const text = await read(keyPath(byId("key").value))
       .then(async answer => previewOf(new Uint8Array(await answer.arrayBuffer())))
       .catch(e => e.message);
     if (revision === this.#newer) say(byId("theirs"), text);

@@ -1,8 +1,7 @@
 // The list of keys, filtered by a prefix and paged. It reloads when entries were committed.
-import { get } from "./api.js";
+import { read } from "./api.js";
 import { sizeOf } from "./bytes.js";
 import { byId, make, refill, say } from "./dom.js";
-import { nodeClock } from "./time.js";
 
 const page = 50;
 /** The API has no count, so the list reads its largest page, and shows a part of it. */
@@ -75,12 +74,8 @@ export class KeyList {
   }
 
   async #ask(cursor) {
-    const query = new URLSearchParams({ prefix: byId("prefix").value, limit, ...(cursor ? { cursor } : {}) });
-
-    // A linearizable read would add heartbeats to the picture, and wait while time stands still.
-    if (nodeClock.isSlow) query.set("consistency", "stale");
     try {
-      return await get(`kv?${query}`);
+      return await (await read("kv", { prefix: byId("prefix").value, limit, ...(cursor ? { cursor } : {}) })).json();
     } catch (e) {
       // Keep the keys that were read before; without any, say why there are none.
       this.#empty(e.message);
