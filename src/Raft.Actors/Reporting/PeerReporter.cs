@@ -31,7 +31,10 @@ internal sealed class PeerReporter : ReceiveActor
     {
         if (_nodeAt(e.LocalAddress) is not { } self || _nodeAt(e.RemoteAddress) is not { } peer) return;
         if (e is AssociationErrorEvent error) OnFailure(self.Id, peer, ReasonOf(error.Cause));
-        if (e is AssociatedEvent && _absent.Remove(peer.Id)) _log.Info("{Node} reaches {Peer}", self.Id, peer.Id);
+
+        // Each direction has its own connection, so a peer that reaches this node can still be out of reach.
+        if (e is AssociatedEvent { IsInbound: false } && _absent.Remove(peer.Id))
+            _log.Info("{Node} reaches {Peer}", self.Id, peer.Id);
     }
 
     private void OnFailure(NodeId self, RaftMember peer, string reason)

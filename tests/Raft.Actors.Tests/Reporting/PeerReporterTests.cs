@@ -18,8 +18,10 @@ public sealed class PeerReporterTests() : TestKit("""
     private static readonly Address N1 = new("akka.tcp", "app", "n1", 4053);
     private static readonly Address N2 = new("akka.tcp", "app", "n2", 4053);
 
-    [Fact]
-    public void A_peer_that_stays_away_is_named_once_and_then_warned_of_once()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_peer_that_stays_out_of_reach_is_named_once_and_then_warned_of_once(bool peerConnects)
     {
         Func<Address, RaftMember?> nodeAt = address => new RaftMember(new NodeId(address.Host!), address.Host!, 4053);
         var reporter = ActorOfAsTestActorRef<PeerReporter>(Props.Create(() => new PeerReporter(nodeAt)));
@@ -30,6 +32,7 @@ public sealed class PeerReporterTests() : TestKit("""
         for (var second = 0; second < 60; second++)
         {
             reporter.Receive(new AssociationErrorEvent(refused, N1, N2, false, LogLevel.WarningLevel));
+            if (peerConnects) reporter.Receive(new AssociatedEvent(N1, N2, inbound: true));
             ((VirtualTime)Sys.Scheduler).Advance(TimeSpan.FromSeconds(1));
         }
 
