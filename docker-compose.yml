@@ -36,7 +36,7 @@ services:
       RAFT_SIGN_LOG: ${RAFT_SIGN_LOG:-0}
       # Names under which HTTP is asked, beside localhost and IP addresses: docs/http-api.md, "Who may ask".
       RAFT_HTTP_HOSTS: &hosts node,gateway,${RAFT_HTTP_HOSTS:-}
-      # For `docker-compose exec node raft status`.
+      # For `docker-compose exec -T node raft status`.
       RAFT_NODE: &own https://localhost:8080
     volumes: ["data:/data", "certs:/certs"]
     deploy:

@@ -14,8 +14,9 @@ internal abstract class Requests(CancellationToken stop)
     {
         var codec = new JsonRaftCodec(SeatJson.Default);
         var client = new RaftClient<SeatCommand, SeatResult, GetShow, ShowState?>(raftClient, codec);
-        var applied = await client.ProposeAsync(command);
-        var again = await client.ProposeAsync(command, IdempotencyKey.Parse("order 4711"));
+        var key = IdempotencyKey.Parse("order 4711");          // optional
+        var applied = await client.ProposeAsync(command, key);
+        var again = await client.ProposeAsync(command, key);   // the same result; applied once
         var answer = await client.QueryAsync(query);
         var watch = group.Changes.WatchPrefix("show/", after: new ChangePosition(answer.AppliedIndex));
         await foreach (var change in watch.WithCancellation(stop)) Refresh(change.Topic, change.Value);
