@@ -2,11 +2,13 @@
   href: README.md
 - name: Get started
   href: get-started.md
-- name: Learn Raft on the real thing
+- name: Learn Raft
   href: learn.md
 - name: Install
   href: install.md
   items:
+    - name: Run a cluster
+      href: cluster.md
     - name: Aspire
       href: aspire.md
     - name: Kubernetes
@@ -29,7 +31,7 @@
       href: operate/health.md
     - name: Restart
       href: operate/restart.md
-    - name: Move the leadership
+    - name: Transfer the leadership
       href: operate/transfer-leadership.md
     - name: Upgrade
       href: operate/upgrade.md
@@ -85,7 +87,6 @@
     - name: Faults and checks
       href: simulate.md
 - name: Reference
-  href: reference.md
   items:
     - name: Configuration
       href: configure.md
@@ -99,6 +100,8 @@
       href: dashboard.md
     - name: Wire and journal formats
       href: formats.md
+    - name: Glossary
+      href: glossary.md
 - name: How it works
   href: how-it-works.md
   items:
@@ -106,7 +109,36 @@
       href: paper-to-code.md
     - name: Hazards
       href: hazards.md
-    - name: Decisions
-      href: decisions/README.md
+- name: Design
+  href: design/README.md
+  items:
+    - name: The node
+      href: design/node.md
+    - name: The journal
+      href: design/journal.md
+    - name: Snapshots
+      href: design/snapshots.md
+    - name: Sessions
+      href: design/sessions.md
+    - name: Discovery and bootstrap
+      href: design/bootstrap.md
+    - name: Lost journals
+      href: design/lost-journals.md
+    - name: Members
+      href: design/members.md
+    - name: Reads, leases and watches
+      href: design/reads.md
+    - name: Groups
+      href: design/groups.md
+    - name: State machines and actors
+      href: design/actors.md
+    - name: Security
+      href: design/security.md
+    - name: Simulation
+      href: design/simulation.md
+    - name: Tooling
+      href: design/tooling.md
+- name: Performance
+  href: performance.md
 - name: Comparison
   href: comparison.md

@@ -16,9 +16,8 @@ internal sealed class Page(string name, string text)
     public static readonly IReadOnlyList<Page> All =
         [.. WorkingCopy.Files(".md").Select(file => new Page(file, WorkingCopy.Read(file)))];
 
-    /// <summary>The pages that describe the present. Decisions and the changelog may show what no longer exists.</summary>
-    public static IEnumerable<Page> Guides =>
-        All.Where(page => page.Name != "CHANGELOG.md" && !page.Name.StartsWith("docs/decisions/", StringComparison.Ordinal));
+    /// <summary>The pages that describe the present. The changelog may show what no longer exists.</summary>
+    public static IEnumerable<Page> Guides => All.Where(page => page.Name != "CHANGELOG.md");
 
     public string Name => name;
 
