@@ -168,13 +168,22 @@ internal sealed record ClusterNodeAnswer(
     [property: Description("Why it is unavailable; null if it is available or did not respond.")] string? Problem,
     [property: Description("Whether it stays unavailable until an operator intervenes.")] bool Halted = false)
 {
+    [Description(
+        "The host name of its machine or container: by default the container's id in Docker, and the pod's name in Kubernetes. "
+        + "Absent if unknown.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Host { get; init; }
+
     public static ClusterNodeAnswer Of(NodeView seen) => new(
         seen.Node.NodeId.Value,
         seen.Node.Address,
         seen.IsReachable,
         seen.Status is { } status ? StatusAnswer.Of(status) : null,
         seen.Down?.Reason,
-        seen.Down is { IsHalted: true });
+        seen.Down is { IsHalted: true })
+    {
+        Host = seen.Host,
+    };
 }
 
 /// <summary>A page of a node's log.</summary>

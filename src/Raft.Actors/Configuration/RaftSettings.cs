@@ -98,8 +98,19 @@ public sealed partial class RaftSettings
     /// <summary>Signs and verifies the log; null if it is not signed (docs/decisions/047).</summary>
     internal INodeKeys? Keys { get => _keys; init => _keys = value; }
 
+    /// <summary>The name of the machine or container, for the node's status; null in a simulation.</summary>
+    internal string? Host { get; private set; }
+
     /// <summary>Set once, to continue without a majority that is gone for good; otherwise null.</summary>
     public ClusterRecovery? Recovery { get; init; }
+
+    /// <summary>Returns the same settings for a node on a machine or in a container with this host name.</summary>
+    internal RaftSettings On(string host)
+    {
+        var copy = (RaftSettings)MemberwiseClone();
+        copy.Host = host;
+        return copy;
+    }
 
     /// <summary>Returns the same settings for another state of the journal.</summary>
     /// <param name="journalLoss">What it lost, see <see cref="JournalLoss"/>; null for nothing.</param>

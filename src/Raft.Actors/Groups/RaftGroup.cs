@@ -1,3 +1,4 @@
+using System.Net;
 using Akka.Actor;
 using Akka.Persistence;
 using Raft.Actors.Backups;
@@ -99,7 +100,7 @@ public sealed class RaftGroup : IRaftGroup
         telemetry.ObserveWatches(() => changes.Watches.Count, () => changes.GoneCount);
         var shared = SharedByNodesOfSystem.Instance.Apply(system);
         var supervisor = RaftNodeSupervisor.Props(
-            settings,
+            settings.On(Dns.GetHostName()),
             current => ActorProps.Create(() => new RaftNode(current, peers, stateMachine, changes, random, telemetry, shared)));
         var node = system.ActorOf(supervisor, RaftNodeSupervisor.NameOf(settings.Group));
         var cluster = new OwnCluster(settings.ConfiguredClusterId);

@@ -35,6 +35,7 @@ internal sealed class MonitoringState
     {
         var id = now.Node.NodeId;
         var before = _nodes.GetValueOrDefault(id.Value);
+        if (now.Status is null && before?.Node == now.Node) now = now with { Host = before.Host };
         _nodes[id.Value] = now;
         if (TransitionDetector.AreSame(before, now)) return [];
         NodeTransition[] transitions = [.. TransitionDetector.Between(before, _last.GetValueOrDefault(id), now, at)];

@@ -11,6 +11,12 @@ public sealed record NodeView(MemberStatus Node, NodeStatus? Status, NodeDown? D
     /// <summary>The time since its last answer to this process; null if it never answered.</summary>
     public TimeSpan? LastHeard { get; init; }
 
+    /// <summary>
+    /// The <see cref="NodeStatus.Host"/> of its status; null if unknown. A <see cref="RaftMonitor"/> remembers it while the node
+    /// reports no status.
+    /// </summary>
+    public string? Host { get => Status is null ? field : Status.Host; init; }
+
     /// <summary>Whether it answered in time, available or not.</summary>
     public bool IsReachable => Status is not null || Down is not null;
 }

@@ -72,6 +72,12 @@ public sealed record NodeStatus(
     /// </summary>
     public int PreVoteRounds { get; init; }
 
+    /// <summary>
+    /// The host name of the node's machine or container: by default the container's id in Docker, and the pod's name in
+    /// Kubernetes. Null from a node of an earlier version.
+    /// </summary>
+    public string? Host { get; init; }
+
     /// <summary>The members without a vote.</summary>
     public IReadOnlyList<LearnerStatus> Learners { get; init; } = [];
 

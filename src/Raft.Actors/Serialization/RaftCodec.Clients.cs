@@ -202,6 +202,7 @@ internal static partial class RaftCodec
         if (m.SpaceAlarm is { } space) proto.SpaceAlarm = space;
         if (m.TamperAlarm is { } tampering) proto.TamperAlarm = tampering;
         if (m.RoleReason is { } reason) proto.RoleReason = reason;
+        if (m.Host is { } host) proto.Host = host;
         proto.PreVoteRounds = m.PreVoteRounds;
         proto.Preference = (int)m.Preference;
         return proto;
@@ -236,6 +237,7 @@ internal static partial class RaftCodec
         SpaceAlarm = p.HasSpaceAlarm ? p.SpaceAlarm : null,
         TamperAlarm = p.HasTamperAlarm ? p.TamperAlarm : null,
         RoleReason = p.HasRoleReason ? p.RoleReason : null,
+        Host = p.HasHost ? p.Host : null,
         PreVoteRounds = p.PreVoteRounds,
         Preference = (LeadershipPreference)p.Preference,
         IsHibernating = p.IsHibernating,

@@ -109,6 +109,18 @@ public sealed class MonitoringStateTests
     }
 
     [Fact]
+    public void A_silent_node_keeps_its_host_until_it_moves()
+    {
+        Put(ViewOf(Leads(N1, 7) with { Host = "3f2a9c1b7d0e" }));
+        Put(Silent(N1));
+        Put(Silent(N1));
+        Assert.Equal("3f2a9c1b7d0e", Assert.Single(_state.Snapshot.Nodes).Host);
+
+        Put(Silent(N1) with { Node = new MemberStatus(N1, "10.9.9.9:4053") });
+        Assert.Null(Assert.Single(_state.Snapshot.Nodes).Host);
+    }
+
+    [Fact]
     public void A_node_that_is_no_longer_known_is_removed()
     {
         Put(Silent(N1));
