@@ -1,9 +1,11 @@
 # A cluster of three nodes, a lighthouse through which they find each other, and a gateway:
 #
-#   docker-compose up -d --build
+#   docker-compose up --build
 #
-# Then https://localhost:8000 has the page and the API, and `docker-compose exec -T node raft token create --role admin` prints a
-# token for them. `docker-compose up -d --scale node=5` makes it a cluster of five.
+# Then http://localhost:8000 shows the cluster. Keys, values and changes are at https://localhost:8000: open the login link that
+# the gateway prints, or a new one from `docker-compose exec -T gateway raft token link`. For the API,
+# `docker-compose exec -T node raft token create --role admin` prints a token.
+# `docker-compose up -d --scale node=5` makes it a cluster of five.
 # For docker-compose 1.29 as well as for docker compose.
 
 services:
@@ -53,6 +55,10 @@ services:
       RAFT_SEED_NODES: *seeds
       RAFT_HTTP_HOSTS: *hosts
       RAFT_NODE: *own
+      # Whoever reaches the port sees roles, terms and members over plain HTTP, but no keys: docs/security.md. 0 turns it off.
+      RAFT_STATUS_VIEW: ${RAFT_STATUS_VIEW:-1}
+      # For the addresses that the gateway prints.
+      RAFT_HTTP_PUBLISHED: ${RAFT_PORT:-8000}
     volumes: ["certs:/certs"]
     ports: ["${RAFT_PORT:-8000}:8080"]
     # Healthy means here that the cluster serves.

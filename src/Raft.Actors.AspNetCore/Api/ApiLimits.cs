@@ -25,6 +25,15 @@ internal static class ApiLimits
     /// </summary>
     public const int MaxEventStreams = 512;
 
+    /// <summary>The maximum number of event streams of the status view, in addition to <see cref="MaxEventStreams"/>.</summary>
+    public const int MaxStatusViewStreams = 128;
+
+    /// <summary>The maximum number of requests of the status view that ask the nodes at a time.</summary>
+    public const int MaxStatusViewRequests = 4;
+
+    /// <summary>The maximum number of requests of the status view that wait for their turn.</summary>
+    public const int MaxWaitingStatusViewRequests = 256;
+
     /// <summary>How long a client of an event stream waits before it reconnects.</summary>
     public static readonly TimeSpan EventRetry = TimeSpan.FromSeconds(1);
 

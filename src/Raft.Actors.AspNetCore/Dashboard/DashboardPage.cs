@@ -24,6 +24,9 @@ internal sealed record DashboardPage
     /// <summary>A warning about the server that everybody must see; null for none.</summary>
     public string? Warning { get; init; }
 
+    /// <summary>The operations of the status view, if the page is that view; null if it has all operations of its API.</summary>
+    public IReadOnlyList<string>? StatusView { get; init; }
+
     /// <summary>The page.</summary>
     /// <param name="template"><c>index.html</c>, whose comments <c>raft-…</c> are places to fill in.</param>
     /// <param name="operations">The operations of the API, such as <c>POST snapshot</c>, which the page offers.</param>
@@ -33,7 +36,8 @@ internal sealed record DashboardPage
         string[] links = [.. Links.Select(link => link.TrimStart('/')), $"{api}/cluster", $"{api}/status", $"{api}/log"];
         return Encoding.UTF8.GetBytes(template
             .Replace("<!--raft-api-->", api, StringComparison.Ordinal)
-            .Replace("<!--raft-operations-->", string.Join(',', operations), StringComparison.Ordinal)
+            .Replace("<!--raft-operations-->", string.Join(',', StatusView ?? operations), StringComparison.Ordinal)
+            .Replace("<!--raft-view-->", StatusView is null ? "full" : "status", StringComparison.Ordinal)
             .Replace(
                 "<!--raft-warning-->",
                 Warning is null ? "" : $"<p class=\"server-warning\" role=\"alert\">{WebUtility.HtmlEncode(Warning)}</p>",

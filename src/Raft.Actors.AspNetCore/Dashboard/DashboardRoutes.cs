@@ -75,7 +75,7 @@ internal static class DashboardRoutes
             where path.StartsWith(prefix, StringComparison.Ordinal)
             from method in endpoint.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? []
             select $"{method} {path[prefix.Length..]}";
-        return operations.Order(StringComparer.Ordinal);
+        return operations.Distinct().Order(StringComparer.Ordinal);
     }
 
     private static byte[] Read(string resource)

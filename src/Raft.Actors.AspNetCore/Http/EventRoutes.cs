@@ -15,11 +15,14 @@ namespace Raft.Actors.AspNetCore.Http;
 /// <param name="streams">The event streams.</param>
 internal sealed class EventRoutes(Func<IRaftGroup> group, EventStreams streams)
 {
+    /// <summary>Returns the part of an event's data that the clients may see; by default all of it.</summary>
+    public Func<object, object> Reduce { get; init; } = data => data;
+
     public void Map(IEndpointRouteBuilder routes) => routes.MapGet("/events", Follow)
         .Produces<string>(StatusCodes.Status200OK, "text/event-stream")
         .Documented(EventDocument.Events);
 
-    private IResult Follow(HttpContext context) => streams.Answer(context, () => EventsAsync());
+    public IResult Follow(HttpContext context) => streams.Answer(context, () => EventsAsync());
 
     private async IAsyncEnumerable<SseItem<string>> EventsAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
@@ -43,13 +46,15 @@ internal sealed class EventRoutes(Func<IRaftGroup> group, EventStreams streams)
 
     private SseItem<string> Describe(MonitoringEvent change) => change switch
     {
-        GroupView seen => new(RaftJson.Text(ClusterEventAnswer.Of(group().Self?.Value, seen)), "cluster")
+        GroupView seen => new(Text(ClusterEventAnswer.Of(group().Self?.Value, seen)), "cluster")
         {
             ReconnectionInterval = ApiLimits.EventRetry,
         },
-        NodeChanged changed => new(RaftJson.Text(ClusterNodeAnswer.Of(changed.Node)), "node"),
-        NodeTransition transition => new(RaftJson.Text(TransitionAnswer.Of(transition)), "transition"),
-        ActivitySample sample => new(RaftJson.Text(SampleAnswer.Of(sample)), "sample"),
+        NodeChanged changed => new(Text(ClusterNodeAnswer.Of(changed.Node)), "node"),
+        NodeTransition transition => new(Text(TransitionAnswer.Of(transition)), "transition"),
+        ActivitySample sample => new(Text(SampleAnswer.Of(sample)), "sample"),
         _ => throw new InvalidOperationException($"{change.GetType()} is not an event of this API."),
     };
+
+    private string Text(object data) => RaftJson.Text(Reduce(data));
 }

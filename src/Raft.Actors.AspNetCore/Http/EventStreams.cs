@@ -14,19 +14,21 @@ internal sealed class EventStreams(CancellationToken stopping)
     /// <summary>Cancelled when the API stops.</summary>
     public CancellationToken Stopping => stopping;
 
+    /// <summary>The maximum number of open streams.</summary>
+    public int Limit { get; init; } = ApiLimits.MaxEventStreams;
+
     /// <summary>Creates the response. A HEAD request gets only its headers.</summary>
     /// <exception cref="RequestProblemException">There are too many clients.</exception>
     public IResult Answer(HttpContext context, Func<IAsyncEnumerable<SseItem<string>>> events)
     {
         if (HttpMethods.IsHead(context.Request.Method)) return Headers(context.Response);
-        if (Interlocked.Increment(ref _open) > ApiLimits.MaxEventStreams)
+        if (Interlocked.Increment(ref _open) > Limit)
         {
             Interlocked.Decrement(ref _open);
             throw new RequestProblemException(
                 StatusCodes.Status503ServiceUnavailable,
                 "Too many clients",
-                $"This node already serves the limit of {ApiLimits.MaxEventStreams} event streams. Close some, or use another "
-                + "node.");
+                $"This node already serves the limit of {Limit} event streams. Close some, or use another node.");
         }
 
         context.Response.OnCompleted(() =>

@@ -24,34 +24,42 @@ internal sealed class InspectionRoutes(Func<IRaftGroup> group, bool isKeyValue)
         routes.MapGet("/log", LogAsync).Produces<LogAnswer>().Documented(InspectionDocument.Log);
     }
 
-    private async Task<IResult> StatusAsync(HttpRequest request, CancellationToken cancellationToken)
+    public async Task<StatusAnswer> GetStatusAsync(HttpRequest request) => StatusAnswer.Of(await group()
+        .GetStatusAsync(ApiLimits.NodeTimeout, QueryParameters.Node(request), request.HttpContext.RequestAborted)
+        .ConfigureAwait(false));
+
+    public async Task<ClusterAnswer> GetClusterAsync(HttpRequest request)
     {
-        var node = QueryParameters.Node(request);
-        var status = await group().GetStatusAsync(ApiLimits.NodeTimeout, node, cancellationToken).ConfigureAwait(false);
-        return RaftJson.Answer(StatusAnswer.Of(status));
+        var aborted = request.HttpContext.RequestAborted;
+        var nodes = await group().GetClusterAsync(ApiLimits.MemberTimeout, aborted).ConfigureAwait(false);
+        return new ClusterAnswer(group().Self?.Value, [.. nodes.Select(ClusterNodeAnswer.Of)]);
     }
 
-    private async Task<IResult> ClusterAsync(CancellationToken cancellationToken)
-    {
-        var nodes = await group().GetClusterAsync(ApiLimits.MemberTimeout, cancellationToken).ConfigureAwait(false);
-        return RaftJson.Answer(new ClusterAnswer(group().Self?.Value, [.. nodes.Select(ClusterNodeAnswer.Of)]));
-    }
-
-    private async Task<IResult> MembersAsync(CancellationToken cancellationToken)
-    {
-        var seen = await group().GetClusterAsync(ApiLimits.MemberTimeout, cancellationToken).ConfigureAwait(false);
-        return RaftJson.Answer(MembersView.Of(group().Self, seen, AkkaView.Of(group().Inspection.System)));
-    }
-
-    private async Task<IResult> LogAsync(HttpRequest request, CancellationToken cancellationToken)
+    public async Task<LogAnswer> GetLogAsync(HttpRequest request)
     {
         var from = QueryParameters.Number(request, "from", otherwise: 1, min: 1, LogIndex.Limit.Value);
         var limit = QueryParameters.Number(request, "limit", ApiLimits.DefaultPage, min: 1, ApiLimits.MaxLogPage);
         var node = QueryParameters.Node(request);
         var values = QueryParameters.Flag(request, "values");
-        var page = await group().GetLogAsync(new LogIndex(from), (int)limit, ApiLimits.NodeTimeout, node, cancellationToken)
+        var page = await group()
+            .GetLogAsync(new LogIndex(from), (int)limit, ApiLimits.NodeTimeout, node, request.HttpContext.RequestAborted)
             .ConfigureAwait(false);
         var log = LogAnswer.Of(page, isKeyValue);
-        return RaftJson.Answer(log with { Entries = [.. log.Entries.Zip(page.Entries, (told, e) => told.WithKey(e, values))] });
+        return log with { Entries = [.. log.Entries.Zip(page.Entries, (told, e) => told.WithKey(e, values))] };
+    }
+
+    private async Task<IResult> StatusAsync(HttpRequest request) =>
+        RaftJson.Answer(await GetStatusAsync(request).ConfigureAwait(false));
+
+    private async Task<IResult> ClusterAsync(HttpRequest request) =>
+        RaftJson.Answer(await GetClusterAsync(request).ConfigureAwait(false));
+
+    private async Task<IResult> LogAsync(HttpRequest request) =>
+        RaftJson.Answer(await GetLogAsync(request).ConfigureAwait(false));
+
+    private async Task<IResult> MembersAsync(CancellationToken cancellationToken)
+    {
+        var seen = await group().GetClusterAsync(ApiLimits.MemberTimeout, cancellationToken).ConfigureAwait(false);
+        return RaftJson.Answer(MembersView.Of(group().Self, seen, AkkaView.Of(group().Inspection.System)));
     }
 }

@@ -17,6 +17,12 @@ internal sealed class AccessGuard(ApiOptions options, TokenCache? tokens, AuditT
 {
     private const string Scheme = "Bearer ";
 
+    /// <summary>Returns the token of a request; empty if it has none.</summary>
+    public static string SecretOf(HttpRequest request) =>
+        request.Headers.Authorization is [{ } header] && header.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase)
+            ? header[Scheme.Length..].Trim()
+            : "";
+
     public async Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
         Caller? caller;
@@ -36,11 +42,6 @@ internal sealed class AccessGuard(ApiOptions options, TokenCache? tokens, AuditT
 
     private static bool IsStream(HttpContext context) => context.GetEndpoint()!.Metadata
         .GetOrderedMetadata<IProducesResponseTypeMetadata>().Any(answer => answer.ContentTypes.Contains("text/event-stream"));
-
-    private static string SecretOf(HttpRequest request) =>
-        request.Headers.Authorization is [{ } header] && header.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase)
-            ? header[Scheme.Length..].Trim()
-            : "";
 
     private static RequestProblemException Unauthorized(HttpContext context)
     {

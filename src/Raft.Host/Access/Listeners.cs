@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Security.Authentication;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Raft.Host.Api;
@@ -21,7 +22,7 @@ internal static class Listeners
             // With HTTP/2, one connection could carry a hundred requests past the limit of connections.
             listener.Protocols = HttpProtocols.Http1;
             listener.Use(limits.LimitConnections);
-            if (hasHttps) listener.UseHttps(Handshake(options.Credentials!));
+            if (hasHttps) UseBothProtocols(listener, options.Credentials!, limits);
         }
 
         Listen(kestrel, main, listener => Protect(listener, security.HasHttps));
@@ -39,6 +40,16 @@ internal static class Listeners
 
     /// <summary>Returns whether a request came through the listener for metrics and health.</summary>
     public static bool IsMonitoring(HttpContext context) => context.Features.Get<MonitoringConnection>() is not null;
+
+    /// <summary>Kestrel builds its middleware from the last to the first, so the switch finds what follows TLS.</summary>
+    private static void UseBothProtocols(ListenOptions listener, CredentialSource credentials, ClientLimits limits)
+    {
+        ConnectionDelegate? http = null;
+        listener.Use(tls =>
+            new ProtocolSwitch(tls, limits.LimitPlainConnections(http!), ServerLimits.FirstByteTimeout).OnConnectedAsync);
+        listener.UseHttps(Handshake(credentials));
+        listener.Use(next => http = next);
+    }
 
     private static void Listen(KestrelServerOptions kestrel, HostPort address, Action<ListenOptions> configure)
     {

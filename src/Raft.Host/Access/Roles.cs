@@ -23,6 +23,9 @@ internal static class Roles
     {
         var prefix = $"{options.Prefix}/";
         var inApi = route.StartsWith(prefix, StringComparison.Ordinal) ? route[prefix.Length..] : null;
+
+        // These requests have a secret of their own: the code of a login link, or the session that ends.
+        if (inApi == "session" && (HttpMethods.IsPost(method) || HttpMethods.IsDelete(method))) return Role.None;
         if (!HttpMethods.IsGet(method)) return inApi == Key ? Role.Write : Role.Admin;
         return inApi switch
         {

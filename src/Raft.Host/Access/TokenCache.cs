@@ -4,6 +4,7 @@ using Raft.Actors.AspNetCore.Http;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Host.Api;
 using Raft.Programs.Security;
 
 namespace Raft.Host.Access;
@@ -31,14 +32,18 @@ internal sealed class TokenCache(Func<KeyValueClient> store, CertificateFolder? 
     private volatile RootHash _root = new(null, long.MinValue);
     private Task _reading = Task.CompletedTask;
 
+    /// <summary>The sessions that stand for tokens; null if the server has no login links.</summary>
+    public Logins? Logins { get; init; }
+
     /// <summary>Returns the owner of a token; null if there is no such token.</summary>
-    /// <param name="secret">The token.</param>
+    /// <param name="secret">The token, or a session that stands for it.</param>
     /// <param name="mayBeStale">Whether the last known tokens count while no leader confirms them.</param>
     /// <exception cref="RequestProblemException">Nobody can tell at the moment.</exception>
     public async ValueTask<Caller?> FindAsync(string secret, bool mayBeStale)
     {
         if (!TokenSecret.IsWellFormed(secret)) return null;
-        var (hash, arrived) = (UnsafeByteOperations.UnsafeWrap(TokenSecret.HashOf(secret)), time.GetTimestamp());
+        var hash = UnsafeByteOperations.UnsafeWrap(Logins?.TokenHashOf(secret) ?? TokenSecret.HashOf(secret));
+        var arrived = time.GetTimestamp();
         var age = (long)(MaxAge.TotalSeconds * time.TimestampFrequency);
         if (_root.ReadAt < arrived - age)
             _root = new RootHash(folder?.ReadRootToken() is { } root ? TokenSecret.HashOf(root) : null, arrived);

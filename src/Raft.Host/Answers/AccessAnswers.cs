@@ -9,6 +9,14 @@ internal sealed record CallerAnswer(string Name, [property: Description("`read`,
 internal sealed record NewTokenAnswer(
     string Name, string Role, [property: Description("The secret. The cluster keeps only its hash.")] string Token);
 
+/// <summary>A login link that was just created.</summary>
+internal sealed record LoginLinkAnswer(
+    [property: Description("The dashboard, with the code in its fragment.")] string Url, DateTimeOffset ExpiresAt);
+
+/// <summary>A session that a login link has opened.</summary>
+internal sealed record SessionAnswer(
+    [property: Description("The secret. Send it like a token, to the same process.")] string Token, DateTimeOffset ExpiresAt);
+
 /// <summary>All tokens but the root token.</summary>
 internal sealed record TokensAnswer(IReadOnlyList<TokenAnswer> Tokens);
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net.Mail;
 using System.Text.RegularExpressions;
 using Microsoft.OpenApi;
@@ -36,6 +37,7 @@ internal static partial class ApiEnvironment
             DocsPath = variables["RAFT_API_DOCS"] == Off ? null : variables.Parse("RAFT_API_DOCS", Path) ?? standard.DocsPath,
             BasePath = variables.Parse("RAFT_API_BASE_PATH", Path) ?? standard.BasePath,
             Hosts = variables.Parse("RAFT_HTTP_HOSTS", HostNames) ?? standard.Hosts,
+            Published = variables.Parse("RAFT_HTTP_PUBLISHED", PublishedAddress),
         };
         RequireApart(options);
         return options;
@@ -64,6 +66,13 @@ internal static partial class ApiEnvironment
             Email = variables.Parse("RAFT_API_CONTACT_EMAIL", MailAddressOf),
         };
         return contact is { Name: null, Url: null, Email: null } ? null : contact;
+    }
+
+    /// <summary>Reads a port as Docker publishes it: <c>8000</c> or <c>127.0.0.1:8000</c>. Port 0 says nothing.</summary>
+    private static HostPort? PublishedAddress(string text)
+    {
+        var address = HostPort.Parse(ushort.TryParse(text, NumberStyles.None, null, out var port) ? $"localhost:{port}" : text);
+        return address.Port == 0 ? null : address.IsAny ? address with { Host = "localhost" } : address;
     }
 
     private static string Text(string text) =>

@@ -1,4 +1,5 @@
 using Microsoft.OpenApi;
+using Raft.Programs.Addresses;
 using Raft.Programs.Security;
 
 namespace Raft.Host.Api;
@@ -47,6 +48,12 @@ internal sealed record ApiOptions
     /// </summary>
     public IReadOnlyList<string> Hosts { get; init; } = [];
 
+    /// <summary>The address at which browsers reach the server, if it is not the one that it listens on; else null.</summary>
+    public HostPort? Published { get; init; }
+
+    /// <summary>The login links and sessions, if they outlive the server; null to let the server have its own.</summary>
+    public Logins? Logins { get; init; }
+
     /// <summary>HTTPS, tokens and limits.</summary>
     public ApiSecurity Security { get; init; } = new();
 
@@ -55,6 +62,11 @@ internal sealed record ApiOptions
 
     /// <summary>A warning at the top of the dashboard; null for none.</summary>
     public string? Warning { get; init; }
+
+    /// <summary>Returns the URL of the dashboard, for people.</summary>
+    /// <param name="scheme"><c>http</c> or <c>https</c>.</param>
+    /// <param name="address">The host and the port, unless others are <see cref="Published"/>.</param>
+    public string DashboardUrl(string scheme, string address) => $"{scheme}://{Published?.ToString() ?? address}{BasePath}/";
 
     /// <summary>Whether a request with this path reads or writes keys. A proxy may have removed the base path.</summary>
     public bool IsKeyValuePath(PathString path) =>

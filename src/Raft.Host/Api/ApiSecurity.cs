@@ -19,6 +19,12 @@ internal sealed record ApiSecurity
 
     public bool RequiresTokens { get; init; }
 
+    /// <summary>Whether plain HTTP on the port with HTTPS gets the status view, without a token.</summary>
+    public bool HasStatusView { get; init; }
+
+    /// <summary>Whether there are login links. Their codes must not travel without TLS.</summary>
+    public bool HasLoginLinks => HasHttps && RequiresTokens;
+
     /// <summary>The folder of the root token; null if the process has no certificates.</summary>
     public CertificateFolder? Folder { get; init; }
 
@@ -62,6 +68,7 @@ internal sealed record ApiSecurity
         {
             HasHttps = hasHttps,
             RequiresTokens = requiresTokens,
+            HasStatusView = (variables.Flag("RAFT_STATUS_VIEW") ?? false) && hasHttps,
             Folder = folder,
             AuditsWrites = auditsWrites,
             MaxRate = variables.Parse("RAFT_HTTP_MAX_RATE", Limit) ?? (isOnNetwork ? DefaultRate : 0),

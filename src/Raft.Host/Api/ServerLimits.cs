@@ -15,6 +15,12 @@ internal static class ServerLimits
     /// <summary>The maximum number of connections of a node. The server closes further ones immediately.</summary>
     public const int MaxConnections = 10_000;
 
+    /// <summary>The part of <see cref="MaxConnections"/> that plain HTTP may have on the ports with HTTPS.</summary>
+    public const int MaxPlainConnections = 2_000;
+
+    /// <summary>How long a port with HTTPS waits for the first byte of a connection, which tells its protocol.</summary>
+    public static readonly TimeSpan FirstByteTimeout = TimeSpan.FromSeconds(10);
+
     /// <summary>The default number of actors in a response.</summary>
     public const int DefaultActors = 500;
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Access;
 using Raft.Host.Answers;
+using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Host.Rendering;
 using Raft.Programs.Security;
@@ -15,12 +16,14 @@ internal static class AccessCommands
 
     public static Command CreateToken()
     {
-        var command = new ClientCommand("token", "Create, list and revoke the tokens of the API.", "the response of /api/tokens");
+        var command = new ClientCommand(
+            "token", "Create, list and revoke the tokens of the API, or print a login link.", "the response of the API");
         AddCreate(command);
         Does(
             command.AddSubcommand("list", "List the tokens, without their secrets."),
             (call, cancellationToken) => call.ShowAsync<TokensAnswer>(Tokens, AccessText.Write, cancellationToken));
         AddRevoke(command);
+        command.AddSubcommand("link", "Print a login link for the dashboard of this node or gateway.").Does(LinkAsync);
         return command;
     }
 
@@ -74,6 +77,26 @@ internal static class AccessCommands
             using var answer = await call.Api.SendAsync(request, cancellationToken).ConfigureAwait(false);
             if (!call.IsJson) Terminal.WriteLine(call.Out, $"{token} is revoked.", Tone.Good);
         });
+    }
+
+    private static async Task LinkAsync(ClientCall call, CancellationToken cancellationToken)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Post, "/api/login-links") { Content = JsonContent.Create(new { }) };
+        try
+        {
+            using var answer = await call.Api.SendAsync(request, cancellationToken).ConfigureAwait(false);
+            var text = await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
+            await call.PrintAsync(call.Api.Parse<LoginLinkAnswer>(text), text, (output, link) =>
+            {
+                call.Error.WriteLine($"The link works once, within {Logins.LinkLife.TotalMinutes} minutes.");
+                output.WriteLine(Terminal.Printable(link.Url));
+            }).ConfigureAwait(false);
+        }
+        catch (CommandFailedException e) when (e.IsUnknownPath)
+        {
+            throw new CommandFailedException(
+                "this node has no login links: it runs without HTTPS or without tokens, or has an earlier version.");
+        }
     }
 
     private static void Does(ClientCommand command, Func<ClientCall, CancellationToken, Task> action) =>

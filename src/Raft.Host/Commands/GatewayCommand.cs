@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Raft.Host.Api;
 using Raft.Host.Hosting;
 using Raft.Host.Inspection;
 using Raft.Host.Telemetry;
@@ -19,6 +20,9 @@ internal static class GatewayCommand
               RAFT_HTTP                   host:port for HTTP, with HTTPS and tokens unless it is loopback; default: 0.0.0.0:8080
               RAFT_HTTP_MONITORING        host:port of a second listener, for metrics and health without a token
               RAFT_HTTP_HOSTS             host names to accept besides localhost and IP addresses: a,*.b.example
+              RAFT_HTTP_PUBLISHED         port or host:port at which browsers reach RAFT_HTTP, for the links that are printed
+              RAFT_STATUS_VIEW            1 shows roles, terms and members to anybody, over plain HTTP on the port with HTTPS
+              RAFT_LOGIN_LINK             0 prints no login link at the start; default: 1, if RAFT_CERTS has the root token
               RAFT_REMOTE                 host:port that the nodes connect to; default: the address of the interface that
                                           reaches the seed nodes, with port 4053
               RAFT_REMOTE_BIND            host:port to listen on for the nodes; default: that of RAFT_REMOTE
@@ -43,16 +47,20 @@ internal static class GatewayCommand
     private static async Task<int> RunAsync(CancellationToken cancellationToken)
     {
         KnownVariables.WarnOfOthers();
+        var logins = new Logins(TimeProvider.System);
         var options = GatewayOptions.Read(Environment.GetEnvironmentVariable);
+        options = options with { Api = options.Api with { Logins = logins } };
         using var telemetry = OtlpExport.Start(Environment.GetEnvironmentVariable, options.Api.IsKeyValuePath);
         GatewayHost? last = null;
         if (options.Remote.Choice is { } choice) Console.WriteLine(choice);
         await RestartLoop.RunAsync(
             async former =>
             {
-                var gateway = last = await GatewayHost.StartAsync(last?.Options ?? options, former, RaftTools.Start);
+                var gateway = await GatewayHost.StartAsync(last?.Options ?? options, former, RaftTools.Start);
                 Console.WriteLine($"The gateway listens on {gateway.Url}");
-                return gateway;
+                foreach (var line in last is null ? GatewayGreeting.Lines(options, new Uri(gateway.Url).Port, logins) : [])
+                    Console.WriteLine(line);
+                return last = gateway;
             },
             cancellationToken);
         return 0;

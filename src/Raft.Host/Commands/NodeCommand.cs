@@ -28,6 +28,8 @@ internal static class NodeCommand
               RAFT_HTTP                   host:port for HTTP, with HTTPS and tokens unless it is loopback; default: 0.0.0.0:8080
               RAFT_HTTP_MONITORING        host:port of a second listener, for metrics and health without a token
               RAFT_HTTP_HOSTS             host names to accept besides localhost and IP addresses: a,*.b.example
+              RAFT_HTTP_PUBLISHED         port or host:port at which browsers reach RAFT_HTTP, for the links that are printed
+              RAFT_STATUS_VIEW            1 shows roles, terms and members to anybody, over plain HTTP on the port with HTTPS
               RAFT_REMOTE                 host:port that peers connect to; default: this node's address in RAFT_MEMBERS, else the
                                           address of the interface that reaches the seed nodes, with port 4053
               RAFT_REMOTE_BIND            host:port to listen on for peers; default: that of RAFT_REMOTE

@@ -62,7 +62,7 @@ internal static class RaftCommandLine
         new(
             "Secure",
             (CertCommand.Create(), "Create the certificates of a cluster"),
-            (AccessCommands.CreateToken(), "Create, list or revoke the tokens of the API"),
+            (AccessCommands.CreateToken(), "Create, list or revoke tokens, or print a login link"),
             (AccessCommands.CreateAudit(), "Show who did what, when and from where"),
             (VerifyCommand.CreateReceipt(), "Print a signed receipt that a write is committed"),
             (VerifyCommand.Create(), "Check the signatures of a journal, a backup or a receipt")),

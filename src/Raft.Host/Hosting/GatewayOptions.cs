@@ -22,6 +22,9 @@ internal sealed record GatewayOptions(
     /// <summary>How the process protects its connections to the others.</summary>
     public PeerSecurity Security { get; init; } = new();
 
+    /// <summary>Whether the gateway prints a login link for the root token when it starts.</summary>
+    public bool PrintsLoginLink { get; init; } = true;
+
     /// <param name="read">Returns the value of a variable; null if it is not set.</param>
     /// <exception cref="BadVariableException">A value is missing or invalid. The message names the variable.</exception>
     public static GatewayOptions Read(Func<string, string?> read)
@@ -39,6 +42,7 @@ internal sealed record GatewayOptions(
             RaftKeys.Overrides(variables) + variables.LogLevel())
         {
             Security = PeerSecurity.Read(variables),
+            PrintsLoginLink = variables.Flag("RAFT_LOGIN_LINK") ?? true,
         };
     }
 }

@@ -52,21 +52,21 @@ internal static class RaftApi
         AddServer(builder, listener, options);
         builder.Services.AddRouting();
         NodeMetrics.Add(builder.Services, group);
-        builder.Services.AddSingleton(group);
+        builder.Services.AddSingleton(group).AddSingleton<StatusViewRoutes>();
         builder.Services.AddHealthChecks().AddRaft();
         builder.Services.AddOpenApi(document => ServedDocument.Configure(document, options));
         builder.Services.ConfigureHttpJsonOptions(json => RaftJson.Configure(json.SerializerOptions));
 
         var api = builder.Build();
         KeyValueClient Store() => new(client());
-        var tokens = options.Security.RequiresTokens ? new TokenCache(Store, options.Security.Folder, TimeProvider.System) : null;
-        var limits = api.Services.GetRequiredService<ClientLimits>();
-        Use(api, options, new AccessGuard(options, tokens, new AuditTrail(Store), limits));
+        var (tokens, audit) = (TokensOf(options, Store), new AuditTrail(Store));
+        Use(api, options, tokens, audit);
         var routes = api.MapGroup(options.Prefix).WithKnownProblems();
         new RaftRoutes { Group = () => group, Store = Store, AllowChanges = true }.Map(routes);
         new OperatorRoutes(group).Map(routes);
         new ReceiptRoutes(group, options.Credentials is { } credentials ? new(credentials) : null).Map(routes);
         if (tokens is not null) new AccessRoutes(Store, tokens).Map(routes);
+        if (tokens?.Logins is { } logins) new LoginRoutes(logins, tokens, audit, options).Map(routes);
         more(routes);
         api.MapRaftHealthChecks(Health);
         DashboardRoutes.Map(api, new DashboardPage
@@ -81,10 +81,20 @@ internal static class RaftApi
         return api;
     }
 
+    private static TokenCache? TokensOf(ApiOptions options, Func<KeyValueClient> store) => !options.Security.RequiresTokens
+        ? null
+        : new TokenCache(store, options.Security.Folder, TimeProvider.System)
+        {
+            Logins = options.Security.HasLoginLinks ? options.Logins ?? new Logins(TimeProvider.System) : null,
+        };
+
     /// <summary>What every request goes through.</summary>
-    private static void Use(WebApplication api, ApiOptions options, AccessGuard access)
+    private static void Use(WebApplication api, ApiOptions options, TokenCache? tokens, AuditTrail audit)
     {
-        var guard = new OriginGuard(options.Hosts, HowToList);
+        var limits = api.Services.GetRequiredService<ClientLimits>();
+        var (guard, access) = (new OriginGuard(options.Hosts, HowToList), new AccessGuard(options, tokens, audit, limits));
+        if (options.Security.HasHttps || options.Security.MonitoringHasHttps)
+            api.MapWhen(ProtocolSwitch.IsPlain, plain => new PlainHttp(options, limits).Configure(plain, guard));
         api.UsePathBase(options.BasePath);
         api.UseExceptionProblem();
         api.UseGetForHead();

@@ -7,11 +7,9 @@ const prefix = document.querySelector('meta[name="raft-api"]').content;
 /** Returns the URL of a path of the API. */
 const addressOf = path => `${prefix}/${path}`;
 
-/** The token stays in this tab. A cookie would also go to every other port of the host. */
-const tokenKey = `raft-token ${location.pathname}`;
-export const token = () => (operations.has("GET whoami") ? sessionStorage.getItem(tokenKey) : null);
-export const keepToken = secret => sessionStorage.setItem(tokenKey, secret);
-export const forgetToken = () => sessionStorage.removeItem(tokenKey);
+/** The token or the session that every request carries; null for none. */
+let secret = null;
+export const useSecret = accepted => { secret = accepted; };
 
 /** A failed request. The message is for the user. */
 export class Problem extends Error {
@@ -44,7 +42,7 @@ export async function send(method, path, options) {
 }
 
 async function request(method, path, { body, headers, signal = deadline() } = {}) {
-  if (token()) headers = { ...headers, Authorization: `Bearer ${token()}` };
+  if (secret) headers = { ...headers, Authorization: `Bearer ${secret}` };
   let answer;
   try {
     answer = await fetch(addressOf(path), { method, body, headers, cache: "no-store", signal });
@@ -75,3 +73,6 @@ export const keyPath = key => `kv/${encodeURIComponent(key)}`;
 
 /** The operations that this process serves, as it wrote them into the page: "POST snapshot". */
 export const operations = new Set(document.querySelector('meta[name="raft-operations"]').content.split(","));
+
+/** Whether this is the view for everybody, which has no keys and no login. */
+export const isStatusView = document.querySelector('meta[name="raft-view"]').content === "status";

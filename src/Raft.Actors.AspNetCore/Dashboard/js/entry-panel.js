@@ -1,5 +1,5 @@
 // Details of an entry, opened from a cell of the log.
-import { get } from "./api.js";
+import { get, isStatusView } from "./api.js";
 import { previewOf } from "./bytes.js";
 import { byId, make, refill } from "./dom.js";
 import { stageOf } from "./log-cells.js";
@@ -98,7 +98,7 @@ export class EntryPanel {
       ["Term", entry.term],
       ["Kind", kinds[entry.kind] ?? entry.kind],
       ...(entry.command ? [["Command", entry.command]] : []),
-      ...(entry.kind === "command" ? [["Size", `${entry.bytes.toLocaleString("en")} bytes`]] : []),
+      ...(entry.kind === "command" && !isStatusView ? [["Size", `${entry.bytes.toLocaleString("en")} bytes`]] : []),
       ["In the log of", on(["appended", "committed", "applied"])],
       ["Committed on", on(["committed", "applied"])],
       ["Applied on", on(["applied"])],

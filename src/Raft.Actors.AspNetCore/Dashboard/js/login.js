@@ -1,51 +1,94 @@
-// Asks for a token before the page shows anything, if the server requires one.
-import { forgetToken, get, keepToken, token } from "./api.js";
+// Logs in before the page shows anything, if the server requires tokens: by a login link, as another tab did, or by a token.
+import { get, operations, post, send, useSecret } from "./api.js";
 import { byId, say } from "./dom.js";
+import { SharedLogin } from "./shared-login.js";
+
+const linkPrefix = "#login=";
+
+/** The status view takes no token. It points to the page that does, on the same port. */
+export function offerSecurePage() {
+  document.body.classList.add("is-status-view");
+  byId("secure-page").href = `https://${location.host}${location.pathname}`;
+  byId("status-view").hidden = false;
+}
 
 /** Returns the name and the role of the token, as soon as the server has accepted one. */
 export async function logIn() {
+  const shared = new SharedLogin();
   byId("controls").hidden = byId("connection").hidden = true;
-  let caller = token() && await check();
-  while (!caller) {
-    const secret = await typed();
-    if (/^[!-~]+$/.test(secret)) {
-      keepToken(secret);
-      caller = await check();
-    } else {
-      say(byId("login-answer"), "This is not a token. A token begins with raft_ and has no spaces.");
-    }
-  }
+  if (operations.has("POST session")) await followLink(shared);
+  const { login, caller } = await accepted(shared);
 
   byId("controls").hidden = byId("connection").hidden = byId("log-out").hidden = false;
   say(byId("log-out"), `Log out ${caller.name} (${caller.role})`);
-  byId("log-out").onclick = logOut;
-  addEventListener("unauthorized", logOut);
+  byId("log-out").onclick = () => logOut(shared, login);
+  addEventListener("unauthorized", () => leave(shared, login));
+  shared.addEventListener("change", () => shared.current?.id === login.id || location.reload());
   return caller;
 }
 
-function typed() {
-  byId("login").hidden = false;
-  byId("token").select();
+/** The code is in the fragment, which a browser sends neither in a request nor as a referrer. */
+async function followLink(shared) {
+  byId("link-help").hidden = false;
+  addEventListener("hashchange", () => location.hash.startsWith(linkPrefix) && location.reload());
+  if (!location.hash.startsWith(linkPrefix)) return;
+  const code = location.hash.slice(linkPrefix.length);
+  history.replaceState(null, "", location.pathname);
+  try {
+    shared.keep((await (await post("session", { code })).json()).token, true);
+  } catch (problem) {
+    say(byId("login-answer"), problem.message);
+  }
+}
+
+async function accepted(shared) {
+  for (let token = null; ;) {
+    const next = nextAttempt(shared);
+    const login = token ? { secret: token } : shared.current;
+    const caller = login && await check(shared, login);
+    if (caller && token) shared.keep(token, false);
+    if (caller) return { login: token ? shared.current : login, caller };
+    byId("login").hidden = false;
+    byId("token").select();
+    token = await next;
+  }
+}
+
+/** Returns the next token that is typed, or null as soon as another tab has changed the login. */
+function nextAttempt(shared) {
   return new Promise(resolve => {
+    shared.addEventListener("change", () => resolve(null), { once: true });
     byId("login").onsubmit = event => {
       event.preventDefault();
-      resolve(byId("token").value.trim());
+      const token = byId("token").value.trim();
+      if (/^[!-~]+$/.test(token)) resolve(token);
+      else say(byId("login-answer"), "This is not a token. A token begins with raft_ and has no spaces.");
     };
   });
 }
 
-async function check() {
+async function check(shared, login) {
+  useSecret(login.secret);
   try {
     return await get("whoami");
   } catch (problem) {
-    if (problem.status === 401) forgetToken();
-    say(byId("login-answer"), problem.message);
+    const hasEnded = problem.status === 401 && login.id !== undefined;
+    if (hasEnded) shared.forget(login.id);
+    if (!hasEnded || !byId("login-answer").textContent)
+      say(byId("login-answer"), hasEnded && login.isSession ? "The login has ended." : problem.message);
     return null;
   }
 }
 
+/** The server ends a session, so that a copy of it is useless. The browser forgets it even if the server is gone. */
+async function logOut(shared, login) {
+  shared.forget(login.id);
+  if (login.isSession) await send("DELETE", "session", { signal: AbortSignal.timeout(2000) }).catch(() => null);
+  location.reload();
+}
+
 /** A new page has none of the data that this one showed. */
-function logOut() {
-  forgetToken();
+function leave(shared, login) {
+  shared.forget(login.id);
   location.reload();
 }

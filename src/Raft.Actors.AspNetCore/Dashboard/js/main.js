@@ -1,7 +1,7 @@
 // Connects the parts of the page.
 import { actions } from "./actions.js";
 import { Actors } from "./actors.js";
-import { operations } from "./api.js";
+import { isStatusView, operations } from "./api.js";
 import { watchAudit } from "./audit.js";
 import { Cluster } from "./cluster.js";
 import { byId, mark, onNextFrame, refill, make, say } from "./dom.js";
@@ -13,7 +13,7 @@ import { watchGroups } from "./groups.js";
 import { History } from "./history.js";
 import { KeyList } from "./key-list.js";
 import { LogView } from "./log-view.js";
-import { logIn } from "./login.js";
+import { logIn, offerSecurePage } from "./login.js";
 import { memberActions } from "./member-actions.js";
 import { Nodes } from "./nodes.js";
 import { alarmsOf, storyOf, storyWithout } from "./story.js";
@@ -23,7 +23,8 @@ import { nodeClock } from "./time.js";
 offerThemes(byId("theme"));
 byId("help-open").onclick = () => byId("help").showModal();
 
-const role = operations.has("GET whoami") ? (await logIn()).role : "admin";
+if (isStatusView) offerSecurePage();
+const role = isStatusView ? "none" : operations.has("GET whoami") ? (await logIn()).role : "admin";
 byId("login").remove();
 if (role === "admin" && operations.has("GET audit")) watchAudit();
 

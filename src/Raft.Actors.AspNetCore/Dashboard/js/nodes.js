@@ -6,6 +6,9 @@ import { byId, make, say } from "./dom.js";
 /** From this many nodes on, cards would push the log out of the window. */
 const many = 5;
 
+/** Docker and Podman name the host of a container by the start of its id. */
+const containerId = /^[0-9a-f]{12}$/;
+
 const numbers = [
   ["Term", "term", "the newest term that it knows"],
   ["Log ends at", "lastLogIndex", "index of its last entry"],
@@ -21,6 +24,9 @@ class NodeView {
   #reason = make("p", { className: "reason" });
   #waits = make("p", { className: "waits aside" });
   #values = numbers.map(() => make("span", { className: "value" }));
+  #hostKind = make("span");
+  #hostName = make("code");
+  #host = make("p", { className: "host" }, this.#hostKind, " ", this.#hostName);
   #address = make("p", { className: "address" });
   #buttons = make("div", { className: "buttons" });
 
@@ -37,7 +43,7 @@ class NodeView {
       make("div", { title: meaning }, make("dt", { textContent: label }), make("dd", {}, this.#values[i]))));
     return make("li", {},
       make("div", { className: "node-head" }, make("h3", { textContent: nodeId }), this.#role, this.countdown.element),
-      this.#reason, this.#waits, list, this.#address, this.#buttons);
+      this.#reason, this.#waits, list, make("div", { className: "place" }, this.#host, this.#address), this.#buttons);
   }
 
   #row(nodeId) {
@@ -45,6 +51,7 @@ class NodeView {
     return make("tr", {},
       make("th", { scope: "row", textContent: nodeId }),
       make("td", {}, make("div", { className: "node-state" }, this.#role, this.countdown.element, this.#waits), this.#reason),
+      make("td", {}, this.#host),
       ...this.#values.map(value => make("td", { className: "number" }, value)),
       make("td", {}, make("details", {}, more, this.#address, this.#buttons)));
   }
@@ -60,6 +67,9 @@ class NodeView {
     numbers.forEach(([, field], i) => say(this.#values[i], known ? known[field].toLocaleString("en") : "–"));
     this.element.classList.toggle("is-old", status === null && known !== null);
     this.element.classList.toggle("is-asking", status?.preVoteRounds > 0);
+    this.#host.hidden = !node.host;
+    say(this.#hostKind, containerId.test(node.host) ? "Container" : "Host");
+    say(this.#hostName, node.host ?? "");
     say(this.#address, node.address);
     this.countdown.take(cluster, node);
     actions.forEach(([, , , isOffered], i) => { this.#buttons.children[i].hidden = !isOffered(node, cluster); });
@@ -84,7 +94,7 @@ export class Nodes {
   constructor(cluster, actions) {
     this.#cluster = cluster;
     this.#actions = actions;
-    byId("node-state-column").after(...numbers.map(([textContent, , title]) =>
+    byId("node-host-column").after(...numbers.map(([textContent, , title]) =>
       make("th", { scope: "col", className: "number", textContent, title })));
     animate(() => [...this.#views.values()].map(view => view.countdown));
   }
