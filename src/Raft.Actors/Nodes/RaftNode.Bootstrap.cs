@@ -31,7 +31,7 @@ internal sealed partial class RaftNode
             throw new NodeHaltedException(
                 $"the node has promised to bootstrap {plan}, but raft.members names {string.Join(", ", _members.Voters)}. "
                 + "Start it with the members of the plan until the cluster is bootstrapped.");
-        _current = new RoleBehaviour(RaftRole.Follower, Negotiating);
+        Become(UnlessForged(Negotiating));
         OnBootstrapTick();
         _journal.Flush();
     }
@@ -144,7 +144,7 @@ internal sealed partial class RaftNode
         if (negotiation.IsComplete) CompletePlan();
     }
 
-    private void CompletePlan() => CompleteBootstrap(_negotiation!.Plan!.Cluster, _negotiation.Plan.Participants);
+    private UntypedReceive CompletePlan() => CompleteBootstrap(_negotiation!.Plan!.Cluster, _negotiation.Plan.Participants);
 
     private void TellDropped(BootstrapPlan plan) => SendWhenDurable(Sender, new BootstrapDropped(plan.Cluster));
 
@@ -188,8 +188,7 @@ internal sealed partial class RaftNode
     {
         if (_negotiation!.Plan is { } plan && plan.Cluster == rpc.Cluster)
         {
-            CompletePlan();
-            _current.Receive(rpc);
+            CompletePlan().Invoke(rpc);
             return;
         }
 
@@ -202,14 +201,16 @@ internal sealed partial class RaftNode
     /// Records that the cluster is bootstrapped: as its planner, or because another participant's message shows it. No RPC is
     /// sent before the event is on disk, because a receiver takes an RPC as proof that the cluster exists.
     /// </summary>
-    private void CompleteBootstrap(ClusterId cluster, IReadOnlyList<Incarnation> participants)
+    /// <returns>The follower's behaviour.</returns>
+    private UntypedReceive CompleteBootstrap(ClusterId cluster, IReadOnlyList<Incarnation> participants)
     {
         EndNegotiation();
         Log.Info("{Node} bootstraps cluster {Cluster} of {Members}", Id, cluster, string.Join(", ", participants));
         _members.Form(cluster, ClusterConfiguration.First(participants.Select(p => p.Node), participants));
         _journal.Append(Formed() with { Participants = participants });
-        StartFollowing();
+        var follower = StartFollowing();
         foreach (var voter in Others) SendWhenDurable(_peers[voter], Existence());
+        return follower;
     }
 
     /// <summary>

@@ -40,12 +40,13 @@ internal sealed partial class RaftNode
             Log.Info("{Node} term {Term}: has heard nothing from its leader {Leader}", Id, _term.Value, lost);
         ResetElectionTimer();
         var election = new PreElection(_numbers.Next(), NewTally());
-        var behaviour = new RoleBehaviour(RaftRole.Follower, InRole(message => RequestingPreVotes(election, message)))
+        Become(PreVoteBehaviour(election));
+        var role = new RoleState(RaftRole.Follower)
         {
             Leave = _ => election.IsOver = true,
             PreVoteRounds = _current.PreVoteRounds + 1,
         };
-        Enter(behaviour, leader: null, Role == RaftRole.Follower ? null : "the election was undecided");
+        Enter(role, leader: null, Role == RaftRole.Follower ? null : "the election was undecided");
         _journal.WhenTermDurable(() => RequestPreVotes(election));
         election.Votes.Grant(Id);
         DecidePreElection(election);
@@ -60,6 +61,8 @@ internal sealed partial class RaftNode
         foreach (var peer in Others) _peers[peer].Tell(request);
     }
 
+    private UntypedReceive PreVoteBehaviour(PreElection election) => InRole(message => RequestingPreVotes(election, message));
+
     private bool RequestingPreVotes(PreElection election, object message)
     {
         switch (message)
@@ -72,8 +75,7 @@ internal sealed partial class RaftNode
                 election.Votes.Deny(vote.From);
                 return true;
             case AppendEntries or InstallSnapshot when ((RaftRpc)message).Term == _term:
-                BecomeFollower(leader: null, why: null);
-                _current.Receive(message);
+                BecomeFollower(leader: null, why: null).Invoke(message);
                 return true;
             case ElectionTimeout: OnElectionTimeout(); return true;
             default: return false;
@@ -91,18 +93,17 @@ internal sealed partial class RaftNode
         StartTerm(_term.Next(), votedFor: Id);
         ResetElectionTimer();
         var candidacy = new Candidacy(_term, NewTally(), isTransfer);
-        var behaviour = new RoleBehaviour(RaftRole.Candidate, InRole(message => Campaigning(candidacy, message)))
-        {
-            Leave = leaving => CountElection(candidacy, leaving),
-        };
+        Become(CandidateBehaviour(candidacy));
         Enter(
-            behaviour,
+            new RoleState(RaftRole.Candidate) { Leave = leaving => CountElection(candidacy, leaving) },
             leader: null,
             isTransfer ? "its leader transfers the leadership"
             : Role == RaftRole.Candidate ? "the election was undecided"
             : "no leader was heard");
         _journal.WhenDurable(() => RequestVotes(candidacy));
     }
+
+    private UntypedReceive CandidateBehaviour(Candidacy candidacy) => InRole(message => Campaigning(candidacy, message));
 
     private bool Campaigning(Candidacy candidacy, object message)
     {
@@ -117,8 +118,7 @@ internal sealed partial class RaftNode
                 candidacy.Votes.Deny(vote.From);
                 return true;
             case AppendEntries or InstallSnapshot when message is RaftRpc rpc && rpc.Term == _term:
-                BecomeFollower(rpc.From, $"{rpc.From} leads");
-                _current.Receive(message);
+                BecomeFollower(rpc.From, $"{rpc.From} leads").Invoke(message);
                 return true;
             case ElectionTimeout when candidacy.HasRequestedVotes: OnElectionTimeout(); return true;
             case ElectionTimeout: ResetElectionTimer(); return true;

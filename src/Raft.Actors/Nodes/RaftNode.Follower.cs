@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
@@ -8,15 +9,16 @@ namespace Raft.Actors.Nodes;
 /// <summary>A follower answers leaders and candidates. If it hears from neither, it starts an election (Raft §5.2).</summary>
 internal sealed partial class RaftNode
 {
-    private void BecomeFollower(NodeId? leader, string? why)
+    /// <returns>The behaviour, for the message that ended the previous role: <c>Become</c> applies from the next one.</returns>
+    private UntypedReceive BecomeFollower(NodeId? leader, string? why)
     {
         var reads = new FollowerReads(_settings.MaxPendingReads);
-        var behaviour = new RoleBehaviour(RaftRole.Follower, InRole(message => Following(reads, message)))
-        {
-            Leave = _ => RefuseReads(reads),
-        };
-        Enter(behaviour, leader, why);
+        Become(FollowerBehaviour(reads));
+        Enter(new RoleState(RaftRole.Follower) { Leave = _ => RefuseReads(reads) }, leader, why);
+        return FollowerBehaviour(reads);
     }
+
+    private UntypedReceive FollowerBehaviour(FollowerReads reads) => InRole(message => Following(reads, message));
 
     private bool Following(FollowerReads reads, object message)
     {

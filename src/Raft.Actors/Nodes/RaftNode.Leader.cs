@@ -28,7 +28,8 @@ internal sealed partial class RaftNode
             PendingOfProcess = _shared.Pending,
         };
         Timers.Cancel(ElectionTimeout.Instance);
-        var behaviour = new RoleBehaviour(RaftRole.Leader, InRole(message => Leading(leader, message)))
+        Become(LeaderBehaviour(leader));
+        var role = new RoleState(RaftRole.Leader)
         {
             Leave = leaving => StepDown(leader, leaving),
             AppendBatch = () => AppendBatch(leader),
@@ -36,7 +37,7 @@ internal sealed partial class RaftNode
             IsHibernating = () => leader.IsHibernating,
             OutgoingSnapshot = () => leader.Outgoing?.Snapshot,
         };
-        Enter(behaviour, Id, why);
+        Enter(role, Id, why);
         _snapshots.GiveUpReception();
         leader.BeginRound(Now);
         _transfer.OnElected(Now);
@@ -51,6 +52,8 @@ internal sealed partial class RaftNode
     private long InheritedBytes() => _commitIndex == LogIndex.Zero
         ? 0
         : _log.Range(_commitIndex.Next(), _log.LastIndex).Sum(e => (long)e.Command.Length);
+
+    private UntypedReceive LeaderBehaviour(LeaderState leader) => InRole(message => Leading(leader, message));
 
     private bool Leading(LeaderState leader, object message)
     {

@@ -180,7 +180,7 @@ internal sealed partial class RaftNode
                 1, $"it is missing, as are all up to {_replay.DeletedTo}, and no whole snapshot follows that replaces them");
 
         RequireGenuine(_witness?.OnRecovered(_replay.Snapshot, Cluster));
-        if (_settings.Keys is { CanSign: false }) _current = new RoleBehaviour(RaftRole.Follower, OnlyReport);
+        if (_settings.Keys is { CanSign: false }) Become(UnlessForged(OnlyReport));
         else Start();
     }
 
@@ -231,17 +231,19 @@ internal sealed partial class RaftNode
     }
 
     /// <summary>Starts as a follower of its cluster.</summary>
-    private void StartFollowing()
+    /// <returns>The follower's behaviour.</returns>
+    private UntypedReceive StartFollowing()
     {
         OnMembersChanged();
         CheckReadmission();
         ResetElectionTimer();
         _election.OnLeaderHeard(Now);
-        BecomeFollower(leader: null, why: null);
+        var follower = BecomeFollower(leader: null, why: null);
         ApplyRecovered();
         Log.Info(
             "{Node} term {Term}: started as {Role} in cluster {Cluster} with {Recovered}",
             Id, _term.Value, Name(Role), Cluster, Recovered());
+        return follower;
     }
 
     private string Recovered()

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Nodes;
@@ -7,6 +8,12 @@ internal sealed partial class RaftNode
 {
     /// <summary>The leader would drop a request that this process sends in the name of another one.</summary>
     private bool MayForward => !_peers.Proofs.AreRequired || Sender.Path.Address.HasLocalScope;
+
+    /// <summary>Every behaviour of the node stands behind this.</summary>
+    private UntypedReceive UnlessForged(UntypedReceive behaviour) => message =>
+    {
+        if (!IsForged(message)) behaviour(message);
+    };
 
     private bool IsForged(object message)
     {

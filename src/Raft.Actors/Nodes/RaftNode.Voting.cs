@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Nodes;
@@ -29,11 +30,12 @@ internal sealed partial class RaftNode
     /// A newer term ends every role (Raft §5.1). A follower's election timer runs on: only its leader and a vote that it grants
     /// reset it (§5.2). Otherwise a candidate with an outdated log could delay the election of others forever.
     /// </summary>
-    private void AdoptTerm(RaftRpc rpc)
+    /// <returns>The follower's behaviour.</returns>
+    private UntypedReceive AdoptTerm(RaftRpc rpc)
     {
         StartTerm(rpc.Term, votedFor: null);
         if (Role != RaftRole.Follower) ResetElectionTimer();
-        BecomeFollower(leader: null, Role == RaftRole.Follower ? null : $"{rpc.From} is in term {rpc.Term}");
+        return BecomeFollower(leader: null, Role == RaftRole.Follower ? null : $"{rpc.From} is in term {rpc.Term}");
     }
 
     /// <summary>

@@ -17,9 +17,10 @@ using Raft.Actors.Watching;
 namespace Raft.Actors.Nodes;
 
 /// <summary>
-/// One Raft node (Raft, Figure 2): its role, term, vote, log and commit index. Each role has its own file. This file has what all
-/// roles share, and all fields; state with fields of its own is an object. The node is event-sourced: it writes only through its
-/// <see cref="DurableJournal"/>, and <c>RaftNode.Recovery.cs</c> reads the journal.
+/// One Raft node (Raft, Figure 2): its role, term, vote, log and commit index. Each role is a behaviour in a file of its own,
+/// which <see cref="BecomeFollower"/>, <see cref="BecomeCandidate"/> and <see cref="BecomeLeader"/> enter with <c>Become</c>.
+/// This file has what all roles share, and all fields; state with fields of its own is an object. The node is event-sourced: it
+/// writes only through its <see cref="DurableJournal"/>, and <c>RaftNode.Recovery.cs</c> reads the journal.
 /// </summary>
 internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers
 {
@@ -52,7 +53,7 @@ internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers
     /// <summary>The newest snapshot replaces the events up to this one.</summary>
     private long _replacedTo;
 
-    private RoleBehaviour _current;
+    private RoleState _current = new(RaftRole.Follower);
     private NodeId? _leader;
 
     /// <summary>The bootstrap negotiation of a node without a cluster; null in a journal from before there was one.</summary>
@@ -94,7 +95,6 @@ internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers
         _election = new ElectionTimer(settings.ElectionTimeoutMin, settings.ElectionTimeoutMax, random);
         _transfer = new LeadershipTransfer(settings);
         _numbers = new UnusedNumbers(random);
-        _current = new RoleBehaviour(RaftRole.Follower, Unhandled);
         PersistenceId = settings.PersistenceId;
     }
 
@@ -114,11 +114,8 @@ internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers
     /// <summary>The other voters, the old and the new ones while they change.</summary>
     private IEnumerable<NodeId> Others => _members.Current.VoterIds.Union(_members.Current.OutgoingIds).Where(v => v != Id);
 
-    /// <inheritdoc/>
-    protected override void OnCommand(object message)
-    {
-        if (!IsForged(message)) _current.Receive(message);
-    }
+    /// <summary>No message arrives here: Akka.Persistence holds them back until the recovery has chosen a behaviour.</summary>
+    protected override void OnCommand(object message) => Unhandled(message);
 
     /// <inheritdoc/>
     protected override void PostStop()
@@ -138,18 +135,17 @@ internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers
         return Directive.Stop;
     });
 
-    /// <summary>Enters a role. The role's state lives in its behaviour and ends with it.</summary>
-    /// <param name="behaviour">The role. It must flush the journal after each message.</param>
+    /// <summary>Ends the previous role, and announces the one whose behaviour the node has just become.</summary>
+    /// <param name="role">The new role.</param>
     /// <param name="leader">The leader of the current term, if known.</param>
     /// <param name="why">The reason for the log line and the status; null logs nothing.</param>
-    private void Enter(RoleBehaviour behaviour, NodeId? leader, string? why)
+    private void Enter(RoleState role, NodeId? leader, string? why)
     {
         _current.Leave(Leaving.Role);
-        behaviour = behaviour with { Reason = why ?? _current.Reason };
+        role = role with { Reason = why ?? _current.Reason };
         if (why is not null)
-            Log.Info(
-                "{Node} term {Term}: {FromRole} → {Role} ({Reason})", Id, _term.Value, Name(Role), Name(behaviour.Role), why);
-        _current = behaviour;
+            Log.Info("{Node} term {Term}: {FromRole} → {Role} ({Reason})", Id, _term.Value, Name(Role), Name(role.Role), why);
+        _current = role;
         _leader = leader;
         if (leader is not null) EndTransfer();
         DeleteReplaced();
@@ -158,7 +154,7 @@ internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers
 
     /// <summary>Wraps a role's behaviour with what all roles have in common.</summary>
     /// <param name="receive">Handles the role's messages; returns false for other messages.</param>
-    private Action<object> InRole(Func<object, bool> receive) => message => InRole(receive, message);
+    private UntypedReceive InRole(Func<object, bool> receive) => UnlessForged(message => InRole(receive, message));
 
     private void InRole(Func<object, bool> receive, object message)
     {
@@ -171,8 +167,7 @@ internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers
             if (!RemembersAll(rpc) && IsAnswer(rpc)) return;
             if (rpc.Term > _term && Binds(rpc))
             {
-                AdoptTerm(rpc);
-                _current.Receive(message);
+                AdoptTerm(rpc).Invoke(message);
                 return;
             }
         }

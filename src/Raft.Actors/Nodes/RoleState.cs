@@ -3,10 +3,9 @@ using Raft.Actors.Storage;
 
 namespace Raft.Actors.Nodes;
 
-/// <summary>A node's behaviour in a role. The role's own state lives in these functions and ends with them.</summary>
+/// <summary>What the rest of a node may ask of its role. The role's own state lives in its behaviour and ends with it.</summary>
 /// <param name="Role">The role.</param>
-/// <param name="Receive">Handles all messages.</param>
-internal sealed record RoleBehaviour(RaftRole Role, Action<object> Receive)
+internal sealed record RoleState(RaftRole Role)
 {
     /// <summary>Why the node took the role.</summary>
     public string Reason { get; init; } = "it has just started";
