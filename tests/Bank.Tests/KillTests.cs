@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
 using Bank.Http;
-using Examples.Shared;
 using Xunit;
 
 namespace Bank.Tests;

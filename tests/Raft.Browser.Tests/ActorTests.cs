@@ -1,8 +1,7 @@
 using Microsoft.Playwright;
 using Raft.Browser.Tests.Browser;
-using Raft.Host.Tests.Http;
 using Raft.ReplicatedActors;
-using Raft.Simulation.Tests.Traces;
+using Raft.Testing.Services;
 using Xunit;
 using static Microsoft.Playwright.Assertions;
 

@@ -1,6 +1,5 @@
 using Microsoft.Playwright;
 using Raft.Browser.Tests.Browser;
-using Raft.Simulation.Tests.Traces;
 using Xunit;
 using static Microsoft.Playwright.Assertions;
 

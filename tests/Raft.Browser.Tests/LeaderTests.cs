@@ -1,6 +1,5 @@
 using Raft.Browser.Tests.Browser;
 using Raft.Browser.Tests.Cluster;
-using Raft.Simulation.Tests.Traces;
 using Xunit;
 using Xunit.Abstractions;
 

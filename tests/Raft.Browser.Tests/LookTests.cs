@@ -2,7 +2,6 @@ using Deque.AxeCore.Commons;
 using Deque.AxeCore.Playwright;
 using Microsoft.Playwright;
 using Raft.Browser.Tests.Browser;
-using Raft.Simulation.Tests.Traces;
 using Xunit;
 using static Microsoft.Playwright.Assertions;
 

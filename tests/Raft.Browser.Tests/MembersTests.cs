@@ -1,5 +1,4 @@
 using Raft.Browser.Tests.Browser;
-using Raft.Simulation.Tests.Traces;
 using Xunit;
 using static Microsoft.Playwright.Assertions;
 

@@ -1,5 +1,4 @@
 using System.Net.Http.Json;
-using Examples.Shared;
 using Microsoft.Playwright;
 using Raft.Browser.Tests.Browser;
 using Raft.Browser.Tests.Cluster;

@@ -1,7 +1,6 @@
 using Microsoft.Playwright;
 using Raft.Browser.Tests.Browser;
 using Raft.Browser.Tests.Cluster;
-using Raft.Simulation.Tests.Traces;
 using Xunit;
 using static Microsoft.Playwright.Assertions;
 

@@ -1,4 +1,3 @@
-using Raft.Benchmarks.Processes;
 using Raft.Faults.Cluster;
 using Xunit;
 
@@ -6,8 +5,8 @@ namespace Raft.Faults.Tests;
 
 public sealed class SettlingTests
 {
-    private static readonly NodeView Leader = new(IsLeader: true, Term: 2, Leader: 1, Committed: 9, Applied: 9);
-    private static readonly NodeView Follower = new(IsLeader: false, Term: 2, Leader: 1, Committed: 9, Applied: 9);
+    private static readonly NodeStanding Leader = new(IsLeader: true, Term: 2, Leader: 1, Committed: 9, Applied: 9);
+    private static readonly NodeStanding Follower = new(IsLeader: false, Term: 2, Leader: 1, Committed: 9, Applied: 9);
 
     [Fact]
     public void Nodes_agree_when_all_follow_one_leader_and_have_caught_up() =>

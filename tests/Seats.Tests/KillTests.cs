@@ -1,6 +1,5 @@
 using System.Net.Http.Json;
 using System.Text.Json;
-using Examples.Shared;
 using Seats.Domain;
 using Xunit;
 

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
-using Examples.Shared;
 using Xunit;
 
 namespace Seats.Tests;

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Raft.Actors.Tests.Architecture;
 using Xunit;
 
 namespace Raft.Actors.Tests.Documentation;

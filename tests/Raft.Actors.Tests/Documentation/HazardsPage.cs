@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Raft.Actors.Tests.Architecture;
 
 namespace Raft.Actors.Tests.Documentation;
 

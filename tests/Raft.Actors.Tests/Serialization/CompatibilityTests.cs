@@ -2,7 +2,6 @@ using Raft.Actors.Events;
 using Raft.Actors.Protocol;
 using Raft.Actors.Serialization;
 using Raft.Actors.Serialization.Proto;
-using Raft.Actors.Tests.Architecture;
 using Xunit;
 
 namespace Raft.Actors.Tests.Serialization;

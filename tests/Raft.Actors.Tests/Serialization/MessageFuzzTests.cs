@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using Raft.Actors.Serialization;
-using Raft.Tests.Shared;
 using Xunit;
 
 namespace Raft.Actors.Tests.Serialization;

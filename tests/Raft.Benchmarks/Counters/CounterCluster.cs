@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Raft.Host.Tests.Processes;
 
 namespace Raft.Benchmarks.Counters;
 

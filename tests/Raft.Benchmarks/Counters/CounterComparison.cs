@@ -1,4 +1,3 @@
-using Raft.Host.Tests.Postgres;
 
 namespace Raft.Benchmarks.Counters;
 

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Raft.Host.Commands;
-using Raft.Host.Tests.Postgres;
 using Raft.ReplicatedActors.Hosting;
 
 namespace Raft.Benchmarks.Counters;

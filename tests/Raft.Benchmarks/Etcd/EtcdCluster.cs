@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.Json;
 using Google.Protobuf;
 using Grpc.Net.Client;
-using Raft.Host.Tests.Processes;
 
 namespace Raft.Benchmarks.Etcd;
 

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using Raft.Host.Tests.Processes;
 
 namespace Raft.Benchmarks.Groups;
 

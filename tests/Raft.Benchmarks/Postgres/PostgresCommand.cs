@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Raft.Host.Tests.Postgres;
 
 namespace Raft.Benchmarks.Postgres;
 

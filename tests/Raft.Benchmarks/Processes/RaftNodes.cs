@@ -1,6 +1,5 @@
 using System.Net.Http.Json;
 using System.Text.Json;
-using Raft.Host.Tests.Processes;
 
 namespace Raft.Benchmarks.Processes;
 
@@ -69,13 +68,13 @@ internal sealed class RaftNodes(HttpClient http, string data, IReadOnlyDictionar
     }
 
     /// <summary>Returns a node's own status; null if it does not answer.</summary>
-    public async Task<NodeView?> StatusAsync(string url, CancellationToken cancellationToken)
+    public async Task<NodeStanding?> StatusAsync(string url, CancellationToken cancellationToken)
     {
         try
         {
             using var answer = await http.GetAsync($"{url}/api/status", cancellationToken);
             if (!answer.IsSuccessStatusCode) return null;
-            return NodeView.Of(await answer.Content.ReadFromJsonAsync<JsonElement>(cancellationToken));
+            return NodeStanding.Of(await answer.Content.ReadFromJsonAsync<JsonElement>(cancellationToken));
         }
         catch (HttpRequestException)
         {

@@ -1,6 +1,5 @@
 using Microsoft.Playwright;
 using Raft.Browser.Tests.Cluster;
-using Raft.Simulation.Tests.Traces;
 using Xunit;
 
 namespace Raft.Browser.Tests.Browser;

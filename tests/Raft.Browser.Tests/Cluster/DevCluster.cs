@@ -1,6 +1,5 @@
 using System.Net.Http.Json;
 using System.Text.Json;
-using Raft.Host.Tests.Processes;
 
 namespace Raft.Browser.Tests.Cluster;
 

@@ -1,6 +1,5 @@
 using System.Reflection;
 using Raft.Faults.Network;
-using Raft.Host.Tests.Processes;
 
 namespace Raft.Faults.Cluster;
 

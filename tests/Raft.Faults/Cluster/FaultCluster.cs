@@ -1,9 +1,7 @@
 using System.Diagnostics;
 using System.Net.Http.Json;
 using System.Text.Json;
-using Raft.Benchmarks.Processes;
 using Raft.Faults.Network;
-using Raft.Host.Tests.Processes;
 
 namespace Raft.Faults.Cluster;
 
@@ -107,7 +105,7 @@ internal sealed class FaultCluster(FaultNetwork network, HttpClient http, string
     }
 
     /// <summary>Returns a node's own status; null if it does not answer.</summary>
-    public async Task<NodeView?> StatusAsync(int node, CancellationToken cancellationToken)
+    public async Task<NodeStanding?> StatusAsync(int node, CancellationToken cancellationToken)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(StatusTimeout);
@@ -115,7 +113,7 @@ internal sealed class FaultCluster(FaultNetwork network, HttpClient http, string
         {
             using var answer = await http.GetAsync($"{UrlOf(node)}/api/status", timeout.Token);
             if (!answer.IsSuccessStatusCode) return null;
-            return NodeView.Of(await answer.Content.ReadFromJsonAsync<JsonElement>(timeout.Token));
+            return NodeStanding.Of(await answer.Content.ReadFromJsonAsync<JsonElement>(timeout.Token));
         }
         catch (Exception e) when (e is HttpRequestException or IOException
             || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))

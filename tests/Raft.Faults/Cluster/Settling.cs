@@ -1,4 +1,3 @@
-using Raft.Benchmarks.Processes;
 
 namespace Raft.Faults.Cluster;
 
@@ -17,7 +16,7 @@ internal sealed class Settling(FaultCluster cluster)
         timeout.CancelAfter(patience);
         var committed = long.MaxValue;
         IReadOnlyList<int> nodes = [];
-        NodeView?[] views = [];
+        NodeStanding?[] views = [];
         try
         {
             while (true)
@@ -42,7 +41,7 @@ internal sealed class Settling(FaultCluster cluster)
     /// <summary>Returns the leader that all nodes follow and with which they have caught up; null if there is none.</summary>
     /// <param name="views">The status of each node; null if it does not answer.</param>
     /// <param name="committed">The index that each must have applied.</param>
-    internal static NodeView? LeaderOf(IReadOnlyList<NodeView?> views, long committed)
+    internal static NodeStanding? LeaderOf(IReadOnlyList<NodeStanding?> views, long committed)
     {
         if (views.Where(view => view is { IsLeader: true }).ToArray() is not [{ } leader]) return null;
         var isAgreed = views.All(

@@ -1,5 +1,4 @@
 using Raft.Faults.Cluster;
-using Raft.Host.Tests.Processes;
 
 namespace Raft.Faults.Faults;
 

@@ -1,4 +1,3 @@
-using Raft.Host.Tests.Processes;
 
 namespace Raft.Faults.Faults;
 

@@ -4,6 +4,7 @@ using Raft.Host.Client;
 using Raft.Host.Tests.Commands;
 using Raft.Host.Tests.Http.Documents;
 using Raft.ReplicatedActors;
+using Raft.Testing.Services;
 using Xunit;
 
 namespace Raft.Host.Tests.Http;

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Raft.Host.Tests.Http;
-using Raft.Tests.Signals;
 using Xunit;
 
 namespace Raft.Host.Tests.Processes;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Threading.Channels;
-using Raft.Tests.Signals;
 
 namespace Raft.Lighthouse.Tests.Processes;
 

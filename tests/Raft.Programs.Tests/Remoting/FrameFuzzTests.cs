@@ -2,7 +2,6 @@ using Akka.Remote;
 using Google.Protobuf;
 using Raft.Programs.Remoting;
 using Raft.Programs.Security;
-using Raft.Tests.Shared;
 using Xunit;
 using static Raft.Programs.Tests.Remoting.Frames;
 

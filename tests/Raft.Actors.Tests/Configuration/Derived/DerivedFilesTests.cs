@@ -1,5 +1,4 @@
 using Raft.Actors.Configuration;
-using Raft.Actors.Tests.Architecture;
 using Xunit;
 
 namespace Raft.Actors.Tests.Configuration.Derived;

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Raft.Actors.Tests.Architecture;
 
 namespace Raft.Actors.Tests.Configuration.Derived;
 

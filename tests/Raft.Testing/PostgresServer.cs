@@ -1,15 +1,14 @@
 using System.Diagnostics;
 using System.Globalization;
 using Npgsql;
-using Raft.Host.Tests.Processes;
 
-namespace Raft.Host.Tests.Postgres;
+namespace Raft.Testing;
 
 /// <summary>
 /// A private PostgreSQL server on a loopback port of its own, with its data in a temporary folder. It refuses to run as root, so
 /// there it runs as the user of Debian's package.
 /// </summary>
-internal sealed class PostgresServer : IAsyncDisposable
+public sealed class PostgresServer : IAsyncDisposable
 {
     /// <summary>The user of the server and of its databases.</summary>
     private const string User = "postgres";

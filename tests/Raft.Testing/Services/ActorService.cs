@@ -11,7 +11,7 @@ using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Hosting;
 using Xunit;
 
-namespace Raft.Host.Tests.Http;
+namespace Raft.Testing.Services;
 
 /// <summary>A service with replicated actors, on one node with a journal in memory. It shows them at <c>/raft</c>.</summary>
 public sealed class ActorService : IAsyncLifetime
@@ -20,7 +20,7 @@ public sealed class ActorService : IAsyncLifetime
 
     public Uri Url { get; private set; } = null!;
 
-    internal IActorClient Actors => _app.Services.GetRequiredService<IActorClient>();
+    public IActorClient Actors => _app.Services.GetRequiredService<IActorClient>();
 
     public async Task InitializeAsync()
     {
@@ -69,14 +69,14 @@ public sealed class ActorService : IAsyncLifetime
     }
 }
 
-internal sealed record Deposit(int Amount) : ICommand<int>;
+public sealed record Deposit(int Amount) : ICommand<int>;
 
 /// <param name="Balance">The money.</param>
 /// <param name="Number">A number that JavaScript can't keep.</param>
-internal sealed record AccountState(int Balance = 0, long Number = 9_007_199_254_740_993);
+public sealed record AccountState(int Balance = 0, long Number = 9_007_199_254_740_993);
 
 /// <summary>An account that reminds itself of its interest, and takes no negative amounts.</summary>
-internal sealed class Account : ReplicatedActor<AccountState>
+public sealed class Account : ReplicatedActor<AccountState>
 {
     public int Handle(Deposit deposit, ActorContext context)
     {

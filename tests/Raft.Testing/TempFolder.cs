@@ -1,7 +1,7 @@
-namespace Raft.Host.Tests.Processes;
+namespace Raft.Testing;
 
 /// <summary>A folder that is deleted after the test.</summary>
-internal sealed class TempFolder : IDisposable
+public sealed class TempFolder : IDisposable
 {
     private const string Memory = "/dev/shm";
 

@@ -1,7 +1,7 @@
-namespace Raft.Actors.Tests.Architecture;
+namespace Raft.Testing;
 
 /// <summary>The working copy that the tests were built from.</summary>
-internal static class Repository
+public static class Repository
 {
     private static readonly string Root = FindRoot();
 

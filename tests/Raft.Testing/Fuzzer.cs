@@ -1,9 +1,9 @@
 using System.Globalization;
 
-namespace Raft.Tests.Shared;
+namespace Raft.Testing;
 
 /// <summary>Damages valid inputs at random, the same way in each run. <c>./dev fuzz</c> makes many more than the tests.</summary>
-internal static class Fuzzer
+public static class Fuzzer
 {
     private static readonly byte[] Edges = [0, 1, 0x7f, 0x80, 0xff];
 

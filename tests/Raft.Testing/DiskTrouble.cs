@@ -1,9 +1,9 @@
 using System.Diagnostics;
 
-namespace Raft.Host.Tests.Processes;
+namespace Raft.Testing;
 
 /// <summary>Makes system calls of a running process slow or fail, with strace, until it is disposed.</summary>
-internal sealed class DiskTrouble : IAsyncDisposable
+public sealed class DiskTrouble : IAsyncDisposable
 {
     private readonly Process _strace;
 

@@ -1,10 +1,10 @@
 using Microsoft.Playwright;
 using Xunit;
 
-namespace Raft.Simulation.Tests.Traces;
+namespace Raft.Testing;
 
 /// <summary>A real browser; .ci/run installs it.</summary>
-internal static class Chromium
+public static class Chromium
 {
     private static readonly string[] Flags =
     [

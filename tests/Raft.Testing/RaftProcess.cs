@@ -3,10 +3,10 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 
-namespace Raft.Host.Tests.Processes;
+namespace Raft.Testing;
 
 /// <summary>The real <c>raft</c> program in its own process.</summary>
-internal sealed class RaftProcess : IAsyncDisposable
+public sealed class RaftProcess : IAsyncDisposable
 {
     private const string Program = "raft.dll";
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);

@@ -2,10 +2,10 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 
-namespace Examples.Shared;
+namespace Raft.Testing;
 
 /// <summary>Three processes of a service, with their own folders and ports.</summary>
-internal sealed class ServiceProcesses : IDisposable
+public sealed class ServiceProcesses : IDisposable
 {
     private const int Count = 3;
 
