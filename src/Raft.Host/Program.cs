@@ -1,10 +1,7 @@
 using System.CommandLine;
-using Raft.Actors.Configuration;
 using Raft.Host.Client;
 using Raft.Host.Commands;
 using Raft.Host.Hosting;
-using Raft.Programs.Addresses;
-using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
 using Raft.Programs.Logging;
 
@@ -31,24 +28,9 @@ internal static class RaftProgram
                     ProcessTerminationTimeout = TerminationTimeout,
                 });
         }
-        catch (StartupException e)
-        {
-            return await FailAsync(
-                e.Message, e is BadVariableException or AddressException ? ExitCode.BadUsage : ExitCode.Failed);
-        }
-        catch (RaftConfigurationException e)
-        {
-            return await FailAsync(RaftKeys.NameVariables(e.Message), ExitCode.BadUsage);
-        }
         finally
         {
             ProgramLog.Close();
         }
-    }
-
-    private static async Task<int> FailAsync(string message, int exitCode)
-    {
-        await Console.Error.WriteLineAsync($"raft: {message}");
-        return exitCode;
     }
 }

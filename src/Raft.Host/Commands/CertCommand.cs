@@ -9,19 +9,17 @@ using Raft.Programs.Security;
 namespace Raft.Host.Commands;
 
 /// <summary><c>raft cert</c>: creates the CA of a cluster and the certificates of its processes.</summary>
-internal sealed class CertCommand
+internal sealed class CertCommand(Variables variables)
 {
-    private static readonly Variables Own = new(Environment.GetEnvironmentVariable);
-
     private readonly Option<string> _folder = new("--certs")
     {
         Description = "The folder of the CA and the certificates. Overrides RAFT_CERTS.",
         HelpName = "FOLDER",
-        DefaultValueFactory = _ => Own["RAFT_CERTS"] ?? "certs",
+        DefaultValueFactory = _ => variables["RAFT_CERTS"] ?? "certs",
         Recursive = true,
     };
 
-    public static Command Create() => new CertCommand().Build();
+    public static Command Create(Variables variables) => new CertCommand(variables).Build();
 
     private static string Init(CertificateFolder folder)
     {
@@ -94,7 +92,7 @@ internal sealed class CertCommand
         if (kind is PeerKind.Node or PeerKind.Gateway) command.Add(hosts);
         return Does(command, (folder, parsed) => Issue(
             folder,
-            new PeerName(Own.Cluster(), kind, name is null ? "" : parsed.GetRequiredValue(name)),
+            new PeerName(variables.Cluster(), kind, name is null ? "" : parsed.GetRequiredValue(name)),
             parsed.GetValue(days),
             parsed.GetValue(hosts) ?? []));
     }

@@ -18,7 +18,8 @@ internal static class DevCommand
     private const int MaxNodes = 9;
     private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(60);
 
-    public static Command Create()
+    /// <param name="environment">Returns the value of a variable; null if it is not set.</param>
+    public static Command Create(Func<string, string?> environment)
     {
         var nodes = NumberOption.Create("--nodes", "Number of nodes.", standard: 3, min: 1, MaxNodes);
         var data = new Option<string>("--data")
@@ -37,16 +38,17 @@ internal static class DevCommand
             port,
         };
         command.SetAction((parsed, cancellationToken) => RunAsync(
-            parsed.GetValue(nodes), parsed.GetValue(data)!, parsed.GetValue(port), cancellationToken));
+            parsed.GetValue(nodes), parsed.GetValue(data)!, parsed.GetValue(port), environment, cancellationToken));
         return command;
     }
 
-    private static async Task<int> RunAsync(int nodes, string data, int port, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(
+        int nodes, string data, int port, Func<string, string?> environment, CancellationToken cancellationToken)
     {
         KnownVariables.WarnOfOthers();
-        var variables = new Variables(Environment.GetEnvironmentVariable);
+        var variables = new Variables(environment);
         var options = Enumerable.Range(0, nodes).Select(i => Options(variables, data, i, port)).ToArray();
-        using var telemetry = OtlpExport.Start(Environment.GetEnvironmentVariable, options[0].Api.IsKeyValuePath);
+        using var telemetry = OtlpExport.Start(environment, options[0].Api.IsKeyValuePath);
         foreach (var node in options) Listening.RequireHttp(node.Http);
         await using var cluster = await DevCluster.StartAsync(options, KeptClusterId(data));
         var servers = new List<NodeServer>();

@@ -10,7 +10,8 @@ namespace Raft.Host.Commands;
 /// <summary><c>raft gateway</c>: serves API and dashboard in front of a cluster, configured by environment variables.</summary>
 internal static class GatewayCommand
 {
-    public static Command Create()
+    /// <param name="environment">Returns the value of a variable; null if it is not set.</param>
+    public static Command Create(Func<string, string?> environment)
     {
         var command = new Command(
             "gateway",
@@ -40,17 +41,17 @@ internal static class GatewayCommand
                                           where to send traces, metrics and logs; default: nowhere
             SIGTERM and Ctrl-C stop it.
             """);
-        command.SetAction((_, cancellationToken) => RunAsync(cancellationToken));
+        command.SetAction((_, cancellationToken) => RunAsync(environment, cancellationToken));
         return command;
     }
 
-    private static async Task<int> RunAsync(CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(Func<string, string?> environment, CancellationToken cancellationToken)
     {
         KnownVariables.WarnOfOthers();
         var logins = new Logins(TimeProvider.System);
-        var options = GatewayOptions.Read(Environment.GetEnvironmentVariable);
+        var options = GatewayOptions.Read(environment);
         options = options with { Api = options.Api with { Logins = logins } };
-        using var telemetry = OtlpExport.Start(Environment.GetEnvironmentVariable, options.Api.IsKeyValuePath);
+        using var telemetry = OtlpExport.Start(environment, options.Api.IsKeyValuePath);
         GatewayHost? last = null;
         if (options.Remote.Choice is { } choice) Console.WriteLine(choice);
         await RestartLoop.RunAsync(

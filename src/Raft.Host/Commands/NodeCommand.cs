@@ -9,7 +9,8 @@ namespace Raft.Host.Commands;
 /// <summary><c>raft node</c>: runs one node, configured by environment variables.</summary>
 internal static class NodeCommand
 {
-    public static Command Create()
+    /// <param name="environment">Returns the value of a variable; null if it is not set.</param>
+    public static Command Create(Func<string, string?> environment)
     {
         var command = new Command(
             "node",
@@ -51,15 +52,15 @@ internal static class NodeCommand
               RAFT_...                    any other setting: RAFT_LEASE_READS sets raft.lease-reads. See docs/configure.md
             SIGTERM and Ctrl-C stop it.
             """);
-        command.SetAction((_, cancellationToken) => RunAsync(cancellationToken));
+        command.SetAction((_, cancellationToken) => RunAsync(environment, cancellationToken));
         return command;
     }
 
-    private static async Task<int> RunAsync(CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(Func<string, string?> environment, CancellationToken cancellationToken)
     {
         KnownVariables.WarnOfOthers();
-        var options = NodeEnvironment.Read(Environment.GetEnvironmentVariable);
-        using var telemetry = OtlpExport.Start(Environment.GetEnvironmentVariable, options.Api.IsKeyValuePath);
+        var options = NodeEnvironment.Read(environment);
+        using var telemetry = OtlpExport.Start(environment, options.Api.IsKeyValuePath);
         if (options.Remote.Choice is { } choice) Console.WriteLine(choice);
         await RestartLoop.RunAsync(
             async former =>

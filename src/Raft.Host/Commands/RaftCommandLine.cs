@@ -1,7 +1,11 @@
 using System.CommandLine;
 using System.CommandLine.Help;
+using Raft.Actors.Configuration;
 using Raft.Host.Client;
+using Raft.Host.Hosting;
 using Raft.Host.Rendering;
+using Raft.Programs.Addresses;
+using Raft.Programs.Configuration;
 
 namespace Raft.Host.Commands;
 
@@ -12,12 +16,14 @@ internal static class RaftCommandLine
     private static readonly ParserConfiguration Literally = new() { ResponseFileTokenReplacer = null };
 
     /// <summary>Creates the command line of this process.</summary>
-    public static RootCommand Create() => Create(KeyValueCommands.Create());
+    public static RootCommand Create() => Create(KeyValueCommands.Create(), Environment.GetEnvironmentVariable);
 
     /// <summary>Creates the command line with a <c>kv</c> command that uses other streams.</summary>
-    internal static RootCommand Create(Command keyValue)
+    /// <param name="keyValue">The <c>kv</c> command.</param>
+    /// <param name="environment">The variables of the commands that run a node or work on its files.</param>
+    internal static RootCommand Create(Command keyValue, Func<string, string?> environment)
     {
-        var topics = Topics(keyValue);
+        var topics = Topics(keyValue, environment);
         var root = new RootCommand("Raft consensus on Akka.NET: a replicated key-value store.");
         foreach (var (command, _) in topics.SelectMany(topic => topic.Commands)) root.Add(command);
         var help = root.Options.OfType<HelpOption>().Single();
@@ -31,13 +37,13 @@ internal static class RaftCommandLine
     /// <summary>Parses a line as typed, without the name of the program.</summary>
     public static ParseResult Parse(RootCommand root, string line) => root.Parse(line, Literally);
 
-    private static HelpTopic[] Topics(Command keyValue) =>
+    private static HelpTopic[] Topics(Command keyValue, Func<string, string?> environment) =>
     [
         new(
             "Run",
-            (DevCommand.Create(), "Run a cluster in one process; raft alone does the same"),
-            (NodeCommand.Create(), "Run one node; raft node --help lists its variables"),
-            (GatewayCommand.Create(), "Run the API and the dashboard in front of a cluster")),
+            (DevCommand.Create(environment), "Run a cluster in one process; raft alone does the same"),
+            (NodeCommand.Create(environment), "Run one node; raft node --help lists its variables"),
+            (GatewayCommand.Create(environment), "Run the API and the dashboard in front of a cluster")),
         new(
             "Use",
             (keyValue, "Read, write, list and watch keys"),
@@ -57,15 +63,15 @@ internal static class RaftCommandLine
             (TransferCommand.Create(), "Transfer the leadership to another node"),
             (SnapshotCommand.Create(), "Take a snapshot of a node, and shorten its log"),
             (BackupCommand.Create(), "Write the state of a running cluster to a file"),
-            (RestoreCommand.Create(), "Start a new cluster from a backup"),
-            (RecoverCommand.Create(), "Continue after a majority is gone for good; can lose writes")),
+            (RestoreCommand.Create(new(environment)), "Start a new cluster from a backup"),
+            (RecoverCommand.Create(new(environment)), "Continue after a majority is gone for good; can lose writes")),
         new(
             "Secure",
-            (CertCommand.Create(), "Create the certificates of a cluster"),
+            (CertCommand.Create(new(environment)), "Create the certificates of a cluster"),
             (AccessCommands.CreateToken(), "Create, list or revoke tokens, or print a login link"),
             (AccessCommands.CreateAudit(), "Show who did what, when and from where"),
             (VerifyCommand.CreateReceipt(), "Print a signed receipt that a write is committed"),
-            (VerifyCommand.Create(), "Check the signatures of a journal, a backup or a receipt")),
+            (VerifyCommand.Create(new(environment)), "Check the signatures of a journal, a backup or a receipt")),
         new(
             "Test",
             (BenchCommand.Create(), "Measure writes or reads"),
@@ -74,12 +80,36 @@ internal static class RaftCommandLine
 
     /// <summary>Runs a command. If the command line is invalid, prints one line per error and does nothing else.</summary>
     /// <returns>The exit code, one of <see cref="ExitCode"/>.</returns>
-    public static async Task<int> RunAsync(RootCommand root, IReadOnlyList<string> args, InvocationConfiguration configuration)
+    public static async Task<int> RunAsync(
+        RootCommand root,
+        IReadOnlyList<string> args,
+        InvocationConfiguration configuration,
+        CancellationToken cancellationToken = default)
     {
         var parsed = root.Parse(args is ["help", ..] ? [.. args.Skip(1), "--help"] : args, Literally);
         var errors = UsageErrors.Of(parsed);
-        if (errors.Count == 0) return await parsed.InvokeAsync(configuration).ConfigureAwait(false);
+        if (errors.Count == 0) return await InvokeAsync(parsed, configuration, cancellationToken).ConfigureAwait(false);
         foreach (var line in errors) await configuration.Error.WriteLineAsync(Terminal.Printable(line)).ConfigureAwait(false);
         return ExitCode.BadUsage;
+    }
+
+    /// <summary>If the command can't start or go on, prints one line that says why.</summary>
+    private static async Task<int> InvokeAsync(
+        ParseResult parsed, InvocationConfiguration configuration, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await parsed.InvokeAsync(configuration, cancellationToken).ConfigureAwait(false);
+        }
+        catch (StartupException e)
+        {
+            await configuration.Error.WriteLineAsync($"raft: {e.Message}").ConfigureAwait(false);
+            return e is BadVariableException or AddressException ? ExitCode.BadUsage : ExitCode.Failed;
+        }
+        catch (RaftConfigurationException e)
+        {
+            await configuration.Error.WriteLineAsync($"raft: {RaftKeys.NameVariables(e.Message)}").ConfigureAwait(false);
+            return ExitCode.BadUsage;
+        }
     }
 }

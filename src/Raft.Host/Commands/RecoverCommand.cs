@@ -19,16 +19,14 @@ internal static class RecoverCommand
 {
     private const int ClusterIdBytes = 8;
 
-    /// <summary>The variables of this process, which should be those of the node.</summary>
-    public static Variables Own => new(Environment.GetEnvironmentVariable);
-
     /// <summary>Creates the command.</summary>
-    public static Command Create()
+    /// <param name="variables">The variables of this process, which should be those of the node.</param>
+    public static Command Create(Variables variables)
     {
         var data = new Option<string>("--data")
         {
             Description = "The data folder of the node, which must be stopped. Default: RAFT_DATA, or data.",
-            DefaultValueFactory = _ => Environment.GetEnvironmentVariable("RAFT_DATA") is { Length: > 0 } set ? set : "data",
+            DefaultValueFactory = _ => variables["RAFT_DATA"] ?? "data",
         };
         var members = NodeNamesOption.Create(
             "--members",
@@ -50,6 +48,7 @@ internal static class RecoverCommand
                 console,
                 () => RunAsync(
                     new RecoverRequest(parsed.GetRequiredValue(data), parsed.GetValue(members) ?? [], parsed.GetValue(yes)),
+                    variables,
                     console,
                     cancellationToken),
                 cancellationToken);
@@ -58,9 +57,9 @@ internal static class RecoverCommand
     }
 
     private static async Task<int> RunAsync(
-        RecoverRequest request, InvocationConfiguration console, CancellationToken cancellationToken)
+        RecoverRequest request, Variables variables, InvocationConfiguration console, CancellationToken cancellationToken)
     {
-        var before = await ReadAsync(request.Folder, cancellationToken).ConfigureAwait(false);
+        var before = await ReadAsync(request.Folder, variables, cancellationToken).ConfigureAwait(false);
         RecoverText.WriteState(console.Output, before);
         if (request.Members.Count == 0)
         {
@@ -74,21 +73,22 @@ internal static class RecoverCommand
         if (!request.IsConfirmed
             && !await Confirmation.IsGivenAsync(before.NodeId.Value, console.Output, cancellationToken).ConfigureAwait(false))
             throw new CommandFailedException("nothing was changed.");
-        var node = await RecoverAsync(request.Folder, others, cancellationToken).ConfigureAwait(false);
-        WriteDone(console.Output, request.Folder, node, others);
+        var node = await RecoverAsync(request.Folder, others, variables, cancellationToken).ConfigureAwait(false);
+        WriteDone(console.Output, request.Folder, node, others, variables);
         return ExitCode.Done;
     }
 
     /// <summary>Writes the result of <see cref="RecoverAsync"/>, and how to start the new cluster.</summary>
-    public static void WriteDone(TextWriter output, string folder, NodeStatus node, IReadOnlyList<NodeId> others) =>
+    public static void WriteDone(
+        TextWriter output, string folder, NodeStatus node, IReadOnlyList<NodeId> others, Variables variables) =>
         RecoverText.WriteDone(
-            output, node, others, OfflineNode.JournalsOf(folder, Own).SetAsideStatement(others, node.ClusterId));
+            output, node, others, OfflineNode.JournalsOf(folder, variables).SetAsideStatement(others, node.ClusterId));
 
-    private static async Task<NodeStatus> ReadAsync(string folder, CancellationToken cancellationToken)
+    private static async Task<NodeStatus> ReadAsync(string folder, Variables variables, CancellationToken cancellationToken)
     {
         try
         {
-            var node = OfflineNode.Start(folder, Own);
+            var node = OfflineNode.Start(folder, variables);
             await using (node.ConfigureAwait(false)) return await node.ReadAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (NodeDownException e)
@@ -100,16 +100,17 @@ internal static class RecoverCommand
     /// <summary>Makes the node of a data folder the only voter of a new cluster.</summary>
     /// <param name="folder">The data folder.</param>
     /// <param name="others">The nodes that get a vote when they have caught up.</param>
+    /// <param name="variables">The variables of the node.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>The status of the node.</returns>
     /// <exception cref="CommandFailedException">The node does not lead.</exception>
     public static async Task<NodeStatus> RecoverAsync(
-        string folder, IReadOnlyList<NodeId> others, CancellationToken cancellationToken)
+        string folder, IReadOnlyList<NodeId> others, Variables variables, CancellationToken cancellationToken)
     {
         var cluster = new ClusterId(Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(ClusterIdBytes)));
         try
         {
-            var node = OfflineNode.Start(folder, Own, new ClusterRecovery(cluster, others));
+            var node = OfflineNode.Start(folder, variables, new ClusterRecovery(cluster, others));
             await using (node.ConfigureAwait(false)) return await node.LeadAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (e is NodeDownException or RaftClientException)

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Raft.Actors.Protocol;
 using Raft.Host.Client;
 using Raft.Host.Hosting;
+using Raft.Programs.Configuration;
 
 namespace Raft.Host.Commands;
 
@@ -9,7 +10,8 @@ namespace Raft.Host.Commands;
 internal static class RestoreCommand
 {
     /// <summary>Creates the command.</summary>
-    public static Command Create()
+    /// <param name="variables">The variables of this process, which should be those of the node.</param>
+    public static Command Create(Variables variables)
     {
         var file = new Argument<string>("FILE") { Description = "The file that raft backup wrote." };
         var data = new Option<string>("--data")
@@ -43,6 +45,7 @@ internal static class RestoreCommand
                     parsed.GetRequiredValue(data),
                     parsed.GetRequiredValue(members),
                     parsed.GetValue(trust),
+                    variables,
                     console,
                     cancellationToken),
                 cancellationToken);
@@ -51,7 +54,7 @@ internal static class RestoreCommand
     }
 
     private static async Task<int> RunAsync(
-        string file, string folder, NodeId[] members, bool isTrusted, InvocationConfiguration console,
+        string file, string folder, NodeId[] members, bool isTrusted, Variables variables, InvocationConfiguration console,
         CancellationToken cancellationToken)
     {
         if (Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any())
@@ -64,13 +67,13 @@ internal static class RestoreCommand
         {
             if (Directory.Exists(unfinished)) Directory.Delete(unfinished, recursive: true);
             await using (var backup = File.OpenRead(file))
-                await OfflineNode.RestoreAsync(unfinished, members[0], RecoverCommand.Own, backup, isTrusted, cancellationToken)
+                await OfflineNode.RestoreAsync(unfinished, members[0], variables, backup, isTrusted, cancellationToken)
                     .ConfigureAwait(false);
             var others = members[1..];
-            var node = await RecoverCommand.RecoverAsync(unfinished, others, cancellationToken).ConfigureAwait(false);
+            var node = await RecoverCommand.RecoverAsync(unfinished, others, variables, cancellationToken).ConfigureAwait(false);
             if (Directory.Exists(folder)) Directory.Delete(folder);
             Directory.Move(unfinished, folder);
-            RecoverCommand.WriteDone(console.Output, folder, node, others);
+            RecoverCommand.WriteDone(console.Output, folder, node, others, variables);
             return ExitCode.Done;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)

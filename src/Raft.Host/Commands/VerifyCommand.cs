@@ -9,6 +9,7 @@ using Raft.Host.Client;
 using Raft.Host.Hosting;
 using Raft.Host.Rendering;
 using Raft.Host.Signing;
+using Raft.Programs.Configuration;
 using Raft.Programs.Security;
 
 namespace Raft.Host.Commands;
@@ -23,14 +24,14 @@ internal static class VerifyCommand
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
     };
 
-    public static Command Create()
+    public static Command Create(Variables variables)
     {
         var path = new Argument<string>("PATH") { Description = "The data folder of a stopped node, a backup, or a receipt." };
         var certs = new Option<string>("--certs")
         {
             Description = "A folder with the cluster's ca.pem, from a source that you trust. Overrides RAFT_CERTS.",
             HelpName = "FOLDER",
-            DefaultValueFactory = _ => RecoverCommand.Own["RAFT_CERTS"] ?? "certs",
+            DefaultValueFactory = _ => variables["RAFT_CERTS"] ?? "certs",
         };
         var signers = NumberOption.Create("--signers", "How many nodes must have signed a receipt.", standard: 2, min: 1, max: 9);
         Command command = new("verify", "Check a journal, a backup or a receipt by its signatures.") { path, certs, signers };
@@ -38,9 +39,10 @@ internal static class VerifyCommand
             parsed.InvocationConfiguration,
             async () =>
             {
-                var trusted = new CertificateFolder(parsed.GetRequiredValue(certs)).ReadAuthorities(RecoverCommand.Own.Cluster());
+                var trusted = new CertificateFolder(parsed.GetRequiredValue(certs)).ReadAuthorities(variables.Cluster());
                 var keys = new CertificateKeys(trusted);
-                var lines = await VerifyAsync(parsed.GetRequiredValue(path), keys, parsed.GetValue(signers), cancellationToken);
+                var lines = await VerifyAsync(
+                    parsed.GetRequiredValue(path), keys, parsed.GetValue(signers), variables, cancellationToken);
                 if (keys.HasSeenRetired) lines = [.. lines, "A signature is of a retired CA. A stolen key could have made it."];
                 foreach (var line in lines) Terminal.WriteLine(parsed.InvocationConfiguration.Output, Terminal.Printable(line));
                 return ExitCode.Done;
@@ -59,11 +61,11 @@ internal static class VerifyCommand
     }
 
     private static async Task<string[]> VerifyAsync(
-        string path, CertificateKeys keys, int signers, CancellationToken cancellationToken)
+        string path, CertificateKeys keys, int signers, Variables variables, CancellationToken cancellationToken)
     {
         try
         {
-            if (Directory.Exists(path)) return await VerifyJournalAsync(path, keys, cancellationToken);
+            if (Directory.Exists(path)) return await VerifyJournalAsync(path, keys, variables, cancellationToken);
             await using var file = File.OpenRead(path);
             var isJson = file.ReadByte() == '{';
             file.Position = 0;
@@ -85,9 +87,10 @@ internal static class VerifyCommand
         }
     }
 
-    private static async Task<string[]> VerifyJournalAsync(string folder, CertificateKeys keys, CancellationToken cancellation)
+    private static async Task<string[]> VerifyJournalAsync(
+        string folder, CertificateKeys keys, Variables variables, CancellationToken cancellation)
     {
-        await using var node = OfflineNode.Start(folder, RecoverCommand.Own, verifier: keys);
+        await using var node = OfflineNode.Start(folder, variables, verifier: keys);
         var status = await node.ReadAsync(cancellation);
         if (node.JournalLoss is { } loss) throw new CommandFailedException($"{status.NodeId} has lost data: {loss}.");
         return status.Verified is { Count: > 0 } heads
