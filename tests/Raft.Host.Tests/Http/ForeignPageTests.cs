@@ -18,12 +18,14 @@ public sealed class ForeignPageTests(SharedNode shared) : IClassFixture<SharedNo
     [InlineData("multipart/form-data; boundary=x")]
     [InlineData("text/plain")]
     [InlineData("text/json")]
-    public async Task A_POST_is_done_only_as_JSON_even_without_a_body(string? type)
+    public async Task A_browsers_POST_is_done_only_as_JSON_even_without_a_body(string? type)
     {
         foreach (var path in new[] { "/api/snapshot", "/api/leadership/transfer", "/api/members" })
         {
             using var request = new HttpRequestMessage(HttpMethod.Post, path) { Content = new ByteArrayContent([]) };
             if (type is not null) request.Content.Headers.TryAddWithoutValidation("Content-Type", type);
+            else request.Headers.Add("Origin", _node.Url.GetLeftPart(UriPartial.Authority));
+            request.Headers.Add("User-Agent", "Mozilla/5.0");
 
             using var answer = await _node.Http.SendAsync(request);
 
@@ -85,7 +87,7 @@ public sealed class ForeignPageTests(SharedNode shared) : IClassFixture<SharedNo
     {
         foreach (var path in new[] { "/", "/docs", "/openapi.json", "/metrics", "/health/live", "/api/status", "/nowhere" })
         {
-            using var answer = await _node.SendAsync(HttpMethod.Get, path, null, ("Host", host));
+            using var answer = await _node.SendAsync(HttpMethod.Get, path, null, ("Host", host), ("Accept-Language", "en"));
 
             Assert.Contains("RAFT_HTTP_HOSTS", await Problems.DetailOf(answer, 421), StringComparison.Ordinal);
         }

@@ -116,7 +116,7 @@ public sealed class MapRaftTests(SharedNode shared) : IClassFixture<SharedNode>
             _node, app => app.MapRaft(configure: options => options.AllowChanges = true));
 
         using var foreign = await service.SendAsync(HttpMethod.Post, "/raft/api/snapshot", ("Origin", "http://evil.example"));
-        using var form = await service.SendAsync(HttpMethod.Post, "/raft/api/snapshot");
+        using var form = await service.SendAsync(HttpMethod.Post, "/raft/api/snapshot", ("Sec-Fetch-Site", "same-origin"));
 
         await Problems.DetailOf(foreign, 403);
         await Problems.DetailOf(form, 415);
