@@ -6,6 +6,7 @@ using Xunit;
 namespace Bank.Tests;
 
 /// <summary>Three processes of the bank. One is killed and started again while customers move money.</summary>
+[Trait(Lane.Name, Lane.CI)]
 public sealed class KillTests : IDisposable
 {
     private const int Rounds = 15;
@@ -66,15 +67,9 @@ public sealed class KillTests : IDisposable
     }
 
     /// <summary>Waits until no money is on its way, and returns the accounts as the restarted node has them.</summary>
-    private async Task<AccountBody[]> SettledAsync()
-    {
-        while (true)
-        {
-            var accounts = await _http.GetFromJsonAsync<AccountBody[]>($"{_bank.Urls[0]}/api/accounts", _patience.Token);
-            if (accounts!.All(account => account.OnTheWay.Count == 0)) return accounts!;
-            await Task.Delay(TimeSpan.FromMilliseconds(50), _patience.Token);
-        }
-    }
+    private Task<AccountBody[]> SettledAsync() => Eventually.GetAsync(
+        async () => (await _http.GetFromJsonAsync<AccountBody[]>($"{_bank.Urls[0]}/api/accounts", _patience.Token))!,
+        accounts => accounts.All(account => account.OnTheWay.Count == 0));
 
     /// <summary>Sends a request to any node. All attempts have the same key, so it is done once.</summary>
     private Task<HttpResponseMessage> SendAsync(HttpMethod method, string path, object? body = null, string? key = null) =>

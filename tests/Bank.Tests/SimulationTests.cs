@@ -12,13 +12,19 @@ public sealed class SimulationTests
 
     /// <summary>Customers only deposit thousands, so any other total has lost or doubled money.</summary>
     [Fact]
-    public void No_fault_makes_or_loses_money()
+    public void No_fault_makes_or_loses_money() => Run(new SeedRange(1, 1));
+
+    [Fact]
+    [Trait(Lane.Name, Lane.Soak)]
+    public void The_same_holds_for_more_seeds() => Run(new SeedRange(2, 10));
+
+    private static void Run(SeedRange seeds)
     {
         var failures = Simulate.Actors(actors => actors.Add<Account>().Add<Register>())
             .Calls(NextCall)
             .Always(states => All(states).Any(account => account.Balance < 0) ? "an account is overdrawn" : null)
             .AtTheEnd(states => All(states).Sum(account => account.Balance) % Deposited == 0 ? null : "money is lost or doubled")
-            .Run(new SeedRange(1, 10));
+            .Run(seeds);
 
         Assert.All(failures, Assert.Fail);
     }

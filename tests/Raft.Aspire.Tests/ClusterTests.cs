@@ -9,6 +9,7 @@ using Xunit;
 namespace Raft.Aspire.Tests;
 
 /// <summary>Real nodes under Aspire's orchestrator. A start is expensive, so one test takes a cluster through its life.</summary>
+[Trait(Lane.Name, Lane.CI)]
 public sealed class ClusterTests : IDisposable
 {
     private readonly AppHost _host = new();

@@ -9,7 +9,11 @@ namespace Raft.Testing;
 public sealed class RaftProcess : IAsyncDisposable
 {
     private const string Program = "raft.dll";
+    private const int FirstPort = 20_000;
+    private const int Ports = 12_000;
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
+
+    private static int _portsTaken = Random.Shared.Next(Ports);
 
     private readonly Process _process;
     private readonly StringBuilder _output = new();
@@ -86,7 +90,8 @@ public sealed class RaftProcess : IAsyncDisposable
     {
         while (true)
         {
-            var first = Random.Shared.Next(20_000, 32_000);
+            // In turn, so that no test gets the ports of another test's node that is down for a moment.
+            var first = FirstPort + ((Interlocked.Add(ref _portsTaken, count) - count) % Ports);
             if (Enumerable.Range(first, count).All(IsFree)) return first;
         }
     }

@@ -111,6 +111,8 @@ public sealed class ServiceProcesses : IDisposable
     {
         string[] args = [_program, "--node", $"n{node + 1}", .. Settings(_data, _ports)];
         var start = new ProcessStartInfo("dotnet", args) { RedirectStandardOutput = true, RedirectStandardError = true };
+        // The process ends before it pays to compile its hot methods a second time.
+        start.Environment["DOTNET_TC_CallCountingDelayMs"] = "FFFFFF";
         var process = Process.Start(start)!;
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();

@@ -5,6 +5,7 @@ using Xunit;
 namespace Seats.Tests;
 
 /// <summary><c>seats --instances 3</c>, as the README starts it.</summary>
+[Trait(Lane.Name, Lane.CI)]
 public sealed class InstancesTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
@@ -39,7 +40,9 @@ public sealed class InstancesTests : IDisposable
         foreach (var port in _ports[..3]) await ServiceProcesses.ReadyAsync(http, $"http://127.0.0.1:{port}", patience.Token);
         using var kill = Process.Start("kill", ["-TERM", $"{_parent.Id}"]);
         var output = await reading;
+        await _parent.WaitForExitAsync(patience.Token);
 
+        Assert.Equal(0, _parent.ExitCode);
         Assert.All(["n1", "n2", "n3"], node => Assert.Contains($"{node} ended\n", output, StringComparison.Ordinal));
         Assert.DoesNotMatch("AssociationError|Tried to associate|Remoting (started|shut)|CoordinatedShutdown invoked", output);
     }

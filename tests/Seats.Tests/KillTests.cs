@@ -6,6 +6,7 @@ using Xunit;
 namespace Seats.Tests;
 
 /// <summary>Three processes of the service, whose leader is killed while customers book.</summary>
+[Trait(Lane.Name, Lane.CI)]
 public sealed class KillTests : IDisposable
 {
     private const int Seats = 60;
@@ -57,6 +58,13 @@ public sealed class KillTests : IDisposable
         return (await answer.Content.ReadFromJsonAsync<JsonElement>(cancellationToken)).GetProperty("id").GetInt64();
     }
 
-    private async Task<int> LeaderAsync(string url) =>
-        (await _http.GetFromJsonAsync<JsonElement>($"{url}/raft/api/status")).GetProperty("leaderId").GetString()![1] - '1';
+    private async Task<int> LeaderAsync(string url)
+    {
+        using var patience = new CancellationTokenSource(Patience);
+        await ServiceProcesses.ReadyAsync(_http, url, patience.Token);
+        var status = await Eventually.GetAsync(
+            () => _http.GetFromJsonAsync<JsonElement>($"{url}/raft/api/status"),
+            status => status.GetProperty("leaderId").GetString() is not null);
+        return status.GetProperty("leaderId").GetString()![1] - '1';
+    }
 }

@@ -14,7 +14,13 @@ namespace Seats.Tests;
 public sealed class SimulationTests
 {
     [Fact]
-    public void No_seat_is_sold_twice_and_no_booking_that_was_acknowledged_is_lost()
+    public void No_seat_is_sold_twice_and_no_booking_that_was_acknowledged_is_lost() => Run(new SeedRange(1, 2));
+
+    [Fact]
+    [Trait(Lane.Name, Lane.Soak)]
+    public void The_same_holds_for_more_seeds() => Run(new SeedRange(1, 10));
+
+    private static void Run(SeedRange seeds)
     {
         var options = new SimulationOptions
         {
@@ -23,7 +29,7 @@ public sealed class SimulationTests
             Workload = () => new BoxOffice(),
         };
 
-        var report = new Simulator(options).Run(new SeedRange(1, 10));
+        var report = new Simulator(options).Run(seeds);
 
         Assert.All(report.Failures, run => Assert.Fail($"seed {run.Seed}: {run.Violation}"));
         Assert.InRange(report.Committed, 200, long.MaxValue);

@@ -106,6 +106,7 @@ public sealed class ApprovedOutputTests(CommandCluster cluster) : IClassFixture<
         var run = await cluster.RunAsync("doctor");
 
         Assert.Equal("", run.Error);
+        Assert.True(run.ExitCode is ExitCode.Done or ExitCode.Warnings or ExitCode.Problems, $"{run}");
         var findings = Normalised.Text(run.Output).Split('\n');
         Assert.Equal("As seen from n1:", findings[0]);
         string[] expected =
@@ -174,6 +175,7 @@ public sealed class ApprovedOutputTests(CommandCluster cluster) : IClassFixture<
         var run = await cluster.RunAsync([.. args, "--json"]);
 
         Assert.Equal("", run.Error);
+        Assert.True(run.ExitCode is ExitCode.Done or ExitCode.Warnings or ExitCode.Problems, $"{run}");
         Assert.StartsWith(shape, Normalised.Json(run.Output), StringComparison.Ordinal);
     }
 

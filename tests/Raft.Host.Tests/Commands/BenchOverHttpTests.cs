@@ -27,8 +27,8 @@ public sealed class BenchOverHttpTests(CommandCluster cluster) : IClassFixture<C
         Assert.Equal(names, result.EnumerateObject().Select(p => p.Name));
         Assert.Equal(mode, result.GetProperty("mode").GetString());
         Assert.True(result.GetProperty("opsPerSecond").GetDouble() > 0);
-        Assert.Equal("red", (await cluster.RunAsync("kv", "get", "colour")).Output);
-        Assert.Empty((await cluster.RunAsync("kv", "list", "--prefix", "raft-bench-")).Lines[1..]);
+        Assert.Equal("red", (await cluster.RunAsync("kv", "get", "colour")).EndedWith(0).Output);
+        Assert.Empty((await cluster.RunAsync("kv", "list", "--prefix", "raft-bench-")).EndedWith(0).Lines[1..]);
     }
 
     [Fact]

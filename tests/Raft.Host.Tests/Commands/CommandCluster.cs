@@ -35,12 +35,12 @@ public sealed class CommandCluster : IAsyncLifetime, IDisposable
     /// <summary>Makes a node lead, and waits until all nodes and all event streams report that.</summary>
     internal async Task LeadAsync(string node)
     {
-        using var deadline = new CancellationTokenSource(Patience);
-        while (await RunAsync("status") is var status && !IsLedBy(node, status))
+        await Eventually.TrueAsync(async () =>
         {
-            Assert.False(deadline.IsCancellationRequested, $"{node} does not lead after {Patience}: {status}");
+            if (IsLedBy(node, await RunAsync("status"))) return true;
             await RunAsync("transfer", node);
-        }
+            return false;
+        });
 
         foreach (var url in Urls)
             await UntilAsync(
@@ -55,13 +55,7 @@ public sealed class CommandCluster : IAsyncLifetime, IDisposable
     internal async Task<CommandRun> UntilAsync(Func<CommandRun, bool> isSo, params string[] args)
     {
         string[] asked = args.Contains("--node") ? args : [.. args, "--node", Urls[0]];
-        using var deadline = new CancellationTokenSource(Patience);
-        while (true)
-        {
-            var run = await CommandLine.RunAsync([], asked);
-            if (isSo(run)) return run;
-            Assert.False(deadline.IsCancellationRequested, $"After {Patience}, raft {string.Join(' ', asked)} still says: {run}");
-        }
+        return await Eventually.GetAsync(() => CommandLine.RunAsync([], asked), run => run.ExitCode == 0 && isSo(run));
     }
 
     public async Task DisposeAsync()

@@ -69,7 +69,7 @@ public sealed class CompletionTests(SharedNode shared) : IClassFixture<SharedNod
     [Fact]
     public async Task In_bash_a_tab_completes()
     {
-        var script = (await CommandLine.RunAsync([], ["completion", "bash"])).Output;
+        var script = (await CommandLine.RunAsync([], ["completion", "bash"])).EndedWith(0).Output;
         var program = Path.Combine(AppContext.BaseDirectory, "raft.dll");
 
         var completed = await BashAsync($$"""
@@ -90,6 +90,7 @@ public sealed class CompletionTests(SharedNode shared) : IClassFixture<SharedNod
         using var bash = Process.Start(new ProcessStartInfo("bash", ["-c", script]) { RedirectStandardOutput = true })!;
         var output = await bash.StandardOutput.ReadToEndAsync();
         await bash.WaitForExitAsync();
+        Assert.Equal(0, bash.ExitCode);
         return output;
     }
 }

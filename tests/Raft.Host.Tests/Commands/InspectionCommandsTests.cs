@@ -15,7 +15,7 @@ public sealed class InspectionCommandsTests(SharedNode shared) : IClassFixture<S
     {
         await _node.PutAsync("/api/kv/status", "x");
 
-        var run = await CommandLine.RunAsync(_node, "status");
+        var run = await CommandLine.DoAsync(_node, "status");
 
         Assert.Equal((0, ""), (run.ExitCode, run.Error));
         Assert.StartsWith("n1 is leader in term ", run.Output, StringComparison.Ordinal);
@@ -30,7 +30,7 @@ public sealed class InspectionCommandsTests(SharedNode shared) : IClassFixture<S
     {
         await using var node = await TestNode.StartWithLostMemberAsync();
 
-        var run = await CommandLine.RunAsync(node, "status");
+        var run = await CommandLine.DoAsync(node, "status");
 
         var row = Assert.Single(run.Lines, l => l.StartsWith("n2", StringComparison.Ordinal));
         Assert.Contains("unreachable", row, StringComparison.Ordinal);
@@ -47,13 +47,13 @@ public sealed class InspectionCommandsTests(SharedNode shared) : IClassFixture<S
 
         var run = await CommandLine.RunAsync([], ["kv", "get", "a/b", "--node", $"{node.Url}{path}"]);
 
-        Assert.Equal("x", run.Output.Trim());
+        Assert.Equal("x", run.EndedWith(0).Output.Trim());
     }
 
     [Fact]
     public async Task Status_for_programs_is_the_APIs_with_the_cluster()
     {
-        var run = await CommandLine.RunAsync(_node, "status", "--json");
+        var run = await CommandLine.DoAsync(_node, "status", "--json");
 
         var status = JsonSerializer.Deserialize<JsonElement>(run.Output);
         Assert.Equal("n1", status.GetProperty("nodeId").GetString());
@@ -66,7 +66,7 @@ public sealed class InspectionCommandsTests(SharedNode shared) : IClassFixture<S
     {
         for (var i = 1; i <= 3; i++) await _node.PutAsync($"/api/kv/log{i}", "xy");
 
-        var run = await CommandLine.RunAsync(_node, "log", "--limit", "2");
+        var run = await CommandLine.DoAsync(_node, "log", "--limit", "2");
 
         Assert.Equal(0, run.ExitCode);
         Assert.Equal(4, run.Lines.Length);
@@ -81,7 +81,7 @@ public sealed class InspectionCommandsTests(SharedNode shared) : IClassFixture<S
     {
         await _node.PutAsync("/api/kv/x", "y");
 
-        var run = await CommandLine.RunAsync(_node, "log", "--from", "1", "--limit", "1", "--json");
+        var run = await CommandLine.DoAsync(_node, "log", "--from", "1", "--limit", "1", "--json");
 
         var log = JsonSerializer.Deserialize<JsonElement>(run.Output);
         Assert.Equal("no-op", log.GetProperty("entries")[0].GetProperty("kind").GetString());

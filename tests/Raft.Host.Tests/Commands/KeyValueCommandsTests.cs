@@ -33,17 +33,17 @@ public sealed class KeyValueCommandsTests(SharedNode shared) : IClassFixture<Sha
     [InlineData("", "\n")]
     public async Task A_value_ends_its_line_on_a_terminal_and_is_exact_in_a_pipe(string value, string shown)
     {
-        await CommandLine.RunAsync(_node, "kv", "put", "line", value);
+        await CommandLine.DoAsync(_node, "kv", "put", "line", value);
         string[] get = ["kv", "get", "line", "--node", _node.Url.ToString()];
 
-        Assert.Equal(shown, (await CommandLine.RunAsync([], get, isTerminal: true)).Output);
-        Assert.Equal(value, (await CommandLine.RunAsync([], get)).Output);
+        Assert.Equal(shown, (await CommandLine.RunAsync([], get, isTerminal: true)).EndedWith(0).Output);
+        Assert.Equal(value, (await CommandLine.RunAsync([], get)).EndedWith(0).Output);
     }
 
     [Fact]
     public async Task A_value_that_looks_like_an_option_comes_after_two_dashes()
     {
-        await CommandLine.RunAsync([], ["kv", "put", "--node", _node.Url.ToString(), "flag", "--", "--verbose"]);
+        await CommandLine.ExpectAsync(0, ["kv", "put", "--node", _node.Url.ToString(), "flag", "--", "--verbose"]);
 
         Assert.Equal("--verbose", await _node.Http.GetStringAsync("/api/kv/flag"));
     }
@@ -99,7 +99,7 @@ public sealed class KeyValueCommandsTests(SharedNode shared) : IClassFixture<Sha
     {
         var put = await CommandLine.RunAsync(_node, "kv", "put", key, "x", "--idempotency-key", $"{key} once");
         var get = await CommandLine.RunAsync(_node, "kv", "get", key);
-        var list = await CommandLine.RunAsync(_node, "kv", "list", "--prefix", key);
+        var list = await CommandLine.DoAsync(_node, "kv", "list", "--prefix", key);
 
         Assert.Equal((0, 0, 0), (put.ExitCode, get.ExitCode, list.ExitCode));
         Assert.Equal("x", get.Output);
@@ -185,7 +185,7 @@ public sealed class KeyValueCommandsTests(SharedNode shared) : IClassFixture<Sha
     {
         var put = await CommandLine.RunAsync(_node, "kv", "put", "json", "é", "--json");
         var get = await CommandLine.RunAsync(_node, "kv", "get", "json", "--json", "--consistency", "follower");
-        var list = await CommandLine.RunAsync(_node, "kv", "list", "--prefix", "json", "--json");
+        var list = await CommandLine.DoAsync(_node, "kv", "list", "--prefix", "json", "--json");
         var delete = await CommandLine.RunAsync(_node, "kv", "delete", "json", "--json");
 
         var revision = Json(put).GetProperty("revision").GetInt64();
@@ -202,11 +202,11 @@ public sealed class KeyValueCommandsTests(SharedNode shared) : IClassFixture<Sha
     public async Task Keys_are_listed_page_by_page_without_colours()
     {
         foreach (var key in new[] { "list/[red]a", "list/b", "list/c" })
-            await CommandLine.RunAsync(_node, "kv", "put", key, "12345");
+            await CommandLine.DoAsync(_node, "kv", "put", key, "12345");
 
-        var first = await CommandLine.RunAsync(_node, "kv", "list", "--prefix", "list/", "--limit", "2");
+        var first = await CommandLine.DoAsync(_node, "kv", "list", "--prefix", "list/", "--limit", "2");
         var cursor = first.Error.Trim().Split(' ')[^1];
-        var second = await CommandLine.RunAsync(_node, "kv", "list", "--prefix", "list/", "--cursor", cursor);
+        var second = await CommandLine.DoAsync(_node, "kv", "list", "--prefix", "list/", "--cursor", cursor);
 
         Assert.Equal("KEY REVISION BYTES", Squeeze(first.Lines[0]));
         Assert.Equal(["list/[red]a", "list/b"], first.Lines[1..].Select(l => l.Split(' ')[0]));
@@ -218,10 +218,10 @@ public sealed class KeyValueCommandsTests(SharedNode shared) : IClassFixture<Sha
     [Fact]
     public async Task A_key_with_control_characters_does_not_steer_the_terminal()
     {
-        await CommandLine.RunAsync(_node, "kv", "put", "evil\u001b[31m", "x");
+        await CommandLine.DoAsync(_node, "kv", "put", "evil\u001b[31m", "x");
 
-        var list = await CommandLine.RunAsync(_node, "kv", "list", "--prefix", "evil");
-        var log = await CommandLine.RunAsync(_node, "log");
+        var list = await CommandLine.DoAsync(_node, "kv", "list", "--prefix", "evil");
+        var log = await CommandLine.DoAsync(_node, "log");
 
         Assert.Contains("evil\\u001b[31m", list.Output, StringComparison.Ordinal);
         Assert.Contains("put evil\\u001b[31m (1 byte)", log.Output, StringComparison.Ordinal);

@@ -144,7 +144,7 @@ public sealed class MembersCommandTests
         await using var node = await TestNode.StartAsync(
             served: group => new ChangingGroup(group) { Seen = [WithLearner], Outside = [new NodeId("n5")] });
 
-        var run = await CommandLine.RunAsync(node, "members", "list");
+        var run = await CommandLine.DoAsync(node, "members", "list");
 
         Assert.Contains(run.Lines, line => line.StartsWith("n4   learner, 40 %", StringComparison.Ordinal));
         Assert.Contains("n4 gets a vote once it has caught up.", run.Lines);
@@ -156,7 +156,7 @@ public sealed class MembersCommandTests
     {
         await using var node = await StartAsync(WithLearner);
 
-        var run = await CommandLine.RunAsync(node, "status");
+        var run = await CommandLine.DoAsync(node, "status");
 
         Assert.Equal("cluster c, group default, members n1, n2, n3, learners n4 (40 %)", run.Lines[1]);
         Assert.Contains("The members are changing. raft members shows the progress.", run.Lines);
@@ -167,7 +167,7 @@ public sealed class MembersCommandTests
     {
         await using var node = await StartAsync(Leader("n2", "n3") with { Role = RaftRole.Follower, IsRemoved = true });
 
-        var run = await CommandLine.RunAsync(node, "status");
+        var run = await CommandLine.DoAsync(node, "status");
 
         Assert.StartsWith("n1 is removed in term 7", run.Output, StringComparison.Ordinal);
         Assert.Contains("The node was removed from the members and gets no more entries.", run.Output, StringComparison.Ordinal);

@@ -114,6 +114,7 @@ public sealed partial class SimulateCommandTests
     }
 
     [Fact]
+    [Trait(Lane.Name, Lane.CI)]
     public async Task The_program_has_the_command_and_in_a_pipe_it_prints_the_object_alone()
     {
         var (code, output) = await RaftProcess.RunAsync(["simulate", .. Short, "--json"]);
@@ -142,7 +143,7 @@ public sealed partial class SimulateCommandTests
     }
 
     private static async Task<JsonElement> JsonAsync(params string[] args) =>
-        JsonSerializer.Deserialize<JsonElement>((await SimulateRuns.RunAsync([.. args, "--json"])).Output);
+        JsonSerializer.Deserialize<JsonElement>((await SimulateRuns.RunAsync([.. args, "--json"])).EndedWith(0).Output);
 
     private static async Task<string> HashAsync(params string[] args) => Hash(await JsonAsync(args));
 

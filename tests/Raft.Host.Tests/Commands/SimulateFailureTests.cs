@@ -58,6 +58,7 @@ public sealed class SimulateFailureTests : IDisposable
     {
         var run = await SimulateRuns.FailAsync(Args("1..5", "--out", _folder.Path));
 
+        Assert.Equal(1, run.ExitCode);
         Assert.Equal(5, run.Lines.Count(l => l.StartsWith("seed ", StringComparison.Ordinal)));
         Assert.Equal(5, run.Lines.Count(l => l.StartsWith("repeat: ", StringComparison.Ordinal)));
         Assert.Equal(

@@ -26,7 +26,7 @@ public sealed class UsageTests
     [InlineData("node --help")]
     [InlineData("help gateway")]
     public async Task The_help_of_a_process_lists_its_variables(string line) =>
-        Assert.Contains("RAFT_SEED_NODES", (await RunAsync(line)).Output, StringComparison.Ordinal);
+        Assert.Contains("RAFT_SEED_NODES", (await RunAsync(line)).EndedWith(0).Output, StringComparison.Ordinal);
 
     [Fact]
     public void The_text_of_a_variable_continues_in_its_column() => Assert.Equal(

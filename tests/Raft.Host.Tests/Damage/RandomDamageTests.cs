@@ -20,12 +20,18 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
     private const string Remedy = "raft members replace n1 NEW";
 
     [Fact]
-    public async Task Any_single_damage_is_harmless_or_noticed()
+    public Task Any_single_damage_is_harmless_or_noticed() => DamageAsync($"1..{DamageKinds.All(older: "").Count}");
+
+    [Fact]
+    [Trait(Lane.Name, Lane.Soak)]
+    public Task The_same_holds_for_many_damages_of_each_kind() =>
+        DamageAsync(Environment.GetEnvironmentVariable("DAMAGES") ?? UsualSeeds);
+
+    private async Task DamageAsync(string range)
     {
         using var journals = await RecordedJournals.RecordAsync();
         var kinds = DamageKinds.All(journals.Older);
-        var seeds = (Environment.GetEnvironmentVariable("DAMAGES") ?? UsualSeeds)
-            .Split("..").Select(n => int.Parse(n, CultureInfo.InvariantCulture)).ToArray();
+        var seeds = range.Split("..").Select(n => int.Parse(n, CultureInfo.InvariantCulture)).ToArray();
         var outcomes = new List<(string Kind, string Outcome)>();
         var wrong = new List<string>();
         for (var seed = seeds[0]; seed <= seeds[1]; seed++)

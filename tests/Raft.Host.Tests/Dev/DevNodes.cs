@@ -58,16 +58,17 @@ public sealed class DevNodes : IAsyncLifetime, IDisposable
     }
 
     /// <summary>Waits until one of these nodes reports that it leads.</summary>
-    internal async Task<string> LeaderAmongAsync(IEnumerable<string> nodes)
-    {
-        while (true)
+    internal async Task<string> LeaderAmongAsync(IEnumerable<string> nodes) => (await Eventually.GetAsync<string?>(
+        async () =>
         {
             foreach (var node in nodes)
             {
                 if (await RoleOfAsync(node) == "leader") return node;
             }
-        }
-    }
+
+            return null;
+        },
+        leader => leader is not null))!;
 
     /// <summary>Returns the role of a node; null if it does not answer.</summary>
     internal async Task<string?> RoleOfAsync(string node)
@@ -79,22 +80,16 @@ public sealed class DevNodes : IAsyncLifetime, IDisposable
     }
 
     /// <summary>Writes through a node until it is acknowledged.</summary>
-    internal async Task WriteAsync(string node, string key, string value)
+    internal Task WriteAsync(string node, string key, string value) => Eventually.TrueAsync(async () =>
     {
-        while (true)
-        {
-            using var answer = await Http.PutAsync($"{UrlOf(node)}/api/kv/{key}", new StringContent(value));
-            if (answer.IsSuccessStatusCode) return;
-        }
-    }
+        using var answer = await Http.PutAsync($"{UrlOf(node)}/api/kv/{key}", new StringContent(value));
+        return answer.IsSuccessStatusCode;
+    });
 
     /// <summary>Waits until a node has a value in its own state.</summary>
-    internal async Task SeesAsync(string node, string key, string value)
+    internal Task SeesAsync(string node, string key, string value) => Eventually.TrueAsync(async () =>
     {
-        while (true)
-        {
-            using var answer = await Http.GetAsync($"{UrlOf(node)}/api/kv/{key}?consistency=stale");
-            if (answer.IsSuccessStatusCode && await answer.Content.ReadAsStringAsync() == value) return;
-        }
-    }
+        using var answer = await Http.GetAsync($"{UrlOf(node)}/api/kv/{key}?consistency=stale");
+        return answer.IsSuccessStatusCode && await answer.Content.ReadAsStringAsync() == value;
+    });
 }

@@ -32,6 +32,9 @@ public sealed class FaultTests(DevNodes nodes) : IClassFixture<DevNodes>
         var crashed = DevNodes.Names.First(n => n != leader);
         await using var events = await EventStream.OpenAsync(_nodes.Http, _nodes.UrlOf(crashed));
 
+        // Only a node that the page has seen running can become unreachable.
+        await Eventually.TrueAsync(async () => EventStreamTests.Reaches(crashed, (await events.NextAsync())!.Value));
+
         await _nodes.DoAsync(HttpMethod.Post, $"/api/dev/nodes/{crashed}/crash");
 
         using var status = await _nodes.Http.GetAsync($"{_nodes.UrlOf(crashed)}/api/status");

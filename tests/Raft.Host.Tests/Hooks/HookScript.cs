@@ -19,7 +19,7 @@ internal static class HookScript
     /// <param name="process">The process id.</param>
     public static async Task WaitForEndAsync(string process)
     {
-        while (!HasEnded(process)) await Task.Delay(TimeSpan.FromMilliseconds(20));
+        await Eventually.TrueAsync(() => HasEnded(process));
     }
 
     /// <summary>A killed process may remain as a zombie, without a command line.</summary>

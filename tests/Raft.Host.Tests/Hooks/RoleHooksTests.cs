@@ -10,7 +10,6 @@ using Xunit;
 namespace Raft.Host.Tests.Hooks;
 
 /// <summary>Scripts that real nodes run: each appends a line to one file, such as <c>leader n1 term 3 leader n1</c>.</summary>
-[Collection(nameof(ProcessTests))]
 public sealed class RoleHooksTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -36,6 +35,7 @@ public sealed class RoleHooksTests : IDisposable
     }
 
     [Fact]
+    [Trait(Lane.Name, Lane.CI)]
     public async Task A_script_and_what_it_started_end_with_a_node_that_is_killed()
     {
         var ports = RaftProcess.FreePorts(2);

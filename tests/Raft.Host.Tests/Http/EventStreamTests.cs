@@ -13,7 +13,7 @@ namespace Raft.Host.Tests.Http;
 public sealed class EventStreamTests(ThreeNodes nodes) : IClassFixture<ThreeNodes>
 {
     /// <summary>Whether an event says that a node answers: the first event has all nodes, and later ones one node each.</summary>
-    private static bool Reaches(string node, (string Kind, JsonElement Data) told) => told.Kind switch
+    internal static bool Reaches(string node, (string Kind, JsonElement Data) told) => told.Kind switch
     {
         "cluster" => told.Data.GetProperty("nodes").EnumerateArray().Any(n => IsReachable(node, n)),
         "node" => IsReachable(node, told.Data),

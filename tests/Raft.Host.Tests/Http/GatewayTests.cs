@@ -21,10 +21,7 @@ public sealed class GatewayTests(ThreeNodes nodes) : IClassFixture<ThreeNodes>, 
     public async Task InitializeAsync()
     {
         _gateway = await StartAsync(_nodes.Seed);
-        while ((await ClusterAsync()).Count(n => n.GetProperty("reachable").GetBoolean()) < 3)
-        {
-            // The gateway has not joined yet.
-        }
+        await Eventually.TrueAsync(async () => (await ClusterAsync()).Count(n => n.GetProperty("reachable").GetBoolean()) >= 3);
     }
 
     public async Task DisposeAsync() => await _gateway.DisposeAsync();
@@ -87,27 +84,27 @@ public sealed class GatewayTests(ThreeNodes nodes) : IClassFixture<ThreeNodes>, 
 
         var moved = await RunAsync("transfer", follower);
 
-        Assert.Equal("", moved.Error);
+        Assert.Equal((0, ""), (moved.ExitCode, moved.Error));
         Assert.StartsWith($"{leader} transferred leadership to {follower}", moved.Output, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task The_command_line_works_against_it()
     {
-        Assert.Contains("NODE ROLE", (await RunAsync("status")).Output, StringComparison.Ordinal);
-        Assert.Contains("no-op", (await RunAsync("log", "--from", "1")).Output, StringComparison.Ordinal);
+        Assert.Contains("NODE ROLE", (await RunAsync("status")).EndedWith(0).Output, StringComparison.Ordinal);
+        Assert.Contains("no-op", (await RunAsync("log", "--from", "1")).EndedWith(0).Output, StringComparison.Ordinal);
         Assert.Equal(0, (await RunAsync("kv", "put", "commanded", "yes")).ExitCode);
-        Assert.Equal("yes", (await RunAsync("kv", "get", "commanded")).Output.Trim());
+        Assert.Equal("yes", (await RunAsync("kv", "get", "commanded")).EndedWith(0).Output.Trim());
     }
 
     [Fact]
     public async Task The_log_says_which_writes_changed_nothing()
     {
-        await RunAsync("kv", "put", "seat", "ann", "--if-absent");
-        await RunAsync("kv", "put", "seat", "berta", "--if-absent");
-        await RunAsync("kv", "delete", "no-seat");
+        (await RunAsync("kv", "put", "seat", "ann", "--if-absent")).EndedWith(0);
+        (await RunAsync("kv", "put", "seat", "berta", "--if-absent")).EndedWith(1);
+        (await RunAsync("kv", "delete", "no-seat")).EndedWith(1);
 
-        var log = (await RunAsync("log")).Output;
+        var log = (await RunAsync("log")).EndedWith(0).Output;
 
         Assert.Contains("applied   put seat (3 bytes) if absent", log, StringComparison.Ordinal);
         Assert.Contains("no change put seat (5 bytes) if absent", log, StringComparison.Ordinal);

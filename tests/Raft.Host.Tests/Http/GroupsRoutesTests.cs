@@ -73,7 +73,7 @@ public sealed class GroupsRoutesTests : IAsyncLifetime, IDisposable
         var unknown = await RunAsync("groups", "drop", "stock", "--yes");
 
         Assert.Equal((0, "stock is there, and n1 leads it."), (created.ExitCode, created.Output.Trim()));
-        Assert.Matches(@"stock\s+store\s+n1\s+n1\s+\d+\s+ok", listed.Output);
+        Assert.Matches(@"stock\s+store\s+n1\s+n1\s+\d+\s+ok", listed.EndedWith(0).Output);
         Assert.Equal((0, "stock is dropped, and all nodes delete its data."), (dropped.ExitCode, dropped.Output.Trim()));
         Assert.Equal(
             (ExitCode.Failed, "raft: There is no group stock. Nothing was changed."), (unknown.ExitCode, unknown.Error.Trim()));
@@ -82,13 +82,13 @@ public sealed class GroupsRoutesTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_group_is_dropped_only_if_its_name_is_typed_again()
     {
-        await RunAsync("groups", "create", "kept", "--kind", "store");
+        (await RunAsync("groups", "create", "kept", "--kind", "store")).EndedWith(0);
 
         var run = await RunAsync("groups", "drop", "kept");
 
         Assert.Equal((ExitCode.Failed, ""), (run.ExitCode, run.Output));
         Assert.EndsWith("raft: nothing was changed.", run.Error.Trim(), StringComparison.Ordinal);
-        Assert.Contains("kept", (await RunAsync("groups")).Output, StringComparison.Ordinal);
+        Assert.Contains("kept", (await RunAsync("groups")).EndedWith(0).Output, StringComparison.Ordinal);
     }
 
     private Task<CommandRun> RunAsync(params string[] args) => CommandLine.RunAsync([], [.. args, "--node", Url]);

@@ -71,9 +71,9 @@ public sealed class ReadHeadersTests(SharedNode shared) : IClassFixture<SharedNo
     {
         var revision = await _node.PutAsync("/api/kv/old", "x");
 
-        var get = await CommandLine.RunAsync(_node, "kv", "get", "old", "--consistency", "stale");
-        var list = await CommandLine.RunAsync(_node, "kv", "list", "--prefix", "old", "--consistency", "stale");
-        var fresh = await CommandLine.RunAsync(_node, "kv", "get", "old", "--consistency", "follower");
+        var get = await CommandLine.DoAsync(_node, "kv", "get", "old", "--consistency", "stale");
+        var list = await CommandLine.DoAsync(_node, "kv", "list", "--prefix", "old", "--consistency", "stale");
+        var fresh = await CommandLine.DoAsync(_node, "kv", "get", "old", "--consistency", "follower");
 
         Assert.Equal(("x", "x"), (get.Output, fresh.Output));
         foreach (var run in new[] { get, list })

@@ -88,6 +88,7 @@ public sealed class ReplicatedActorRoutesTests(ActorService service) : IClassFix
         var account = await RunAsync("kinds", "Account", "zoe");
         var json = await RunAsync("kinds", "Account", "zoe", "--json");
 
+        Assert.All([kinds, accounts, account, json], run => run.EndedWith(ExitCode.Done));
         Assert.Matches("(?m)^Account +commands +[1-9]", kinds.Output);
         Assert.Matches("^NAME GROUP +BYTES\nzoe  bank-[01] +39\n$", accounts.Output);
         Assert.Matches("^Account zoe: 39 bytes, group bank-[01] at index [0-9]+, version 1\n{\n  \"Balance\": 3", account.Output);

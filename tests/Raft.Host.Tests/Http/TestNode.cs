@@ -183,10 +183,8 @@ internal sealed class TestNode : IAsyncDisposable
     }
 
     /// <summary>Waits until the node knows that its leader is gone.</summary>
-    private async Task WithoutLeaderAsync()
-    {
-        while ((await GetJsonAsync("/api/status")).GetProperty("leaderId").ValueKind != JsonValueKind.Null) await Task.Yield();
-    }
+    private Task WithoutLeaderAsync() => Eventually.TrueAsync(
+        async () => (await GetJsonAsync("/api/status")).GetProperty("leaderId").ValueKind == JsonValueKind.Null);
 
     private sealed class BootstrapWatcher(TaskCompletionSource founded) : UntypedActor
     {

@@ -52,29 +52,27 @@ public sealed class ThreeNodes : IAsyncLifetime, IDisposable
     /// <summary>Returns a follower that knows its leader, and that leader.</summary>
     internal async Task<(string Url, string NodeId, string Leader)> FollowerAsync()
     {
-        while (true)
-        {
-            foreach (var url in Urls)
-            {
-                var status = await _http.GetFromJsonAsync<JsonElement>($"{url}/api/status");
-                if (status.GetProperty("role").GetString() == "follower"
-                    && status.GetProperty("leaderId").GetString() is { } leader)
-                    return (url, status.GetProperty("nodeId").GetString()!, leader);
-            }
-        }
+        var turn = 0;
+        var status = await Eventually.GetAsync(
+            () => _http.GetFromJsonAsync<JsonElement>($"{Urls[turn++ % Urls.Count]}/api/status"),
+            status => Text(status, "role") == "follower" && Text(status, "leaderId") is not null);
+        return (Urls[(turn - 1) % Urls.Count], Text(status, "nodeId")!, Text(status, "leaderId")!);
     }
 
     /// <summary>Returns the leader, confirmed by a linearizable read.</summary>
     internal async Task<string> LeaderAsync()
     {
-        while (true)
-        {
-            foreach (var url in Urls)
+        var turn = 0;
+        var status = await Eventually.GetAsync(
+            async () =>
             {
+                var url = Urls[turn++ % Urls.Count];
                 using var read = await _http.GetAsync($"{url}/api/kv/none");
-                var status = await _http.GetFromJsonAsync<JsonElement>($"{url}/api/status");
-                if (status.GetProperty("role").GetString() == "leader") return status.GetProperty("nodeId").GetString()!;
-            }
-        }
+                return await _http.GetFromJsonAsync<JsonElement>($"{url}/api/status");
+            },
+            status => Text(status, "role") == "leader");
+        return Text(status, "nodeId")!;
     }
+
+    private static string? Text(JsonElement status, string name) => status.GetProperty(name).GetString();
 }

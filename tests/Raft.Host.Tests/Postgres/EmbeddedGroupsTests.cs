@@ -14,6 +14,7 @@ using Xunit;
 namespace Raft.Host.Tests.Postgres;
 
 /// <summary><c>hocon/persistence-postgres.conf</c> in a service that embeds groups, as docs/embed.md describes it.</summary>
+[Trait(Lane.Name, Lane.CI)]
 public sealed class EmbeddedGroupsTests
 {
     /// <summary>Without <c>journal-cluster</c>, both would be <c>raft-a-b-c</c>.</summary>

@@ -9,6 +9,7 @@ using Xunit;
 namespace Raft.Host.Tests.Postgres;
 
 /// <summary>What a node finds out about its journal in PostgreSQL by the marks in its data folder.</summary>
+[Trait(Lane.Name, Lane.CI)]
 public sealed class PostgresLossTests : IDisposable
 {
     private const string Id = "raft/default/n1";

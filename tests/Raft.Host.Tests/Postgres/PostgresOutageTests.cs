@@ -4,23 +4,27 @@ using Xunit;
 
 namespace Raft.Host.Tests.Postgres;
 
-/// <summary>Three node processes whose database is killed and started again.</summary>
-[Collection(nameof(ProcessTests))]
+/// <summary>Three nodes whose database is killed and started again.</summary>
 public sealed class PostgresOutageTests : IDisposable
 {
-    private const int Outages = 3;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
-
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(20) };
 
     public void Dispose() => _http.Dispose();
 
     [PostgresFact]
-    public async Task Nodes_step_down_without_their_database_and_come_back_with_every_acknowledged_write()
+    [Trait(Lane.Name, Lane.CI)]
+    public Task Nodes_step_down_without_their_database_and_come_back_with_every_acknowledged_write() =>
+        RunAsync(InProcessRunner.Instance, outages: 1);
+
+    [PostgresFact]
+    [Trait(Lane.Name, Lane.Soak)]
+    public Task Real_processes_do_so_again_and_again() => RunAsync(ProcessRunner.Instance, outages: 3);
+
+    private async Task RunAsync(IRunner runner, int outages)
     {
         using var data = new TempFolder();
         await using var server = await PostgresServer.StartAsync();
-        await using var cluster = await NodeProcesses.StartAsync(data, JournalHome.On(await server.CreateDatabaseAsync()));
+        await using var cluster = await NodeCluster.StartAsync(runner, data, JournalHome.On(await server.CreateDatabaseAsync()));
         var writes = new RecordedWrites(_http, cluster.Urls);
 
         async Task Outage()
@@ -33,25 +37,21 @@ public sealed class PostgresOutageTests : IDisposable
 
         await AwaitAsync(cluster, areReady: true);
         await Outage();
-        for (var outage = 0; outage < Outages; outage++)
+        for (var outage = 0; outage < outages; outage++)
         {
             await writes.WriteUntilAsync($"outage-{outage}", 50, Outage);
             await writes.AssertAllThereAsync();
         }
     }
 
-    private async Task AwaitAsync(NodeProcesses cluster, bool areReady)
+    private async Task AwaitAsync(NodeCluster cluster, bool areReady)
     {
-        using var patience = new CancellationTokenSource(Patience);
-        foreach (var url in cluster.Urls)
-        {
-            while (await IsReadyAsync(url, patience.Token) != areReady) await Task.Delay(50, patience.Token);
-        }
+        foreach (var url in cluster.Urls) await Eventually.TrueAsync(async () => await IsReadyAsync(url) == areReady);
     }
 
-    private async Task<bool> IsReadyAsync(string url, CancellationToken cancellationToken)
+    private async Task<bool> IsReadyAsync(string url)
     {
-        using var answer = await _http.GetAsync($"{url}/health/ready", cancellationToken);
+        using var answer = await _http.GetAsync($"{url}/health/ready");
         return answer.StatusCode == HttpStatusCode.OK;
     }
 }

@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Raft.Host.Tests.Postgres;
 
+[Trait(Lane.Name, Lane.CI)]
 public sealed class PostgresSessionTests
 {
     private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(1);

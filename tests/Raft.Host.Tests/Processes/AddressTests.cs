@@ -1,10 +1,10 @@
 using System.Diagnostics;
+using Raft.Host.Tests.Commands;
 using Xunit;
 
 namespace Raft.Host.Tests.Processes;
 
-/// <summary>Clusters of real processes that are not reached at the IPv4 address at which they listen.</summary>
-[Collection(nameof(ProcessTests))]
+/// <summary>Clusters that are not reached at the IPv4 address at which they listen.</summary>
 public sealed class AddressTests
 {
     private const int Count = 3;
@@ -30,7 +30,7 @@ public sealed class AddressTests
     {
         using var data = new TempFolder();
         var port = RaftProcess.FreePorts(2);
-        await using var node = await RaftProcess.StartAsync("listens on", ["node"], new()
+        await using var node = await InProcessNode.StartAsync(new()
         {
             ["RAFT_NODE_ID"] = "n1",
             ["RAFT_DATA"] = data.Path,
@@ -69,6 +69,7 @@ public sealed class AddressTests
     }
 
     [Fact]
+    [Trait(Lane.Name, Lane.CI)]
     public async Task A_process_that_is_not_told_its_address_says_which_one_it_takes()
     {
         using var data = new TempFolder();
@@ -115,19 +116,13 @@ public sealed class AddressTests
                 ["RAFT_MEMBERS"] = members,
             };
             if (bind is not null) environment["RAFT_REMOTE_BIND"] = bind(i);
-            return RaftProcess.StartAsync("listens on", ["node"], environment);
+            return InProcessNode.StartAsync(environment);
         })));
     }
 
     /// <summary>A write waits for a leader; a gateway that has just joined responds with 503 until it knows one.</summary>
-    private static async Task ServesAsync(string url)
-    {
-        const int notNow = 5;
-        (int ExitCode, string Output) put;
-        do put = await RaftProcess.RunAsync(["kv", "put", "colour", "red", "--node", url]);
-        while (put.ExitCode == notNow);
-        Assert.True(put.ExitCode == 0, put.Output);
-    }
+    private static async Task ServesAsync(string url) =>
+        await CommandLine.WhenServedAsync("kv", "put", "colour", "red", "--node", url);
 
     private static async Task<int> HealthAsync(string http, params string[] path)
     {
@@ -139,11 +134,8 @@ public sealed class AddressTests
         return health.ExitCode;
     }
 
-    private sealed class Nodes(IReadOnlyList<RaftProcess> processes) : IAsyncDisposable
+    private sealed class Nodes(IReadOnlyList<InProcessNode> nodes) : IAsyncDisposable
     {
-        public async ValueTask DisposeAsync()
-        {
-            foreach (var process in processes) await process.DisposeAsync();
-        }
+        public async ValueTask DisposeAsync() => await Task.WhenAll(nodes.Select(node => node.DisposeAsync().AsTask()));
     }
 }

@@ -7,7 +7,7 @@ namespace Raft.Host.Tests.Processes;
 /// The bytes that a write allocates are nearly the same on every machine and at every load. A change that exceeds the
 /// bound either allocates less, or raises the bound and says in the changelog what the write buys for it.
 /// </summary>
-[Collection(nameof(ProcessTests))]
+[Trait(Lane.Name, Lane.CI)]
 public sealed class AllocationTests
 {
     /// <summary>About a quarter above what three nodes and their clients allocated when the bound was set: 19.5 KB.</summary>

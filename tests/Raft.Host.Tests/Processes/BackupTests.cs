@@ -1,40 +1,42 @@
 using Raft.Host.Client;
+using Raft.Host.Tests.Commands;
 using Raft.Host.Tests.Postgres;
 using Xunit;
 
 namespace Raft.Host.Tests.Processes;
 
 /// <summary><c>raft backup</c> and <c>raft restore</c>, as docs/operate/backup.md describes them.</summary>
-[Collection(nameof(ProcessTests))]
-public sealed class BackupTests
+public class BackupTests
 {
+    private protected virtual IRunner Runner => InProcessRunner.Instance;
+
     [Theory]
     [OnSqlite]
-    [OnPostgres]
     public async Task A_new_cluster_starts_from_the_backup_of_one_that_serves(JournalKind kind)
     {
         using var data = new TempFolder();
         var journal = await JournalHome.CreateAsync(kind, data);
-        await using var cluster = await NodeProcesses.StartAsync(data, journal.Environment);
+        await using var cluster = await NodeCluster.StartAsync(Runner, data, journal.Environment);
         var file = data.File("backup");
-        var written = await RaftProcess.RunAsync(["backup", file, "--node", cluster.Url(1)]);
-        var again = await RaftProcess.RunAsync(["backup", file, "--node", cluster.Url(1)]);
-        foreach (var node in Enumerable.Range(0, 3)) await cluster.KillAsync(node);
-        var used = await RestoreAsync(data, file, "n1", journal);
+        await CommandLine.WhenServedAsync("backup", file, "--node", cluster.Url(1));
+        var again = await CommandLine.ExpectAsync(ExitCode.BadUsage, ["backup", file, "--node", cluster.Url(1)]);
+        await cluster.KillAsync(0, 1, 2);
+        var used = await RestoreAsync(ExitCode.BadUsage, data, file, journal);
         journal.Lose("n1");
+        var restored = await RestoreAsync(ExitCode.Done, data, file, journal);
 
-        var restored = await RestoreAsync(data, file, "n1", journal);
-
-        Assert.True(written.ExitCode == ExitCode.Done, written.Output);
-        Assert.Contains("exists already", again.Output, StringComparison.Ordinal);
-        Assert.Contains("is not empty, and nothing was changed", used.Output, StringComparison.Ordinal);
-        Assert.True(restored.ExitCode == ExitCode.Done, restored.Output);
-        journal.Follow(restored.Output, "n2", "n3");
+        Assert.Contains("exists already", again, StringComparison.Ordinal);
+        Assert.Contains("is not empty, and nothing was changed", used, StringComparison.Ordinal);
+        journal.Follow(restored, "n2", "n3");
         await Task.WhenAll(cluster.StartAsync(0), cluster.StartAsync(1), cluster.StartAsync(2));
-        var read = await RaftProcess.RunAsync(["kv", "get", "first", "--consistency", "follower", "--node", cluster.Url(2)]);
-        Assert.Contains("write", read.Output, StringComparison.Ordinal);
-        Assert.Contains($"cluster {await cluster.ClusterIdAsync(2)}, which", restored.Output, StringComparison.Ordinal);
+        Assert.Equal("write", await cluster.FirstWriteAsync(2));
+        Assert.Contains($"cluster {await cluster.ClusterIdAsync(2)}, which", restored, StringComparison.Ordinal);
     }
+
+    [PostgresFact]
+    [Trait(Lane.Name, Lane.CI)]
+    public Task The_same_holds_on_PostgreSQL() =>
+        A_new_cluster_starts_from_the_backup_of_one_that_serves(JournalKind.Postgres);
 
     [Fact]
     public async Task A_damaged_backup_restores_nothing()
@@ -44,14 +46,19 @@ public sealed class BackupTests
 
         var journal = await JournalHome.CreateAsync(JournalKind.Sqlite, data);
 
-        var restored = await RestoreAsync(data, data.File("backup"), "n1", journal);
+        var restored = await RestoreAsync(ExitCode.Failed, data, data.File("backup"), journal);
 
-        Assert.Equal(ExitCode.Failed, restored.ExitCode);
-        Assert.Contains("nothing was restored", restored.Output, StringComparison.Ordinal);
+        Assert.Contains("nothing was restored", restored, StringComparison.Ordinal);
         Assert.False(Directory.Exists(data.File("n1")));
     }
 
-    private static Task<(int ExitCode, string Output)> RestoreAsync(
-        TempFolder data, string file, string folder, JournalHome journal) =>
-        RaftProcess.RunAsync(["restore", file, "--data", data.File(folder), "--members", "n1,n2,n3"], journal.Environment);
+    private Task<string> RestoreAsync(int exitCode, TempFolder data, string file, JournalHome journal) =>
+        Runner.ExpectAsync(exitCode, ["restore", file, "--data", data.File("n1"), "--members", "n1,n2,n3"], journal.Environment);
+}
+
+/// <summary>The same with real processes.</summary>
+[Trait(Lane.Name, Lane.Soak)]
+public sealed class BackupWithProcessesTests : BackupTests
+{
+    private protected override IRunner Runner => ProcessRunner.Instance;
 }

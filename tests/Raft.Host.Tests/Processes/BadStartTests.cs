@@ -1,3 +1,4 @@
+using Raft.Host.Tests.Commands;
 using Xunit;
 
 namespace Raft.Host.Tests.Processes;
@@ -5,11 +6,12 @@ namespace Raft.Host.Tests.Processes;
 /// <summary>
 /// A program that can't start gives the reason in one line, changes nothing, and exits with a code that scripts can use.
 /// </summary>
-[Collection(nameof(ProcessTests))]
-public sealed class BadStartTests
+public class BadStartTests
 {
     private const int Failed = 1;
     private const int BadUsage = 2;
+
+    private protected virtual IRunner Runner => InProcessRunner.Instance;
 
     [Fact]
     public async Task An_unknown_option_ends_with_code_2() =>
@@ -87,11 +89,14 @@ public sealed class BadStartTests
     }
 
     [Fact]
+    [Trait(Lane.Name, Lane.CI)]
     public async Task A_variable_that_means_nothing_is_warned_of_and_nothing_else()
     {
         using var data = new TempFolder();
         await using var node = await RaftProcess.StartAsync("→ leader", ["node"], Node(data, ("RAFT_LEASE_READ", "on")));
         Assert.Contains("Did you mean RAFT_LEASE_READS?", node.Output, StringComparison.Ordinal);
+        await ExpectAsync(Failed, "Another node is probably running on it.", ["node"], Node(data));
+        Assert.Equal(0, await node.SignalAsync("TERM"));
     }
 
     [Fact]
@@ -128,7 +133,7 @@ public sealed class BadStartTests
     {
         using var data = new TempFolder();
         await File.WriteAllTextAsync(data.File("node-id"), "n1\n");
-        await using var node = await RaftProcess.StartAsync("listens on", ["node"], Node(data));
+        await using var node = await Runner.StartNodeAsync(Node(data));
         Assert.True(File.Exists(data.File("journal.db")));
     }
 
@@ -136,7 +141,7 @@ public sealed class BadStartTests
     public async Task Two_processes_can_not_run_on_one_data_folder()
     {
         using var data = new TempFolder();
-        await using var first = await RaftProcess.StartAsync("listens on", ["node"], Node(data));
+        await using var first = await Runner.StartNodeAsync(Node(data));
         await ExpectAsync(Failed, "Another node is probably running on it.", ["node"], Node(data));
     }
 
@@ -144,16 +149,15 @@ public sealed class BadStartTests
     public async Task A_journal_of_another_cluster_is_refused()
     {
         using var data = new TempFolder();
-        await using (var first = await RaftProcess.StartAsync("→ leader", ["node"], Node(data)))
-        {
-            Assert.Equal(0, await first.SignalAsync("TERM"));
-        }
+        var first = Node(data);
+        await using (await Runner.StartNodeAsync(first))
+            await CommandLine.WhenServedAsync("kv", "put", "colour", "red", "--node", first["RAFT_HTTP"]);
 
         await ExpectAsync(
             Failed,
             "the journal belongs to a cluster of n1",
             ["node"],
-            Node(data, ("RAFT_MEMBERS", $"n1=127.0.0.1:{RaftProcess.FreePorts(1)},n9=127.0.0.1:1")));
+            Node(data, ("RAFT_MEMBERS", $"n1=127.0.0.1:{RaftProcess.FreePorts(1)},n9=127.0.0.1:{RaftProcess.FreePorts(1)}")));
     }
 
     private static Dictionary<string, string> Node(TempFolder data, params (string Name, string Value)[] overrides)
@@ -170,12 +174,18 @@ public sealed class BadStartTests
         return environment;
     }
 
-    private static async Task ExpectAsync(
+    private async Task ExpectAsync(
         int exitCode, string expected, string[] args, Dictionary<string, string>? environment = null)
     {
-        var (code, output) = await RaftProcess.RunAsync(args, environment);
+        var output = await Runner.ExpectAsync(exitCode, args, environment);
         Assert.Contains(expected, output, StringComparison.Ordinal);
         Assert.DoesNotContain("   at ", output, StringComparison.Ordinal);
-        Assert.True(code == exitCode, $"exit code {code}:\n{output}");
     }
+}
+
+/// <summary>The same with real processes.</summary>
+[Trait(Lane.Name, Lane.Soak)]
+public sealed class BadStartWithProcessesTests : BadStartTests
+{
+    private protected override IRunner Runner => ProcessRunner.Instance;
 }

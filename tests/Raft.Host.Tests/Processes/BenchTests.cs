@@ -1,10 +1,10 @@
 using System.Text.Json;
+using Raft.Host.Tests.Commands;
 using Raft.Host.Tests.Http;
 using Xunit;
 
 namespace Raft.Host.Tests.Processes;
 
-[Collection(nameof(ProcessTests))]
 public sealed class BenchTests
 {
     [Theory]
@@ -14,10 +14,9 @@ public sealed class BenchTests
     {
         using var data = new TempFolder();
 
-        var (code, output) = await RaftProcess.RunAsync(
-            ["bench", "--mode", mode, "--json", .. Small, "--data", data.File("bench")]);
+        var output = await CommandLine.ExpectAsync(
+            0, ["bench", "--mode", mode, "--json", .. Small, "--data", data.File("bench")]);
 
-        Assert.True(code == 0, output);
         var result = JsonSerializer.Deserialize<JsonElement>(output);
         string[] names =
             ["opsPerSecond", "p50Ms", "p99Ms", "maxMs", "allocatedBytes", "errors", "clients", "count", "size", "mode"];
@@ -33,9 +32,8 @@ public sealed class BenchTests
     {
         using var data = new TempFolder();
 
-        var (code, output) = await RaftProcess.RunAsync(["bench", .. Small, "--data", data.File("bench")]);
+        var output = await CommandLine.ExpectAsync(0, ["bench", .. Small, "--data", data.File("bench")]);
 
-        Assert.True(code == 0, output);
         Assert.Contains($"mode{"write",24}", output, StringComparison.Ordinal);
     }
 
@@ -45,13 +43,13 @@ public sealed class BenchTests
     [InlineData("--clients", "0", "--clients must be a whole number from 1 to 10000.")]
     public async Task A_bad_option_is_one_line_and_ends_with_code_2(string option, string value, string expected)
     {
-        var (code, output) = await RaftProcess.RunAsync(["bench", option, value]);
+        var output = await CommandLine.ExpectAsync(2, ["bench", option, value]);
 
-        Assert.Equal(2, code);
         Assert.Equal(expected, output.Split('\n')[0].TrimEnd());
     }
 
     [Fact]
+    [Trait(Lane.Name, Lane.CI)]
     public async Task An_interrupted_measurement_deletes_its_folder()
     {
         using var data = new TempFolder();
@@ -65,15 +63,13 @@ public sealed class BenchTests
     }
 
     [Fact]
+    [Trait(Lane.Name, Lane.CI)]
     public async Task A_measurement_of_a_running_cluster_that_is_interrupted_deletes_its_keys()
     {
         await using var node = await TestNode.StartAsync();
         await using var bench = await RaftProcess.StartAsync(
             "warming up", ["bench", "--url", node.Url.ToString(), "--count", "10000000"], launcher: Interruptible.Launcher);
-        while (await KeysAsync(node) == 0)
-        {
-            // The first write is on its way.
-        }
+        await Eventually.TrueAsync(async () => await KeysAsync(node) > 0);
 
         var code = await bench.SignalAsync("INT");
 

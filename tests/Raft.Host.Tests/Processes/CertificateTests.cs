@@ -6,8 +6,7 @@ using Xunit;
 
 namespace Raft.Host.Tests.Processes;
 
-/// <summary>What an operator does by docs/security.md, with the real program.</summary>
-[Collection(nameof(ProcessTests))]
+/// <summary>What an operator does by docs/security.md.</summary>
 public sealed class CertificateTests : IDisposable
 {
     private readonly TempFolder _data = new();
@@ -30,13 +29,14 @@ public sealed class CertificateTests : IDisposable
             Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(_data.File("certs/node-n1.pem")));
         File.Delete(_data.File("certs/ca-key.pem"));
 
-        await using var node = await RaftProcess.StartAsync("listens on", ["node"], variables);
+        await using var node = await InProcessNode.StartAsync(variables);
 
         Assert.Contains("The certificate of n1 expires in 9 days", await GetAsync("/api/doctor"), StringComparison.Ordinal);
         Assert.DoesNotContain("RAFT_INSECURE", await GetAsync("/"), StringComparison.Ordinal);
     }
 
     [Fact]
+    [Trait(Lane.Name, Lane.CI)]
     public async Task Without_TLS_a_node_needs_RAFT_INSECURE_and_says_so_in_its_log_on_the_page_and_to_the_doctor()
     {
         await SaysAsync("node", OnAllAddresses("RAFT_INSECURE", "0"), 2, "Without TLS, anybody who reaches 0.0.0.0");
@@ -49,6 +49,7 @@ public sealed class CertificateTests : IDisposable
     }
 
     [Fact]
+    [Trait(Lane.Name, Lane.CI)]
     public async Task On_a_network_the_API_has_HTTPS_and_tokens_which_outlive_a_crash()
     {
         var root = OnAllAddresses("RAFT_CERTS", _data.File("certs"));
@@ -59,8 +60,8 @@ public sealed class CertificateTests : IDisposable
         Dictionary<string, string> ann = new(root);
         await using (await RaftProcess.StartAsync("listens on https://", ["node"], root))
         {
-            var created = await RaftProcess.RunAsync(["token", "create", "ann", "--role", "write"], root);
-            ann["RAFT_TOKEN"] = Regex.Match(created.Output, "raft_[0-9a-f]+").Value;
+            var created = await SaysAsync("token create ann --role write", root, 0, "raft_");
+            ann["RAFT_TOKEN"] = Regex.Match(created, "raft_[0-9a-f]+").Value;
             await SaysAsync("snapshot", root, 0, "snapshot");
         }
 
@@ -83,11 +84,14 @@ public sealed class CertificateTests : IDisposable
         Assert.Equal(HttpStatusCode.Unauthorized, (await http.GetAsync($"https://127.0.0.2:{_port}/metrics")).StatusCode);
     }
 
-    private static async Task SaysAsync(string command, Dictionary<string, string> variables, int exitCode, string text)
+    /// <summary>A client reads its token and its CAs from the variables of its process, so it needs one of its own.</summary>
+    private static async Task<string> SaysAsync(string command, Dictionary<string, string> variables, int exitCode, string text)
     {
-        var run = await RaftProcess.RunAsync(command.Split(' '), variables);
-        Assert.Contains(text, run.Output, StringComparison.Ordinal);
-        Assert.Equal(exitCode, run.ExitCode);
+        var args = command.Split(' ');
+        IRunner runner = args[0] is "cert" or "node" ? InProcessRunner.Instance : ProcessRunner.Instance;
+        var output = await runner.ExpectAsync(exitCode, args, variables);
+        Assert.Contains(text, output, StringComparison.Ordinal);
+        return output;
     }
 
     private async Task<string> GetAsync(string path)

@@ -4,7 +4,7 @@ using Xunit;
 namespace Raft.Host.Tests.Processes;
 
 /// <summary>The README's first command.</summary>
-[Collection(nameof(ProcessTests))]
+[Trait(Lane.Name, Lane.CI)]
 public sealed class DotnetRunTests
 {
     /// <summary>The Web SDK would run the program in the project's folder, and the journals would not be in ./data.</summary>

@@ -5,7 +5,7 @@ using Xunit;
 namespace Raft.Host.Tests.Processes;
 
 /// <summary>Nodes on a disk that fails (docs/decisions/036).</summary>
-[Collection(nameof(ProcessTests))]
+[Trait(Lane.Name, Lane.CI)]
 public sealed class FailingDiskTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -32,7 +32,8 @@ public sealed class FailingDiskTests : IDisposable
         await using (await DiskTrouble.FailingWritesAsync(node.Id, Log))
         {
             waiting = PutAsync("waiting");
-            await UntilAsync(() => node.Output.Contains("accepts no more writes, because the disk of", StringComparison.Ordinal));
+            await Eventually.TrueAsync(
+                () => node.Output.Contains("accepts no more writes, because the disk of", StringComparison.Ordinal));
             Assert.Equal("before", await _http.GetStringAsync(new Uri($"{Url("before")}?consistency=stale")));
             using var ready = await _http.GetAsync($"http://127.0.0.1:{_port}/health/ready");
             using var answer = JsonDocument.Parse(await ready.Content.ReadAsStringAsync());
@@ -40,7 +41,7 @@ public sealed class FailingDiskTests : IDisposable
         }
 
         await waiting;
-        await UntilAsync(() => node.Output.Contains("takes writes again", StringComparison.Ordinal));
+        await Eventually.TrueAsync(() => node.Output.Contains("takes writes again", StringComparison.Ordinal));
         Assert.Equal(HttpStatusCode.OK, await PutAsync("after"));
         Assert.Equal("waiting", await _http.GetStringAsync(Url("waiting")));
     }
@@ -70,13 +71,6 @@ public sealed class FailingDiskTests : IDisposable
     {
         using var put = await _http.PutAsync(Url(key), new StringContent(key));
         return put.StatusCode;
-    }
-
-    private static async Task UntilAsync(Func<bool> condition)
-    {
-        using var timeout = new CancellationTokenSource(Patience);
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
-        while (!condition()) await timer.WaitForNextTickAsync(timeout.Token);
     }
 
     private Task<RaftProcess> StartAsync() => RaftProcess.StartAsync("→ leader", ["node"], new()

@@ -1,21 +1,19 @@
 using System.Text.Json;
+using Raft.Host.Tests.Commands;
 using Raft.Host.Watch;
 using Xunit;
 
 namespace Raft.Host.Tests.Processes;
 
-[Collection(nameof(ProcessTests))]
-public sealed class KeyWatchTests : IDisposable
+public class KeyWatchTests
 {
-    private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(20) };
-
-    public void Dispose() => _http.Dispose();
+    private protected virtual IRunner Runner => InProcessRunner.Instance;
 
     [Fact]
     public async Task A_watch_of_keys_goes_on_at_another_node_without_a_gap_when_its_node_is_killed()
     {
         using var data = new TempFolder();
-        await using var cluster = await NodeProcesses.StartAsync(data);
+        await using var cluster = await NodeCluster.StartAsync(Runner, data);
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         var failures = new List<string>();
         var watch = new KeyWatch([.. cluster.Urls.Select(url => new Uri(url))], "/api", failures.Add);
@@ -37,17 +35,13 @@ public sealed class KeyWatchTests : IDisposable
     }
 
     /// <summary>The killed node may have led, so the first attempts can fail before they are done.</summary>
-    private async Task PutAsync(string url, string key)
-    {
-        while (true)
-        {
-            using var request = new HttpRequestMessage(HttpMethod.Put, $"{url}/api/kv/{key}")
-            {
-                Content = new StringContent("x"),
-            };
-            request.Headers.Add("Idempotency-Key", key);
-            using var answer = await _http.SendAsync(request);
-            if (answer.IsSuccessStatusCode) return;
-        }
-    }
+    private static async Task PutAsync(string url, string key) =>
+        await CommandLine.WhenServedAsync("kv", "put", key, "x", "--idempotency-key", key, "--node", url);
+}
+
+/// <summary>The same with real processes.</summary>
+[Trait(Lane.Name, Lane.Soak)]
+public sealed class KeyWatchWithProcessesTests : KeyWatchTests
+{
+    private protected override IRunner Runner => ProcessRunner.Instance;
 }

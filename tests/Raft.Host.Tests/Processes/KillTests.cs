@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using System.Text.Json;
+using Raft.Host.Tests.Commands;
 using Raft.Host.Tests.Postgres;
 using Xunit;
 using Xunit.Abstractions;
@@ -7,7 +8,6 @@ using Xunit.Abstractions;
 namespace Raft.Host.Tests.Processes;
 
 /// <summary>Acknowledged writes survive SIGKILL. Real processes, real files, random moments.</summary>
-[Collection(nameof(ProcessTests))]
 public sealed class KillTests(ITestOutputHelper output) : IDisposable
 {
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(20) };
@@ -15,8 +15,8 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
     public void Dispose() => _http.Dispose();
 
     [Theory]
-    [OnSqlite(10)]
-    [OnPostgres(5)]
+    [OnSqlite(1)]
+    [Trait(Lane.Name, Lane.CI)]
     public async Task Every_acknowledged_write_is_there_after_all_nodes_are_killed_at_a_random_moment_and_started_again(
         JournalKind kind, int rounds)
     {
@@ -42,11 +42,18 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
         output.WriteLine($"{writes.Acknowledged} acknowledged writes in {rounds} rounds");
     }
 
+    [Theory]
+    [OnSqlite(10)]
+    [OnPostgres(5)]
+    [Trait(Lane.Name, Lane.Soak)]
+    public Task The_same_holds_round_after_round(JournalKind kind, int rounds) =>
+        Every_acknowledged_write_is_there_after_all_nodes_are_killed_at_a_random_moment_and_started_again(kind, rounds);
+
     [Fact]
     public async Task Two_of_three_nodes_go_on_without_the_killed_leader_and_it_catches_up_when_it_is_back()
     {
         using var data = new TempFolder();
-        await using var cluster = await NodeProcesses.StartAsync(data);
+        await using var cluster = await NodeCluster.StartAsync(ProcessRunner.Instance, data);
         var writes = new RecordedWrites(_http, cluster.Urls);
         var leader = await LeaderAsync(cluster.Urls);
 
@@ -57,13 +64,15 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
 
         await writes.AssertAllThereAsync();
         await survivors.AssertAllThereAsync();
-        var back = await RaftProcess.RunAsync(["kv", "put", "back", "yes", "--node", cluster.Urls[leader]]);
-        Assert.True(back.ExitCode == 0, back.Output);
+        await CommandLine.WhenServedAsync("kv", "put", "back", "yes", "--node", cluster.Urls[leader]);
+        Assert.Equal(0, await cluster.ProcessOf(leader).SignalAsync("TERM"));
     }
 
     private async Task<int> LeaderAsync(IReadOnlyList<string> urls)
     {
-        var status = await _http.GetFromJsonAsync<JsonElement>($"{urls[0]}/api/status");
+        var status = await Eventually.GetAsync(
+            () => _http.GetFromJsonAsync<JsonElement>($"{urls[0]}/api/status"),
+            status => status.GetProperty("leaderId").GetString() is not null);
         return int.Parse(status.GetProperty("leaderId").GetString()![1..], System.Globalization.CultureInfo.InvariantCulture) - 1;
     }
 }

@@ -12,7 +12,6 @@ namespace Raft.Host.Tests.Processes;
 /// Nodes that start at one moment dial each other at one moment, and a dial can fail half-way. All must reach each other in the
 /// end. <c>tests/faults/starts</c> does this 50 times on a busy machine.
 /// </summary>
-[Collection(nameof(ProcessTests))]
 public sealed class LinkTests(ITestOutputHelper output) : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -25,9 +24,16 @@ public sealed class LinkTests(ITestOutputHelper output) : IDisposable
     public void Dispose() => _http.Dispose();
 
     [Fact]
-    public async Task Three_nodes_that_start_at_one_moment_and_stand_still_meanwhile_reach_each_other()
+    [Trait(Lane.Name, Lane.CI)]
+    public Task Three_nodes_that_start_at_one_moment_and_stand_still_meanwhile_reach_each_other() => RunAsync(rounds: 1);
+
+    [Fact]
+    [Trait(Lane.Name, Lane.Soak)]
+    public Task The_same_holds_round_after_round() => RunAsync(Rounds);
+
+    private async Task RunAsync(int rounds)
     {
-        for (var round = 1; round <= Rounds; round++)
+        for (var round = 1; round <= rounds; round++)
         {
             var seed = Random.Shared.Next();
             using var data = new TempFolder();
@@ -39,14 +45,14 @@ public sealed class LinkTests(ITestOutputHelper output) : IDisposable
         }
     }
 
-    private static async Task<NodeProcesses> LaunchAsync(TempFolder data, Random random)
+    private static async Task<NodeCluster> LaunchAsync(TempFolder data, Random random)
     {
         var began = new ConcurrentBag<int>();
         using var isStarted = new CancellationTokenSource();
         var pauses = PauseAsync(began, random, isStarted.Token);
         try
         {
-            return await NodeProcesses.LaunchAsync(data, began.Add);
+            return await NodeCluster.LaunchAsync(new ProcessRunner(began.Add), data);
         }
         finally
         {

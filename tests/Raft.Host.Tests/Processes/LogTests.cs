@@ -4,7 +4,7 @@ using Xunit;
 namespace Raft.Host.Tests.Processes;
 
 /// <summary>The program's log, parsed by a program.</summary>
-[Collection(nameof(ProcessTests))]
+[Trait(Lane.Name, Lane.CI)]
 public sealed class LogTests
 {
     [Fact]
@@ -36,14 +36,11 @@ public sealed class LogTests
         Assert.All(Lines(raft).Skip(before.Count), line => Assert.True(TermOf(line) > term, line.ToString()));
     }
 
-    private static async Task BecomesReadyAsync(HttpClient http, int port)
+    private static Task BecomesReadyAsync(HttpClient http, int port) => Eventually.TrueAsync(async () =>
     {
-        while (true)
-        {
-            using var ready = await http.GetAsync($"http://127.0.0.1:{port}/health/ready");
-            if (ready.IsSuccessStatusCode) return;
-        }
-    }
+        using var ready = await http.GetAsync($"http://127.0.0.1:{port}/health/ready");
+        return ready.IsSuccessStatusCode;
+    });
 
     private static List<JsonElement> Lines(RaftProcess raft) =>
     [

@@ -1,21 +1,27 @@
 using Raft.Host.Client;
+using Raft.Host.Tests.Commands;
 using Xunit;
 
 namespace Raft.Host.Tests.Processes;
 
 /// <summary>The procedures of docs/operate, while clients write.</summary>
-[Collection(nameof(ProcessTests))]
-public sealed class MembersTests : IDisposable
+public class MembersTests : IDisposable
 {
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(20) };
 
-    public void Dispose() => _http.Dispose();
+    private protected virtual IRunner Runner => InProcessRunner.Instance;
+
+    public void Dispose()
+    {
+        _http.Dispose();
+        GC.SuppressFinalize(this);
+    }
 
     [Fact]
     public async Task A_cluster_grows_replaces_a_machine_and_shrinks_with_one_command_each_and_loses_no_write()
     {
         using var data = new TempFolder();
-        await using var cluster = await NodeProcesses.StartAsync(data);
+        await using var cluster = await NodeCluster.StartAsync(Runner, data);
         var writes = new RecordedWrites(_http, [cluster.Url(1)]);
 
         await cluster.StartAsync(3);
@@ -31,15 +37,21 @@ public sealed class MembersTests : IDisposable
             "shrink", 100, () => ExpectAsync(cluster, "n1 is no longer a member. The voters are n2, n4, n5.", "remove", "n1"));
 
         await writes.AssertAllThereAsync();
-        var removed = await RaftProcess.RunAsync(["status", "--node", cluster.Url(0)]);
-        Assert.Contains("n1 is removed", removed.Output, StringComparison.Ordinal);
+        await Eventually.GetAsync(
+            () => CommandLine.WhenServedAsync("status", "--node", cluster.Url(0)),
+            status => status.Contains("n1 is removed", StringComparison.Ordinal));
     }
 
-    private static async Task ExpectAsync(NodeProcesses cluster, string result, params string[] change)
+    private static async Task ExpectAsync(NodeCluster cluster, string result, params string[] change)
     {
-        var run = await RaftProcess.RunAsync(["members", .. change, "--node", cluster.Url(1)]);
-
-        Assert.True(run.ExitCode == ExitCode.Done, run.Output);
-        Assert.Contains(result, run.Output, StringComparison.Ordinal);
+        var output = await CommandLine.ExpectAsync(ExitCode.Done, ["members", .. change, "--node", cluster.Url(1)]);
+        Assert.Contains(result, output, StringComparison.Ordinal);
     }
+}
+
+/// <summary>The same with real processes.</summary>
+[Trait(Lane.Name, Lane.Soak)]
+public sealed class MembersWithProcessesTests : MembersTests
+{
+    private protected override IRunner Runner => ProcessRunner.Instance;
 }

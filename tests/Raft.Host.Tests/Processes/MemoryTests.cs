@@ -4,7 +4,7 @@ using Xunit;
 namespace Raft.Host.Tests.Processes;
 
 /// <summary>A process without memory exits instead of continuing with half of its functions.</summary>
-[Collection(nameof(ProcessTests))]
+[Trait(Lane.Name, Lane.CI)]
 public sealed class MemoryTests
 {
     private const int Value = 256 * 1024;

@@ -1,17 +1,23 @@
+using System.Collections.Concurrent;
+using Raft.Host.Tests.Commands;
 using Xunit;
 
 namespace Raft.Host.Tests.Processes;
 
 /// <summary>More replicas on a shared folder than the cluster has voters.</summary>
-[Collection(nameof(ProcessTests))]
-public sealed class OutsiderTests : IDisposable
+[Trait(Lane.Name, Lane.CI)]
+public sealed class OutsiderTests : IAsyncLifetime, IDisposable
 {
     private const int Members = 3;
     private const int Most = 6;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
 
     private readonly TempFolder _data = new();
     private readonly int _ports = RaftProcess.FreePorts(2 * (Most + 1));
+    private readonly ConcurrentBag<RaftProcess> _processes = [];
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => Task.WhenAll(_processes.Select(process => process.DisposeAsync().AsTask()));
 
     public void Dispose() => _data.Dispose();
 
@@ -20,14 +26,13 @@ public sealed class OutsiderTests : IDisposable
     {
         var members = await StartMembersAsync();
         var waiting = StartAsync("This process becomes", Members);
-        await WaitForAsync(() => Read("n4/node-id") == "n4\n");
+        await Eventually.TrueAsync(() => Read("n4/node-id") == "n4\n");
 
         await members[0].KillAsync();
 
-        await using var outsider = await waiting;
+        var outsider = await waiting;
         Assert.Contains("n4 has no vote, and no process runs", outsider.Output, StringComparison.Ordinal);
-        await WaitForAsync(() => outsider.Output.Contains("started as follower in cluster", StringComparison.Ordinal));
-        foreach (var member in members) await member.DisposeAsync();
+        await Eventually.TrueAsync(() => outsider.Output.Contains("started as follower in cluster", StringComparison.Ordinal));
     }
 
     /// <summary>n4 and n5 get a vote, n6 stands by: without it, two of five voters would be left.</summary>
@@ -36,16 +41,15 @@ public sealed class OutsiderTests : IDisposable
     {
         Dictionary<string, string> joining = new() { ["RAFT_JOIN"] = "on" };
         var old = await StartMembersAsync(joining);
-        var replicas = await Task.WhenAll(
+        await Task.WhenAll(
             Enumerable.Range(Members, Members).Select(i => StartAsync("was added to cluster", i, joining)));
-        await WaitForAsync(() => Read("voters").Split(' ').Length == Members + 2);
+        await Eventually.TrueAsync(() => Read("voters").Split(' ').Length == Members + 2);
 
         await Task.WhenAll(old.Select(member => member.KillAsync()));
 
         // The replica that takes over a folder does not answer meanwhile.
-        using var timeout = new CancellationTokenSource(Patience);
-        for (var i = 0; !await WritesAsync(Members + (i % Members)); i++) timeout.Token.ThrowIfCancellationRequested();
-        foreach (var replica in old.Concat(replicas)) await replica.DisposeAsync();
+        var attempt = 0;
+        await Eventually.TrueAsync(() => WritesAsync(Members + (attempt++ % Members)));
     }
 
     /// <summary>
@@ -56,33 +60,32 @@ public sealed class OutsiderTests : IDisposable
     public async Task Replicas_that_only_waited_serve_when_all_members_end_at_once()
     {
         var members = await StartMembersAsync();
-        var replicas = await Task.WhenAll(
+        await Task.WhenAll(
             Enumerable.Range(Members, Members).Select(i => StartAsync("waits to be added", i)));
-        await using var gateway = await StartAsync("Joined the Akka cluster", Most, role: "gateway");
+        await StartAsync("Joined the Akka cluster", Most, role: "gateway");
 
         await Task.WhenAll(members.Select(member => member.KillAsync()));
 
-        using var timeout = new CancellationTokenSource(Patience);
-        while (!await WritesAsync(Most)) timeout.Token.ThrowIfCancellationRequested();
-        foreach (var replica in members.Concat(replicas)) await replica.DisposeAsync();
+        await Eventually.TrueAsync(() => WritesAsync(Most));
     }
 
     private async Task<RaftProcess[]> StartMembersAsync(Dictionary<string, string>? settings = null)
     {
         var members = await Task.WhenAll(
             Enumerable.Range(0, Members).Select(i => StartAsync("started as follower", i, settings)));
-        await WaitForAsync(() => Read("voters") == "n1 n2 n3\n");
+        await Eventually.TrueAsync(() => Read("voters") == "n1 n2 n3\n");
         return members;
     }
 
     private async Task<bool> WritesAsync(int number) =>
-        (await RaftProcess.RunAsync(["kv", "put", "colour", "red", "--node", $"http://{Http(number)}"])).ExitCode == 0;
+        (await CommandLine.RunAsync([], ["kv", "put", "colour", "red", "--node", $"http://{Http(number)}"])).ExitCode == 0;
 
     private string Http(int number) => $"127.0.0.1:{_ports + Most + 1 + number}";
 
-    private Task<RaftProcess> StartAsync(
-        string readyLine, int number, Dictionary<string, string>? settings = null, string role = "node") =>
-        RaftProcess.StartAsync(readyLine, [role], new(settings ?? [])
+    private async Task<RaftProcess> StartAsync(
+        string readyLine, int number, Dictionary<string, string>? settings = null, string role = "node")
+    {
+        var process = await RaftProcess.StartAsync(readyLine, [role], new(settings ?? [])
         {
             ["RAFT_DATA"] = _data.Path,
             ["RAFT_BOOTSTRAP_EXPECT"] = $"{Members}",
@@ -90,11 +93,8 @@ public sealed class OutsiderTests : IDisposable
             ["RAFT_REMOTE"] = $"127.0.0.1:{_ports + number}",
             ["RAFT_HTTP"] = Http(number),
         });
-
-    private static async Task WaitForAsync(Func<bool> condition)
-    {
-        using var timeout = new CancellationTokenSource(Patience);
-        while (!condition()) await Task.Delay(TimeSpan.FromMilliseconds(50), timeout.Token);
+        _processes.Add(process);
+        return process;
     }
 
     private string Read(string file) => File.Exists(_data.File(file)) ? File.ReadAllText(_data.File(file)) : "";

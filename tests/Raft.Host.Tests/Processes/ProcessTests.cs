@@ -2,6 +2,6 @@ using Xunit;
 
 namespace Raft.Host.Tests.Processes;
 
-/// <summary>Tests that start processes run one after another, because two cores can run only one cluster at a time.</summary>
+/// <summary>Tests that run alone, because the load of others could cause an election that they would notice.</summary>
 [CollectionDefinition(nameof(ProcessTests), DisableParallelization = true)]
 public sealed class ProcessTests;

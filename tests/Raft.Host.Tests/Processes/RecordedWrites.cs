@@ -11,6 +11,8 @@ internal sealed class RecordedWrites(HttpClient http, IReadOnlyList<string> urls
 {
     private const int Clients = 12;
     private const int ValueBytes = 700;
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan AfterFailure = TimeSpan.FromMilliseconds(50);
 
     private readonly ConcurrentDictionary<string, bool> _acknowledged = new();
 
@@ -23,7 +25,7 @@ internal sealed class RecordedWrites(HttpClient http, IReadOnlyList<string> urls
     public async Task WriteUntilAsync(string prefix, int enough, Func<Task> strike)
     {
         using var stop = new CancellationTokenSource();
-        var struck = new TaskCompletionSource();
+        var struck = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var acknowledged = 0;
 
         async Task Client(int client)
@@ -32,17 +34,27 @@ internal sealed class RecordedWrites(HttpClient http, IReadOnlyList<string> urls
             {
                 var key = $"{prefix}-{client}-{i}";
                 _acknowledged[key] = false;
-                if (!await TryPutAsync($"{urls[(client + i) % urls.Count]}/api/kv/{key}", ValueOf(key), stop.Token)) continue;
+                if (!await TryPutAsync($"{urls[(client + i) % urls.Count]}/api/kv/{key}", ValueOf(key), stop.Token))
+                {
+                    await Task.Delay(AfterFailure, CancellationToken.None);
+                    continue;
+                }
                 _acknowledged[key] = true;
                 if (Interlocked.Increment(ref acknowledged) == enough) struck.SetResult();
             }
         }
 
         var clients = Enumerable.Range(0, Clients).Select(Client).ToArray();
-        await struck.Task;
-        await strike();
-        await stop.CancelAsync();
-        await Task.WhenAll(clients);
+        try
+        {
+            await struck.Task.WaitAsync(Patience);
+            await strike();
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await Task.WhenAll(clients);
+        }
     }
 
     /// <summary>Asserts that every acknowledged write is stored, and no write only partly.</summary>
@@ -55,7 +67,9 @@ internal sealed class RecordedWrites(HttpClient http, IReadOnlyList<string> urls
             async (write, cancellationToken) =>
             {
                 var url = urls[write.Key.Length % urls.Count];
-                using var response = await http.GetAsync($"{url}/api/kv/{write.Key}", cancellationToken);
+                using var response = await Eventually.GetAsync(
+                    () => http.GetAsync($"{url}/api/kv/{write.Key}", cancellationToken),
+                    answer => answer.StatusCode is not (HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout));
                 var isThere = response.StatusCode == HttpStatusCode.OK;
                 if (!isThere && (write.Value || response.StatusCode != HttpStatusCode.NotFound))
                     wrong.Add($"{write.Key}: {response.StatusCode}, acknowledged: {write.Value}");

@@ -13,10 +13,11 @@ public sealed class SimulationRuntimeTests
         var id = 0;
         var run = RaftProcess.StartAsync("?", ["simulate", "--seeds", "1..1000000000"], began: started => id = started);
 
-        while (!(await File.ReadAllTextAsync($"/proc/{id}/environ")).Split('\0').Contains("DOTNET_GCgen0size=0x4000000"))
+        await Eventually.TrueAsync(async () =>
         {
             Assert.False(run.IsCompleted);
-        }
+            return (await File.ReadAllTextAsync($"/proc/{id}/environ")).Split('\0').Contains("DOTNET_GCgen0size=0x4000000");
+        });
 
         using var simulation = Process.GetProcessById(id);
         simulation.Kill();

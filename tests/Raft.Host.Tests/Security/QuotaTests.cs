@@ -7,7 +7,6 @@ using Xunit;
 
 namespace Raft.Host.Tests.Security;
 
-[Collection(nameof(ProcessTests))]
 public sealed class QuotaTests
 {
     [Fact]
@@ -30,6 +29,7 @@ public sealed class QuotaTests
     }
 
     [SmallDiskFact]
+    [Trait(Lane.Name, Lane.CI)]
     public async Task A_disk_that_the_keys_have_filled_is_cleaned_up_from_its_reserve()
     {
         using var disk = new SmallDisk(megabytes: 64);

@@ -7,14 +7,14 @@ using Raft.Actors.Backups;
 using Raft.Actors.Serialization;
 using Raft.Host.Client;
 using Raft.Host.Signing;
+using Raft.Host.Tests.Commands;
 using Raft.Host.Tests.Http.Documents;
 using Raft.Host.Tests.Processes;
 using Xunit;
 
 namespace Raft.Host.Tests.Security;
 
-/// <summary>What an operator does by docs/signed-log.md, with the real program.</summary>
-[Collection(nameof(ProcessTests))]
+/// <summary>What an operator does by docs/signed-log.md.</summary>
 public sealed class SignedLogTests : IDisposable
 {
     private readonly TempFolder _data = new();
@@ -25,11 +25,12 @@ public sealed class SignedLogTests : IDisposable
     public void Dispose() => _data.Dispose();
 
     [Fact]
+    [Trait(Lane.Name, Lane.CI)]
     public async Task Journal_backup_and_receipt_verify_after_a_crash_and_a_change_of_the_CA_until_somebody_changes_them()
     {
         using var http = new HttpClient();
         Receipt receipt;
-        await using (await StartAsync(signs: true, nodes: 3))
+        await using (await StartClusterAsync())
         {
             await http.PutAsync($"{Url}/api/kv/first", new StringContent("pay-ann"));
             await SaysAsync("backup @backup", 0, "has the state");
@@ -66,9 +67,9 @@ public sealed class SignedLogTests : IDisposable
     [Fact]
     public async Task A_cluster_begins_to_sign_with_a_backup_that_its_operator_trusts()
     {
-        await using (await StartAsync(signs: false, nodes: 1))
+        await using (await StartNodeAsync(signs: false))
         {
-            await SaysAsync("kv put colour red", 0, "is set");
+            Assert.Contains("is set", await PutAsync("colour", "red"), StringComparison.Ordinal);
             await SaysAsync("backup @backup", 0, "has the state");
         }
 
@@ -77,7 +78,7 @@ public sealed class SignedLogTests : IDisposable
         await SaysAsync("restore @backup --data @new-n1 --members n1,n2 --trust", 0, "n1");
 
         var ports = RaftProcess.FreePorts(4);
-        Task<RaftProcess> NodeAsync(int i) => RaftProcess.StartAsync("listens on", ["node"], new(Variables(signs: true))
+        Task<InProcessNode> NodeAsync(int i) => InProcessNode.StartAsync(new(Variables(signs: true))
         {
             ["RAFT_NODE_ID"] = $"n{i}",
             ["RAFT_DATA"] = _data.File($"new-n{i}"),
@@ -88,9 +89,7 @@ public sealed class SignedLogTests : IDisposable
         await using (await NodeAsync(2))
         {
             using var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{ports + 3}") };
-            using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(90));
-            using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
-            while (!(await http.GetAsync("/health/ready")).IsSuccessStatusCode) await timer.WaitForNextTickAsync(timeout.Token);
+            await Eventually.TrueAsync(async () => (await http.GetAsync("/health/ready")).IsSuccessStatusCode);
             Assert.Equal("red", await http.GetStringAsync("/api/kv/colour?consistency=follower"));
             (await http.PostAsJsonAsync("/api/snapshot", new { })).EnsureSuccessStatusCode();
         }
@@ -101,22 +100,14 @@ public sealed class SignedLogTests : IDisposable
     [Fact]
     public async Task A_node_halts_rather_than_sign_an_entry_that_was_changed_on_its_disk_while_it_ran()
     {
-        await using var node = await RaftProcess.StartAsync("listens on", ["node"], new(Variables(signs: true))
-        {
-            ["RAFT_NODE_ID"] = "n1",
-            ["RAFT_DATA"] = _data.File("n1"),
-            ["RAFT_HTTP"] = $"localhost:{_port}",
-            ["RAFT_MEMBERS"] = $"n1=127.0.0.1:{_port + 1}",
-            ["RAFT_LOG_CACHE_BYTES"] = "1",
-        });
-        await SaysAsync("kv put x pay-bob", 0, "index 3");
+        await using var node = await StartNodeAsync(signs: true);
+        Assert.Contains("index 3", await PutAsync("x", "pay-bob"), StringComparison.Ordinal);
         await SaysAsync("receipt 3", 0, "signatures");
 
         Assert.True(ForgeJournal("n1"));
-        Assert.NotEqual(0, (await RaftProcess.RunAsync(["receipt", "3"], Variables(signs: true))).ExitCode);
+        Assert.NotEqual(0, (await CommandLine.RunAsync([], ["receipt", "3", "--node", Url])).ExitCode);
 
-        await node.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(1));
-        Assert.Contains("entry 3 is not the one that was signed", node.Output, StringComparison.Ordinal);
+        Assert.Contains("entry 3 is not the one that was signed", await node.FailureAsync(), StringComparison.Ordinal);
     }
 
     private static void Forge(Span<byte> bytes, ReadOnlySpan<byte> text) => "pay-eve"u8.CopyTo(bytes[bytes.IndexOf(text)..]);
@@ -155,18 +146,31 @@ public sealed class SignedLogTests : IDisposable
         ["RAFT_SIGN_LOG"] = signs ? "1" : "0",
         ["RAFT_CERTS"] = _data.File("certs"),
         ["RAFT_CERTS_AUTO"] = "1",
-        ["RAFT_NODE"] = Url,
     };
 
-    private Task<RaftProcess> StartAsync(bool signs, int nodes) => RaftProcess.StartAsync(
-        "The nodes listen on", ["dev", "--nodes", $"{nodes}", "--data", _data.Path, "--port", $"{_port}"], Variables(signs));
+    private Task<string> PutAsync(string key, string value) =>
+        CommandLine.WhenServedAsync("kv", "put", key, value, "--node", Url);
+
+    /// <summary>Starts a cluster of one node, which reads its entries from the disk.</summary>
+    private Task<InProcessNode> StartNodeAsync(bool signs) => InProcessNode.StartAsync(new(Variables(signs))
+    {
+        ["RAFT_NODE_ID"] = "n1",
+        ["RAFT_DATA"] = _data.File("n1"),
+        ["RAFT_HTTP"] = $"localhost:{_port}",
+        ["RAFT_MEMBERS"] = $"n1=127.0.0.1:{_port + 1}",
+        ["RAFT_LOG_CACHE_BYTES"] = "1",
+    });
+
+    private Task<RaftProcess> StartClusterAsync() => RaftProcess.StartAsync(
+        "The nodes listen on", ["dev", "--data", _data.Path, "--port", $"{_port}"], Variables(signs: true));
 
     /// <summary>Runs a command, in which @ stands for the folder of the test.</summary>
     private async Task<string> SaysAsync(string command, int exitCode, string text, bool signs = true)
     {
-        var run = await RaftProcess.RunAsync(
-            [.. command.Split(' ').Select(word => word[0] == '@' ? _data.File(word[1..]) : word)], Variables(signs));
-        Assert.True(run.ExitCode == exitCode && run.Output.Contains(text, StringComparison.Ordinal), $"{command}: {run}");
-        return run.Output;
+        string[] args = [.. command.Split(' ').Select(word => word[0] == '@' ? _data.File(word[1..]) : word)];
+        var output = await CommandLine.ExpectAsync(
+            exitCode, args[0] is "backup" or "receipt" ? [.. args, "--node", Url] : args, Variables(signs));
+        Assert.Contains(text, output, StringComparison.Ordinal);
+        return output;
     }
 }

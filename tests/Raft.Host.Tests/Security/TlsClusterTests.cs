@@ -21,7 +21,6 @@ using Xunit;
 namespace Raft.Host.Tests.Security;
 
 /// <summary>Three nodes with TLS and a signed log, and hostile processes that have certificates of their CA.</summary>
-[Collection(nameof(ProcessTests))]
 public sealed class TlsClusterTests : IAsyncLifetime, IDisposable
 {
     private const string Patient = """
@@ -105,18 +104,25 @@ public sealed class TlsClusterTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task No_write_fails_while_all_certificates_change_a_hundred_times_and_the_CA_once()
+    public Task No_write_fails_while_all_certificates_and_the_CA_change() => ChangeCertificatesAsync(rounds: 10);
+
+    [Fact]
+    [Trait(Lane.Name, Lane.Soak)]
+    public Task No_write_fails_while_all_certificates_change_a_hundred_times_and_the_CA_once() =>
+        ChangeCertificatesAsync(rounds: 100);
+
+    private async Task ChangeCertificatesAsync(int rounds)
     {
         var (folder, store) = (new CertificateFolder(Certs), new KeyValueClient(Follower.Client));
-        for (var round = 0; round < 100; round++)
+        for (var round = 0; round < rounds; round++)
         {
             var writes = Task.WhenAll(
                 Enumerable.Range(0, 32).Select(i => store.PutAsync($"key-{i}", new byte[100], WriteCondition.None)));
-            if (round == 40) folder.RotateAuthority(DateTimeOffset.UtcNow);
-            if (round == 60) folder.RetireAuthorities();
+            if (round == rounds * 2 / 5) folder.RotateAuthority(DateTimeOffset.UtcNow);
+            if (round == rounds * 3 / 5) folder.RetireAuthorities();
             IssueAll();
             var (from, to) = (_cluster.Nodes[round % 3], _cluster.Nodes[(round + 1) % 3]);
-            if (round % 20 == 0)
+            if (round % (rounds / 5) == 0)
                 OpenLinks.Of(from.System).Find(to.Self.Host, to.Self.Port)?.Disassociate("test", NoLogger.Instance);
 
             using var wire = await Dialer.Of(from.System).DialAsync(ActorPath.Parse(PathOf(to)).Address);

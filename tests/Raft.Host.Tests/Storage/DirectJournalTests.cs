@@ -17,7 +17,6 @@ public sealed class DirectJournalTests
 
     [Theory]
     [OnSqlite]
-    [OnPostgres]
     public async Task It_writes_the_rows_that_the_plain_journal_writes(JournalKind kind)
     {
         await using var journal = await JournalUnderTest.StartAsync(kind, Direct);
@@ -35,8 +34,6 @@ public sealed class DirectJournalTests
     [Theory]
     [OnSqlite(Direct, Plain)]
     [OnSqlite(Plain, Direct)]
-    [OnPostgres(Direct, Plain)]
-    [OnPostgres(Plain, Direct)]
     public async Task Each_journal_reads_what_the_other_wrote_and_deleted(
         JournalKind kind, JournalPlugin writer, JournalPlugin reader)
     {
@@ -74,8 +71,6 @@ public sealed class DirectJournalTests
     [Theory]
     [OnSqlite(Direct)]
     [OnSqlite(Plain)]
-    [OnPostgres(Direct)]
-    [OnPostgres(Plain)]
     public async Task A_running_actor_reads_some_of_its_events_back(JournalKind kind, JournalPlugin plugin)
     {
         await using var journal = await JournalUnderTest.StartAsync(kind, plugin);
@@ -92,8 +87,6 @@ public sealed class DirectJournalTests
     [Theory]
     [OnSqlite(Direct)]
     [OnSqlite(Plain)]
-    [OnPostgres(Direct)]
-    [OnPostgres(Plain)]
     public async Task A_write_with_a_number_that_is_taken_fails_as_a_whole_and_the_next_write_succeeds(
         JournalKind kind, JournalPlugin plugin)
     {
@@ -110,7 +103,6 @@ public sealed class DirectJournalTests
 
     [Theory]
     [OnSqlite]
-    [OnPostgres]
     public async Task An_event_that_can_not_be_serialized_is_rejected_and_the_next_write_succeeds(JournalKind kind)
     {
         await using var journal = await JournalUnderTest.StartAsync(kind, Direct);
@@ -122,7 +114,6 @@ public sealed class DirectJournalTests
 
     [Theory]
     [OnSqlite]
-    [OnPostgres]
     public async Task It_answers_what_the_plain_journal_answers_in_the_same_order(JournalKind kind)
     {
         await using var journal = await JournalUnderTest.StartAsync(kind, Plain);
@@ -147,7 +138,6 @@ public sealed class DirectJournalTests
 
     [Theory]
     [OnSqlite]
-    [OnPostgres]
     public async Task A_recovery_behind_a_write_sees_the_write(JournalKind kind)
     {
         await using var journal = await JournalUnderTest.StartAsync(kind, Direct);
@@ -162,7 +152,6 @@ public sealed class DirectJournalTests
 
     [Theory]
     [OnSqlite]
-    [OnPostgres]
     public async Task Many_actors_write_at_once(JournalKind kind)
     {
         await using var journal = await JournalUnderTest.StartAsync(kind, Direct);

@@ -110,12 +110,8 @@ public sealed partial class MetricsTests(ThreeNodes nodes) : IClassFixture<Three
         var (leader, url) = nodes.Nodes.Zip(nodes.Urls, (node, url) => (node, url)).Single(n => n.node.Self.Id.Value == id);
         var tooLarge = new Propose([new Proposal(1, new byte[leader.Group.Settings.MaxCommandBytes + 1])]);
         await leader.Group.Node.Ask<ClientReplies>(tooLarge, TimeSpan.FromSeconds(5));
-        while (true)
-        {
-            // A leader's metrics of its peers change with its heartbeats.
-            var metrics = await AtAsync(url);
-            if (metrics.Families.ContainsKey("raft_peer_lag")) return metrics;
-        }
+        // A leader's metrics of its peers change with its heartbeats.
+        return await Eventually.GetAsync(() => AtAsync(url), metrics => metrics.Families.ContainsKey("raft_peer_lag"));
     }
 
     private async Task<PrometheusText> AtAsync(string url)

@@ -6,14 +6,13 @@ using Xunit;
 namespace Raft.Host.Tests.Telemetry;
 
 /// <summary>OpenTelemetry's variables: the collector receives each signal, and a wrong value is rejected.</summary>
-[Collection(nameof(ProcessTests))]
 public sealed class OtlpTests
 {
     private const string All = "OTEL_EXPORTER_OTLP_ENDPOINT=http://localhost:4317";
 
     [Theory]
-    [InlineData("", "/api")]
     [InlineData("/raft", "/v1")]
+    [Trait(Lane.Name, Lane.CI)]
     public async Task A_collector_gets_the_spans_of_a_write_and_the_nodes_metrics_and_log(string basePath, string prefix)
     {
         using var data = new TempFolder();
@@ -50,6 +49,11 @@ public sealed class OtlpTests
         Assert.Equal("application/x-protobuf", metrics);
         Assert.Equal("application/x-protobuf", log);
     }
+
+    [Fact]
+    [Trait(Lane.Name, Lane.Soak)]
+    public Task The_same_holds_at_the_default_paths() =>
+        A_collector_gets_the_spans_of_a_write_and_the_nodes_metrics_and_log("", "/api");
 
     [Theory]
     [InlineData("", false, false, false)]

@@ -8,6 +8,7 @@ namespace Raft.Lighthouse.Tests.Processes;
 public sealed class AddressTests
 {
     [Fact]
+    [Trait(Lane.Name, Lane.CI)]
     public async Task Two_find_each_other_at_IPv6_addresses()
     {
         var (a, b) = (FreePort(), FreePort());
@@ -19,6 +20,7 @@ public sealed class AddressTests
     }
 
     [Fact]
+    [Trait(Lane.Name, Lane.CI)]
     public async Task One_that_is_not_told_its_address_says_which_one_it_takes()
     {
         var (port, other) = (FreePort(), FreePort());

@@ -40,6 +40,7 @@ public sealed class StrangersTests
     }
 
     [Fact]
+    [Trait(Lane.Name, Lane.CI)]
     public async Task A_process_with_another_clusters_name_is_told_once_and_does_not_join()
     {
         var (port, otherPort) = (Free(), Free());
@@ -58,6 +59,7 @@ public sealed class StrangersTests
     [Theory]
     [InlineData("TERM")]
     [InlineData("INT")]
+    [Trait(Lane.Name, Lane.CI)]
     public async Task It_leaves_when_it_is_told_to(string signal)
     {
         await using var lighthouse = Start(Free(), "raft");
@@ -78,6 +80,7 @@ public sealed class StrangersTests
     }
 
     [Fact]
+    [Trait(Lane.Name, Lane.CI)]
     public async Task A_port_in_use_is_named_and_exit_code_2()
     {
         using var taken = new TcpListener(IPAddress.Loopback, 0);

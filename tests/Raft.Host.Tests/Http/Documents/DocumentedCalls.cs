@@ -71,8 +71,12 @@ internal sealed class DocumentedCalls(HttpClient http, IReadOnlyList<string> url
     {
         foreach (var url in urls)
         {
-            while (await LeaderKnownToAsync(url) != node)
+            await Eventually.TrueAsync(async () =>
+            {
+                if (await LeaderKnownToAsync(url) == node) return true;
                 (await http.PostAsJsonAsync($"{Api}/leadership/transfer", new { to = node })).Dispose();
+                return false;
+            });
         }
     }
 
