@@ -1,7 +1,6 @@
 using Raft.Host.Client;
 using Raft.Host.Commands;
 using Raft.Host.Hosting;
-using Raft.Host.Tests.Processes;
 using Xunit;
 
 namespace Raft.Host.Tests.Commands;

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Raft.Host.Client;
 using Raft.Host.Commands;
 using Raft.Host.Tests.Http;
-using Raft.Host.Tests.Processes;
 using Xunit;
 
 namespace Raft.Host.Tests.Commands;

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using Raft.Host.Tests.Http;
-using Raft.Host.Tests.Processes;
 using Xunit;
 
 namespace Raft.Host.Tests.Commands;

@@ -1,4 +1,3 @@
-using Raft.Host.Tests.Processes;
 using Xunit;
 
 namespace Raft.Host.Tests.Commands;

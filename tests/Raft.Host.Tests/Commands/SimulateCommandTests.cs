@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Raft.Host.Tests.Processes;
 using Raft.Simulation;
 using Raft.Simulation.Faults;
 using Xunit;

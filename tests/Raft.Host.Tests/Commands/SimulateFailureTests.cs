@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Raft.Host.Tests.Processes;
 using Raft.Simulation;
 using Xunit;
 

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using Raft.Actors.Protocol;
 using Raft.Host.Hosting;
-using Raft.Host.Tests.Processes;
 using Raft.Host.Tests.Storage;
 using Raft.Programs.Configuration;
 using Xunit;

@@ -3,7 +3,6 @@ using System.Text;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Hosting;
-using Raft.Host.Tests.Processes;
 using Raft.Host.Tests.Storage;
 
 namespace Raft.Host.Tests.Damage;

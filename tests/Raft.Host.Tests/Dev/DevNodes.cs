@@ -4,7 +4,6 @@ using System.Text.Json;
 using Raft.Host.Commands;
 using Raft.Host.Dev;
 using Raft.Host.Hosting;
-using Raft.Host.Tests.Processes;
 using Xunit;
 
 namespace Raft.Host.Tests.Dev;

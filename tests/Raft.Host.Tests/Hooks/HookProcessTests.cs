@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Raft.Host.Hooks;
-using Raft.Host.Tests.Processes;
 using Xunit;
 
 namespace Raft.Host.Tests.Hooks;

@@ -1,5 +1,3 @@
-using Raft.Host.Tests.Processes;
-
 namespace Raft.Host.Tests.Hooks;
 
 /// <summary>Scripts of a test.</summary>

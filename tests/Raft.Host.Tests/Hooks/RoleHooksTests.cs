@@ -4,7 +4,6 @@ using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Commands;
 using Raft.Host.Hooks;
 using Raft.Host.Hosting;
-using Raft.Host.Tests.Processes;
 using Xunit;
 
 namespace Raft.Host.Tests.Hooks;

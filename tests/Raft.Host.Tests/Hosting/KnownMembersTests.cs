@@ -1,6 +1,5 @@
 using Raft.Actors.Membership;
 using Raft.Host.Hosting;
-using Raft.Host.Tests.Processes;
 using Raft.Programs.Addresses;
 using Xunit;
 

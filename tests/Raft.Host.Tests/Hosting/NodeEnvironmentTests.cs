@@ -1,5 +1,4 @@
 using Raft.Host.Hosting;
-using Raft.Host.Tests.Processes;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
 using Xunit;

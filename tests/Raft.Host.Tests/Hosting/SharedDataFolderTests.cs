@@ -1,6 +1,5 @@
 using Raft.Actors.Protocol;
 using Raft.Host.Hosting;
-using Raft.Host.Tests.Processes;
 using Raft.Programs.Configuration;
 using Xunit;
 

@@ -10,7 +10,6 @@ using Raft.Actors.Hosting;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Client;
 using Raft.Host.Tests.Commands;
-using Raft.Host.Tests.Processes;
 using Xunit;
 
 namespace Raft.Host.Tests.Http;

@@ -2,7 +2,6 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using Raft.Host.Commands;
 using Raft.Host.Hosting;
-using Raft.Host.Tests.Processes;
 using Raft.Programs.Addresses;
 using Xunit;
 

@@ -7,7 +7,6 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Hosting;
-using Raft.Host.Tests.Processes;
 using Raft.Programs.Hosting;
 using Xunit;
 

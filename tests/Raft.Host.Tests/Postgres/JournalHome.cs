@@ -1,7 +1,6 @@
 using System.Data.Common;
 using Microsoft.Data.Sqlite;
 using Npgsql;
-using Raft.Host.Tests.Processes;
 
 namespace Raft.Host.Tests.Postgres;
 

@@ -2,7 +2,6 @@ using Npgsql;
 using Raft.Actors.Nodes;
 using Raft.Host.Storage;
 using Raft.Host.Storage.Postgres;
-using Raft.Host.Tests.Processes;
 using Raft.Programs.Configuration;
 using Xunit;
 

@@ -2,7 +2,6 @@ using System.Net.Http.Json;
 using Raft.Actors.Clients;
 using Raft.Host.Api;
 using Raft.Host.Tests.Http;
-using Raft.Host.Tests.Processes;
 using Raft.Programs.Security;
 
 namespace Raft.Host.Tests.Security;

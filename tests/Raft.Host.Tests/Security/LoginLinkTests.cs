@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 using Raft.Host.Api;
 using Raft.Host.Hosting;
 using Raft.Host.Tests.Http.Documents;
-using Raft.Host.Tests.Processes;
 using Raft.Programs.Configuration;
 using Raft.Programs.Security;
 using Xunit;

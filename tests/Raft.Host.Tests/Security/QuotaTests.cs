@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
 using Raft.Host.Tests.Http;
-using Raft.Host.Tests.Processes;
 using Raft.Host.Tests.Storage;
 using Xunit;
 

@@ -11,7 +11,6 @@ using Raft.Host.Commands;
 using Raft.Host.Doctor;
 using Raft.Host.Hosting;
 using Raft.Host.Signing;
-using Raft.Host.Tests.Processes;
 using Raft.Programs.Addresses;
 using Raft.Programs.Hosting;
 using Raft.Programs.Remoting;

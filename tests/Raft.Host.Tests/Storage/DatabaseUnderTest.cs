@@ -4,7 +4,6 @@ using Raft.Host.Hosting;
 using Raft.Host.Storage;
 using Raft.Host.Storage.Postgres;
 using Raft.Host.Tests.Postgres;
-using Raft.Host.Tests.Processes;
 
 namespace Raft.Host.Tests.Storage;
 

@@ -4,7 +4,6 @@ using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Raft.Host.Storage;
 using Raft.Host.Tests.Postgres;
-using Raft.Host.Tests.Processes;
 using Xunit;
 
 namespace Raft.Host.Tests.Storage;

@@ -3,7 +3,6 @@ using System.Text;
 using Raft.Actors.Protocol;
 using Raft.Host.Hosting;
 using Raft.Host.Tests.Damage;
-using Raft.Host.Tests.Processes;
 using Xunit;
 
 namespace Raft.Host.Tests.Storage;

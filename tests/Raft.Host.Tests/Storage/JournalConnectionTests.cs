@@ -1,6 +1,5 @@
 using Microsoft.Data.Sqlite;
 using Raft.Host.Storage;
-using Raft.Host.Tests.Processes;
 using Xunit;
 
 namespace Raft.Host.Tests.Storage;

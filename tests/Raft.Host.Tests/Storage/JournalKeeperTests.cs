@@ -3,7 +3,6 @@ using Raft.Actors.Protocol;
 using Raft.Host.Hosting;
 using Raft.Host.Storage;
 using Raft.Host.Tests.Damage;
-using Raft.Host.Tests.Processes;
 using Raft.Programs.Configuration;
 using Xunit;
 

@@ -1,7 +1,6 @@
 using Raft.Actors.Protocol;
 using Raft.Host.Hosting;
 using Raft.Host.Storage;
-using Raft.Host.Tests.Processes;
 using Xunit;
 
 namespace Raft.Host.Tests.Storage;

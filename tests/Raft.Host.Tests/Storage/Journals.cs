@@ -1,7 +1,6 @@
 using System.Globalization;
 using Microsoft.Data.Sqlite;
 using Raft.Host.Storage;
-using Raft.Host.Tests.Processes;
 
 namespace Raft.Host.Tests.Storage;
 

@@ -3,7 +3,6 @@ using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
 using Raft.Host.Commands;
 using Raft.Host.Hosting;
-using Raft.Host.Tests.Processes;
 using Xunit;
 
 namespace Raft.Host.Tests.Storage;

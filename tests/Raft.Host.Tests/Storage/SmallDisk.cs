@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Raft.Host.Tests.Processes;
 using Xunit;
 
 namespace Raft.Host.Tests.Storage;

@@ -5,7 +5,6 @@ using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Host.Hosting;
 using Raft.Host.Tests.Http;
-using Raft.Host.Tests.Processes;
 using Raft.Programs.Addresses;
 using Raft.Programs.Hosting;
 using Xunit;

@@ -1,5 +1,4 @@
 using Raft.Host.Telemetry;
-using Raft.Host.Tests.Processes;
 using Raft.Programs.Configuration;
 using Xunit;
 

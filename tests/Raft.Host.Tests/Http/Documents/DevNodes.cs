@@ -2,7 +2,6 @@ using Raft.Actors.Protocol;
 using Raft.Host.Commands;
 using Raft.Host.Dev;
 using Raft.Host.Hosting;
-using Raft.Host.Tests.Processes;
 
 namespace Raft.Host.Tests.Http.Documents;
 
