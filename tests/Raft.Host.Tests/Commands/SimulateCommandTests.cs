@@ -10,6 +10,7 @@ public sealed partial class SimulateCommandTests
 {
     private static readonly string[] Short = ["--seeds", "1..3", "--nodes", "3", "--duration", "5s"];
     private static readonly string[] Groups = ["network", "crash", "disk", "clock", "operator", "members"];
+    private static readonly Lazy<Task<string>> ShortHash = new(() => HashAsync(Short));
 
     [Fact]
     public async Task For_programs_it_prints_one_object_with_these_fields()
@@ -73,7 +74,7 @@ public sealed partial class SimulateCommandTests
         if (other.IndexOf(option) is >= 0 and var at) other[at + 1] = value;
         else other.AddRange([option, value]);
 
-        Assert.NotEqual(await HashAsync(Short), await HashAsync([.. other]));
+        Assert.NotEqual(await ShortHash.Value, await HashAsync([.. other]));
     }
 
     [Fact]
@@ -119,7 +120,7 @@ public sealed partial class SimulateCommandTests
         var (code, output) = await RaftProcess.RunAsync(["simulate", .. Short, "--json"]);
 
         Assert.Equal(0, code);
-        Assert.Equal(await HashAsync(Short), Hash(JsonSerializer.Deserialize<JsonElement>(output)));
+        Assert.Equal(await ShortHash.Value, Hash(JsonSerializer.Deserialize<JsonElement>(output)));
     }
 
     [Fact]

@@ -31,6 +31,7 @@ public class SnapshotTests : IDisposable
     /// </summary>
     [Theory]
     [OnSqlite]
+    [Trait(Lane.Name, Lane.CI)]
     public async Task A_snapshot_takes_the_place_of_many_writes_on_disk_and_for_a_node_that_was_down(JournalKind kind)
     {
         using var data = new TempFolder();
@@ -56,7 +57,7 @@ public class SnapshotTests : IDisposable
     }
 
     [PostgresFact]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     public Task The_same_holds_on_PostgreSQL() =>
         A_snapshot_takes_the_place_of_many_writes_on_disk_and_for_a_node_that_was_down(JournalKind.Postgres);
 
