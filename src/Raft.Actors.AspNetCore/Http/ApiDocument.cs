@@ -59,7 +59,8 @@ internal static class ApiDocument
     public static OpenApiSchema EmptyObject() => new() { Type = JsonSchemaType.Object };
 
     /// <summary>When a POST is refused because of its content type.</summary>
-    public const string NotJson = "The content type is not `application/json`. Nothing was changed.";
+    public const string NotJson =
+        "The content type is not `application/json`; only a program's POST without a body needs none. Nothing was changed.";
 
     /// <summary>The schema of any text.</summary>
     public static OpenApiSchema Text() => new() { Type = JsonSchemaType.String };

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Primitives;
 using Microsoft.Net.Http.Headers;
+using Raft.Actors.AspNetCore.Compatibility;
 
 namespace Raft.Actors.AspNetCore.Http;
 
@@ -43,7 +44,7 @@ internal sealed class OriginGuard(IReadOnlyList<string> hosts, string howToList)
         var request = context.Request;
         if (request.Host.Value != _knownHost)
         {
-            if (!IsKnown(request.Host.Host)) return UnknownHost(request.Host.Host);
+            if (!IsKnown(request.Host.Host)) return ProgramRequests.IsMonitoring(context) ? null : UnknownHost(request.Host.Host);
             _knownHost = request.Host.Value;
         }
 
@@ -79,11 +80,12 @@ internal sealed class OriginGuard(IReadOnlyList<string> hosts, string howToList)
         !HttpMethods.IsPost(context.Request.Method)
         || context.GetEndpoint() is not RouteEndpoint
         || RequestBody.IsJson(context.Request)
+        || ProgramRequests.IsEmptyPost(context.Request)
             ? null
             : KnownProblems.Problem(
                 StatusCodes.Status415UnsupportedMediaType,
                 "Wrong content type",
-                "A POST must be JSON, even without a body. Send the header Content-Type: application/json.");
+                "This POST must be JSON. Send the header Content-Type: application/json.");
 
     private ProblemDetails UnknownHost(string host) => KnownProblems.Problem(
         StatusCodes.Status421MisdirectedRequest,
