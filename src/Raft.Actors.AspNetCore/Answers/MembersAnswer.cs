@@ -28,7 +28,11 @@ internal sealed record MemberViewAnswer(
     [property: Description(
         "Milliseconds since it last responded to the process that responds here; null if never.")] long? LastHeardMs,
     [property: Description("Why it is unavailable; null if it is available or did not respond.")] string? Problem,
-    [property: Description("Its process in the Akka cluster; null if it has none.")] AkkaMemberAnswer? Akka);
+    [property: Description("Its process in the Akka cluster; null if it has none.")] AkkaMemberAnswer? Akka)
+{
+    [Description("Whether it has a vote. Obsolete: use `membership`.")]
+    public bool Member { get; init; } = Membership is MembershipName.Voter or MembershipName.Joining or MembershipName.Leaving;
+}
 
 /// <summary>The values of <see cref="MemberViewAnswer.Membership"/>.</summary>
 internal static class MembershipName

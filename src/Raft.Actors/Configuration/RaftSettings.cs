@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Raft.Actors.Compatibility;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.Signing;
@@ -27,6 +28,7 @@ public sealed partial class RaftSettings
     {
         var read = new SettingsReader(config);
         foreach (var setting in Setting.OfNode) setting.Read(read, this);
+        AllowsInMemoryJournal |= Former.IsVolatile(config);
         Client = new ClientSettings(read);
         SnapshotChunkBytes = Math.Min(SnapshotChunkBytes, MaxAppendBytes);
         IdempotencyRetention = IdempotencyRetention > Client.RequestTimeout ? IdempotencyRetention : Client.RequestTimeout;

@@ -1,3 +1,4 @@
+using Raft.Actors.Compatibility;
 using Raft.Actors.Configuration;
 using Raft.Actors.StateMachines;
 
@@ -14,7 +15,7 @@ internal static class StateMachineTrial
     {
         try
         {
-            return create().GetType();
+            return Former.Implementing(create(), nameof(IStateMachine.Apply)).GetType();
         }
         catch (Exception e)
         {

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Raft.Actors.Clients;
+using Raft.Actors.Compatibility;
 using Raft.Actors.Groups;
 
 namespace Raft.Actors.Hosting;
@@ -10,8 +11,8 @@ namespace Raft.Actors.Hosting;
 public static class RaftServiceExtensions
 {
     /// <summary>
-    /// Registers <see cref="IRaftClient"/>, <see cref="RaftGroup"/> and <see cref="IRaftGroup"/> of each group that
-    /// <c>WithRaft</c> configures, keyed by the group's name; and without a key, for an application with one group.
+    /// Registers <see cref="IRaftClient"/>, <see cref="RaftClient"/>, <see cref="RaftGroup"/> and <see cref="IRaftGroup"/> of
+    /// each group of <c>WithRaft</c>, keyed by the group's name; and without a key, for an application with one group.
     /// <c>WithRaft</c> itself can't do so, because Akka.Hosting runs its builder after the services are built.
     /// </summary>
     /// <example>
@@ -27,11 +28,13 @@ public static class RaftServiceExtensions
         services.TryAddSingleton(provider => RaftGroups.Get(provider.GetRequiredService<ActorSystem>()));
         return services
             .AddOfGroup<IRaftClient>((groups, name) => groups.GetClient(name))
+            .AddOfGroup((groups, name) => (RaftClient)groups.GetClient(name))
             .AddOfGroup((groups, name) => groups.GetGroup(name))
-            .AddOfGroup<IRaftGroup>((groups, name) => groups.GetGroup(name));
+            .AddOfGroup<IRaftGroup>((groups, name) => groups.GetGroup(name))
+            .AddFormerServices();
     }
 
-    private static IServiceCollection AddOfGroup<T>(this IServiceCollection services, Func<RaftGroups, string?, T> find)
+    internal static IServiceCollection AddOfGroup<T>(this IServiceCollection services, Func<RaftGroups, string?, T> find)
         where T : class
     {
         services.TryAddKeyedSingleton(

@@ -32,7 +32,7 @@ public sealed class NodeDirectory
     }
 
     /// <summary>Raised when a node gets an address or a different one, on the thread that reported it.</summary>
-    internal event Action<RaftMember>? Changed;
+    public event Action<RaftMember>? Changed;
 
     /// <summary>All nodes that have an address, ordered by name.</summary>
     public IReadOnlyList<RaftMember> Known => _known;

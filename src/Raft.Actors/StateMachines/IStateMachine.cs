@@ -1,4 +1,5 @@
 using System.Buffers;
+using Raft.Actors.Compatibility;
 
 namespace Raft.Actors.StateMachines;
 
@@ -29,7 +30,7 @@ namespace Raft.Actors.StateMachines;
 /// }
 /// </code>
 /// </example>
-public interface IStateMachine
+public interface IStateMachine : IFormerStateMachine
 {
     /// <summary>
     /// Applies a committed command. For an invalid command, return a result that says so. An exception stops the node, because
@@ -39,7 +40,9 @@ public interface IStateMachine
     /// <param name="command">The command's bytes. They never change, but they are part of a larger array, so copy what you
     /// keep.</param>
     /// <returns>The result for the client. It is stored in case the command is sent again; its bytes must not change.</returns>
-    ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command);
+#pragma warning disable RAFT100
+    ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command) => Apply(context.Index, command);
+#pragma warning restore RAFT100
 
     /// <summary>
     /// Answers a query without changing any state. If it throws, the client gets a refusal with the exception's message.

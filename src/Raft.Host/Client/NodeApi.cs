@@ -1,7 +1,9 @@
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Mvc;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Host.Api;
+using Raft.Host.Compatibility;
 using Raft.Programs.Configuration;
 
 namespace Raft.Host.Client;
@@ -33,7 +35,10 @@ internal sealed class NodeApi : IDisposable
     }
 
     /// <summary>The JSON format of the API.</summary>
-    public static JsonSerializerOptions Json { get; } = new(JsonSerializerDefaults.Web);
+    public static JsonSerializerOptions Json { get; } = new(JsonSerializerDefaults.Web)
+    {
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { FormerNodes.Complete } },
+    };
 
     /// <summary>Sends a GET request for JSON.</summary>
     /// <returns>The text of the response.</returns>
@@ -160,6 +165,8 @@ internal sealed class NodeApi : IDisposable
 
         var body = await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
         var problem = Parse<ProblemDetails>(body);
+        if (FormerNodes.LacksRoute(answer, problem))
+            return new CommandFailedException($"{_node} runs an earlier release, which can't do this; upgrade all nodes first.");
         return new CommandFailedException(
             problem.Detail ?? problem.Title ?? $"the node responded with status {status}",
             problem.Title == ApiNames.OutcomeUnknown ? ExitCode.OutcomeUnknown : CodeOf(status))

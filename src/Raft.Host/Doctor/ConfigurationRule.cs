@@ -1,3 +1,4 @@
+using Raft.Actors.Compatibility;
 using Raft.Actors.Protocol;
 
 namespace Raft.Host.Doctor;
@@ -69,7 +70,7 @@ internal static class ConfigurationRule
 
     private static IEnumerable<Finding> Risks(NodeDiagnostics node)
     {
-        if (node.Setting("raft.allow-in-memory-journal") == "on")
+        if (node.Setting("raft.allow-in-memory-journal") == "on" || node.Setting(Former.VolatileKey) == "on")
             yield return Risk(
                 Severity.Warning,
                 node,

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Text.RegularExpressions;
+using Raft.Actors.Compatibility;
 using Raft.Host.Formatting;
 using Raft.Programs.Logging;
 
@@ -36,6 +37,7 @@ internal static partial class KnownVariables
         where name.StartsWith("RAFT_", StringComparison.OrdinalIgnoreCase)
             && !IsOfKubernetes().IsMatch(name)
             && !All.Contains(name)
+            && name != RaftKeys.VariableOf(Former.VolatileKey)
         let nearest = All.MinBy(known => Spelling.Distance(name.ToUpperInvariant(), known))
         orderby name
         select $"Ignoring the unknown variable {name}. Did you mean {nearest}?";

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Akka.Configuration.Hocon;
+using Raft.Actors.Compatibility;
 using Raft.Actors.Configuration;
 using Raft.Programs.Configuration;
 
@@ -29,7 +30,7 @@ internal static partial class RaftKeys
     public static string Overrides(Variables variables)
     {
         var hocon = new StringBuilder();
-        foreach (var key in All.Keys.Except(ReadApart))
+        foreach (var key in All.Keys.Except(ReadApart).Append(Former.VolatileKey))
         {
             var variable = VariableOf(key);
             if (variables[variable] is { } value)

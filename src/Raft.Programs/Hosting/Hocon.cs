@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Raft.Programs.Addresses;
+using Raft.Programs.Compatibility;
 using Raft.Programs.Configuration;
 
 namespace Raft.Programs.Hosting;
@@ -45,7 +46,7 @@ internal static class Hocon
     {
         var path = Path.Combine(AppContext.BaseDirectory, "hocon", file);
         return File.Exists(path)
-            ? Parse(path, File.ReadAllText(path))
+            ? Parse(path, FormerClasses.Rename(File.ReadAllText(path)))
             : throw new StartupException($"{path} is missing. Install the program with its hocon folder.");
     }
 }

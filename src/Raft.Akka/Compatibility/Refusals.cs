@@ -1,0 +1,11 @@
+using Raft.Actors.Compatibility;
+
+namespace Raft.Actors.Protocol;
+
+/// <summary>Why the leadership was not transferred.</summary>
+[Obsolete("Use Raft.Actors.Groups.TransferRefusedException.", DiagnosticId = Former.Warning)]
+public sealed record TransferRefused(TransferRefusal Refusal, string Reason);
+
+/// <summary>Why no snapshot was taken.</summary>
+[Obsolete("Use Raft.Actors.Groups.SnapshotRefusedException.", DiagnosticId = Former.Warning)]
+public sealed record SnapshotRefused(string Reason);

@@ -1,0 +1,94 @@
+using Raft.Host.Hosting;
+using Raft.Host.Tests.Http;
+using Raft.Programs.Compatibility;
+using Raft.Programs.Configuration;
+using Xunit;
+
+namespace Raft.Host.Tests.Compatibility;
+
+/// <summary>Scripts, probes, generated clients and configurations that were written for release f196415.</summary>
+public sealed class FormerCallerTests(SharedNode shared) : IClassFixture<SharedNode>
+{
+    private const string Form = "application/x-www-form-urlencoded";
+
+    private readonly TestNode _node = shared.Node;
+
+    [Theory]
+    [InlineData(null, "User-Agent", "curl/8.5.0", 200)]
+    [InlineData(Form, "User-Agent", "Python-urllib/3.12", 200)]
+    [InlineData(null, "Accept-Language", "*", 200)]
+    [InlineData(Form, "User-Agent", "Mozilla/5.0", 415)]
+    [InlineData("text/plain", "Accept-Language", "en", 415)]
+    [InlineData(null, "Sec-Fetch-Site", "same-origin", 415)]
+    [InlineData(null, "Origin", "null", 403)]
+    public async Task Only_a_program_may_post_nothing_without_calling_it_JSON(string? type, string name, string value, int status)
+    {
+        await _node.PutAsync("/api/kv/news", "for the snapshot");
+        using var request = new HttpRequestMessage(HttpMethod.Post, "/api/snapshot") { Content = new ByteArrayContent([]) };
+        if (type is not null) request.Content.Headers.Add("Content-Type", type);
+        request.Headers.Add(name, value);
+
+        using var answer = await _node.Http.SendAsync(request);
+
+        Assert.Equal(status, (int)answer.StatusCode);
+    }
+
+    [Fact]
+    public async Task A_POST_without_a_length_has_no_body() => Assert.StartsWith(
+        "HTTP/1.1 409",
+        await RawHttp.SendAsync(_node, "POST /api/leadership/transfer HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"),
+        StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("User-Agent: Prometheus/3.0", 200)]
+    [InlineData("User-Agent: Mozilla/5.0", 421)]
+    [InlineData("User-Agent: Prometheus/3.0\r\nAccept-Language:", 421)]
+    [InlineData("Sec-Fetch-Site: same-origin", 421)]
+    [InlineData("Origin: http://node-7", 421)]
+    public async Task Only_a_program_gets_metrics_and_health_by_any_host_name_and_nothing_else(string headers, int status)
+    {
+        Task<string> GetAsync(string path) =>
+            RawHttp.SendAsync(_node, $"GET {path} HTTP/1.1\r\nHost: node-7\r\n{headers}\r\nConnection: close\r\n\r\n");
+        await _node.PutAsync("/api/kv/ready", "now");
+
+        foreach (var path in new[] { "/metrics", "/health/live", "/health/ready" })
+            Assert.StartsWith($"HTTP/1.1 {status}", await GetAsync(path), StringComparison.Ordinal);
+        Assert.StartsWith("HTTP/1.1 421", await GetAsync("/api/kv/ready"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_voter_is_a_member()
+    {
+        await _node.PutAsync("/api/kv/ready", "now");
+
+        Assert.True((await _node.GetJsonAsync("/api/members")).GetProperty("nodes")[0].GetProperty("member").GetBoolean());
+    }
+
+    [Theory]
+    [InlineData("ExaminationAnswer", "peers")]
+    [InlineData("MemberSightAnswer", "member")]
+    public async Task A_former_schema_refers_to_one_with_its_fields(string former, string field)
+    {
+        var schemas = (await _node.GetJsonAsync("/openapi.json")).GetProperty("components").GetProperty("schemas");
+
+        var current = schemas.GetProperty(former).GetProperty("allOf")[0].GetProperty("$ref").GetString()!.Split('/')[^1];
+
+        Assert.True(schemas.GetProperty(current).GetProperty("properties").TryGetProperty(field, out _));
+    }
+
+    [Fact]
+    public void RAFT_VOLATILE_sets_its_key_without_a_warning()
+    {
+        var variables = new Variables(name => name == "RAFT_VOLATILE" ? "on" : null);
+
+        Assert.Equal("raft.volatile = \"on\"\n", RaftKeys.Overrides(variables));
+        Assert.Empty(KnownVariables.Warnings(["RAFT_VOLATILE"]));
+    }
+
+    [Theory]
+    [InlineData("Raft.Lighthouse.Hosting.ConsoleLogger, raft-lighthouse")]
+    [InlineData("Raft.Actors.Serialization.RefusingSerializer, raft-lighthouse")]
+    [InlineData("Raft.Actors.Serialization.RefusingSerializer, Raft.Actors")]
+    public void A_class_of_the_former_configuration_is_found(string name) =>
+        Assert.NotNull(Type.GetType(FormerClasses.Rename(name)));
+}
