@@ -89,6 +89,7 @@ internal sealed partial class RaftNode
         TamperAlarm = Findings.Count == 0 ? null : string.Join(' ', Findings.Select(finding => finding.Text)),
         Preference = _transfer.Preference,
         IsHibernating = IsHibernating,
+        Host = _settings.Host,
         RoleReason = _current.Reason,
         PreVoteRounds = _current.PreVoteRounds,
     };
