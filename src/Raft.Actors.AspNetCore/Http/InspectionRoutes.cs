@@ -24,38 +24,39 @@ internal sealed class InspectionRoutes(Func<IRaftGroup> group, bool isKeyValue)
         routes.MapGet("/log", LogAsync).Produces<LogAnswer>().Documented(InspectionDocument.Log);
     }
 
-    public async Task<StatusAnswer> GetStatusAsync(HttpRequest request) => StatusAnswer.Of(await group()
-        .GetStatusAsync(ApiLimits.NodeTimeout, QueryParameters.Node(request), request.HttpContext.RequestAborted)
-        .ConfigureAwait(false));
-
-    public async Task<ClusterAnswer> GetClusterAsync(HttpRequest request)
+    public async Task<StatusAnswer> GetStatusAsync(HttpRequest request, CancellationToken cancellationToken)
     {
-        var aborted = request.HttpContext.RequestAborted;
-        var nodes = await group().GetClusterAsync(ApiLimits.MemberTimeout, aborted).ConfigureAwait(false);
+        var node = QueryParameters.Node(request);
+        var status = await group().GetStatusAsync(ApiLimits.NodeTimeout, node, cancellationToken).ConfigureAwait(false);
+        return StatusAnswer.Of(status);
+    }
+
+    public async Task<ClusterAnswer> GetClusterAsync(CancellationToken cancellationToken)
+    {
+        var nodes = await group().GetClusterAsync(ApiLimits.MemberTimeout, cancellationToken).ConfigureAwait(false);
         return new ClusterAnswer(group().Self?.Value, [.. nodes.Select(ClusterNodeAnswer.Of)]);
     }
 
-    public async Task<LogAnswer> GetLogAsync(HttpRequest request)
+    public async Task<LogAnswer> GetLogAsync(HttpRequest request, CancellationToken cancellationToken)
     {
         var from = QueryParameters.Number(request, "from", otherwise: 1, min: 1, LogIndex.Limit.Value);
         var limit = QueryParameters.Number(request, "limit", ApiLimits.DefaultPage, min: 1, ApiLimits.MaxLogPage);
         var node = QueryParameters.Node(request);
         var values = QueryParameters.Flag(request, "values");
-        var page = await group()
-            .GetLogAsync(new LogIndex(from), (int)limit, ApiLimits.NodeTimeout, node, request.HttpContext.RequestAborted)
+        var page = await group().GetLogAsync(new LogIndex(from), (int)limit, ApiLimits.NodeTimeout, node, cancellationToken)
             .ConfigureAwait(false);
         var log = LogAnswer.Of(page, isKeyValue);
         return log with { Entries = [.. log.Entries.Zip(page.Entries, (told, e) => told.WithKey(e, values))] };
     }
 
-    private async Task<IResult> StatusAsync(HttpRequest request) =>
-        RaftJson.Answer(await GetStatusAsync(request).ConfigureAwait(false));
+    private async Task<IResult> StatusAsync(HttpRequest request, CancellationToken cancellationToken) =>
+        RaftJson.Answer(await GetStatusAsync(request, cancellationToken).ConfigureAwait(false));
 
-    private async Task<IResult> ClusterAsync(HttpRequest request) =>
-        RaftJson.Answer(await GetClusterAsync(request).ConfigureAwait(false));
+    private async Task<IResult> ClusterAsync(CancellationToken cancellationToken) =>
+        RaftJson.Answer(await GetClusterAsync(cancellationToken).ConfigureAwait(false));
 
-    private async Task<IResult> LogAsync(HttpRequest request) =>
-        RaftJson.Answer(await GetLogAsync(request).ConfigureAwait(false));
+    private async Task<IResult> LogAsync(HttpRequest request, CancellationToken cancellationToken) =>
+        RaftJson.Answer(await GetLogAsync(request, cancellationToken).ConfigureAwait(false));
 
     private async Task<IResult> MembersAsync(CancellationToken cancellationToken)
     {

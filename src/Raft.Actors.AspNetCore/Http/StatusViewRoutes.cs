@@ -37,12 +37,15 @@ internal sealed class StatusViewRoutes(IRaftGroup group) : IDisposable
         routes.MapGet("/status", (HttpRequest request) => AnswerAsync(request, _inspection.GetStatusAsync, StatusViewAnswers.Of));
         routes.MapGet("/log", (HttpRequest request) => AnswerAsync(request, _inspection.GetLogAsync, StatusViewAnswers.Of));
         routes.MapGet("/cluster", (HttpRequest request) => AnswerAsync(
-            request, _inspection.GetClusterAsync, all => new(all.SeenFrom, [.. all.Nodes.Select(StatusViewAnswers.Of)])));
+            request,
+            (_, cancellationToken) => _inspection.GetClusterAsync(cancellationToken),
+            all => new(all.SeenFrom, [.. all.Nodes.Select(StatusViewAnswers.Of)])));
     }
 
     public void Dispose() => _requests.Dispose();
 
-    private async Task<IResult> AnswerAsync<T>(HttpRequest request, Func<HttpRequest, Task<T>> get, Func<T, T> reduce)
+    private async Task<IResult> AnswerAsync<T>(
+        HttpRequest request, Func<HttpRequest, CancellationToken, Task<T>> get, Func<T, T> reduce)
     {
         using var turn = await _requests.AcquireAsync(1, request.HttpContext.RequestAborted).ConfigureAwait(false);
         if (!turn.IsAcquired)
@@ -50,7 +53,8 @@ internal sealed class StatusViewRoutes(IRaftGroup group) : IDisposable
                 StatusCodes.Status429TooManyRequests, "Too many requests", "The status view is busy. Try again, or log in.");
         try
         {
-            return RaftJson.Answer(reduce(await get(request).ConfigureAwait(false)));
+            // A viewer that hangs up keeps its turn, because the node goes on working.
+            return RaftJson.Answer(reduce(await get(request, CancellationToken.None).ConfigureAwait(false)));
         }
         catch (RaftGroupException e) when (e is not NoSuchNodeException)
         {

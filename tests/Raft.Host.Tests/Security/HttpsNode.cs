@@ -33,7 +33,7 @@ internal sealed class HttpsNode : IAsyncDisposable
     public string Root => Folder.ReadRootToken()!;
 
     /// <summary>Starts a node, with the status view unless the options say otherwise.</summary>
-    public static async Task<HttpsNode> StartAsync(ApiOptions? options = null, string overrides = "")
+    public static async Task<HttpsNode> StartAsync(ApiOptions? options = null, string overrides = "", string members = "")
     {
         var certificates = new TempFolder();
         var folder = new CertificateFolder(certificates.Path);
@@ -43,8 +43,8 @@ internal sealed class HttpsNode : IAsyncDisposable
             Security = options.Security with { HasHttps = true, RequiresTokens = true, Folder = folder },
             Credentials = new CredentialSource(folder, new PeerName("raft", PeerKind.Node, "n1"), issuesOwn: true),
         };
-        var node = await TestNode.StartAsync(overrides: overrides, options: options);
-        await new KeyValueClient(node.Client).GetAsync("any");
+        var node = await TestNode.StartAsync(members, overrides, options: options);
+        if (members.Length == 0) await new KeyValueClient(node.Client).GetAsync("any");
         return new HttpsNode(node, certificates);
     }
 

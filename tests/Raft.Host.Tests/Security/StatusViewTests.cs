@@ -101,6 +101,21 @@ public sealed class StatusViewTests
     }
 
     [Fact]
+    public async Task Why_a_node_is_unavailable_needs_a_token()
+    {
+        await using var node = await StartAsync(members: ", \"n2=127.0.0.1:1\"");
+
+        foreach (var line in (string[])["GET /api/status", "GET /api/log"])
+        {
+            var reason = await Problems.DetailOf(await SendAsync(node.Secure, node.Root, line), 503);
+            Assert.StartsWith("n1 is unavailable: ", reason, StringComparison.Ordinal);
+            Assert.Equal(
+                "The node is unavailable, or there is no leader. Try again, or log in for the details.",
+                await Problems.DetailOf(await SendAsync(node.Plain, null, line), 503));
+        }
+    }
+
+    [Fact]
     public async Task An_unknown_host_name_gets_421()
     {
         await using var node = await StartAsync();
