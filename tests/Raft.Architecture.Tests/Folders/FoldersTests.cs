@@ -1,9 +1,9 @@
 using System.Xml.Linq;
 using Xunit;
 
-namespace Raft.Actors.Tests.Architecture;
+namespace Raft.Architecture.Tests.Folders;
 
-/// <summary>The folders of each project use one another only downwards, held against the source files.</summary>
+/// <summary>The folders of each project use one another only downwards.</summary>
 public sealed class FoldersTests
 {
     private static readonly Dictionary<string, Arrows> Tables = new Arrows[]
@@ -19,23 +19,23 @@ public sealed class FoldersTests
     public static TheoryData<string> Projects => [.. Tables.Keys];
 
     [Theory, MemberData(nameof(Projects))]
-    public void The_sources_are_found(string project) => Assert.InRange(Repository.Sources(project).Count(), 2, 1000);
+    public void The_sources_are_found(string project) => Assert.InRange(Tables[project].Sources.Count(), 2, 1000);
 
     [Theory, MemberData(nameof(Projects))]
     public void Folders_use_each_other_only_in_the_direction_of_the_design(string project) =>
-        Assert.Empty(Tables[project].Violations(Repository.Sources(project)));
+        AssertNone(Tables[project].Violations(Product.Types).Concat(Tables[project].Violations(Tables[project].Sources)));
 
     /// <summary>A file beside the folders is in the row of the root, if the table has one.</summary>
     [Theory, MemberData(nameof(Projects))]
     public void Every_folder_has_a_row_in_the_table(string project) =>
-        Assert.Empty(Repository.Sources(project)
+        Assert.Empty(Tables[project].Sources
             .Where(f => Tables[project].Rows.All(row => row.Folder != Arrows.FolderOf(f.Path)))
             .Select(f => $"{project}/{f.Path} is in no folder that the table of arrows has."));
 
     [Theory, MemberData(nameof(Projects))]
     public void Every_row_of_the_table_has_a_folder(string project) =>
         Assert.Empty(Tables[project].Rows.Select(row => row.Folder)
-            .Except(Repository.Sources(project).Select(f => Arrows.FolderOf(f.Path))));
+            .Except(Tables[project].Sources.Select(f => Arrows.FolderOf(f.Path))));
 
     [Theory, MemberData(nameof(Projects))]
     public void The_arrows_form_no_circle(string project) =>
@@ -46,11 +46,10 @@ public sealed class FoldersTests
     /// <summary>Otherwise a file could stand in one folder and belong to another. A program's start has no namespace.</summary>
     [Theory, MemberData(nameof(Projects))]
     public void A_files_namespace_is_its_folder(string project) =>
-        Assert.Empty(Repository.Sources(project)
+        Assert.Empty(Tables[project].Sources
             .Where(f => f.Path != "Program.cs")
-            .Select(f => (f.Path, Actual: SourceCode.NamespaceOf(f.Text), Expected: NamespaceFor(project, f.Path)))
-            .Where(f => f.Actual != f.Expected)
-            .Select(f => $"{project}/{f.Path} declares {f.Actual} and should declare {f.Expected}."));
+            .Where(f => !f.Text.Split('\n').Contains($"namespace {NamespaceFor(project, f.Path)};"))
+            .Select(f => $"{project}/{f.Path} should declare the namespace {NamespaceFor(project, f.Path)}."));
 
     /// <summary>A global using would hide an arrow from the other tests.</summary>
     [Theory, MemberData(nameof(Projects))]
@@ -69,10 +68,17 @@ public sealed class FoldersTests
     {
         var checks = Repository.Sources(SimulationArrows.Checks.Project).ToArray();
 
-        Assert.Empty(SimulationArrows.Checks.Violations(checks));
+        AssertNone(SimulationArrows.Checks.Violations(Product.Types).Concat(SimulationArrows.Checks.Violations(checks)));
         Assert.Equal(
             SimulationArrows.Checks.Rows.Select(row => row.Folder).Order(StringComparer.Ordinal),
             checks.Select(f => Arrows.FolderOf(f.Path)).Distinct().Order(StringComparer.Ordinal));
+    }
+
+    /// <summary>Lists all violations whole, which <c>Assert.Empty</c> does not.</summary>
+    private static void AssertNone(IEnumerable<string> violations)
+    {
+        var text = string.Join('\n', violations);
+        Assert.True(text.Length == 0, text);
     }
 
     private static string NamespaceFor(string project, string path) =>

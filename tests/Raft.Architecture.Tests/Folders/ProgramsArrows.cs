@@ -1,4 +1,4 @@
-namespace Raft.Actors.Tests.Architecture;
+namespace Raft.Architecture.Tests.Folders;
 
 /// <summary>Which folder of Raft.Programs may use which.</summary>
 internal static class ProgramsArrows

@@ -1,4 +1,4 @@
-namespace Raft.Actors.Tests.Architecture;
+namespace Raft.Architecture.Tests.Folders;
 
 /// <summary>
 /// Which folder of Raft.ReplicatedActors may use which. The files beside the folders are what the author of an actor uses, and

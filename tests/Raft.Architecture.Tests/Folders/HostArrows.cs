@@ -1,4 +1,4 @@
-namespace Raft.Actors.Tests.Architecture;
+namespace Raft.Architecture.Tests.Folders;
 
 /// <summary>Which folder of Raft.Host may use which. The files beside the folders start the program and may use all.</summary>
 internal static class HostArrows

@@ -1,6 +1,6 @@
 using Xunit;
 
-namespace Raft.Actors.Tests.Architecture;
+namespace Raft.Architecture.Tests;
 
 /// <summary>Holds the <c>max_line_length</c> of .editorconfig, which no tool checks for C#.</summary>
 public sealed class LineLengthTests

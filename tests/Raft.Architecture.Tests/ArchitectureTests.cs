@@ -1,30 +1,26 @@
 using System.Xml.Linq;
+using Raft.Architecture.Tests.Folders;
 using Xunit;
 
-namespace Raft.Actors.Tests.Architecture;
+namespace Raft.Architecture.Tests;
 
-/// <summary>The layout that the design promises, held against the source files.</summary>
+/// <summary>The layout that the design promises.</summary>
 public sealed class ArchitectureTests
 {
-    private const string Library = "src/Raft.Actors";
-
-    private static readonly (string Path, string Text)[] Sources = [.. Repository.Sources(Library)];
-
     [Theory]
     [InlineData("Akka")]
     [InlineData("Google")]
     [InlineData("Newtonsoft")]
     public void Pure_folders_know_no(string technology) =>
-        Assert.Empty(Sources
-            .Where(f => ActorsArrows.Pure.Contains(Arrows.FolderOf(f.Path)) && SourceCode.Names(f.Text, technology))
-            .Select(f => $"{Library}/{f.Path} is to be pure and names {technology}."));
+        Assert.Empty(ActorsArrows.Pure.SelectMany(folder => UsersOf(technology, $"Raft.Actors.{folder}")));
 
     [Fact]
     public void The_key_value_store_is_a_state_machine_like_a_users_and_knows_no_actors() =>
-        Assert.Empty(Sources
-            .Where(f => f.Path.StartsWith("StateMachines/KeyValue/", StringComparison.Ordinal))
-            .Where(f => SourceCode.Names(f.Text, "Akka"))
-            .Select(f => f.Path));
+        Assert.Empty(UsersOf("Akka", "Raft.Actors.StateMachines.KeyValue"));
+
+    [Fact]
+    public void A_technology_is_seen_where_it_is_used() =>
+        Assert.Contains(Product.Node.FullName, UsersOf("Akka", "Raft.Actors.Nodes"));
 
     /// <summary>The library is the lowest assembly; the lighthouse and the programs' shared code don't reference Raft.</summary>
     [Theory]
@@ -49,4 +45,9 @@ public sealed class ArchitectureTests
 
         Assert.Empty(references.Except(allowed.Split(' ')));
     }
+
+    private static IEnumerable<string> UsersOf(string technology, string space) => Product.Types
+        .Where(type => type.IsIn(space))
+        .Where(type => type.Dependencies.Any(d => d.Target.Namespace is not null && d.Target.IsIn(technology)))
+        .Select(type => type.FullName);
 }

@@ -1,4 +1,4 @@
-namespace Raft.Actors.Tests.Architecture;
+namespace Raft.Architecture.Tests.Folders;
 
 /// <summary>Which folder of Raft.Simulation may use which. Files beside the folders run simulations and may use all.</summary>
 internal static class SimulationArrows
@@ -14,9 +14,9 @@ internal static class SimulationArrows
         ("Workloads", ["Histories"]),
         ("Checks", ["Workloads"]),
         ("Clusters", ["Engine", "Traces", "Network", "Disks", "Faults", "Workloads", "Checks"]),
-        ("Scenarios", ["Engine", "Traces", "Network", "Workloads", "Checks", "Clusters"]),
-        ("Attacks", ["Engine", "Workloads", "Clusters"]),
-        (Arrows.Root, ["Engine", "Traces", "Faults", "Workloads", "Clusters", "Attacks"]),
+        ("Scenarios", ["Engine", "Traces", "Network", "Disks", "Workloads", "Checks", "Clusters"]),
+        ("Attacks", ["Engine", "Network", "Disks", "Workloads", "Checks", "Clusters"]),
+        (Arrows.Root, ["Engine", "Traces", "Faults", "Workloads", "Checks", "Clusters", "Attacks"]),
     ]);
 
     /// <summary>The folders of the checks: a subject sees what all checks share, and no other subject.</summary>

@@ -1,4 +1,4 @@
-namespace Raft.Actors.Tests.Architecture;
+namespace Raft.Architecture.Tests.Folders;
 
 /// <summary>
 /// Which folder of Raft.Actors.AspNetCore may use which. The files beside the folders are its public API, and may use all.

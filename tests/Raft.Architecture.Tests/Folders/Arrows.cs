@@ -1,0 +1,79 @@
+using ArchUnitNET.Domain;
+using ArchUnitNET.Domain.Dependencies;
+
+namespace Raft.Architecture.Tests.Folders;
+
+/// <summary>
+/// Which folder of a project may use which. Each row of the table names only folders of rows above it, so the arrows
+/// cannot form a circle. The row of <see cref="Root"/>, if there is one, is for the files beside the folders.
+/// </summary>
+internal sealed class Arrows
+{
+    /// <summary>Stands for the files beside the folders.</summary>
+    public const string Root = "";
+
+    /// <summary>The folder with what earlier releases had. It keeps their namespaces, and so it is outside the table.</summary>
+    private const string Compatibility = "Compatibility";
+
+    private Arrows(string project, IReadOnlyList<(string Folder, string[] MayUse)> rows)
+    {
+        Project = project;
+        Namespace = string.Join('.', project.Split('/')[1..]);
+        Rows = rows;
+    }
+
+    /// <summary>The project's folder, as <c>src/Raft.Actors</c>.</summary>
+    public string Project { get; }
+
+    /// <summary>The project's root namespace, which is its folder's name.</summary>
+    public string Namespace { get; }
+
+    public IReadOnlyList<(string Folder, string[] MayUse)> Rows { get; }
+
+    /// <summary>The project's files that the table is about.</summary>
+    public IEnumerable<(string Path, string Text)> Sources =>
+        Repository.Sources(Project).Where(file => FolderOf(file.Path) != Compatibility);
+
+    public static Arrows Of(string project, IReadOnlyList<(string Folder, string[] MayUse)> rows) => new(project, rows);
+
+    /// <summary>The first folder of a path; <see cref="Root"/> for a file beside the folders.</summary>
+    public static string FolderOf(string path) => path.Split('/') is [var folder, _, ..] ? folder : Root;
+
+    /// <summary>One sentence for each arrow between the types that the table does not have.</summary>
+    public IEnumerable<string> Violations(IReadOnlyList<IType> types)
+    {
+        var folders = types.Select(type => (type, Folder: FolderOfNamespace(type.Namespace.FullName)))
+            .Where(found => found.Folder is not null)
+            .DistinctBy(found => found.type.FullName) // A linked file is in two assemblies.
+            .ToDictionary(found => found.type.FullName, found => (found.type, Folder: found.Folder!));
+        return (
+            from user in folders.Values
+            from dependency in user.type.Dependencies
+            where dependency is not IMemberTypeDependency { OriginMember: var member } || !Product.IsObsolete(member)
+            from used in dependency.TargetGenericArguments.Select(argument => argument.Type).Append(dependency.Target)
+            where !used.IsGenericParameter && Equals(used.Assembly, user.type.Assembly) && folders.ContainsKey(used.FullName)
+            let folder = folders[used.FullName].Folder
+            where !MayUse(user.Folder, folder)
+            select $"{user.type.FullName} uses {used.Name}: {NameOf(user.Folder)} must not use {NameOf(folder)}.").Distinct();
+    }
+
+    /// <summary>The same for the using directives of files. A constant leaves no other trace of where it came from.</summary>
+    public IEnumerable<string> Violations(IEnumerable<(string Path, string Text)> sources) =>
+        from file in sources
+        from line in file.Text.Split('\n')
+        where line.StartsWith("using ", StringComparison.Ordinal)
+        let used = FolderOfNamespace(line.TrimEnd(';').Split(' ')[^1])
+        where used is not null && !MayUse(FolderOf(file.Path), used)
+        select $"{Project}/{file.Path}: {NameOf(FolderOf(file.Path))} must not use {NameOf(used)}.";
+
+    private static string NameOf(string folder) => folder == Root ? "the root" : folder;
+
+    /// <returns>Null for a namespace outside the table.</returns>
+    private string? FolderOfNamespace(string space) =>
+        space == Namespace ? Root
+        : Rows.Select(row => row.Folder)
+            .FirstOrDefault(folder => $"{space}.".StartsWith($"{Namespace}.{folder}.", StringComparison.Ordinal));
+
+    private bool MayUse(string folder, string used) =>
+        folder == used || Rows.Any(row => row.Folder == folder && row.MayUse.Contains(used));
+}
