@@ -1,0 +1,53 @@
+using Akka.Actor;
+using Petabridge.Cmd;
+using Petabridge.Cmd.Host;
+using Raft.Host.Inspection;
+using Raft.Host.Tests.Http;
+using Xunit;
+
+namespace Raft.Host.Tests.Inspection;
+
+/// <summary>The files that only <c>-p:WithPbm=true</c> compiles into the programs, against stand-ins of Petabridge.Cmd.</summary>
+public sealed class PbmAdapterTests : IClassFixture<SharedNode>, IDisposable
+{
+    private readonly ActorSystem _system = ActorSystem.Create("pbm", "akka { loglevel = OFF, stdout-loglevel = OFF }");
+    private readonly TestNode _node;
+
+    public PbmAdapterTests(SharedNode shared)
+    {
+        _node = shared.Node;
+        RaftTools.Start(_system, _node.Group, _node.Client);
+    }
+
+    public void Dispose() => _system.Dispose();
+
+    [Fact]
+    public void The_server_is_started_with_three_palettes()
+    {
+        var server = PetabridgeCmd.Get(_system);
+
+        Assert.True(server.IsStarted);
+        Assert.Equal(["raft", "cluster", "remote"], server.Palettes.Select(palette => palette.Commands.ModuleName));
+    }
+
+    [Theory]
+    [InlineData("status -n n1", "n1 is leader")]
+    [InlineData("members", "voter")]
+    [InlineData("log -f 1", "no-op")]
+    [InlineData("get -k colour", "crimson")]
+    [InlineData("transfer -t n9", "n9")]
+    [InlineData("actors -u /user/raft-default", "state-machine")]
+    [InlineData("doctor", "leader")]
+    [InlineData("snapshot -n n9", "n9")]
+    public async Task A_command_is_answered_with_the_text_of_the_console(string typed, string part)
+    {
+        await _node.PutAsync("/api/kv/colour", "crimson");
+        var palette = _system.ActorOf(PetabridgeCmd.Get(_system).Palettes[0].HandlerProps);
+        var words = typed.Split(' ');
+
+        var answer = await palette.Ask<CommandResponse>(new Command(words[0], words[1..]), TimeSpan.FromSeconds(60));
+
+        Assert.IsType<CommandResponse>(answer);
+        Assert.Contains(part, answer.Msg, StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,9 @@
+using Akka.Actor;
+using Petabridge.Cmd.Host;
+
+namespace Petabridge.Cmd.Remote;
+
+internal sealed class RemoteCommands() : CommandPaletteHandler(new CommandPalette("remote", []))
+{
+    public override Props HandlerProps => Props.Empty;
+}
