@@ -46,10 +46,16 @@ public sealed class ActorTests(Dashboard dashboard, ActorService service) : ICla
         Assert.Equal(0, await page.Page.Locator("#actors img").CountAsync());
     }
 
+    [BrowserFact]
+    public Task The_actors_pass_the_checks_of_axe_and_fit_the_window() => LookRightAsync("dark", ColorScheme.Dark, 1280, 1200);
+
     [BrowserTheory]
     [MemberData(nameof(LookTests.Looks), MemberType = typeof(LookTests))]
-    public async Task The_actors_pass_the_checks_of_axe_and_fit_the_window(
-        string name, ColorScheme colours, int width, int height)
+    [Trait(Lane.Name, Lane.Soak)]
+    public Task They_do_so_in_the_other_looks(string name, ColorScheme colours, int width, int height) =>
+        LookRightAsync(name, colours, width, height);
+
+    private async Task LookRightAsync(string name, ColorScheme colours, int width, int height)
     {
         await service.Actors.Get<Account>(new string('x', 255)).AskAsync(new Deposit(5));
         await using var page = await dashboard.OpenAsync(

@@ -41,6 +41,7 @@ public sealed class LeaderTests(Dashboard dashboard, ITestOutputHelper output)
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task A_leader_change_is_on_the_page_within_250_milliseconds()
     {
         await using var page = await dashboard.OpenAsync();

@@ -14,13 +14,19 @@ public sealed class LookTests(Dashboard dashboard)
     public static TheoryData<string, ColorScheme, int, int> Looks => new()
     {
         { "light", ColorScheme.Light, 1280, 1200 },
-        { "dark", ColorScheme.Dark, 1280, 1200 },
         { "phone", ColorScheme.Light, 360, 1200 },
     };
 
+    [BrowserFact]
+    public Task It_passes_the_checks_of_axe_and_fits_its_window() => LooksRightAsync("dark", ColorScheme.Dark, 1280, 1200);
+
     [BrowserTheory]
     [MemberData(nameof(Looks))]
-    public async Task It_passes_the_checks_of_axe_and_fits_its_window(string name, ColorScheme colours, int width, int height)
+    [Trait(Lane.Name, Lane.Soak)]
+    public Task It_does_so_in_the_other_looks(string name, ColorScheme colours, int width, int height) =>
+        LooksRightAsync(name, colours, width, height);
+
+    private async Task LooksRightAsync(string name, ColorScheme colours, int width, int height)
     {
         await dashboard.Cluster.PutAsync($"page/{new string('x', 300)}", [0]);
         await using var page = await dashboard.OpenAsync(new()

@@ -10,12 +10,28 @@ namespace Raft.Browser.Tests;
 [Collection(DashboardTestGroup.Name)]
 public sealed class SizeTests(Dashboard dashboard)
 {
+    private static readonly (int Width, ColorScheme Colours)[] AllLooks =
+        [(1440, ColorScheme.Light), (1440, ColorScheme.Dark), (360, ColorScheme.Light), (360, ColorScheme.Dark)];
+
     [BrowserFact]
-    public async Task Three_nodes_have_cards_and_pass_the_checks_of_axe()
+    public Task Three_nodes_have_cards_and_pass_the_checks_of_axe() => CardsLookRightAsync((360, ColorScheme.Light));
+
+    [BrowserFact]
+    public Task More_nodes_have_a_table_and_pass_the_checks_of_axe() => TableLooksRightAsync(5, (1440, ColorScheme.Light));
+
+    [BrowserTheory]
+    [InlineData(3)]
+    [InlineData(5)]
+    [InlineData(9)]
+    [Trait(Lane.Name, Lane.Soak)]
+    public Task Each_size_passes_them_in_all_looks(int nodes) =>
+        nodes == 3 ? CardsLookRightAsync(AllLooks) : TableLooksRightAsync(nodes, AllLooks);
+
+    private async Task CardsLookRightAsync(params (int Width, ColorScheme Colours)[] looks)
     {
         try
         {
-            await LooksRightAsync(dashboard.Cluster, "li.node");
+            await LooksRightAsync(dashboard.Cluster, "li.node", looks);
         }
         finally
         {
@@ -23,18 +39,15 @@ public sealed class SizeTests(Dashboard dashboard)
         }
     }
 
-    [BrowserTheory]
-    [InlineData(5)]
-    [InlineData(9)]
-    public async Task More_nodes_have_a_table_and_pass_the_checks_of_axe(int nodes)
+    private async Task TableLooksRightAsync(int nodes, params (int Width, ColorScheme Colours)[] looks)
     {
         await using var cluster = new DevCluster(nodes);
         await cluster.StartAsync();
 
-        await LooksRightAsync(cluster, "tr.node");
+        await LooksRightAsync(cluster, "tr.node", looks);
     }
 
-    private async Task LooksRightAsync(DevCluster cluster, string node)
+    private async Task LooksRightAsync(DevCluster cluster, string node, (int Width, ColorScheme Colours)[] looks)
     {
         // Slow nodes keep their leader on a busy machine, too.
         await cluster.RunAsync(slowdown: 5);
@@ -43,16 +56,13 @@ public sealed class SizeTests(Dashboard dashboard)
         await Expect(page.Page.Locator(node)).ToHaveCountAsync(cluster.Urls.Count);
         await BreakAsync(cluster, page);
 
-        foreach (var width in new[] { 1440, 360 })
+        foreach (var (width, colours) in looks)
         {
             await page.ResizeAsync(width);
             await page.Page.Locator("#events").ScrollIntoViewIfNeededAsync();
             await Expect(page.Button("Step")).ToBeInViewportAsync(new() { Ratio = 1 });
-            foreach (var colours in new[] { ColorScheme.Light, ColorScheme.Dark })
-            {
-                await page.Page.EmulateMediaAsync(new() { ColorScheme = colours });
-                await LookTests.HasNoViolationAsync(page.Page, "#faults", "#story", "#network", "#log", "#nodes", "#events");
-            }
+            await page.Page.EmulateMediaAsync(new() { ColorScheme = colours });
+            await LookTests.HasNoViolationAsync(page.Page, "#faults", "#story", "#network", "#log", "#nodes", "#events");
         }
     }
 
