@@ -76,7 +76,7 @@ public sealed class FrameTests : IClassFixture<ObservedCluster>
 
     /// <summary>The timers of Akka.NET send an actor their key in a message of an internal type.</summary>
     private static object? TimerOf(object message) =>
-        Is(message, "TimerMsg") ? message.GetType().GetProperty("Key")!.GetValue(message) : null;
+        message.GetType().GetInterface("ITimerMsg")?.GetProperty("Key")!.GetValue(message);
 
     private static bool Is(object message, string type) => message.GetType().Name == type;
 }
