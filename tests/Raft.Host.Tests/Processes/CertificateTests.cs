@@ -60,12 +60,14 @@ public sealed class CertificateTests : IDisposable
         Dictionary<string, string> ann = new(root);
         await using (await RaftProcess.StartAsync("listens on https://", ["node"], root))
         {
+            await BecomesReadyAsync();
             var created = await SaysAsync("token create ann --role write", root, 0, "raft_");
             ann["RAFT_TOKEN"] = Regex.Match(created, "raft_[0-9a-f]+").Value;
             await SaysAsync("snapshot", root, 0, "snapshot");
         }
 
         await using var node = await RaftProcess.StartAsync("listens on", ["node"], root);
+        await BecomesReadyAsync();
         await SaysAsync("kv put colour red", ann, 0, "colour is set");
         await SaysAsync("audit", ann, 1, "this needs admin");
         await SaysAsync("audit", root, 0, "POST /api/tokens");
@@ -92,6 +94,17 @@ public sealed class CertificateTests : IDisposable
         var output = await runner.ExpectAsync(exitCode, args, variables);
         Assert.Contains(text, output, StringComparison.Ordinal);
         return output;
+    }
+
+    /// <summary>A node listens before it leads. This asks its listener for monitoring.</summary>
+    private async Task BecomesReadyAsync()
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        await Eventually.TrueAsync(async () =>
+        {
+            using var ready = await http.GetAsync($"http://127.0.0.1:{_port + 2}/health/ready");
+            return ready.IsSuccessStatusCode;
+        });
     }
 
     private async Task<string> GetAsync(string path)

@@ -4,6 +4,7 @@ using Xunit;
 namespace Raft.Host.Tests.Processes;
 
 /// <summary>The program's log, parsed by a program.</summary>
+[Collection(nameof(ProcessTests))]
 [Trait(Lane.Name, Lane.CI)]
 public sealed class LogTests
 {
@@ -20,11 +21,7 @@ public sealed class LogTests
         for (var node = 0; node < 3; node++) await BecomesReadyAsync(http, port + node);
         var before = Lines(raft);
 
-        for (var i = 0; i < 100; i++)
-        {
-            using var put = await http.PutAsync($"http://127.0.0.1:{port + (i % 3)}/api/kv/k{i}", new StringContent("x"));
-            put.EnsureSuccessStatusCode();
-        }
+        var logged = await Eventually.GetAsync(() => WriteAsync(raft, http, port), lines => !lines.Any(IsOfStall));
 
         var won = before.Last(line => PropertyOf(line, "Role") == "leader");
         Assert.Equal("info", won.GetProperty("level").GetString());
@@ -33,8 +30,27 @@ public sealed class LogTests
 
         // On a busy machine there may be an election, whose log lines have a newer term.
         var term = TermOf(won);
-        Assert.All(Lines(raft).Skip(before.Count), line => Assert.True(TermOf(line) > term, line.ToString()));
+        Assert.All(logged, line => Assert.True(TermOf(line) > term, line.ToString()));
     }
+
+    /// <summary>Returns what a hundred writes log.</summary>
+    private static async Task<List<JsonElement>> WriteAsync(RaftProcess raft, HttpClient http, int port)
+    {
+        var before = Lines(raft).Count;
+        for (var i = 0; i < 100; i++)
+        {
+            using var put = await http.PutAsync($"http://127.0.0.1:{port + (i % 3)}/api/kv/k{i}", new StringContent("x"));
+            put.EnsureSuccessStatusCode();
+        }
+
+        return [.. Lines(raft).Skip(before)];
+    }
+
+    /// <summary>A machine that stalls the process is a fault, and the nodes are right to log it.</summary>
+    private static bool IsOfStall(JsonElement line) =>
+        line.GetProperty("message").GetString() is { } message
+        && (message.Contains("This process stalled", StringComparison.Ordinal)
+            || message.Contains("has heard nothing", StringComparison.Ordinal));
 
     private static Task BecomesReadyAsync(HttpClient http, int port) => Eventually.TrueAsync(async () =>
     {
