@@ -1,0 +1,51 @@
+using Raft.Releases.Surfaces;
+using Xunit;
+
+namespace Raft.Releases.Tests;
+
+/// <summary>Programs and scripts that were written against a release keep working.</summary>
+public sealed class SurfaceTests(SurfaceTests.Today today) : IClassFixture<SurfaceTests.Today>
+{
+    private const string Classes = "hocon-classes";
+
+    public static TheoryData<string> Surfaces => [.. Product.Surfaces.Except([Classes])];
+
+    [Theory]
+    [MemberData(nameof(Surfaces))]
+    public async Task A_surface_has_all_that_it_had_in_each_release(string surface)
+    {
+        var facts = await today.Product.ReadAsync(surface);
+
+        AssertKept(surface, recorded => Records.Breaks(recorded, facts));
+    }
+
+    [Fact]
+    public void Each_member_of_a_release_is_shipped_so_that_the_build_requires_it() =>
+        AssertKept("api", recorded => Records.Breaks(recorded, [.. PackageFacts.Api(Today.Root, "PublicAPI.Shipped.txt")]));
+
+    [Fact]
+    public void The_classes_in_the_hocon_files_of_each_release_resolve() =>
+        AssertKept(Classes, recorded => recorded.Where(name => Type.GetType(name) is null).Select(name => $"lost: {name}"));
+
+    private static void AssertKept(string surface, Func<string[], IEnumerable<string>> breaks)
+    {
+        foreach (var release in Records.Complete)
+        {
+            var recorded = Records.Facts(release, surface);
+            Assert.NotEmpty(recorded);
+            var found = string.Join('\n', breaks(recorded));
+            Assert.True(found == "", $"This breaks users of the release {release} ({surface}.txt):\n{found}");
+        }
+    }
+
+    public sealed class Today : IAsyncLifetime
+    {
+        internal static string Root => Repository.PathOf("");
+
+        internal Product Product { get; private set; } = null!;
+
+        public async Task InitializeAsync() => Product = await Product.StartAsync(Root);
+
+        public async Task DisposeAsync() => await Product.DisposeAsync();
+    }
+}
