@@ -24,20 +24,18 @@ public sealed partial class HazardsTests
            select (name.Groups[1].Value, CheckSource().Match(file).Groups[1].Value),
     ];
 
-    /// <summary>Each mutant as the page names it, <c>44</c> or <c>survivors/86</c>, and its source.</summary>
+    /// <summary>Number and source of each mutant.</summary>
     private static readonly (string Name, string Source)[] Mutants =
     [
-        .. from file in Repository.Files("tests/mutants", ".patch")
-           let number = Path.GetFileName(file).Split('-')[0]
-           let isSurvivor = Path.GetFileName(Path.GetDirectoryName(file)) == "survivors"
-           select (isSurvivor ? $"survivors/{number}" : number, MutantSource().Match(File.ReadAllText(file)).Groups[1].Value),
+        .. from mutant in MutantAndSource().Matches(File.ReadAllText(Repository.PathOf("tests/mutants/catalogue.txt")))
+           select (mutant.Groups[1].Value, mutant.Groups[2].Value),
     ];
 
     [Fact]
     public void Every_hazard_that_is_cited_is_on_the_page() =>
         Assert.Empty(
             from folder in CitingFolders
-            from file in Repository.Files(folder, ".cs", ".md", ".patch", ".proto", ".conf")
+            from file in Repository.Files(folder, ".cs", ".md", ".txt", ".proto", ".conf")
             from cited in HazardsPage.CitedBy(File.ReadAllText(file))
             where !HazardsPage.Hazards.ContainsKey(cited)
             select $"{file} cites hazard {cited}.");
@@ -97,6 +95,6 @@ public sealed partial class HazardsTests
     [GeneratedRegex("""\bstring Source => "([^"]*)";""")]
     private static partial Regex CheckSource();
 
-    [GeneratedRegex(@"^Source: (.*)$", RegexOptions.Multiline)]
-    private static partial Regex MutantSource();
+    [GeneratedRegex(@"^\[(\d+)-.*\n(?:.+\n)*?source: (.*(?:\n .*)*)", RegexOptions.Multiline)]
+    private static partial Regex MutantAndSource();
 }

@@ -70,5 +70,18 @@ public sealed class EntryPositionsTests
         Assert.Equal((7, 6), (_positions.Find(new LogIndex(2)), _positions.Find(new LogIndex(3))));
     }
 
+    [Fact]
+    public void An_entry_is_not_looked_for_in_events_that_were_deleted()
+    {
+        _positions.Add(Appended(1), sequenceNr: 1);
+        _positions.Add(new SnapshotPartSaved(new LogIndex(1), 0, new byte[1]), sequenceNr: 2);
+        _positions.Add(Appended(2), sequenceNr: 3);
+        Assert.Equal(1, _positions.Find(new LogIndex(1)));
+
+        _positions.OnDeleted(1);
+
+        Assert.Equal((null, 3), (_positions.Find(new LogIndex(1)), _positions.Find(new LogIndex(2))));
+    }
+
     private static EntriesAppended Appended(long index) => new(Logs.Entries(after: index - 1, 1));
 }

@@ -1,0 +1,69 @@
+using System.Diagnostics;
+using System.Reflection;
+using System.Text.Json;
+using Raft.Mutants.Compiling;
+
+namespace Raft.Mutants.Judging;
+
+/// <summary>
+/// A process that runs one trial after another, so that its code is compiled only once. If a mutant makes it hang or crash, the
+/// next trial gets a new process.
+/// </summary>
+/// <param name="start">A program that answers each line of JSON, a <see cref="Trial"/>, with an <see cref="Outcome"/>.</param>
+/// <param name="limit">The longest time for a trial.</param>
+internal sealed class Worker(ProcessStartInfo start, TimeSpan limit) : IDisposable
+{
+    /// <summary>The argument that makes this program a worker.</summary>
+    public const string Argument = "--worker";
+
+    private Process? _process;
+
+    /// <summary>The command for the copy of this program that has the mutated libraries.</summary>
+    public static ProcessStartInfo Command(string assembly) => new("dotnet", [assembly, Argument])
+    {
+        Environment =
+        {
+            ["DOTNET_GCgen0size"] = "0x4000000",
+            ["DOTNET_GCHeapHardLimit"] = "0x80000000",
+        },
+    };
+
+    /// <summary>The worker's side. It ends with its input, even during a trial, so that it never outlives its parent.</summary>
+    public static void Serve()
+    {
+        while (Console.ReadLine() is { } line)
+        {
+            var trial = JsonSerializer.Deserialize<Trial>(line)!;
+            foreach (var library in WorkingCopy.Libraries) Schemata.Activate(Assembly.Load(library), trial.Mutant);
+            new Thread(() => Console.WriteLine(JsonSerializer.Serialize(trial.Run()))) { IsBackground = true }.Start();
+        }
+    }
+
+    /// <exception cref="TrialException">The trial has no result.</exception>
+    public async Task<Outcome> RunAsync(Trial trial)
+    {
+        start.RedirectStandardInput = start.RedirectStandardOutput = true;
+        _process ??= Process.Start(start)!;
+        try
+        {
+            await _process.StandardInput.WriteLineAsync(JsonSerializer.Serialize(trial));
+            var answer = await _process.StandardOutput.ReadLineAsync().WaitAsync(limit);
+            return JsonSerializer.Deserialize<Outcome>(answer ?? throw new EndOfStreamException())!;
+        }
+        catch (Exception e) when (e is TimeoutException or IOException or JsonException)
+        {
+            Dispose();
+            throw new TrialException(e is TimeoutException
+                ? $"seed {trial.Seed} did not end within {limit.TotalSeconds} s"
+                : $"seed {trial.Seed} crashed the process");
+        }
+    }
+
+    public void Dispose()
+    {
+        _process?.Kill();
+        _process?.WaitForExit();
+        _process?.Dispose();
+        _process = null;
+    }
+}
