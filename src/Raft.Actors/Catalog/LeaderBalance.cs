@@ -9,7 +9,7 @@ namespace Raft.Actors.Catalog;
 internal static class LeaderBalance
 {
     /// <summary>
-    /// The writes per second that cost as much as an idle group: about a thousandth of a core (docs/decisions/039).
+    /// The writes per second that cost as much as an idle group: about a thousandth of a core (docs/design/groups.md).
     /// </summary>
     private const double WritesPerLeadership = 20;
 

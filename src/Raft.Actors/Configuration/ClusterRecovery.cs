@@ -5,7 +5,7 @@ namespace Raft.Actors.Configuration;
 /// <summary>
 /// An operator's decision to continue a group without a majority of its voters, because these are gone for good. The node with
 /// this setting becomes the only voter of a new cluster, which continues the node's log. Writes that the node lacks are lost
-/// (docs/decisions/030).
+/// (docs/design/lost-journals.md).
 /// </summary>
 /// <param name="Cluster">
 /// The id of the new cluster, never used before. A node that belongs to it already does nothing.

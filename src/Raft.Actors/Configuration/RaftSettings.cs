@@ -83,21 +83,21 @@ public sealed partial class RaftSettings
     /// <summary>
     /// Why the node's journal may lack something that the node promised, as a clause; null if nothing is known to be missing. The
     /// host finds that out before the node starts. The node then votes again only after an entry of the log readmits it
-    /// (docs/decisions/020).
+    /// (docs/design/lost-journals.md).
     /// </summary>
     public string? JournalLoss { get => _journalLoss; init => _journalLoss = value; }
 
     /// <summary>
     /// Returns why the node's disk takes nothing but what the group itself needs, as a clause such as "its disk is full"; null
     /// while the disk works. The host finds that out. The node then accepts no commands as a leader, lets another node lead if
-    /// it can, and goes on serving reads (docs/decisions/036).
+    /// it can, and goes on serving reads (docs/design/journal.md).
     /// </summary>
     public Func<string?> WhyReadOnly { get => _whyReadOnly; init => _whyReadOnly = value; }
 
     /// <summary>Returns whether the disk is full but has a reserve, from which it still takes deletions.</summary>
     internal Func<bool> IsOnReserve { get; init; } = static () => false;
 
-    /// <summary>Signs and verifies the log; null if it is not signed (docs/decisions/047).</summary>
+    /// <summary>Signs and verifies the log; null if it is not signed (docs/design/security.md).</summary>
     internal INodeKeys? Keys { get => _keys; init => _keys = value; }
 
     /// <summary>The name of the machine or container, for the node's status; null in a simulation.</summary>

@@ -5,7 +5,7 @@ namespace Raft.Actors.Configuration;
 /// <summary>
 /// Declares a property of <see cref="RaftSettings"/> or <see cref="ClientSettings"/> to be a setting. It names the key of
 /// <c>reference.conf</c>, and its type determines how the value is read, checked and shown. The options and the table of
-/// docs/configure.md are generated from it (docs/decisions/023).
+/// docs/configure.md are generated from it (docs/design/tooling.md).
 /// </summary>
 /// <param name="key">The whole key, such as <c>raft.pre-vote</c>.</param>
 [AttributeUsage(AttributeTargets.Property)]

@@ -40,7 +40,7 @@ internal sealed record JournalBegun(GroupId Group, Incarnation Self, bool IsSucc
 
 /// <summary>
 /// The node is a member of a cluster, but its journal lacks data that the node had acknowledged. From here on the node is a new
-/// incarnation. Its votes and acknowledgements don't count until it is <see cref="Readmitted"/> (docs/decisions/020).
+/// incarnation. Its votes and acknowledgements don't count until it is <see cref="Readmitted"/> (docs/design/lost-journals.md).
 /// </summary>
 /// <param name="Formed">The cluster and the node.</param>
 /// <param name="Self">The node, with the random number of the new incarnation.</param>
@@ -53,8 +53,8 @@ internal sealed record ReadmissionSought(ClusterFormed Formed, Incarnation Self)
 internal sealed record Readmitted(LogIndex Index) : RaftEvent;
 
 /// <summary>
-/// An operator made the node the only voter of a new cluster that continues its log (docs/decisions/030). The entry with the new
-/// members follows.
+/// An operator made the node the only voter of a new cluster that continues its log (docs/design/lost-journals.md). The entry
+/// with the new members follows.
 /// </summary>
 /// <param name="Cluster">The new cluster.</param>
 internal sealed record ClusterRecovered(ClusterId Cluster) : RaftEvent;

@@ -8,7 +8,7 @@ namespace Raft.Actors.Links;
 
 /// <summary>
 /// Renews connections that are open but useless. Akka.Remote can go on exchanging its own heartbeats over a connection from which
-/// it no longer reads messages (docs/decisions/017-links.md). The keepers of all processes send each other probes; a probe also
+/// it no longer reads messages (docs/design/bootstrap.md). The keepers of all processes send each other probes; a probe also
 /// says whether its sender hears the receiver. A keeper that detects silence in either direction closes the connection that its
 /// own process opened. Each connection was opened by one of the two processes, so one of them closes it. An ActorSystem has one
 /// keeper for all its groups, which also sends and receives the batches of their RPCs.

@@ -4,7 +4,7 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Links;
 
 /// <summary>
-/// Which process is which node, as far as the transport has proof (docs/decisions/044-proven-peers.md). Without such a transport,
+/// Which process is which node, as far as the transport has proof (docs/design/security.md). Without such a transport,
 /// a process is what it says. Thread-safe.
 /// </summary>
 internal sealed class PeerProofs : IExtension

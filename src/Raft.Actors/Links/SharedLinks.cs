@@ -9,7 +9,7 @@ namespace Raft.Actors.Links;
 
 /// <summary>
 /// What all groups of an ActorSystem share on the way to the other processes: one <see cref="LinkKeeper"/>, and one message for
-/// the RPCs of all groups (docs/decisions/039-many-groups.md). Thread-safe.
+/// the RPCs of all groups (docs/design/groups.md). Thread-safe.
 /// </summary>
 internal sealed class SharedLinks : IExtension
 {

@@ -5,7 +5,7 @@ namespace Raft.Actors.Links;
 
 /// <summary>
 /// Sends the signals of this process to the others at each heartbeat interval, and receives theirs. It wakes nodes that hibernate
-/// when the signals of the process with which they do so end, or are of another epoch (docs/decisions/042-hibernation.md).
+/// when the signals of the process with which they do so end, or are of another epoch (docs/design/groups.md).
 /// </summary>
 internal sealed class SignalKeeper : ReceiveActor, IWithTimers
 {

@@ -7,8 +7,8 @@ namespace Raft.Actors.Membership;
 /// The bootstrap negotiation of a node without a cluster: what it knows of the other nodes, and the rules. A cluster is
 /// bootstrapped when all participants of a plan have their promise to join it on disk, and the planner has recorded that on its
 /// own disk. A participant has one promise at a time, and only the planner can drop a plan. So of two plans with a common
-/// participant at most one succeeds, whatever is lost, late or restarted; docs/decisions/012 has the proof. A node that finds a
-/// cluster which knows it as a member with another journal has lost that journal (docs/decisions/020).
+/// participant at most one succeeds, whatever is lost, late or restarted; docs/design/bootstrap.md has the proof. A node that
+/// finds a cluster which knows it as a member with another journal has lost that journal (docs/design/lost-journals.md).
 /// </summary>
 /// <param name="self">This node.</param>
 /// <param name="rule">Which nodes may bootstrap a cluster.</param>

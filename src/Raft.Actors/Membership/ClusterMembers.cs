@@ -4,7 +4,7 @@ namespace Raft.Actors.Membership;
 
 /// <summary>
 /// The members of the cluster and their journals: who the members are according to the log, this node's incarnation, and the
-/// journals that the other members have reported (docs/decisions/020, 029). Pure.
+/// journals that the other members have reported (docs/design/lost-journals.md and docs/design/members.md). Pure.
 /// </summary>
 /// <param name="node">This node.</param>
 /// <param name="configured">The voters that the settings name; empty if the cluster has yet to be bootstrapped.</param>

@@ -3,7 +3,7 @@ using Akka.Persistence;
 namespace Raft.Actors.Nodes;
 
 /// <summary>
-/// A persistent actor that needs no snapshot store, because snapshots are in the journal (docs/decisions/016-snapshots.md).
+/// A persistent actor that needs no snapshot store, because snapshots are in the journal (docs/design/snapshots.md).
 /// Akka.Persistence would ask the application's store before each recovery, and the recovery would fail with that store.
 /// </summary>
 internal abstract class JournalOnlyActor : UntypedPersistentActor

@@ -8,7 +8,7 @@ namespace Raft.Actors.Nodes;
 
 /// <summary>
 /// An idle group hibernates: its leader sends no heartbeats, and its followers have no election timeout. The signals between the
-/// processes stand for the heartbeats of all such groups (docs/decisions/042-hibernation.md).
+/// processes stand for the heartbeats of all such groups (docs/design/groups.md).
 /// </summary>
 internal sealed partial class RaftNode
 {

@@ -9,8 +9,8 @@ using Raft.Actors.Serialization;
 namespace Raft.Actors.Nodes;
 
 /// <summary>
-/// Changes of the members (Raft §6, dissertation ch. 4, docs/decisions/029). <see cref="MembersPlan"/> has the steps. The leader
-/// appends one at a time: the next only when the last is committed, and the first only when an entry of its own term is.
+/// Changes of the members (Raft §6, dissertation ch. 4, docs/design/members.md). <see cref="MembersPlan"/> has the steps. The
+/// leader appends one at a time: the next only when the last is committed, and the first only when an entry of its own term is.
 /// </summary>
 internal sealed partial class RaftNode
 {

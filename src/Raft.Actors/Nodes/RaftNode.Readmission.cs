@@ -6,10 +6,10 @@ using Raft.Actors.Replication;
 namespace Raft.Actors.Nodes;
 
 /// <summary>
-/// Readmission of a member that lost journal data (docs/decisions/020). The member draws a random number for a new incarnation,
-/// and the leader appends an entry that names it. When a majority that does not count the member has this entry, and the member
-/// has every entry up to it, the member is readmitted. Until then it only follows: it neither votes nor campaigns, and its
-/// acknowledgements say that they don't count.
+/// Readmission of a member that lost journal data (docs/design/lost-journals.md). The member draws a random number for a new
+/// incarnation, and the leader appends an entry that names it. When a majority that does not count the member has this entry, and
+/// the member has every entry up to it, the member is readmitted. Until then it only follows: it neither votes nor campaigns, and
+/// its acknowledgements say that they don't count.
 /// </summary>
 internal sealed partial class RaftNode
 {

@@ -4,7 +4,7 @@ using Raft.Actors.Replication;
 
 namespace Raft.Actors.Nodes;
 
-/// <summary>How a leader answers reads without writing to the log (Raft §8, dissertation §6.4, docs/decisions/010).</summary>
+/// <summary>How a leader answers reads without writing to the log (Raft §8, dissertation §6.4, docs/design/reads.md).</summary>
 internal sealed partial class RaftNode
 {
     /// <summary>

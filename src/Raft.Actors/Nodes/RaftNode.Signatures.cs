@@ -7,8 +7,8 @@ using Raft.Actors.Storage;
 namespace Raft.Actors.Nodes;
 
 /// <summary>
-/// The node's part in a signed log (docs/decisions/047). It detects a member that lies, and raises an alarm; it does not tolerate
-/// one. A node without keys has no <see cref="LogWitness"/>.
+/// The node's part in a signed log (docs/design/security.md). It detects a member that lies, and raises an alarm; it does not
+/// tolerate one. A node without keys has no <see cref="LogWitness"/>.
 /// </summary>
 internal sealed partial class RaftNode
 {

@@ -5,7 +5,7 @@ namespace Raft.Actors.Nodes;
 
 /// <summary>
 /// Two processes with the name of one node, as after a machine was cloned. The one that the leader hears stays, and the other one
-/// halts, because both together could vote twice (docs/decisions/031).
+/// halts, because both together could vote twice (docs/design/lost-journals.md).
 /// </summary>
 internal sealed partial class RaftNode
 {

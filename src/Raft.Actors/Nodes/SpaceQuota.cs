@@ -6,7 +6,7 @@ namespace Raft.Actors.Nodes;
 
 /// <summary>
 /// Decides whether there is space for a command. Only the leader asks, before it appends: a committed command is applied on every
-/// node, whatever its quota (docs/decisions/045).
+/// node, whatever its quota (docs/design/node.md).
 /// </summary>
 internal sealed class SpaceQuota(RaftSettings settings)
 {

@@ -5,8 +5,8 @@ using System.Text;
 namespace Raft.Actors.Protocol;
 
 /// <summary>
-/// The place of an entry in the hash chain of a signed log (docs/decisions/047). Each node computes the hashes itself; a run of
-/// entries travels only with the hash before its first one.
+/// The place of an entry in the hash chain of a signed log (docs/design/security.md). Each node computes the hashes itself; a run
+/// of entries travels only with the hash before its first one.
 /// </summary>
 /// <param name="Previous">The hash of the entry before.</param>
 /// <param name="Hash">The hash of <paramref name="Previous"/> and this entry, and thus of the whole log up to here.</param>

@@ -37,8 +37,8 @@ internal sealed record Incarnation(NodeId Node, long Journal)
 }
 
 /// <summary>
-/// The sender's journal when it sent an RPC (docs/decisions/020). A receiver that has seen more of the same journal knows that
-/// the sender lost data.
+/// The sender's journal when it sent an RPC (docs/design/lost-journals.md). A receiver that has seen more of the same journal
+/// knows that the sender lost data.
 /// </summary>
 /// <param name="Number">The journal's number (<see cref="Incarnation.Journal"/>); 0 for a journal from before incarnations
 /// existed.</param>

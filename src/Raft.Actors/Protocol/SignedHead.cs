@@ -16,7 +16,7 @@ internal enum Claim
     Snapshot = 3,
 }
 
-/// <summary>A statement about the log up to an entry (docs/decisions/047).</summary>
+/// <summary>A statement about the log up to an entry (docs/design/security.md).</summary>
 /// <param name="Claim">What the signer says.</param>
 /// <param name="Cluster">Its cluster.</param>
 /// <param name="Group">Its group.</param>

@@ -12,7 +12,7 @@ using Raft.Actors.Membership;
 namespace Raft.Actors.Reporting;
 
 /// <summary>
-/// Replaces what Akka.NET logs because of an embedded node with a few sentences (docs/decisions/053-quiet-logs.md).
+/// Replaces what Akka.NET logs because of an embedded node with a few sentences (docs/design/tooling.md).
 /// </summary>
 internal sealed class QuietLog(ExtendedActorSystem system, IActorRef deadLetterFilter) : IExtension
 {

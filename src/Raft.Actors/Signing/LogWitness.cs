@@ -4,8 +4,8 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Signing;
 
 /// <summary>
-/// Signs the log of a node, and compares what others send with it (docs/decisions/047). It names a culprit only for what that
-/// node has sent over its proven connection, or has signed. Pure.
+/// Signs the log of a node, and compares what others send with it (docs/design/security.md). It names a culprit only for what
+/// that node has sent over its proven connection, or has signed. Pure.
 /// </summary>
 internal sealed partial class LogWitness(NodeId self, GroupId group, INodeKeys keys, RaftLog log)
 {

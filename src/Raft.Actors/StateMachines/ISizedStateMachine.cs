@@ -1,7 +1,7 @@
 namespace Raft.Actors.StateMachines;
 
 /// <summary>
-/// A state machine that knows its size, so that <c>raft.max-state-bytes</c> can limit it (docs/decisions/045). Over the quota,
+/// A state machine that knows its size, so that <c>raft.max-state-bytes</c> can limit it (docs/design/node.md). Over the quota,
 /// the leader refuses the commands that need space.
 /// </summary>
 public interface ISizedStateMachine : IStateMachine

@@ -7,7 +7,7 @@ using Raft.Programs.Logging;
 
 namespace Raft.Host.Access;
 
-/// <summary>Appends who asks for what to the log, before the request runs (docs/decisions/046).</summary>
+/// <summary>Appends who asks for what to the log, before the request runs (docs/design/security.md).</summary>
 internal sealed class AuditTrail(Func<KeyValueClient> store)
 {
     private const int MaxPartChars = 400;

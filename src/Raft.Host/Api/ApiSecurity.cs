@@ -7,8 +7,8 @@ using Raft.Programs.Security;
 namespace Raft.Host.Api;
 
 /// <summary>
-/// How a process protects its HTTP API (docs/decisions/046). A listener on a network has HTTPS, tokens and limits by default; one
-/// on loopback has none of them.
+/// How a process protects its HTTP API (docs/design/security.md). A listener on a network has HTTPS, tokens and limits by
+/// default; one on loopback has none of them.
 /// </summary>
 internal sealed record ApiSecurity
 {

@@ -4,7 +4,7 @@ namespace Raft.Host.Dev;
 
 /// <summary>
 /// Slows the nodes of <c>raft dev</c> down, and holds each of their RPCs back for long enough to see it
-/// (docs/decisions/049-slow-motion.md). In real time it gets no messages. Thread-safe.
+/// (docs/design/tooling.md). In real time it gets no messages. Thread-safe.
 /// </summary>
 internal sealed class SlowMotion : IDisposable
 {

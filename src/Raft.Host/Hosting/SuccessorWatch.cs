@@ -10,7 +10,7 @@ namespace Raft.Host.Hosting;
 /// <summary>
 /// Watches whether another cluster has taken the place of the gateway's: because the nodes' data was deleted, or because <c>raft
 /// recover</c> began a new one. Only the same nodes at the same addresses count, and a majority of them. So a cluster that the
-/// gateway meets through a shared lighthouse or one wrong address never gets its requests (docs/decisions/018).
+/// gateway meets through a shared lighthouse or one wrong address never gets its requests (docs/design/bootstrap.md).
 /// </summary>
 /// <param name="gateway">The gateway.</param>
 /// <param name="own">Returns the cluster that the gateway has learned; null until then.</param>

@@ -10,7 +10,7 @@ namespace Raft.Host.Storage;
 /// The journal of a node. It has the table of Akka.Persistence.Sql, with the same rows, but writes and reads them with prepared
 /// statements, without streams and query builders. It writes on a connection of its own, on its own thread. Writes that arrive
 /// while the disk is busy share one transaction, whichever persistent actors they are from. Each actor has one write in progress,
-/// so their number limits what waits here. While the disk is full or fails, writes wait for it (docs/decisions/036).
+/// so their number limits what waits here. While the disk is full or fails, writes wait for it (docs/design/journal.md).
 /// </summary>
 #pragma warning disable CA1001 // An actor ends with PostStop, which closes the connection.
 internal sealed class SqliteJournal : SyncedJournal, IWithTimers

@@ -4,7 +4,7 @@ namespace Raft.Programs.Dispatching;
 
 /// <summary>
 /// The work that a thread has caused and runs itself, after the step that caused it. Waking another thread for each message would
-/// take longer than handling most messages (docs/decisions/028).
+/// take longer than handling most messages (docs/design/node.md).
 /// </summary>
 internal sealed class RunBatch
 {

@@ -10,7 +10,7 @@ namespace Raft.Programs.Remoting;
 
 /// <summary>
 /// Opens the connections of an ActorSystem, and remembers who answered at each address. Addresses change too often to be in
-/// certificates, so this is what ties an address to a name (docs/decisions/044-proven-peers.md). Thread-safe.
+/// certificates, so this is what ties an address to a name (docs/design/security.md). Thread-safe.
 /// </summary>
 internal sealed class Dialer : IExtension
 {

@@ -9,12 +9,12 @@ namespace Raft.Simulation.Attacks;
 
 /// <summary>
 /// Takes over one member when the cluster has recovered from its faults. The attack must be detected and traced to this member,
-/// and to no other (docs/decisions/047).
+/// and to no other (docs/design/security.md).
 /// </summary>
 internal sealed class Adversary(SimulatedGroup group)
 {
     public const string Detection = "tampering is detected";
-    private const string Source = "docs/decisions/047";
+    private const string Source = "docs/design/security.md";
     private const int Operations = 200;
     private const double Disorder = 0.1;
     private static readonly TimeSpan Phase = TimeSpan.FromSeconds(5);

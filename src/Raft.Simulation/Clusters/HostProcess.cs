@@ -7,7 +7,7 @@ using Raft.Simulation.Network;
 
 namespace Raft.Simulation.Clusters;
 
-/// <summary>The process of a host, with the real parts that the groups of a process share (docs/decisions/039).</summary>
+/// <summary>The process of a host, with the real parts that the groups of a process share (docs/design/groups.md).</summary>
 internal sealed class HostProcess(SimulatedHost host, SimulatedWorld world)
     : NetworkedProcess(world.NewProcessName(host.Nodes[0].Name, out var number), number, [.. host.Nodes], world.Network),
     IHasDisks

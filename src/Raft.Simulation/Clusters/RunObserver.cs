@@ -283,7 +283,7 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
     {
         var node = machine as SimulatedNode;
         if (node?.Findings is [var finding, ..])
-            Found(new Violation(Innocence, "docs/decisions/047", "all nodes are honest", $"{node} says: {finding.Text}"));
+            Found(new Violation(Innocence, "docs/design/security.md", "all nodes are honest", $"{node} says: {finding.Text}"));
         if (IsExplained(node, error.Cause) || (machine is SimulatedTwin && error.Cause is null or NodeHaltedException)) return;
         var cluster = Cluster;
         foreach (var check in _checks.OnUnexplainedFailure)

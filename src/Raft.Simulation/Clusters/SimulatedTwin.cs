@@ -42,7 +42,7 @@ internal sealed class SimulatedTwin(SimulatedGroup group, int number)
 
     /// <summary>
     /// Starts the clone when the members know more than it does. Before, nothing distinguishes it from the member, and both
-    /// together could vote twice (docs/decisions/031).
+    /// together could vote twice (docs/design/lost-journals.md).
     /// </summary>
     public void StartIfOutdated()
     {

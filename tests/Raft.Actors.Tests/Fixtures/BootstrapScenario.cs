@@ -3,7 +3,7 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Tests.Fixtures;
 
 /// <summary>
-/// A node without a cluster, and nodes to bootstrap one with (docs/decisions/012): n1 makes plans, n4 accepts them.
+/// A node without a cluster, and nodes to bootstrap one with (docs/design/bootstrap.md): n1 makes plans, n4 accepts them.
 /// </summary>
 public abstract class BootstrapScenario : RaftScenario
 {

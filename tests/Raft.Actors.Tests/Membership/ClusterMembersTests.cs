@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Raft.Actors.Tests.Membership;
 
-/// <summary>Which journals count (docs/decisions/020; hazards 23 and 24).</summary>
+/// <summary>Which journals count (docs/design/lost-journals.md; hazards 23 and 24).</summary>
 public sealed class ClusterMembersTests
 {
     private static readonly ClusterId Cluster = new("c");

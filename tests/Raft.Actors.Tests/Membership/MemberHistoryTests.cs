@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Raft.Actors.Tests.Membership;
 
-/// <summary>Who the members are as of each entry (Raft §6, docs/decisions/029).</summary>
+/// <summary>Who the members are as of each entry (Raft §6, docs/design/members.md).</summary>
 public sealed class MemberHistoryTests
 {
     private static readonly NodeId N1 = new("n1");

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Raft.Actors.Tests.Nodes;
 
-/// <summary>What the state machine gets, and when it lags (docs/decisions/026).</summary>
+/// <summary>What the state machine gets, and when it lags (docs/design/node.md).</summary>
 public sealed class ApplyQueueTests
 {
     private const int MaxEntries = 2;

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Raft.Actors.Tests.Scenarios;
 
-/// <summary>A node with a slow state machine takes no more than it can hold (hazard 30; docs/decisions/026).</summary>
+/// <summary>A node with a slow state machine takes no more than it can hold (hazard 30; docs/design/node.md).</summary>
 public sealed class BackPressureTests : RaftScenario
 {
     /// <summary>An entry has 41 bytes and more, so the limit is reached with the eighth.</summary>

@@ -6,7 +6,7 @@ using Xunit;
 namespace Raft.Actors.Tests.Scenarios;
 
 /// <summary>
-/// A node without a cluster, and nodes to bootstrap one with (docs/decisions/012): n1 makes plans, n4 accepts them.
+/// A node without a cluster, and nodes to bootstrap one with (docs/design/bootstrap.md): n1 makes plans, n4 accepts them.
 /// </summary>
 public sealed class BootstrapTests : BootstrapScenario
 {

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Raft.Actors.Tests.Scenarios;
 
-/// <summary>A majority is gone for good, and an operator continues the cluster from n1 (docs/decisions/030).</summary>
+/// <summary>A majority is gone for good, and an operator continues the cluster from n1 (docs/design/lost-journals.md).</summary>
 public sealed class ClusterRecoveryTests : RaftScenario
 {
     private static readonly ClusterRecovery Recovery = new(new ClusterId("recovered"), [new NodeId("n4"), new NodeId("n5")]);

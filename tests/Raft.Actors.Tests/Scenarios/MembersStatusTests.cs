@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Raft.Actors.Tests.Scenarios;
 
-/// <summary>What a leader reports about a change of the members (docs/decisions/029).</summary>
+/// <summary>What a leader reports about a change of the members (docs/design/members.md).</summary>
 public sealed class MembersStatusTests : RaftScenario
 {
     /// <summary>Until then, the leader refuses the next change.</summary>

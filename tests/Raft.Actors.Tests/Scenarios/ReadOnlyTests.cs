@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Raft.Actors.Tests.Scenarios;
 
-/// <summary>A node whose disk takes no commands (<c>RaftSettings.WhyReadOnly</c>; docs/decisions/036).</summary>
+/// <summary>A node whose disk takes no commands (<c>RaftSettings.WhyReadOnly</c>; docs/design/journal.md).</summary>
 public sealed class ReadOnlyTests : RaftScenario
 {
     private const string Full = "its disk is full";

@@ -5,7 +5,9 @@ using Xunit;
 
 namespace Raft.Actors.Tests.Scenarios;
 
-/// <summary>Readmission of a member that lost journal data (docs/decisions/020). n1 is that member, or its leader.</summary>
+/// <summary>
+/// Readmission of a member that lost journal data (docs/design/lost-journals.md). n1 is that member, or its leader.
+/// </summary>
 public sealed class ReadmissionTests : RaftScenario
 {
     private static readonly Incarnation Drawn = new(N1, (1L << 52) + 1);

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Raft.Actors.Tests.Storage;
 
-/// <summary>The recovery of journals with snapshots (docs/decisions/016).</summary>
+/// <summary>The recovery of journals with snapshots (docs/design/snapshots.md).</summary>
 public sealed class JournalReplayTests
 {
     private readonly JournalReplay _replay = new();

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Raft.Host.Tests.Hosting;
 
-/// <summary>When a gateway may leave its cluster for another one (docs/decisions/018).</summary>
+/// <summary>When a gateway may leave its cluster for another one (docs/design/bootstrap.md).</summary>
 public sealed class SuccessorWatchTests
 {
     private static readonly ClusterId Old = new("old");

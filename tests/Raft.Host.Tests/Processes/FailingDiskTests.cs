@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Raft.Host.Tests.Processes;
 
-/// <summary>Nodes on a disk that fails (docs/decisions/036).</summary>
+/// <summary>Nodes on a disk that fails (docs/design/journal.md).</summary>
 [Trait(Lane.Name, Lane.CI)]
 public sealed class FailingDiskTests : IDisposable
 {

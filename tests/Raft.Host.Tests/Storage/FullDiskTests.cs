@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Raft.Host.Tests.Storage;
 
-/// <summary>A journal whose disk is full (docs/decisions/036).</summary>
+/// <summary>A journal whose disk is full (docs/design/journal.md).</summary>
 public sealed class FullDiskTests
 {
     private const int Megabytes = 32;

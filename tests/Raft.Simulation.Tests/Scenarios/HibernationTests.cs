@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Raft.Simulation.Tests.Scenarios;
 
-/// <summary>Idle groups that hibernate (docs/decisions/042).</summary>
+/// <summary>Idle groups that hibernate (docs/design/groups.md).</summary>
 public sealed class HibernationTests
 {
     private static readonly ScenarioOptions Hibernating = new()

@@ -5,7 +5,7 @@ using Xunit;
 namespace Raft.Simulation.Tests.Scenarios;
 
 /// <summary>
-/// Changes of the members that meet lost disks, snapshots, lost messages and different settings (docs/decisions/029).
+/// Changes of the members that meet lost disks, snapshots, lost messages and different settings (docs/design/members.md).
 /// </summary>
 public sealed class MembersAndFaultsTests
 {

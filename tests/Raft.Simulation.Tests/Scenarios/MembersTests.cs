@@ -5,7 +5,7 @@ using Xunit;
 namespace Raft.Simulation.Tests.Scenarios;
 
 /// <summary>
-/// Changes of the members (Raft §6, dissertation ch. 4, docs/decisions/029), after confchange_*.txt and
+/// Changes of the members (Raft §6, dissertation ch. 4, docs/design/members.md), after confchange_*.txt and
 /// campaign_learner_must_vote.txt of etcd-io/raft's testdata. n4 and n5 wait outside of the cluster.
 /// </summary>
 public sealed class MembersTests

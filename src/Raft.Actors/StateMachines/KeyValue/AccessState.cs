@@ -4,8 +4,8 @@ using Raft.Actors.StateMachines.KeyValue.Proto;
 namespace Raft.Actors.StateMachines.KeyValue;
 
 /// <summary>
-/// The tokens of the store's HTTP API, and its audit trail (docs/decisions/046). The limits are constants, because all nodes must
-/// have the same state.
+/// The tokens of the store's HTTP API, and its audit trail (docs/design/security.md). The limits are constants, because all nodes
+/// must have the same state.
 /// </summary>
 internal sealed class AccessState
 {

@@ -16,7 +16,7 @@ internal sealed class BootstrapMessagesAreDurable : Check
     public override string Name => "bootstrap messages are durable";
 
     /// <inheritdoc/>
-    public override string Source => "docs/decisions/012";
+    public override string Source => "docs/design/bootstrap.md";
 
     /// <inheritdoc/>
     public override void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)

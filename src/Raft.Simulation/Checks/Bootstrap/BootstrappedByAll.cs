@@ -17,7 +17,7 @@ internal sealed class BootstrappedByAll : Check
     public override string Name => "bootstrapped by all";
 
     /// <inheritdoc/>
-    public override string Source => "docs/decisions/012";
+    public override string Source => "docs/design/bootstrap.md";
 
     /// <inheritdoc/>
     public override void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)

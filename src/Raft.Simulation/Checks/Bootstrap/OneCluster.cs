@@ -14,7 +14,7 @@ internal sealed class OneCluster : Check
     public override string Name => "one cluster";
 
     /// <inheritdoc/>
-    public override string Source => "docs/decisions/012";
+    public override string Source => "docs/design/bootstrap.md";
 
     /// <inheritdoc/>
     public override void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)

@@ -14,7 +14,7 @@ internal sealed class WatchedChanges : Check
     public override string Name => "watched changes";
 
     /// <inheritdoc/>
-    public override string Source => "decision 038";
+    public override string Source => "docs/design/reads.md";
 
     /// <inheritdoc/>
     public override void OnPublished(IReadOnlyList<Change> changes)

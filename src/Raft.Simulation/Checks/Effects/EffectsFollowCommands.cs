@@ -21,7 +21,7 @@ internal sealed class EffectsFollowCommands : Check
     public override string Name => "effects follow committed commands";
 
     /// <inheritdoc/>
-    public override string Source => "docs/decisions/040";
+    public override string Source => "docs/design/actors.md";
 
     /// <inheritdoc/>
     public override void OnCommandApplied(ClusterView cluster, NodeView node, CommandContext context)

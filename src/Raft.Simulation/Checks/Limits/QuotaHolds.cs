@@ -11,7 +11,7 @@ internal sealed class QuotaHolds : Check
     public override string Name => "the quota holds";
 
     /// <inheritdoc/>
-    public override string Source => "docs/decisions/045";
+    public override string Source => "docs/design/node.md";
 
     /// <summary>If no proposal waited before a step, the leader has accepted its new entries in that step.</summary>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)

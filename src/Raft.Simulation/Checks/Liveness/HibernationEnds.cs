@@ -18,7 +18,7 @@ internal sealed class HibernationEnds : Check
     public override string Name => "hibernation ends";
 
     /// <inheritdoc/>
-    public override string Source => "docs/decisions/042, Raft §5.2";
+    public override string Source => "docs/design/groups.md, Raft §5.2";
 
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)

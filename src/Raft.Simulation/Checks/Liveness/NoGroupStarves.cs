@@ -8,7 +8,7 @@ namespace Raft.Simulation.Checks.Liveness;
 internal sealed class NoGroupStarves : Check
 {
     public const string Property = "no group starves";
-    public const string Decision = "docs/decisions/039";
+    public const string Decision = "docs/design/groups.md";
 
     /// <summary>Whether a request was the first of each message that it came in. Others can meet the group's own limit.</summary>
     private readonly Dictionary<(string Client, long Request), bool> _isFirst = [];

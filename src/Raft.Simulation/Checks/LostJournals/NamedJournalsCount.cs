@@ -7,8 +7,8 @@ namespace Raft.Simulation.Checks.LostJournals;
 
 /// <summary>
 /// A node becomes leader only with a majority of votes from the journals that its own log names, and a leader commits by
-/// counting only acknowledgements from such journals (docs/decisions/020). Votes and acknowledgements of a journal that the log
-/// has replaced do not count.
+/// counting only acknowledgements from such journals (docs/design/lost-journals.md). Votes and acknowledgements of a journal that
+/// the log has replaced do not count.
 /// </summary>
 internal sealed class NamedJournalsCount : Check
 {
@@ -19,7 +19,7 @@ internal sealed class NamedJournalsCount : Check
     public override string Name => "named journals count";
 
     /// <inheritdoc/>
-    public override string Source => "docs/decisions/020, hazard 23";
+    public override string Source => "docs/design/lost-journals.md, hazard 23";
 
     /// <inheritdoc/>
     public override void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)

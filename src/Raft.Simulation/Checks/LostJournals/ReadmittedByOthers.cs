@@ -6,8 +6,8 @@ namespace Raft.Simulation.Checks.LostJournals;
 
 /// <summary>
 /// A node is readmitted only when the entry that names its journal is on its own disk and on the disks of a majority without it
-/// (docs/decisions/020). Then every majority that could elect a candidate with one of the node's lost votes has a newer log
-/// than the candidate. No snapshot takes the readmission back.
+/// (docs/design/lost-journals.md). Then every majority that could elect a candidate with one of the node's lost votes has a newer
+/// log than the candidate. No snapshot takes the readmission back.
 /// </summary>
 internal sealed class ReadmittedByOthers : Check
 {
@@ -17,7 +17,7 @@ internal sealed class ReadmittedByOthers : Check
     public override string Name => "readmitted by others";
 
     /// <inheritdoc/>
-    public override string Source => "docs/decisions/020; Michael et al., DISC 2017";
+    public override string Source => "docs/design/lost-journals.md; Michael et al., DISC 2017";
 
     /// <inheritdoc/>
     public override void OnDiskLost(ClusterView cluster, NodeView node) => _rewritten = node;

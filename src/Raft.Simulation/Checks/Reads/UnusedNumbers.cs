@@ -4,8 +4,8 @@ namespace Raft.Simulation.Checks.Reads;
 
 /// <summary>
 /// A node that sends a query to other nodes numbers it with a number that none of its previous incarnations used. Otherwise it
-/// would take the answer to a forgotten query for an answer to the new one (decisions 008 and 010), if that answer outlasts the
-/// restart.
+/// would take the answer to a forgotten query for an answer to the new one (docs/design/node.md and docs/design/reads.md), if
+/// that answer outlasts the restart.
 /// </summary>
 internal sealed class UnusedNumbers : Check
 {

@@ -5,8 +5,8 @@ namespace Raft.Simulation.Checks.Sessions;
 
 /// <summary>
 /// The log alone decides which commands are applied: a command whose session is open, or whose key is remembered, by the log's
-/// time and limits, if it was not applied before (dissertation §6.3, decision 009). So a session expires neither too early,
-/// when its client still relies on it, nor too late, and on all nodes at the same entry.
+/// time and limits, if it was not applied before (dissertation §6.3, docs/design/sessions.md). So a session expires neither too
+/// early, when its client still relies on it, nor too late, and on all nodes at the same entry.
 /// </summary>
 internal sealed class SessionsFollowTheLog : Check
 {
