@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Examples.Shared;
 using Xunit;
 
 namespace Seats.Tests;

@@ -48,7 +48,7 @@ internal sealed class OpenApiFacts(JsonNode document)
         ];
     }
 
-    private IEnumerable<string> Operation(string route, JsonNode operation)
+    private List<string> Operation(string route, JsonNode operation)
     {
         List<string> facts = [route];
         if (operation["operationId"] is { } id) facts.Add($"{route} is named {id}");
