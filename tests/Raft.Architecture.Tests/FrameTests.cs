@@ -1,5 +1,6 @@
 using System.Xml.Linq;
 using Akka.Actor;
+using Akka.Actor.Scheduler;
 using Akka.Persistence;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
@@ -72,11 +73,11 @@ public sealed class FrameTests : IClassFixture<ObservedCluster>
     [InlineData("HeartbeatDue")]
     public async Task A_timer_is_a_message_that_the_node_schedules_for_itself(string timer) =>
         Assert.True(await ObservedCluster.ReceivesAsync(
-            sent => TimerOf(WrappedMessage.Unwrap(sent.Message)) is { } key && Is(key, timer)));
+            sent => sent.Message is IScheduledTellMsg scheduled && Is(TimerOf(WrappedMessage.Unwrap(scheduled)), timer)));
 
     /// <summary>The timers of Akka.NET send an actor their key in a message of an internal type.</summary>
-    private static object? TimerOf(object message) =>
-        message.GetType().GetInterface("ITimerMsg")?.GetProperty("Key")!.GetValue(message);
+    private static object TimerOf(object message) =>
+        message.GetType().GetInterface("ITimerMsg")?.GetProperty("Key")!.GetValue(message) ?? message;
 
     private static bool Is(object message, string type) => message.GetType().Name == type;
 }

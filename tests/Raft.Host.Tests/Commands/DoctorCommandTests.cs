@@ -26,7 +26,9 @@ public sealed class DoctorCommandTests
     [Fact]
     public async Task Where_there_are_only_warnings_it_ends_with_6_also_for_programs()
     {
-        await using var node = await TestNode.StartAsync();
+        // The doctor judges a real round trip by the election timeout, which a busy machine must not come near.
+        await using var node = await TestNode.StartAsync(
+            overrides: "raft { election-timeout-min = 5s, election-timeout-max = 6s, client.request-timeout = 60s }");
         await node.PutAsync("/api/kv/x", "y");
 
         var run = await CommandLine.RunAsync(node, "doctor", "--json");
