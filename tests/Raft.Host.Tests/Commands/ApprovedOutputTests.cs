@@ -32,15 +32,23 @@ public sealed class ApprovedOutputTests(CommandCluster cluster) : IClassFixture<
         "members");
 
     [Fact]
-    public async Task Log() => await ExpectAsync(
-        """
-        INDEX TERM KIND BYTES STATE COMMAND
-         N N no-op N applied
-         N N open-session N applied
-         N N command N applied put colour (N bytes)
-        last N, committed N, applied N
-        """,
-        "log", "--from", "1", "--limit", "3");
+    public async Task Log()
+    {
+        var run = await cluster.RunAsync("log", "--from", "1");
+        var before = run.Lines.Skip(1).TakeWhile(line => !line.Contains("put colour", StringComparison.Ordinal)).ToArray();
+
+        // Each election before the first write adds a no-op, and a busy machine has more than one.
+        var kinds = before.Select(line => line.Contains("no-op", StringComparison.Ordinal) ? "no-op" : "open-session").ToArray();
+        Assert.Equal(["no-op", "open-session"], kinds.Distinct());
+        await ExpectAsync(
+            $"""
+            INDEX TERM KIND BYTES STATE COMMAND
+            {string.Join('\n', kinds.Select(kind => $" N N {kind} N applied"))}
+             N N command N applied put colour (N bytes)
+            last N, committed N, applied N
+            """,
+            "log", "--from", "1", "--limit", $"{kinds.Length + 1}");
+    }
 
     [Fact]
     public async Task Kv()
