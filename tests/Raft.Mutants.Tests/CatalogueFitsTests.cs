@@ -39,6 +39,10 @@ public sealed class CatalogueFitsTests
     }
 
     [Fact]
+    public void Every_mutant_names_the_seed_or_the_test_that_catches_it() =>
+        Assert.DoesNotContain(All, mutant => mutant is { Test: null, Seed: null });
+
+    [Fact]
     public void Every_mutant_of_the_simulation_has_valid_options() =>
         Assert.All(All.Select(mutant => mutant.Options).Distinct(), options => Trial.SimulatorOf(options));
 }
