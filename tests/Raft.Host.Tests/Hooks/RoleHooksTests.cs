@@ -61,15 +61,16 @@ public sealed class RoleHooksTests : IDisposable
     public async Task No_two_leaders_run_their_hook_for_one_term_and_a_leader_that_goes_ends_what_it_began()
     {
         await using var cluster = await StartAsync(nodes: 3);
-        for (var change = 0; change < 4; change++)
+        async Task<Line[]> TransferAsync()
         {
             var leader = await cluster.WaitForLeaderAsync(CancellationToken.None);
-            await LinesAsync(lines => lines.Any(l => l.Role == "leader" && l.Node == leader.Self.Id.Value));
-            // A leader that was just elected may refuse.
+            // A leader that was just elected may refuse, so the hooks are counted and not the requests.
             await Record.ExceptionAsync(() => leader.Group.TransferLeadershipAsync(null, Patience));
+            return await LinesAsync(_ => true);
         }
 
-        var lines = await LinesAsync(lines => lines.Count(l => l.Role == "leader") >= 4);
+        var lines = await Eventually.GetAsync(TransferAsync, lines => lines.Count(l => l.Role == "leader") >= 4);
+
         var led = lines.Where(l => l.Role == "leader").ToArray();
         Assert.Equal(led.Length, led.Select(l => l.Term).Distinct().Count());
         Assert.All(led, l => Assert.Equal(l.Node, l.Leader));
