@@ -1,9 +1,10 @@
 using System.Globalization;
 using Raft.Host.Commands;
+using Raft.Host.Rendering;
 
 namespace Raft.Benchmarks;
 
-/// <summary>Measures two clusters with the same loads, in turn, and prints their medians side by side.</summary>
+/// <summary>Measures clusters with the same loads, in turn, and prints their medians side by side.</summary>
 /// <param name="options">What the command line says.</param>
 internal sealed class Comparison(ComparisonOptions options)
 {
@@ -37,7 +38,7 @@ internal sealed class Comparison(ComparisonOptions options)
                         start, Path.Combine(options.Data, Guid.NewGuid().ToString("N")), round, cancellationToken);
             }
 
-            Print(await Machine.DescribeAsync(cancellationToken));
+            Print();
             return 0;
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -72,7 +73,7 @@ internal sealed class Comparison(ComparisonOptions options)
                 var key = (load.Name, cluster.Name, n);
                 if (!_results.TryGetValue(key, out var list)) _results[key] = list = [];
                 list.Add(result);
-                Console.WriteLine(string.Create(
+                await Console.Error.WriteLineAsync(string.Create(
                     CultureInfo.InvariantCulture,
                     $"round {round}  {cluster.Name,-11} {load.Name,-6} {n,4} clients {result.OpsPerSecond,9:#,0} op/s  "
                     + $"p50 {result.P50Ms:0.00} ms  p99 {result.P99Ms:0.00} ms  slowest {result.MaxMs:0} ms"));
@@ -112,24 +113,18 @@ internal sealed class Comparison(ComparisonOptions options)
         _ => 200_000,
     };
 
-    private void Print(string machine)
+    private void Print()
     {
         var names = _results.Keys.Select(k => k.Cluster).Distinct().ToArray();
-        Console.WriteLine();
-        Console.WriteLine($"Operations per second; median of {options.Rounds}; {machine}:");
-        Console.WriteLine();
-        Console.WriteLine($"| | clients | {names[0]} | {names[1]} | ratio |");
-        Console.WriteLine("| --- | ---: | ---: | ---: | ---: |");
-        foreach (var load in _results.Keys.Select(k => k.Load).Distinct())
-        {
-            foreach (var n in options.Clients)
-            {
-                var first = Median(load, names[0], n);
-                var second = Median(load, names[1], n);
-                Console.WriteLine(string.Create(
-                    CultureInfo.InvariantCulture, $"| {load} | {n} | {first:#,0} | {second:#,0} | {second / first:0.00} |"));
-            }
-        }
+        Console.WriteLine(Machine.Description);
+        Console.WriteLine($"Operations per second, medians of {options.Rounds} rounds:");
+        Terminal.WriteTable(
+            Console.Out,
+            ["", "#clients", .. names.Select(name => $"#{name}")],
+            from load in _results.Keys.Select(k => k.Load).Distinct()
+            from n in options.Clients
+            let medians = names.Select(name => Median(load, name, n).ToString("#,0", CultureInfo.InvariantCulture))
+            select new TableRow(Tone.Plain, [load, $"{n}", .. medians]));
     }
 
     private double Median(string load, string cluster, int n)

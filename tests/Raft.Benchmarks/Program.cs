@@ -6,6 +6,7 @@ using Raft.Benchmarks.Etcd;
 using Raft.Benchmarks.Failover;
 using Raft.Benchmarks.Groups;
 using Raft.Benchmarks.Postgres;
+using Raft.Benchmarks.Security;
 
 var command = new RootCommand(
     "Writes of 256 bytes to three nodes in one process, on Raft.Akka and on DotNext.Net.Cluster, in turn.")
@@ -13,6 +14,7 @@ var command = new RootCommand(
     FailoverCommand.Create(),
     EtcdCommand.Create(),
     PostgresCommand.Create(),
+    SecurityCommand.Create(),
     OrleansCommand.Create(),
     CounterNodeCommand.Create(),
     GroupsCommand.Create(),

@@ -2,7 +2,6 @@ using Raft.Actors.Clients;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Commands;
 using Raft.Host.Hosting;
-using Raft.Host.Storage.Postgres;
 
 namespace Raft.Benchmarks;
 
@@ -38,19 +37,18 @@ internal sealed class RaftAkkaCluster : IBenchmarkedCluster
     /// <param name="data">Folder of the journals.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public static Task<IBenchmarkedCluster> StartAsync(string data, CancellationToken cancellationToken) =>
-        StartAsync("Raft.Akka", data, connectionString: null, cancellationToken);
+        StartAsync("Raft.Akka", data, node => node, cancellationToken);
 
     /// <summary>Starts the cluster and waits for its leader.</summary>
     /// <param name="name">The name under which the figures are printed.</param>
     /// <param name="data">Folder of the nodes.</param>
-    /// <param name="connectionString">An empty PostgreSQL database for the journals; null for SQLite files.</param>
+    /// <param name="configure">Changes the options of each node, which has a SQLite journal and no TLS.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public static async Task<IBenchmarkedCluster> StartAsync(
-        string name, string data, string? connectionString, CancellationToken cancellationToken)
+        string name, string data, Func<NodeOptions, NodeOptions> configure, CancellationToken cancellationToken)
     {
-        var database = connectionString is null ? null : new PostgresDatabase(connectionString);
         var cluster = await LocalCluster.StartAsync(
-            [.. Enumerable.Range(1, Nodes).Select(i => BenchNode.Options(data, i) with { Postgres = database })]);
+            [.. Enumerable.Range(1, Nodes).Select(i => configure(BenchNode.Options(data, i)))]);
         return new RaftAkkaCluster(name, cluster, await cluster.WaitForLeaderAsync(cancellationToken));
     }
 

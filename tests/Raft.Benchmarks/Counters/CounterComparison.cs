@@ -1,4 +1,3 @@
-
 namespace Raft.Benchmarks.Counters;
 
 /// <summary>Measures counters on Orleans and on replicated actors, in turn, and prints the medians side by side.</summary>
@@ -19,14 +18,13 @@ internal sealed class CounterComparison(
     {
         for (var round = 1; round <= rounds; round++)
         {
-            Console.WriteLine($"round {round}");
+            await Console.Error.WriteLineAsync($"round {round}");
             await MeasureOrleansAsync(cancellationToken);
             await MeasureReplicatedAsync(cancellationToken);
         }
 
-        Console.WriteLine();
-        Console.WriteLine($"Medians of {rounds}; {await Machine.DescribeAsync(cancellationToken)}:");
-        Console.WriteLine();
+        Console.WriteLine(Machine.Description);
+        Console.WriteLine($"Calls per second, and microseconds of processor time per call; medians of {rounds} rounds:");
         _report.Print(OrleansCounters.Name, ReplicatedCounters.Name);
     }
 

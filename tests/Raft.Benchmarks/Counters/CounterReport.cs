@@ -1,4 +1,5 @@
 using System.Globalization;
+using Raft.Host.Rendering;
 
 namespace Raft.Benchmarks.Counters;
 
@@ -13,7 +14,7 @@ internal sealed class CounterReport
     {
         if (!_figures.TryGetValue((actors, callers, system), out var list)) _figures[(actors, callers, system)] = list = [];
         list.Add(figure);
-        Console.WriteLine(string.Create(
+        Console.Error.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"{system,-9} {actors,7} actors {callers,4} callers {figure.CallsPerSecond,9:#,0} calls/s "
             + $"{figure.Microseconds,7:#,0} µs of processor time each"));
@@ -24,7 +25,7 @@ internal sealed class CounterReport
     {
         if (!_failovers.TryGetValue(system, out var list)) _failovers[system] = list = [];
         list.Add(failover);
-        Console.WriteLine(string.Create(
+        Console.Error.WriteLine(string.Create(
             CultureInfo.InvariantCulture, $"{system,-9} killed; the actor answers after {failover.TotalMilliseconds:#,0} ms"));
     }
 
@@ -33,28 +34,26 @@ internal sealed class CounterReport
     /// <param name="second">The other one.</param>
     public void Print(string first, string second)
     {
-        Console.WriteLine(
-            $"| actors | callers | {first}, calls/s | {second}, calls/s | ratio | {first}, µs | {second}, µs | ratio |");
-        Console.WriteLine("| ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |");
-        foreach (var (actors, callers) in _figures.Keys.Select(key => (key.Actors, key.Callers)).Distinct())
-        {
-            double Of(string system, Func<CounterFigure, double> value) =>
-                Median(_figures[(actors, callers, system)].Select(value));
-            var (calls, more) = (Of(first, f => f.CallsPerSecond), Of(second, f => f.CallsPerSecond));
-            var (time, less) = (Of(first, f => f.Microseconds), Of(second, f => f.Microseconds));
-            Console.WriteLine(string.Create(
-                CultureInfo.InvariantCulture,
-                $"| {actors:#,0} | {callers} | {calls:#,0} | {more:#,0} | {more / calls:0.0} "
-                + $"| {time:#,0} | {less:#,0} | {less / time:0.00} |"));
-        }
-
-        Console.WriteLine();
+        Terminal.WriteTable(
+            Console.Out,
+            ["#actors", "#callers", $"#{first}", $"#{second}", $"#{first}, µs", $"#{second}, µs"],
+            _figures.Keys.Select(key => (key.Actors, key.Callers)).Distinct().Select(load =>
+            {
+                double Of(string system, Func<CounterFigure, double> value) =>
+                    Median(_figures[(load.Actors, load.Callers, system)].Select(value));
+                double[] cells =
+                [
+                    load.Actors, load.Callers, Of(first, f => f.CallsPerSecond), Of(second, f => f.CallsPerSecond),
+                    Of(first, f => f.Microseconds), Of(second, f => f.Microseconds),
+                ];
+                return new TableRow(Tone.Plain, [.. cells.Select(cell => cell.ToString("#,0", CultureInfo.InvariantCulture))]);
+            }));
         foreach (var (system, times) in _failovers)
         {
             double[] sorted = [.. times.Select(time => time.TotalMilliseconds).Order()];
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
-                $"{system}: after the process of an actor was killed, the actor answered after {Median(sorted):#,0} ms "
+                $"{system}: an actor answers {Median(sorted):#,0} ms after SIGKILL of its process "
                 + $"(from {sorted[0]:#,0} to {sorted[^1]:#,0})"));
         }
     }

@@ -14,6 +14,7 @@ internal sealed class FailoverReport(IReadOnlyList<FailoverTrial> trials, TimeSp
     /// <summary>Writes the figures for people.</summary>
     public void WriteText(TextWriter output)
     {
+        output.WriteLine(Machine.Description);
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"{trials.Count} trials; the shortest election timeout is {electionTimeout.TotalMilliseconds} ms"));

@@ -52,7 +52,7 @@ internal static class GroupsCommand
 
         try
         {
-            Console.WriteLine(await Machine.DescribeAsync(cancellationToken));
+            Console.WriteLine(Machine.Description);
             foreach (var number in groups) await measurement.RunAsync(number, cancellationToken);
             return 0;
         }

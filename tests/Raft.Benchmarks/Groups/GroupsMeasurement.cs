@@ -77,7 +77,7 @@ internal sealed record GroupsMeasurement(string Data, TimeSpan IdleTime, int Cli
         var its = Stopwatch.GetElapsedTime(began).TotalSeconds;
         await processes[0].AskAsync("write", cancellationToken);
         var all = Stopwatch.GetElapsedTime(began).TotalSeconds;
-        Line($"  SIGKILL of the process that led {led.Length}: these have served after {its:0.00} s, all after {all:0.00} s");
+        Line($"  SIGKILL of the process that led {led.Length}: these serve after {its:0.00} s, all after {all:0.00} s");
     }
 
     private static TimeSpan Used(List<GroupsProcess> processes) =>

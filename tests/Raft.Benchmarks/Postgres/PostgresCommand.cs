@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Raft.Host.Storage.Postgres;
 
 namespace Raft.Benchmarks.Postgres;
 
@@ -27,9 +28,12 @@ internal static class PostgresCommand
         await using var server = await PostgresServer.StartAsync();
         return await new Comparison(options).RunAsync(
             [
-                (data, token) => RaftAkkaCluster.StartAsync("SQLite", data, connectionString: null, token),
+                (data, token) => RaftAkkaCluster.StartAsync("SQLite", data, node => node, token),
                 async (data, token) =>
-                    await RaftAkkaCluster.StartAsync("PostgreSQL", data, await server.CreateDatabaseAsync(), token),
+                {
+                    var database = new PostgresDatabase(await server.CreateDatabaseAsync());
+                    return await RaftAkkaCluster.StartAsync("PostgreSQL", data, node => node with { Postgres = database }, token);
+                },
             ],
             cancellationToken);
     }

@@ -27,8 +27,8 @@ internal sealed class BankFaults(FaultNetwork network, HttpClient http, string f
         await using var bank = new BankProcesses(network, folder);
         for (var node = 0; node < BankProcesses.Count; node++) bank.Start(node);
         var isSound = true;
-        Console.WriteLine("| fault | rounds | transfers acknowledged | wrong balances | longest outage ms |");
-        Console.WriteLine("| --- | ---: | ---: | ---: | ---: |");
+        Console.WriteLine(Machine.Description);
+        Console.WriteLine("fault           rounds  transfers  wrong balances  longest outage ms");
         var customers = new Customers(http);
         await customers.OpenAsync();
         foreach (var (name, strike) in Table)
@@ -51,7 +51,7 @@ internal sealed class BankFaults(FaultNetwork network, HttpClient http, string f
             var (transfers, outage) = (customers.Transfers, customers.Outage.TotalMilliseconds);
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
-                $"| `{name}` | {rounds} | {transfers:#,0} | {problems.Count} | {outage:#,0} |"));
+                $"{name,-15} {rounds,6} {transfers,10:#,0} {problems.Count,15} {outage,18:#,0}"));
             foreach (var problem in problems) Console.WriteLine(problem);
             isSound &= problems.Count == 0;
         }

@@ -21,6 +21,7 @@ internal sealed class FaultReport(IReadOnlyList<Row> rows)
     /// <summary>Writes the table for people.</summary>
     public void WriteText(TextWriter output)
     {
+        output.WriteLine(Machine.Description);
         Terminal.WriteTable(output, Headings, rows.Select(row => new TableRow(Tone.Plain, CellsOf(row))));
         foreach (var row in rows)
         {
