@@ -12,9 +12,13 @@ public static class Chromium
         "--disable-component-update", "--disable-sync", "--allow-file-access-from-files",
     ];
 
-    public static string? Path { get; } = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':')
-        .Select(folder => System.IO.Path.Combine(folder, "chromium"))
-        .FirstOrDefault(File.Exists);
+    /// <summary>The shell without a user interface comes first: the full browser spends seconds on that of each window.</summary>
+    private static readonly string[] Programs = ["chromium-headless-shell", "chromium"];
+
+    public static string? Path { get; } = (
+        from program in Programs
+        from folder in (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':')
+        select System.IO.Path.Combine(folder, program)).FirstOrDefault(File.Exists);
 
     /// <summary>Starts the browser without a window.</summary>
     public static Task<IBrowser> StartAsync(IPlaywright playwright) =>

@@ -37,6 +37,7 @@ public sealed class OutsiderTests : IAsyncLifetime, IDisposable
 
     /// <summary>n4 and n5 get a vote, n6 stands by: without it, two of five voters would be left.</summary>
     [Fact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task New_replicas_serve_when_all_old_ones_end_at_once()
     {
         Dictionary<string, string> joining = new() { ["RAFT_JOIN"] = "on" };
@@ -57,6 +58,7 @@ public sealed class OutsiderTests : IAsyncLifetime, IDisposable
     /// stays.
     /// </summary>
     [Fact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task Replicas_that_only_waited_serve_when_all_members_end_at_once()
     {
         var members = await StartMembersAsync();
