@@ -2,7 +2,7 @@
 #
 #   docker-compose -f docker-compose.yml -f docker-compose.postgres.yml up -d --build
 #
-# To use a server that you have, remove the service postgres and name yours in RAFT_JOURNAL_CONNECTION.
+# To use an existing server, remove the service postgres and name yours in RAFT_JOURNAL_CONNECTION.
 
 services:
   postgres:

@@ -31,12 +31,12 @@ services:
       <<: *tls
       RAFT_BOOTSTRAP_EXPECT: 3
       RAFT_SEED_NODES: &seeds lighthouse:4053,node:4053
-      # New replicas get a vote, up to five voters, and those of replicas that are gone for this long end.
+      # New replicas get a vote, up to five voters, and replicas that are gone for this long lose theirs.
       RAFT_JOIN: "on"
       RAFT_DEAD_NODE_TIMEOUT: ${RAFT_DEAD_NODE_TIMEOUT:-1m}
       # 1 signs the log of a new cluster: docs/signed-log.md.
       RAFT_SIGN_LOG: ${RAFT_SIGN_LOG:-0}
-      # Names under which HTTP is asked, beside localhost and IP addresses: docs/http-api.md, "Who may ask".
+      # Host names that HTTP requests may use, besides localhost and IP addresses: docs/http-api.md, "Who may ask".
       RAFT_HTTP_HOSTS: &hosts node,gateway,${RAFT_HTTP_HOSTS:-}
       # For `docker-compose exec -T node raft status`.
       RAFT_NODE: &own https://localhost:8080
@@ -61,7 +61,7 @@ services:
       RAFT_HTTP_PUBLISHED: ${RAFT_PORT:-8000}
     volumes: ["certs:/certs"]
     ports: ["${RAFT_PORT:-8000}:8080"]
-    # Healthy means here that the cluster serves.
+    # Here, healthy means that the cluster is serving.
     healthcheck:
       test: ["CMD", "health", "/health/ready"]
     restart: unless-stopped

@@ -32,7 +32,7 @@ spec:
             matchLabels:
               app.kubernetes.io/name: raft
               app.kubernetes.io/instance: raft
-    # DNS, at any address: a cache on the machine is no pod.
+    # DNS, at any address: a cache on the machine is not a pod.
     - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]
 ---
 apiVersion: policy/v1
@@ -43,7 +43,7 @@ metadata:
     app.kubernetes.io/name: raft
     app.kubernetes.io/instance: raft
 spec:
-  # One, also of five: the cluster then survives a failure during maintenance.
+  # One, even with five nodes: the cluster then survives a failure during maintenance.
   maxUnavailable: 1
   selector:
     matchLabels:
@@ -98,7 +98,7 @@ spec:
   serviceName: raft-peers
   # No node is ready without the others, so they start together. An update still replaces one pod at a time.
   podManagementPolicy: Parallel
-  # DNS caches may keep the former address of a pod this long. The next pod must not stop before all nodes reach this one.
+  # DNS caches may keep the old address of a pod this long. The next pod must not stop before all nodes reach this one.
   minReadySeconds: 30
   selector:
     matchLabels:
@@ -204,7 +204,7 @@ spec:
             - {name: https, containerPort: 8080}
             - {name: monitoring, containerPort: 8079}
             - {name: peers, containerPort: 4053}
-          # A node is live without a majority: a restart would not bring one.
+          # A node is live without a majority: a restart would not create one.
           startupProbe:
             httpGet: {path: /health/live, port: monitoring, scheme: HTTPS}
             periodSeconds: 2

@@ -15,7 +15,7 @@ if (self is null && int.TryParse(builder.Configuration["instances"], out var cou
 if (self is null)
 {
     var names = string.Join(" or ", nodes.Select(n => n.Id));
-    Console.Error.WriteLine($"Say which node this is: --node {names}; or start all: --instances 3.");
+    Console.Error.WriteLine($"Specify which node this is: --node {names}; or start all: --instances 3.");
     return 2;
 }
 

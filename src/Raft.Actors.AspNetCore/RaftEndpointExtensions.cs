@@ -18,7 +18,7 @@ public static class RaftEndpointExtensions
 
     /// <summary>
     /// Maps the API of a Raft group below <c>PATTERN/api</c>, and its dashboard at the pattern. The endpoints need no other
-    /// middleware: they answer failures with problem details (RFC 9457) and reject requests of other sites' web pages.
+    /// middleware: they answer failures with problem details (RFC 9457) and reject requests from other sites' web pages.
     /// </summary>
     /// <remarks>
     /// By default the endpoints change nothing, but everyone who reaches them can read addresses and, with a key-value store,

@@ -34,7 +34,7 @@ internal sealed class JournalFolder : IDisposable
             folder?.Dispose();
             throw new RaftConfigurationException(
                 $"The journal in {path} can't be used ({e.Message.TrimEnd('.')}): check that no other process uses the folder, "
-                + "that this process may write it, and that its disk is local and works.",
+                + "that this process may write to it, and that its disk is local and works.",
                 e);
         }
     }

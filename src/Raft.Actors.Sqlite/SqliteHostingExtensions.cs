@@ -13,7 +13,7 @@ public static class SqliteHostingExtensions
     /// persistent state of Figure 2 of the paper requires. The folder is locked until the ActorSystem terminates.
     /// </summary>
     /// <param name="builder">The ActorSystem's builder.</param>
-    /// <param name="folder">A folder for this node alone, on a local disk. It is created if it does not exist.</param>
+    /// <param name="folder">A folder for this node only, on a local disk. It is created if it does not exist.</param>
     /// <exception cref="ArgumentException"><paramref name="folder"/> is empty.</exception>
     /// <exception cref="RaftConfigurationException">Another node uses the folder, or the file can't be used.</exception>
     public static AkkaConfigurationBuilder WithSqliteJournal(this AkkaConfigurationBuilder builder, string folder)

@@ -18,11 +18,11 @@ internal static class Rules
 
     public static readonly DiagnosticDescriptor Outside = New(
         "RAFT003",
-        "A state machine uses what is outside of it",
+        "A state machine uses external state",
         "{0} differs between nodes; let the client read it and put it into the command");
 
     public static readonly DiagnosticDescriptor Asynchrony = New(
-        "RAFT004", "A state machine is asynchronous", "{0} lets other commands come between; apply a command in one go");
+        "RAFT004", "A state machine is asynchronous", "{0} lets other commands interleave; apply each command synchronously");
 
     public static readonly DiagnosticDescriptor Culture = New(
         "RAFT005",

@@ -6,7 +6,7 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Raft.Analyzers;
 
 /// <summary>
-/// Warns of what is not deterministic in a state machine. It looks at all members of the class, because its node calls them; not
+/// Warns about nondeterministic code in a state machine. It looks at all members of the class, because its node calls them; not
 /// at other classes that they call.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]

@@ -70,7 +70,7 @@ public sealed class RaftKeyValueClient : IDisposable
         return answer.Status == HttpStatusCode.OK;
     }
 
-    /// <summary>Lists the keys with a prefix, in order. Each page is a read of its own, so a long list is no snapshot.</summary>
+    /// <summary>Lists the keys with a prefix, in order. Each page is a separate read, so a long list is not a snapshot.</summary>
     public async IAsyncEnumerable<string> ListAsync(
         string prefix = "", [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {

@@ -81,7 +81,7 @@ public static class RaftBuilderExtensions
 
     /// <summary>Configures each node, for example with <c>RAFT_*</c> variables.</summary>
     /// <param name="raft">The cluster.</param>
-    /// <param name="configure">Runs once for each node, also for those that <see cref="WithReplicas"/> adds later.</param>
+    /// <param name="configure">Runs once for each node, including those that <see cref="WithReplicas"/> adds later.</param>
     public static IResourceBuilder<RaftResource> ConfigureNodes(
         this IResourceBuilder<RaftResource> raft, Action<IResourceBuilder<ExecutableResource>> configure)
     {

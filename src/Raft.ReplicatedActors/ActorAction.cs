@@ -30,7 +30,7 @@ public sealed record SetReminder(string Reminder, TimeSpan Delay, ICommand Messa
 /// <param name="Reminder">The reminder's name.</param>
 public sealed record CancelReminder(string Reminder) : ActorAction;
 
-/// <summary>An effect outside of the actors, from <see cref="ActorContext.Emit"/>.</summary>
+/// <summary>An effect outside the actors, from <see cref="ActorContext.Emit"/>.</summary>
 /// <typeparam name="TEffect">The type of the effect.</typeparam>
 /// <param name="Effect">The effect.</param>
 public sealed record EmitEffect<TEffect>(TEffect Effect) : ActorAction, IEmitEffect

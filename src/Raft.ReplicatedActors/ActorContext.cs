@@ -48,7 +48,7 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     /// <param name="message">The command.</param>
     /// <param name="ifRefused">
     /// A command that comes back to this actor if the other one refuses or fails, for example to give back what was taken.
-    /// Without it, only the log of a node has the refusal.
+    /// Without it, the refusal appears only in a node's log.
     /// </param>
     /// <exception cref="ActorRefusedException">The name is empty or too long.</exception>
     public void Tell<TActor>(string to, ICommand message, ICommand? ifRefused = null)
@@ -59,21 +59,21 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     }
 
     /// <summary>
-    /// Sends a command to this actor after some time, also if all nodes were restarted meanwhile. A reminder with the same name
-    /// replaces the former one.
+    /// Sends a command to this actor after some time, even if all nodes were restarted meanwhile. A reminder with the same name
+    /// replaces the previous one.
     /// </summary>
     /// <param name="reminder">The reminder's name.</param>
-    /// <param name="delay">How long to wait, in log time: while the group has no leader, the time stands still.</param>
+    /// <param name="delay">How long to wait, in log time: while the group has no leader, time stands still.</param>
     /// <param name="message">The command.</param>
     public void Remind(string reminder, TimeSpan delay, ICommand message) =>
         _actions.Add(new SetReminder(reminder, delay, message));
 
-    /// <summary>Removes a reminder. It is no error if there is none.</summary>
+    /// <summary>Removes a reminder. It is not an error if there is none.</summary>
     /// <param name="reminder">The reminder's name.</param>
     public void CancelReminder(string reminder) => _actions.Add(new CancelReminder(reminder));
 
     /// <summary>
-    /// Makes the leader do something outside of the actors, such as sending an e-mail: what the service passed to
+    /// Makes the leader do something outside the actors, such as sending an e-mail: what the service passed to
     /// <c>Deliver&lt;TEffect&gt;</c> in <c>WithReplicatedActors</c>.
     /// </summary>
     /// <typeparam name="TEffect">The type of the effect.</typeparam>

@@ -8,7 +8,7 @@ public sealed class ActorRefusedException(string message) : Exception(message);
 
 /// <summary>
 /// A handler failed with an exception that is not an <see cref="ActorRefusedException"/>: a defect of the actor. The state is
-/// unchanged. The log of the node has the exception.
+/// unchanged. The node's log contains the exception.
 /// </summary>
 /// <param name="message">Which handler failed, as a sentence.</param>
 public sealed class ActorFailedException(string message) : Exception(message);

@@ -8,5 +8,5 @@ internal static class ActorName
     /// <summary>Says what is wrong with a name; null if nothing is.</summary>
     public static string? ProblemOf(string name) => name.Length is > 0 and <= MaxLength
         ? null
-        : $"An actor's name has 1 to {MaxLength} characters, and this one has {name.Length}.";
+        : $"An actor's name has 1 to {MaxLength} characters, but this one has {name.Length}.";
 }

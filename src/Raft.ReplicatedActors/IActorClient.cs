@@ -53,7 +53,7 @@ public interface IActorClient
     /// <summary>
     /// Makes all groups use the program's version: commands and actors with a newer <see cref="SinceAttribute"/> work from here
     /// on, and handlers see it in <see cref="ActorContext.Version"/>. Call it when all nodes run the new program: a node with
-    /// an older one stops. It can't be taken back.
+    /// an older one stops. It can't be undone.
     /// </summary>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="RaftClientException">Some groups may have the new version; call it again.</exception>

@@ -54,7 +54,7 @@ internal sealed class Account : ReplicatedActor<AccountState>
 
     public int Handle(SendMoney transfer, ActorContext context)
     {
-        if (transfer.Amount > State.Balance) throw new ActorRefusedException("The account has not enough.");
+        if (transfer.Amount > State.Balance) throw new ActorRefusedException("There are not enough funds.");
         State = State with { Balance = State.Balance - transfer.Amount };
         context.Tell<Account>(transfer.To, new TakeMoney(transfer.Amount), ifRefused: new ReturnMoney(transfer.Amount));
         return State.Balance;
@@ -71,7 +71,7 @@ internal sealed class Account : ReplicatedActor<AccountState>
     /// <summary>Puts something aside, and back later.</summary>
     public void Handle(SetMoneyAside give, ActorContext context)
     {
-        if (give.Amount > State.Balance) throw new ActorRefusedException("The account has not enough.");
+        if (give.Amount > State.Balance) throw new ActorRefusedException("There are not enough funds.");
         State = new AccountState(State.Balance - give.Amount + State.Reserved, give.Amount);
         context.Remind("give back", TimeSpan.FromSeconds(2), new FreeMoney());
     }

@@ -70,7 +70,7 @@ public sealed class ActorSimulation
     /// <exception cref="InvalidOperationException"><see cref="Calls"/> was not called.</exception>
     public SimulationOptions ToOptions()
     {
-        var next = _next ?? throw new InvalidOperationException("Say what the clients send: Calls(…).");
+        var next = _next ?? throw new InvalidOperationException("Specify what the clients send: Calls(…).");
         return _options with { Workload = () => new ActorWorkload(_catalog, next, _always, _atTheEnd) };
     }
 }

@@ -1,6 +1,6 @@
 # dotnet publish Service -o publish && docker compose up -d --build
 #
-# Port 4053 has no authentication, so it stays inside of the network of these containers.
+# Port 4053 has no authentication, so it stays inside the network of these containers.
 x-node: &node
   build: .
   restart: unless-stopped

@@ -46,8 +46,8 @@ public sealed class FaultTests(Dashboard dashboard) : IAsyncLifetime
 
         await Expect(page.Page.Locator("#headline")).ToHaveTextAsync("Only 1 of 3 nodes is up, and 2 are needed.");
         await Expect(page.Card("n1")).ToContainTextAsync("paused");
-        await Expect(page.Card("n3")).ToContainTextAsync("asks in vain for votes");
-        await Expect(page.Page.Locator("#remarks")).ToContainTextAsync("n3 asks in vain for votes.");
+        await Expect(page.Card("n3")).ToContainTextAsync("keeps asking for votes");
+        await Expect(page.Page.Locator("#remarks")).ToContainTextAsync("n3 keeps asking for votes without success.");
         await page.Button("Heal everything").ClickAsync();
         await Expect(page.Leader).ToBeVisibleAsync();
     }

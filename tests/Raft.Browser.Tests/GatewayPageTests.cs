@@ -36,7 +36,7 @@ public sealed class GatewayPageTests : IDisposable
         await ShowsNoKeyAsync(view);
         await LogsOutAllTabsAsync(page);
         await page.Page.GotoAsync(link);
-        await Expect(page.Page.Locator("#login-answer")).ToContainTextAsync("This login link was used");
+        await Expect(page.Page.Locator("#login-answer")).ToContainTextAsync("This login link has been used");
 
         var (exitCode, output) = await RaftProcess.RunAsync(["token", "link"], Variables(_port, isNode: false));
         Assert.True(exitCode == 0, output);

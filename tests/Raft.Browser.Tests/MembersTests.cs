@@ -106,7 +106,7 @@ public sealed class MembersTests(Dashboard dashboard)
 
         await page.Button("Remove n2 …").ClickAsync();
         await page.Button("Remove n2").ClickAsync();
-        await Expect(page.Page.Locator("#confirm-text")).ToContainTextAsync("Too few answer. If you go on, the cluster stops");
+        await Expect(page.Page.Locator("#confirm-text")).ToContainTextAsync("Too few answer. If you continue, the cluster stops");
         await page.Button("Cancel").ClickAsync();
         await Expect(page.Page.Locator("#action-answer")).ToContainTextAsync("Too few answer.");
         Assert.Equal(["DELETE /api/members/n2 "], _requests);

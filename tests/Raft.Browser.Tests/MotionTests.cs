@@ -56,7 +56,7 @@ public sealed class MotionTests(Dashboard dashboard) : IAsyncLifetime
             await page.Button("Save").ClickAsync();
         }
 
-        await Expect(answer).ToContainTextAsync("3 requests already wait");
+        await Expect(answer).ToContainTextAsync("3 requests are already waiting");
         await page.Button("Real time").ClickAsync();
         await Expect(page.Page.Locator("#pace")).ToContainTextAsync("Real time");
     }

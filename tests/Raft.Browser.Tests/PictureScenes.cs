@@ -53,7 +53,7 @@ public sealed class PictureScenes(Dashboard dashboard)
         await using var cluster = new DevCluster(nodes: 5);
         await using var page = await OpenAsync(cluster, ColorScheme.Dark, height: 1170);
         await page.StartAsync("Cut a follower off");
-        await Expect(page.Page.Locator("#nodes")).ToContainTextAsync("asks in vain");
+        await Expect(page.Page.Locator("#nodes")).ToContainTextAsync("keeps asking for votes");
         await cluster.PutAsync("door", "open"u8.ToArray());
         await page.StepUntilAsync("I still lead");
         await TakeAsync(page, "dashboard-dark");

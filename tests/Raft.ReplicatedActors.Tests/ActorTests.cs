@@ -76,7 +76,7 @@ public sealed class ActorTests : IDisposable
     {
         await _bank["ann"].AskAsync(new Deposit(10));
         var refused = await Assert.ThrowsAsync<ActorRefusedException>(() => _bank["ann"].AskAsync(new Transfer("", 6)));
-        Assert.Equal("An actor's name has 1 to 255 characters, and this one has 0.", refused.Message);
+        Assert.Equal("An actor's name has 1 to 255 characters, but this one has 0.", refused.Message);
         Assert.Equal(10, await _bank.BalanceOfAsync("ann"));
     }
 

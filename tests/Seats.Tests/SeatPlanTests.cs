@@ -22,7 +22,7 @@ public sealed class SeatPlanTests
 
         var refused = Assert.IsType<SeatsRefused>(Do(new BookSeats("hamlet", "bob", [2, 3])));
 
-        Assert.Equal((SeatRefusal.Taken, "Taken already: 2."), (refused.Why, refused.Detail));
+        Assert.Equal((SeatRefusal.Taken, "Already taken: 2."), (refused.Why, refused.Detail));
         Assert.Equal([3, 4], Show().Free);
     }
 

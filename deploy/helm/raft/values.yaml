@@ -14,16 +14,16 @@ certsSecret: ""
 
 clusterDomain: cluster.local
 
-# Further names under which clients reach the API, such as that of an Ingress.
+# Additional names under which clients reach the API, such as that of an Ingress.
 httpHosts: []
 
-# Further variables of the nodes: docs/configure.md.
+# Additional environment variables for the nodes: docs/configure.md.
 env:
   RAFT_LOG_FORMAT: json
   # The state is in memory. Raise this together with resources and storage.size.
   RAFT_MAX_STATE_BYTES: 256MiB
 
-# No limit for the processor: a throttled leader misses its heartbeats.
+# No CPU limit: a throttled leader misses its heartbeats.
 resources:
   requests: {cpu: 250m, memory: 1Gi}
   limits: {memory: 2Gi}

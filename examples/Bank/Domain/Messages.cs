@@ -12,7 +12,7 @@ public sealed record Deposit(decimal Amount) : ICommand<decimal>;
 /// <summary>Sends money to another account. If that one refuses, the money comes back.</summary>
 public sealed record Transfer(string To, decimal Amount) : ICommand<decimal>;
 
-/// <summary>Sends money to another account again and again. It replaces the former order for that account.</summary>
+/// <summary>Sends money to another account at regular intervals. It replaces the previous order for that account.</summary>
 public sealed record SetStandingOrder(StandingOrder Order) : ICommand;
 
 [Since(2)]

@@ -17,10 +17,10 @@ internal static class AccountRoutes
         account.MapPut("", OpenAsync).WithSummary("Opens the account, if it is not open.");
         account.MapDelete("", CloseAsync).WithSummary("Closes an empty account.");
         account.MapPost("/deposits", DepositAsync)
-            .WithSummary("Pays in money. With an Idempotency-Key it can be repeated, and is done once.");
+            .WithSummary("Deposits money. With an Idempotency-Key it can be repeated, and is done once.");
         account.MapPost("/transfers", TransferAsync)
             .WithSummary("Sends money to another account. With an Idempotency-Key it can be repeated, and is done once.");
-        account.MapPut("/standing-orders/{to}", SetOrderAsync).WithSummary("Sends money again and again.");
+        account.MapPut("/standing-orders/{to}", SetOrderAsync).WithSummary("Sends money at regular intervals.");
         account.MapDelete("/standing-orders/{to}", CancelOrderAsync).WithSummary("Ends a standing order.");
         routes.MapPost("/api/version", RaiseVersionAsync)
             .WithSummary("Enables what this version of the program introduced. Call it when all nodes run it.");

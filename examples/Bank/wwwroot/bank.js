@@ -52,7 +52,7 @@ function createCard(name) {
   find('.close', card).setAttribute('aria-label', `Close ${name}`);
   find('.close', card).addEventListener('click', () => act(`${name} is closed.`, 'DELETE', accountPath(name)));
   onSubmit(find('.deposit', card), ({ amount }) =>
-    act(`${name} has got ${money.format(amount)}.`, 'POST', `${accountPath(name)}/deposits`, { amount: Number(amount) }));
+    act(`${name} has received ${money.format(amount)}.`, 'POST', `${accountPath(name)}/deposits`, { amount: Number(amount) }));
   return card;
 }
 

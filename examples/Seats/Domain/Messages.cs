@@ -9,7 +9,7 @@ namespace Seats.Domain;
 [JsonDerivedType(typeof(CancelBooking), "cancel")]
 public abstract record SeatCommand;
 
-/// <summary>Begins the sale of seats 1 to <paramref name="Seats"/>.</summary>
+/// <summary>Opens sales for seats 1 to <paramref name="Seats"/>.</summary>
 public sealed record OpenShow(string Show, int Seats) : SeatCommand;
 
 /// <summary>Books all of the seats, or none.</summary>

@@ -16,7 +16,7 @@ internal sealed class SeatPlan()
 
     public IReadOnlyCollection<Show> Shows => _shows.Values;
 
-    protected override SeatResult Unreadable => new SeatsRefused(SeatRefusal.Invalid, "This is no command.");
+    protected override SeatResult Unreadable => new SeatsRefused(SeatRefusal.Invalid, "This is not a command.");
 
     protected override SeatResult Apply(CommandContext context, SeatCommand command) => command switch
     {
@@ -41,7 +41,7 @@ internal sealed class SeatPlan()
     {
         if (open.Seats is < 1 or > MaxSeats) return new SeatsRefused(SeatRefusal.Invalid, $"A show has 1 to {MaxSeats} seats.");
         if (Find(open.Show) is { } there && there.Seats != open.Seats)
-            return new SeatsRefused(SeatRefusal.Taken, $"{open.Show} is open already, with {there.Seats} seats.");
+            return new SeatsRefused(SeatRefusal.Taken, $"{open.Show} is already open, with {there.Seats} seats.");
         _shows.TryAdd(open.Show, new Show(open.Show, open.Seats));
         return new ShowOpened(open.Show, open.Seats);
     }

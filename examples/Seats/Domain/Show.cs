@@ -24,7 +24,7 @@ internal sealed class Show(string name, int seats)
         if (wanted.Length == 0 || wanted.Distinct().Count() != wanted.Length || wanted.Any(s => s < 1 || s > seats))
             return new SeatsRefused(SeatRefusal.Invalid, $"Name each seat once; {name} has seats 1 to {seats}.");
         if (wanted.Intersect(Taken).Order().ToArray() is { Length: > 0 } taken)
-            return new SeatsRefused(SeatRefusal.Taken, $"Taken already: {string.Join(", ", taken)}.");
+            return new SeatsRefused(SeatRefusal.Taken, $"Already taken: {string.Join(", ", taken)}.");
         var booking = new Booking(id, customer, [.. wanted.Order()]);
         _bookings.Add(id, booking);
         return new SeatsBooked(booking);

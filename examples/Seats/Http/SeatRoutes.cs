@@ -10,7 +10,7 @@ internal static class SeatRoutes
 {
     public static void MapSeats(this IEndpointRouteBuilder routes)
     {
-        routes.MapPut("/shows/{show}", OpenAsync).Produces<ShowOpened>().WithSummary("Begins the sale of a show's seats.");
+        routes.MapPut("/shows/{show}", OpenAsync).Produces<ShowOpened>().WithSummary("Puts a show's seats on sale.");
         routes.MapGet("/shows/{show}", GetAsync).Produces<ShowState>().WithSummary("Free seats and bookings, as of now.");
         routes.MapPost("/shows/{show}/bookings", BookAsync).Produces<SeatsBooked>(StatusCodes.Status201Created)
             .WithSummary("Books all of the seats, or none. With an Idempotency-Key it can be repeated, and is done once.");
@@ -62,7 +62,7 @@ internal static class SeatRoutes
         SeatsRefused { Why: SeatRefusal.Taken } refused => Problem(StatusCodes.Status409Conflict, refused.Detail),
         SeatsRefused { Why: SeatRefusal.NotFound } refused => Problem(StatusCodes.Status404NotFound, refused.Detail),
         SeatsRefused refused => Problem(StatusCodes.Status400BadRequest, refused.Detail),
-        _ => throw new InvalidOperationException($"{result} is no answer."),
+        _ => throw new InvalidOperationException($"{result} is not an answer."),
     };
 
     private static ProblemHttpResult Problem(int status, string detail) => TypedResults.Problem(detail, statusCode: status);

@@ -40,7 +40,7 @@ internal sealed record StatusAnswer(
     [property: Description("The last log index that the snapshot on its disk covers; 0 if there is none.")] long SnapshotIndex,
     [property: Description("The node that it voted for in this term; null if it has not voted.")] string? VotedFor,
     IReadOnlyList<MemberAnswer> Members,
-    [property: Description("The index of the first entry that the log still has.")] long FirstLogIndex,
+    [property: Description("The index of the first entry that is still in the log.")] long FirstLogIndex,
     [property: Description("The current election timeout in ms, chosen at random; null for a leader.")]
     long? ElectionTimeoutMs,
     [property: Description("The time left until the election timeout, in ms; null for a leader.")] long? ElectionTimeoutLeftMs,
@@ -132,7 +132,7 @@ internal sealed record MemberAnswer(
     string NodeId,
     [property: Description("The address on which its Akka.Remote listens.")] string Address,
     [property: Description(
-        "`stable`, or while the old and the new voters decide together: `joining` for a new voter, `leaving` for one that goes.")]
+        "`stable`, or while the old and the new voters decide together: `joining` for a new voter, `leaving` for an old one.")]
     string Phase);
 
 /// <summary>A member without a vote.</summary>
@@ -140,7 +140,7 @@ internal sealed record LearnerAnswer(
     string NodeId,
     [property: Description("The address on which its Akka.Remote listens.")] string Address,
     [property: Description("Whether it gets a vote as soon as it has caught up.")] bool WillVote,
-    [property: Description("The voter whose place it takes then; null if it becomes an additional voter.")] string? Replaces,
+    [property: Description("The voter that it will replace; null if it becomes an additional voter.")] string? Replaces,
     [property: Description("Whether the leader reaches it; null if the responding node does not lead.")] bool? Reached,
     [property: Description("How much of the leader's log it has, in percent; null if the responding node does not lead.")]
     int? CaughtUpPercent)
@@ -192,7 +192,7 @@ internal sealed record LogAnswer(
     long CommitIndex,
     long LastApplied,
     [property: Description("The index of the last entry of the log.")] long LastIndex,
-    [property: Description("The index of the first entry that the log has; a snapshot covers all earlier ones.")] long FirstIndex)
+    [property: Description("The index of the first entry in the log; a snapshot covers all earlier ones.")] long FirstIndex)
 {
     /// <param name="page">The page.</param>
     /// <param name="isKeyValue">Whether the state machine is the key-value store, whose commands are known.</param>
@@ -278,6 +278,6 @@ internal sealed record SnapshotAnswer(
 /// <summary>The response of a successful health check.</summary>
 internal sealed record HealthAnswer(
     [property: Description("`live` or `ready`.")] string Status,
-    [property: Description("What the process can't do at present, such as accept writes; absent if there is nothing.")]
+    [property: Description("What the process currently can't do, such as accept writes; absent if there is nothing.")]
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     string? Detail = null);

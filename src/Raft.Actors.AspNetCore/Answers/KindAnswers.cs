@@ -8,7 +8,7 @@ internal sealed record KindsAnswer(
     IReadOnlyList<KindAnswer> Kinds,
     [property: Description("The actors with the most commands in the last minute, the busiest first.")]
     IReadOnlyList<BusyActorAnswer> Busiest,
-    [property: Description("The nodes whose processes have told their calls.")] IReadOnlyList<string> Processes)
+    [property: Description("The nodes whose processes have reported their calls.")] IReadOnlyList<string> Processes)
 {
     public static KindsAnswer Of(ActorsOverview overview) =>
         new([.. overview.Kinds.Select(KindAnswer.Of)], [.. overview.Busiest.Select(BusyActorAnswer.Of)], overview.Processes);
@@ -46,7 +46,7 @@ internal sealed record CallsAnswer(
 internal sealed record BusyActorAnswer(
     string Kind,
     string Name,
-    [property: Description("The Raft group that has the actor.")] string Group,
+    [property: Description("The Raft group that hosts the actor.")] string Group,
     long CommandsPerMinute)
 {
     public static BusyActorAnswer Of(BusyActor actor) => new(actor.Kind, actor.Name, actor.Group, actor.CommandsPerMinute);

@@ -18,7 +18,7 @@ internal sealed record MemberViewAnswer(
         "`voter`; `joining` or `leaving`, while the old and the new voters decide together; `learner`, a member without a vote; "
         + "`waiting`, a running node that can be added; `removed`, one that was a member; `none` for any other node.")]
     string Membership,
-    [property: Description("For a learner: when it gets a vote, and how far it is; otherwise null.")] LearnerAnswer? Learner,
+    [property: Description("For a learner: when it gets a vote, and its progress; otherwise null.")] LearnerAnswer? Learner,
     [property: Description("The address on which its Akka.Remote listens; null if unknown.")] string? Address,
     [property: Description("Whether it responded within one second.")] bool Reachable,
     [property: Description("`follower`, `candidate` or `leader`; null if it is unavailable or did not respond.")] string? Role,

@@ -16,14 +16,14 @@ internal sealed record ActorPageAnswer(
 /// <summary>An actor in a page.</summary>
 internal sealed record ListedActorAnswer(
     string Name,
-    [property: Description("The Raft group that has the actor.")] string Group,
+    [property: Description("The Raft group that hosts the actor.")] string Group,
     [property: Description("Size of the state in bytes.")] long Bytes);
 
 /// <summary>An actor with its state.</summary>
 internal sealed record ReplicatedActorAnswer(
     string Kind,
     string Name,
-    [property: Description("The Raft group that has the actor.")] string Group,
+    [property: Description("The Raft group that hosts the actor.")] string Group,
     [property: Description("The log index of the group that the state reflects.")] long Index,
     [property: Description("The version of the group.")] int Version,
     [property: Description("Whether the actor exists. A deleted one still has its commands for a while.")] bool Exists,
@@ -33,7 +33,7 @@ internal sealed record ReplicatedActorAnswer(
     IReadOnlyList<ReminderAnswer> Reminders,
     [property: Description("The newest commands, the newest first; at most 20.")] IReadOnlyList<HandledCommandAnswer> Commands,
     [property: Description(
-        "The log index from which on the node that responds remembers all commands of the group; 0 if it remembers none.")]
+        "The log index since which the responding node remembers all commands of the group; 0 if it remembers none.")]
     long CommandsSince)
 {
     public static ReplicatedActorAnswer Of(InspectedActor actor)

@@ -14,7 +14,7 @@ internal static class ChangeDocument
             + "- `progress`, first and about every ten seconds: all changes up to `index` were sent.\n"
             + "- `gone`, last: this node no longer has the next change, because the client was too slow. Read the keys, and "
             + "follow the changes after the `Raft-Index` of that response.\n\n"
-            + "The id of each event is the index after which a client goes on, at any node: browsers send it as `Last-Event-ID` "
+            + "The id of each event is the index after which a client resumes, on any node: browsers send it as `Last-Event-ID` "
             + "when they reconnect. The node ends the response when it has no leader.",
         Parameters =
         [
@@ -26,7 +26,7 @@ internal static class ChangeDocument
                 + "all writes that were acknowledged before.",
                 new OpenApiSchema { Type = JsonSchemaType.Integer, Format = "int64", Minimum = "0" },
                 12),
-            ApiDocument.Header(ApiNames.LastEventIdHeader, "Go on after the event with this id. Overrides `after`.", "12"),
+            ApiDocument.Header(ApiNames.LastEventIdHeader, "Resume after the event with this id. Overrides `after`.", "12"),
         ],
         Answer = "The events, until the client or the server closes the connection.",
         Example = "event: change\ndata: {\"key\":\"colour\",\"value\":\"cmVk\",\"index\":12}\nid: 12\n\n",
@@ -37,7 +37,7 @@ internal static class ChangeDocument
                 + "follow the changes after the `Raft-Index` of that response.",
             [429] = "A queue is full. Try again after `Retry-After` seconds.",
             [501] = "This is a gateway, which has no state. Use a node.",
-            [503] = $"The node has no leader, or {ApiLimits.MaxEventStreams} clients follow already. Try again after "
+            [503] = $"The node has no leader, or {ApiLimits.MaxEventStreams} clients are already connected. Try again after "
                 + "`Retry-After` seconds, or use another node.",
         },
         ProblemExamples = new Dictionary<int, ProblemExample>

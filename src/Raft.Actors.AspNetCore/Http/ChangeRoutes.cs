@@ -37,7 +37,7 @@ internal sealed class ChangeRoutes(Func<IRaftGroup> group, Func<KeyValueClient> 
             throw new RequestProblemException(
                 StatusCodes.Status503ServiceUnavailable,
                 "No leader",
-                "This node follows no leader now, so it hears of no changes. Try again later, or use another node.");
+                "This node currently has no leader, so it receives no changes. Try again later, or use another node.");
         after ??= await NowAsync(cancellationToken).ConfigureAwait(false);
         var watch = key.Length > 0 ? changes.WatchTopic(key, after) : changes.WatchPrefix(prefix, after);
         return streams.Answer(context, () => EventsAsync(watch));

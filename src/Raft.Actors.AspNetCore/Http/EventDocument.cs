@@ -24,7 +24,7 @@ internal static class EventDocument
             + "\"role\":\"leader\",\"leaderId\":\"n2\",\"text\":\"n2 term 7: candidate → leader (2 of 3 votes)\"}\n\n",
         Problems = new Dictionary<int, string>
         {
-            [503] = $"{ApiLimits.MaxEventStreams} clients follow already. Try again after `Retry-After` seconds, or use "
+            [503] = $"{ApiLimits.MaxEventStreams} clients are already connected. Try again after `Retry-After` seconds, or use "
                 + "another node.",
         },
     };

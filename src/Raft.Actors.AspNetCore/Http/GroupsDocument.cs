@@ -20,8 +20,8 @@ internal static class GroupsDocument
 
     public static RouteDocument Create => new("createGroup", "Groups", "Create a group")
     {
-        Description = "Creates a group on all nodes, and responds when it has a leader. If a group has the name and the kind "
-            + "already, nothing changes, so the request can be repeated.",
+        Description = "Creates a group on all nodes, and responds when it has a leader. If a group with this name and kind "
+            + "already exists, nothing changes, so the request can be repeated.",
         JsonBody = new OpenApiSchema
         {
             Type = JsonSchemaType.Object,
@@ -39,11 +39,11 @@ internal static class GroupsDocument
         Problems = new Dictionary<int, string>
         {
             [400] = "The body is invalid. Nothing was changed.",
-            [409] = "Another kind of group has the name, the program does not know the kind, or there are too many groups. "
-                + "Nothing was changed.",
-            [413] = $"The body has more than {ApiLimits.MaxJsonBytes} bytes. Nothing was changed.",
+            [409] = "A group of another kind has this name, the program does not know the kind, or there are too many "
+                + "groups. Nothing was changed.",
+            [413] = $"The body exceeds {ApiLimits.MaxJsonBytes} bytes. Nothing was changed.",
             [415] = ApiDocument.NotJson,
-            [503] = "There is no leader. The detail says whether the group was created; then it starts to serve by itself.",
+            [503] = "There is no leader. The detail says whether the group was created; if so, it starts serving automatically.",
             [504] = "The system group did not confirm the request in time. Repeat it.",
         },
         ProblemExamples = Refused,
@@ -51,7 +51,7 @@ internal static class GroupsDocument
 
     public static RouteDocument Drop => new("dropGroup", "Groups", "Drop a group and delete its data")
     {
-        Description = "Each node deletes the data of the group, at once or when it runs again. This can't be undone.",
+        Description = "Each node deletes the data of the group, immediately or at its next start. This can't be undone.",
         Parameters = [ApiDocument.Path("name", "The group.", Name)],
         Answer = "The group is dropped.",
         Problems = new Dictionary<int, string>

@@ -31,7 +31,7 @@ internal static class InspectionDocument
             [
                 new ClusterNodeAnswer("n1", "10.0.0.1:4053", Reachable: true, Leader, Problem: null),
                 new ClusterNodeAnswer("n2", "10.0.0.2:4053", Reachable: false, Status: null, Problem: null),
-                new ClusterNodeAnswer("n3", "10.0.0.3:4053", Reachable: true, Status: null, "it is being started again"),
+                new ClusterNodeAnswer("n3", "10.0.0.3:4053", Reachable: true, Status: null, "it is restarting"),
             ]),
     };
 

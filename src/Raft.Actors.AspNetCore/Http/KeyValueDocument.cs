@@ -38,7 +38,7 @@ internal static class KeyValueDocument
         {
             [412] = Condition,
             [413] = "The key or the value is too large. Nothing was changed.",
-            [507] = "The state exceeds its quota, or the disks are full. Nothing was changed. Reads and deletions go on.",
+            [507] = "The state exceeds its quota, or the disks are full. Nothing was changed. Reads and deletions still work.",
         }),
         ProblemExamples = WritingExamples,
     };
@@ -49,7 +49,7 @@ internal static class KeyValueDocument
         [
             Key,
             Consistency,
-            ApiDocument.Header("If-None-Match", "Read only if the key has another revision than this one, the `ETag` of an "
+            ApiDocument.Header("If-None-Match", "Read only if the key's revision differs from this one, the `ETag` of an "
                 + "earlier response.", "\"12\""),
         ],
         Answer = "The value, byte for byte.",

@@ -31,9 +31,9 @@ internal static class LeadershipDocument
         Problems = new Dictionary<int, string>
         {
             [400] = "The body is invalid, or `to` is not a member. Nothing was changed.",
-            [409] = "The transfer is not possible now: the node leads already or is unreachable, or another transfer is in "
+            [409] = "The transfer is not possible now: the node already leads or is unreachable, or another transfer is in "
                 + "progress. Nothing was changed.",
-            [413] = $"The body has more than {ApiLimits.MaxJsonBytes} bytes. Nothing was changed.",
+            [413] = $"The body exceeds {ApiLimits.MaxJsonBytes} bytes. Nothing was changed.",
             [415] = ApiDocument.NotJson,
             [503] = "No leader is known, or this node is unavailable. Nothing was changed. Try again after `Retry-After` "
                 + "seconds.",
@@ -42,7 +42,7 @@ internal static class LeadershipDocument
         },
         ProblemExamples = new Dictionary<int, ProblemExample>
         {
-            [400] = new("No such member", "n9 is no member; members are n1, n2, n3."),
+            [400] = new("No such member", "n9 is not a member; members are n1, n2, n3."),
             [503] = new("No leader", "No leader is known; nothing was changed."),
             [504] = new("Not transferred", "n2 did not take over within 1 s; n1 still leads."),
         },

@@ -7,8 +7,8 @@ namespace Raft.Actors.AspNetCore.Http;
 /// <summary>The documentation of <see cref="MembersRoutes"/>.</summary>
 internal static class MembersDocument
 {
-    private const string Continues = " Responds as soon as the change is certain to be made. It then continues by itself, under "
-        + "a new leader too, until `getMembers` reports `changing` as false.";
+    private const string Continues = " Responds as soon as the change is certain to be made. It then continues automatically, "
+        + "even under a new leader, until `getMembers` reports `changing` as false.";
 
     public static RouteDocument Add => Change("addMember", "Add a node") with
     {
@@ -22,7 +22,7 @@ internal static class MembersDocument
         JsonBody = NodeSchema("node", "The node to add."),
         BodyExample = new JsonObject { ["node"] = "n4" },
         Problems = WithBody(Problems(
-            "The body or a parameter is invalid, or the node is a member already.",
+            "The body or a parameter is invalid, or the node is already a member.",
             "The node has not contacted the leader: it is not running, or has no address of a member.")),
     };
 
@@ -41,21 +41,21 @@ internal static class MembersDocument
         Parameters = [Node("The learner.", "n4"), Force],
         JsonBody = ApiDocument.EmptyObject(),
         Problems = new Dictionary<int, string>(Problems(
-            "A parameter is invalid, or the node is a voter already.", "The node is not a member."))
+            "A parameter is invalid, or the node is already a voter.", "The node is not a member."))
         {
             [415] = ApiDocument.NotJson,
         },
     };
 
-    public static RouteDocument Replace => Change("replaceMember", "Put a node in a voter's place") with
+    public static RouteDocument Replace => Change("replaceMember", "Replace a voter with another node") with
     {
         Description = "The new node first catches up. Then it gets the vote of the old one, which is removed in the same step "
-            + "and may be gone for good already." + Continues,
+            + "and may already be gone for good." + Continues,
         Parameters = [Node("The voter to replace.", "n3"), Force],
         JsonBody = NodeSchema("by", "The new node: a learner, or a node as for `addMember`."),
         BodyExample = new JsonObject { ["by"] = "n4" },
         Problems = WithBody(Problems(
-            "The body or a parameter is invalid, or the new node is a voter already.",
+            "The body or a parameter is invalid, or the new node is already a voter.",
             "The old node is not a voter, or the new one has not contacted the leader.")),
     };
 
@@ -68,10 +68,10 @@ internal static class MembersDocument
         Example = InspectionDocument.Leader,
         ProblemExamples = new Dictionary<int, ProblemExample>
         {
-            [400] = new("Invalid change", "n4 has a vote already."),
+            [400] = new("Invalid change", "n4 already has a vote."),
             [404] = new(
                 "No such node", "n4 has not contacted the leader: start it with the addresses of the members, and try again."),
-            [409] = new("Not possible now", "The members are changing already; try again in a moment."),
+            [409] = new("Not possible now", "The members are already changing; try again in a moment."),
             [503] = new("No leader", "No leader is known; try again after an election."),
             [504] = new("Outcome unknown", "No response arrived in time. The members may be changing."),
         },
@@ -82,14 +82,14 @@ internal static class MembersDocument
         [400] = $"{invalid} Nothing was changed.",
         [404] = $"{unknown} Nothing was changed.",
         [409] = "`Not possible now`: for example, another change is in progress. `No quorum`: too few of the remaining voters "
-            + "respond; `force` makes the change nevertheless. Nothing was changed.",
+            + "respond; `force` makes the change anyway. Nothing was changed.",
         [503] = "No leader is known, or this node is unavailable. Nothing was changed. Try again after `Retry-After` seconds.",
         [504] = "No response arrived, or the leader was replaced. The change may still be made; `getMembers` shows it.",
     };
 
     private static Dictionary<int, string> WithBody(Dictionary<int, string> problems) => new(problems)
     {
-        [413] = $"The body has more than {ApiLimits.MaxJsonBytes} bytes. Nothing was changed.",
+        [413] = $"The body exceeds {ApiLimits.MaxJsonBytes} bytes. Nothing was changed.",
         [415] = ApiDocument.NotJson,
     };
 

@@ -95,7 +95,7 @@ internal sealed class OriginGuard(IReadOnlyList<string> hosts, string howToList)
     private ProblemDetails OtherSite() => KnownProblems.Problem(
         StatusCodes.Status403Forbidden,
         "Cross-site request",
-        "A page of another site sent this request. Nothing was done. If a proxy serves this API under another name, "
+        "A page from another site sent this request. Nothing was done. If a proxy serves this API under another name, "
         + $"{howToList}.");
 }
 

@@ -9,15 +9,15 @@ internal sealed record ProblemExample(string Title, string Detail)
     public static IReadOnlyDictionary<int, ProblemExample> Usual { get; } = new Dictionary<int, ProblemExample>
     {
         [400] = new("Invalid limit", "limit is 'ten'; it must be a whole number from 1 to 1000."),
-        [404] = new("No such node", "No address is known of a node n9. Known are n1, n2, n3."),
-        [409] = new("Not possible now", "n2 leads already."),
+        [404] = new("No such node", "No address is known for node n9. Known nodes: n1, n2, n3."),
+        [409] = new("Not possible now", "n2 is already the leader."),
         [413] = new("Body too large", "The body exceeds the limit of 4096 bytes. Send only the documented fields."),
         [415] = new("Wrong content type", "This POST must be JSON. Send the header Content-Type: application/json."),
-        [429] = new("Overloaded", "The leader has 16384 requests under way, the limit. Nothing was done; try again later."),
-        [503] = new("No answer", "No node leads: n1 follows nobody in term 7; n2 and n3 did not answer."),
-        [504] = new("Outcome unknown", "No answer came within 5 s; the write may or may not be done, now or later."),
+        [429] = new("Overloaded", "The leader has 16384 requests in flight, the limit. Nothing was done; try again later."),
+        [503] = new("No answer", "No node leads: n1 has no leader in term 7; n2 and n3 did not answer."),
+        [504] = new("Outcome unknown", "No answer arrived within 5 s; the write may or may not be applied, now or later."),
         [507] = new(
             "No space",
-            "The disk of n1 is full. Enlarge it, or free space outside the data folder. This attempt changed nothing."),
+            "The disk of n1 is full. Enlarge it, or free up space outside the data folder. This attempt changed nothing."),
     };
 }

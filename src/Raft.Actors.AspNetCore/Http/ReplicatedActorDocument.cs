@@ -13,9 +13,9 @@ internal static class ReplicatedActorDocument
 
     public static RouteDocument Kinds => new("getKinds", Tag, "Get the kinds of actors and the busiest actors")
     {
-        Description = "Of all Raft groups of these actors, as this process has them. The other processes tell their calls if "
+        Description = "Covers all Raft groups of these actors, as this process sees them. Other processes report their calls if "
             + "they respond within a second.",
-        Answer = "Every kind, also one without actors.",
+        Answer = "Every kind, including those without actors.",
         Example = new KindsAnswer(
             [
                 new KindAnswer(
@@ -62,7 +62,7 @@ internal static class ReplicatedActorDocument
             },
             KeyValueDocument.Consistency,
         ],
-        Answer = "The actor. One that was deleted lately has no state, and still its commands.",
+        Answer = "The actor. One that was deleted recently has no state, but still has its commands.",
         Example = new ReplicatedActorAnswer(
             "Account",
             "ann",

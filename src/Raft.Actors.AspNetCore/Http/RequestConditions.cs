@@ -21,7 +21,7 @@ internal static class RequestConditions
         var match = headers.IfMatch;
         var noneMatch = headers.IfNoneMatch;
         if (match.Count > 0 && noneMatch.Count > 0)
-            throw BadCondition("If-Match and If-None-Match exclude each other. Use only one of them.");
+            throw BadCondition("If-Match and If-None-Match are mutually exclusive. Use only one of them.");
         if (match.Count > 0) return WriteCondition.Revision(Revision(match));
         if (noneMatch.Count == 0) return WriteCondition.None;
         if (!mayCreate) throw BadCondition("If-None-Match is allowed for PUT only. Use If-Match: REVISION here.");

@@ -23,7 +23,7 @@ internal static class SnapshotDocument
         },
         ProblemExamples = new Dictionary<int, ProblemExample>
         {
-            [503] = new("No snapshot", "n1 knows of nothing that is committed yet; try again when it has heard a leader."),
+            [503] = new("No snapshot", "n1 knows of no committed entry yet; try again once it has heard from a leader."),
         },
     };
 
@@ -43,7 +43,7 @@ internal static class SnapshotDocument
         },
         ProblemExamples = new Dictionary<int, ProblemExample>
         {
-            [503] = new("No snapshot", "n1 knows of nothing that is committed yet; try again when it has heard a leader."),
+            [503] = new("No snapshot", "n1 knows of no committed entry yet; try again once it has heard from a leader."),
         },
     };
 }

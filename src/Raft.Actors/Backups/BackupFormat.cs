@@ -37,7 +37,7 @@ internal static class BackupFormat
             await backup.ReadExactlyAsync(start, cancellationToken).ConfigureAwait(false);
             var length = BinaryPrimitives.ReadInt32LittleEndian(start.AsSpan(Letters.Length));
             if (!start.AsSpan().StartsWith(Letters) || length is < 0 or > MaxHeaderBytes)
-                throw new InvalidDataException("It is no backup of Raft.Akka.");
+                throw new InvalidDataException("It is not a Raft.Akka backup.");
             var header = new byte[length];
             await backup.ReadExactlyAsync(header, cancellationToken).ConfigureAwait(false);
             return (SnapshotBytes)RaftCodec.Decode(header, HeaderManifest);

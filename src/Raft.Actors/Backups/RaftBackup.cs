@@ -10,7 +10,7 @@ namespace Raft.Actors.Backups;
 
 /// <summary>
 /// A copy of a node's newest snapshot: the state of the group after one entry of its log, with the clients' sessions. It can
-/// start a new cluster (<see cref="RestoreAsync"/>). It must never take the place of the data of a single node.
+/// start a new cluster (<see cref="RestoreAsync"/>). It must never replace the data of a single node.
 /// </summary>
 public sealed class RaftBackup
 {
@@ -36,7 +36,7 @@ public sealed class RaftBackup
     public long Length => _header.Length + _first.Length;
 
     /// <summary>
-    /// Writes the backup. The node keeps the snapshot meanwhile; it gives it up after a pause of 30 s. This fails with the same
+    /// Writes the backup. The node keeps the snapshot meanwhile, and releases it after a pause of 30 s. This fails with the same
     /// exceptions as opening the backup.
     /// </summary>
     /// <param name="destination">Receives <see cref="Length"/> bytes.</param>
@@ -59,7 +59,7 @@ public sealed class RaftBackup
     /// <param name="backup">The backup, from its first byte on.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <returns>Index of the last log entry whose effect the backup contains.</returns>
-    /// <exception cref="InvalidDataException">The stream is no backup, or it is damaged or incomplete.</exception>
+    /// <exception cref="InvalidDataException">The stream is not a backup, or it is damaged or incomplete.</exception>
     public static async Task<LogIndex> VerifyAsync(Stream backup, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(backup);
@@ -88,7 +88,7 @@ public sealed class RaftBackup
     /// <param name="settings">The settings of the node.</param>
     /// <param name="backup">The backup, from its first byte on.</param>
     /// <param name="cancellationToken">Stops writing.</param>
-    /// <exception cref="InvalidDataException">The stream is no backup, or it is damaged or incomplete.</exception>
+    /// <exception cref="InvalidDataException">The stream is not a backup, or it is damaged or incomplete.</exception>
     /// <exception cref="IOException">The journal is not empty, or it failed.</exception>
     public static Task RestoreAsync(
         ActorSystem system, RaftSettings settings, Stream backup, CancellationToken cancellationToken = default) =>

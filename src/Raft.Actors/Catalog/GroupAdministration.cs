@@ -50,7 +50,7 @@ internal sealed class GroupAdministration
     {
         if (!CatalogEntry.IsName(name))
             throw new GroupRefusedException(
-                $"'{name}' is no name for a group: use 1 to {CatalogEntry.MaxName} letters, digits, dots, dashes and "
+                $"'{name}' is not a valid name for a group: use 1 to {CatalogEntry.MaxName} letters, digits, dots, dashes and "
                 + "underscores.");
         if (!_kinds.ContainsKey(kind)) throw new GroupRefusedException($"The group {name} was not created: {Unknown(kind)}");
         var system = await LeaderAsync(_group.GetMembersAsync, cancellationToken).ConfigureAwait(false);
@@ -59,7 +59,7 @@ internal sealed class GroupAdministration
         var create = new CreateGroup(name, kind, [.. members], _group.Settings.MaxGroups);
         var entry = await SendAsync(new CatalogCommand { Create = create }, cancellationToken).ConfigureAwait(false);
         await _keeper.WhenAsync(() => _keeper.Has(entry!), cancellationToken).ConfigureAwait(false);
-        var local = _keeper.Find(name) ?? throw new GroupRefusedException($"The group {name} was dropped again.");
+        var local = _keeper.Find(name) ?? throw new GroupRefusedException($"The group {name} has since been dropped.");
         try
         {
             await LeaderAsync(local.Nodes.FindLeaderAsync, cancellationToken).ConfigureAwait(false);
@@ -68,7 +68,7 @@ internal sealed class GroupAdministration
         catch (NoAnswerException e)
         {
             throw new NoAnswerException(
-                $"The group {name} is created and has no leader yet; it starts to serve by itself. {e.Message}");
+                $"The group {name} was created but has no leader yet; it will start serving automatically. {e.Message}");
         }
     }
 

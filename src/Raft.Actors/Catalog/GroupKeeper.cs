@@ -211,7 +211,7 @@ internal sealed class GroupKeeper
         }
         catch (Exception e)
         {
-            _log.Warning(e, "{Node} could not delete its data of group {Group}, and tries again.", Self, entry.Name);
+            _log.Warning(e, "{Node} could not delete its data of group {Group} and will try again.", Self, entry.Name);
             return false;
         }
     }

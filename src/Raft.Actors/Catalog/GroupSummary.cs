@@ -11,7 +11,7 @@ namespace Raft.Actors.Catalog;
 /// ever gets it.
 /// </param>
 /// <param name="Leader">The leader; null if there is none.</param>
-/// <param name="Members">The voters, ordered by name; empty if no node told them.</param>
+/// <param name="Members">The voters, ordered by name; empty if no node reported them.</param>
 /// <param name="CommitIndex">Last log index that a node knows to be committed.</param>
 /// <param name="Problems">A sentence for each node that does not serve the group; empty if all do.</param>
 public sealed record GroupSummary(

@@ -85,7 +85,7 @@ internal sealed class LeaderBalancer(ActorSystem system, RaftGroup group, Func<I
             if (groups().FirstOrDefault(one => one?.Settings.Group == move.Group) is not { } moved) return false;
             await moved.TransferLeadershipAsync(move.To, Patience, leads).ConfigureAwait(false);
             _log.Info(
-                "The leadership of group {Group} went from {From} to {To}, to spread the load.", move.Group, move.From, move.To);
+                "The leadership of group {Group} moved from {From} to {To} to spread the load.", move.Group, move.From, move.To);
             return true;
         }
         catch (RaftGroupException e)

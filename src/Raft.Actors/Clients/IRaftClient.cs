@@ -36,7 +36,7 @@ public interface IRaftClient : IAsyncDisposable, IDisposable
     Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Appends a command that the caller may send again itself, also through another client or after a restart. All attempts with
+    /// Appends a command that the caller may resend itself, even through another client or after a restart. All attempts with
     /// the same key are one command, and get its result. The group remembers the newest <c>raft.max-sessions</c> keys for
     /// <c>raft.session-timeout</c>, and each key for at least <c>raft.idempotency-retention</c>.
     /// </summary>
@@ -49,7 +49,7 @@ public interface IRaftClient : IAsyncDisposable, IDisposable
     /// </exception>
     /// <exception cref="NoSpaceException">The quota or the disks are full; this attempt was not applied.</exception>
     /// <exception cref="OverloadedException">
-    /// The client has too many pending requests, or the group too many young keys; the command was not applied.
+    /// The client has too many pending requests, or the group too many recent keys; the command was not applied.
     /// </exception>
     /// <exception cref="RequestRefusedException">The command is too large, or the key belongs to another command.</exception>
     /// <exception cref="OutcomeUnknownException">The timeout expired; send the command again with the same key.</exception>

@@ -23,7 +23,7 @@ public sealed class KeyValueClient(IRaftClient client)
     /// <param name="value">The value.</param>
     /// <param name="condition">The condition under which the write happens.</param>
     /// <param name="idempotencyKey">
-    /// Makes all writes with the same idempotency key one write; null for a write of its own.
+    /// Makes all writes with the same idempotency key one write; null for an independent write.
     /// </param>
     /// <param name="cancellationToken">Stops waiting; the outcome is then unknown.</param>
     /// <returns>The outcome, and the key's revision.</returns>
@@ -45,7 +45,7 @@ public sealed class KeyValueClient(IRaftClient client)
     /// <param name="key">The key.</param>
     /// <param name="condition">The condition under which the write happens.</param>
     /// <param name="idempotencyKey">
-    /// Makes all writes with the same idempotency key one write; null for a write of its own.
+    /// Makes all writes with the same idempotency key one write; null for an independent write.
     /// </param>
     /// <param name="cancellationToken">Stops waiting; the outcome is then unknown.</param>
     /// <returns>The outcome, and the key's revision.</returns>

@@ -125,7 +125,7 @@ internal sealed partial class RaftClientActor
         const int Limit = 64;
         if (_others.Count >= Limit || !_others.Add(Sender.Path)) return;
         Context.GetLogger().Warning(
-            "{Address} answers for cluster {Other}, and this client is of cluster {Cluster}: it gets no requests. Correct the "
+            "{Address} answers for cluster {Other}, but this client uses cluster {Cluster} and sends it no requests. Correct the "
             + "address that leads there", Sender.Path.Address, other, own);
     }
 

@@ -86,7 +86,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
         if (underWay >= _settings.MaxPendingRequests)
         {
             request.Fail(new OverloadedException(
-                $"The client has {underWay} requests under way, its limit; try again after a pause."));
+                $"The client has {underWay} requests in flight, its limit; try again after a pause."));
             return;
         }
 

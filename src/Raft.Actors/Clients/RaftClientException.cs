@@ -26,9 +26,9 @@ public sealed class OverloadedException(string message) : RaftClientException(me
 
 /// <summary>
 /// The state exceeds <c>raft.max-state-bytes</c>, or the disks are full, and the command was not applied. Queries and deletions
-/// go on. Retry when there is space.
+/// still work. Retry when there is space.
 /// </summary>
-/// <param name="message">What is short, and what to do.</param>
+/// <param name="message">What has run out, and what to do.</param>
 public sealed class NoSpaceException(string message) : RaftClientException(message);
 
 /// <summary>The request can't succeed as it is, and the command was not applied. A retry does not help.</summary>

@@ -9,7 +9,9 @@ public sealed class ClientSettings
     internal const int RequestOverhead = 24;
 
     /// <summary>Reads and checks the <c>raft.client</c> section.</summary>
-    /// <param name="config">The configuration of the ActorSystem, with <see cref="RaftConfig.Reference"/> below it.</param>
+    /// <param name="config">
+    /// The configuration of the ActorSystem, with <see cref="RaftConfig.Reference"/> as its fallback.
+    /// </param>
     /// <exception cref="RaftConfigurationException">A value is wrong; the message names the key.</exception>
     public ClientSettings(Config config)
         : this(new SettingsReader(config))

@@ -49,8 +49,8 @@ public sealed partial class RaftOptions
     public TimeSpan? HibernateAfter { get; set; }
 
     /// <summary>
-    /// Whether a node asks the others before it campaigns, and refuses to elect another leader while it hears one (dissertation
-    /// §9.6). The same on all nodes. Default on.
+    /// Whether a node asks the others before it campaigns, and refuses to elect another leader while it is hearing from one
+    /// (dissertation §9.6). The same on all nodes. Default on.
     /// </summary>
     public bool? PreVote { get; set; }
 
@@ -58,8 +58,7 @@ public sealed partial class RaftOptions
     public bool? Join { get; set; }
 
     /// <summary>
-    /// Nodes that join by themselves get a vote up to this number of voters. Further ones take the place of a voter that is gone.
-    /// Default 5.
+    /// Nodes that join by themselves get a vote up to this number of voters. Any others replace a voter that is gone. Default 5.
     /// </summary>
     public int? MaxVoters { get; set; }
 
@@ -89,7 +88,7 @@ public sealed partial class RaftOptions
     /// <summary>Whether this node wants to lead. Default <see cref="Protocol.LeadershipPreference.Neutral"/>.</summary>
     public Protocol.LeadershipPreference? LeadershipPreference { get; set; }
 
-    /// <summary>Whether a leader transfers the leadership when its host stops (dissertation §3.10). Default on.</summary>
+    /// <summary>Whether a leader transfers leadership when its host stops (dissertation §3.10). Default on.</summary>
     public bool? TransferAtShutdown { get; set; }
 
     /// <summary>
@@ -97,14 +96,14 @@ public sealed partial class RaftOptions
     /// </summary>
     public TimeSpan? SessionTimeout { get; set; }
 
-    /// <summary>When the leader tries again to deliver an effect that could not be delivered. Default 1 s.</summary>
+    /// <summary>Time after which the leader retries a failed delivery of an effect. Default 1 s.</summary>
     public TimeSpan? EffectRetryInterval { get; set; }
 
     /// <summary>Maximum number of effects that the leader delivers at the same time; at least 1. Default 256.</summary>
     public int? MaxEffectsInProgress { get; set; }
 
     /// <summary>
-    /// How long the group remembers an idempotency key at least, in log time; a value below the client's request timeout is
+    /// Minimum time for which the group remembers an idempotency key, in log time; a value below the client's request timeout is
     /// raised to it. Default 10 s.
     /// </summary>
     public TimeSpan? IdempotencyRetention { get; set; }
@@ -160,7 +159,7 @@ public sealed partial class RaftOptions
     /// <summary>Maximum encoded size of those appends in bytes; at least <see cref="MaxAppendBytes"/>. Default 16 MiB.</summary>
     public int? MaxInflightBytes { get; set; }
 
-    /// <summary>Encoded size of the newest log entries that a node has in memory, in bytes. Default 64 MiB.</summary>
+    /// <summary>Encoded size of the newest log entries that a node keeps in memory, in bytes. Default 64 MiB.</summary>
     public int? LogCacheBytes { get; set; }
 
     /// <summary>
@@ -183,7 +182,7 @@ public sealed partial class RaftOptions
     /// </summary>
     public int? SnapshotChunkBytes { get; set; }
 
-    /// <summary>Size of the newest changes that the node keeps for those who watch them, in bytes. Default 16 MiB.</summary>
+    /// <summary>Size of the newest changes that the node keeps for watches, in bytes. Default 16 MiB.</summary>
     public int? WatchBufferBytes { get; set; }
 
     /// <summary>Time to wait before the next snapshot after a state machine failed to write one. Default 10 s.</summary>
@@ -192,13 +191,13 @@ public sealed partial class RaftOptions
     /// <summary>Maximum duration of a journal write; above that of the journal's circuit breaker. Default 30 s.</summary>
     public TimeSpan? JournalTimeout { get; set; }
 
-    /// <summary>First pause before a node is restarted that stopped because its journal failed. Default 200 ms.</summary>
+    /// <summary>Initial pause before restarting a node that stopped because its journal failed. Default 200 ms.</summary>
     public TimeSpan? RestartBackoffMin { get; set; }
 
     /// <summary>Longest pause before such a restart; at least <see cref="RestartBackoffMin"/>. Default 10 s.</summary>
     public TimeSpan? RestartBackoffMax { get; set; }
 
-    /// <summary>Time after which an open connection is renewed over which nothing arrives. Default 10 s.</summary>
+    /// <summary>Time after which an open connection that delivers nothing is renewed. Default 10 s.</summary>
     public TimeSpan? SilentLinkTimeout { get; set; }
 
     /// <summary>Maximum number of groups that are created at run time; at least 1. Default 10,000.</summary>
@@ -211,12 +210,12 @@ public sealed partial class RaftOptions
     public TimeSpan? BalanceInterval { get; set; }
 
     /// <summary>
-    /// How uneven the leaderships may be before some are transferred, as a fraction of a node's fair part: 0 to below 1. Default
+    /// How uneven the leaderships may be before some are transferred, as a fraction of a node's fair share: 0 to below 1. Default
     /// 0.2.
     /// </summary>
     public double? BalanceTolerance { get; set; }
 
-    /// <summary>Whether a journal in memory is allowed, for experiments. Default off.</summary>
+    /// <summary>Whether an in-memory journal is allowed, for experiments. Default off.</summary>
     public bool? AllowInMemoryJournal { get; set; }
 
     internal IEnumerable<(string Key, object? Value)> Keys =>

@@ -15,10 +15,10 @@ public sealed partial class RaftSettings
             BootstrapExpect <= MaxMembers, $"raft.bootstrap-expect is {BootstrapExpect}; at most {MaxMembers} are allowed.");
         Require(
             BootstrapExpect == 0 || ConfiguredClusterId is null,
-            "raft.cluster-id can't be set with raft.bootstrap-expect: the nodes draw it.");
+            "raft.cluster-id can't be set with raft.bootstrap-expect: the nodes generate it.");
         Require(
             BootstrapExpect > 0 || Members.Any(m => m.Id == NodeId),
-            $"raft.members does not name this node, {NodeId}: it has {string.Join(", ", Members)}.");
+            $"raft.members does not name this node, {NodeId}: it lists {string.Join(", ", Members)}.");
         Require(Members.Count <= MaxMembers, $"raft.members has {Members.Count} members; at most {MaxMembers} are allowed.");
         Require(
             ElectionTimeoutMin >= 2 * HeartbeatInterval,

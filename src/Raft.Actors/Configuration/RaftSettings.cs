@@ -22,7 +22,9 @@ public sealed partial class RaftSettings
     private Func<string?> _whyReadOnly = static () => null;
 
     /// <summary>Reads and checks the <c>raft</c> section.</summary>
-    /// <param name="config">The configuration of the ActorSystem, with <see cref="RaftConfig.Reference"/> below it.</param>
+    /// <param name="config">
+    /// The configuration of the ActorSystem, with <see cref="RaftConfig.Reference"/> as its fallback.
+    /// </param>
     /// <exception cref="RaftConfigurationException">A value is wrong; the message names the key.</exception>
     public RaftSettings(Config config)
     {
@@ -82,15 +84,15 @@ public sealed partial class RaftSettings
 
     /// <summary>
     /// Why the node's journal may lack something that the node promised, as a clause; null if nothing is known to be missing. The
-    /// host finds that out before the node starts. The node then votes again only after an entry of the log readmits it
+    /// host determines this before the node starts. The node then votes again only after an entry of the log readmits it
     /// (docs/design/lost-journals.md).
     /// </summary>
     public string? JournalLoss { get => _journalLoss; init => _journalLoss = value; }
 
     /// <summary>
-    /// Returns why the node's disk takes nothing but what the group itself needs, as a clause such as "its disk is full"; null
-    /// while the disk works. The host finds that out. The node then accepts no commands as a leader, lets another node lead if
-    /// it can, and goes on serving reads (docs/design/journal.md).
+    /// Returns why the node's disk accepts nothing but what the group itself needs, as a clause such as "its disk is full"; null
+    /// while the disk works. The host determines this. The node then accepts no commands as a leader, lets another node lead if
+    /// it can, and keeps serving reads (docs/design/journal.md).
     /// </summary>
     public Func<string?> WhyReadOnly { get => _whyReadOnly; init => _whyReadOnly = value; }
 
@@ -155,8 +157,8 @@ public sealed partial class RaftSettings
     public TimeSpan HibernateAfter { get; private init; }
 
     /// <summary>
-    /// Whether a node asks the others before it campaigns, and refuses to elect another leader while it hears one (dissertation
-    /// §9.6). The same on all nodes.
+    /// Whether a node asks the others before it campaigns, and refuses to elect another leader while it is hearing from one
+    /// (dissertation §9.6). The same on all nodes.
     /// </summary>
     [Flag("raft.pre-vote")]
     public bool IsPreVoteOn { get; private init; }
@@ -166,7 +168,7 @@ public sealed partial class RaftSettings
     public bool IsJoinOn { get; private init; }
 
     /// <summary>
-    /// Nodes that join by themselves get a vote up to this number of voters. Further ones take the place of a voter that is gone.
+    /// Nodes that join by themselves get a vote up to this number of voters. Any others replace a voter that is gone.
     /// </summary>
     [Count("raft.max-voters")]
     public int MaxVoters { get; private init; }
@@ -207,7 +209,7 @@ public sealed partial class RaftSettings
     [Choice<LeadershipPreference>("raft.leadership-preference")]
     public LeadershipPreference LeadershipPreference { get; private init; }
 
-    /// <summary>Whether a leader transfers the leadership when its host stops (dissertation §3.10).</summary>
+    /// <summary>Whether a leader transfers leadership when its host stops (dissertation §3.10).</summary>
     [Flag("raft.transfer-at-shutdown")]
     public bool IsTransferAtShutdownOn { get; private init; }
 
@@ -215,7 +217,7 @@ public sealed partial class RaftSettings
     [Duration("raft.session-timeout")]
     public TimeSpan SessionTimeout { get; private init; }
 
-    /// <summary>When the leader tries again to deliver an effect that could not be delivered.</summary>
+    /// <summary>Time after which the leader retries a failed delivery of an effect.</summary>
     [Duration("raft.effect-retry-interval")]
     public TimeSpan EffectRetryInterval { get; private init; }
 
@@ -224,7 +226,7 @@ public sealed partial class RaftSettings
     public int MaxEffectsInProgress { get; private init; }
 
     /// <summary>
-    /// How long the group remembers an idempotency key at least, in log time; a value below the client's request timeout is
+    /// Minimum time for which the group remembers an idempotency key, in log time; a value below the client's request timeout is
     /// raised to it.
     /// </summary>
     [Duration("raft.idempotency-retention")]
@@ -287,7 +289,7 @@ public sealed partial class RaftSettings
     [Bytes("raft.max-inflight-bytes")]
     public int MaxInflightBytes { get; private init; }
 
-    /// <summary>Encoded size of the newest log entries that a node has in memory, in bytes.</summary>
+    /// <summary>Encoded size of the newest log entries that a node keeps in memory, in bytes.</summary>
     [Bytes("raft.log-cache-bytes")]
     public int LogCacheBytes { get; private init; }
 
@@ -312,7 +314,7 @@ public sealed partial class RaftSettings
     [Bytes("raft.snapshot-chunk-bytes")]
     public int SnapshotChunkBytes { get; private init; }
 
-    /// <summary>Size of the newest changes that the node keeps for those who watch them, in bytes.</summary>
+    /// <summary>Size of the newest changes that the node keeps for watches, in bytes.</summary>
     [Bytes("raft.watch-buffer-bytes")]
     public int WatchBufferBytes { get; private init; }
 
@@ -324,7 +326,7 @@ public sealed partial class RaftSettings
     [Duration("raft.journal-timeout")]
     public TimeSpan JournalTimeout { get; private init; }
 
-    /// <summary>First pause before a node is restarted that stopped because its journal failed.</summary>
+    /// <summary>Initial pause before restarting a node that stopped because its journal failed.</summary>
     [Duration("raft.restart-backoff-min")]
     public TimeSpan RestartBackoffMin { get; private init; }
 
@@ -332,7 +334,7 @@ public sealed partial class RaftSettings
     [Duration("raft.restart-backoff-max")]
     public TimeSpan RestartBackoffMax { get; private init; }
 
-    /// <summary>Time after which an open connection is renewed over which nothing arrives.</summary>
+    /// <summary>Time after which an open connection that delivers nothing is renewed.</summary>
     [Duration("raft.silent-link-timeout")]
     public TimeSpan SilentLinkTimeout { get; private init; }
 
@@ -347,12 +349,12 @@ public sealed partial class RaftSettings
     public TimeSpan BalanceInterval { get; private init; }
 
     /// <summary>
-    /// How uneven the leaderships may be before some are transferred, as a fraction of a node's fair part: 0 to below 1.
+    /// How uneven the leaderships may be before some are transferred, as a fraction of a node's fair share: 0 to below 1.
     /// </summary>
     [Fraction("raft.balance-tolerance", 1)]
     public double BalanceTolerance { get; private init; }
 
-    /// <summary>Whether a journal in memory is allowed, for experiments.</summary>
+    /// <summary>Whether an in-memory journal is allowed, for experiments.</summary>
     [Flag("raft.allow-in-memory-journal")]
     public bool AllowsInMemoryJournal { get; private init; }
 

@@ -92,7 +92,7 @@ internal sealed class SettingsReader(Config config)
     private T Read<T>(string key, string expected, Func<T> read)
     {
         if (!config.HasPath(key))
-            throw new RaftConfigurationException($"{key} is missing; is RaftConfig.Reference below the configuration?");
+            throw new RaftConfigurationException($"{key} is missing; is RaftConfig.Reference a fallback of the configuration?");
         try
         {
             return read();

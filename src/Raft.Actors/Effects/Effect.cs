@@ -3,26 +3,26 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Effects;
 
 /// <summary>
-/// What a command shall cause outside of the state machine, such as a message, an e-mail or a payment. The state machine emits it
+/// A side effect of a command outside the state machine, such as a message, an e-mail or a payment. The state machine emits it
 /// with <c>CommandContext.Emit</c>. The leader delivers it after the command is committed, at least once.
 /// </summary>
 /// <param name="Id">
-/// Tells the effect from all others, and is the same at each delivery. Give it to the receiver, who can then ignore what it has
-/// already got.
+/// Distinguishes the effect from all others, and is the same at each delivery. Give it to the receiver, who can then ignore what
+/// it has already received.
 /// </param>
-/// <param name="Due">The log time from which on the effect is delivered.</param>
+/// <param name="Due">The log time at which the effect becomes due.</param>
 /// <param name="Payload">The bytes that the state machine emitted.</param>
 public sealed record Effect(Guid Id, TimeSpan Due, ReadOnlyMemory<byte> Payload)
 {
     /// <summary>
-    /// The cluster that emitted the effect. Log times of different clusters can't be compared, and a cluster from a backup is
-    /// another one.
+    /// The cluster that emitted the effect. Log times of different clusters can't be compared, and a cluster from a backup counts
+    /// as a different one.
     /// </summary>
     public ClusterId Cluster { get; init; }
 
     /// <summary>
     /// All effects of the cluster that were due before this log time are delivered. A receiver that remembers ids can forget
-    /// those, and ignore an effect that was due earlier: it got it before.
+    /// those, and ignore an effect that was due earlier: it has already received it.
     /// </summary>
     public TimeSpan DeliveredBefore { get; init; }
 

@@ -31,7 +31,7 @@ internal sealed class GroupContext
                 $"akka.cluster.roles lacks {role}: call WithRaft after WithClustering, or add the role where the roles are set.");
         if (_cluster.SelfRoles.FirstOrDefault(r => ClusterDirectory.IsRole(r) && r != role) is { } other)
             throw new RaftConfigurationException(
-                $"akka.cluster.roles has {role} and {other}: all groups of one ActorSystem have the same node id.");
+                $"akka.cluster.roles contains {role} and {other}: all groups of one ActorSystem have the same node id.");
         foreach (var member in settings.Members) _directory.Fix(member);
         _directory.Fix(new RaftMember(settings.NodeId, _address.Host!, _address.Port!.Value));
         return _directory;
@@ -47,7 +47,7 @@ internal sealed class GroupContext
         return string.Equals(self.Host, _address.Host, StringComparison.OrdinalIgnoreCase) && self.Port == _address.Port
             ? new NodeDirectory(settings.Members)
             : throw new RaftConfigurationException(
-                $"raft.members says that {self.Id} is at {self.Address}, and its Akka.Remote is at {_address.HostPort()}: "
+                $"raft.members says that {self.Id} is at {self.Address}, but its Akka.Remote is at {_address.HostPort()}: "
                 + "the others could not reach it.");
     }
 }

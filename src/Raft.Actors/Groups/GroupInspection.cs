@@ -43,7 +43,7 @@ public sealed class GroupInspection
     /// <param name="timeout">The time to wait for the answer of another process.</param>
     /// <param name="node">The node whose process to query; null for this process.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="NoSuchNodeException">This process knows no address of the node.</exception>
+    /// <exception cref="NoSuchNodeException">This process has no address for the node.</exception>
     /// <exception cref="NoAnswerException">The node's process did not answer in time.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task<ActorTree> GetActorsAsync(

@@ -61,7 +61,7 @@ internal sealed class GroupNodes(ExtendedActorSystem system, GroupId group, Node
         catch (AskTimeoutException)
         {
             throw new NoAnswerException(
-                $"{node} did not answer within {timeout.TotalSeconds} s: it is starting, cut off, or has too much to do. "
+                $"{node} did not answer within {timeout.TotalSeconds} s: it is starting, cut off, or overloaded. "
                 + "Try again.");
         }
     }
@@ -136,8 +136,8 @@ internal sealed class GroupNodes(ExtendedActorSystem system, GroupId group, Node
     private NoSuchNodeException Unknown(NodeId node)
     {
         var names = string.Join(", ", directory.Known.Select(m => m.Id));
-        var known = names.Length > 0 ? $"Known are {names}." : "None is known.";
-        return new NoSuchNodeException($"No address is known of a node {node}. {known}");
+        var known = names.Length > 0 ? $"Known nodes: {names}." : "No nodes are known.";
+        return new NoSuchNodeException($"No address is known for node {node}. {known}");
     }
 
     private static async Task<NodeDiagnostics?> DiagnoseAsync(

@@ -44,7 +44,7 @@ public interface IRaftGroup
     /// <param name="timeout">The time to wait for the answer.</param>
     /// <param name="node">The node; null for this process's own node, or for the leader if the process has none.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="NoSuchNodeException">This process knows no address of the node.</exception>
+    /// <exception cref="NoSuchNodeException">This process has no address for the node.</exception>
     /// <exception cref="NoAnswerException">The node did not answer in time, or there is no leader.</exception>
     /// <exception cref="NodeDownException">The node is unavailable.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
@@ -65,7 +65,7 @@ public interface IRaftGroup
     /// <param name="timeout">The time to wait for the answer.</param>
     /// <param name="node">The node, as for <see cref="GetStatusAsync"/>.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="NoSuchNodeException">This process knows no address of the node.</exception>
+    /// <exception cref="NoSuchNodeException">This process has no address for the node.</exception>
     /// <exception cref="NoAnswerException">The node did not answer in time, or there is no leader.</exception>
     /// <exception cref="NodeDownException">The node is unavailable.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
@@ -73,7 +73,7 @@ public interface IRaftGroup
         LogIndex from, int limit, TimeSpan timeout, NodeId? node = null, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Transfers the leadership to another node without waiting for an election timeout (dissertation §3.10). Commands wait
+    /// Transfers leadership to another node without waiting for an election timeout (dissertation §3.10). Commands wait
     /// during the transfer; none is lost.
     /// </summary>
     /// <param name="target">The new leader; null to let the leader choose the most up-to-date member.</param>
@@ -82,14 +82,14 @@ public interface IRaftGroup
     /// </param>
     /// <param name="cancellationToken">Stops waiting, not the transfer.</param>
     /// <returns>The old leader, the new one and its term.</returns>
-    /// <exception cref="TransferRefusedException">The leadership was not transferred to the target.</exception>
+    /// <exception cref="TransferRefusedException">Leadership was not transferred to the target.</exception>
     /// <exception cref="NoAnswerException">No answer arrived in time; the leadership may have been transferred.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled; the leadership may still be transferred.</exception>
     Task<LeadershipTransferred> TransferLeadershipAsync(
         NodeId? target, TimeSpan timeout, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Gets the leader's status. Its members and learners belong to the group, and only the leader knows how far each is.
+    /// Gets the leader's status. Its members and learners belong to the group, and only the leader knows the progress of each.
     /// </summary>
     /// <param name="timeout">The time to wait for the answer.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -99,7 +99,7 @@ public interface IRaftGroup
 
     /// <summary>
     /// Changes the members (Raft §6). The answer comes when the first entry of the change is committed. From then on the change
-    /// continues by itself, also under the next leader, until <see cref="GetMembersAsync"/> no longer reports
+    /// continues automatically, even under the next leader, until <see cref="GetMembersAsync"/> no longer reports
     /// <see cref="NodeStatus.IsChangingMembers"/>.
     /// </summary>
     /// <param name="change">The change.</param>
@@ -117,7 +117,7 @@ public interface IRaftGroup
     /// <param name="node">The node, as for <see cref="GetStatusAsync"/>.</param>
     /// <param name="cancellationToken">Stops waiting, not the snapshot.</param>
     /// <returns>The node's newest snapshot, which is on its disk.</returns>
-    /// <exception cref="NoSuchNodeException">This process knows no address of the node.</exception>
+    /// <exception cref="NoSuchNodeException">This process has no address for the node.</exception>
     /// <exception cref="NoAnswerException">The node did not answer in time, or there is no leader.</exception>
     /// <exception cref="SnapshotRefusedException">The node took no snapshot.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled; the node may still take the snapshot.</exception>
@@ -128,9 +128,9 @@ public interface IRaftGroup
     /// Opens a backup of the group: a node's newest snapshot. For the current state, take a snapshot of the same node first.
     /// </summary>
     /// <param name="timeout">The time to wait for each answer of the node.</param>
-    /// <param name="node">The node, as for <see cref="GetStatusAsync"/>. A follower has more time than the leader.</param>
+    /// <param name="node">The node, as for <see cref="GetStatusAsync"/>. A follower is less busy than the leader.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="NoSuchNodeException">This process knows no address of the node.</exception>
+    /// <exception cref="NoSuchNodeException">This process has no address for the node.</exception>
     /// <exception cref="NoAnswerException">The node did not answer in time, or there is no leader.</exception>
     /// <exception cref="SnapshotRefusedException">The node has no snapshot.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>

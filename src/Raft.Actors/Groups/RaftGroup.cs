@@ -135,13 +135,13 @@ public sealed class RaftGroup : IRaftGroup
             _system, () => [Node, .. _nodes.Others(Settings.NodeId)], Settings.Client, ContactKind.OwnNodeFirst, _nodes.Cluster);
 
     /// <summary>
-    /// Runs work on the leader alone: waits until this process's node leads, and cancels the work before another node can lead.
-    /// Then it waits for the next time. Returns when the work has returned while the node led.
+    /// Runs work only on the leader: waits until this process's node leads, and cancels the work before another node can lead.
+    /// Then it waits until the node leads again. Returns when the work has returned while the node led.
     /// </summary>
     /// <remarks>
     /// A process that was suspended notices the end of its leadership too late. So give the term to every other system that the
-    /// work writes to; it must reject a lower term than it has seen (a fencing token). After a transfer of the leadership that
-    /// failed, the work runs again only in the next term.
+    /// work writes to; it must reject a lower term than it has seen (a fencing token). After a failed leadership
+    /// transfer, the work runs again only in the next term.
     /// </remarks>
     /// <param name="work">The work. It gets the node's term, and a token that is cancelled when the leadership ends.</param>
     /// <param name="cancellationToken">Ends the work and the wait for the leadership.</param>
@@ -165,7 +165,7 @@ public sealed class RaftGroup : IRaftGroup
     /// the node stops leading.
     /// </param>
     /// <param name="cancellationToken">Ends the delivery.</param>
-    /// <exception cref="InvalidOperationException">This process delivers the effects of the group already.</exception>
+    /// <exception cref="InvalidOperationException">This process is already delivering the effects of the group.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task DeliverEffectsAsync(Func<Effect, CancellationToken, Task> deliver, CancellationToken cancellationToken)
     {
@@ -282,7 +282,7 @@ public sealed class RaftGroup : IRaftGroup
         var journal = config.GetString($"{plugin}.class");
         if (!settings.AllowsInMemoryJournal && journal.Contains(InMemoryClass, StringComparison.Ordinal))
             throw new RaftConfigurationException(
-                $"{Key} is a journal in memory, so this node would forget its votes at a restart and "
+                $"{Key} is an in-memory journal, so this node would forget its votes at a restart and "
                 + "could lose the group's data. Configure a durable journal, or set raft.allow-in-memory-journal = on to try "
                 + "things out.");
     }

@@ -4,7 +4,7 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Groups;
 
 /// <summary>
-/// An <see cref="IRaftGroup"/> can't give what it was asked for; the type and the message say why. Requests of a client fail with
+/// An <see cref="IRaftGroup"/> could not carry out a request; the type and the message say why. Requests of a client fail with
 /// a <see cref="RaftClientException"/> instead, whose type says whether a command was applied.
 /// </summary>
 public abstract class RaftGroupException : Exception
@@ -15,7 +15,7 @@ public abstract class RaftGroupException : Exception
     }
 }
 
-/// <summary>This process knows no address of the requested node.</summary>
+/// <summary>This process has no address for the requested node.</summary>
 /// <param name="message">A sentence with the node's name and the known nodes.</param>
 public sealed class NoSuchNodeException(string message) : RaftGroupException(message);
 
@@ -36,7 +36,7 @@ public sealed class NodeDownException(NodeDown down)
     public NodeDown Down { get; } = down;
 }
 
-/// <summary>The leadership was not transferred to the target (dissertation §3.10).</summary>
+/// <summary>Leadership was not transferred to the target (dissertation §3.10).</summary>
 /// <param name="refusal">The kind of reason.</param>
 /// <param name="message">A sentence that says why, and what to do.</param>
 public sealed class TransferRefusedException(TransferRefusal refusal, string message) : RaftGroupException(message)

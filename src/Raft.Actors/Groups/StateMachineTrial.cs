@@ -19,7 +19,7 @@ internal static class StateMachineTrial
         }
         catch (Exception e)
         {
-            throw new RaftConfigurationException($"its state machine can't be made: {e.Message.ReplaceLineEndings(" ")}", e);
+            throw new RaftConfigurationException($"its state machine can't be created: {e.Message.ReplaceLineEndings(" ")}", e);
         }
     }
 }

@@ -5,7 +5,7 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Hosting;
 
 /// <summary>
-/// A background service that runs on the leader of a Raft group alone. Every process of the group registers it with
+/// A background service that runs only on the leader of a Raft group. Every process of the group registers it with
 /// <c>AddHostedService</c>; see <see cref="RaftGroup.RunAsLeaderAsync"/> for what that guarantees.
 /// </summary>
 /// <example>

@@ -67,7 +67,7 @@ public sealed class RaftGroups : IExtension
 
     /// <summary>
     /// Gets the client that this process shares. It finds the leader by itself, and stops with the ActorSystem, or when the group
-    /// is dropped. So get the client of a group that may be dropped anew for each use.
+    /// is dropped. So if a group may be dropped, get its client again for each use.
     /// </summary>
     /// <param name="name">The group's name; null for the only group of <c>WithRaft</c>.</param>
     /// <exception cref="RaftConfigurationException">A setting of the group is wrong.</exception>
@@ -75,12 +75,12 @@ public sealed class RaftGroups : IExtension
     public IRaftClient GetClient(string? name = null) => Find(name).Client;
 
     /// <summary>
-    /// Creates a group on all nodes of the service and waits until it has a leader. A group that has the name and the kind
-    /// already stays as it is, so the call can be repeated. The members are the voters of the system group.
+    /// Creates a group on all nodes of the service and waits until it has a leader. An existing group with this name and kind
+    /// is left unchanged, so the call can be repeated. The members are the voters of the system group.
     /// </summary>
     /// <param name="name">The group's name: 1 to 40 letters, digits, dots, dashes and underscores.</param>
     /// <param name="kind">The kind of its state machine, as added in <c>WithRaftGroups</c>.</param>
-    /// <param name="cancellationToken">Stops waiting. The group may be created nevertheless.</param>
+    /// <param name="cancellationToken">Stops waiting. The group may still be created.</param>
     /// <returns>This process's node of the group.</returns>
     /// <exception cref="GroupRefusedException">The group was not created; the message says why.</exception>
     /// <exception cref="NoAnswerException">
@@ -91,7 +91,7 @@ public sealed class RaftGroups : IExtension
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task<RaftGroup> CreateAsync(string name, string kind, CancellationToken cancellationToken = default)
     {
-        if (_groups.ContainsKey(name)) throw new GroupRefusedException($"WithRaft has a group {name} already.");
+        if (_groups.ContainsKey(name)) throw new GroupRefusedException($"WithRaft already has a group {name}.");
         var created = await Created.CreateAsync(name, kind, cancellationToken).ConfigureAwait(false);
         return created.Group ?? throw new GroupRefusedException($"The group {name} can't run here: {created.Problem}.");
     }
@@ -101,7 +101,7 @@ public sealed class RaftGroups : IExtension
     /// so when it runs again. A group that gets the name later starts empty.
     /// </summary>
     /// <param name="name">The group's name.</param>
-    /// <param name="cancellationToken">Stops waiting. The group may be dropped nevertheless.</param>
+    /// <param name="cancellationToken">Stops waiting. The group may still be dropped.</param>
     /// <returns>Whether there was such a group.</returns>
     /// <exception cref="GroupRefusedException"><c>WithRaft</c> configured the group, so it can't be dropped.</exception>
     /// <exception cref="RaftClientException">
@@ -147,7 +147,7 @@ public sealed class RaftGroups : IExtension
         var unknown = RaftConfig.GroupsIn(_system.Settings.Config).FirstOrDefault(name => !_groups.ContainsKey(name));
         if (unknown is not null && _created is null)
             throw new RaftConfigurationException(
-                $"raft.groups has {unknown}, and WithRaft names {string.Join(", ", Names)}: "
+                $"raft.groups contains {unknown}, but WithRaft names {string.Join(", ", Names)}: "
                 + "correct the name, or remove the section.");
         foreach (var sole in _groups.Values.Select(g => g.Value).ToLookup(g => g.StateMachine).Where(g => g.Count() == 1))
             registry.TryRegister(sole.Key, sole.Single().Group.Node);
@@ -182,7 +182,7 @@ public sealed class RaftGroups : IExtension
                 : throw new InvalidOperationException($"The Raft group {name} can't run here: {created.Problem}.");
         var names = named.Length == 0 ? "WithRaft names none" : $"there are {string.Join(", ", named.Select(g => g.Key))}";
         throw new InvalidOperationException(
-            name is null ? $"Say which Raft group is meant: {names}." : $"There is no Raft group {name}: {names}.");
+            name is null ? $"Specify the Raft group: {names}." : $"There is no Raft group {name}: {names}.");
     }
 
     private IServiceProvider Services =>

@@ -23,9 +23,9 @@ public sealed class RaftGroupsOptions
     /// <summary>The kinds, and what creates their state machines.</summary>
     internal IReadOnlyDictionary<string, Func<IServiceProvider, IStateMachine>> Kinds => _kinds;
 
-    /// <summary>Adds a kind of groups.</summary>
+    /// <summary>Adds a kind of group.</summary>
     /// <param name="kind">
-    /// The kind's name: 1 to 64 letters, digits, dots, dashes and underscores. The log has it, so it can't change later.
+    /// The kind's name: 1 to 64 letters, digits, dots, dashes and underscores. It is stored in the log, so it can't change later.
     /// </param>
     /// <param name="stateMachine">
     /// Creates an empty state machine. It is called at each start of a node and must return a new instance each time.
@@ -34,7 +34,7 @@ public sealed class RaftGroupsOptions
     public RaftGroupsOptions AddKind(string kind, Func<IStateMachine> stateMachine) => Add(kind, _ => stateMachine());
 
     /// <summary>
-    /// Adds a kind of groups whose state machines get constructor arguments from the application's services.
+    /// Adds a kind of group whose state machines get constructor arguments from the application's services.
     /// </summary>
     /// <typeparam name="TStateMachine">The state machine. It needs no registration.</typeparam>
     /// <param name="kind">The kind's name.</param>
@@ -48,7 +48,7 @@ public sealed class RaftGroupsOptions
     {
         if (!NameRule.IsValid(kind))
             throw new RaftConfigurationException(
-                $"WithRaftGroups: '{kind}' is no name for a kind: use 1 to 64 letters, digits, dots, dashes and underscores.");
+                $"WithRaftGroups: '{kind}' is not a valid kind name: use 1 to 64 letters, digits, dots, dashes and underscores.");
         return _kinds.TryAdd(kind, stateMachine)
             ? this
             : throw new RaftConfigurationException($"WithRaftGroups adds the kind {kind} twice.");

@@ -16,12 +16,12 @@ namespace Raft.Actors.Hosting;
 public static class RaftHostingExtensions
 {
     /// <summary>
-    /// Starts this process's node of a Raft group with the ActorSystem. A leader transfers the leadership when the host stops.
+    /// Starts this process's node of a Raft group with the ActorSystem. A leader transfers leadership when the host stops.
     /// Call it once for each group. If the application uses Akka.Cluster, call <c>WithClustering</c> first.
     /// </summary>
     /// <remarks>
     /// Akka.Remote listens at this node's address in the members, unless <c>WithRemoting</c> sets another. The application
-    /// chooses the journal; a journal in memory is rejected. The method registers the health checks <c>raft.GROUP.live</c> and
+    /// chooses the journal; an in-memory journal is rejected. The method registers the health checks <c>raft.GROUP.live</c> and
     /// <c>raft.GROUP.ready</c>, with the tags <c>liveness</c> and <c>ready</c>. The host's start throws a
     /// <see cref="RaftConfigurationException"/> if a setting is wrong. Call <c>ConfigureLoggers</c> first: the method then
     /// replaces the warnings of Akka.Remote about absent nodes with a few sentences.
@@ -55,13 +55,13 @@ public static class RaftHostingExtensions
 
     /// <summary>
     /// Like <see cref="WithRaft(AkkaConfigurationBuilder, string, Action{RaftOptions})"/>, but creates the state machine with
-    /// constructor arguments from the application's services, anew at each start of the node. The state machine needs no
+    /// constructor arguments from the application's services, again at each start of the node. The state machine needs no
     /// registration. The services must give it the same results on all nodes.
     /// </summary>
     /// <typeparam name="TStateMachine">The state machine.</typeparam>
     /// <param name="builder">The ActorSystem's builder.</param>
     /// <param name="group">The group's name.</param>
-    /// <param name="configure">Sets the options; null if HOCON has all required settings.</param>
+    /// <param name="configure">Sets the options; null if HOCON contains all required settings.</param>
     /// <exception cref="RaftConfigurationException">The group's name is wrong or taken, or it has two state machines.</exception>
     public static AkkaConfigurationBuilder WithRaft<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TStateMachine>(
@@ -103,7 +103,7 @@ public static class RaftHostingExtensions
         var options = new RaftGroupsOptions();
         configure(options);
         if (options.Kinds.Count == 0)
-            throw new RaftConfigurationException("WithRaftGroups has no kind of groups: call AddKind.");
+            throw new RaftConfigurationException("WithRaftGroups has no group kinds: call AddKind.");
         var setup = builder.SetupOfRaft();
         if (setup.Kinds is not null) throw new RaftConfigurationException("WithRaftGroups is called twice; call it once.");
         setup.Kinds = options.Kinds;

@@ -4,8 +4,8 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Inspection;
 
 /// <summary>
-/// Measures the disk of a node's journal for <see cref="Groups.GroupInspection.DiagnoseAllAsync"/>. The library knows no files: a
-/// program that keeps the journal on a disk implements it.
+/// Measures the disk of a node's journal for <see cref="Groups.GroupInspection.DiagnoseAllAsync"/>. The library does not access
+/// files: a program that keeps the journal on a disk implements it.
 /// </summary>
 public interface IDiskProbe : IFormerDiskProbe
 {

@@ -166,11 +166,14 @@ internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule,
         }
 
         if (rule.IsSuccessor)
-            return "its journal is lost, so it bootstraps no cluster: it waits until a majority of the other members know theirs";
+        {
+            return "its journal is lost, so it will not bootstrap a cluster: it waits until a majority of the other members "
+                + "know theirs";
+        }
         if (HeardLeader(now) is { } leader)
         {
-            return $"{leader.From} leads cluster {leader.Cluster}, so it bootstraps none, and waits until a member says "
-                + "whether it belongs to it";
+            return $"{leader.From} leads cluster {leader.Cluster}, so this node will not bootstrap, and waits until a member "
+                + "says whether it belongs to it";
         }
 
         if (_ignored is { } ignored && ignored.Voters.All(rule.Knows)) return OutsideOf(ignored);
@@ -194,11 +197,11 @@ internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule,
 
     private string OutsideOf(ClusterExists cluster)
     {
-        var name = $"cluster {cluster.Cluster} of {string.Join(", ", cluster.Voters)} exists already";
+        var name = $"cluster {cluster.Cluster} of {string.Join(", ", cluster.Voters)} already exists";
         return cluster.Voters.Contains(self.Node)
             ? $"{name}, and this node does not have the data of its member {self}: it waits until a majority of the other "
                 + "members say so"
-            : $"{name}, and this node is no member: it waits to be added, and serves nothing until then";
+            : $"{name}, and this node is not a member: it waits to be added, and serves nothing until then";
     }
 
     private IEnumerable<Incarnation> Counted(TimeSpan now) =>

@@ -22,13 +22,13 @@ internal static class MembersPlan
         {
             MembersChangeKind.Remove => Remove(current, node),
             MembersChangeKind.Promote when !current.Contains(node) => Refuse(
-                MembersRefusal.NoSuchNode, $"{node} is no member: the group has {current}."),
+                MembersRefusal.NoSuchNode, $"{node} is not a member: the group has {current}."),
             MembersChangeKind.Replace when change.Replaced is not { } replaced || !current.VoterIds.Contains(replaced) => Refuse(
                 MembersRefusal.NoSuchNode,
                 $"{change.Replaced} has no vote that {node} could take over: the group has {current}."),
-            _ when current.VoterIds.Contains(node) => Refuse(MembersRefusal.Invalid, $"{node} has a vote already."),
+            _ when current.VoterIds.Contains(node) => Refuse(MembersRefusal.Invalid, $"{node} already has a vote."),
             MembersChangeKind.Add or MembersChangeKind.AddLearner when current.Contains(node) => Refuse(
-                MembersRefusal.Invalid, $"{node} is a learner already; promote it to give it a vote."),
+                MembersRefusal.Invalid, $"{node} is already a learner; promote it to give it a vote."),
             _ => Learn(current, change, current.Find(node) ?? outsider),
         };
     }
@@ -53,17 +53,17 @@ internal static class MembersPlan
 
     /// <summary>One change at a time: what is under way goes first. Its learner may be removed, which cancels it.</summary>
     private static string? WhatGoesFirst(ClusterConfiguration current, MembersChange change) =>
-        current.IsJoint ? "The members are changing already; try again in a moment."
+        current.IsJoint ? "The members are already changing; try again in a moment."
         : current.Candidate is { } learner && (change.Kind != MembersChangeKind.Remove || change.Node != learner.Node)
             ? $"{learner.Node} has yet to catch up and get its vote; wait for it, or remove it."
         : null;
 
     private static (ClusterConfiguration? Next, MembersRefused? Refused) Remove(ClusterConfiguration current, NodeId node) =>
-        !current.Contains(node) ? Refuse(MembersRefusal.NoSuchNode, $"{node} is no member: the group has {current}.")
+        !current.Contains(node) ? Refuse(MembersRefusal.NoSuchNode, $"{node} is not a member: the group has {current}.")
         : !current.VoterIds.Contains(node)
             ? (new(current.Voters, [], [.. current.Learners.Where(l => l.Node != node)]), null)
         : current.Voters.Count == 1
-            ? Refuse(MembersRefusal.Invalid, $"{node} is the only voter, and a group needs one; put another node in its place.")
+            ? Refuse(MembersRefusal.Invalid, $"{node} is the only voter, and a group needs one; replace it with another node.")
         : (new([.. current.Voters.Where(v => v.Node != node)], current.Voters, current.Learners), null);
 
     private static (ClusterConfiguration? Next, MembersRefused? Refused) Learn(
@@ -74,7 +74,7 @@ internal static class MembersPlan
                 MembersRefusal.NoSuchNode,
                 $"{change.Node} has not contacted the leader: start it with the addresses of the members, and try again.");
         if (current.All.Count >= ClusterConfiguration.MaxMembers)
-            return Refuse(MembersRefusal.Invalid, $"The group has {current.All.Count} members, and more are not possible.");
+            return Refuse(MembersRefusal.Invalid, $"The group has {current.All.Count} members, which is the maximum.");
         var learner = node with
         {
             WillVote = change.Kind != MembersChangeKind.AddLearner,

@@ -29,7 +29,7 @@ public sealed record RaftMember(NodeId Id, string Host, int Port)
         return equals >= 1 && HostAndPort.Read(text[(equals + 1)..]) is (var host, > 0 and var port)
             ? new RaftMember(NodeId.Parse(text[..equals]), host, port)
             : throw new FormatException(
-                $"'{text}' is no member: write NAME=HOST:PORT, for example n1=10.0.0.1:4053, or with an IPv6 address "
+                $"'{text}' is not a member: write NAME=HOST:PORT, for example n1=10.0.0.1:4053, or with an IPv6 address "
                 + "n1=[fd00::1]:4053.");
     }
 

@@ -75,7 +75,7 @@ internal static class Readiness
         views.FirstOrDefault(s => s.Node.NodeId == voter) switch
         {
             { Down: { } down } => $"{voter} is unavailable: {down.Reason.TrimEnd('.')}",
-            { Status: { } other } => $"the node at {voter}'s address is of cluster {other.ClusterId}",
+            { Status: { } other } => $"the node at {voter}'s address belongs to cluster {other.ClusterId}",
             _ => $"{voter} does not answer",
         };
 }

@@ -65,8 +65,8 @@ internal static class TransitionDetector
     private static string? Asking(NodeStatus status) => status.PreVoteRounds switch
     {
         0 => null,
-        1 => "asks for pre-votes (no leader was heard)",
-        _ => "asks in vain for votes (no majority agrees)",
+        1 => "asks for pre-votes (no contact with a leader)",
+        _ => "keeps asking for votes (no majority agrees)",
     };
 
     private static IEnumerable<NodeId> Ids(NodeStatus status) => status.Members.Select(m => m.NodeId);

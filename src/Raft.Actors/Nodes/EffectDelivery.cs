@@ -135,7 +135,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
         {
             _log.Warning(
                 ended.Failure,
-                "{Node} could not deliver effect {Effect} of group {Group}, and tries again.",
+                "{Node} could not deliver effect {Effect} of group {Group} and will try again.",
                 _settings.NodeId, ended.Effect, _settings.Group);
             _failed.Add(ended.Effect);
             TryLater();

@@ -264,13 +264,13 @@ internal sealed partial class LeaderState
         foreach (var waiting in _uncommitted)
         {
             replies.Add(waiting.Client, new OutcomeUnknown(
-                waiting.RequestId, $"The leader of term {Term} lost its office before entry {waiting.Index} was committed."));
+                waiting.RequestId, $"The leader of term {Term} lost leadership before entry {waiting.Index} was committed."));
         }
 
         foreach (var waiting in leaving == Leaving.Node ? _applying : [])
         {
             replies.Add(waiting.Client, new OutcomeUnknown(
-                waiting.RequestId, $"The node stopped; entry {waiting.Index} is committed, but its result is not known."));
+                waiting.RequestId, $"The node stopped; entry {waiting.Index} is committed, but its result is unknown."));
         }
 
         replies.Send();

@@ -94,8 +94,8 @@ internal sealed class LeadershipTransfer(RaftSettings settings)
         var self = settings.NodeId;
         var inTime = $"within {settings.ElectionTimeoutMax.TotalMilliseconds} ms";
         return isStopping ? $"{self} stopped before it was decided whether {target} leads."
-            : leader is not { } elected ? $"{self} gave way to {target}, but {inTime} nobody was known to be elected."
+            : leader is not { } elected ? $"{self} gave way to {target}, but {inTime} no node was known to be elected."
             : elected == self ? $"{target} did not take over {inTime}; {self} leads."
-            : $"{elected} was elected, and not {target}.";
+            : $"{elected} was elected instead of {target}.";
     }
 }

@@ -91,15 +91,15 @@ internal sealed class NodeSnapshots(
     public void OnTakeSnapshot(IActorRef requester, LogIndex commitIndex, TimeSpan now)
     {
         if (commitIndex == LogIndex.Zero)
-            Refuse(requester, $"{settings.NodeId} knows of nothing that is committed yet; try again when it has heard a leader.");
+            Refuse(requester, $"{settings.NodeId} knows of no committed entry yet; try again once it has heard from a leader.");
         else if (commitIndex == Index)
             requester.Tell(Taken(), replyAs);
         else if (IsPaused(now))
             Refuse(requester, $"{Failure} The next attempt is possible in {Math.Ceiling((_pauseEnd - now).TotalSeconds)} s.");
         else if (IsPostponed)
-            Refuse(requester, $"{settings.NodeId} is sending its snapshot to a follower. Try again when that has it.");
+            Refuse(requester, $"{settings.NodeId} is sending its snapshot to a follower. Try again when that has finished.");
         else if (_requesters.Count >= MaxRequesters)
-            Refuse(requester, $"{settings.NodeId} is taking a snapshot, and {MaxRequesters} wait for it already.");
+            Refuse(requester, $"{settings.NodeId} is taking a snapshot, and {MaxRequesters} requests are already waiting.");
         else
             Begin(requester);
     }

@@ -12,12 +12,12 @@ internal sealed partial class RaftNode
         {
             var why = read.Index == LogIndex.Zero
                 ? $"{Id} has no snapshot yet. Take one first."
-                : $"{Id} has replaced the snapshot of entry {read.Index} by a newer one. Start the backup again.";
+                : $"{Id} has replaced the snapshot of entry {read.Index} with a newer one. Start the backup again.";
             requester.Tell(new SnapshotRefused(why), Context.Parent);
         }
         else if (read.Offset < 0 || read.Offset >= snapshot.Length)
         {
-            var why = $"The snapshot has {snapshot.Length} bytes, and those from {read.Offset} on were requested.";
+            var why = $"The snapshot has {snapshot.Length} bytes, but the request starts at offset {read.Offset}.";
             requester.Tell(new SnapshotRefused(why), Context.Parent);
         }
         else

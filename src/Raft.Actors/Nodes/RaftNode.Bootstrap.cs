@@ -110,7 +110,7 @@ internal sealed partial class RaftNode
     private void OnBootstrapPresence(BootstrapPresence other)
     {
         if (other.From.Node != Id) _negotiation!.Record(other, Now);
-        else if (other.From.Journal != _negotiation!.Self.Journal) WarnOnce($"Another node has the name of this node, {Id}.");
+        else if (other.From.Journal != _negotiation!.Self.Journal) WarnOnce($"Another node has this node's name, {Id}.");
     }
 
     private void OnProposal(BootstrapPlan plan)
@@ -179,7 +179,7 @@ internal sealed partial class RaftNode
     {
         EndNegotiation();
         _members.Form(cluster.Cluster, cluster.Members ?? ClusterConfiguration.First(cluster.Voters, []));
-        SeekReadmission($"cluster {cluster.Cluster} has this node as a member, but this journal has no data of it");
+        SeekReadmission($"cluster {cluster.Cluster} has this node as a member, but this journal has no data from it");
         StartFollowing();
     }
 

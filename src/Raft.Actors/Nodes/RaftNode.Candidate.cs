@@ -97,9 +97,9 @@ internal sealed partial class RaftNode
         Enter(
             new RoleState(RaftRole.Candidate) { Leave = leaving => CountElection(candidacy, leaving) },
             leader: null,
-            isTransfer ? "its leader transfers the leadership"
+            isTransfer ? "its leader is transferring leadership"
             : Role == RaftRole.Candidate ? "the election was undecided"
-            : "no leader was heard");
+            : "no contact with a leader");
         _journal.WhenDurable(() => RequestVotes(candidacy));
     }
 

@@ -88,7 +88,7 @@ internal sealed partial class RaftNode : IJournalOwner
     private void OnDeleteFailed(Exception cause)
     {
         Log.Warning(
-            cause, "{0} could not delete the events that its snapshot replaces. It tries again after the next snapshot.", Id);
+            cause, "{0} could not delete the events that its snapshot replaces. It will try again after the next snapshot.", Id);
         _journal.OnDeleteFailed();
     }
 

@@ -94,7 +94,7 @@ internal sealed partial class RaftNode
         leader.Changes.DrainCommitted(LogIndex.Limit)?.Tell(
             new MembersRefused(
                 MembersRefusal.Undecided,
-                $"{Id} lost its office before the change was committed. Look at the members, and try again if necessary."),
+                $"{Id} lost leadership before the change was committed. Check the members, and try again if necessary."),
             Context.Parent);
         if (leaving == Leaving.Node) _peers.Signals.BeginEpoch();
     }

@@ -38,7 +38,7 @@ internal sealed partial class RaftNode
         {
             Refuse(
                 MembersRefusal.NoQuorum,
-                $"Of the voters {string.Join(", ", next.VoterIds)} too few answer, so the group could not go on without "
+                $"Too few of the voters {string.Join(", ", next.VoterIds)} answer, so the group could not continue without "
                 + $"{change.Node}. Start them first, or force the change.");
         }
         else
@@ -51,7 +51,7 @@ internal sealed partial class RaftNode
     private string? WhyNotNow(LeaderState leader) =>
         _commitIndex < leader.FirstIndexOfTerm || _members.History.ChangedAt > _commitIndex
             ? $"{Id} has yet to commit what is in its log; try again in a moment."
-        : _transfer.IsUnderWay ? "The leadership is being transferred; try again in a moment."
+        : _transfer.IsUnderWay ? "Leadership is being transferred; try again in a moment."
         : !_members.Current.IsChanged && leader.FirstOutdated(Now) is { } outdated
             ? $"{outdated} has not confirmed that its version can read a change of the members. Update all nodes first."
         : null;

@@ -84,7 +84,7 @@ internal sealed partial class RaftNode
     {
         if (_members.AwaitsReadmission || message.Number != _members.Self.Journal) return;
         if (message.Position > _journal.DurableSequenceNr)
-            ForgetAndFollow($"it was rolled back, since {message.From} has seen newer data of it");
+            ForgetAndFollow($"it was rolled back, since {message.From} has seen newer data from it");
     }
 
     /// <summary>The leader's progress of a follower applies to one journal. For another journal, it starts anew.</summary>

@@ -147,7 +147,7 @@ internal sealed partial class RaftNode
         RequireOwn(formed.Group, formed.Node);
         RequireOwn(
             _settings.ConfiguredClusterId is { } configured && configured != formed.Cluster
-                ? $"cluster {formed.Cluster}, and raft.cluster-id is {configured}"
+                ? $"cluster {formed.Cluster}, but raft.cluster-id is {configured}"
             : null);
     }
 
@@ -156,12 +156,12 @@ internal sealed partial class RaftNode
     {
         var named = _settings.Members.Select(m => m.Id).ToArray();
         if (named.Length > 0 && !_members.Current.IsChanged && !_members.Voters.ToHashSet().SetEquals(named))
-            RequireOwn($"a cluster of {string.Join(", ", _members.Voters)}, and raft.members names {string.Join(", ", named)}");
+            RequireOwn($"a cluster of {string.Join(", ", _members.Voters)}, but raft.members names {string.Join(", ", named)}");
     }
 
     private void RequireOwn(GroupId group, NodeId node) => RequireOwn(
-        group != _settings.Group ? $"Raft group {group}, and this is group {_settings.Group}"
-        : node != Id ? $"node {node}, and this is node {Id}"
+        group != _settings.Group ? $"Raft group {group}, but this is group {_settings.Group}"
+        : node != Id ? $"node {node}, but this is node {Id}"
         : null);
 
     private static void RequireOwn(string? foreign)
@@ -177,7 +177,7 @@ internal sealed partial class RaftNode
             throw Damaged(_replay.LastSequenceNr + 1, $"it is missing; the journal has events up to {LastSequenceNr}");
         if (_replay.IsBehindDeleted)
             throw Damaged(
-                1, $"it is missing, as are all up to {_replay.DeletedTo}, and no whole snapshot follows that replaces them");
+                1, $"it is missing, as are all up to {_replay.DeletedTo}, and no complete snapshot replaces them");
 
         RequireGenuine(_witness?.OnRecovered(_replay.Snapshot, Cluster));
         if (_settings.Keys is { CanSign: false }) Become(UnlessForged(OnlyReport));

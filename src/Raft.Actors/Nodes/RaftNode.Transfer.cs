@@ -44,16 +44,16 @@ internal sealed partial class RaftNode
     private (TransferRefusal Kind, string Reason)? WhyNot(LeaderState leader, NodeId? target) => target switch
     {
         { } stranger when !_members.Voters.Contains(stranger) => (
-            TransferRefusal.NoMember, $"{stranger} is no member of the group: it has {string.Join(", ", _members.Voters)}."),
+            TransferRefusal.NoMember, $"{stranger} is not a member: the voters are {string.Join(", ", _members.Voters)}."),
         _ when _transfer.Target is { } other => (
-            TransferRefusal.Conflict, $"The leadership is on its way to {other}; try again when that is decided."),
-        { } self when self == Id => (TransferRefusal.Conflict, $"{Id} leads already."),
+            TransferRefusal.Conflict, $"Leadership is being transferred to {other}; try again when that has finished."),
+        { } self when self == Id => (TransferRefusal.Conflict, $"{Id} is already the leader."),
         { } silent when !leader.IsHeard(silent, Now) => (
-            TransferRefusal.Conflict, $"{silent} does not answer; {Id} goes on leading."),
+            TransferRefusal.Conflict, $"{silent} does not answer; {Id} remains the leader."),
         { } outsider when !leader.Followers[outsider].Counts => (
-            TransferRefusal.Conflict, $"{outsider} lost its journal and is not readmitted yet; {Id} goes on leading."),
+            TransferRefusal.Conflict, $"{outsider} lost its journal and has not been readmitted yet; {Id} remains the leader."),
         null when leader.BestSuccessor(_commitIndex, Now) is null => (
-            TransferRefusal.Conflict, $"No other member answers; {Id} goes on leading."),
+            TransferRefusal.Conflict, $"No other member answers; {Id} remains the leader."),
         _ => null,
     };
 

@@ -31,7 +31,7 @@ internal sealed partial class RaftNode
         var since = _members.NameTakenSince ??= Now;
         if (Now - since < TwinPatience * _settings.ElectionTimeoutMax) return;
         Context.Parent.Tell(new NodeHaltedException(
-            $"another process takes part as {Id} at {address}. If this one runs on a copy of that node's machine or folder, "
+            $"another process is running as {Id} at {address}. If this one runs on a copy of that node's machine or folder, "
             + "start it with a name of its own and an empty folder. If this is the right one, stop the other process first."));
         Context.Stop(Self);
     }

@@ -241,9 +241,9 @@ internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers
 
         var isStranger = IsStranger(rpc);
         var problem =
-            rpc.Cluster != Cluster ? $"it is of cluster {rpc.Cluster}, and this is cluster {Cluster}"
+            rpc.Cluster != Cluster ? $"it belongs to cluster {rpc.Cluster}, but this is cluster {Cluster}"
             : rpc.From == Id ? $"its sender calls itself {Id}, as this node does"
-            : isStranger ? $"{rpc.From} is no member of this group"
+            : isStranger ? $"{rpc.From} is not a member of this group"
             : RpcGuard.Problem(rpc, _term);
         if (problem is null) return true;
 
@@ -271,7 +271,7 @@ internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers
         WarnOnce(
             $"A {message.GetType().Name} for cluster {wanted} from {Sender.Path.Address} was refused by {Id} of cluster "
             + $"{Cluster}: a list of addresses or seed nodes there names this node.");
-        var why = $"it is of cluster {Cluster}, and the request is for cluster {wanted}";
+        var why = $"it belongs to cluster {Cluster}, but the request is for cluster {wanted}";
         UnavailableNode.Answer(message, Sender, Context.Parent, Id, why);
         return true;
     }

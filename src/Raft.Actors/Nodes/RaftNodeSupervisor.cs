@@ -34,7 +34,7 @@ internal sealed class RaftNodeSupervisor(RaftSettings settings, Func<RaftSetting
     public static Props Props(RaftSettings settings, Func<RaftSettings, Props> node) =>
         ActorProps.Create(() => new RaftNodeSupervisor(settings, node)).WithDispatcher(RaftDispatchers.Nodes);
 
-    private string WhyDown => _haltReason ?? "it is being started again";
+    private string WhyDown => _haltReason ?? "it is restarting";
 
     protected override void PreStart() => StartNode();
 
@@ -96,7 +96,7 @@ internal sealed class RaftNodeSupervisor(RaftSettings settings, Func<RaftSetting
         if (!Context.Child(EffectDelivery.Name).IsNobody())
         {
             Sender.Tell(new Status.Failure(new InvalidOperationException(
-                $"The effects of group {settings.Group} are delivered already; a process can do that once.")));
+                $"The effects of group {settings.Group} are already being delivered; start that only once per process.")));
             return;
         }
 
@@ -109,7 +109,7 @@ internal sealed class RaftNodeSupervisor(RaftSettings settings, Func<RaftSetting
         _running = null;
         if (_haltReason is not null) return;
         _log.Warning(
-            "{Node} stopped; it starts again from its journal in {Milliseconds} ms.", settings.NodeId, _pause.TotalMilliseconds);
+            "{Node} stopped; it restarts from its journal in {Milliseconds} ms.", settings.NodeId, _pause.TotalMilliseconds);
         Timers.StartSingleTimer(StartAgain.Instance, StartAgain.Instance, _pause);
         _pause = TimeSpan.FromTicks(Math.Min(2 * _pause.Ticks, settings.RestartBackoffMax.Ticks));
     }

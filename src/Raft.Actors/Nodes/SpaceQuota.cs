@@ -20,7 +20,7 @@ internal sealed class SpaceQuota(RaftSettings settings)
 
     /// <summary>What is short and what to do, as sentences; null if there is space.</summary>
     public string? Alarm => settings.IsOnReserve()
-        ? $"The disk of {settings.NodeId} is full. Enlarge it, or free space outside the data folder."
+        ? $"The disk of {settings.NodeId} is full. Enlarge it, or free up space outside the data folder."
         : IsExceeded
             ? $"The state exceeds its quota of {settings.MaxStateBytes} bytes. Delete unused items through the API, or raise "
                 + "raft.max-state-bytes."

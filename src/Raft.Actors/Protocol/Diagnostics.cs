@@ -34,7 +34,7 @@ public sealed record NodeDiagnostics(
 internal sealed record TransportDiagnostics(
     long? CertificateSecondsLeft, bool IsExposed, long RefusedConnections, long DroppedMessages);
 
-/// <summary>A text with a name.</summary>
+/// <summary>A named text value.</summary>
 /// <param name="Name">The name.</param>
 /// <param name="Text">The text.</param>
 public sealed record NamedText(string Name, string Text);

@@ -15,7 +15,7 @@ public readonly record struct IdempotencyKey(string Value)
     /// <summary>Parses a key.</summary>
     /// <exception cref="FormatException">The text is not a valid key; the message says what is allowed.</exception>
     public static IdempotencyKey Parse(string text) =>
-        IsValid(text) ? new(text) : throw new FormatException($"An idempotency key has {Rule}.");
+        IsValid(text) ? new(text) : throw new FormatException($"An idempotency key must consist of {Rule}.");
 
     /// <summary>The key alone.</summary>
     public override string ToString() => Value;

@@ -35,9 +35,9 @@ internal sealed record GetStatus
 /// <param name="SnapshotIndex">Last index that the snapshot on its disk replaces; 0 if there is none.</param>
 /// <param name="DurableIndex">Last index on its disk.</param>
 /// <param name="Members">The group's voting members, the old and the new ones while they change.</param>
-/// <param name="FirstLogIndex">Index of the first entry that the log has; 1 until a snapshot replaces entries.</param>
-/// <param name="ElectionTimeout">The drawn timeout after which the node starts an election if it hears no leader; null for a
-/// leader.</param>
+/// <param name="FirstLogIndex">Index of the first entry in the log; 1 until a snapshot replaces entries.</param>
+/// <param name="ElectionTimeout">The randomly chosen timeout after which the node starts an election if it hears from no leader;
+/// null for a leader.</param>
 /// <param name="ElectionTimeoutLeft">The remaining part of that timeout; null for a leader.</param>
 /// <param name="AwaitsReadmission">Whether the node lost journal data and does not count towards a majority until the log
 /// readmits it.</param>
@@ -64,11 +64,12 @@ public sealed record NodeStatus(
     /// <summary>The leader's view of its followers; empty if the node does not lead.</summary>
     public IReadOnlyList<FollowerStatus> Followers { get; init; } = [];
 
-    /// <summary>Why the node took its role, such as "2 of 3 votes"; null from a node of an earlier version.</summary>
+    /// <summary>Why the node entered its role, such as "2 of 3 votes"; null from a node of an earlier version.</summary>
     public string? RoleReason { get; init; }
 
     /// <summary>
-    /// How many times in a row this follower has asked for pre-votes; 0 if it does not ask. From 2 on, it finds no majority.
+    /// How many times in a row this follower has asked for pre-votes; 0 if it does not ask. 2 or more means that it is not
+    /// finding a majority.
     /// </summary>
     public int PreVoteRounds { get; init; }
 
@@ -92,7 +93,7 @@ public sealed record NodeStatus(
 
     /// <summary>
     /// Whether the node wants to lead: <c>raft.leadership-preference</c>, or <see cref="LeadershipPreference.Avoid"/> while its
-    /// disk takes no commands or its process stops.
+    /// disk accepts no commands or its process stops.
     /// </summary>
     public LeadershipPreference Preference { get; init; }
 
@@ -101,7 +102,7 @@ public sealed record NodeStatus(
     /// </summary>
     public string? SnapshotProblem { get; init; }
 
-    /// <summary>Why the node's disk takes no commands, as a clause such as "its disk is full"; null while it works.</summary>
+    /// <summary>Why the node's disk accepts no commands, as a clause such as "its disk is full"; null while it works.</summary>
     public string? WhyReadOnly { get; init; }
 
     /// <summary>
@@ -109,7 +110,7 @@ public sealed record NodeStatus(
     /// </summary>
     public string? SpaceAlarm { get; init; }
 
-    /// <summary>What the node has found against a signed log since its start, as sentences; null if nothing.</summary>
+    /// <summary>The tampering with a signed log that the node has found since its start, as sentences; null if nothing.</summary>
     public string? TamperAlarm { get; init; }
 
     /// <summary>The signatures of its journal, if the node only verifies that. They do not travel.</summary>
@@ -132,7 +133,7 @@ public sealed record FollowerStatus(NodeId NodeId, bool IsReached, LogIndex Matc
     /// <summary>A follower that makes no progress for this long is stalled, not just slow.</summary>
     public static readonly TimeSpan TooLong = TimeSpan.FromSeconds(10);
 
-    /// <summary>Whether writes can count on the follower: it is reached and not stalled.</summary>
+    /// <summary>Whether writes can count on the follower: it is reachable and not stalled.</summary>
     public bool TakesPart => IsReached && Stalled < TooLong;
 }
 
@@ -172,7 +173,7 @@ public sealed record LearnerStatus(NodeId NodeId, string Address)
     /// <summary>Whether it gets a vote as soon as it has caught up.</summary>
     public bool WillVote { get; init; }
 
-    /// <summary>The voter whose place it takes then; null if it is an additional voter.</summary>
+    /// <summary>The voter that it will replace; null if it is an additional voter.</summary>
     public NodeId? Replaces { get; init; }
 
     /// <summary>

@@ -30,13 +30,13 @@ public sealed record LeadershipTransferred(NodeId From, NodeId Target, Term Term
 /// <param name="Reason">Why, and what to do, as a sentence.</param>
 internal sealed record TransferRefused(TransferRefusal Refusal, string Reason);
 
-/// <summary>Why the leadership was not transferred.</summary>
+/// <summary>Why leadership was not transferred.</summary>
 public enum TransferRefusal
 {
     /// <summary>The target is not a member of the group.</summary>
     NoMember = 0,
 
-    /// <summary>Not possible now: the target already leads or does not answer, or another transfer is under way.</summary>
+    /// <summary>Not possible now: the target already leads or does not answer, or another transfer is in progress.</summary>
     Conflict = 1,
 
     /// <summary>No leader is known.</summary>
@@ -55,6 +55,6 @@ public enum LeadershipPreference
     /// <summary>The node takes over from a leader that does not prefer to lead, by a leadership transfer.</summary>
     Prefer = 1,
 
-    /// <summary>The node leads only if no other node can, and transfers the leadership when one can.</summary>
+    /// <summary>The node leads only if no other node can, and transfers leadership when one can.</summary>
     Avoid = 2,
 }

@@ -27,7 +27,7 @@ public enum EntryKind
 
     /// <summary>
     /// Opens a client's session, which is named by the entry's index and a random number in the entry. So a client can't use
-    /// another client's session by mistake, even if all nodes were set back to an earlier state.
+    /// another client's session by mistake, even if all nodes were rolled back to an earlier state.
     /// </summary>
     OpenSaltedSession = 5,
 

@@ -2,13 +2,13 @@ namespace Raft.Actors.Protocol;
 
 /// <summary>A change of a group's members (Raft §6, dissertation ch. 4).</summary>
 /// <param name="Kind">The kind of change.</param>
-/// <param name="Node">The node that is added, promoted, removed, or put in another's place.</param>
+/// <param name="Node">The node that is added, promoted, removed, or that replaces another.</param>
 public sealed record MembersChange(MembersChangeKind Kind, NodeId Node)
 {
     /// <summary>For <see cref="MembersChangeKind.Replace"/>: the voter whose place <see cref="Node"/> takes.</summary>
     public NodeId? Replaced { get; init; }
 
-    /// <summary>Whether the change is made even if the remaining voters that answer are no quorum.</summary>
+    /// <summary>Whether the change is made even if the remaining voters that answer do not form a quorum.</summary>
     public bool IsForced { get; init; }
 
     /// <summary>Whether the node asked to be added. Then it takes the place of a voter that is gone.</summary>
@@ -31,7 +31,7 @@ public sealed record MembersChange(MembersChangeKind Kind, NodeId Node)
     public static MembersChange Remove(NodeId node) => new(MembersChangeKind.Remove, node);
 
     /// <summary>Puts a node in a voter's place as soon as the node has caught up.</summary>
-    /// <param name="replaced">The voter that is removed; it may be gone already.</param>
+    /// <param name="replaced">The voter that is removed; it may already be gone.</param>
     /// <param name="by">A learner, or a node as for <see cref="Add"/>.</param>
     public static MembersChange Replace(NodeId replaced, NodeId by) =>
         new(MembersChangeKind.Replace, by) { Replaced = replaced };
@@ -65,18 +65,18 @@ public enum MembersRefusal
     /// <summary>The group has no such member, or the node to add has not contacted the leader.</summary>
     NoSuchNode = 1,
 
-    /// <summary>Not possible now, for example because another change is under way.</summary>
+    /// <summary>Not possible now, for example because another change is in progress.</summary>
     Conflict = 2,
 
     /// <summary>
-    /// The remaining voters that answer would be no quorum. <see cref="MembersChange.IsForced"/> overrides this.
+    /// The remaining voters that answer would not form a quorum. <see cref="MembersChange.IsForced"/> overrides this.
     /// </summary>
     NoQuorum = 3,
 
     /// <summary>No leader is known.</summary>
     NoLeader = 4,
 
-    /// <summary>The leader lost its office before the change was committed. The next leader may still make it.</summary>
+    /// <summary>The leader lost leadership before the change was committed. The next leader may still make it.</summary>
     Undecided = 5,
 }
 

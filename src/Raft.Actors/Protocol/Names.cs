@@ -29,8 +29,8 @@ public readonly record struct GroupId(string Value)
 }
 
 /// <summary>
-/// The permanent id of a cluster. It is drawn when the cluster is formed, and contained in every journal and every RPC, so that
-/// nodes of different clusters refuse each other's messages.
+/// The permanent id of a cluster. It is generated when the cluster is formed, and contained in every journal and every RPC, so
+/// that nodes of different clusters refuse each other's messages.
 /// </summary>
 /// <param name="Value">1 to 64 letters, digits, dots, dashes and underscores.</param>
 public readonly record struct ClusterId(string Value)

@@ -46,7 +46,7 @@ internal sealed class PeerReporter : ReceiveActor
         if (now < warnAt) return;
         _absent[peer.Id] = (since, now + Reminder);
         _log.Warning(
-            "{Node} has not reached {Peer} at {Address} for {Seconds} s ({Reason}). Check that its process runs, and that the "
+            "{Node} has not reached {Peer} at {Address} for {Seconds} s ({Reason}). Check that it is running, and that the "
             + "address is right and reachable.",
             self,
             peer.Id,

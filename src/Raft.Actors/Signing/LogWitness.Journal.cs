@@ -39,7 +39,7 @@ internal sealed partial class LogWitness
     {
         SignatureCheck.Valid or SignatureCheck.Retired => null,
         SignatureCheck.UnknownIssuer =>
-            $"the certificate of {signed.Head.Signer} is of another cluster, or its CA is missing in ca.pem",
+            $"the certificate of {signed.Head.Signer} belongs to another cluster, or its CA is missing from ca.pem",
         _ => $"the signature of {signed.Head.Signer} for entry {signed.Head.Last.Index} is forged",
     };
 

@@ -73,7 +73,7 @@ internal sealed partial class LogWitness(NodeId self, GroupId group, INodeKeys k
             : signed.Head.Last with { Index = append.PreviousIndex, Term = append.PreviousTerm };
         if (signed.Head != new Head(Claim.Appended, append.Cluster, group, append.From, append.Term, last)
             || entries is [{ Link: null }, ..])
-            return new Tampering(append.From, $"{append.From} sent entry {last.Index} with the signature of another.", signed);
+            return new Tampering(append.From, $"{append.From} sent entry {last.Index} with another entry's signature.", signed);
 
         var previous = entries.Count > 0 ? entries[0].Link!.Previous : last.Hash;
         var found = Verify(signed, append.From) ?? Compare(signed, append.PreviousIndex, append.PreviousTerm, previous);
@@ -163,7 +163,7 @@ internal sealed partial class LogWitness(NodeId self, GroupId group, INodeKeys k
             : new Tampering(
                 null,
                 $"The log of {self}, signed by {Newest?.Head.Signer ?? self}, differs at or before entry {index} from one that "
-                + $"{head.Signer} signed. One of them has lied, or an earlier leader.",
+                + $"{head.Signer} signed. One of them, or an earlier leader, has lied.",
                 [.. _heads.TakeLast(1), signed]);
     }
 }

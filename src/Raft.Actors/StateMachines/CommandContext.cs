@@ -8,9 +8,9 @@ using Raft.Actors.Watching;
 namespace Raft.Actors.StateMachines;
 
 /// <summary>
-/// What a state machine may use besides its state and the command, because it is the same on every node, also when the command
+/// What a state machine may use besides its state and the command, because it is the same on every node, even when the command
 /// is applied again after a restart: the command's place in the log, the time, and sources of ids and random numbers. It also
-/// takes what the command shall cause outside. For a unit test of a state machine, <c>new CommandContext(new LogIndex(1))</c> is
+/// collects the command's effects. For a unit test of a state machine, <c>new CommandContext(new LogIndex(1))</c> is
 /// enough.
 /// </summary>
 /// <param name="index">The command's log index.</param>
@@ -42,14 +42,14 @@ public sealed class CommandContext(LogIndex index, Term term = default, TimeSpan
     public TimeSpan Time => time;
 
     /// <summary>
-    /// Random numbers, the same on every node and in every version of .NET. Anybody who can read the log can predict them, so use
-    /// them for no secret.
+    /// Random numbers, the same on every node and in every version of .NET. Anybody who can read the log can predict them, so
+    /// never use them for secrets.
     /// </summary>
     public Random Random => _random ??= new StableRandom(BinaryPrimitives.ReadUInt64LittleEndian(Hash(ulong.MaxValue)));
 
     /// <summary>
-    /// Returns a new id, the same on every node (RFC 9562, version 8). No other command of the group gets it, and hardly one of
-    /// another group. It is no secret.
+    /// Returns a new id, the same on every node (RFC 9562, version 8). No other command of the group gets it, and a collision
+    /// with another group is very unlikely. It is not secret.
     /// </summary>
     public Guid NewGuid()
     {
@@ -60,12 +60,12 @@ public sealed class CommandContext(LogIndex index, Term term = default, TimeSpan
     }
 
     /// <summary>
-    /// Makes the leader deliver an effect after this command is committed, at least once, also if the leader changes. The process
+    /// Makes the leader deliver an effect after this command is committed, at least once, even if the leader changes. The process
     /// of the leader needs an <c>EffectService</c> or <c>RaftGroup.DeliverEffectsAsync</c>. Effects can overtake each other.
     /// </summary>
     /// <param name="effect">Bytes that tell the receiver what to do. They must not change.</param>
     /// <param name="delay">How long to wait in log time, in whole milliseconds. A delayed effect is a durable timer.</param>
-    /// <returns>The effect's id, by which <see cref="Withdraw"/> takes it back.</returns>
+    /// <returns>The effect's id, by which <see cref="Withdraw"/> cancels it.</returns>
     /// <exception cref="ArgumentOutOfRangeException">The delay is negative.</exception>
     public Guid Emit(ReadOnlyMemory<byte> effect, TimeSpan delay = default)
     {
@@ -77,7 +77,7 @@ public sealed class CommandContext(LogIndex index, Term term = default, TimeSpan
     }
 
     /// <summary>
-    /// Takes back an effect of an earlier command that waits for its time. It has no influence on one that is being delivered.
+    /// Cancels an effect of an earlier command that is not due yet. It does not affect one that is being delivered.
     /// </summary>
     /// <param name="effect">The id that <see cref="Emit"/> returned.</param>
     public void Withdraw(Guid effect) => (_withdrawn ??= []).Add(effect);

@@ -3,30 +3,30 @@ using System.Buffers;
 namespace Raft.Actors.StateMachines;
 
 /// <summary>
-/// A state machine with a state of any size. Its snapshots stop nobody: it captures the state within milliseconds, and continues
-/// to apply commands while the capture is written in parts. It reads a snapshot in parts, too, so no more than a few of them are
-/// in memory.
+/// A state machine with a state of any size. Its snapshots block nothing: it captures the state within milliseconds, and
+/// continues to apply commands while the capture is written in parts. It reads a snapshot in parts, too, so no more than a few of
+/// them are in memory.
 /// </summary>
 public interface ICapturingStateMachine : IStateMachine
 {
     /// <summary>
-    /// Captures the state as it is now. This must take at most a few milliseconds, whatever the size of the state. What later
-    /// commands overwrite is to be kept for the capture until it is written or disposed. There is one capture at a time, and
+    /// Captures the state as it is now. This must take at most a few milliseconds, whatever the size of the state. Whatever later
+    /// commands overwrite must be kept for the capture until it is written or disposed. There is one capture at a time, and
     /// none while <see cref="RestoreNext"/> replaces the state. If this method or the capture throws, the node takes no
     /// snapshot this time and continues.
     /// </summary>
     IStateCapture Capture();
 
     /// <summary>
-    /// Replaces the whole state by a snapshot, step by step. Between the first and the last step the state machine gets no
+    /// Replaces the whole state with a snapshot, step by step. Between the first and the last step the state machine gets no
     /// commands and no queries. If it throws, the node stops for good, because it has no state.
     /// </summary>
     /// <param name="snapshot">
-    /// The next bytes. Read as many complete records as they contain, and set this to the rest, which comes again with more. The
-    /// bytes are cut anywhere, not where <see cref="IStateCapture.WriteNext"/> ended. Copy what you keep.
+    /// The next bytes. Read as many complete records as they contain, and set this to the rest, which is passed again with more
+    /// bytes. The bytes may be split anywhere, not only where <see cref="IStateCapture.WriteNext"/> ended. Copy what you keep.
     /// </param>
-    /// <param name="isFirst">Whether the snapshot begins here: drop the former state.</param>
-    /// <param name="isLast">Whether the snapshot ends here: nothing must be left.</param>
+    /// <param name="isFirst">Whether the snapshot begins here: drop the previous state.</param>
+    /// <param name="isLast">Whether the snapshot ends here: no bytes may be left over.</param>
     void RestoreNext(ref ReadOnlySequence<byte> snapshot, bool isFirst, bool isLast);
 
     /// <inheritdoc/>

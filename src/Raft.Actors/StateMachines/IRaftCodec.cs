@@ -32,7 +32,7 @@ public interface IRaftCodec
     /// <summary>Reads a value.</summary>
     /// <typeparam name="T">The type as which it was written.</typeparam>
     /// <param name="bytes">The bytes. Copy what you keep.</param>
-    /// <exception cref="FormatException">The bytes are no such value.</exception>
+    /// <exception cref="FormatException">The bytes are not a value of that type.</exception>
     T Read<T>(ReadOnlySequence<byte> bytes);
 }
 

@@ -6,7 +6,9 @@ namespace Raft.Actors.StateMachines;
 /// </summary>
 public interface ISizedStateMachine : IStateMachine
 {
-    /// <summary>About how many bytes the state has. The node reads it after each batch of commands, so keep a sum.</summary>
+    /// <summary>
+    /// The approximate size of the state in bytes. The node reads it after each batch of commands, so keep a running total.
+    /// </summary>
     long StateBytes { get; }
 
     /// <summary>

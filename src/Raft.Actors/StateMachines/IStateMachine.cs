@@ -53,14 +53,14 @@ public interface IStateMachine : IFormerStateMachine
 
     /// <summary>
     /// Writes the whole state, so that earlier commands need not be kept (Raft §7). Commands and queries wait meanwhile;
-    /// elections and heartbeats don't. For a state of more than some megabytes, implement <see cref="ICapturingStateMachine"/>
+    /// elections and heartbeats don't. For a state of more than a few megabytes, implement <see cref="ICapturingStateMachine"/>
     /// instead. If it throws, the node takes no snapshot this time and continues.
     /// </summary>
     /// <param name="snapshot">Receives the bytes; at most 2 GB.</param>
     void TakeSnapshot(IBufferWriter<byte> snapshot);
 
     /// <summary>
-    /// Replaces the whole state by one that <see cref="TakeSnapshot"/> wrote, here or on another node, perhaps with an older
+    /// Replaces the whole state with one that <see cref="TakeSnapshot"/> wrote, here or on another node, perhaps with an older
     /// version of the program. If it throws, the node stops for good, because it has no state.
     /// </summary>
     /// <param name="snapshot">The bytes. They never change, but copy what you keep.</param>

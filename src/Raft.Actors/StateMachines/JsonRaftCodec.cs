@@ -18,7 +18,7 @@ public sealed class JsonRaftCodec : IRaftCodec
     {
     }
 
-    /// <summary>Uses serializers that are made at run time, for any type.</summary>
+    /// <summary>Uses serializers that are created at run time, for any type.</summary>
     /// <param name="options">The options. All nodes must have the same ones.</param>
     public JsonRaftCodec(JsonSerializerOptions options)
         : this(options.GetTypeInfo, "the resolvers of the options")
@@ -46,7 +46,7 @@ public sealed class JsonRaftCodec : IRaftCodec
         }
         catch (Exception e) when (e is JsonException or NotSupportedException)
         {
-            throw new FormatException($"The bytes are no {typeof(T).Name}: {e.Message}", e);
+            throw new FormatException($"The bytes are not a valid {typeof(T).Name}: {e.Message}", e);
         }
     }
 

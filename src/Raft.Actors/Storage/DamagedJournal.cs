@@ -14,8 +14,8 @@ internal static class DamagedJournal
     /// <summary>Returns what to do about a node that runs, and has in memory what is damaged on the disk.</summary>
     /// <param name="node">The node whose journal is damaged.</param>
     public static string WhileRunning(NodeId node) =>
-        $"The node goes on, but may not start again. {Replacement(node)} Stop this one only then.";
+        $"The node keeps running, but might not start again. {Replacement(node)} Stop this one only then.";
 
     private static string Replacement(NodeId node) =>
-        $"Start a new node and put it in the place of this one: raft members replace {node} NEW.";
+        $"Start a new node to replace this one: raft members replace {node} NEW.";
 }

@@ -81,7 +81,7 @@ internal sealed class JournalReplay(bool isSigned = false)
 
         // After deleted events, the last parts of an abandoned snapshot may remain.
         if (!_parts.Add(part, sequenceNr) && !IsBehindDeleted)
-            throw new InvalidOperationException("it is part of a snapshot whose parts before it are missing");
+            throw new InvalidOperationException("it is part of a snapshot whose earlier parts are missing");
     }
 
     /// <summary>Adds a part of the log that a snapshot keeps.</summary>

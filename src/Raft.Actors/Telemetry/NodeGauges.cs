@@ -28,7 +28,7 @@ internal sealed class NodeGauges
         Observe(meter, "raft.alarm.space", null, "1 while the quota or the disk is full.", n => n.LacksSpace ? 1 : 0);
         Observe(meter, "raft.alarm.tampering", null, "1 once the node has found tampering.", n => n.FoundTampering ? 1 : 0);
         meter.CreateObservableGauge(
-            "raft.queue.length", ReadQueues, "{item}", "Items that wait in the node, by queue, and appends in flight by peer.");
+            "raft.queue.length", ReadQueues, "{item}", "Items waiting in the node, by queue, and appends in flight by peer.");
         meter.CreateObservableGauge(
             "raft.peer.lag", () => PerPeer(peer => peer.Lag), "{entry}", "Entries of the leader's log that the peer lacks.");
         meter.CreateObservableGauge(

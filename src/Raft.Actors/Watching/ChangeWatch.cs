@@ -2,7 +2,7 @@ namespace Raft.Actors.Watching;
 
 /// <summary>
 /// Follows changes in the order of the log, each once. The enumeration waits for the next change, and completes when the
-/// ActorSystem terminates. Enumerate it once at a time.
+/// ActorSystem terminates. Only one enumeration may run at a time.
 /// </summary>
 public sealed class ChangeWatch : IAsyncEnumerable<Change>
 {
@@ -31,8 +31,8 @@ public sealed class ChangeWatch : IAsyncEnumerable<Change>
     }
 
     /// <summary>
-    /// The position after which another watch can go on, on any node. It also moves with changes of other topics. The change that
-    /// was returned last counts as soon as the next one is requested.
+    /// The position after which another watch can resume, on any node. It also moves with changes of other topics. The change
+    /// that was returned last counts as soon as the next one is requested.
     /// </summary>
     public ChangePosition Position
     {

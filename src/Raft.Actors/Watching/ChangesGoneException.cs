@@ -3,8 +3,8 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Watching;
 
 /// <summary>
-/// The node no longer has all changes after the position of a watch: the watch was too slow or begins too early. To go on without
-/// a gap, read the state, and watch the changes after the index of that read.
+/// The node no longer has all changes after the position of a watch: the watch was too slow or begins too early. To continue
+/// without a gap, read the state, and watch the changes after the index of that read.
 /// </summary>
 /// <param name="after">The position of the watch.</param>
 /// <param name="oldest">The node has all changes after this index.</param>

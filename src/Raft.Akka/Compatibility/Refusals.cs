@@ -2,7 +2,7 @@ using Raft.Actors.Compatibility;
 
 namespace Raft.Actors.Protocol;
 
-/// <summary>Why the leadership was not transferred.</summary>
+/// <summary>Why leadership was not transferred.</summary>
 [Obsolete("Use Raft.Actors.Groups.TransferRefusedException.", DiagnosticId = Former.Warning)]
 public sealed record TransferRefused(TransferRefusal Refusal, string Reason);
 

@@ -100,7 +100,7 @@ internal sealed class AccessGuard(ApiOptions options, TokenCache? tokens, AuditT
             : throw new RequestProblemException(
                 StatusCodes.Status404NotFound,
                 ApiNames.UnknownPath,
-                "This listener has only /metrics, /health/live and /health/ready. The API is at the address in RAFT_HTTP.");
+                "This listener serves only /metrics, /health/live and /health/ready. The API is at the address in RAFT_HTTP.");
     }
 
     /// <summary>A stream of events ends when its token is revoked.</summary>

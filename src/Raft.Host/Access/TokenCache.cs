@@ -75,7 +75,7 @@ internal sealed class TokenCache(Func<KeyValueClient> store, CertificateFolder? 
     private static RequestProblemException Unconfirmed() => new(
         StatusCodes.Status503ServiceUnavailable,
         "Unavailable",
-        "No leader confirms the token at the moment. Nothing was done. Try again; only the root token needs no leader.");
+        "No leader is available to confirm the token. Nothing was done. Try again; only the root token needs no leader.");
 
     private Task Refresh()
     {

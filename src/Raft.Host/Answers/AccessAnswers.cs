@@ -28,7 +28,7 @@ internal sealed record AuditAnswer(IReadOnlyList<AuditRecordAnswer> Records);
 
 /// <summary>A request that was allowed to run. It may still have failed.</summary>
 internal sealed record AuditRecordAnswer(
-    [property: Description("The index of the log entry that has the record.")] long Index,
+    [property: Description("The index of the log entry that contains the record.")] long Index,
     [property: Description("The time of the process that received the request.")] DateTimeOffset At,
     [property: Description("The name of the token.")] string Who,
     [property: Description("The IP address of the connection.")] string From,

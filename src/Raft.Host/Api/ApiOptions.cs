@@ -19,7 +19,7 @@ internal sealed record ApiOptions
     public string Description { get; init; } =
         "A replicated key-value store and the Raft nodes behind it. Every node and every gateway accepts every request, "
         + "whichever node leads. Errors are application/problem+json. 503 and 429 have Retry-After and mean that nothing was "
-        + "done. HEAD is answered like GET, without the body. Requests from pages of other sites are rejected with 403 if they "
+        + "done. HEAD is answered like GET, without the body. Requests from pages on other sites are rejected with 403 if they "
         + "change something. A host name other than localhost or the names in RAFT_HTTP_HOSTS is rejected with 421.";
 
     /// <summary>The version in the document.</summary>

@@ -92,7 +92,7 @@ internal sealed record ApiSecurity
         if (!peers.AllowsInsecure)
             throw new BadVariableException(
                 $"With these settings, {Exposure}. "
-                + (Folder is null ? "Name the files of raft cert in RAFT_CERTS" : "Leave RAFT_HTTPS and RAFT_REQUIRE_TOKENS on")
+                + (Folder is null ? "Run raft cert and set RAFT_CERTS" : "Leave RAFT_HTTPS and RAFT_REQUIRE_TOKENS on")
                 + ", or let HTTP listen on 127.0.0.1; or set RAFT_INSECURE=1 if you trust the network.");
         ProgramLog.Warn(Warning);
     }

@@ -181,10 +181,10 @@ internal sealed class NodeApi : IDisposable
     {
         if (e.HttpRequestError == HttpRequestError.SecureConnectionError)
             return new CommandFailedException(
-                $"there is no secure connection to {_node} ({e.GetBaseException().Message}). Name the folder with the "
-                + "cluster's ca.pem in RAFT_CERTS; a node on loopback has http:// by default.",
+                $"there is no secure connection to {_node} ({e.GetBaseException().Message}). Set RAFT_CERTS to a folder with "
+                + "the cluster's ca.pem; a node on loopback uses http:// by default.",
                 ExitCode.NotReachable);
-        var hint = _node.Scheme == Uri.UriSchemeHttp ? " If the node has HTTPS, name it with https://." : "";
+        var hint = _node.Scheme == Uri.UriSchemeHttp ? " If the node uses HTTPS, address it with https://." : "";
         var neverSent = e.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError;
         return neverSent
             ? new CommandFailedException(

@@ -57,7 +57,7 @@ internal static class AccessCommands
             var text = await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
             await call.PrintAsync(call.Api.Parse<NewTokenAnswer>(text), text, (output, token) =>
             {
-                call.Error.WriteLine($"Created {token.Name} with the role {token.Role}. Keep the token: it is shown only now.");
+                call.Error.WriteLine($"Created {token.Name} with the role {token.Role}. Save the token: it is shown only once.");
                 output.WriteLine(token.Token);
             }).ConfigureAwait(false);
         });

@@ -21,7 +21,7 @@ internal static class BackupCommand
         var file = new Argument<string>("FILE") { Description = "The file to write. It must not exist." };
         var command = new ClientCommand(
             "backup",
-            "Write the state of the cluster to a file while it serves. raft restore starts a new cluster from it.",
+            "Write the state of the cluster to a file while it is running. raft restore starts a new cluster from it.",
             "the file, its size and the last log index that it contains")
         {
             file,
@@ -32,7 +32,7 @@ internal static class BackupCommand
 
     private static async Task RunAsync(ClientCall call, string path, CancellationToken cancellationToken)
     {
-        if (File.Exists(path)) throw new CommandFailedException($"{path} exists already. Name a new file.", ExitCode.BadUsage);
+        if (File.Exists(path)) throw new CommandFailedException($"{path} already exists. Name a new file.", ExitCode.BadUsage);
         var part = $"{path}.part";
         try
         {
@@ -42,7 +42,7 @@ internal static class BackupCommand
             var text = JsonSerializer.Serialize(new { file = path, index, bytes }, NodeApi.Json);
             await call.PrintAsync(index, text, (output, _) => Terminal.WriteLine(
                 output,
-                $"{path} has the state up to index {Readable.Number(index)}, {Readable.Number(bytes)} bytes. It was read back.",
+                $"{path} holds the state up to index {Readable.Number(index)}, {Readable.Number(bytes)} bytes. It was read back.",
                 Tone.Good)).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or HttpRequestException)

@@ -49,9 +49,9 @@ internal static class BenchCommand
         command.Validators.Add(result =>
         {
             if (result.GetResult(urls) is not null && result.GetResult(data) is not null)
-                result.AddError($"{NodeOption.Urls} and --data exclude each other: a running cluster has its own folders.");
+                result.AddError($"{NodeOption.Urls} and --data are mutually exclusive: a running cluster has its own folders.");
             if (result.GetResult(urls) is not null && result.GetValue(tls))
-                result.AddError($"{NodeOption.Urls} and --tls exclude each other: a running cluster has its own settings.");
+                result.AddError($"{NodeOption.Urls} and --tls are mutually exclusive: a running cluster has its own settings.");
         });
         command.SetAction((parsed, cancellationToken) =>
         {

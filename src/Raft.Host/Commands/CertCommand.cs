@@ -24,17 +24,17 @@ internal sealed class CertCommand(Variables variables)
     private static string Init(CertificateFolder folder)
     {
         if (!folder.Init(DateTimeOffset.UtcNow))
-            throw new CommandFailedException($"{folder.Bundle} exists already. To change the CA, run raft cert rotate-ca.");
+            throw new CommandFailedException($"{folder.Bundle} already exists. To change the CA, run raft cert rotate-ca.");
         folder.InitRootToken();
-        return $"Created a CA. Every process needs {folder.Bundle}. Keep {folder.Authority} to yourself.\n"
-            + $"{folder.RootToken} has the first token of the API. Copy it to the nodes, too.\nNext: raft cert node n1";
+        return $"Created a CA. Every process needs {folder.Bundle}. Keep {folder.Authority} private.\n"
+            + $"{folder.RootToken} contains the first API token. Copy it to the nodes, too.\nNext: raft cert node n1";
     }
 
     private static string NewRootToken(CertificateFolder folder)
     {
         if (!File.Exists(folder.Bundle)) throw NoAuthority(folder.Bundle);
         folder.ReplaceRootToken();
-        return $"{folder.RootToken} has a new token. Copy it over each former one; no process needs a restart.";
+        return $"{folder.RootToken} contains a new token. Copy it over each old one; no process needs a restart.";
     }
 
     private static string Rotate(CertificateFolder folder)
@@ -68,7 +68,7 @@ internal sealed class CertCommand(Variables variables)
     private static CommandFailedException NoAuthority(string file) =>
         new($"{file} does not exist. Name the folder of your CA with --certs, or create one with raft cert init.");
 
-    private Command Build() => new("cert", "Create the certificates by which the processes of a cluster prove who they are.")
+    private Command Build() => new("cert", "Create the certificates with which the processes of a cluster prove who they are.")
     {
         _folder,
         Does(new Command("init", "Create the CA of a cluster."), (folder, _) => Init(folder)),
@@ -77,14 +77,14 @@ internal sealed class CertCommand(Variables variables)
         Issuing(PeerKind.Lighthouse, "the lighthouses"),
         Issuing(PeerKind.Client, "a process that may only send commands and queries"),
         Does(new Command("root-token", "Create or replace the token that has all rights."), (folder, _) => NewRootToken(folder)),
-        Does(new Command("rotate-ca", "Create a new CA, and trust it beside the old one."), (folder, _) => Rotate(folder)),
+        Does(new Command("rotate-ca", "Create a new CA, and trust it alongside the old one."), (folder, _) => Rotate(folder)),
         Does(new Command("retire-ca", "Stop trusting all CAs but the newest."), (folder, _) => Retire(folder)),
     };
 
     private Command Issuing(PeerKind kind, string whose)
     {
         var days = NumberOption.Create(
-            "--days", "For how many days it is valid.", Certificates.DefaultDays, 1, Certificates.AuthorityDays);
+            "--days", "Number of days for which it is valid.", Certificates.DefaultDays, 1, Certificates.AuthorityDays);
         var command = new Command(PeerName.TextOf(kind), $"Create or renew the certificate of {whose} in RAFT_CLUSTER.") { days };
         var name = kind is PeerKind.Node or PeerKind.Client ? new Argument<string>("NAME") { Description = "Its name." } : null;
         if (name is not null) command.Add(name);

@@ -66,7 +66,7 @@ internal static class GroupsCommand
     private static void AddDrop(ClientCommand groups)
     {
         var name = new Argument<string>("NAME") { Description = "The group's name." };
-        var yes = new Option<bool>("--yes") { Description = "Don't ask for a confirmation." };
+        var yes = new Option<bool>("--yes") { Description = "Don't ask for confirmation." };
         var command = groups.AddSubcommand("drop", "Drop a group and delete its data on all nodes.");
         command.Add(name);
         command.Add(yes);

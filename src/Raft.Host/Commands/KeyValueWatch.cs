@@ -29,7 +29,7 @@ internal static class KeyValueWatch
         after.Validators.Add(result =>
         {
             if (result.Tokens is [{ Value: var text }] && !(long.TryParse(text, out var index) && index >= 0))
-                result.AddError($"--after is '{text}'; it must be a log index, a whole number from 0 on.");
+                result.AddError($"--after is '{text}'; it must be a log index, a whole number, 0 or greater.");
         });
         var json = new Option<bool>("--json") { Description = "Print each change as a line of JSON, with its value in base64." };
         var nodes = NodeOption.Several();
@@ -64,7 +64,7 @@ internal static class KeyValueWatch
     {
         var prefix = ApiEnvironment.Prefix(new Variables(Environment.GetEnvironmentVariable));
         var watch = new KeyWatch(nodes, prefix, reason => Terminal.WriteLine(
-            console.Error, $"raft: {Terminal.Printable(reason.TrimEnd('.'))}; the watch goes on from there.", Tone.Warning));
+            console.Error, $"raft: {Terminal.Printable(reason.TrimEnd('.'))}; the watch resumes from there.", Tone.Warning));
         using var api = new NodeApi(nodes[0], prefix);
         await foreach (var change in watch.ReadAsync(keys, after, cancellationToken).ConfigureAwait(false))
         {

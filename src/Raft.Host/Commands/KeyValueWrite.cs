@@ -31,7 +31,7 @@ internal static class KeyValueWrite
         command.Validators.Add(result =>
         {
             if (result.GetResult(ifRevision) is not null && result.GetValue(ifAbsent))
-                result.AddError("--if-revision and --if-absent exclude each other; use only one of them.");
+                result.AddError("--if-revision and --if-absent are mutually exclusive; use only one of them.");
             var isTyped = result.GetResult(value) is { Tokens.Count: > 0 };
             if (isTyped == result.GetResult(file) is not null)
                 result.AddError("Use either VALUE or --file PATH.");

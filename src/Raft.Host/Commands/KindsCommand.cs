@@ -26,7 +26,7 @@ internal static class KindsCommand
         var command = new ClientCommand(
             "kinds",
             "Show the replicated actors of a service: all kinds with their calls and the busiest actors, the actors of one kind, "
-            + "or one actor. --node is the page of one of their groups, such as http://localhost:5101/raft/bank-0.",
+            + "or one actor. --node is the dashboard URL of one of their groups, such as http://localhost:5101/raft/bank-0.",
             "the response of /api/kinds")
         {
             kind, name, prefix, after, limit, consistency,
@@ -73,7 +73,7 @@ internal static class KindsCommand
         catch (CommandFailedException e) when (e.IsUnknownPath)
         {
             throw new CommandFailedException(
-                "there are no replicated actors at this URL. Name the page of one of their groups, such as "
+                "there are no replicated actors at this URL. Name the dashboard of one of their groups, such as "
                 + "--node http://localhost:5101/raft/bank-0; the service shows them if MapRaft has options.Actors.");
         }
     }

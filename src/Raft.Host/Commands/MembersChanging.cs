@@ -133,7 +133,7 @@ internal sealed class MembersChanging(ClientCall call, MembersRequest request)
     }
 
     private CommandFailedException Cancelled() => new(
-        $"the members are no longer changing, but {request.Node} is not what it was to become: another request cancelled the "
+        $"the members are no longer changing, but {request.Node} is not in the requested state: another request cancelled the "
         + "change. See raft members.");
 
     private CommandFailedException Stuck() => new(

@@ -57,9 +57,9 @@ internal static class MembersCommand
 
     private static void AddReplace(ClientCommand members)
     {
-        var old = Node("OLD", "The voter that goes. It may be gone already.");
+        var old = Node("OLD", "The voter to replace. It may already be gone.");
         var by = Node("NEW", "The node that takes its place: a learner, or a running node without a cluster.");
-        var command = members.AddSubcommand("replace", "Put a node in a voter's place as soon as it has caught up.");
+        var command = members.AddSubcommand("replace", "Replace a voter with another node once that node has caught up.");
         command.Add(old);
         command.Add(by);
         DoesChange(command, parsed => new(

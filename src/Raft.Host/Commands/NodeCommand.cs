@@ -36,13 +36,13 @@ internal static class NodeCommand
               RAFT_REMOTE_BIND            host:port to listen on for peers; default: that of RAFT_REMOTE
               RAFT_CERTS                  folder with the files of raft cert; required unless all listeners are on loopback
               RAFT_INSECURE               1 allows listeners without TLS or tokens on a network that you trust
-              RAFT_SIGN_LOG               1 signs the log of a new cluster, so that tampering shows; the same on all nodes
+              RAFT_SIGN_LOG               1 signs the log of a new cluster, so that tampering is detected; the same on all nodes
               RAFT_CLUSTER                name of the ActorSystem, the same in all processes; default: raft
               RAFT_ELECTION_TIMEOUT_MIN, RAFT_ELECTION_TIMEOUT_MAX, RAFT_HEARTBEAT_INTERVAL
                                           timing, such as 150ms or 1s; defaults: 500ms, 1s, 100ms
               RAFT_LEADERSHIP_PREFERENCE  whether this node should lead: neutral, prefer or avoid; default: neutral
               RAFT_ON_LEADER, RAFT_ON_FOLLOWER
-                                          scripts to run when the node takes that role; killed after RAFT_HOOK_TIMEOUT (30s)
+                                          scripts to run when the node enters that role; killed after RAFT_HOOK_TIMEOUT (30s)
               RAFT_API_TITLE, RAFT_API_PREFIX, RAFT_API_BASE_PATH, ...
                                           title, path and description of the API
               RAFT_LOG_LEVEL              debug, info, warning or error; default: info

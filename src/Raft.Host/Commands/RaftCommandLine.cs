@@ -51,7 +51,7 @@ internal static class RaftCommandLine
         new(
             "Inspect",
             (StatusCommand.Create(), "Show the roles, terms and log positions of the nodes"),
-            (WatchCommand.Create(), "Show the cluster live on the whole terminal"),
+            (WatchCommand.Create(), "Show the cluster live, in full screen"),
             (DoctorCommand.Create(), "Say what is wrong with the cluster, and what to do"),
             (LogCommand.Create(), "Show entries of a node's log"),
             (ActorsCommand.Create(), "Show the actor tree of a node"),
@@ -60,7 +60,7 @@ internal static class RaftCommandLine
             "Operate",
             (MembersCommand.Create(), "List, add, promote, remove or replace members"),
             (GroupsCommand.Create(), "List, create or drop the Raft groups of a service"),
-            (TransferCommand.Create(), "Transfer the leadership to another node"),
+            (TransferCommand.Create(), "Transfer leadership to another node"),
             (SnapshotCommand.Create(), "Take a snapshot of a node, and shorten its log"),
             (BackupCommand.Create(), "Write the state of a running cluster to a file"),
             (RestoreCommand.Create(new(environment)), "Start a new cluster from a backup"),

@@ -32,7 +32,7 @@ internal static class RecoverCommand
             "--members",
             "The members from now on, such as n1,n4,n5: this node, and nodes that will start with empty folders. Without it the "
             + "command changes nothing and shows what the node has.");
-        var yes = new Option<bool>("--yes") { Description = "Don't ask for a confirmation." };
+        var yes = new Option<bool>("--yes") { Description = "Don't ask for confirmation." };
         var command = new Command(
             "recover",
             "Continue a cluster from one node after a majority of its voters is gone for good. Acknowledged writes can be lost.")
@@ -117,8 +117,8 @@ internal static class RecoverCommand
         {
             // The new cluster may be on disk already.
             throw new CommandFailedException(
-                $"the node did not get to lead: {e.Message} Run the command without --members to see whether it belongs to "
-                + $"cluster {cluster} already. Keep its data.",
+                $"the node did not become leader: {e.Message} Run the command without --members to see whether it already "
+                + $"belongs to cluster {cluster}. Keep its data.",
                 ExitCode.OutcomeUnknown);
         }
     }
@@ -129,7 +129,7 @@ internal static class RecoverCommand
             throw new CommandFailedException(
                 $"--members does not name {before.NodeId}, whose data continues the cluster.", ExitCode.BadUsage);
         if (before.Members is [var only] && only.NodeId == before.NodeId)
-            throw new CommandFailedException($"{before.NodeId} is the only voter already, so it needs no other node: start it.");
+            throw new CommandFailedException($"{before.NodeId} is already the only voter, so it needs no other node: start it.");
     }
 
     /// <param name="Folder">The data folder.</param>

@@ -24,7 +24,7 @@ internal static class RestoreCommand
             "All members of the new cluster, such as n1,n2,n3. The first one gets the data folder; start the others with empty "
             + "folders.");
         members.Required = true;
-        var trust = new Option<bool>("--trust") { Description = "With RAFT_SIGN_LOG: take a backup without a valid signature." };
+        var trust = new Option<bool>("--trust") { Description = "With RAFT_SIGN_LOG: accept a backup with no valid signature." };
         var command = new Command(
             "restore",
             "Start a new cluster from a backup. Don't use it for a single node of a running cluster: raft members replace does "

@@ -55,7 +55,7 @@ internal static partial class UsageErrors
     private static string Unknown(Command command, string word)
     {
         if (word.StartsWith('-')) return UnknownOption(command, word);
-        if (command.Subcommands.Count == 0) return $"'{word}' is one argument too many for {NameOf(command)}.";
+        if (command.Subcommands.Count == 0) return $"'{word}' is an unexpected argument for {NameOf(command)}.";
         var below = CommandsOf(command).Where(c => CommandsOf(c).Any(sub => sub.Name == word)).Select(c => $"{c.Name} {word}");
         var guess = Guess(below) ?? Guess(Nearest(word, CommandsOf(command).Select(c => c.Name)));
         return $"{NameOf(command)} has no command '{word}'.{guess}";

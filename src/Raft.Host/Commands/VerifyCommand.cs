@@ -43,7 +43,7 @@ internal static class VerifyCommand
                 var keys = new CertificateKeys(trusted);
                 var lines = await VerifyAsync(
                     parsed.GetRequiredValue(path), keys, parsed.GetValue(signers), variables, cancellationToken);
-                if (keys.HasSeenRetired) lines = [.. lines, "A signature is of a retired CA. A stolen key could have made it."];
+                if (keys.HasSeenRetired) lines = [.. lines, "A signature is from a retired CA. A stolen key could have made it."];
                 foreach (var line in lines) Terminal.WriteLine(parsed.InvocationConfiguration.Output, Terminal.Printable(line));
                 return ExitCode.Done;
             },
@@ -71,7 +71,7 @@ internal static class VerifyCommand
             file.Position = 0;
             return isJson
                 ? VerifyReceipt((await JsonSerializer.DeserializeAsync<Receipt>(file, Strict, cancellationToken))!, keys, signers)
-                : ["The backup is as it was signed.", Describe(await RaftBackup.VerifyAsync(file, keys, cancellationToken))];
+                : ["The backup matches its signatures.", Describe(await RaftBackup.VerifyAsync(file, keys, cancellationToken))];
         }
         catch (NodeDownException e)
         {
@@ -94,7 +94,7 @@ internal static class VerifyCommand
         var status = await node.ReadAsync(cancellation);
         if (node.JournalLoss is { } loss) throw new CommandFailedException($"{status.NodeId} has lost data: {loss}.");
         return status.Verified is { Count: > 0 } heads
-            ? [$"The journal of {status.NodeId} is as it was signed.", .. heads.Select(Describe), MayBeOld]
+            ? [$"The journal of {status.NodeId} matches its signatures.", .. heads.Select(Describe), MayBeOld]
             : throw new CommandFailedException($"the log of {status.NodeId} is empty, so nothing in it is signed.");
     }
 

@@ -21,7 +21,7 @@ internal static class WatchCommand
         var nodes = NodeOption.Several();
         var once = new Option<bool>("--once") { Description = "Print one frame and exit, for scripts or without a terminal." };
         var command = new Command(
-            "watch", "Watch the cluster live on the whole terminal: roles, terms, indexes, writes per second, events. Press q "
+            "watch", "Watch the cluster live, in full screen: roles, terms, indexes, writes per second, events. Press q "
             + "to quit.")
         {
             nodes, once,

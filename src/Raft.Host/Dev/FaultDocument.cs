@@ -33,7 +33,7 @@ internal static class FaultDocument
     public static RouteDocument Crash => OfNode(
         "crashNode",
         "Crash a node",
-        "The node ends without transferring leadership or leaving, like a process after SIGKILL. Its journal is kept.") with
+        "The node exits without transferring leadership or leaving, like a process after SIGKILL. Its journal is kept.") with
     {
         Problems = new Dictionary<int, string> { [404] = NoNode, [415] = ApiDocument.NotJson },
     };
@@ -52,7 +52,7 @@ internal static class FaultDocument
         Description = description,
         Parameters = [ApiDocument.Path("id", "The node, such as `n2`.", "n2")],
         JsonBody = ApiDocument.EmptyObject(),
-        Answer = "The fault is in effect, now or already before.",
+        Answer = "The fault is in effect, whether or not it was before.",
         Problems = new Dictionary<int, string> { [404] = NoNode, [409] = Refused, [415] = ApiDocument.NotJson },
     };
 
@@ -64,7 +64,7 @@ internal static class FaultDocument
             ApiDocument.Path("a", "A node, such as `n1`.", "n1"),
             ApiDocument.Path("b", "Another node, such as `n2`.", "n2"),
         ],
-        Answer = "The link is in the requested state, now or already before.",
+        Answer = "The link is in the requested state, whether or not it was before.",
         Problems = new Dictionary<int, string> { [404] = NoNode, [409] = Refused },
     };
 }

@@ -39,10 +39,11 @@ internal static class MotionDocument
     };
 
     public static RouteDocument Stop => OfSpeed(
-        "stopTime", "Stop time", "No timeout ends, and no message arrives. Reads and writes wait until time runs again.");
+        "stopTime", "Stop time", "No timeout expires, and no message arrives. Reads and writes wait until time runs again.");
 
     public static RouteDocument Step => OfSpeed(
-        "stepTime", "Let time run until the next message", "Time stops when the next message that a node sends is halfway.");
+        "stepTime", "Let time run until the next message",
+        "Time stops when the next message that a node sends is halfway to its receiver.");
 
     public static RouteDocument Drop => new("dropMessage", Tag, "Drop a message that is on its way")
     {

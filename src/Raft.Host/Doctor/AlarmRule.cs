@@ -14,13 +14,13 @@ internal static class AlarmRule
                 "tampering",
                 node.NodeId,
                 $"{node.NodeId} reports: {node.TamperAlarm}",
-                $"Keep all data folders, and the log of {node.NodeId}, which has the evidence. Then follow docs/signed-log.md.");
+                $"Keep all data folders and the log of {node.NodeId}, which holds the evidence. Then follow docs/signed-log.md.");
         foreach (var node in nodes.Where(node => node.SpaceAlarm is not null).DistinctBy(node => node.SpaceAlarm))
             yield return new Finding(
                 Severity.Problem,
                 "space",
                 node.NodeId,
                 node.SpaceAlarm!,
-                "Reads and deletions go on. Other writes go on by themselves when the leader has space.");
+                "Reads and deletions still work. Other writes resume automatically when the leader has space.");
     }
 }

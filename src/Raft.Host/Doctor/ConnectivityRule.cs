@@ -68,7 +68,7 @@ internal static class ConnectivityRule
         from,
         $"{from} can't reach {to}, but {to} reaches {from}.",
         $"Allow connections from {from} to {to}'s RAFT_REMOTE: check firewall rules, and how {from} resolves the address. If "
-        + $"the network is fine, their connection hangs: {Restarting.Advice(facts, Restarting.OneOf(facts, deaf: to, from))}");
+        + $"the network is fine, their connection is stuck: {Restarting.Advice(facts, Restarting.OneOf(facts, deaf: to, from))}");
 
     /// <summary>Finds followers that respond here but that the leader can't reach.</summary>
     private static IEnumerable<Finding> Unheard(ClusterFacts facts) => facts.Leader is not { } leader ? [] :

@@ -32,11 +32,11 @@ internal static class DatabaseRule
             yield return Of(
                 node,
                 $"{node.NodeId} {problem}",
-                "This node is down until the database works, and then starts by itself. Check the server.");
+                "This node is down until the database works, and then starts automatically. Check the server.");
         if (disk.JournalMode.Contains(" off", StringComparison.Ordinal))
             yield return Of(
                 node,
-                $"{disk.Folder}, which has the journal of {node.NodeId}, has {disk.JournalMode}: a power failure can lose "
+                $"{disk.Folder}, which holds the journal of {node.NodeId}, has {disk.JournalMode}: a power failure can lose "
                 + "acknowledged writes.",
                 "Set fsync = on and synchronous_commit = on, and reload the server's configuration.");
         if (SyncSpeed.Check(Subject, node, disk, "Give PostgreSQL a faster disk") is { } speed) yield return speed;

@@ -34,8 +34,8 @@ internal static class DiskRule
     {
         if (disk.Problem is { } problem)
             yield return Of(
-                Severity.Problem, node, $"{node.NodeId}: {problem}", "It serves reads and goes on by itself once its disk "
-                    + "takes writes again. Check its log.");
+                Severity.Problem, node, $"{node.NodeId}: {problem}", "It serves reads and recovers automatically once its disk "
+                    + "accepts writes again. Check its log.");
         if (disk.JournalDamage is { } damage)
             yield return Of(
                 Severity.Problem,
@@ -72,7 +72,7 @@ internal static class DiskRule
             node,
             $"{node.NodeId} has {Readable.Bytes(disk.FreeBytes)} of {Readable.Bytes(disk.TotalBytes)} free at {disk.Folder}; "
             + $"its journal takes {Readable.Bytes(disk.JournalBytes)}.",
-            "Free space or enlarge the disk, without touching the data folder. A node whose disk is full accepts no writes.");
+            "Free up space or enlarge the disk, without touching the data folder. A node whose disk is full accepts no writes.");
     }
 
     private static Finding Of(Severity severity, NodeDiagnostics node, string what, string advice) =>

@@ -12,5 +12,5 @@ internal static class SnapshotRule
                 "snapshots",
                 status.NodeId,
                 status.SnapshotProblem!,
-                $"{status.NodeId} tries again. Until it succeeds, its log and its journal grow. Its log has the details."));
+                $"{status.NodeId} will try again. Until it succeeds, its log and its journal grow. See its log for details."));
 }

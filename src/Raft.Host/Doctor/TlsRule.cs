@@ -19,7 +19,7 @@ internal static class TlsRule
                 null,
                 nodes.Min(node => node.Transport!.CertificateSecondsLeft) is { } left
                     ? $"The nodes prove their names with certificates; the first expires in {Days(left)}."
-                    : "The nodes have no TLS, and only processes of their machine reach them."));
+                    : "The nodes have no TLS, and only processes on their machine can reach them."));
         return findings;
     }
 
@@ -45,7 +45,7 @@ internal static class TlsRule
                 Subject,
                 node,
                 $"Since its start, {node} has refused connections ({transport.RefusedConnections}) or dropped messages "
-                + $"({transport.DroppedMessages}) of other processes. Its log names them.");
+                + $"({transport.DroppedMessages}) from other processes. Its log names them.");
     }
 
     private static string Days(long seconds) =>

@@ -20,7 +20,7 @@ internal static class JournalMetrics
         meter.CreateObservableGauge(
             "raft.journal.damaged", () => Is(journal.Damage), description: "1 while the journal is known to be damaged");
         meter.CreateObservableGauge(
-            "raft.journal.read_only", () => Is(health.WhyReadOnly), description: "1 while the disk takes no commands");
+            "raft.journal.read_only", () => Is(health.WhyReadOnly), description: "1 while the disk accepts no commands");
         return meter;
 
         Measurement<int> Is(string? problem) => new(problem is null ? 0 : 1, tags);

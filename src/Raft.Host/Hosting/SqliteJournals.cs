@@ -64,7 +64,7 @@ internal sealed class SqliteJournals : INodeJournals
             : $"{file.Path} can't be used as a journal: {cause.Message}";
         var otherCauses = JournalDamagedException.IsDamage(cause)
             ? ""
-            : " Check first who may write the file, and whether the disk works.";
+            : " Check first who may write to the file, and whether the disk works.";
         return new StartupException($"{problem}{otherCauses} {DamagedJournal.Remedy(node)}", cause);
     }
 

@@ -38,12 +38,12 @@ internal static class AccessDocument
             Required = new HashSet<string> { "name", "role" },
             Properties = new Dictionary<string, IOpenApiSchema>
             {
-                ["name"] = new OpenApiSchema { Type = JsonSchemaType.String, Description = $"It has {NameRule}" },
+                ["name"] = new OpenApiSchema { Type = JsonSchemaType.String, Description = $"It consists of {NameRule}" },
                 ["role"] = new OpenApiSchema { Type = JsonSchemaType.String, Enum = [.. Roles.ByName.Keys] },
             },
         },
         BodyExample = new JsonObject { ["name"] = "shop", ["role"] = "write" },
-        Answer = "The token. No other response has its secret.",
+        Answer = "The token. No other response contains its secret.",
         Example = new NewTokenAnswer("shop", "write", "raft_…"),
         Problems = new Dictionary<int, string>
         {
@@ -87,7 +87,7 @@ internal static class AccessDocument
     {
         [400] = new("Invalid role", "The role must be read, write or admin."),
         [404] = new("No such token", "There is no token shop. Nothing was changed."),
-        [409] = new("Refused", "There is a token shop already. Revoke it, or choose another name."),
+        [409] = new("Refused", "A token named shop already exists. Revoke it, or choose another name."),
     };
 
     /// <summary>Says in a document that requests need a token. Swagger UI then asks for one.</summary>
@@ -97,7 +97,7 @@ internal static class AccessDocument
         {
             Type = SecuritySchemeType.Http,
             Scheme = "bearer",
-            Description = "A token of `raft token create`. Without one the answer is 401, with too low a role 403.",
+            Description = "A token from `raft token create`. Without one the status is 401; with an insufficient role, 403.",
         });
         document.Security = [new OpenApiSecurityRequirement { [new OpenApiSecuritySchemeReference("token", document)] = [] }];
     }

@@ -40,7 +40,7 @@ internal sealed partial class AccessRoutes(Func<KeyValueClient> store, TokenCach
             throw RequestProblemException.BadRequest("Invalid role", "The role must be read, write or admin.");
         var name = wanted.Name;
         if (!Name().IsMatch(name) || name.Equals(Caller.Root.Name, StringComparison.OrdinalIgnoreCase))
-            throw RequestProblemException.BadRequest("Invalid name", $"A name has {AccessDocument.NameRule}");
+            throw RequestProblemException.BadRequest("Invalid name", $"A name consists of {AccessDocument.NameRule}");
         return new Token
         {
             Name = name,
@@ -72,8 +72,8 @@ internal sealed partial class AccessRoutes(Func<KeyValueClient> store, TokenCach
                 StatusCodes.Status409Conflict,
                 "Refused",
                 write.Outcome == WriteOutcome.ConditionFailed
-                    ? $"There is a token {token.Name} already. Revoke it, or choose another name."
-                    : $"There are {AccessState.MaxTokens} tokens already, or the leader has a version without tokens.");
+                    ? $"A token named {token.Name} already exists. Revoke it, or choose another name."
+                    : $"There are already {AccessState.MaxTokens} tokens, or the leader has a version without tokens.");
     }
 
     private async Task<IResult> RevokeAsync(string name, CancellationToken cancellationToken)

@@ -12,7 +12,7 @@ internal static class LoginDocument
     public const string HowToOpen = "Send the code of a login link: {\"code\":\"…\"}.";
 
     public const string InvalidLink =
-        "This login link was used, has expired, or is that of another process. raft token link prints a new one.";
+        "This login link has been used, has expired, or belongs to another process. raft token link prints a new one.";
 
     private const string Tag = "Access";
     private const string Code = "9f86d081884c7d659a2feaa0c55ad015";
@@ -60,6 +60,6 @@ internal static class LoginDocument
 
     public static RouteDocument End => new("endSession", Tag, "End the session that the request sends as its token")
     {
-        Answer = "There is no such session any more. A token of `raft token create` stays valid.",
+        Answer = "There is no such session any more. A token from `raft token create` stays valid.",
     };
 }

@@ -28,7 +28,7 @@ internal sealed class PlainHttp(ApiOptions options, ClientLimits limits)
             app.UseEndpoints(MapStatusView);
         }
 
-        app.Run(context => RefuseAsync(context, "Plain HTTP has only the status view"));
+        app.Run(context => RefuseAsync(context, "Plain HTTP serves only the status view"));
     }
 
     private void MapStatusView(IEndpointRouteBuilder routes)
@@ -56,7 +56,7 @@ internal sealed class PlainHttp(ApiOptions options, ClientLimits limits)
                 ? RefuseAsync(context, "This port needs HTTPS")
             : HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method)
                 ? next(context)
-                : RefuseAsync(context, "Plain HTTP changes nothing");
+                : RefuseAsync(context, "Changes are not accepted over plain HTTP");
     }
 
     /// <summary>A browser gets text, which it shows; some would download a problem.</summary>

@@ -49,7 +49,7 @@ internal sealed class ReceiptRoutes(IRaftGroup group, CertificateKeys? keys)
     {
         var index = long.TryParse($"{request.RouteValues["index"]}", out var number) && number > 0
             ? new LogIndex(number)
-            : throw RequestProblemException.BadRequest("Invalid index", "The index must be a whole number from 1 on.");
+            : throw RequestProblemException.BadRequest("Invalid index", "The index must be a whole number, 1 or greater.");
         var leader = await group.GetMembersAsync(ApiLimits.NodeTimeout, cancellationToken).ConfigureAwait(false);
         var page = await group.GetLogAsync(index, 1, Patience, leader.NodeId, cancellationToken).ConfigureAwait(false);
         if (page.Entries is not [var entry] || entry.Index != index || index > page.CommitIndex)

@@ -25,7 +25,7 @@ internal static class GroupsText
 
     /// <summary>Writes that a group exists, and who leads it.</summary>
     public static void WriteCreated(TextWriter output, GroupAnswer group) => Terminal.WriteLine(
-        output, $"{group.Name} is there, and {group.LeaderId ?? "nobody"} leads it.", Tone.Good);
+        output, $"{group.Name} exists, and {group.LeaderId ?? "nobody"} leads it.", Tone.Good);
 
     private static Tone ToneOf(GroupAnswer group) =>
         group.LeaderId is null ? Tone.Bad : group.Problems.Count > 0 ? Tone.Warning : Tone.Plain;

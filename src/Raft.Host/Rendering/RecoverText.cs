@@ -23,7 +23,7 @@ internal static class RecoverText
         1. Stop all nodes that are left, and run this command on each of them.
         2. Choose the node whose log ends in the highest term, and among several the one with the highest entry.
         3. On that node, run: raft recover --data {folder} --members {node.NodeId},…
-           with the names of all nodes that the cluster is to have.
+           with the names of all nodes that the cluster should have.
         """);
 
     /// <summary>Writes what the recovery will do.</summary>
@@ -54,7 +54,7 @@ internal static class RecoverText
             $"{node.NodeId} is the only voter of cluster {node.ClusterId}, which has all entries up to "
             + $"{Readable.Number(node.CommitIndex.Value)}.",
             Tone.Good);
-        output.WriteLine("Make sure that no node of the old cluster runs, or starts again with its data.");
+        output.WriteLine("Make sure that no node of the old cluster is running, or starts again with its data.");
         if (others.Count > 0 && setAside is not null)
             output.WriteLine(
                 $"""

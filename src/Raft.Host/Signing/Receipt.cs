@@ -27,7 +27,7 @@ internal sealed record Receipt(
     {
         if (Decode() is not [{ Link: not null } entry] || entry.Index.Value != Index) throw Fails($"it lacks entry {Index}");
         if (Signatures.Count == 0 || Signatures.Contains(null) || Signatures.DistinctBy(s => s.NodeId).Count() < Signatures.Count)
-            throw Fails("it needs signatures, each of another node");
+            throw Fails("it needs signatures, each from a different node");
         foreach (var (node, certificate, signature) in Signatures)
         {
             var head = new Head(Claim.Committed, new(ClusterId), new(GroupId), new(node), entry.Term, entry.Point);

@@ -29,8 +29,8 @@ internal static class DiskFull
 
     /// <summary>Returns the failure of a start. The node starts by itself once there is room.</summary>
     public static NotYetException Refuse(string folder, Exception cause) => new(
-        $"The disk of {folder} is full, and the node can't start without room. Free space outside the folder, or enlarge the "
-        + "disk. Nothing was changed.",
+        $"The disk of {folder} is full, and the node can't start without free space. Free up space outside the folder, or "
+        + "enlarge the disk. Nothing was changed.",
         cause);
 
     /// <summary>Returns the free space of a folder's disk in bytes; the largest number if it is unknown.</summary>

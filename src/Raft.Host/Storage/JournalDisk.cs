@@ -58,16 +58,16 @@ internal sealed class JournalDisk(JournalFile journal, long reserve, JournalHeal
         if (why == health.WhyReadOnly) return;
         health.WhyReadOnly = why;
         if (why is null)
-            log.Warning("The disk of {0} takes writes again.", _folder);
+            log.Warning("The disk of {0} accepts writes again.", _folder);
         else if (why == Full)
             log.Error(
-                "The disk of {0} is full. This node serves reads and accepts no more writes. Free space outside the folder, or "
-                + "enlarge the disk: the node then goes on by itself.",
+                "The disk of {0} is full. This node serves reads and accepts no more writes. Free up space outside the folder, "
+                + "or enlarge the disk: the node then recovers automatically.",
                 _folder);
         else
             log.Error(
-                "This node serves reads and accepts no more writes, because {0}. It goes on by itself once the disk works. Check "
-                + "the disk, and replace it if this happens again.",
+                "This node serves reads and accepts no more writes, because {0}. It recovers automatically once the disk works. "
+                + "Check the disk, and replace it if this happens again.",
                 why);
     }
 }

@@ -25,6 +25,6 @@ internal static class JournalOrder
         var index = JournalFile.Query(connection, $"{Totals} INDEXED BY sqlite_autoindex_journal_1");
         if (table != index)
             throw new JournalDamagedException(
-                $"{connection.DataSource} is damaged: its index does not list the events that its table has");
+                $"{connection.DataSource} is damaged: its index does not list the events in its table");
     }
 }

@@ -34,7 +34,7 @@ internal static class JournalSpace
         try
         {
             if (new DriveInfo(Path.GetDirectoryName(file.Path)!).AvailableFreeSpace < 3 * file.DatabaseBytes) return;
-            ProgramLog.Info($"{file.Path} is written anew, once, so that it can shrink from now on.");
+            ProgramLog.Info($"{file.Path} is being rewritten, once, so that it can shrink from now on.");
             Begin(connection);
             using var vacuum = connection.CreateCommand();
             vacuum.CommandText = "VACUUM";
@@ -44,7 +44,7 @@ internal static class JournalSpace
         }
         catch (Exception e) when (e is SqliteException or IOException or UnauthorizedAccessException)
         {
-            ProgramLog.Warn($"{file.Path} can't shrink yet, because it could not be written anew: {e.Message}");
+            ProgramLog.Warn($"{file.Path} can't shrink yet, because it could not be rewritten: {e.Message}");
         }
     }
 

@@ -17,7 +17,7 @@ internal sealed class AddressException(string message, Exception inner) : Startu
         $"{what} can't listen on {address}: " + CauseOf(e)?.SocketErrorCode switch
         {
             SocketError.AddressAlreadyInUse => "the port is in use. Stop the program that listens there, or use another port.",
-            SocketError.AccessDenied => "this user may not use the port. Use a port from 1024 on.",
+            SocketError.AccessDenied => "this user is not allowed to use the port. Use port 1024 or higher.",
             SocketError.AddressNotAvailable => $"this machine has no such address. {elsewhere}",
             _ => e.GetBaseException().Message,
         },

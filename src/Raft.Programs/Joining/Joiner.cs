@@ -85,7 +85,7 @@ internal sealed class Joiner : ReceiveActor, IWithTimers
     {
         var isMember = Mine(isRequest: false).IsMember;
         if (isMember && !_hasJoined)
-            _log.Info("Joined the Akka cluster. Number of its processes: {Processes}", _cluster.State.Members.Count);
+            _log.Info("Joined the Akka cluster. Number of processes: {Processes}", _cluster.State.Members.Count);
         _hasJoined = isMember;
         if (_clusters.Own is null) _options.RaftCluster().PipeTo(Self, success: id => new OwnCluster(id));
         TellMembers();

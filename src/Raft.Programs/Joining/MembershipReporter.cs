@@ -45,7 +45,7 @@ internal sealed class MembershipReporter : ReceiveActor, IWithTimers
         if (IsStopping || _cluster.State.Members.Count > 0) return;
         if (waited.IsLong)
             _log.Warning(
-                "Still waiting to join the Akka cluster through {Seeds}. Check that the first of them runs, and that "
+                "Still waiting to join the Akka cluster through {Seeds}. Check that the first of them is running, and that "
                 + "RAFT_SEED_NODES or RAFT_MEMBERS has the right addresses",
                 _seeds);
         else
@@ -57,7 +57,7 @@ internal sealed class MembershipReporter : ReceiveActor, IWithTimers
         if (IsStopping || e.Member.Status is not (MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up)) return;
         var address = HostPort.Of(e.Member.Address);
         if (e is ClusterEvent.UnreachableMember)
-            _log.Warning("The process at {Address} does not respond to this or another one. raft doctor says more", address);
+            _log.Warning("The process at {Address} does not respond to this or another one. Run raft doctor", address);
         else
             _log.Info("The process at {Address} responds again", address);
     }

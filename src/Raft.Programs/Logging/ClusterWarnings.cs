@@ -18,7 +18,7 @@ internal static class ClusterWarnings
         ("failed in phase [cluster-", ""),
         (
             "Scheduled sending of heartbeat was delayed",
-            "This process stalled for a second or more. If that repeats, check its processor time and its memory."),
+            "This process stalled for a second or more. If this happens again, check its CPU time and memory."),
     ];
 
     /// <summary>Returns what to log for an event.</summary>

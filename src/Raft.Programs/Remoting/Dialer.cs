@@ -67,7 +67,7 @@ internal sealed class Dialer : IExtension
             var greeting = await wire.ReadHandshakeAsync(timeout.Token).ConfigureAwait(false);
             if (!greeting.SequenceEqual(Greeting(address)))
                 throw new AuthenticationException(
-                    $"{wire.Name} answers there, but has another address. Check its RAFT_REMOTE, and RAFT_SEED_NODES here.");
+                    $"{wire.Name} answers there, but has a different address. Check its RAFT_REMOTE, and RAFT_SEED_NODES here.");
             _names.Add(address, wire.Name!);
             return wire;
         }

@@ -41,7 +41,7 @@ internal sealed partial class FrameFilter(AcceptedMessages accepted, Address? or
             && Ascii.Equals(address.Bytes(AddressSystem), local.System)
             && HostPattern().IsMatch(host) && port is > 0 and <= IPEndPoint.MaxPort
                 ? new Address(local.Protocol, local.System, host, (int)port)
-                : throw new FormatException($"The first message is no handshake of an ActorSystem named {local.System}.");
+                : throw new FormatException($"The first message is not a handshake from an ActorSystem named {local.System}.");
     }
 
     /// <summary>Returns what a frame is that must be dropped; null if Akka.Remote may read it.</summary>
@@ -58,7 +58,7 @@ internal sealed partial class FrameFilter(AcceptedMessages accepted, Address? or
         if (sequence.IsEmpty || sequence.ContainsAnyExcept(byte.MaxValue)) return "a system message";
         var sender = envelope.Message(EnvelopeSender).Bytes(RefPath);
         if (sender.Length + envelope.Message(EnvelopeRecipient).Bytes(RefPath).Length > MaxPathBytes) return "a very long path";
-        if (!sender.IsEmpty && !sender.StartsWith(_senders)) return "a message in the name of another process";
+        if (!sender.IsEmpty && !sender.StartsWith(_senders)) return "a message on behalf of another process";
         var message = envelope.Message(EnvelopeMessage);
         if (message.Number(MessageSerializer) == SelectionSerializer && message.Bytes(MessageManifest).IsEmpty)
             message = message.Message(MessageBytes).Message(SelectionMessage);

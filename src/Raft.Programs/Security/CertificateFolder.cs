@@ -54,7 +54,7 @@ internal sealed class CertificateFolder(string path)
         }
         catch (Exception e) when (IsProblem(e))
         {
-            throw new BadVariableException($"{Bundle} can't be used. {e.Message} Name the cluster's folder in RAFT_CERTS.", e);
+            throw new BadVariableException($"{Bundle} can't be used. {e.Message} Set RAFT_CERTS to the cluster's folder.", e);
         }
     }
 

@@ -65,7 +65,7 @@ internal sealed class CredentialSource : Setup
             catch (Exception e) when (IsProblem(e))
             {
                 if (_problem != e.Message)
-                    ProgramLog.Warn($"{OwnFile} can't be used, so the former certificate and CAs stay in use. {e.Message}");
+                    ProgramLog.Warn($"{OwnFile} can't be used, so the previous certificate and CAs stay in use. {e.Message}");
                 _problem = e.Message;
             }
 

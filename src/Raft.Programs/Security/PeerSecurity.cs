@@ -49,7 +49,7 @@ internal sealed record PeerSecurity
         if (!AllowsInsecure)
             throw new BadVariableException(
                 $"Without TLS, anybody who reaches {address.Listening} could act as a node. Run 'raft cert init' and "
-                + $"'{name.Command}', and name their folder in RAFT_CERTS; or set RAFT_INSECURE=1 if you trust the network.");
+                + $"'{name.Command}', and set RAFT_CERTS to their folder; or set RAFT_INSECURE=1 if you trust the network.");
         ProgramLog.Warn(warning);
         return null;
     }

@@ -80,7 +80,7 @@ internal sealed class HostedActors : IExtension
         var names = _access.Count == 0 ? "WithReplicatedActors names none" : $"there are {string.Join(", ", _access.Keys)}";
         throw new InvalidOperationException(
             name is null
-                ? $"Say which replicated actors are meant: {names}."
+                ? $"Specify which replicated actors to use: {names}."
                 : $"There are no replicated actors {name}: {names}.");
     }
 

@@ -14,7 +14,7 @@ public sealed class ReplicatedActorsOptions
 
     /// <summary>
     /// The number of Raft groups over which the names are spread, from 1 to 256. Each has its own leader and log. It can't
-    /// change later, because it says where an actor's state is. Default 4.
+    /// change later, because it determines where an actor's state is. Default 4.
     /// </summary>
     public int Groups { get; set; } = 4;
 
@@ -64,7 +64,7 @@ public sealed class ReplicatedActorsOptions
     /// </summary>
     /// <typeparam name="TEffect">The type of the effects.</typeparam>
     /// <param name="deliver">Delivers an effect. The id is the same each time.</param>
-    /// <exception cref="ActorDefinitionException">The type has a receiver already.</exception>
+    /// <exception cref="ActorDefinitionException">The type already has a receiver.</exception>
     public ReplicatedActorsOptions Deliver<TEffect>(Func<TEffect, Guid, CancellationToken, Task> deliver) =>
         Deliver<TEffect>(_ => deliver);
 

@@ -39,7 +39,7 @@ public sealed class ActorInspector
         (_catalog, _names, _groups, _calls) = (catalog, names, groups, calls);
 
     /// <summary>
-    /// Gets all kinds of actors and the busiest actors, as this process's nodes have them; and the calls of all processes that
+    /// Gets all kinds of actors and the busiest actors, as this process's nodes see them; and the calls of all processes that
     /// answer within a second.
     /// </summary>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -67,7 +67,7 @@ public sealed class ActorInspector
             [.. processes.Select(process => process.Node).Order(StringComparer.Ordinal)]);
     }
 
-    /// <summary>Lists actors of a kind by their names, as this process's nodes have them.</summary>
+    /// <summary>Lists actors of a kind by their names, as this process's nodes see them.</summary>
     /// <param name="kind">The kind: the name of the actors' class, or its <see cref="StoredNameAttribute"/>.</param>
     /// <param name="prefix">The start of the names; empty for all.</param>
     /// <param name="after">The last name of the previous page; empty for the first page.</param>
@@ -100,11 +100,13 @@ public sealed class ActorInspector
     /// <param name="kind">The kind: the name of the actor's class, or its <see cref="StoredNameAttribute"/>.</param>
     /// <param name="name">The actor's name.</param>
     /// <param name="consistency">
-    /// How recent the state must be. With <see cref="ReadConsistency.Stale"/> this process's node answers, also if there is no
+    /// How recent the state must be. With <see cref="ReadConsistency.Stale"/> this process's node answers, even if there is no
     /// leader.
     /// </param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <returns>The actor. If it does not exist, it has no state; if it was deleted lately, it still has its commands.</returns>
+    /// <returns>
+    /// The actor. If it does not exist, it has no state; if it was deleted recently, it still has its commands.
+    /// </returns>
     /// <exception cref="ActorDefinitionException">There is no such kind.</exception>
     /// <exception cref="RaftClientException">No node answered.</exception>
     public async Task<InspectedActor> FindAsync(

@@ -7,6 +7,6 @@ public sealed record ActorPage(IReadOnlyList<ListedActor> Actors, string? Next);
 
 /// <summary>An actor in a list.</summary>
 /// <param name="Name">The actor's name.</param>
-/// <param name="Group">The Raft group that has the actor.</param>
+/// <param name="Group">The Raft group that hosts the actor.</param>
 /// <param name="Bytes">The size of its state in bytes.</param>
 public sealed record ListedActor(string Name, string Group, long Bytes);

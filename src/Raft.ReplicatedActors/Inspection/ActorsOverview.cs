@@ -5,7 +5,7 @@ namespace Raft.ReplicatedActors.Inspection;
 /// <summary>All kinds of actors, and those with the most commands.</summary>
 /// <param name="Kinds">The kinds, ordered by their names.</param>
 /// <param name="Busiest">The actors with the most commands in the last minute, the busiest first; at most 10.</param>
-/// <param name="Processes">The nodes whose processes have told their calls.</param>
+/// <param name="Processes">The nodes whose processes have reported their calls.</param>
 public sealed record ActorsOverview(
     IReadOnlyList<KindOverview> Kinds, IReadOnlyList<BusyActor> Busiest, IReadOnlyList<string> Processes);
 
@@ -69,7 +69,7 @@ public sealed record CallStatistics(
 /// <summary>An actor with many commands.</summary>
 /// <param name="Kind">The actor's kind.</param>
 /// <param name="Name">The actor's name.</param>
-/// <param name="Group">The Raft group that has the actor.</param>
+/// <param name="Group">The Raft group that hosts the actor.</param>
 /// <param name="CommandsPerMinute">
 /// The commands of the last minute. If the group handled more than it remembers, this is extrapolated.
 /// </param>

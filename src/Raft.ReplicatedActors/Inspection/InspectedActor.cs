@@ -6,18 +6,18 @@ namespace Raft.ReplicatedActors.Inspection;
 /// <summary>An actor, as operators see it.</summary>
 /// <param name="Kind">The actor's kind.</param>
 /// <param name="Name">The actor's name.</param>
-/// <param name="Group">The Raft group that has the actor.</param>
+/// <param name="Group">The Raft group that hosts the actor.</param>
 /// <param name="Index">The log index of the group up to which the state reflects all commands.</param>
 /// <param name="Version">The version of the group.</param>
 /// <param name="State">The state as the codec wrote it, by default as JSON; null if the actor does not exist.</param>
 /// <param name="Reminders">The reminders that the actor has set.</param>
 /// <param name="Commands">
-/// The newest commands for the actor, the newest first; at most 20. They are in the memory of the node that answers, and no part
+/// The newest commands for the actor, the newest first; at most 20. They are in the memory of the node that answers, and not part
 /// of the state.
 /// </param>
 /// <param name="CommandsSince">
-/// The log index from which on the node knows all commands; 0 if it knows none. Earlier ones may be missing, because the node was
-/// started since, or has handled too many others.
+/// The log index since which the node knows all commands; 0 if it knows none. Earlier ones may be missing, because the node has
+/// restarted since, or has handled too many others.
 /// </param>
 public sealed record InspectedActor(
     string Kind,
@@ -43,10 +43,10 @@ public sealed record InspectedActor(
         new LogIndex(description.CommandsSince));
 }
 
-/// <summary>A reminder that has not come yet.</summary>
+/// <summary>A reminder that has not fired yet.</summary>
 /// <param name="Name">The reminder's name.</param>
 /// <param name="DueIn">
-/// How long it will still take, in log time; null if the node does not know, because it has applied no command since its start.
+/// The time left, in log time; null if the node does not know, because it has applied no command since its start.
 /// </param>
 public sealed record PendingReminder(string Name, TimeSpan? DueIn)
 {

@@ -38,7 +38,7 @@ internal sealed class Recovery(SimulatedWorld world)
         var peace = world.Loop.Steps;
         world.AllowOperations(MaxRecoveryOperations);
         foreach (var caller in world.Callers.Where(caller => !caller.IsWaiting)) caller.Work();
-        Await(_ => goals.All(goal => goal.Caller.Done >= goal.Done), "clients still wait for an answer");
+        Await(_ => goals.All(goal => goal.Caller.Done >= goal.Done), "clients are still waiting for an answer");
         Await(group => group.Observer.Served.IsEveryKindServedSince(peace), "commands or queries are not answered");
 
         world.IsLoaded = false;

@@ -65,8 +65,8 @@ public enum FaultKind
     DamagedJournal,
 
     /// <summary>
-    /// A node's disk is replaced by a blank one while the node is down, as long as fewer than a majority have lost data. In half
-    /// of the cases its host notices that there was a journal.
+    /// A node's disk is replaced with a blank one while the node is down, as long as fewer than a majority have lost data. In
+    /// half the cases its host notices that there was a journal.
     /// </summary>
     BlankDisk,
 
@@ -86,18 +86,18 @@ public enum FaultKind
     LeadershipTransfer,
 
     /// <summary>
-    /// An operator adds, promotes, removes or replaces a member. Some nodes wait outside of the cluster from the start.
+    /// An operator adds, promotes, removes or replaces a member. Some nodes wait outside the cluster from the start.
     /// </summary>
     MemberChange,
 
     /// <summary>
-    /// A second node starts with the name of a member, beside it: a clone of the member's machine, or a stranger with a blank
+    /// A second node starts alongside a member and with its name: a clone of the member's machine, or a stranger with a blank
     /// disk.
     /// </summary>
     ClonedNode,
 
     /// <summary>
-    /// A node's disk is full, and its host knows it. In half of the cases the reserve is used up as well, and writes wait until
+    /// A node's disk is full, and its host knows it. In half the cases the reserve is used up as well, and writes wait until
     /// the fault ends.
     /// </summary>
     FullDisk,

@@ -42,7 +42,7 @@ internal sealed class KeyValueModel : SequentialModel<KeyValueState, KeyValueInp
                 after = state;
                 return false;
             default:
-                throw new ArgumentException($"{output} is no answer to {input}.", nameof(output));
+                throw new ArgumentException($"{output} is not an answer to {input}.", nameof(output));
         }
     }
 

@@ -3,7 +3,7 @@ namespace Raft.Simulation.Histories;
 /// <summary>
 /// Checks whether a history of concurrent operations is linearizable (Herlihy and Wing 1990), with the search of Wing and Gong
 /// and Lowe's just-in-time linearization. The result is a <see cref="LinearizabilityVerdict"/>. The problem is NP-complete, so
-/// the search is limited; histories whose outputs tell much about the state, such as revisions, stay far below the limit.
+/// the search is limited; histories whose outputs reveal a lot about the state, such as revisions, stay far below the limit.
 /// <para>The checker reuses its memory between checks, so use one for many checks. It is not thread-safe.</para>
 /// </summary>
 /// <typeparam name="TState">The state of the model.</typeparam>
@@ -14,8 +14,8 @@ public sealed class LinearizabilityChecker<TState, TInput, TOutput>
     where TInput : notnull
 {
     /// <summary>
-    /// The default limit of configurations that a check explores per key. A configuration takes roughly 100 bytes and some tenths
-    /// of a microsecond, more if many outcomes are unknown. A linearizable history needs one to three configurations per
+    /// The default limit of configurations that a check explores per key. A configuration takes roughly 100 bytes and a few
+    /// tenths of a microsecond, more if many outcomes are unknown. A linearizable history needs one to three configurations per
     /// operation.
     /// </summary>
     public const int DefaultMaxConfigurations = 50_000;

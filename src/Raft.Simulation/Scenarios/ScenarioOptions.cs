@@ -26,10 +26,10 @@ public sealed record ScenarioOptions
     /// <summary>The number of real clients, which find the leader and retry: c1, c2 …</summary>
     public int Clients { get; init; } = 2;
 
-    /// <summary>The number of further nodes, which wait outside of the cluster until they are added.</summary>
+    /// <summary>The number of additional nodes, which wait outside the cluster until they are added.</summary>
     public int Outsiders { get; init; }
 
-    /// <summary>Whether a version before journals had numbers formed the cluster.</summary>
+    /// <summary>Whether the cluster was formed by a version that did not number its journals.</summary>
     public bool HasOldJournals { get; init; }
 
     /// <summary>The latency of every message.</summary>

@@ -105,7 +105,7 @@ public sealed partial class SimulatedCluster
             (trouble.Failures, trouble.Rejections, trouble.FalseFailures) = (0, 0, 0);
     }
 
-    /// <summary>Crashes nodes and replaces their disks by blank ones. Their hosts notice that there was a journal.</summary>
+    /// <summary>Crashes nodes and replaces their disks with blank ones. Their hosts notice that there was a journal.</summary>
     /// <param name="nodes">The nodes, such as <c>n1 n2</c>.</param>
     public void LoseDisk(string nodes)
     {

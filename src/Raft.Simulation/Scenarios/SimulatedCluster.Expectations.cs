@@ -19,7 +19,8 @@ public sealed partial class SimulatedCluster
         var term = StateOf(node).Term;
         var rival = _group.Nodes.FirstOrDefault(
             n => n.Name != node && n.View.State is { IsRunning: true, Role: RaftRole.Leader } state && state.Term >= term);
-        if (rival is not null) throw Failed($"{node} is expected to lead alone", $"{rival} leads term {rival.View.State.Term}");
+        if (rival is not null)
+            throw Failed($"{node} is expected to be the only leader", $"{rival} leads term {rival.View.State.Term}");
     }
 
     /// <summary>Expects none of these nodes to lead.</summary>

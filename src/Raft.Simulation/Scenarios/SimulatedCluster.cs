@@ -123,7 +123,7 @@ public sealed partial class SimulatedCluster : IDisposable
     public void Settle()
     {
         if (!_group.World.RunUntil(_group.Loop.Now + Patience, IsAtRest))
-            throw Failed("the cluster is expected to come to rest", $"it has not within {Patience.TotalSeconds} s");
+            throw Failed("the cluster is expected to settle", $"it has not within {Patience.TotalSeconds} s");
     }
 
     /// <summary>

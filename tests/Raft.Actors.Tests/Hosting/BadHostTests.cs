@@ -24,8 +24,8 @@ public sealed class BadHostTests
             """;
         var orders = Orders(options => options.AllowInMemoryJournal = null);
 
-        await Refused(orders, "journal in memory");
-        await Refused(orders + (akka => akka.AddHocon(Mine, HoconAddMode.Prepend)), "journal in memory");
+        await Refused(orders, "in-memory journal");
+        await Refused(orders + (akka => akka.AddHocon(Mine, HoconAddMode.Prepend)), "in-memory journal");
     }
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class BadHostTests
     [Fact]
     public Task A_state_machine_whose_services_are_missing_is_refused() => Refused(
         akka => akka.WithRaft<Needy>("orders", options => TestHost.OneNode(options, TestHost.FreePort())),
-        "Raft group orders: its state machine can't be made: Unable to resolve service for type 'System.Uri'");
+        "Raft group orders: its state machine can't be created: Unable to resolve service for type 'System.Uri'");
 
     [Fact]
     public Task A_group_that_is_named_twice_is_refused() => Refused(
@@ -64,7 +64,8 @@ public sealed class BadHostTests
 
     [Fact]
     public Task Members_that_can_not_be_read_are_refused() => Refused(
-        Orders(options => options.Members = ["n1"]), "Raft group orders: raft.members: 'n1' is no member: write NAME=HOST:PORT");
+        Orders(options => options.Members = ["n1"]),
+        "Raft group orders: raft.members: 'n1' is not a member: write NAME=HOST:PORT");
 
     [Fact]
     public Task Members_without_this_node_are_refused() => Refused(
@@ -78,7 +79,7 @@ public sealed class BadHostTests
     [Fact]
     public Task A_section_of_a_group_that_is_not_started_is_refused() => Refused(
         Orders(_ => { }) + (akka => akka.AddHocon("raft.groups.ordres.allow-in-memory-journal = on", HoconAddMode.Append)),
-        "raft.groups has ordres, and WithRaft names orders: correct the name, or remove the section.");
+        "raft.groups contains ordres, but WithRaft names orders: correct the name, or remove the section.");
 
     [Fact]
     public Task An_address_at_which_the_others_could_not_reach_the_node_is_refused() => Refused(

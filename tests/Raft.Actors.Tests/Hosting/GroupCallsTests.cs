@@ -68,12 +68,12 @@ public sealed class GroupCallsTests : IAsyncLifetime
 
         var isDown = await Assert.ThrowsAsync<NodeDownException>(() => AskAsync(down));
         var refused = await Assert.ThrowsAsync<TransferRefusedException>(
-            () => AskAsync(new TransferRefused(TransferRefusal.Conflict, "n2 leads already.")));
+            () => AskAsync(new TransferRefused(TransferRefusal.Conflict, "n2 is already the leader.")));
         var noSnapshot = await Assert.ThrowsAsync<SnapshotRefusedException>(() => AskAsync(new SnapshotRefused("Too early.")));
         var unknown = await Assert.ThrowsAsync<NoAnswerException>(() => AskAsync("of a newer version"));
 
         Assert.Equal(("n1 is unavailable: its disk is full.", down), (isDown.Message, isDown.Down));
-        Assert.Equal((TransferRefusal.Conflict, "n2 leads already."), (refused.Refusal, refused.Message));
+        Assert.Equal((TransferRefusal.Conflict, "n2 is already the leader."), (refused.Refusal, refused.Message));
         Assert.Equal("Too early.", noSnapshot.Message);
         Assert.Equal("n1 gave an answer that this version does not know.", unknown.Message);
         Assert.All<Exception>([isDown, refused, noSnapshot, unknown], e => Assert.IsAssignableFrom<RaftGroupException>(e));
@@ -88,7 +88,7 @@ public sealed class GroupCallsTests : IAsyncLifetime
         var unknown = await Assert.ThrowsAsync<NoSuchNodeException>(() => group.GetStatusAsync(Patience, new NodeId("n9")));
 
         Assert.StartsWith("n1 did not answer within 0.01 s", silent.Message, StringComparison.Ordinal);
-        Assert.Equal("No address is known of a node n9. Known are n1.", unknown.Message);
+        Assert.Equal("No address is known for node n9. Known nodes: n1.", unknown.Message);
         Assert.All<Exception>([silent, unknown], e => Assert.IsAssignableFrom<RaftGroupException>(e));
     }
 

@@ -97,7 +97,7 @@ public sealed class RunTimeGroupsTests : IAsyncLifetime
         await _service.StartAsync(groups => groups.AddKind<TextMachine>("others"), 3);
 
         var missing = await Assert.ThrowsAsync<NoAnswerException>(() => _service[1].CreateAsync("orders", "texts"));
-        Assert.StartsWith("The group orders is created and has no leader yet", missing.Message, StringComparison.Ordinal);
+        Assert.StartsWith("The group orders was created but has no leader yet", missing.Message, StringComparison.Ordinal);
         Assert.Contains(
             "n3 is unavailable: this program knows no kind of group named texts",
             missing.Message,

@@ -33,8 +33,9 @@ public sealed class MonitoringStateTests
         var alone = Follows(N2, 6, leader: null);
         Put(ViewOf(alone));
 
-        Assert.Equal(["n2 term 6: asks for pre-votes (no leader was heard)"], Told(ViewOf(alone with { PreVoteRounds = 1 })));
-        Assert.Equal(["n2 term 6: asks in vain for votes (no majority agrees)"], Told(ViewOf(alone with { PreVoteRounds = 2 })));
+        Assert.Equal(
+            ["n2 term 6: asks for pre-votes (no contact with a leader)"], Told(ViewOf(alone with { PreVoteRounds = 1 })));
+        Assert.Equal(["n2 term 6: keeps asking for votes (no majority agrees)"], Told(ViewOf(alone with { PreVoteRounds = 2 })));
         Assert.Equal([], Told(ViewOf(alone with { PreVoteRounds = 3 })));
     }
 
@@ -63,7 +64,7 @@ public sealed class MonitoringStateTests
     {
         Put(ViewOf(Follows(N1, 6, N2)));
 
-        Assert.Equal(["n1 is unavailable: it is being started again"], Told(Down(N1, "it is being started again")));
+        Assert.Equal(["n1 is unavailable: it is restarting"], Told(Down(N1, "it is restarting")));
         Assert.Equal(["n1 halted: its journal is damaged"], Told(Down(N1, "its journal is damaged", isHalted: true)));
     }
 

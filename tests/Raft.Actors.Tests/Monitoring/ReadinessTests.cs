@@ -39,7 +39,7 @@ public sealed class ReadinessTests
     [Fact]
     public void A_node_of_another_cluster_at_a_members_address_does_not_count() =>
         Assert.Contains(
-            "1 of 3 members take part, and 2 are needed: the node at n2's address is of cluster b, n3 does not answer.",
+            "1 of 3 members take part, and 2 are needed: the node at n2's address belongs to cluster b, n3 does not answer.",
             Readiness.Reasons(
                 Status(leader: null, commit: 12, applied: 12),
                 [ViewOf("n1", isUp: true), ViewOf("n2", isUp: true, cluster: "b"), ViewOf("n3")]));

@@ -33,9 +33,9 @@ public sealed class LeadershipTransferTests
     }
 
     [Theory]
-    [InlineData("n3", "n3 was elected, and not n2.")]
+    [InlineData("n3", "n3 was elected instead of n2.")]
     [InlineData("n1", "n2 did not take over")]
-    [InlineData(null, "nobody was known to be elected")]
+    [InlineData(null, "no node was known to be elected")]
     public void Waiting_requesters_learn_why_the_target_does_not_lead(string? leader, string why)
     {
         _transfer.Begin(N2, _ann);

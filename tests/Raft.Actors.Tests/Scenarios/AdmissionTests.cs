@@ -18,11 +18,11 @@ public sealed class AdmissionTests : RaftScenario
 
     private static readonly Dictionary<string, (RaftRpc Message, string Reason)> Foreign = new()
     {
-        ["another cluster's vote request"] = (Vote with { Cluster = new("other") }, "it is of cluster other"),
-        ["another cluster's append"] = (Append with { Cluster = new("other"), Term = new(9) }, "it is of cluster other"),
-        ["a stranger's vote request"] = (Vote with { From = new("n9"), Term = new(9) }, "n9 is no member"),
-        ["a stranger's answer"] = (Accepted with { From = new("n9") }, "n9 is no member"),
-        ["a stranger with braces in its name"] = (Vote with { From = new("{0} {") }, "is no member"),
+        ["another cluster's vote request"] = (Vote with { Cluster = new("other") }, "it belongs to cluster other"),
+        ["another cluster's append"] = (Append with { Cluster = new("other"), Term = new(9) }, "it belongs to cluster other"),
+        ["a stranger's vote request"] = (Vote with { From = new("n9"), Term = new(9) }, "n9 is not a member"),
+        ["a stranger's answer"] = (Accepted with { From = new("n9") }, "n9 is not a member"),
+        ["a stranger with braces in its name"] = (Vote with { From = new("{0} {") }, "is not a member"),
         ["a sender with the node's own name"] = (Vote with { From = N1, Term = new(9) }, "calls itself n1"),
         ["a negative term"] = (Vote with { Term = new(-1) }, "term -1 is negative"),
         ["an implausible term"] = (Vote with { Term = new(3 + Term.MaxAdvance + 1) }, "implausibly"),

@@ -46,7 +46,7 @@ public sealed class BootstrapBesideAClusterTests : BootstrapScenario
 
         Assert.All(N2.TakeAll(), word => Assert.IsType<BootstrapPresence>(word));
         Assert.Equal(
-            "it has no cluster yet: cluster test-cluster of n3, n4, n5 exists already, and this node is no member: it waits "
+            "it has no cluster yet: cluster test-cluster of n3, n4, n5 already exists, and this node is not a member: it waits "
             + "to be added, and serves nothing until then",
             WhyAbsent());
     }
@@ -93,7 +93,7 @@ public sealed class BootstrapBesideAClusterTests : BootstrapScenario
 
         Assert.All(N2.TakeAll(), word => Assert.IsType<BootstrapPresence>(word));
         Assert.Equal(
-            "it has no cluster yet: n3 leads cluster test-cluster, so it bootstraps none, and waits until a member "
+            "it has no cluster yet: n3 leads cluster test-cluster, so this node will not bootstrap, and waits until a member "
             + "says whether it belongs to it",
             WhyAbsent());
     }
@@ -147,7 +147,7 @@ public sealed class BootstrapBesideAClusterTests : BootstrapScenario
         N2.Sends(new ClusterExists(Cluster, N2.Id, [N2.Id, N3.Id]));
 
         Assert.Contains(
-            "cluster test-cluster of n2, n3 exists already, and this node is no member: it waits to be added",
+            "cluster test-cluster of n2, n3 already exists, and this node is not a member: it waits to be added",
             WhyAbsent(),
             StringComparison.Ordinal);
     }

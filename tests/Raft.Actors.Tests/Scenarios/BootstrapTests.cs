@@ -227,7 +227,7 @@ public sealed class BootstrapTests : BootstrapScenario
         N2.Sends(new BootstrapPresence(new Incarnation(N1, 77), Expect: 3));
         Present(N3);
 
-        Assert.Contains(Warnings(), w => w.Contains("Another node has the name of this node, n1", StringComparison.Ordinal));
+        Assert.Contains(Warnings(), w => w.Contains("Another node has this node's name, n1", StringComparison.Ordinal));
         Assert.Contains("sees n1, n3", WhyAbsent(), StringComparison.Ordinal);
     }
 

@@ -39,7 +39,7 @@ public sealed class DamagedJournalTests : RaftScenario
 
     private static readonly Dictionary<string, (ClusterFormed Owner, string Problem)> Owners = new()
     {
-        ["another node"] = (Formed(3) with { Node = new("n2") }, "belongs to node n2, and this is node n1"),
+        ["another node"] = (Formed(3) with { Node = new("n2") }, "belongs to node n2, but this is node n1"),
         ["another group"] = (Formed(3) with { Group = new("other") }, "belongs to Raft group other"),
         ["another cluster"] = (Formed(3) with { Cluster = new("other") }, "belongs to cluster other"),
         ["more members"] = (Formed(5), "belongs to a cluster of n1, n2, n3, n4, n5"),

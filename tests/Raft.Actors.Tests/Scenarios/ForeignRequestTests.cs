@@ -43,7 +43,7 @@ public sealed class ForeignRequestTests : RaftScenario
     {
         EstablishedLeader(members: 1);
         N2.Sends(new TransferLeadership(Target: null) { Cluster = Other });
-        Assert.Contains("it is of cluster test-cluster", N2.Expects<TransferRefused>().Reason, StringComparison.Ordinal);
+        Assert.Contains("it belongs to cluster test-cluster", N2.Expects<TransferRefused>().Reason, StringComparison.Ordinal);
         N2.Sends(new TakeSnapshot { Cluster = Other });
         Assert.Contains("the request is for cluster other", N2.Expects<SnapshotRefused>().Reason, StringComparison.Ordinal);
         N2.Sends(new GetLog(new LogIndex(1), Limit: 10) { Cluster = Other });

@@ -67,7 +67,7 @@ public sealed class LeadershipTransferTests : RaftScenario
         var term = EstablishedLeader();
         Transfer(N2);
         N3.Heartbeats(term + 1, (1, term));
-        Assert.Equal("n3 was elected, and not n2.", Refusal(TransferRefusal.TimedOut));
+        Assert.Equal("n3 was elected instead of n2.", Refusal(TransferRefusal.TimedOut));
     }
 
     [Fact]
@@ -93,8 +93,8 @@ public sealed class LeadershipTransferTests : RaftScenario
     }
 
     [Theory]
-    [InlineData("n1", TransferRefusal.Conflict, "n1 leads already.")]
-    [InlineData("n9", TransferRefusal.NoMember, "n9 is no member of the group: it has n1, n2, n3.")]
+    [InlineData("n1", TransferRefusal.Conflict, "n1 is already the leader.")]
+    [InlineData("n9", TransferRefusal.NoMember, "n9 is not a member: the voters are n1, n2, n3.")]
     public void Invalid_requests_are_refused_and_change_nothing(string target, TransferRefusal refusal, string reason)
     {
         EstablishedLeader();
@@ -111,7 +111,7 @@ public sealed class LeadershipTransferTests : RaftScenario
         Advance(TimeSpan.FromMilliseconds(1001));
         N3.Accepts(term, match: 1);
         Transfer(N2);
-        Assert.Equal("n2 does not answer; n1 goes on leading.", Refusal(TransferRefusal.Conflict));
+        Assert.Equal("n2 does not answer; n1 remains the leader.", Refusal(TransferRefusal.Conflict));
     }
 
     [Fact]
@@ -121,7 +121,7 @@ public sealed class LeadershipTransferTests : RaftScenario
         Transfer(N2);
         Transfer(N3);
         Assert.Equal(
-            "The leadership is on its way to n2; try again when that is decided.", Refusal(TransferRefusal.Conflict));
+            "Leadership is being transferred to n2; try again when that has finished.", Refusal(TransferRefusal.Conflict));
         Transfer(N2);
         Ask(target: null);
         N2.Heartbeats(term + 1, (1, term));
@@ -168,7 +168,7 @@ public sealed class LeadershipTransferTests : RaftScenario
         EstablishedLeader();
         Advance(TimeSpan.FromMilliseconds(1001));
         Ask(target: null);
-        Assert.Equal("No other member answers; n1 goes on leading.", Refusal(TransferRefusal.Conflict));
+        Assert.Equal("No other member answers; n1 remains the leader.", Refusal(TransferRefusal.Conflict));
     }
 
     [Fact]

@@ -24,7 +24,8 @@ public sealed class ReadmissionTests : RaftScenario
         Advance(Interval);
 
         Assert.Equal(
-            "it has no cluster yet: it waits until all members, n1, n2, n3, are there to bootstrap the cluster, and sees n1, n2",
+            "it has no cluster yet: it waits until all members, n1, n2, n3, are present to bootstrap the cluster, "
+            + "and sees n1, n2",
             WhyAbsent());
         Assert.Equal([new JournalBegun(new GroupId("default"), Drawn)], Disk.Events);
     }
@@ -195,9 +196,9 @@ public sealed class ReadmissionTests : RaftScenario
         Advance(Interval);
         Advance(Interval);
 
-        Assert.Contains("its journal is lost, so it bootstraps no cluster", WhyAbsent(), StringComparison.Ordinal);
+        Assert.Contains("its journal is lost, so it will not bootstrap a cluster", WhyAbsent(), StringComparison.Ordinal);
         CrashAndRestart();
-        Assert.Contains("its journal is lost, so it bootstraps no cluster", WhyAbsent(), StringComparison.Ordinal);
+        Assert.Contains("its journal is lost, so it will not bootstrap a cluster", WhyAbsent(), StringComparison.Ordinal);
     }
 
     [Fact]

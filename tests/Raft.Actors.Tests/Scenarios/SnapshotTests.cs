@@ -90,7 +90,7 @@ public sealed class SnapshotTests : RaftScenario
 
         N3.Sends(TakeSnapshot.Instance);
 
-        Assert.Contains("nothing that is committed", N3.Expects<SnapshotRefused>().Reason, StringComparison.Ordinal);
+        Assert.Contains("no committed entry", N3.Expects<SnapshotRefused>().Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -210,7 +210,7 @@ public sealed class SnapshotTests : RaftScenario
         Disk.Overwrite(Disk.Highest, new TermStarted(new Term(9), null));
         AdvanceUnwatched(RestartPause);
 
-        Assert.Contains("no whole snapshot follows", HaltReason(), StringComparison.Ordinal);
+        Assert.Contains("no complete snapshot replaces", HaltReason(), StringComparison.Ordinal);
     }
 
     /// <summary>A node that has not heard its leader yet, but knows the commit index.</summary>

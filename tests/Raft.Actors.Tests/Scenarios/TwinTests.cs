@@ -19,7 +19,7 @@ public sealed class TwinTests : RaftScenario
         N2.Sends(Taken());
 
         Assert.StartsWith(
-            "another process takes part as n1 at 127.0.0.1:4059.", HaltReason(), StringComparison.Ordinal);
+            "another process is running as n1 at 127.0.0.1:4059.", HaltReason(), StringComparison.Ordinal);
     }
 
     /// <summary>It has moved to another address, and the leader had heard it at the old one just before.</summary>

@@ -16,6 +16,6 @@ public sealed class IdempotencyKeyTests
     [Theory]
     [MemberData(nameof(Invalid))]
     public void Another_text_is_refused_with_what_is_allowed(string text) => Assert.Equal(
-        "An idempotency key has 1 to 255 printable ASCII characters.",
+        "An idempotency key must consist of 1 to 255 printable ASCII characters.",
         Assert.Throws<FormatException>(() => IdempotencyKey.Parse(text)).Message);
 }

@@ -98,7 +98,7 @@ public sealed class ApprovedOutputTests(CommandCluster cluster) : IClassFixture<
 
     [Theory]
     [InlineData("There is no actor at /user/nobody in ", "--under", "/user/nobody")]
-    [InlineData("No address is known of a node n9. Known are n1, n2, n3.", "--of", "n9")]
+    [InlineData("No address is known for node n9. Known nodes: n1, n2, n3.", "--of", "n9")]
     public async Task Actors_that_are_not_there(string why, string option, string value)
     {
         var run = await cluster.RunAsync("actors", option, value);

@@ -44,7 +44,7 @@ public sealed class BenchOverHttpTests(CommandCluster cluster) : IClassFixture<C
     [Theory]
     [InlineData("'ftp://n1' is not the URL of a node.", "--url", "ftp://n1")]
     [InlineData("Required argument missing for option: '--url'.", "--url")]
-    [InlineData("--url and --data exclude each other", "--url", "n1:8080", "--data", "folder")]
+    [InlineData("--url and --data are mutually exclusive", "--url", "n1:8080", "--data", "folder")]
     public async Task A_bad_option_is_reported_before_anything_is_sent(string why, params string[] options)
     {
         var run = await CommandLine.RunAsync([], ["bench", .. options]);

@@ -44,7 +44,7 @@ public sealed class UsageTests
     [InlineData("kv", "raft kv needs a command: get, put, delete, list, watch.", "raft kv")]
     [InlineData("kv del x", "raft kv has no command 'del'. Did you mean delete?", "raft kv")]
     [InlineData("kv get", "raft kv get needs the argument KEY.", "raft kv get")]
-    [InlineData("kv put x light red", "'red' is one argument too many for raft kv put.", "raft kv put")]
+    [InlineData("kv put x light red", "'red' is an unexpected argument for raft kv put.", "raft kv put")]
     [InlineData("members list --jsno", "raft members list has no option '--jsno'. Did you mean --json?", "raft members list")]
     [InlineData(
         "kv put x --if-absnt",

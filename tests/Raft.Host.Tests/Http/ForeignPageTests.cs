@@ -49,7 +49,7 @@ public sealed class ForeignPageTests(SharedNode shared) : IClassFixture<SharedNo
         using var snapshot = await _node.PostAsync("/api/snapshot", (header, value));
 
         foreach (var answer in new[] { put, delete, snapshot })
-            Assert.Contains("page of another site", await Problems.DetailOf(answer, 403), StringComparison.Ordinal);
+            Assert.Contains("page from another site", await Problems.DetailOf(answer, 403), StringComparison.Ordinal);
         Assert.Equal("mine", await _node.Http.GetStringAsync("/api/kv/kept"));
     }
 

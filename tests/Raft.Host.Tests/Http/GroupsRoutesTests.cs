@@ -49,9 +49,9 @@ public sealed class GroupsRoutesTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
-    [InlineData("""{"name":"a b","kind":"store"}""", 409, "'a b' is no name for a group")]
+    [InlineData("""{"name":"a b","kind":"store"}""", 409, "'a b' is not a valid name for a group")]
     [InlineData("""{"name":"a","kind":"queue"}""", 409, "this program knows no kind of group named queue, only store")]
-    [InlineData("""{"name":"system","kind":"store"}""", 409, "WithRaft has a group system already")]
+    [InlineData("""{"name":"system","kind":"store"}""", 409, "WithRaft already has a group system")]
     [InlineData("""{"name":"a"}""", 400, "Send the name and the kind of the group")]
     [InlineData("""{"name":"a","kind":"store","size":3}""", 400, "Send the name and the kind of the group")]
     public async Task A_request_that_can_not_succeed_says_why(string body, int status, string why)
@@ -71,7 +71,7 @@ public sealed class GroupsRoutesTests : IAsyncLifetime, IDisposable
         var dropped = await RunAsync("groups", "drop", "stock", "--yes");
         var unknown = await RunAsync("groups", "drop", "stock", "--yes");
 
-        Assert.Equal((0, "stock is there, and n1 leads it."), (created.ExitCode, created.Output.Trim()));
+        Assert.Equal((0, "stock exists, and n1 leads it."), (created.ExitCode, created.Output.Trim()));
         Assert.Matches(@"stock\s+store\s+n1\s+n1\s+\d+\s+ok", listed.EndedWith(0).Output);
         Assert.Equal((0, "stock is dropped, and all nodes delete its data."), (dropped.ExitCode, dropped.Output.Trim()));
         Assert.Equal(

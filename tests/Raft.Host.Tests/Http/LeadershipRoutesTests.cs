@@ -29,7 +29,7 @@ public sealed class LeadershipRoutesTests(SharedNode shared) : IClassFixture<Sha
     [InlineData("{\"to\":\"\"}", "is not a valid node id")]
     [InlineData("{\"to\":\"n 2\"}", "'n 2' is not a valid node id")]
     [InlineData("{\"to\":\"\\ud800\"}", "not valid UTF-16")]
-    [InlineData("{\"to\":\"n9\"}", "n9 is no member")]
+    [InlineData("{\"to\":\"n9\"}", "n9 is not a member")]
     public async Task A_body_that_names_no_member_is_refused(string body, string why)
     {
         var before = await _node.GetJsonAsync("/api/status");
@@ -66,8 +66,8 @@ public sealed class LeadershipRoutesTests(SharedNode shared) : IClassFixture<Sha
     }
 
     [Theory]
-    [InlineData("{\"to\":\"n1\"}", "application/json", "leads already")]
-    [InlineData("{\"to\":\"n1\"}", "application/json; charset=utf-8", "leads already")]
+    [InlineData("{\"to\":\"n1\"}", "application/json", "is already the leader")]
+    [InlineData("{\"to\":\"n1\"}", "application/json; charset=utf-8", "is already the leader")]
     [InlineData("{\"to\":null}", "application/json", "No other member")]
     [InlineData("{}", "application/json", "No other member")]
     [InlineData("", "application/json", "No other member")]

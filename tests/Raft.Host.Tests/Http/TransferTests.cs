@@ -63,7 +63,7 @@ public sealed class TransferTests(ThreeNodes nodes) : IClassFixture<ThreeNodes>
     }
 
     [Theory]
-    [InlineData("n9", "n9 is no member")]
+    [InlineData("n9", "n9 is not a member")]
     [InlineData("n 9", "is not a valid node id")]
     public async Task A_refusal_is_one_line_and_ends_with_1(string target, string why)
     {

@@ -59,13 +59,13 @@ public sealed class InspectionConsoleTests(SharedNode shared) : IClassFixture<Sh
     [Fact]
     public async Task What_a_person_gets_wrong_is_told_in_one_line()
     {
-        Assert.StartsWith("raft: No address is known of a node n9.", await _console.StatusAsync("n9"), StringComparison.Ordinal);
+        Assert.StartsWith("raft: No address is known for node n9.", await _console.StatusAsync("n9"), StringComparison.Ordinal);
         Assert.StartsWith("raft: ", await _console.StatusAsync("a b"), StringComparison.Ordinal);
         Assert.StartsWith(
             "raft: There is no actor at /user/x", await _console.ActorsAsync("", "/user/x"), StringComparison.Ordinal);
         Assert.StartsWith("raft: ", await _console.TransferAsync("n1"), StringComparison.Ordinal);
         Assert.StartsWith(
-            "raft: No address is known of a node n9.", await _console.SnapshotAsync("n9"), StringComparison.Ordinal);
+            "raft: No address is known for node n9.", await _console.SnapshotAsync("n9"), StringComparison.Ordinal);
         Assert.StartsWith("raft: ", await _console.GetAsync(""), StringComparison.Ordinal);
     }
 

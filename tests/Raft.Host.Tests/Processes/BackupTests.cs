@@ -25,7 +25,7 @@ public class BackupTests
         journal.Lose("n1");
         var restored = await RestoreAsync(ExitCode.Done, data, file, journal);
 
-        Assert.Contains("exists already", again, StringComparison.Ordinal);
+        Assert.Contains("already exists", again, StringComparison.Ordinal);
         Assert.Contains("is not empty, and nothing was changed", used, StringComparison.Ordinal);
         journal.Follow(restored, "n2", "n3");
         await Task.WhenAll(cluster.StartAsync(0), cluster.StartAsync(1), cluster.StartAsync(2));

@@ -44,9 +44,9 @@ public class BadStartTests
             BadUsage, expected, ["gateway"], new() { ["RAFT_SEED_NODES"] = "127.0.0.1:1", [variable] = value });
 
     [Theory]
-    [InlineData("n1:4053", "is no member")]
-    [InlineData("n1=localhost", "is no member")]
-    [InlineData("n1=localhost:99999", "is no member")]
+    [InlineData("n1:4053", "is not a member")]
+    [InlineData("n1=localhost", "is not a member")]
+    [InlineData("n1=localhost:99999", "is not a member")]
     [InlineData("n 1=localhost:4053", "is not a valid node id")]
     [InlineData("n1=localhost:1,n1=localhost:2", "names n1 twice")]
     [InlineData("n2=localhost:4053", "does not name this node")]

@@ -22,7 +22,7 @@ public sealed class CertificateTests : IDisposable
         var variables = OnAllAddresses("RAFT_CERTS", _data.File("certs"));
         await SaysAsync("cert node n1", variables, 1, "raft cert init");
         await SaysAsync("cert init", variables, 0, "Created a CA");
-        await SaysAsync("cert init", variables, 1, "exists already");
+        await SaysAsync("cert init", variables, 1, "already exists");
         await SaysAsync("cert node ../n1", variables, 2, "is not a name");
         await SaysAsync("cert node n1 --days 10", variables, 0, "raft://raft/node/n1");
         if (!OperatingSystem.IsWindows())

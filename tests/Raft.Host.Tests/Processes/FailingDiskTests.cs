@@ -41,7 +41,7 @@ public sealed class FailingDiskTests : IDisposable
         }
 
         await waiting;
-        await Eventually.TrueAsync(() => node.Output.Contains("takes writes again", StringComparison.Ordinal));
+        await Eventually.TrueAsync(() => node.Output.Contains("accepts writes again", StringComparison.Ordinal));
         Assert.Equal(HttpStatusCode.OK, await PutAsync("after"));
         Assert.Equal("waiting", await _http.GetStringAsync(Url("waiting")));
     }

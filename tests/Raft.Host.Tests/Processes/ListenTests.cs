@@ -49,7 +49,8 @@ public class ListenTests
     [Trait(Lane.Name, Lane.CI)]
     public async Task A_port_that_is_not_allowed_is_named(string program, string variable, string expected) =>
         await ExpectAsync(
-            $"{expected} 127.0.0.1:81: this user may not use the port", program, variable, "127.0.0.1:81", WithoutRights);
+            $"{expected} 127.0.0.1:81: this user is not allowed to use the port",
+            program, variable, "127.0.0.1:81", WithoutRights);
 
     [Fact]
     [Trait(Lane.Name, Lane.CI)]
@@ -81,7 +82,7 @@ public class ListenTests
         using var data = new TempFolder();
 
         await ExpectAsync(
-            "HTTP can't listen on localhost:81: this user may not use the port",
+            "HTTP can't listen on localhost:81: this user is not allowed to use the port",
             ["dev", "--port", "81", "--data", data.Path], [], WithoutRights);
     }
 

@@ -33,7 +33,7 @@ public sealed class SignedLogTests : IDisposable
         await using (await StartClusterAsync())
         {
             await http.PutAsync($"{Url}/api/kv/first", new StringContent("pay-ann"));
-            await SaysAsync("backup @backup", 0, "has the state");
+            await SaysAsync("backup @backup", 0, "holds the state");
             var write = await http.PutAsync($"{Url}/api/kv/second", new StringContent("pay-bob"));
             var index = (await write.Content.ReadFromJsonAsync<JsonElement>()).GetProperty("index");
             await File.WriteAllTextAsync(_data.File("receipt"), await SaysAsync($"receipt {index}", 0, "signatures"));
@@ -50,8 +50,8 @@ public sealed class SignedLogTests : IDisposable
         await SaysAsync("cert retire-ca", 0, "newest CA");
         await SaysAsync("verify @receipt", 0, "put second (7 bytes)");
         await SaysAsync("verify @receipt --signers 4", 1, "asks for 4 nodes");
-        await SaysAsync("verify @backup", 0, "A signature is of a retired CA.");
-        await SaysAsync("verify @n1", 0, "The journal of n1 is as it was signed.");
+        await SaysAsync("verify @backup", 0, "A signature is from a retired CA.");
+        await SaysAsync("verify @n1", 0, "The journal of n1 matches its signatures.");
         await SaysAsync("recover --data @n1", 1, "its journal is signed", signs: false);
 
         Forge(receipt.Entry, "pay-bob"u8);
@@ -70,7 +70,7 @@ public sealed class SignedLogTests : IDisposable
         await using (await StartNodeAsync(signs: false))
         {
             Assert.Contains("is set", await PutAsync("colour", "red"), StringComparison.Ordinal);
-            await SaysAsync("backup @backup", 0, "has the state");
+            await SaysAsync("backup @backup", 0, "holds the state");
         }
 
         await SaysAsync("verify @n1", 1, "it has no signatures");
@@ -94,7 +94,7 @@ public sealed class SignedLogTests : IDisposable
             (await http.PostAsJsonAsync("/api/snapshot", new { })).EnsureSuccessStatusCode();
         }
 
-        await SaysAsync("verify @new-n2", 0, "The journal of n2 is as it was signed.");
+        await SaysAsync("verify @new-n2", 0, "The journal of n2 matches its signatures.");
     }
 
     [Fact]

@@ -63,12 +63,12 @@ public sealed class WatchTests
     public void A_change_of_a_node_is_seen_and_the_newest_transition_stands_first()
     {
         var state = Known
-            .After("node", """{"nodeId":"n3","address":"a","reachable":true,"problem":"it is being started again"}""")
+            .After("node", """{"nodeId":"n3","address":"a","reachable":true,"problem":"it is restarting"}""")
             .After("transition", """{"at":"2026-11-23T03:01:00Z","nodeId":"n3","kind":"halted","text":"n3 halted"}""");
 
         var lines = WatchFrame.Draw(state, 80, 24);
 
-        Assert.Equal("n3       unavailable: it is being started again", lines[6].Text);
+        Assert.Equal("n3       unavailable: it is restarting", lines[6].Text);
         Assert.EndsWith("n3 halted", lines[10].Text, StringComparison.Ordinal);
         Assert.Equal(Tone.Bad, lines[10].Tone);
     }

@@ -16,7 +16,7 @@ public sealed class AddressTests
         await using var first = new LighthouseProcess(seeds, ("RAFT_REMOTE", $"[::1]:{a}"));
         await using var second = new LighthouseProcess(seeds, ("RAFT_REMOTE", $"[::1]:{b}"));
 
-        await second.UntilAsync("Joined the Akka cluster. Number of its processes: 2");
+        await second.UntilAsync("Joined the Akka cluster. Number of processes: 2");
     }
 
     [Fact]

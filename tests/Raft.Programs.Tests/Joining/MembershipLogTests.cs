@@ -61,7 +61,7 @@ public sealed class MembershipLogTests : IAsyncLifetime, IDisposable
 
         var gone = HostPort.Of(ends.SelfAddress);
         await ExpectWithoutAkkaAsync(
-            $"The process at {gone} does not respond to this or another one. raft doctor says more", gone);
+            $"The process at {gone} does not respond to this or another one. Run raft doctor", gone);
     }
 
     private async Task ExpectWithoutAkkaAsync(string sentence, HostPort about) => Assert.DoesNotContain(

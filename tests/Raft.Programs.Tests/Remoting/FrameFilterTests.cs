@@ -48,7 +48,7 @@ public sealed class FrameFilterTests
     [InlineData("akka.tcp://raft@10.0.0.2:40531/user/a")]
     [InlineData("akka://raft/user/a")]
     public void Each_sender_has_the_address_of_the_peer(string sender) =>
-        Assert.Equal("a message in the name of another process", _ofNode.Objection(Frame(Append, sender)));
+        Assert.Equal("a message on behalf of another process", _ofNode.Objection(Frame(Append, sender)));
 
     [Fact]
     public void A_peer_cannot_fill_the_memory_with_paths() =>

@@ -28,7 +28,7 @@ spec:
       to:
         - podSelector:
             matchLabels: {{- include "raft.labels" . | nindent 14 }}
-    # DNS, at any address: a cache on the machine is no pod.
+    # DNS, at any address: a cache on the machine is not a pod.
     - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]
     {{- with .Values.networkPolicy.egress }}{{ toYaml . | nindent 4 }}{{ end }}
 {{- end }}

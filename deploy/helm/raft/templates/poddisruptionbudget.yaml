@@ -4,7 +4,7 @@ metadata:
   name: {{ .Release.Name }}
   labels: {{- include "raft.labels" . | nindent 4 }}
 spec:
-  # One, also of five: the cluster then survives a failure during maintenance.
+  # One, even with five nodes: the cluster then survives a failure during maintenance.
   maxUnavailable: 1
   selector:
     matchLabels: {{- include "raft.labels" . | nindent 6 }}

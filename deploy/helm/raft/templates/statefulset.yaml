@@ -12,7 +12,7 @@ spec:
   serviceName: {{ .Release.Name }}-peers
   # No node is ready without the others, so they start together. An update still replaces one pod at a time.
   podManagementPolicy: Parallel
-  # DNS caches may keep the former address of a pod this long. The next pod must not stop before all nodes reach this one.
+  # DNS caches may keep the old address of a pod this long. The next pod must not stop before all nodes reach this one.
   minReadySeconds: 30
   selector:
     matchLabels: {{- include "raft.labels" . | nindent 6 }}
@@ -80,7 +80,7 @@ spec:
             - {name: https, containerPort: 8080}
             - {name: monitoring, containerPort: 8079}
             - {name: peers, containerPort: 4053}
-          # A node is live without a majority: a restart would not bring one.
+          # A node is live without a majority: a restart would not create one.
           startupProbe:
             httpGet: {path: /health/live, port: monitoring, scheme: HTTPS}
             periodSeconds: 2

@@ -36,7 +36,7 @@ let waiting = 0;
 export async function send(method, path, options) {
   if (method === "GET" || path.startsWith("dev/")) return request(method, path, options);
   if (nodeClock.isSlow && waiting >= maxWaiting)
-    throw new Problem(`Nothing was sent: ${maxWaiting} requests already wait for the nodes. Let time run first.`);
+    throw new Problem(`Nothing was sent: ${maxWaiting} requests are already waiting for the nodes. Let time run first.`);
   waiting += 1;
   return request(method, path, options).finally(() => { waiting -= 1; });
 }

@@ -173,7 +173,7 @@ export function conditionOf(cluster, node) {
       look: "trouble",
       word: `${role}, makes no progress`,
       reason: `Its log ends at index ${lastLogIndex.toLocaleString("en")} of `
-        + `${cluster.leader.commitIndex.toLocaleString("en")}, and it received nothing for ${stuck} s.`,
+        + `${cluster.leader.commitIndex.toLocaleString("en")}, and it has received nothing for ${stuck} s.`,
     };
   }
   if (cluster.awaitsReadmission(node)) {

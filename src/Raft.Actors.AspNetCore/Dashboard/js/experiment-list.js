@@ -181,7 +181,7 @@ const cutTheLeaderOff = {
 
 const cutAFollowerOff = {
   title: "Cut a follower off",
-  will: "Its countdown ends again and again, but before each election it asks whether the others would vote for it (pre-vote). "
+  will: "Its countdown keeps ending, but before each election it asks whether the others would vote for it (pre-vote). "
     + "None would, so its term does not rise, and it does not depose the leader when it returns.",
   source: "dissertation §9.6",
   steps: [
@@ -220,7 +220,7 @@ const refuseAnOldLog = {
       label: "Crash the leader",
       run: async ({ leader }, faults) => {
         await faults.node(leader, "crash");
-        return "Wait until the other nodes miss their leader.";
+        return "Wait until the other nodes notice that the leader is gone.";
       },
     },
     {

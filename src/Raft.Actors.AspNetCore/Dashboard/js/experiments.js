@@ -40,7 +40,7 @@ export class Experiments {
 
   #obstacle() {
     const cluster = this.#cluster;
-    if (this.#running?.isBusy) return nodeClock.isStopped ? "Let time run to finish this part." : "The nodes are at work …";
+    if (this.#running?.isBusy) return nodeClock.isStopped ? "Let time run to finish this part." : "The nodes are working …";
     if (this.#running) return null;
     if (cluster.nodes.length < 3) return "Experiments need at least three nodes.";
     if (cluster.upNodes.length < cluster.nodes.length || cluster.faults?.cuts.length > 0) return "Heal everything first.";

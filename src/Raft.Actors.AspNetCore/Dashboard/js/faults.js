@@ -103,7 +103,7 @@ export class Faults {
     const button = byId("write");
     if (button.hasAttribute("aria-disabled")) return;
     mark(button, "aria-disabled", true);
-    this.#say("The write waits for a majority …");
+    this.#say("The write is waiting for a majority …");
     await this.#do(writeColour, "The write is committed, and the client has its response.");
     mark(button, "aria-disabled", null);
   }

@@ -10,7 +10,7 @@ const path = nodeId => `members/${encodeURIComponent(nodeId)}`;
 async function force(problem, request) {
   const isSure = problem.body?.title === "No quorum" && await confirmed(
     "Change the members anyway?",
-    `${problem.message} If you go on, the cluster stops serving until enough of these voters answer.`,
+    `${problem.message} If you continue, the cluster stops serving until enough of these voters answer.`,
     "Change them anyway");
   if (!isSure) throw problem;
   await request("?force=true");

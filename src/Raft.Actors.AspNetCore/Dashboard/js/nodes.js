@@ -80,7 +80,7 @@ function waiting(status, cluster) {
   if (!status) return "";
   if (status.role === "leader") return cluster.voters > 1 ? "sends heartbeats to its followers" : "needs no other node";
   if (status.role === "candidate") return "asks the other nodes for votes";
-  if (status.preVoteRounds > 1) return "asks in vain for votes";
+  if (status.preVoteRounds > 1) return "keeps asking for votes";
   return status.preVoteRounds === 1 ? "asks who would vote for it" : "starts an election when its countdown ends";
 }
 

@@ -10,7 +10,7 @@ export function storyWithout(since) {
   return {
     look: "lost",
     headline: `No connection since ${timeOfDay(since)}.`,
-    remarks: ["The page shows the last known state, which may be outdated. It reconnects automatically."],
+    remarks: ["The dashboard shows the last known state, which may be outdated. It reconnects automatically."],
   };
 }
 
@@ -122,7 +122,7 @@ function leaderless(cluster) {
 /** Followers whose pre-votes find no majority. */
 function askingInVain(cluster) {
   const names = cluster.upNodes.filter(({ status }) => status.preVoteRounds > 1).map(node => node.nodeId);
-  return names.length === 0 ? [] : [`${list(names)} ${names.length === 1 ? "asks" : "ask"} in vain for votes.`];
+  return names.length === 0 ? [] : [`${list(names)} ${names.length === 1 ? "keeps" : "keep"} asking for votes without success.`];
 }
 
 /** A leader that was cut off may not yet know that it was replaced. */

@@ -6,7 +6,7 @@ public enum WriteOutcome
     /// <summary>The store changed.</summary>
     Done = 0,
 
-    /// <summary>The key has another revision than expected; the store did not change.</summary>
+    /// <summary>The key does not have the expected revision; the store did not change.</summary>
     ConditionFailed = 1,
 
     /// <summary>There is no such key to delete; the store did not change.</summary>

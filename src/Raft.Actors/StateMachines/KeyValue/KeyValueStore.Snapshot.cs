@@ -11,7 +11,7 @@ public sealed partial class KeyValueStore
     public IStateCapture Capture() => _access.CaptureBefore(_values.Capture(Write));
 
     /// <inheritdoc/>
-    /// <exception cref="FormatException">The bytes are no snapshot of the key-value store.</exception>
+    /// <exception cref="FormatException">The bytes are not a snapshot of the key-value store.</exception>
     public void RestoreNext(ref ReadOnlySequence<byte> snapshot, bool isFirst, bool isLast)
     {
         if (isFirst) Clear();

@@ -63,7 +63,7 @@ public sealed partial class KeyValueStore : ICapturingStateMachine, ISizedStateM
     }
 
     /// <inheritdoc/>
-    /// <exception cref="FormatException">The bytes are no query of the key-value store.</exception>
+    /// <exception cref="FormatException">The bytes are not a query of the key-value store.</exception>
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)
     {
         if (!TryParse(Proto.KeyQuery.Parser, query, out var parsed))

@@ -40,7 +40,7 @@ internal sealed class RepliesMatchRequests : Check
         if (count.Answered == count.Delivered)
             throw Violated(
                 $"request {reply.RequestId} of {client} reached {node} {count.Delivered} times and was answered as often, "
-                + $"at last with {count.Last}",
+                + $"most recently with {count.Last}",
                 $"{node} answered it again, with {reply.GetType().Name}");
         _counts[request] = count with { Answered = count.Answered + 1, Last = reply.GetType().Name };
     }

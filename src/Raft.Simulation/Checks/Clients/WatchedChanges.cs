@@ -34,7 +34,7 @@ internal sealed class WatchedChanges : Check
         if (change is not null && expected is not null && AreEqual(change, expected)) return;
         throw Violated(
             $"after {Text(after)}, the next change of topics with '{prefix}' is {Text(expected)}",
-            $"{node} tells a watch {Text(change)} up to {Text(upTo)}");
+            $"{node} sends a watch {Text(change)} up to {Text(upTo)}");
     }
 
     private Change? NextOf(string prefix, ChangePosition after)

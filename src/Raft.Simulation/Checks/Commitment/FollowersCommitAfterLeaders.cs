@@ -29,7 +29,7 @@ internal sealed class FollowersCommitAfterLeaders : Check
         Examine();
         if (after.CommitIndex > _reached)
             throw Violated(
-                $"{_by} committed up to {_reached} while it led, and no leader more",
+                $"{_by} committed up to {_reached} while it led, and no leader committed more",
                 $"{change.Node}, {after.Role} in term {after.Term}, committed up to {after.CommitIndex}");
     }
 }

@@ -111,8 +111,8 @@ internal sealed class CampaignsInTime : Check
         var most = longest / waiting.SlowestRate;
         if (asked - waiting.Since > most + Tolerance)
             throw Violated(
-                $"{node} heard no leader and granted no vote since {waiting.Since}",
-                $"it answered with {answer.GetType().Name} what it was asked at {asked} and had not campaigned, "
+                $"{node} has not heard from a leader or granted a vote since {waiting.Since}",
+                $"it answered a request from {asked} with {answer.GetType().Name} and had not campaigned, "
                 + "though its election "
                 + $"timeout is at most {most.TotalMilliseconds} ms of true time");
     }

@@ -92,7 +92,7 @@ internal sealed class VoteDenialsAreJustified : Check
         if (asked.At - voter.KnewUntil > most + Tolerance)
             throw Violated(
                 $"{node} knew of no leader, and did not start, since {voter.KnewUntil}",
-                $"it refused {candidate} the {asked.What} that it was asked for at {asked.At}, since it hears a leader");
+                $"it refused {candidate} the {asked.What} requested at {asked.At}, claiming to hear from a leader");
     }
 
     private sealed class Voter

@@ -62,7 +62,7 @@ internal sealed class LeadersStay : Check
             var hearers = Hearers(cluster, leader, candidate, begin);
             if (hearers.IsQuorum)
                 throw Violated(
-                    $"{hearers} nodes, itself counted, answered {leader}, the leader of term {leader.State.Term}, "
+                    $"{hearers} nodes, including itself, answered {leader}, the leader of term {leader.State.Term}, "
                         + $"without a gap from {begin} on",
                     $"{candidate} began a campaign of term {candidate.State.Term} at {cluster.Now}");
         }

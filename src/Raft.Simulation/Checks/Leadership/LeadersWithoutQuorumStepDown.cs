@@ -78,7 +78,7 @@ internal sealed class LeadersWithoutQuorumStepDown : Check
                 $"it still sent entries as leader at {cluster.Now}");
         if (office.UnwrittenSince is { } unwritten && cluster.Now - Later(unwritten, office.Since) > most)
             throw Violated(
-                $"the disk of {leader} wrote nothing since {unwritten}, and had to",
+                $"the disk of {leader} wrote nothing since {unwritten}, although writes were pending",
                 $"it still sent entries as leader of term {office.Term} at {cluster.Now}");
     }
 

@@ -15,6 +15,6 @@ internal sealed class BoundedQueues(int limit = 1000) : Check
     {
         Examine();
         if (length > limit)
-            throw Violated($"at most {limit} messages may wait in a queue", $"{length} wait in {queue}");
+            throw Violated($"at most {limit} messages may wait in a queue", $"{length} are waiting in {queue}");
     }
 }

@@ -37,7 +37,7 @@ internal sealed class NoGroupStarves : Check
         Examine();
         if (reply is Overloaded && node.State is { PendingProposals: 0 } state && state.LastApplied == state.LastIndex)
             throw Violated(
-                $"{node} has applied its whole log, up to {state.LastIndex}, and no command of its group waits",
+                $"{node} has applied its whole log, up to {state.LastIndex}, and no command of its group is waiting",
                 $"{node} told {client} that it is overloaded");
     }
 }

@@ -20,6 +20,6 @@ internal sealed class ProposalsMoveOn : Check
         if (after is { IsWriting: false, IsDeleting: false, IsTransferring: false })
             throw Violated(
                 $"{change.Node}, leader of term {after.Term}, has accepted {after.PendingProposals} proposals that are in no log",
-                "its journal neither writes nor deletes, and no transfer of the leadership is under way");
+                "its journal neither writes nor deletes, and no leadership transfer is in progress");
     }
 }

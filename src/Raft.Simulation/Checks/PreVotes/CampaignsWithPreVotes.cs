@@ -70,7 +70,7 @@ internal sealed class CampaignsWithPreVotes : Check
 
         if (!most.IsQuorum)
             throw Violated(
-                $"{most} nodes granted {change.Node} a pre-vote of term {term.Value - 1}, itself counted",
+                $"{most} nodes granted {change.Node} a pre-vote of term {term.Value - 1}, including itself",
                 $"{change.Node} became candidate of term {term}");
     }
 

@@ -42,7 +42,7 @@ internal sealed class PreVotesBindNobody : Check
             Examine();
             if (!memory.Terms.Contains(after.Term))
                 throw Violated(
-                    $"no message of term {after.Term} reached {change.Node}, but for pre-votes",
+                    $"no message of term {after.Term} reached {change.Node}, except for pre-votes",
                     $"{change.Node} left term {before.Term} for it");
         }
 

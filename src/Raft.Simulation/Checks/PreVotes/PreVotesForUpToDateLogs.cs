@@ -50,7 +50,7 @@ internal sealed class PreVotesForUpToDateLogs : Check
             throw Violated(
                 $"{receiver} asked {sender} for a pre-vote with a log that ends with entry {request.LastLogIndex} of term "
                 + $"{request.LastLogTerm}",
-                $"{sender} granted it, and its own log always went at least to "
+                $"{sender} granted it, and its own log always reached at least "
                     + $"entry {asked.OldestIndex} of term {asked.OldestTerm}");
     }
 

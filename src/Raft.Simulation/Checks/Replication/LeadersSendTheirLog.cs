@@ -34,7 +34,7 @@ internal sealed class LeadersSendTheirLog : Check
             if (entry.Index != index)
                 throw Violated(
                     $"{sender} sent {receiver} entries after entry {append.PreviousIndex}",
-                    $"entry {entry.Index} stands where entry {index} should");
+                    $"entry {entry.Index} is where entry {index} should be");
             if (index > log.LastIndex || !(ReferenceEquals(log[index], entry) || log[index].Equals(entry)))
                 throw Violated(
                     $"entry {index} of {sender} is of term {Show(log.TermAt(index))}",

@@ -35,7 +35,7 @@ internal sealed class SessionsFollowTheLog : Check
             Examine();
             if (!_applied.Contains(due.Index))
                 throw Violated(
-                    $"by the log, command {due.Name ?? "without a name"} is to be applied at index {due.Index}",
+                    $"the log says that command {due.Name ?? "without a name"} must be applied at index {due.Index}",
                     $"{change.Node} has applied everything up to index {after.LastApplied}, but not it");
         }
     }
@@ -48,7 +48,7 @@ internal sealed class SessionsFollowTheLog : Check
         Examine();
         _applied.Add(index.Value);
         if (_refused.TryGetValue(index.Value, out var why))
-            throw Violated($"by the log, the command at index {index} is not to be applied: {why}", $"{node} applied it");
+            throw Violated($"the log says that the command at index {index} must not be applied: {why}", $"{node} applied it");
     }
 
     /// <summary>Processes the entries that this node committed before any other node did.</summary>
@@ -103,7 +103,7 @@ internal sealed class SessionsFollowTheLog : Check
             session.Kept.RemoveWhere(kept => kept <= session.Acknowledged);
             if (session.Kept.Contains(command.Sequence)) return $"command {command.Sequence} of the session came before";
             if (command.Sequence <= session.Acknowledged) return $"command {command.Sequence} of the session has ended";
-            if (session.Kept.Count >= _limits.MaxReplies) return $"the session has {session.Kept.Count} replies already";
+            if (session.Kept.Count >= _limits.MaxReplies) return $"the session has {session.Kept.Count} replies stored";
             session.Kept.Add(command.Sequence);
             return null;
         }

@@ -26,7 +26,7 @@ internal sealed class SnapshotsMoveForward : Check
         if (change.IsSameIncarnation && after.StartIndex < before.StartIndex)
             throw Violated(
                 $"{node} had dropped its entries up to {before.StartIndex}",
-                $"it reports to have dropped those up to {after.StartIndex}");
+                $"it reports that it has dropped those up to {after.StartIndex}");
         if (after.SnapshotIndex > node.Disk.SnapshotIndex)
             throw Violated(
                 $"the disk of {node} has a snapshot up to entry {node.Disk.SnapshotIndex}",

@@ -41,7 +41,7 @@ public sealed class RepliesMatchRequestsTests
         _run.Reply(1, "c1", new NotLeader(1));
 
         _run.Contradicts(
-            "request 1 of c1 reached n1 1 times and was answered as often, at last with NotLeader",
+            "request 1 of c1 reached n1 1 times and was answered as often, most recently with NotLeader",
             "n1 answered it again, with CommandApplied",
             () => _run.Acknowledge(1, "c1", id: 1, index: 1, term: 1));
     }

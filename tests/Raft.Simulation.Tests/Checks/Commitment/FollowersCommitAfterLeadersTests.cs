@@ -39,7 +39,7 @@ public sealed class FollowersCommitAfterLeadersTests
 
     [Fact]
     public void A_follower_that_is_ahead_of_all_leaders_contradicts_it() => _run.Contradicts(
-        "n1 committed up to 2 while it led, and no leader more",
+        "n1 committed up to 2 while it led, and no leader committed more",
         "n2, Follower in term 0, committed up to 3",
         () => _run.Commit(2, 3));
 }

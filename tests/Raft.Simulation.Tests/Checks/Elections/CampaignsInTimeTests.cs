@@ -24,8 +24,8 @@ public sealed class CampaignsInTimeTests
         Refuse(asked: 300, at: 300);
 
         _run.Contradicts(
-            "n1 heard no leader and granted no vote since 00:00:00",
-            "it answered with VoteDenied what it was asked at 00:00:00.4500000 and had not campaigned, "
+            "n1 has not heard from a leader or granted a vote since 00:00:00",
+            "it answered a request from 00:00:00.4500000 with VoteDenied and had not campaigned, "
             + "though its election timeout is "
             + "at most 400 ms of true time",
             () => Refuse(asked: 450, at: 450));
@@ -38,8 +38,8 @@ public sealed class CampaignsInTimeTests
         Adopt(term: 1);
 
         _run.Contradicts(
-            "n1 heard no leader and granted no vote since 00:00:00",
-            "it answered with VoteDenied what it was asked at 00:00:00.5000000 and had not campaigned, "
+            "n1 has not heard from a leader or granted a vote since 00:00:00",
+            "it answered a request from 00:00:00.5000000 with VoteDenied and had not campaigned, "
             + "though its election timeout is "
             + "at most 400 ms of true time",
             () => Refuse(asked: 500, at: 500));
@@ -124,8 +124,8 @@ public sealed class CampaignsInTimeTests
         GrantPreVote(at: 300, attempt: 1);
 
         _run.Contradicts(
-            "n1 heard no leader and granted no vote since 00:00:00",
-            "it answered with PreVoteGranted what it was asked at 00:00:00.4500000 and had not campaigned, though its election "
+            "n1 has not heard from a leader or granted a vote since 00:00:00",
+            "it answered a request from 00:00:00.4500000 with PreVoteGranted and had not campaigned, though its election "
             + "timeout is at most 400 ms of true time",
             () => GrantPreVote(at: 450, attempt: 2));
     }

@@ -67,7 +67,7 @@ public sealed class VoteDenialsAreJustifiedTests
     [Fact]
     public void A_node_that_has_known_no_leader_for_long_contradicts_it() => _run.Contradicts(
         "n1 knew of no leader, and did not start, since 00:00:00",
-        "it refused n2 the pre-vote that it was asked for at 00:00:00.2100000, since it hears a leader",
+        "it refused n2 the pre-vote requested at 00:00:00.2100000, claiming to hear from a leader",
         () => Refuse(at: 210, attempt: 1));
 
     private void Refuse(double at, long attempt)

@@ -20,7 +20,7 @@ public sealed class LeadersStayTests
         Rounds(until: 550);
 
         _run.Contradicts(
-            "2 of 3 nodes, itself counted, answered n1, the leader of term 1, without a gap from 00:00:00.5000000 on",
+            "2 of 3 nodes, including itself, answered n1, the leader of term 1, without a gap from 00:00:00.5000000 on",
             "n3 began a campaign of term 2 at 00:00:00.5500000",
             () => _run.Campaign(3, term: 2));
     }

@@ -65,7 +65,7 @@ public sealed class LeadersWithoutQuorumStepDownTests
         Lead(until: 850, isAnswered: true);
 
         _run.Contradicts(
-            "the disk of n1 wrote nothing since 00:00:00, and had to",
+            "the disk of n1 wrote nothing since 00:00:00, although writes were pending",
             "it still sent entries as leader of term 1 at 00:00:00.9000000",
             () => Lead(until: 900, isAnswered: true));
     }

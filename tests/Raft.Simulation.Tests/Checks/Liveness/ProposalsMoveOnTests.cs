@@ -27,7 +27,7 @@ public sealed class ProposalsMoveOnTests
 
         _run.Contradicts(
             "n1, leader of term 1, has accepted 2 proposals that are in no log",
-            "its journal neither writes nor deletes, and no transfer of the leadership is under way",
+            "its journal neither writes nor deletes, and no leadership transfer is in progress",
             () => _run.Change(1, s => s with { IsWriting = false }));
     }
 }

@@ -83,7 +83,7 @@ public sealed class CampaignsWithPreVotesTests
     private void Grant(int from, long attempt) => _run.Deliver(from, 1, Rpcs.PreVoteGranted(from, term: 0, attempt));
 
     private void Few(int granted, long term) => _run.Contradicts(
-        $"{granted} of 5 nodes granted n1 a pre-vote of term {term - 1}, itself counted",
+        $"{granted} of 5 nodes granted n1 a pre-vote of term {term - 1}, including itself",
         $"n1 became candidate of term {term}",
         () => _run.Campaign(1, term));
 }

@@ -44,7 +44,7 @@ public sealed class PreVotesBindNobodyTests
         _run.Deliver(3, 1, Rpcs.PreVoteGranted(3, term: 5));
 
         _run.Contradicts(
-            "no message of term 5 reached n1, but for pre-votes", "n1 left term 0 for it", () => _run.Follow(1, term: 5));
+            "no message of term 5 reached n1, except for pre-votes", "n1 left term 0 for it", () => _run.Follow(1, term: 5));
     }
 
     [Fact]

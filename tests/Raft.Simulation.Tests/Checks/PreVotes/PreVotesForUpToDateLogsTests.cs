@@ -37,7 +37,7 @@ public sealed class PreVotesForUpToDateLogsTests
 
         _run.Contradicts(
             $"n2 asked n1 for a pre-vote with a log that ends with entry {lastIndex} of term {lastTerm}",
-            "n1 granted it, and its own log always went at least to entry 2 of term 2",
+            "n1 granted it, and its own log always reached at least entry 2 of term 2",
             () => _run.Send(1, 2, Rpcs.PreVoteGranted(1, term: 2)));
     }
 

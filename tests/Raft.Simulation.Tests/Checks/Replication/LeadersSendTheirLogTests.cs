@@ -57,7 +57,7 @@ public sealed class LeadersSendTheirLogTests
     [Fact]
     public void A_gap_contradicts_it() => _run.Contradicts(
         "n1 sent n2 entries after entry 1",
-        "entry 3 stands where entry 2 should",
+        "entry 3 is where entry 2 should be",
         () => _run.Send(1, 2, Rpcs.Append(1, term: 2, previous: 1, previousTerm: 1, commit: 0, CheckedRun.Entry(3, 2))));
 
     [Fact]

@@ -83,7 +83,7 @@ public sealed class SessionsFollowTheLogTests
         Commit();
         Apply(2, 3);
 
-        Refuses(index: 4, "the session has 2 replies already");
+        Refuses(index: 4, "the session has 2 replies stored");
     }
 
     [Fact]
@@ -157,12 +157,12 @@ public sealed class SessionsFollowTheLogTests
     private void Applied(long index) => _run.Change(1, s => s with { LastApplied = new LogIndex(index) });
 
     private void Refuses(long index, string why) => _run.Contradicts(
-        $"by the log, the command at index {index} is not to be applied: {why}",
+        $"the log says that the command at index {index} must not be applied: {why}",
         "n1 applied it",
         () => _run.Apply(1, index));
 
     private void Demands(long index, string name) => _run.Contradicts(
-        $"by the log, command {name} is to be applied at index {index}",
+        $"the log says that command {name} must be applied at index {index}",
         $"n1 has applied everything up to index {index}, but not it",
         () => Applied(index));
 }
