@@ -7,7 +7,7 @@ namespace Raft.Actors.AspNetCore.Answers;
 internal static class MembersView
 {
     /// <summary>
-    /// Lists all members, other nodes, and other processes of the Akka cluster. A node that is no member and gone is not listed,
+    /// Lists all members, other nodes, and other processes of the Akka cluster. A non-member that is gone is not listed,
     /// although its last address is still known.
     /// </summary>
     /// <param name="seenFrom">The node that responds; null for a gateway.</param>

@@ -28,7 +28,7 @@ internal static class BackupFormat
     }
 
     /// <summary>Reads the header. The bytes of the snapshot follow.</summary>
-    /// <exception cref="InvalidDataException">The stream is no backup.</exception>
+    /// <exception cref="InvalidDataException">The stream is not a backup.</exception>
     public static async Task<SnapshotBytes> ReadHeaderAsync(Stream backup, CancellationToken cancellationToken)
     {
         try

@@ -70,7 +70,7 @@ public sealed class RaftBackup
 
     /// <summary>Reads a whole backup and compares it with its signature.</summary>
     /// <returns>What was signed.</returns>
-    /// <exception cref="InvalidDataException">The stream is no backup, or not the one that a node has signed.</exception>
+    /// <exception cref="InvalidDataException">The stream is not a backup, or not the one that a node has signed.</exception>
     internal static async Task<Head> VerifyAsync(Stream backup, INodeKeys keys, CancellationToken cancellationToken)
     {
         var header = await BackupFormat.ReadHeaderAsync(backup, cancellationToken).ConfigureAwait(false);

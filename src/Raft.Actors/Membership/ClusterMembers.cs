@@ -96,7 +96,7 @@ internal sealed class ClusterMembers(
         && (Current.IsVoter(node)
             || (History.ChangedAt > commitIndex && History.Previous.IsVoter(node) && !Current.Contains(node)));
 
-    /// <summary>Whether this node is no member any more, as far as it knows.</summary>
+    /// <summary>Whether this node is no longer a member, as far as it knows.</summary>
     public bool IsRemoved(LogIndex commitIndex) =>
         IsToldRemoved || (IsFormed && !Current.Contains(node) && History.ChangedAt <= commitIndex);
 

@@ -172,7 +172,7 @@ internal sealed partial class RaftNode
     }
 
     /// <summary>
-    /// Whether the sender is no member and has no reason to be heard. A node answers the leaders and candidates of members that
+    /// Whether the sender is not a member and need not be heard. A node answers the leaders and candidates of members that
     /// it does not know, because its own log may be behind (dissertation §4.1). If the log is not behind, the sender was removed.
     /// </summary>
     private bool IsStranger(RaftRpc rpc) => !_members.Current.Contains(rpc.From) && rpc switch

@@ -14,7 +14,7 @@ namespace Raft.Actors.Storage;
 internal sealed class SnapshotParts(LogIndex index, bool isSigned = false)
 {
     /// <summary>
-    /// Between two parts that are read together, there may be this many other events, which are read in vain.
+    /// Between two parts that are read together, there may be this many other events, which are read needlessly.
     /// </summary>
     private const int MaxGap = 4;
 

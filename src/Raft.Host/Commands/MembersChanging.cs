@@ -13,7 +13,7 @@ namespace Raft.Host.Commands;
 /// <param name="Body">The JSON body; null for an empty one.</param>
 internal sealed record MembersRequest(string Node, string Goal, HttpMethod Method, string Path, object? Body = null)
 {
-    /// <summary>Whether <see cref="Node"/> may be a node that is no member yet.</summary>
+    /// <summary>Whether <see cref="Node"/> may be a node that is not yet a member.</summary>
     public bool IsOfNewNode { get; init; }
 
     /// <summary>The voter that <see cref="Node"/> replaces; null if there is none.</summary>

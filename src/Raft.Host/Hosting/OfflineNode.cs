@@ -85,7 +85,7 @@ internal sealed class OfflineNode : IAsyncDisposable
     /// <param name="cancellationToken">Stops writing.</param>
     /// <exception cref="StartupException">The folder can't be used.</exception>
     /// <exception cref="IOException">The disk failed.</exception>
-    /// <exception cref="InvalidDataException">The stream is no backup, or it is damaged or incomplete.</exception>
+    /// <exception cref="InvalidDataException">The stream is not a backup, or it is damaged or incomplete.</exception>
     public static async Task RestoreAsync(
         string folder, NodeId node, Variables variables, Stream backup, bool isTrusted, CancellationToken cancellationToken)
     {
