@@ -1,5 +1,7 @@
+using System.Data.Common;
 using Microsoft.Data.Sqlite;
 using Raft.Actors.Configuration;
+using Raft.Actors.Storage;
 
 namespace Raft.Actors.Sqlite;
 
@@ -39,6 +41,9 @@ internal sealed class JournalFolder : IDisposable
         }
     }
 
+    /// <summary>On macOS an ordinary sync leaves the data in the cache of the drive. Other systems ignore the pragma.</summary>
+    public static void UseFullSync(DbConnection connection) => Pragma(connection, "fullfsync = ON");
+
     public void Dispose()
     {
         using var connection = new SqliteConnection(ConnectionString);
@@ -49,7 +54,9 @@ internal sealed class JournalFolder : IDisposable
     private void Prepare()
     {
         using var connection = new SqliteConnection(ConnectionString);
+        PrivateFiles.PrepareDatabase(new SqliteConnectionStringBuilder(ConnectionString).DataSource);
         connection.Open();
+        UseFullSync(connection);
         if (Pragma(connection, "journal_mode = WAL") is not "wal") throw new IOException("SQLite can't keep a write-ahead log");
 
         // After SIGKILL, the end of the write-ahead log may be only in memory. The node would report it as durable.
@@ -60,7 +67,7 @@ internal sealed class JournalFolder : IDisposable
             throw new IOException("this build of SQLite does not sync each commit");
     }
 
-    private static object? Pragma(SqliteConnection connection, string pragma)
+    private static object? Pragma(DbConnection connection, string pragma)
     {
         using var command = connection.CreateCommand();
         command.CommandText = $"PRAGMA {pragma}";

@@ -1,6 +1,8 @@
 using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Persistence.Sql;
+using Akka.Persistence.Sql.Config;
+using LinqToDB;
 using Raft.Actors.Configuration;
 
 namespace Raft.Actors.Sqlite;
@@ -20,10 +22,23 @@ public static class SqliteHostingExtensions
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(folder);
         var journal = JournalFolder.Open(Path.GetFullPath(folder));
+        AddOptions(builder, journal.ConnectionString);
         return builder
             .AddHocon(ConfigOf(journal.ConnectionString), HoconAddMode.Prepend)
             .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
             .WithActors((system, _) => system.RegisterOnTermination(journal.Dispose));
+    }
+
+    /// <summary>The plugin opens its own connections, and a connection string can't set a pragma.</summary>
+    private static void AddOptions(AkkaConfigurationBuilder builder, string connectionString)
+    {
+        var setup = builder.Setups.OfType<MultiDataOptionsSetup>().FirstOrDefault();
+        if (setup is null) builder.AddSetup(setup = new MultiDataOptionsSetup());
+        setup.AddDataOptions(
+            "akka.persistence.journal.sql",
+            new DataOptions()
+                .UseConnectionString(ProviderName.SQLiteMS, connectionString)
+                .UseAfterConnectionOpened(JournalFolder.UseFullSync));
     }
 
     /// <summary>SQLite has one writer at a time, so more writers would only wait for each other.</summary>
@@ -31,6 +46,7 @@ public static class SqliteHostingExtensions
         akka.persistence.journal {
           plugin = "akka.persistence.journal.sql"
           sql {
+            plugin-id = "akka.persistence.journal.sql"
             provider-name = "SQLite.MS"
             connection-string = "{{connectionString.Replace("\\", "\\\\").Replace("\"", "\\\"")}}"
             auto-initialize = on

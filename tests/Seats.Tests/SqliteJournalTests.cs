@@ -1,5 +1,7 @@
 using Akka.Actor;
 using Akka.Hosting;
+using Akka.Persistence.Sql.Config;
+using LinqToDB.Data;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -65,6 +67,27 @@ public sealed class SqliteJournalTests : IDisposable
         var config = host.Services.GetRequiredService<ActorSystem>().Settings.Config;
         var connection = new SqliteConnectionStringBuilder(config.GetString("akka.persistence.journal.sql.connection-string"));
         Assert.Equal(Path.Combine(folder, "journal.db"), connection.DataSource);
+    }
+
+    [Fact]
+    public async Task Only_its_owner_can_read_a_new_journal()
+    {
+        using var host = await StartAsync(_folder);
+
+        if (!OperatingSystem.IsWindows())
+            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Journal));
+    }
+
+    [Fact]
+    public async Task The_connections_of_the_plugin_flush_the_drive()
+    {
+        using var host = await StartAsync(_folder);
+
+        var settings = host.Services.GetRequiredService<ActorSystem>().Settings;
+        var plugin = new JournalConfig(settings.Config.GetConfig("akka.persistence.journal.sql")).PluginId!;
+        Assert.True(settings.Setup.Get<MultiDataOptionsSetup>().Value.TryGetDataOptionsFor(plugin, out var options));
+        using var connection = new DataConnection(options!);
+        Assert.Equal(1, connection.Execute<long>("PRAGMA fullfsync"));
     }
 
     private static async Task<IHost> StartAsync(string folder)

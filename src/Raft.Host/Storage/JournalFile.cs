@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.Data.Sqlite;
+using Raft.Actors.Storage;
 using Raft.Programs.Configuration;
 
 namespace Raft.Host.Storage;
@@ -119,10 +120,10 @@ internal sealed class JournalFile(string path)
     /// <exception cref="SqliteException">The journal can't be used.</exception>
     public SqliteConnection Open()
     {
-        var connection = new SqliteConnection($"{ConnectionString};Pooling=False");
+        PrivateFiles.PrepareDatabase(path);
+        var connection = Connect($"{ConnectionString};Pooling=False");
         try
         {
-            connection.Open();
             JournalSpace.Begin(connection);
             var mode = Pragma(connection, "journal_mode = WAL");
             var synchronous = Pragma(connection, "synchronous");
@@ -145,10 +146,9 @@ internal sealed class JournalFile(string path)
     /// <exception cref="SqliteException">The journal can't be used.</exception>
     public SqliteConnection OpenForWriting()
     {
-        var connection = new SqliteConnection($"{ConnectionString};Pooling=False;Default Timeout={LockTimeoutSeconds}");
+        var connection = Connect($"{ConnectionString};Pooling=False;Default Timeout={LockTimeoutSeconds}");
         try
         {
-            connection.Open();
             Pragma(connection, "synchronous = FULL");
             Pragma(connection, $"journal_size_limit = {UsualLogBytes}");
 
@@ -165,12 +165,7 @@ internal sealed class JournalFile(string path)
 
     /// <summary>Opens a connection of the pool.</summary>
     /// <exception cref="SqliteException">The journal can't be read.</exception>
-    public SqliteConnection OpenForReading()
-    {
-        var connection = new SqliteConnection(ConnectionString);
-        connection.Open();
-        return connection;
-    }
+    public SqliteConnection OpenForReading() => Connect(ConnectionString);
 
     /// <summary>
     /// Makes everything durable that can be read from the journal. After SIGKILL or a failed sync, SQLite reads from its
@@ -191,6 +186,23 @@ internal sealed class JournalFile(string path)
         catch (SqliteException e) when (e.SqliteErrorCode == DiskIsFull)
         {
             // The log is synced and remains unchanged.
+        }
+    }
+
+    /// <summary>On macOS an ordinary sync leaves the data in the cache of the drive. Other systems ignore the pragma.</summary>
+    private static SqliteConnection Connect(string connectionString)
+    {
+        var connection = new SqliteConnection(connectionString);
+        try
+        {
+            connection.Open();
+            Pragma(connection, "fullfsync = ON");
+            return connection;
+        }
+        catch
+        {
+            connection.Dispose();
+            throw;
         }
     }
 
