@@ -1,8 +1,10 @@
 using System.Globalization;
+using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Host.Client;
+using Raft.Host.Rendering;
 
 namespace Raft.Host.Commands;
 
@@ -55,7 +57,7 @@ internal static class KeyValueRead
             return;
         }
 
-        if (isTerminal && value is not [.., (byte)'\n']) value = [.. value, (byte)'\n'];
+        if (isTerminal) value = Encoding.UTF8.GetBytes(KeyValueText.ForTerminal(value));
         await using var output = openOutput();
         await output.WriteAsync(value, cancellationToken).ConfigureAwait(false);
         await output.FlushAsync(cancellationToken).ConfigureAwait(false);

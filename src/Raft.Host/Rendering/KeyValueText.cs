@@ -24,6 +24,20 @@ internal static class KeyValueText
             ? $"{Readable.Number(change.Index)} put {change.Key} {Text(value)}"
             : $"{Readable.Number(change.Index)} delete {change.Key}"));
 
+    /// <summary>Returns a value as whole lines. Of its control characters only tabs and line breaks reach the terminal.</summary>
+    public static string ForTerminal(ReadOnlySpan<byte> value)
+    {
+        var text = Encoding.UTF8.GetString(value);
+        var shown = new StringBuilder(text.Length + 1);
+        for (var i = 0; i < text.Length; i++)
+        {
+            if (!char.IsControl(text[i]) || text.AsSpan(i) is ['\t' or '\n', ..] or ['\r', '\n', ..]) shown.Append(text[i]);
+            else shown.Append(Terminal.Printable(text[i].ToString()));
+        }
+
+        return (text.EndsWith('\n') ? shown : shown.Append('\n')).ToString();
+    }
+
     /// <summary>Returns a value that is a short text, or else its size.</summary>
     private static string Text(ReadOnlyMemory<byte> value)
     {

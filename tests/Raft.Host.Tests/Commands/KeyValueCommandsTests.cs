@@ -30,7 +30,9 @@ public sealed class KeyValueCommandsTests(SharedNode shared) : IClassFixture<Sha
     [InlineData("red", "red\n")]
     [InlineData("red\n", "red\n")]
     [InlineData("", "\n")]
-    public async Task A_value_ends_its_line_on_a_terminal_and_is_exact_in_a_pipe(string value, string shown)
+    [InlineData("a\tb\r\nc", "a\tb\r\nc\n")]
+    [InlineData("\u001b[2J\u009b2J\rü", "\\u001b[2J\\u009b2J\\u000dü\n")]
+    public async Task A_value_ends_its_line_on_a_terminal_can_not_control_it_and_is_exact_in_a_pipe(string value, string shown)
     {
         await CommandLine.DoAsync(_node, "kv", "put", "line", value);
         string[] get = ["kv", "get", "line", "--node", _node.Url.ToString()];
