@@ -22,6 +22,10 @@ internal sealed record PeerSecurity
     /// <summary>Whether the process may listen on a network without TLS.</summary>
     public bool AllowsInsecure { get; init; }
 
+    /// <summary>.NET uses the TLS of the system; Windows has version 1.3 since Server 2022, which is build 20348.</summary>
+    private static bool HasTls13 =>
+        OperatingSystem.IsWindows() ? OperatingSystem.IsWindowsVersionAtLeast(10, 0, 20348) : !OperatingSystem.IsMacOS();
+
     /// <summary>Reads <c>RAFT_CERTS</c>, <c>RAFT_CERTS_AUTO</c>, <c>RAFT_SIGN_LOG</c> and <c>RAFT_INSECURE</c>.</summary>
     /// <exception cref="BadVariableException">A value is invalid, or the values contradict each other.</exception>
     public static PeerSecurity Read(Variables variables) => new PeerSecurity
@@ -40,10 +44,18 @@ internal sealed record PeerSecurity
         ? $"RAFT_INSECURE is set: whoever reaches {address.Listening} can read and change all data, and act as any node."
         : null;
 
+    /// <summary>Returns why the process can't connect to others on this system; otherwise null. Alone, it works.</summary>
+    /// <param name="hasTls13">Whether .NET has TLS 1.3 here.</param>
+    public string? PlatformWarning(bool hasTls13) => Folder is not null && !hasTls13
+        ? "With RAFT_CERTS, processes connect to each other by TLS 1.3, which .NET lacks on this system, so this one will reach "
+            + "no other. Run it on Linux, in a container, or on Windows 11 or Server 2022."
+        : null;
+
     /// <summary>Returns the credentials of a process that is about to listen; null if it has no TLS.</summary>
     /// <exception cref="BadVariableException">They can't be used, or the address needs some.</exception>
     public CredentialSource? Open(PeerName name, OwnAddress address)
     {
+        if (PlatformWarning(HasTls13) is { } lack) ProgramLog.Warn(lack);
         if (Folder is not null) return new CredentialSource(new CertificateFolder(Folder), name, IssuesOwn, [.. Hosts]);
         if (Warning(address) is not { } warning) return null;
         if (!AllowsInsecure)

@@ -91,6 +91,16 @@ public sealed class CredentialsTests : IDisposable
         Assert.Null(new PeerSecurity { AllowsInsecure = true }.Open(N1, address));
     }
 
+    [Fact]
+    public void A_system_without_TLS_1_3_is_named_only_if_the_process_needs_it()
+    {
+        var secured = PeerSecurity.Automatic("certs");
+
+        Assert.Contains("TLS 1.3", secured.PlatformWarning(hasTls13: false), StringComparison.Ordinal);
+        Assert.Null(secured.PlatformWarning(hasTls13: true));
+        Assert.Null(new PeerSecurity().PlatformWarning(hasTls13: false));
+    }
+
     [Theory]
     [InlineData("RAFT_INSECURE=yes", "RAFT_INSECURE: 'yes' is neither")]
     [InlineData("RAFT_CERTS_AUTO=1", "RAFT_CERTS_AUTO needs RAFT_CERTS")]
