@@ -66,6 +66,11 @@ internal static class Readiness
             .Select(voter => Describe(voter, views))
             .ToArray();
         var answering = voters.Length - missing.Length;
+        var lost = voters.Count(voter => voter == status.NodeId
+            ? status.AwaitsReadmission
+            : views.Any(v => v.Status is { AwaitsReadmission: true } s && s.NodeId == voter && s.ClusterId == status.ClusterId));
+        if (lost > 0 && voters.Length - lost < needed)
+            return $"{lost} of {voters.Length} members lost journal data, so no election can succeed until a recovery.";
         return missing.Length == 0
             ? $"All {voters.Length} members answer: an election is under way."
             : $"{answering} of {voters.Length} members take part, and {needed} are needed: {string.Join(", ", missing)}.";

@@ -33,8 +33,8 @@ internal static class LeaderRule
         }
 
         var answering = facts.Members.Count(facts.TakesPart);
-        yield return new Finding(
-            Severity.Problem, Subject, null, ClusterView.DescribeMissingLeader(facts.Nodes), Advice(facts, answering));
+        var advice = AfterLoss(facts) ?? Advice(facts, answering);
+        yield return new Finding(Severity.Problem, Subject, null, ClusterView.DescribeMissingLeader(facts.Nodes), advice);
     }
 
     /// <summary>Reports a leader that others follow but that does not respond here.</summary>
@@ -60,6 +60,19 @@ internal static class LeaderRule
 
     private static bool IsDeposed(NodeStatus other, NodeStatus leader) =>
         other.Role == RaftRole.Leader && other.NodeId != leader.NodeId && other.ClusterId == leader.ClusterId;
+
+    /// <summary>Only a majority that has lost nothing can readmit a member. Null while there can be one.</summary>
+    private static string? AfterLoss(ClusterFacts facts)
+    {
+        var lost = facts.Members
+            .Where(m => facts.ViewOf(m)?.Status is { AwaitsReadmission: true } status && status.ClusterId == facts.Cluster)
+            .Select(m => m.Value).ToArray();
+        return lost.Length == 0 || facts.Members.Count - lost.Length >= facts.Majority
+            ? null
+            : $"{Sentence.List(lost)} lost journal data, and too few other members are left to elect a leader. Acknowledged "
+                + "writes may be missing. Stop all nodes, and continue from one of them with raft recover "
+                + "(docs/operate/lost-majority.md).";
+    }
 
     private static string Advice(ClusterFacts facts, int answering) =>
         facts.Members.Count == 0
