@@ -33,8 +33,8 @@ internal static class ChangeDocument
         Problems = new Dictionary<int, string>
         {
             [400] = "A parameter or header is invalid.",
-            [410] = "This node no longer has all changes after that index, only those after `oldestIndex`. Read the keys, and "
-                + "follow the changes after the `Raft-Index` of that response.",
+            [410] = "This node no longer has all changes after that index, only those after `oldestIndex`, or the index is "
+                + "of another cluster. Read the keys, and follow the changes after the `Raft-Index` of that response.",
             [429] = "A queue is full. Try again after `Retry-After` seconds.",
             [501] = "This is a gateway, which has no state. Use a node.",
             [503] = $"The node has no leader, or {ApiLimits.MaxEventStreams} clients are already connected. Try again after "

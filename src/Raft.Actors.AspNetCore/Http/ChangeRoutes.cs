@@ -38,6 +38,7 @@ internal sealed class ChangeRoutes(Func<IRaftGroup> group, Func<KeyValueClient> 
                 StatusCodes.Status503ServiceUnavailable,
                 "No leader",
                 "This node currently has no leader, so it receives no changes. Try again later, or use another node.");
+        if (after is { } given) await RequireReachedAsync(given, changes, cancellationToken).ConfigureAwait(false);
         after ??= await NowAsync(cancellationToken).ConfigureAwait(false);
         var watch = key.Length > 0 ? changes.WatchTopic(key, after) : changes.WatchPrefix(prefix, after);
         return streams.Answer(context, () => EventsAsync(watch));
@@ -67,6 +68,15 @@ internal sealed class ChangeRoutes(Func<IRaftGroup> group, Func<KeyValueClient> 
     {
         var read = await store().ListAsync(prefix: "", limit: 1, cancellationToken: cancellationToken).ConfigureAwait(false);
         return new ChangePosition(new LogIndex(read.Index));
+    }
+
+    /// <summary>
+    /// A client can be ahead of this node, but not of the leader, unless its position is of a cluster that this one has replaced.
+    /// </summary>
+    private async Task RequireReachedAsync(ChangePosition after, ChangeLog changes, CancellationToken cancellationToken)
+    {
+        if (after.Index > changes.Applied && after.IsAfter(await NowAsync(cancellationToken).ConfigureAwait(false)))
+            throw ChangesGoneException.OfAnotherHistory(after, changes.Start.After.Index);
     }
 
     private async IAsyncEnumerable<SseItem<string>> EventsAsync(

@@ -60,6 +60,18 @@ public sealed class ChangeStreamTests(ThreeNodes nodes) : IClassFixture<ThreeNod
         Assert.Contains($"only those after {oldest}", watch.Error, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_position_that_the_cluster_has_not_reached_is_of_another_history()
+    {
+        var last = await PutAsync("end", "x");
+
+        using var refused = await _nodes.Http.GetAsync(
+            $"{_nodes.Urls[0]}/api/changes?after={last + 1000}", HttpCompletionOption.ResponseHeadersRead);
+
+        Assert.Equal(410, (int)refused.StatusCode);
+        Assert.Contains("has not reached", await Problems.DetailOf(refused, 410), StringComparison.Ordinal);
+    }
+
     private Task<EventStream> OpenAsync(string url, string query, string? lastId = null) =>
         EventStream.OpenAsync(_nodes.Http, url, $"changes?{query}", lastId);
 
