@@ -135,6 +135,7 @@ public sealed class RaftProcess : IAsyncDisposable
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
+        if (program == Program) start.Environment["RAFT_BOOTSTRAP_DELAY"] = "0s";
         foreach (var (name, value) in environment ?? []) start.Environment[name] = value;
         var raft = new RaftProcess(new Process { StartInfo = start }, readyLine);
         raft._process.Start();

@@ -4,8 +4,8 @@ namespace Raft.Actors.Configuration;
 
 /// <summary>
 /// An operator's decision to continue a group without a majority of its voters, because they are gone for good. The node with
-/// this setting becomes the only voter of a new cluster, which continues the node's log. Writes that the node lacks are lost
-/// (docs/design/lost-journals.md).
+/// this setting becomes the only voter of a new cluster, which continues the node's state with much higher indexes and terms.
+/// Writes that the node lacks are lost (docs/design/lost-journals.md).
 /// </summary>
 /// <param name="Cluster">
 /// The id of the new cluster, never used before. A node that already belongs to it does nothing.

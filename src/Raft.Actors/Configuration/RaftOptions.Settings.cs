@@ -19,6 +19,12 @@ public sealed partial class RaftOptions
     public int? BootstrapExpect { get; set; }
 
     /// <summary>
+    /// Time for which a blank node asks the others and listens for a leader before it bootstraps a cluster of one; zero turns it
+    /// off. Default 3 s.
+    /// </summary>
+    public TimeSpan? BootstrapDelay { get; set; }
+
+    /// <summary>
     /// The permanent name of the cluster: 1 to 64 letters, digits, dots, dashes and underscores. If it is not set, the members
     /// generate one when they bootstrap the cluster. No default.
     /// </summary>
@@ -223,6 +229,7 @@ public sealed partial class RaftOptions
         ("node-id", NodeId),
         ("members", Members),
         ("bootstrap-expect", BootstrapExpect),
+        ("bootstrap-delay", BootstrapDelay),
         ("cluster-id", ClusterId),
         ("journal-cluster", JournalCluster),
         ("election-timeout-min", ElectionTimeoutMin),

@@ -60,6 +60,13 @@ public sealed partial class RaftSettings
     public int BootstrapExpect { get; private init; }
 
     /// <summary>
+    /// Time for which a blank node asks the others and listens for a leader before it bootstraps a cluster of one; zero turns it
+    /// off.
+    /// </summary>
+    [Duration("raft.bootstrap-delay", CanBeOff = true)]
+    public TimeSpan BootstrapDelay { get; private init; }
+
+    /// <summary>
     /// The permanent name of the cluster: 1 to 64 letters, digits, dots, dashes and underscores. If it is not set, the members
     /// generate one when they bootstrap the cluster.
     /// </summary>

@@ -106,6 +106,7 @@ internal static class ClusterDirectory
 
         private void Put(Akka.Cluster.Member member)
         {
+            if (member.UniqueAddress == Cluster.Get(Context.System).SelfUniqueAddress) _directory.OnJoined();
             var isNew = !_members.ContainsKey(member.UniqueAddress);
             _members[member.UniqueAddress] = member;
             if (isNew && NodeOf(member) != ProvenNodeOf(Context.System, member)) Prove(member.UniqueAddress);

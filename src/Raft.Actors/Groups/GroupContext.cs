@@ -18,6 +18,7 @@ internal sealed class GroupContext
         if (system.Provider is not IClusterActorRefProvider) return;
         _cluster = Cluster.Get(system);
         _directory = ClusterDirectory.Start(system, known: []);
+        if (_cluster.Settings.SeedNodes.Any(seed => seed != _cluster.SelfAddress)) _directory.Discovery = Discovery.AskingSeeds;
     }
 
     /// <summary>Returns the addresses of a group's nodes: from the Akka cluster, or from the members without one.</summary>

@@ -161,14 +161,23 @@ internal sealed class GroupNodes(ExtendedActorSystem system, GroupId group, Node
         {
             var node = Reference(member);
             var answer = await node.Ask<object>(GetStatus.Instance, timeout, cancellationToken).ConfigureAwait(false);
+            if (IsOfSuccessor(answer, member.Id)) return Silent(seen);
             _heard[member.Id] = Now;
             return seen with { Status = answer as NodeStatus, Down = answer as NodeDown, LastHeard = TimeSpan.Zero };
         }
         catch (AskTimeoutException)
         {
-            return seen with { LastHeard = _heard.TryGetValue(member.Id, out var at) ? Now - at : null };
+            return Silent(seen);
         }
     }
+
+    /// <summary>Whether another node has answered at a node's address. One of another cluster is shown, as a mistake.</summary>
+    private bool IsOfSuccessor(object answer, NodeId node) =>
+        (answer is NodeDown down && down.NodeId != node)
+        || (answer is NodeStatus status && status.NodeId != node && status.ClusterId == cluster.Id);
+
+    private NodeView Silent(NodeView seen) =>
+        seen with { LastHeard = _heard.TryGetValue(seen.Node.NodeId, out var at) ? Now - at : null };
 
     private IActorRef DiagnosticsActorOf(RaftMember member) =>
         system.Provider.ResolveActorRef(ProcessPath.Of(system, Groups.DiagnosticsActor.NameOf(group), member));

@@ -26,6 +26,8 @@ internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule,
     private bool _isPlannerLost;
     private (NodeId From, ClusterId Cluster, TimeSpan At)? _leader;
     private string? _told;
+    private TimeSpan? _listensUntil;
+    private bool _awaitsSeeds;
 
     /// <summary>The last cluster whose members differ from <c>raft.members</c>. It is only told.</summary>
     private ClusterExists? _ignored;
@@ -47,6 +49,17 @@ internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule,
 
     /// <summary>Waits at least so long from now on, because the nodes repeat their messages less often.</summary>
     public void ExtendPatience(TimeSpan atLeast) => patience = atLeast > patience ? atLeast : patience;
+
+    /// <summary>
+    /// Gives a cluster that exists the time to make itself known before this node bootstraps one alone. The time begins with the
+    /// first call after the seed nodes have answered.
+    /// </summary>
+    public void Listen(Discovery discovery, TimeSpan delay, TimeSpan now)
+    {
+        if (!rule.IsAlone || discovery == Discovery.None || delay == TimeSpan.Zero) return;
+        if (_listensUntil is null || _awaitsSeeds) _listensUntil = now + delay;
+        _awaitsSeeds = discovery == Discovery.AskingSeeds;
+    }
 
     /// <summary>Records a node without a cluster and forgets nodes that have been silent for too long.</summary>
     public void Record(BootstrapPresence other, TimeSpan now)
@@ -72,11 +85,14 @@ internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule,
     /// <summary>
     /// Records an RPC of a cluster that this node has not promised to join. While it receives a leader's messages, this node
     /// bootstraps no cluster, because it may be a member whose journal is lost. Nodes that are not in <c>raft.members</c> are
-    /// ignored.
+    /// ignored, unless that names this node alone: then any member that leads or wants to lead counts.
     /// </summary>
     public void Record(RaftRpc rpc, TimeSpan now)
     {
-        if (rpc is AppendEntries or InstallSnapshot && rule.Knows(rpc.From)) _leader = (rpc.From, rpc.Cluster, now);
+        if (rpc is AppendEntries or InstallSnapshot && (rule.IsAlone || rule.Knows(rpc.From)))
+            _leader = (rpc.From, rpc.Cluster, now);
+        else if (rule.IsAlone && rpc is RequestVote or RequestPreVote && !(_listensUntil > now + patience))
+            _listensUntil = now + patience;
     }
 
     /// <summary>Records a cluster. A cluster whose members differ from <c>raft.members</c> is ignored.</summary>
@@ -110,6 +126,7 @@ internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule,
     public IReadOnlyList<Incarnation>? Participants(TimeSpan now)
     {
         if (Plan is not null || Existing is not null || rule.IsSuccessor || HeardLeader(now) is not null) return null;
+        if (now < _listensUntil) return null;
         var lowest = Counted(now).Append(self).OrderBy(p => p.Node.Value, StringComparer.Ordinal).Take(rule.Expect).ToArray();
         return lowest.Length == rule.Expect && lowest[0] == self ? lowest : null;
     }
@@ -176,6 +193,8 @@ internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule,
                 + "says whether it belongs to it";
         }
 
+        if (_awaitsSeeds) return "it waits for its seed nodes, which may know a cluster, before it bootstraps one alone";
+        if (now < _listensUntil) return "it listens for the members of a cluster before it bootstraps one alone";
         if (_ignored is { } ignored && ignored.Voters.All(rule.Knows)) return OutsideOf(ignored);
 
         var here = Counted(now).Append(self).ToArray();

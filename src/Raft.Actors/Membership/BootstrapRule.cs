@@ -16,6 +16,9 @@ internal sealed record BootstrapRule(int Expect, IReadOnlyCollection<NodeId> Mem
         ? $"all members, {string.Join(", ", Members)}, are present to bootstrap the cluster"
         : $"{Expect} nodes without a cluster see each other";
 
+    /// <summary>Whether the node needs no other one to bootstrap, so that none tells it of a cluster that exists.</summary>
+    public bool IsAlone => Expect == 1;
+
     /// <summary>Whether a node may be a participant.</summary>
     public bool Knows(NodeId node) => Members.Count == 0 || Members.Contains(node);
 

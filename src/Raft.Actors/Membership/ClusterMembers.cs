@@ -63,6 +63,11 @@ internal sealed class ClusterMembers(
     /// </summary>
     public bool SawItsRemoval { get; private set; }
 
+    /// <summary>
+    /// Whether this node bootstrapped its cluster alone and has never added a member. Then no other node can be its leader.
+    /// </summary>
+    public bool IsAlone => !Current.IsChanged && Voters.Length == 1 && !AwaitsReadmission;
+
     /// <summary>The leader's log has changed the members.</summary>
     /// <param name="leaderCommit">The leader's commit index when it sent the entry.</param>
     public void OnChanged(LogIndex leaderCommit) =>

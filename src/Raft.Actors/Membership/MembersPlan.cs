@@ -8,6 +8,9 @@ namespace Raft.Actors.Membership;
 /// </summary>
 internal static class MembersPlan
 {
+    /// <summary>The members remember so many of the nodes that an operator has removed.</summary>
+    private const int MaxRemoved = 64;
+
     /// <summary>The first step of a change.</summary>
     /// <param name="current">The current members.</param>
     /// <param name="change">The change.</param>
@@ -18,7 +21,7 @@ internal static class MembersPlan
     {
         var node = change.Node;
         if (WhatGoesFirst(current, change) is { } first) return Refuse(MembersRefusal.Conflict, first);
-        return change.Kind switch
+        var (next, refused) = change.Kind switch
         {
             MembersChangeKind.Remove => Remove(current, node),
             MembersChangeKind.Promote when !current.Contains(node) => Refuse(
@@ -31,6 +34,9 @@ internal static class MembersPlan
                 MembersRefusal.Invalid, $"{node} is already a learner; promote it to give it a vote."),
             _ => Learn(current, change, current.Find(node) ?? outsider),
         };
+        return next is null
+            ? (null, refused)
+            : (new(next.Voters, next.Outgoing, next.Learners) { Removed = RemovedAfter(current, change) }, null);
     }
 
     /// <summary>Gives a learner its vote: from here on the old and the new voters decide together.</summary>
@@ -40,10 +46,14 @@ internal static class MembersPlan
             learner with { WillVote = false, Replaces = null, IsSpare = false },
         ],
         current.Voters,
-        [.. current.Learners.Where(l => l.Node != learner.Node)]);
+        [.. current.Learners.Where(l => l.Node != learner.Node)])
+    {
+        Removed = current.Removed,
+    };
 
     /// <summary>The new voters decide alone.</summary>
-    public static ClusterConfiguration Leave(ClusterConfiguration current) => new(current.Voters, [], current.Learners);
+    public static ClusterConfiguration Leave(ClusterConfiguration current) =>
+        new(current.Voters, [], current.Learners) { Removed = current.Removed };
 
     /// <summary>The only voter left continues, and the others get their votes one after the other.</summary>
     public static ClusterConfiguration Recover(Incarnation voter, IEnumerable<NodeId> others) => new(
@@ -51,10 +61,21 @@ internal static class MembersPlan
         [],
         [.. others.Select(node => new ConfiguredMember(node, Journal: 0, "") { WillVote = true })]);
 
+    /// <summary>A node that the leader removed because it was gone may join again when it returns.</summary>
+    private static NodeId[] RemovedAfter(ClusterConfiguration current, MembersChange change)
+    {
+        var leaving = change.Kind == MembersChangeKind.Remove ? change.Node
+            : change.Kind == MembersChangeKind.Replace ? change.Replaced
+            : null;
+        var others = current.Removed.Where(node => node != change.Node && node != leaving);
+        return leaving is { } removed && !change.IsByItself ? [.. others.Append(removed).TakeLast(MaxRemoved)] : [.. others];
+    }
+
     /// <summary>One change at a time: what is under way goes first. Its learner may be removed, which cancels it.</summary>
     private static string? WhatGoesFirst(ClusterConfiguration current, MembersChange change) =>
         current.IsJoint ? "The members are already changing; try again in a moment."
-        : current.Candidate is { } learner && (change.Kind != MembersChangeKind.Remove || change.Node != learner.Node)
+        : current.Candidate is { } learner
+            && (change.Kind != MembersChangeKind.Remove || current.Find(change.Node) is not { WillVote: true })
             ? $"{learner.Node} has yet to catch up and get its vote; wait for it, or remove it."
         : null;
 

@@ -6,7 +6,8 @@ namespace Raft.Actors.Membership;
 /// <summary>
 /// The addresses of nodes. It is only an address book: Raft alone decides which nodes are members of a group. A node keeps its
 /// last known address until a newer one is reported, so nodes still find each other while nothing reports addresses. An address
-/// belongs to one node, the one that reported it last. An address that was fixed by configuration never changes. Thread-safe.
+/// belongs to one node, the one that reported it last. An address that was fixed by configuration stays, unless the log names
+/// a successor at it and the process there reports to be that one. Thread-safe.
 /// </summary>
 /// <example>
 /// <code>
@@ -21,8 +22,14 @@ public sealed class NodeDirectory
 
     private readonly ConcurrentDictionary<NodeId, RaftMember> _addresses = new();
     private readonly HashSet<NodeId> _fixed = [];
+
+    /// <summary>Who is at a fixed address: according to the log, and according to the process there.</summary>
+    private readonly HashSet<RaftMember> _named = [];
+    private readonly Dictionary<string, NodeId> _reported = [];
     private readonly Lock _changes = new();
     private volatile IReadOnlyList<RaftMember> _known = [];
+    private volatile bool _hasJoined;
+    private volatile Discovery _discovery;
 
     /// <summary>Creates a directory.</summary>
     /// <param name="known">The initial addresses.</param>
@@ -37,6 +44,16 @@ public sealed class NodeDirectory
     /// <summary>All nodes that have an address, ordered by name.</summary>
     public IReadOnlyList<RaftMember> Known => _known;
 
+    /// <summary>Whether there can be nodes that are not known yet. The host sets it before a node starts.</summary>
+    internal Discovery Discovery
+    {
+        get => _hasJoined && _discovery == Discovery.AskingSeeds ? Discovery.Open : _discovery;
+        set => _discovery = value;
+    }
+
+    /// <summary>The process is in an Akka cluster: in that of its seed nodes, or in its own because none answered.</summary>
+    internal void OnJoined() => _hasJoined = true;
+
     /// <summary>The address of a node; null if it is unknown.</summary>
     /// <param name="node">The node.</param>
     public RaftMember? Find(NodeId node) => _addresses.GetValueOrDefault(node);
@@ -50,7 +67,8 @@ public sealed class NodeDirectory
     {
         lock (_changes)
         {
-            if (_fixed.Contains(member.Id) || _known.Any(m => m.Address == member.Address && _fixed.Contains(m.Id))) return;
+            if (FixedAt(member.Address) is not null) _reported[member.Address] = member.Id;
+            if (_fixed.Contains(member.Id) || (FixedAt(member.Address) is not null && !TryRelease(member))) return;
             if (_addresses.Count >= MaxNodes && !_addresses.ContainsKey(member.Id)) return;
             if (!TrySet(member)) return;
         }
@@ -67,7 +85,9 @@ public sealed class NodeDirectory
     {
         lock (_changes)
         {
-            if (_addresses.Count >= MaxNodes || _known.Any(m => m.Id == member.Id || m.Address == member.Address)) return;
+            if (_addresses.Count >= MaxNodes || _addresses.ContainsKey(member.Id)) return;
+            if (FixedAt(member.Address) is not null && _named.Count < MaxNodes) _named.Add(member);
+            if (_known.Any(m => m.Address == member.Address) && !TryRelease(member)) return;
             TrySet(member);
         }
 
@@ -86,6 +106,16 @@ public sealed class NodeDirectory
 
         Changed?.Invoke(member);
     }
+
+    private NodeId? FixedAt(string address) => _known.FirstOrDefault(m => m.Address == address && _fixed.Contains(m.Id))?.Id;
+
+    /// <summary>
+    /// Frees a fixed address for a successor. It takes both sources: the log can be outdated, and a report can be wrong.
+    /// </summary>
+    private bool TryRelease(RaftMember successor) =>
+        _named.Contains(successor)
+        && _reported.TryGetValue(successor.Address, out var reported) && reported == successor.Id
+        && FixedAt(successor.Address) is { } former && _fixed.Remove(former);
 
     private bool TrySet(RaftMember member)
     {

@@ -11,6 +11,9 @@ internal interface IPeers
     /// <summary>All nodes that have an address, members or not.</summary>
     IEnumerable<NodeId> Known { get; }
 
+    /// <summary>Whether there can be nodes that are not known yet.</summary>
+    Discovery Discovery { get; }
+
     /// <summary>
     /// Passes messages on to a node; nobody if its address is unknown. Addresses change, so look the actor up for each message.
     /// </summary>
@@ -61,6 +64,8 @@ internal sealed class RemotePeers(ExtendedActorSystem system, GroupId group, Nod
     private readonly string _name = RaftNodeSupervisor.NameOf(group);
 
     public IEnumerable<NodeId> Known => directory.Known.Select(m => m.Id);
+
+    public Discovery Discovery => directory.Discovery;
 
     public IActorRef this[NodeId node] => Find(node).Node;
 

@@ -32,11 +32,13 @@ internal sealed class LeaderChanges(TimeSpan patience)
     }
 
     /// <summary>A node that asks to be added; null if there is none.</summary>
-    public NodeId? Joining(TimeSpan now)
+    /// <param name="removed">The nodes that only an operator may add.</param>
+    /// <param name="now">The current time.</param>
+    public NodeId? Joining(IReadOnlyList<NodeId> removed, TimeSpan now)
     {
         foreach (var (node, (_, joins, at)) in _outsiders)
         {
-            if (joins && now - at <= patience) return node;
+            if (joins && now - at <= patience && !removed.Contains(node)) return node;
         }
 
         return null;

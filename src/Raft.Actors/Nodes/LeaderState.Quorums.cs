@@ -37,7 +37,7 @@ internal sealed partial class LeaderState
         foreach (var (id, progress) in Followers)
         {
             (progress.IsVoter, progress.IsOutgoing) = (members.VoterIds.Contains(id), members.OutgoingIds.Contains(id));
-            progress.CatchUp = members.Candidate?.Node == id
+            progress.CatchUp = members.Find(id) is { WillVote: true }
                 ? progress.CatchUp ?? new CatchUp(_settings.ElectionTimeoutMin, lastIndex, now)
                 : null;
             progress.Removed = members.Contains(id) ? null : progress.Removed ?? (now, null);
@@ -95,6 +95,17 @@ internal sealed partial class LeaderState
     /// <summary>Whether a learner can get its vote without delaying anybody (dissertation §4.2.1).</summary>
     public bool HasCaughtUp(NodeId learner, TimeSpan now) =>
         Followers[learner].CatchUp is { IsDone: true } && IsReachable(learner, now);
+
+    /// <summary>The first learner that is to get a vote and can get it now; null if there is none.</summary>
+    public ConfiguredMember? FirstCaughtUp(IReadOnlyList<ConfiguredMember> learners, TimeSpan now)
+    {
+        foreach (var learner in learners)
+        {
+            if (HasCaughtUp(learner.Node, now)) return learner;
+        }
+
+        return null;
+    }
 
     /// <summary>A follower that answers and has not said that it can read changes of the members; null if none.</summary>
     public NodeId? FirstOutdated(TimeSpan now)

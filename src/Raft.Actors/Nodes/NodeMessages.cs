@@ -83,3 +83,10 @@ internal sealed record ReadIndexOverdue
 {
     public static readonly ReadIndexOverdue Instance = new();
 }
+
+/// <summary>
+/// Tells the supervisor not to start the node again. Unlike a halt it does not end the process, whose next start would serve
+/// until the node finds the reason again.
+/// </summary>
+/// <param name="Reason">Why, and what to do, as a clause.</param>
+internal sealed record StayDown(string Reason);

@@ -217,7 +217,9 @@ internal sealed class NodeSnapshots(
         _requesters.Clear();
     }
 
-    private void Begin(params ReadOnlySpan<IActorRef> requesters)
+    /// <summary>Starts a snapshot, unless one is under way.</summary>
+    /// <param name="requesters">Who waits for it.</param>
+    public void Begin(params ReadOnlySpan<IActorRef> requesters)
     {
         _requesters.AddRange(requesters);
         if (_isTaking || Saving is not null || Reception is not null) return;

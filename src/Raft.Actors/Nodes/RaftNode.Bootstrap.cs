@@ -18,6 +18,11 @@ internal sealed partial class RaftNode
     /// <summary>For how many of its announcements a node without a cluster waits for the others.</summary>
     private const int BootstrapPatience = 6;
 
+    /// <summary>Members that have lost their leader are silent for up to an election timeout.</summary>
+    private TimeSpan BootstrapDelay => _settings.BootstrapDelay == TimeSpan.Zero
+        ? TimeSpan.Zero
+        : TimeSpan.FromTicks(Math.Max(_settings.BootstrapDelay.Ticks, 2 * _settings.ElectionTimeoutMax.Ticks));
+
     private void BeginNegotiation()
     {
         if (_negotiation is null || _settings.JournalLoss is not null)
@@ -80,6 +85,7 @@ internal sealed partial class RaftNode
         var interval = _shared.Bootstraps.Next(_settings.Group, _settings.ElectionTimeoutMin);
         Timers.StartSingleTimer(BootstrapTick.Instance, BootstrapTick.Instance, interval);
         negotiation.ExtendPatience(BootstrapPatience * interval);
+        negotiation.Listen(_peers.Discovery, BootstrapDelay, Now);
         if (negotiation.IsPlanHopeless(Now)) Withdraw($"{negotiation.WaitsFor(Now)}, without success");
         if (negotiation.IsPlanLost) Withdraw("its planner lost its journal before the cluster was bootstrapped");
         if (negotiation.Participants(Now) is { } participants)
@@ -168,6 +174,11 @@ internal sealed partial class RaftNode
             case Standing.Participant: CompletePlan(); break;
             case Standing.Added: Join(cluster); break;
             case Standing.MemberWithoutJournal: Rejoin(cluster); break;
+
+            // Its settings name none of the members that it has to ask.
+            case Standing.Outsider when _negotiation.Expect == 1 && cluster.Members?.Contains(Id) == true:
+                LearnAddresses(cluster.Members);
+                break;
             default: break;
         }
     }
@@ -194,7 +205,7 @@ internal sealed partial class RaftNode
 
         _negotiation.Record(rpc, Now);
         var reason = $"{rpc.GetType().Name} from {rpc.From} was refused by {Id}: {WaitsForCluster()}.";
-        Sender.Tell(new RpcRefused(rpc.Cluster, Id, Term.Zero, reason));
+        Sender.Tell(new RpcRefused(rpc.Cluster, Id, Term.Zero, reason) { IsAlone = _negotiation.Expect == 1 });
     }
 
     /// <summary>
@@ -235,6 +246,7 @@ internal sealed partial class RaftNode
             OnToldRemoved();
         if (message is ClusterExists { NameTakenAt: { Length: > 0 } address } taken && taken.Cluster == Cluster)
             OnNameTaken(address);
+        if (message is ClusterExists { IsFromLeader: true } other && IsRival(other)) GiveWayTo(other);
         if (message is ClusterExists or BootstrapDropped) return;
         if (message is BootstrapPromise { Plan: var plan } && plan.Cluster != Cluster && plan.Planner == _negotiation?.Self)
             TellDropped(plan);

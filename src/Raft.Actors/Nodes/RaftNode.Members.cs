@@ -1,7 +1,5 @@
 using Akka.Actor;
 using Akka.Event;
-using Raft.Actors.Configuration;
-using Raft.Actors.Events;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.Serialization;
@@ -76,7 +74,7 @@ internal sealed partial class RaftNode
         var members = _members.Current;
         if (members.IsJoint) Append(leader, MembersPlan.Leave(members));
         else if (!members.IsVoter(Id)) HandOver(leader);
-        else if (members.Candidate is { } learner && leader.HasCaughtUp(learner.Node, Now)
+        else if (leader.FirstCaughtUp(members.Learners, Now) is { } learner
             && MembersPlan.Promote(members, learner) is var next && leader.HasQuorum(next, Now))
             Append(leader, next);
         else BeginOwnChange(leader);
@@ -85,14 +83,15 @@ internal sealed partial class RaftNode
     /// <summary>Begins a change that no operator requested (<c>raft.join</c>, <c>raft.dead-node-timeout</c>).</summary>
     private void BeginOwnChange(LeaderState leader)
     {
-        var joining = leader.Changes.Joining(Now);
+        var joining = leader.Changes.Joining(_members.Current.Removed, Now);
         if ((joining is null && _settings.DeadNodeTimeout == TimeSpan.Zero && _members.Current.Learners.Count == 0)
             || WhyNotNow(leader) is not null)
             return;
         var policy = new MembersPolicy(
             Math.Max(_settings.BootstrapExpect, _settings.Members.Count), _settings.MaxVoters, _settings.DeadNodeTimeout);
         if (policy.Next(_members.Current, joining, node => leader.SilenceOf(node, Now)) is not { } change) return;
-        var (next, _) = MembersPlan.Begin(_members.Current, change, leader.Changes.Find(change.Node, Now));
+        var own = change with { IsByItself = true };
+        var (next, _) = MembersPlan.Begin(_members.Current, own, leader.Changes.Find(change.Node, Now));
         if (next is not null && leader.HasQuorum(next, Now)) Append(leader, next);
     }
 
@@ -128,23 +127,6 @@ internal sealed partial class RaftNode
     }
 
     /// <summary>
-    /// Continues the log as the only voter of a new cluster, because a majority of the old one is gone for good. Nodes of the old
-    /// cluster that return after all are refused by the cluster's id, so they can't contradict the log.
-    /// </summary>
-    private void Recover(ClusterRecovery recovery)
-    {
-        if (Cluster == recovery.Cluster) return;
-        var members = MembersPlan.Recover(_members.Self, recovery.Others.Where(other => other != Id));
-        Log.Warning(
-            "{Node} continues cluster {Former} as cluster {Cluster} of {Members}", Id, Cluster, recovery.Cluster, members);
-        _members.Recover(recovery.Cluster);
-        _journal.Append(new ClusterRecovered(recovery.Cluster));
-        StartTerm(_term.Next(), votedFor: null);
-        var command = MembersCodec.Encode(members);
-        AppendOwn([new(_log.LastIndex.Next(), _term, EntryKind.Configuration, command) { Time = _log.LastTime }]);
-    }
-
-    /// <summary>
     /// A node without a vote that hears no leader may have been removed, and may be added again. It tells the others that it is
     /// there, which binds nobody.
     /// </summary>
@@ -177,8 +159,8 @@ internal sealed partial class RaftNode
     /// </summary>
     private bool IsStranger(RaftRpc rpc) => !_members.Current.Contains(rpc.From) && rpc switch
     {
-        AppendEntries m => !m.HasChangedMembers,
-        InstallSnapshot m => m.Members is null && rpc.From != _leader,
+        AppendEntries m => !m.HasChangedMembers || _members.IsAlone,
+        InstallSnapshot m => (m.Members is null && rpc.From != _leader) || _members.IsAlone,
         RequestVote m => !IsBehind(m.LastLogIndex, m.LastLogTerm),
         RequestPreVote m => !IsBehind(m.LastLogIndex, m.LastLogTerm),
         _ => rpc.From != _leader && !_members.History.Previous.Contains(rpc.From),
@@ -188,9 +170,11 @@ internal sealed partial class RaftNode
         _log.IsNoNewerThan(lastIndex, lastTerm) && (lastIndex, lastTerm) != (_log.LastIndex, _log.LastTerm);
 
     /// <summary>Passes on the addresses that the log names. What other sources have told takes precedence.</summary>
-    private void OnMembersChanged()
+    private void OnMembersChanged() => LearnAddresses(_members.Current);
+
+    private void LearnAddresses(ClusterConfiguration members)
     {
-        foreach (var member in _members.Current.All)
+        foreach (var member in members.All)
         {
             if (member.Address.Length > 0) _peers.Learn(member.Node, member.Address);
         }

@@ -142,14 +142,13 @@ internal sealed partial class RaftNode
         _committedOnDisk = LogIndex.Max(_committedOnDisk, saved.Last.Index);
     }
 
-    private void RequireOwn(ClusterFormed formed)
-    {
-        RequireOwn(formed.Group, formed.Node);
-        RequireOwn(
-            _settings.ConfiguredClusterId is { } configured && configured != formed.Cluster
-                ? $"cluster {formed.Cluster}, but raft.cluster-id is {configured}"
+    private void RequireOwn(ClusterFormed formed) => RequireOwn(formed.Group, formed.Node);
+
+    /// <summary>Only the journal's last cluster counts: a recovery has changed the id, or is about to.</summary>
+    private void RequireOwnCluster() => RequireOwn(
+        _settings.ConfiguredClusterId is { } configured && configured != Cluster && _settings.Recovery is null
+            ? $"cluster {Cluster}, but raft.cluster-id is {configured}"
             : null);
-    }
 
     /// <summary>The settings name the first members. Once the log has changed them, only the log counts.</summary>
     private void RequireFirstMembers()
@@ -179,6 +178,7 @@ internal sealed partial class RaftNode
             throw Damaged(
                 1, $"it is missing, as are all up to {_replay.DeletedTo}, and no complete snapshot replaces them");
 
+        if (_members.IsFormed) RequireOwnCluster();
         RequireGenuine(_witness?.OnRecovered(_replay.Snapshot, Cluster));
         if (_settings.Keys is { CanSign: false }) Become(UnlessForged(OnlyReport));
         else Start();
@@ -198,10 +198,10 @@ internal sealed partial class RaftNode
         }
 
         RequireFirstMembers();
-        if (_settings.Recovery is { } recovery) Recover(recovery);
-        else if (_settings.JournalLoss is { } loss) SeekReadmission(loss);
+        if (_settings.JournalLoss is { } loss) SeekReadmission(loss);
         else if (IsReplaced) SeekReadmission("the log names a newer journal of this node");
-        StartFollowing();
+        if (DueRecovery is null) StartFollowing();
+        else BeginNewCluster();
         _journal.Flush();
     }
 
@@ -215,19 +215,24 @@ internal sealed partial class RaftNode
     }
 
     /// <summary>
-    /// Applies the entries after the snapshot that were committed when the node stopped, as far as its journal says so. The log
-    /// does not keep all of them in memory; the others are read from the journal again.
+    /// Applies the entries after the snapshot that were committed when the node stopped, as far as its journal says so.
     /// </summary>
     private void ApplyRecovered()
+    {
+        ReapplyForgotten();
+
+        // The end of a journal can be lost, and with it entries that an event before them calls committed.
+        Commit(LogIndex.Min(_committedOnDisk, _log.LastIndex), []);
+    }
+
+    /// <summary>The log does not keep all committed entries in memory; the others are read from the journal again.</summary>
+    private void ReapplyForgotten()
     {
         if (_log.InMemoryAfter.Index is var last && last > _commitIndex)
         {
             _machine.Reapply(_commitIndex.Next(), last, _log.OlderTerms(), Verifying(_log.OlderHashes(), _snapshots.Count));
             _commitIndex = last;
         }
-
-        // The end of a journal can be lost, and with it entries that an event before them calls committed.
-        Commit(LogIndex.Min(_committedOnDisk, _log.LastIndex), []);
     }
 
     /// <summary>Starts as a follower of its cluster.</summary>

@@ -1,5 +1,6 @@
 using Akka.Event;
 using Raft.Actors.Events;
+using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Storage;
@@ -17,7 +18,9 @@ internal sealed partial class RaftNode
     /// <summary>The state machine wrote a part of a snapshot.</summary>
     private void OnSnapshotPart(SnapshotPart part)
     {
-        if (part.IsFirst && _snapshots.OnCaptured(part.Index)) _snapshots.Save(_log.PointAt(part.Index), part.Capture);
+        LogPoint? moved = DueRecovery is { } recovery ? NewHistory.StartOf(_log.Last, _term, recovery.Cluster) : null;
+        if (part.IsFirst && _snapshots.OnCaptured(moved?.Index ?? part.Index))
+            _snapshots.Save(moved ?? _log.PointAt(part.Index), part.Capture);
         if (_snapshots.Saving is { } saving && saving.Capture == part.Capture)
         {
             saving.Add(part.Bytes, part.IsLast);
@@ -57,6 +60,12 @@ internal sealed partial class RaftNode
     /// </summary>
     private void Begin(SnapshotSaving saving)
     {
+        if (DueRecovery is not null)
+        {
+            saving.Begin(LastSequenceNr, saving.Last, kept: []);
+            return;
+        }
+
         var start = LogIndex.Max(_log.Start.Index, FirstKept(saving.Last.Index));
         saving.Begin(LastSequenceNr, _log.PointAt(start), _log.Range(start.Next(), _log.LastIndex));
     }
@@ -89,6 +98,12 @@ internal sealed partial class RaftNode
     private void OnPartsSaved(SnapshotSaving saving)
     {
         if (_snapshots.Saving != saving) return;
+        if (DueRecovery is { } recovery)
+        {
+            BeginNewLog(recovery, saving);
+            return;
+        }
+
         _log.Compact(saving.Start);
         _members.History.Compact(saving.Start.Index);
         Complete(Signed(_snapshots.OnPartsSaved(saving.Last)), saving.ReplacedTo, saving.Kept, saving.Began);

@@ -35,4 +35,27 @@ internal sealed partial class RaftNode
             + "start it with a name of its own and an empty folder. If this is the right one, stop the other process first."));
         Context.Stop(Self);
     }
+
+    /// <summary>The message goes to the member's address and not to the sender, which may only have the same name.</summary>
+    private void ClaimMember(NodeId node)
+    {
+        if (Role == RaftRole.Leader && node != Id && _members.Current.Contains(node)) SendWhenDurable(_peers[node], Existence());
+    }
+
+    /// <summary>
+    /// Whether this node is a cluster of one and a member of another. A larger cluster does not give way: its members have agreed
+    /// on it, and one wrong address elsewhere must not stop it.
+    /// </summary>
+    private bool IsRival(ClusterExists other) =>
+        _members.IsAlone && other.From != Id && (other.Members?.Contains(Id) ?? other.Voters.Contains(Id));
+
+    private void GiveWayTo(ClusterExists other)
+    {
+        Context.Parent.Tell(new StayDown(
+            $"{other.From} leads cluster {other.Cluster} of {string.Join(", ", other.Voters)} and has this node as its member, "
+            + $"but this node has bootstrapped cluster {Cluster} alone. If it had lost its data, keep a copy of its journal, "
+            + $"which has the writes since then, and start it with an empty one. Otherwise correct the address of {Id} in the "
+            + "other cluster, and start this node again"));
+        Context.Stop(Self);
+    }
 }

@@ -236,6 +236,7 @@ internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers
             if (!_members.Current.IsLearner(refused.From))
                 WarnOnce($"{refused.From} refused a message of this node: {refused.Reason}");
             if (refused.IsRemoved && refused.Cluster == Cluster) OnToldRemoved();
+            if (refused.IsAlone) ClaimMember(refused.From);
             return false;
         }
 
@@ -253,6 +254,7 @@ internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers
         {
             IsRemoved = isStranger && rpc is RequestVote or RequestPreVote
                 && _members.Current.IsChanged && _members.History.ChangedAt <= _commitIndex,
+            IsAlone = _members.IsAlone,
         });
         return false;
     }

@@ -20,6 +20,7 @@ internal sealed class RaftNodeSupervisor(RaftSettings settings, Func<RaftSetting
     private readonly List<IActorRef> _listeners = [];
     private TimeSpan _pause = settings.RestartBackoffMin;
     private string? _haltReason;
+    private string? _downReason;
     private bool _isLossRecorded;
     private IActorRef? _running;
 
@@ -34,7 +35,7 @@ internal sealed class RaftNodeSupervisor(RaftSettings settings, Func<RaftSetting
     public static Props Props(RaftSettings settings, Func<RaftSettings, Props> node) =>
         ActorProps.Create(() => new RaftNodeSupervisor(settings, node)).WithDispatcher(RaftDispatchers.Nodes);
 
-    private string WhyDown => _haltReason ?? "it is restarting";
+    private string WhyDown => _haltReason ?? _downReason ?? "it is restarting";
 
     protected override void PreStart() => StartNode();
 
@@ -49,6 +50,7 @@ internal sealed class RaftNodeSupervisor(RaftSettings settings, Func<RaftSetting
         switch (message)
         {
             case NodeHaltedException unusable: Halt(unusable.Message); break;
+            case StayDown down: OnStayDown(down.Reason); break;
             case JournalAnswers: OnJournalAnswers(); break;
             case Terminated: OnTerminated(); break;
             case StartAgain: StartNode(); break;
@@ -107,11 +109,17 @@ internal sealed class RaftNodeSupervisor(RaftSettings settings, Func<RaftSetting
     private void OnTerminated()
     {
         _running = null;
-        if (_haltReason is not null) return;
+        if ((_haltReason ?? _downReason) is not null) return;
         _log.Warning(
             "{Node} stopped; it restarts from its journal in {Milliseconds} ms.", settings.NodeId, _pause.TotalMilliseconds);
         Timers.StartSingleTimer(StartAgain.Instance, StartAgain.Instance, _pause);
         _pause = TimeSpan.FromTicks(Math.Min(2 * _pause.Ticks, settings.RestartBackoffMax.Ticks));
+    }
+
+    private void OnStayDown(string reason)
+    {
+        _downReason = reason;
+        _log.Error("{Node} has stopped serving: {Reason}.", settings.NodeId, reason);
     }
 
     private void Halt(string reason)

@@ -52,7 +52,12 @@ internal sealed class ClusterConfiguration
     /// <summary>Whether the old and the new voters decide together.</summary>
     public bool IsJoint => Outgoing.Count > 0;
 
-    /// <summary>The learner that gets a vote once it has caught up; null if there is none.</summary>
+    /// <summary>
+    /// The nodes that an operator has removed, the newest last. They don't join by themselves until an operator has added them.
+    /// </summary>
+    public IReadOnlyList<NodeId> Removed { get; init; } = [];
+
+    /// <summary>The first learner that gets a vote once it has caught up, or null. After a recovery there are several.</summary>
     public ConfiguredMember? Candidate { get; }
 
     /// <summary>Whether a change is under way, which the leader continues.</summary>
@@ -109,7 +114,7 @@ internal sealed class ClusterConfiguration
     {
         ConfiguredMember[] Renew(IReadOnlyList<ConfiguredMember> members) =>
             [.. members.Select(m => m.Node == incarnation.Node ? m with { Journal = incarnation.Journal } : m)];
-        return new(Renew(Voters), Renew(Outgoing), Renew(Learners)) { IsChanged = IsChanged };
+        return new(Renew(Voters), Renew(Outgoing), Renew(Learners)) { IsChanged = IsChanged, Removed = Removed };
     }
 
     /// <summary>The names of the voters and learners, for log lines.</summary>

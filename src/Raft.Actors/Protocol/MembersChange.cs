@@ -11,7 +11,7 @@ public sealed record MembersChange(MembersChangeKind Kind, NodeId Node)
     /// <summary>Whether the change is made even if the remaining voters that answer do not form a quorum.</summary>
     public bool IsForced { get; init; }
 
-    /// <summary>Whether the node asked to be added. Then it takes the place of a voter that is gone.</summary>
+    /// <summary>Whether no operator asked for it. A node that is added so takes the place of a voter that is gone.</summary>
     internal bool IsByItself { get; init; }
 
     /// <summary>Adds a node. It follows without a vote until it has caught up, and then gets one.</summary>

@@ -31,4 +31,9 @@ internal sealed record RpcRefused(ClusterId Cluster, NodeId From, Term Term, str
 {
     /// <summary>Whether the reason is that the receiver was removed from the members, which is committed.</summary>
     public bool IsRemoved { get; init; }
+
+    /// <summary>
+    /// Whether the sender is a cluster of one, or about to bootstrap one. A leader that has it as a member tells it so.
+    /// </summary>
+    public bool IsAlone { get; init; }
 }

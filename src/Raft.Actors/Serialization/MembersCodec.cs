@@ -29,13 +29,17 @@ internal static class MembersCodec
         Voters = { members.Voters.Select(ToProto) },
         Outgoing = { members.Outgoing.Select(ToProto) },
         Learners = { members.Learners.Select(ToProto) },
+        Removed = { members.Removed.Select(node => node.Value) },
     };
 
     /// <exception cref="FormatException">There is no voter, or a member is invalid.</exception>
     public static ClusterConfiguration FromProto(Members proto)
     {
         var members = new ClusterConfiguration(
-            [.. proto.Voters.Select(FromProto)], [.. proto.Outgoing.Select(FromProto)], [.. proto.Learners.Select(FromProto)]);
+            [.. proto.Voters.Select(FromProto)], [.. proto.Outgoing.Select(FromProto)], [.. proto.Learners.Select(FromProto)])
+        {
+            Removed = [.. proto.Removed.Select(node => new NodeId(node))],
+        };
         return members.Voters.Count > 0 && members.All.All(m => NameRule.IsValid(m.Node.Value) && m.Journal >= 0)
             ? members
             : throw new FormatException("The members are invalid.");

@@ -146,11 +146,11 @@ internal static partial class RaftCodec
     }
 
     private static RpcRefusedRpc ToProto(RpcRefused m) =>
-        new() { Rpc = Header(m), Reason = m.Reason, IsRemoved = m.IsRemoved };
+        new() { Rpc = Header(m), Reason = m.Reason, IsRemoved = m.IsRemoved, IsAlone = m.IsAlone };
 
     private static RpcRefused FromProto(RpcRefusedRpc p)
     {
         var (cluster, from, term) = Header(p.Rpc);
-        return new RpcRefused(cluster, from, term, p.Reason) { IsRemoved = p.IsRemoved };
+        return new RpcRefused(cluster, from, term, p.Reason) { IsRemoved = p.IsRemoved, IsAlone = p.IsAlone };
     }
 }

@@ -9,6 +9,7 @@ using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Hooks;
 using Raft.Host.Signing;
 using Raft.Host.Storage;
+using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
 using Raft.Programs.Remoting;
@@ -103,6 +104,9 @@ internal sealed class NodeHost : IAsyncDisposable
             Keys = _options.Security.SignsLog ? new CertificateKeys(Dialer.Of(_system).Credentials!) : null,
         };
         var directory = ClusterDirectory.Start(_system, KnownMembers.Nodes, [.. settings.Members, Self]);
+        directory.Discovery = _options.Seeds.Count == 0 ? Discovery.None
+            : _options.Seeds.All(seed => seed == new HostPort(Self.Host, Self.Port)) ? Discovery.Open
+            : Discovery.AskingSeeds;
         RoleHooks.Start(_system, _options.Hooks, settings.Group, settings.NodeId);
         _group = RaftGroup.Start(_system, settings, () => new KeyValueStore(), directory, _data.Journal.NewProbe(health));
         _client = _group.CreateClient();

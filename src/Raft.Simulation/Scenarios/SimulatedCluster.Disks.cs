@@ -114,6 +114,15 @@ public sealed partial class SimulatedCluster
         Settle();
     }
 
+    /// <summary>Crashes nodes and gives them empty data folders, so that nothing tells them that they had a journal.</summary>
+    /// <param name="nodes">The nodes, such as <c>n1 n2</c>.</param>
+    public void LoseFolder(string nodes)
+    {
+        Crash(nodes);
+        foreach (var node in Nodes(nodes)) node.LoseDisk(isNoticed: false);
+        Settle();
+    }
+
     /// <summary>Flips a bit in the journal of a node that is down.</summary>
     /// <param name="node">The node, such as <c>n1</c>.</param>
     /// <param name="sequenceNr">The sequence number of the event, starting at 1; 0 for the last event.</param>

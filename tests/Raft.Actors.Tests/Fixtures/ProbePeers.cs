@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Raft.Actors.Links;
+using Raft.Actors.Membership;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
 
@@ -9,6 +10,8 @@ namespace Raft.Actors.Tests.Fixtures;
 internal sealed class ProbePeers(IReadOnlyDictionary<NodeId, IActorRef> probes, PeerProofs proofs) : IPeers
 {
     public IEnumerable<NodeId> Known => probes.Keys;
+
+    public Discovery Discovery => Discovery.Open;
 
     public IActorRef this[NodeId node] => probes.GetValueOrDefault(node) ?? ActorRefs.Nobody;
 

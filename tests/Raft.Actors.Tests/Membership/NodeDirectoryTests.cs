@@ -48,6 +48,23 @@ public sealed class NodeDirectoryTests
             ["n2=10.0.0.9:4053", "n3=10.0.0.3:4053", "n5=10.0.0.5:4053"], directory.Known.Select(m => m.ToString()));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_configured_address_goes_to_a_successor_when_the_log_and_the_process_there_both_name_it(bool isLogFirst)
+    {
+        var directory = new NodeDirectory([]);
+        directory.Fix(Old);
+        var successor = RaftMember.Parse("n4=10.0.0.2:4053");
+        Action<RaftMember>[] sources = [directory.Put, directory.PutIfNew];
+
+        sources[isLogFirst ? 1 : 0](successor);
+        Assert.Equal([Old], directory.Known);
+        sources[isLogFirst ? 0 : 1](successor);
+
+        Assert.Equal([successor], directory.Known);
+    }
+
     [Fact]
     public void A_configured_address_stays_whoever_says_that_he_is_the_node_or_there()
     {

@@ -21,18 +21,79 @@ public sealed class ClusterRecoveryTests : RaftScenario
         Assert.Equal((Recovery.Cluster, RaftRole.Leader), (status.ClusterId, status.Role));
         Assert.Equal(N1, Assert.Single(status.Members).NodeId);
         Assert.Equal(["n4", "n5"], status.Learners.Where(l => l.WillVote).Select(l => l.NodeId.Value));
-        Assert.Equal([1, 2, 3, 4], LogTerms());
+        Assert.Equal(["1:1@1", "2:2@2"], Applied);
         Assert.Equal(status.LastLogIndex, status.CommitIndex);
+    }
+
+    /// <summary>The nodes that are gone may have told their clients indexes and terms that this one has never seen.</summary>
+    [Fact]
+    public void The_new_cluster_uses_no_index_and_no_term_that_the_old_one_can_have_reached()
+    {
+        Recover();
+        Advance(ElectionTimeout);
+
+        var status = Status();
+        Assert.InRange(status.SnapshotIndex.Value, 4_000_000_000, 1L << 36);
+        Assert.Equal(status.SnapshotIndex.Next(), Assert.Single(Log).Index);
+        Assert.InRange(status.Term.Value, 1_000_000, 2_000_000);
+    }
+
+    [Fact]
+    public void A_state_machine_that_writes_no_snapshot_is_recovered_with_its_old_numbers_and_a_warning()
+    {
+        Store([Entry(1, 1, TextMachine.Unwritable)], term: 1, votedFor: null, members: 3);
+        Start(recovery: Recovery);
+        Advance(ElectionTimeout);
+
+        Assert.Equal((Recovery.Cluster, RaftRole.Leader), (Status().ClusterId, Status().Role));
+        Assert.Contains(Warnings(), warning => warning.Contains("uses indexes again", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_settings_may_name_the_new_cluster_although_the_journal_began_in_the_old_one()
+    {
+        Store(Terms(1, 2), term: 2, votedFor: null, members: 3);
+        Disk.Store(new ClusterRecovered(Recovery.Cluster));
+
+        Start(settings: "raft.cluster-id = recovered");
+
+        Assert.Equal(Recovery.Cluster, Status().ClusterId);
+    }
+
+    [Fact]
+    public void A_loss_after_the_recovery_counts_although_the_settings_still_ask_for_the_recovery()
+    {
+        Store(Terms(1, 2), term: 2, votedFor: null, members: 3);
+        Disk.Store(new ClusterRecovered(Recovery.Cluster));
+
+        Start(settings: "raft.cluster-id = \"\"", loss: "its journal is shorter than it was", recovery: Recovery);
+
+        Assert.True(Status().AwaitsReadmission);
+    }
+
+    [Fact]
+    public void A_learner_that_is_absent_keeps_no_other_from_getting_its_vote()
+    {
+        Recover();
+        Advance(ElectionTimeout);
+        var status = Status();
+
+        N5.Sends(new AppendAccepted(Recovery.Cluster, N5.Id, status.Term, status.LastLogIndex, Round: 1));
+        HeartbeatIntervalPasses();
+
+        Assert.Equal(["n1", "n5"], Status().Members.Select(m => m.NodeId.Value));
     }
 
     [Fact]
     public void The_recovery_happens_once_and_survives_a_restart()
     {
         Recover();
+        var before = Status();
         CrashAndRestart();
 
-        Assert.Equal(Recovery.Cluster, Status().ClusterId);
-        Assert.Single(Disk.Events.OfType<ClusterRecovered>());
+        var after = Status();
+        Assert.Equal((Recovery.Cluster, before.Term, before.LastLogIndex), (after.ClusterId, after.Term, after.LastLogIndex));
+        Assert.Equal(["1:1@1", "2:2@2"], Applied);
     }
 
     [Fact]

@@ -6,6 +6,22 @@ namespace Raft.Actors.Tests.Serialization;
 /// <summary>Samples with the fields that later versions added.</summary>
 internal static partial class Samples
 {
+    /// <summary>Members that remember whom an operator removed, and the refusal of a cluster of one.</summary>
+    private static IEnumerable<object> WithRemovals()
+    {
+        var members = new ClusterConfiguration(Members.Voters, Members.Outgoing, Members.Learners) { Removed = [new("n4")] };
+        var formed = Changed with { Members = members };
+        return
+        [
+            WithMembers().OfType<RpcRefused>().First() with { IsAlone = true },
+            WithMembers().OfType<ClusterExists>().First() with { Members = members, NameTakenAt = "127.0.0.1:4056" },
+            WithSignatures().OfType<InstallSnapshot>().First() with { Members = members },
+            WithSignatures().OfType<SnapshotSaved>().First() with { Formed = formed },
+            new ReadmissionSought(formed, Plan.Participants[0]),
+            formed,
+        ];
+    }
+
     /// <summary>What a signed log adds. The golden bytes also hold the hash of each kind of entry.</summary>
     private static IEnumerable<object> WithSignatures()
     {

@@ -57,6 +57,7 @@ internal static partial class Samples
 
     public static IReadOnlyList<object> All { get; } =
     [
+        .. WithJournals(WithRemovals()),
         WithSignatures().OfType<NodeStatus>().First() with { RoleReason = "n2 leads", PreVoteRounds = 2, Host = "3f2a9c1b7d0e" },
         WithSignatures().OfType<NodeStatus>().First() with { RoleReason = "n2 leads", PreVoteRounds = 2 },
         .. WithJournals(WithSignatures()),

@@ -21,7 +21,12 @@ internal sealed class InProcessNode : IAsyncDisposable
     /// <summary>Starts the node and waits until it listens. As a killed one, it won't hand over the leadership.</summary>
     public static async Task<InProcessNode> StartAsync(Dictionary<string, string> variables)
     {
-        var node = new InProcessNode(new(variables) { ["RAFT_LOG_LEVEL"] = "error", ["RAFT_TRANSFER_AT_SHUTDOWN"] = "off" });
+        var node = new InProcessNode(new(variables)
+        {
+            ["RAFT_LOG_LEVEL"] = "error",
+            ["RAFT_TRANSFER_AT_SHUTDOWN"] = "off",
+            ["RAFT_BOOTSTRAP_DELAY"] = variables.GetValueOrDefault("RAFT_BOOTSTRAP_DELAY", "0s"),
+        });
         var http = HostPort.Parse(variables["RAFT_HTTP"]);
         await Eventually.TrueAsync(async () => node._run.IsCompleted || await ListensAsync(http));
         if (node._run.IsCompleted) Assert.Fail($"The node did not start: {await node._run}");

@@ -27,6 +27,49 @@ public sealed class MembersAndFaultsTests
         cluster.ExpectMembers(leader, rest);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_operators_removal_outlasts_restarts_and_snapshots_until_an_operator_adds_the_node(bool isBlank)
+    {
+        using var cluster = WithTimers($"raft.join = on\n{KeepsNoEntries}");
+        var leader = Led(cluster);
+        var victim = cluster.Others(leader).Split(' ')[0];
+        var rest = cluster.Others(victim);
+        cluster.ChangeMembers(leader, MembersChange.Remove(new NodeId(victim))).ExpectDone();
+        cluster.Run(TimeSpan.FromSeconds(1));
+        cluster.TakeSnapshot(rest);
+        cluster.Run(TimeSpan.FromSeconds(1));
+
+        if (isBlank) cluster.LoseDisk(victim);
+        else cluster.Crash(victim);
+        cluster.Restart(rest);
+        cluster.Start(victim);
+        cluster.Run(TimeSpan.FromSeconds(10));
+
+        cluster.ExpectMembers(rest, rest);
+        cluster.ChangeMembers(Led(cluster), MembersChange.Add(new NodeId(victim))).ExpectDone();
+        cluster.Run(TimeSpan.FromSeconds(5));
+        cluster.ExpectMembers("n1 n2 n3", "n1 n2 n3");
+    }
+
+    [Theory]
+    [ClassData(typeof(ScheduleSeeds))]
+    public void The_first_node_of_a_cluster_that_has_grown_rejoins_it_with_an_empty_folder(long seed)
+    {
+        var options = new ScenarioOptions { HasElectionTimers = true, Outsiders = 2, Settings = "raft.join = on" };
+        using var cluster = new SimulatedCluster(nodes: 1, seed, options).Start();
+        cluster.Run(TimeSpan.FromSeconds(5));
+        cluster.Propose("n1", "a").ExpectDone();
+        cluster.ExpectMembers("n1 n2 n3", "n1 n2 n3");
+
+        cluster.LoseFolder("n1");
+        cluster.Start("n1");
+        cluster.Run(TimeSpan.FromSeconds(8));
+
+        cluster.ExpectApplied("n1 n2 n3", "a");
+    }
+
     [Fact]
     public void A_removed_leader_hands_over_to_a_follower_that_has_compacted_the_removal()
     {
