@@ -40,6 +40,10 @@ internal static class ApiDocument
     public static OpenApiParameter Query(string name, string description, OpenApiSchema schema, JsonNode? example = null) =>
         Optional(ParameterLocation.Query, name, description, schema, example);
 
+    /// <summary>Describes a query parameter that is true or false, and false if it is missing.</summary>
+    public static OpenApiParameter Flag(string name, string description) =>
+        Query(name, description, new OpenApiSchema { Type = JsonSchemaType.Boolean, Default = JsonValue.Create(false) });
+
     /// <summary>Describes a path parameter.</summary>
     public static OpenApiParameter Path(string name, string description, string example) => new()
     {

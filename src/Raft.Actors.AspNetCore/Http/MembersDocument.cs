@@ -16,7 +16,7 @@ internal static class MembersDocument
             + "as a learner, and gets a vote as soon as it has caught up." + Continues,
         Parameters =
         [
-            Flag("learner", "Whether the node stays a learner until `promoteMember` gives it a vote."),
+            ApiDocument.Flag("learner", "Whether the node stays a learner until `promoteMember` gives it a vote."),
             Force,
         ],
         JsonBody = NodeSchema("node", "The node to add."),
@@ -59,7 +59,7 @@ internal static class MembersDocument
             "The old node is not a voter, or the new one has not contacted the leader.")),
     };
 
-    private static OpenApiParameter Force => Flag(
+    private static OpenApiParameter Force => ApiDocument.Flag(
         "force", "Whether to make the change even if so few of the remaining voters respond that writes would wait for others.");
 
     private static RouteDocument Change(string id, string summary) => new(id, "Members", summary)
@@ -94,9 +94,6 @@ internal static class MembersDocument
     };
 
     private static OpenApiParameter Node(string description, string example) => ApiDocument.Path("node", description, example);
-
-    private static OpenApiParameter Flag(string name, string description) => ApiDocument.Query(
-        name, description, new OpenApiSchema { Type = JsonSchemaType.Boolean, Default = JsonValue.Create(false) });
 
     private static OpenApiSchema NodeSchema(string field, string description) => new()
     {

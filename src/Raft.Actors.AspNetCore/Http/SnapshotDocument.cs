@@ -31,14 +31,20 @@ internal static class SnapshotDocument
     {
         Description = "The node takes a snapshot and sends it: the state of the cluster after one entry of its log. A large "
             + "state takes minutes. `raft backup` also verifies the file, and `raft restore` starts a new cluster from it.",
-        Parameters = [InspectionDocument.Node],
+        Parameters =
+        [
+            InspectionDocument.Node,
+            ApiDocument.Flag(
+                "stale", "Whether to send the node's state even if no leader confirms that it has all acknowledged writes."),
+        ],
         Answer = "The backup. It is complete if it has as many bytes as `Content-Length` says.",
+        Headers = ReadHeaders.Document,
         Example = "raftsnap…",
         Problems = new Dictionary<int, string>
         {
             [400] = "A parameter is invalid.",
             [404] = "The address of the node that `node` names is unknown.",
-            [503] = "The node took no snapshot: it is unavailable or does not respond, there is no leader, nothing is "
+            [503] = "The node took no snapshot: it is unavailable or does not respond, no leader confirms its state, nothing is "
                 + "committed yet, or its state machine failed to write one. `detail` says why.",
         },
         ProblemExamples = new Dictionary<int, ProblemExample>

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Routing;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Groups;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.AspNetCore.Http;
 
@@ -31,8 +32,14 @@ internal sealed class SnapshotRoutes(Func<IRaftGroup> group)
     private async Task<IResult> BackUpAsync(HttpRequest request, CancellationToken cancellationToken)
     {
         var node = QueryParameters.Node(request);
-        var taken = await group().WaitForSnapshotAsync(node, cancellationToken).ConfigureAwait(false);
-        return new BackupAnswer(
-            await group().OpenBackupAsync(ApiLimits.BackupTimeout, taken.NodeId, cancellationToken).ConfigureAwait(false));
+        var isStale = QueryParameters.Flag(request, "stale");
+        var taken = isStale
+            ? await group().WaitForSnapshotAsync(node, cancellationToken).ConfigureAwait(false)
+            : await group().WaitForCurrentSnapshotAsync(node, cancellationToken).ConfigureAwait(false);
+        var backup = await group().OpenBackupAsync(ApiLimits.BackupTimeout, taken.NodeId, cancellationToken)
+            .ConfigureAwait(false);
+        ReadHeaders.Write(
+            request.HttpContext.Response, isStale ? ReadConsistency.Stale : ReadConsistency.Linearizable, backup.Index.Value);
+        return new BackupAnswer(backup);
     }
 }

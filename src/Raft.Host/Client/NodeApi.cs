@@ -108,7 +108,7 @@ internal sealed class NodeApi : IDisposable
             request.RequestUri = Here(request.RequestUri!.OriginalString);
             var answer = await _http.SendAsync(request, completion, late.Token).ConfigureAwait(false);
             if (answer.IsSuccessStatusCode) return answer;
-            using (answer) throw await RefusalAsync(request, answer, cancellationToken).ConfigureAwait(false);
+            using (answer) throw await RefusalAsync(request, answer, late.Token).ConfigureAwait(false);
         }
         catch (HttpRequestException e)
         {

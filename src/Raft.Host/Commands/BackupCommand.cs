@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Backups;
+using Raft.Actors.Storage;
 using Raft.Host.Client;
 using Raft.Host.Formatting;
 using Raft.Host.Rendering;
@@ -15,30 +16,66 @@ internal static class BackupCommand
 {
     private const int BufferBytes = 1024 * 1024;
 
+    /// <summary>How long the connection may be silent; a node gives a backup up after half of that.</summary>
+    private static readonly TimeSpan Silence = TimeSpan.FromMinutes(1);
+
     /// <summary>Creates the command.</summary>
     public static ClientCommand Create()
     {
         var file = new Argument<string>("FILE") { Description = "The file to write. It must not exist." };
+        var stale = new Option<bool>("--stale")
+        {
+            Description = "Take the node's state even if no leader confirms it. The backup may lack acknowledged writes.",
+        };
         var command = new ClientCommand(
             "backup",
             "Write the state of the cluster to a file while it is running. raft restore starts a new cluster from it.",
             "the file, its size and the last log index that it contains")
         {
             file,
+            stale,
         };
-        command.Does((call, cancellationToken) => RunAsync(call, call.Parsed.GetRequiredValue(file), cancellationToken));
+        command.Does((call, cancellationToken) =>
+            RunAsync(call, call.Parsed.GetRequiredValue(file), call.Parsed.GetValue(stale), cancellationToken));
         return command;
     }
 
-    private static async Task RunAsync(ClientCall call, string path, CancellationToken cancellationToken)
+    /// <summary>Copies a download.</summary>
+    /// <param name="body">The download.</param>
+    /// <param name="file">Receives it.</param>
+    /// <param name="silence">How long the next bytes may take.</param>
+    /// <param name="onCopied">Receives the number of bytes of each part.</param>
+    /// <param name="cancellationToken">Stops copying.</param>
+    /// <exception cref="IOException">The connection broke or is silent, or the file can't be written.</exception>
+    public static async Task CopyAsync(
+        Stream body, Stream file, TimeSpan silence, Action<int> onCopied, CancellationToken cancellationToken)
+    {
+        var buffer = new byte[BufferBytes];
+        try
+        {
+            while (await body.ReadAsync(buffer, cancellationToken).AsTask().WaitAsync(silence, cancellationToken)
+                .ConfigureAwait(false) is > 0 and var read)
+            {
+                await file.WriteAsync(buffer.AsMemory(0, read), cancellationToken).ConfigureAwait(false);
+                onCopied(read);
+            }
+        }
+        catch (TimeoutException e)
+        {
+            throw new IOException($"the node has sent nothing for {silence.TotalSeconds} s.", e);
+        }
+    }
+
+    private static async Task RunAsync(ClientCall call, string path, bool isStale, CancellationToken cancellationToken)
     {
         if (File.Exists(path)) throw new CommandFailedException($"{path} already exists. Name a new file.", ExitCode.BadUsage);
         var part = $"{path}.part";
         try
         {
-            await WriteAsync(call, part, cancellationToken).ConfigureAwait(false);
+            await WriteAsync(call, part, isStale, cancellationToken).ConfigureAwait(false);
             var (index, bytes) = await VerifyAsync(part, cancellationToken).ConfigureAwait(false);
             File.Move(part, path);
+            FileSync.Folder(Path.GetDirectoryName(Path.GetFullPath(path))!);
             var text = JsonSerializer.Serialize(new { file = path, index, bytes }, NodeApi.Json);
             await call.PrintAsync(index, text, (output, _) => Terminal.WriteLine(
                 output,
@@ -51,24 +88,25 @@ internal static class BackupCommand
         }
         finally
         {
-            File.Delete(part);
+            if (File.Exists(part)) File.Delete(part);
         }
     }
 
-    private static async Task WriteAsync(ClientCall call, string path, CancellationToken cancellationToken)
+    private static async Task WriteAsync(ClientCall call, string path, bool isStale, CancellationToken cancellationToken)
     {
-        using var answer = await call.Api.OpenAsync("/api/backup", cancellationToken, ApiLimits.SnapshotTimeout)
+        using var answer = await call.Api
+            .OpenAsync(isStale ? "/api/backup?stale=true" : "/api/backup", cancellationToken, ApiLimits.SnapshotTimeout)
             .ConfigureAwait(false);
-        var body = await answer.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
-        await using var file = new FileStream(path, FileMode.Create, FileAccess.Write, FileShare.None, bufferSize: 0);
-        var buffer = new byte[BufferBytes];
-        var progress = new Progress(call, answer.Content.Headers.ContentLength ?? 0);
-        while (await body.ReadAsync(buffer, cancellationToken).ConfigureAwait(false) is > 0 and var read)
-        {
-            await file.WriteAsync(buffer.AsMemory(0, read), cancellationToken).ConfigureAwait(false);
-            progress.Add(read);
-        }
 
+        // A node of an earlier release asks no leader, and sends no such header.
+        if (NodeApi.HeaderOf(answer, ApiNames.ConsistencyHeader) is null or ConsistencyName.Stale)
+            await call.Error.WriteLineAsync("No leader has confirmed this backup, so it may lack acknowledged writes.")
+                .ConfigureAwait(false);
+        var body = await answer.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
+        File.Delete(path);
+        await using var file = PrivateFiles.Create(path);
+        var progress = new Progress(call, answer.Content.Headers.ContentLength ?? 0);
+        await CopyAsync(body, file, Silence, progress.Add, cancellationToken).ConfigureAwait(false);
         FileSync.Flush(file.SafeFileHandle, path);
     }
 

@@ -1,7 +1,4 @@
 using System.CommandLine;
-using System.Security.Cryptography;
-using Raft.Actors.Clients;
-using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 using Raft.Host.Client;
@@ -17,8 +14,6 @@ namespace Raft.Host.Commands;
 /// </summary>
 internal static class RecoverCommand
 {
-    private const int ClusterIdBytes = 8;
-
     /// <summary>Creates the command.</summary>
     /// <param name="variables">The variables of this process, which should be those of the node.</param>
     public static Command Create(Variables variables)
@@ -73,16 +68,12 @@ internal static class RecoverCommand
         if (!request.IsConfirmed
             && !await Confirmation.IsGivenAsync(before.NodeId.Value, console.Output, cancellationToken).ConfigureAwait(false))
             throw new CommandFailedException("nothing was changed.");
-        var node = await RecoverAsync(request.Folder, others, variables, cancellationToken).ConfigureAwait(false);
-        WriteDone(console.Output, request.Folder, node, others, variables);
+        var cluster = new NewCluster(request.Folder, others, variables);
+        cluster.SetOldJournalsAside(kept: before.NodeId, console.Output);
+        var node = await cluster.BeginAsync(cancellationToken).ConfigureAwait(false);
+        cluster.WriteDone(console.Output, node, before.Members.Select(m => m.NodeId));
         return ExitCode.Done;
     }
-
-    /// <summary>Writes the result of <see cref="RecoverAsync"/>, and how to start the new cluster.</summary>
-    public static void WriteDone(
-        TextWriter output, string folder, NodeStatus node, IReadOnlyList<NodeId> others, Variables variables) =>
-        RecoverText.WriteDone(
-            output, node, others, OfflineNode.JournalsOf(folder, variables).SetAsideStatement(others, node.ClusterId));
 
     private static async Task<NodeStatus> ReadAsync(string folder, Variables variables, CancellationToken cancellationToken)
     {
@@ -97,38 +88,12 @@ internal static class RecoverCommand
         }
     }
 
-    /// <summary>Makes the node of a data folder the only voter of a new cluster.</summary>
-    /// <param name="folder">The data folder.</param>
-    /// <param name="others">The nodes that get a vote when they have caught up.</param>
-    /// <param name="variables">The variables of the node.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
-    /// <returns>The status of the node.</returns>
-    /// <exception cref="CommandFailedException">The node does not lead.</exception>
-    public static async Task<NodeStatus> RecoverAsync(
-        string folder, IReadOnlyList<NodeId> others, Variables variables, CancellationToken cancellationToken)
-    {
-        var cluster = new ClusterId(Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(ClusterIdBytes)));
-        try
-        {
-            var node = OfflineNode.Start(folder, variables, new ClusterRecovery(cluster, others));
-            await using (node.ConfigureAwait(false)) return await node.LeadAsync(cancellationToken).ConfigureAwait(false);
-        }
-        catch (Exception e) when (e is NodeDownException or RaftClientException)
-        {
-            // The new cluster may be on disk already.
-            throw new CommandFailedException(
-                $"the node did not become leader: {e.Message} Run the command without --members to see whether it already "
-                + $"belongs to cluster {cluster}. Keep its data.",
-                ExitCode.OutcomeUnknown);
-        }
-    }
-
     private static void Require(RecoverRequest request, NodeStatus before)
     {
         if (!request.Members.Contains(before.NodeId))
             throw new CommandFailedException(
                 $"--members does not name {before.NodeId}, whose data continues the cluster.", ExitCode.BadUsage);
-        if (before.Members is [var only] && only.NodeId == before.NodeId)
+        if (before.Members is [var only] && only.NodeId == before.NodeId && !before.AwaitsReadmission)
             throw new CommandFailedException($"{before.NodeId} is already the only voter, so it needs no other node: start it.");
     }
 

@@ -57,23 +57,22 @@ internal static class RestoreCommand
         string file, string folder, NodeId[] members, bool isTrusted, Variables variables, InvocationConfiguration console,
         CancellationToken cancellationToken)
     {
-        if (Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any())
+        if (!RestoreFolder.IsEmpty(folder))
             throw new CommandFailedException(
                 $"{folder} is not empty, and nothing was changed. Name a folder for the new cluster.", ExitCode.BadUsage);
 
-        // The folder appears when it is complete, so that nobody starts a node on half of a state.
-        var unfinished = $"{folder.TrimEnd('/')}.unfinished";
         try
         {
-            if (Directory.Exists(unfinished)) Directory.Delete(unfinished, recursive: true);
-            await using (var backup = File.OpenRead(file))
-                await OfflineNode.RestoreAsync(unfinished, members[0], variables, backup, isTrusted, cancellationToken)
-                    .ConfigureAwait(false);
-            var others = members[1..];
-            var node = await RecoverCommand.RecoverAsync(unfinished, others, variables, cancellationToken).ConfigureAwait(false);
-            if (Directory.Exists(folder)) Directory.Delete(folder);
-            Directory.Move(unfinished, folder);
-            RecoverCommand.WriteDone(console.Output, folder, node, others, variables);
+            await using var backup = File.OpenRead(file);
+            using var target = new RestoreFolder(folder);
+            var cluster = new NewCluster(target.Unfinished, members[1..], variables);
+            await OfflineNode.VerifyAsync(members[0], variables, backup, isTrusted, cancellationToken).ConfigureAwait(false);
+            cluster.SetOldJournalsAside(kept: null, console.Output);
+            await OfflineNode.RestoreAsync(target.Unfinished, members[0], variables, backup, isTrusted, cancellationToken)
+                .ConfigureAwait(false);
+            var node = await cluster.BeginAsync(cancellationToken).ConfigureAwait(false);
+            target.Finish();
+            cluster.WriteDone(console.Output, node, former: []);
             return ExitCode.Done;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)

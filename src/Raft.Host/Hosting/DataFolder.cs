@@ -10,6 +10,9 @@ namespace Raft.Host.Hosting;
 /// </summary>
 internal sealed class DataFolder : IDisposable
 {
+    /// <summary>The folder inside it in which a restore writes.</summary>
+    public const string UnfinishedRestore = "restore.unfinished";
+
     private const string NameFile = "node-id";
 
     private readonly FileStream _lock;
@@ -58,6 +61,8 @@ internal sealed class DataFolder : IDisposable
         if (FolderLock.Take(folder) is not { } taken) return null;
         try
         {
+            if (Directory.Exists(Path.Combine(folder, UnfinishedRestore)))
+                throw new StartupException($"A restore into {folder} was cut off. Empty the folder, and run raft restore again.");
             var known = ReadName(folder);
             var node = Choose(folder, known, wanted);
             var journal = (journals ?? SqliteJournals.Instance).Open(folder, node, wasThere: known is not null);

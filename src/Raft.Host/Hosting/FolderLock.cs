@@ -9,7 +9,8 @@ namespace Raft.Host.Hosting;
 /// </summary>
 internal static class FolderLock
 {
-    private const string LockFile = "lock";
+    /// <summary>The name of the file.</summary>
+    public const string LockFile = "lock";
 
     /// <summary>
     /// HResults when another process holds the lock: EAGAIN on Linux and macOS, a sharing violation on Windows.

@@ -42,7 +42,17 @@ internal interface INodeJournals
     /// <exception cref="StartupException">It can't be used. The message says why and what to do.</exception>
     INodeJournal Open(string folder, NodeId node, bool wasThere);
 
-    /// <summary>Returns the SQL that renames the journals of nodes, so that these start without data.</summary>
+    /// <summary>
+    /// Renames the journals of a cluster that is replaced, so that no node finds them when it starts with an empty data folder.
+    /// Journals in data folders stay as they are.
+    /// </summary>
+    /// <param name="kept">The node whose journal continues; null for none.</param>
+    /// <param name="successor">The new cluster, which becomes a part of the new names.</param>
+    /// <returns>The nodes whose journals were renamed.</returns>
+    /// <exception cref="StartupException">A process uses one of the journals, or the database failed.</exception>
+    IReadOnlyList<NodeId> SetAside(NodeId? kept, ClusterId successor);
+
+    /// <summary>Returns the SQL that does the same in another database.</summary>
     /// <param name="nodes">The nodes.</param>
     /// <param name="successor">The new cluster, which becomes a part of the new names.</param>
     /// <returns>Null if an empty data folder is enough.</returns>

@@ -76,6 +76,21 @@ internal sealed class OfflineNode : IAsyncDisposable
         }
     }
 
+    /// <summary>
+    /// Verifies a backup as <see cref="RestoreAsync"/> will, and rewinds it. A pipe can be read only once, so it is left alone.
+    /// </summary>
+    /// <exception cref="InvalidDataException">The stream is no backup, or it is damaged or incomplete.</exception>
+    public static async Task VerifyAsync(
+        NodeId node, Variables variables, Stream backup, bool isTrusted, CancellationToken cancellationToken)
+    {
+        if (!backup.CanSeek) return;
+        if (!isTrusted && KeysOf(node, variables) is { } keys)
+            await RaftBackup.VerifyAsync(backup, keys, cancellationToken).ConfigureAwait(false);
+        else
+            await RaftBackup.VerifyAsync(backup, cancellationToken).ConfigureAwait(false);
+        backup.Position = 0;
+    }
+
     /// <summary>Writes a backup to a new data folder. If it throws, the folder is unusable.</summary>
     /// <param name="folder">The data folder, which does not exist.</param>
     /// <param name="node">The node that gets the folder.</param>

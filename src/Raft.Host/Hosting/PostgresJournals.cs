@@ -15,8 +15,15 @@ internal sealed class PostgresJournals(PostgresDatabase database, Func<NodeId, s
     /// <summary>The file in <c>hocon/</c>.</summary>
     public const string ConfigFile = "persistence-postgres.conf";
 
+    /// <summary>How long the session of a node that has just been stopped may take to end.</summary>
+    private static readonly TimeSpan LockPatience = TimeSpan.FromSeconds(2);
+
     /// <inheritdoc/>
-    public void Require() => Try(database.OpenForWriting).Dispose();
+    public void Require() => Try(() =>
+    {
+        database.RequireOwnSessions();
+        return database.OpenForWriting();
+    }).Dispose();
 
     /// <inheritdoc/>
     public INodeJournal Open(string folder, NodeId node, bool wasThere)
@@ -26,9 +33,26 @@ internal sealed class PostgresJournals(PostgresDatabase database, Func<NodeId, s
     }
 
     /// <inheritdoc/>
+    public IReadOnlyList<NodeId> SetAside(NodeId? kept, ClusterId successor) => Try<IReadOnlyList<NodeId>>(() =>
+    {
+        // The name of a journal ends with that of its node.
+        var prefix = nameOf(new NodeId(""));
+        using var session = new PostgresSession(database.OpenForWriting());
+        var journals = session.NamesWith(prefix).Where(name => name != prefix + kept).ToArray();
+        if (journals.FirstOrDefault(name => !session.TryLock(name, LockPatience)) is { } used)
+            throw new StartupException(
+                $"A process at {session.HolderOf(used)?.Address ?? "an unknown address"} uses the journal {used} in "
+                + $"{database.Name}. Stop all nodes of the old cluster first; nothing was changed.");
+        session.Rename(journals, Before(successor));
+        return [.. journals.Select(name => new NodeId(name[prefix.Length..]))];
+    });
+
+    /// <inheritdoc/>
     public string SetAsideStatement(IReadOnlyList<NodeId> nodes, ClusterId successor) =>
-        $"UPDATE {PostgresDatabase.Table} SET persistence_id = 'before-{successor}/' || persistence_id "
+        $"UPDATE {PostgresDatabase.Table} SET persistence_id = '{Before(successor)}' || persistence_id "
         + $"WHERE persistence_id IN ({string.Join(", ", nodes.Select(node => $"'{nameOf(node)}'"))});";
+
+    private static string Before(ClusterId successor) => $"before-{successor}/";
 
     private T Try<T>(Func<T> open)
     {

@@ -24,6 +24,9 @@ internal sealed class SqliteJournals : INodeJournals
     }
 
     /// <inheritdoc/>
+    public IReadOnlyList<NodeId> SetAside(NodeId? kept, ClusterId successor) => [];
+
+    /// <inheritdoc/>
     public string? SetAsideStatement(IReadOnlyList<NodeId> nodes, ClusterId successor) => null;
 
     /// <inheritdoc/>

@@ -42,12 +42,18 @@ internal static class RecoverText
         output.WriteLine();
     }
 
+    /// <summary>Writes which journals in the database were renamed.</summary>
+    public static void WriteSetAside(TextWriter output, IReadOnlyList<NodeId> nodes, ClusterId successor) => output.WriteLine(
+        $"The old journals of {Names(nodes)} were set aside: their names in the database now begin with before-{successor}/.");
+
     /// <summary>Writes the result and what to do next.</summary>
     /// <param name="output">Receives the text.</param>
     /// <param name="node">The only voter of the new cluster.</param>
     /// <param name="others">The nodes that join it.</param>
-    /// <param name="setAside">The SQL that renames their old journals; null if the journals are in the data folders.</param>
-    public static void WriteDone(TextWriter output, NodeStatus node, IReadOnlyList<NodeId> others, string? setAside)
+    /// <param name="elsewhere">The nodes whose old journals may be in another database.</param>
+    /// <param name="setAside">The SQL that renames these journals; null if there is nothing to rename.</param>
+    public static void WriteDone(
+        TextWriter output, NodeStatus node, IReadOnlyList<NodeId> others, IReadOnlyList<NodeId> elsewhere, string? setAside)
     {
         Terminal.WriteLine(
             output,
@@ -55,11 +61,11 @@ internal static class RecoverText
             + $"{Readable.Number(node.CommitIndex.Value)}.",
             Tone.Good);
         output.WriteLine("Make sure that no node of the old cluster is running, or starts again with its data.");
-        if (others.Count > 0 && setAside is not null)
+        if (setAside is not null)
             output.WriteLine(
                 $"""
-                In PostgreSQL, a node with an empty data folder finds its old journal, and would serve the old cluster.
-                So first rename these journals, once in each database of {Names(others)}. This deletes nothing:
+                This database has no journal of {Names(elsewhere)}. A node that finds its old journal in another database would
+                serve the old cluster, even with an empty data folder. So first run this there; it deletes nothing:
                   {setAside}
                 """);
         output.WriteLine(

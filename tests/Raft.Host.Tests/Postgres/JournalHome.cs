@@ -33,11 +33,10 @@ internal sealed class JournalHome(JournalKind kind, TempFolder data, string data
             Change($"DELETE FROM raft_journal WHERE persistence_id = '{IdOf(node)}'", node);
     }
 
-    /// <summary>Does what the output of <c>raft recover</c> or <c>raft restore</c> asks for these nodes, and no more.</summary>
-    public void Follow(string output, params string[] nodes)
+    /// <summary>Loses the data folders of stopped nodes, but not what a database has of them.</summary>
+    public void EmptyFolders(params string[] nodes)
     {
         foreach (var node in nodes) Directory.Delete(data.File(node), recursive: true);
-        foreach (var line in output.Split('\n').Where(line => line.TrimEnd().EndsWith(';'))) Change(line, nodes[0]);
     }
 
     /// <summary>Changes rows behind the back of a stopped node.</summary>

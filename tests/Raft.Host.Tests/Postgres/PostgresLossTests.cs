@@ -142,6 +142,20 @@ public sealed class PostgresLossTests : IDisposable
         Assert.StartsWith($"Another process at 127.0.0.1 uses the journal {Id}", refused.Message, StringComparison.Ordinal);
     }
 
+    [PostgresFact]
+    [Trait(Lane.Name, Lane.Soak)]
+    public async Task A_silent_session_that_wrote_from_the_same_data_folder_is_ended()
+    {
+        var database = await DatabaseAsync();
+        Run("n1", database, appends: 3);
+        using var kept = new PostgresSession(database.OpenForWriting());
+        Assert.True(kept.TryLock(Id, TimeSpan.FromSeconds(8)));
+
+        Assert.Null(LossIn("n1", database));
+
+        Assert.ThrowsAny<NpgsqlException>(kept.Check);
+    }
+
     private static async Task<PostgresDatabase> DatabaseAsync() =>
         new(await PostgresServer.NewDatabaseAsync()) { TakeoverPause = TimeSpan.Zero };
 

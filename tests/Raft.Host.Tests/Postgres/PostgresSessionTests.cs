@@ -50,6 +50,23 @@ public sealed class PostgresSessionTests
     }
 
     [PostgresFact]
+    public async Task A_holder_of_a_lock_is_ended_only_if_it_has_done_nothing_since_it_was_seen()
+    {
+        var database = new PostgresDatabase(await PostgresServer.NewDatabaseAsync());
+        using var holder = Open(database);
+        using var other = Open(database);
+        Assert.True(holder.TryLock("a", Short));
+        var seen = other.HolderOf("a")!;
+
+        holder.Check();
+        other.EndIfIdle(seen);
+        holder.Check();
+        other.EndIfIdle(other.HolderOf("a")!);
+
+        Assert.True(other.TryLock("a", Patience));
+    }
+
+    [PostgresFact]
     public async Task A_write_with_a_number_that_is_taken_writes_nothing()
     {
         using var session = Open(new PostgresDatabase(await PostgresServer.NewDatabaseAsync()));
@@ -84,6 +101,28 @@ public sealed class PostgresSessionTests
         var refused = Assert.Throws<StartupException>(database.OpenForWriting);
 
         Assert.Contains("has fsync off, so a power failure can lose", refused.Message, StringComparison.Ordinal);
+    }
+
+    [PostgresFact]
+    public async Task A_reload_of_the_server_can_not_make_a_session_acknowledge_what_is_not_durable()
+    {
+        await using var server = await PostgresServer.StartAsync();
+        var database = new PostgresDatabase(await server.CreateDatabaseAsync());
+        var connection = database.OpenForWriting();
+        using var session = new PostgresSession(connection);
+
+        foreach (var sql in new[]
+            { "ALTER SYSTEM SET synchronous_commit = off", "ALTER SYSTEM SET fsync = off", "SELECT pg_reload_conf()" })
+        {
+            using var change = new NpgsqlCommand(sql, connection);
+            change.ExecuteNonQuery();
+        }
+
+        await Eventually.TrueAsync(() => Durability.Read(connection).Fsync == "off");
+
+        Assert.Equal("on", Durability.Read(connection).SynchronousCommit);
+        var refused = Assert.Throws<IOException>(() => session.Insert([Row("a", 1)], "first"));
+        Assert.Contains("fsync", refused.Message, StringComparison.Ordinal);
     }
 
     [PostgresFact]

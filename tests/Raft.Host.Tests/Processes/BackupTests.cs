@@ -20,14 +20,19 @@ public class BackupTests
         var file = data.File("backup");
         await CommandLine.WhenServedAsync("backup", file, "--node", cluster.Url(1));
         var again = await CommandLine.ExpectAsync(ExitCode.BadUsage, ["backup", file, "--node", cluster.Url(1)]);
-        await cluster.KillAsync(0, 1, 2);
+        await cluster.KillAsync(0, 2);
+        await CommandLine.ExpectAsync(ExitCode.NotNow, ["backup", data.File("cut-off"), "--node", cluster.Url(1)]);
+        var stale = await CommandLine.ExpectAsync(
+            ExitCode.Done, ["backup", data.File("cut-off"), "--stale", "--node", cluster.Url(1)]);
+        await cluster.KillAsync(1);
         var used = await RestoreAsync(ExitCode.BadUsage, data, file, journal);
-        journal.Lose("n1");
+        Directory.Delete(data.File("n1"), recursive: true);
         var restored = await RestoreAsync(ExitCode.Done, data, file, journal);
 
         Assert.Contains("already exists", again, StringComparison.Ordinal);
+        Assert.Contains("may lack acknowledged writes", stale, StringComparison.Ordinal);
         Assert.Contains("is not empty, and nothing was changed", used, StringComparison.Ordinal);
-        journal.Follow(restored, "n2", "n3");
+        journal.EmptyFolders("n2", "n3");
         await Task.WhenAll(cluster.StartAsync(0), cluster.StartAsync(1), cluster.StartAsync(2));
         Assert.Equal("write", await cluster.FirstWriteAsync(2));
         Assert.Contains($"cluster {await cluster.ClusterIdAsync(2)}, which", restored, StringComparison.Ordinal);

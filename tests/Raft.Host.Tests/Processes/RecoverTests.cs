@@ -1,4 +1,5 @@
 using Raft.Host.Client;
+using Raft.Host.Tests.Commands;
 using Raft.Host.Tests.Postgres;
 using Xunit;
 
@@ -29,7 +30,7 @@ public class RecoverTests
         Assert.Contains("is locked", running, StringComparison.Ordinal);
         Assert.Contains("Nothing was changed", look, StringComparison.Ordinal);
 
-        journal.Follow(done, "n2", "n3");
+        journal.EmptyFolders("n2", "n3");
         await Task.WhenAll(cluster.StartAsync(0), cluster.StartAsync(1), cluster.StartAsync(2));
         Assert.Equal("write", await cluster.FirstWriteAsync(2));
         Assert.Contains($"cluster {await cluster.ClusterIdAsync(2)}, which", done, StringComparison.Ordinal);
@@ -39,6 +40,47 @@ public class RecoverTests
     [Trait(Lane.Name, Lane.CI)]
     public Task The_same_holds_on_PostgreSQL() =>
         The_node_that_is_left_continues_the_cluster_and_new_nodes_join_it(JournalKind.Postgres);
+
+    [PostgresFact]
+    [Trait(Lane.Name, Lane.Soak)]
+    public async Task On_PostgreSQL_all_other_journals_are_set_aside_and_none_while_one_is_in_use()
+    {
+        using var data = new TempFolder();
+        var journal = await JournalHome.CreateAsync(JournalKind.Postgres, data);
+        await using var cluster = await NodeCluster.StartAsync(Runner, data, journal.Environment);
+        string[] recover = ["recover", "--data", data.File("n1"), "--members", "n1", "--yes"];
+
+        await cluster.KillAsync(0, 1);
+        var refused = await Runner.ExpectAsync(ExitCode.Failed, recover, journal.Environment);
+        Assert.Contains("raft/default/n3", refused, StringComparison.Ordinal);
+        Assert.NotEmpty(journal.Events("n2"));
+        await cluster.KillAsync(2);
+        await Runner.ExpectAsync(ExitCode.Done, recover, journal.Environment);
+
+        Assert.Empty(journal.Events("n2").Concat(journal.Events("n3")));
+    }
+
+    [Fact]
+    public async Task A_sole_voter_is_recovered_only_if_its_journal_lost_something()
+    {
+        using var data = new TempFolder();
+        var port = RaftProcess.FreePorts(2);
+        var node = await Runner.StartNodeAsync(new()
+        {
+            ["RAFT_NODE_ID"] = "n1",
+            ["RAFT_DATA"] = data.File("n1"),
+            ["RAFT_HTTP"] = $"127.0.0.1:{port}",
+            ["RAFT_MEMBERS"] = $"n1=127.0.0.1:{port + 1}",
+        });
+        await using (node) await CommandLine.WhenServedAsync("kv", "put", "k", "v", "--node", $"http://127.0.0.1:{port}");
+        string[] recover = ["recover", "--data", data.File("n1"), "--members", "n1", "--yes"];
+
+        await Runner.ExpectAsync(ExitCode.Failed, recover);
+        await File.WriteAllTextAsync(Path.Combine(data.File("n1"), "journal-reached"), $"{1000:D20}\n");
+        var done = await Runner.ExpectAsync(ExitCode.Done, recover);
+
+        Assert.Contains("n1 is the only voter of cluster", done, StringComparison.Ordinal);
+    }
 }
 
 /// <summary>The same with real processes.</summary>

@@ -47,12 +47,14 @@ internal sealed class PostgresDatabase
 
     /// <summary>
     /// A server that hears nothing from a client ends its session, and with it its locks, after 11 to 15 seconds. Nothing else
-    /// may end an idle session. Older servers lack some of the settings.
+    /// may end an idle session. Older servers lack some of the settings. A session that has set <c>synchronous_commit</c> keeps
+    /// it when the server reloads its configuration.
     /// </summary>
     private const string SetSession = """
         SELECT count(set_config(name, value, false))
         FROM (VALUES ('tcp_keepalives_idle', '5'), ('tcp_keepalives_interval', '2'), ('tcp_keepalives_count', '3'),
-          ('tcp_user_timeout', '15000'), ('idle_session_timeout', '0'), ('statement_timeout', '0')) AS wanted (name, value)
+          ('tcp_user_timeout', '15000'), ('idle_session_timeout', '0'), ('statement_timeout', '0'),
+          ('synchronous_commit', current_setting('synchronous_commit'))) AS wanted (name, value)
         WHERE name IN (SELECT name FROM pg_settings)
         """;
 
@@ -70,11 +72,16 @@ internal sealed class PostgresDatabase
         }
         catch (Exception e) when (e is ArgumentException or FormatException or InvalidCastException or OverflowException)
         {
-            throw new FormatException(
-                "this is not a connection string. Write it as Host=db.internal;Database=raft;Username=raft;Password=secret.", e);
+            // The cause quotes the text.
+            throw NoConnectionString();
         }
 
         if (string.IsNullOrEmpty(_settings.Host)) throw new FormatException("it names no Host.");
+
+        // libpq separates the settings by spaces, or writes a URL. Npgsql takes that for one value, which messages show.
+        if (_settings.Host.Contains('=') || _settings.Host.Contains("://", StringComparison.Ordinal)
+            || HasPassword(_settings.Database) || HasPassword(_settings.Username))
+            throw NoConnectionString();
     }
 
     /// <summary>The server and the database, for people: no password.</summary>
@@ -114,6 +121,26 @@ internal sealed class PostgresDatabase
         return Opened(connection, Prepare);
     }
 
+    /// <summary>Verifies that a connection keeps its session, and with it its locks and settings.</summary>
+    /// <exception cref="StartupException">A pooler shares sessions between connections.</exception>
+    /// <exception cref="NpgsqlException">The server can't be reached or refuses the connection.</exception>
+    public void RequireOwnSessions()
+    {
+        const string Session = "SELECT pg_backend_pid()";
+        var unpooled = new NpgsqlConnectionStringBuilder(ConnectionString) { Pooling = false, Multiplexing = false };
+        using var first = Opened(new NpgsqlConnection(unpooled.ConnectionString), _ => { });
+        var own = Execute(first, Session);
+
+        // A pooler gives its clients a number of its own. One that shares sessions hands the idle one to the next client, or
+        // takes turns.
+        if (first.ProcessID.Equals(own)) return;
+        using var second = Opened(new NpgsqlConnection(unpooled.ConnectionString), _ => { });
+        if (Equals(own, Execute(second, Session)) || !Equals(own, Execute(first, Session)))
+            throw new StartupException(
+                $"{Name} is a pooler that shares sessions between connections, so a node could not keep the lock of its journal. "
+                + "Set pool_mode = session, or name the server itself.");
+    }
+
     /// <summary>
     /// Forgets the pooled connections. After a restart of the server each of them would fail once.
     /// </summary>
@@ -122,6 +149,12 @@ internal sealed class PostgresDatabase
         using var connection = new NpgsqlConnection(ConnectionString);
         NpgsqlConnection.ClearPool(connection);
     }
+
+    private static FormatException NoConnectionString() =>
+        new("this is not a connection string. Write it as Host=db.internal;Database=raft;Username=raft;Password=secret.");
+
+    private static bool HasPassword(string? value) =>
+        value is not null && value.Contains('=') && value.Contains("password", StringComparison.OrdinalIgnoreCase);
 
     private static NpgsqlConnection Opened(NpgsqlConnection connection, Action<NpgsqlConnection> prepare)
     {

@@ -138,7 +138,7 @@ internal sealed class PostgresKeeper : IDisposable
     private static long TakeOver(PostgresDatabase database, string persistenceId, string writer)
     {
         using var session = new PostgresSession(database.OpenForWriting());
-        Lock(session, persistenceId, database);
+        Lock(session, persistenceId, database, writer);
         var (highest, last) = session.Newest(persistenceId);
         if (highest == 0 || last == writer) return highest;
         ProgramLog.Warn(
@@ -148,21 +148,30 @@ internal sealed class PostgresKeeper : IDisposable
         return highest;
     }
 
-    private static void Lock(PostgresSession session, string persistenceId, PostgresDatabase database)
+    /// <summary>
+    /// A pooler keeps the session of a machine that lost its power, for hours. If that session wrote from this data folder, which
+    /// this process holds now, its process is gone.
+    /// </summary>
+    private static void Lock(PostgresSession session, string persistenceId, PostgresDatabase database, string writer)
     {
         LockHolder? before = null;
         for (var waited = TimeSpan.Zero; waited < LockPatience; waited += SignOfLife)
         {
             if (session.TryLock(persistenceId, SignOfLife)) return;
             var holder = session.HolderOf(persistenceId);
-            if (before is not null && holder?.Pid == before.Pid && holder.LastSeen > before.LastSeen) break;
+            if (before is not null && holder?.Pid == before.Pid && holder.LastSeen > before.LastSeen)
+                throw new StartupException(
+                    $"Another process at {holder.Address} uses the journal {persistenceId} in {database.Name}. If it is another "
+                    + "cluster, give this one a name of its own in RAFT_CLUSTER.");
+            if (holder is not null && holder == before && session.Newest(persistenceId).Writer == writer)
+                session.EndIfIdle(holder);
             before = holder;
         }
 
-        var place = before is null ? "" : $" at {before.Address}";
+        var end = before is null ? "" : $" with SELECT pg_terminate_backend({before.Pid})";
         throw new StartupException(
-            $"Another process{place} uses the journal {persistenceId} in {database.Name}. If it is another cluster, give this "
-            + "one a name of its own in RAFT_CLUSTER.");
+            $"A session that shows no sign of life holds the journal {persistenceId} in {database.Name}. If its process is gone "
+            + $"and a pooler has kept it, end it{end}.");
     }
 
     private static string? Missing(long highest, JournalMarks marks, string persistenceId, bool hadFile) =>

@@ -11,6 +11,9 @@ internal sealed class PostgresSession(NpgsqlConnection connection) : IDisposable
 {
     private const string Table = PostgresDatabase.Table;
 
+    /// <summary>How long a command may take that visits all events of several journals.</summary>
+    private const int WholeTableSeconds = 3600;
+
     /// <summary>Locks are those of a database; a schema of it can have a table of its own.</summary>
     private const string Key = "hashtextextended(current_schema() || '/' || $1, 0)";
 
@@ -61,6 +64,13 @@ internal sealed class PostgresSession(NpgsqlConnection connection) : IDisposable
         return reader.Read() ? new LockHolder(reader.GetInt32(0), reader.GetString(1), reader.GetDateTime(2)) : null;
     }
 
+    /// <summary>Ends another session, unless it has run a command since it was seen. It can't write after that.</summary>
+    /// <exception cref="NpgsqlException">The connection is lost, or this user may not end the session.</exception>
+    public void EndIfIdle(LockHolder holder) => Execute(
+        "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pid = $1 AND state LIKE 'idle%' AND state_change = $2",
+        new NpgsqlParameter<int> { TypedValue = holder.Pid },
+        new NpgsqlParameter<DateTime> { TypedValue = holder.LastSeen });
+
     /// <summary>Returns the number and the writer of the newest event of a persistent actor; 0 if it has none.</summary>
     /// <exception cref="NpgsqlException">The connection is lost.</exception>
     public (long SequenceNr, string? Writer) Newest(string persistenceId) => Newest(connection, persistenceId);
@@ -84,6 +94,7 @@ internal sealed class PostgresSession(NpgsqlConnection connection) : IDisposable
     /// The journal has an event with the same number, and no row is written; or the connection is lost, and it is unknown whether
     /// all or none are.
     /// </exception>
+    /// <exception cref="IOException">The server has stopped syncing, so the rows are not durable.</exception>
     public void Insert(IReadOnlyList<JournalRow> rows, string writer)
     {
         using var batch = new NpgsqlBatch(connection);
@@ -100,7 +111,14 @@ internal sealed class PostgresSession(NpgsqlConnection connection) : IDisposable
             });
         }
 
-        batch.ExecuteNonQuery();
+        // A reload can turn fsync off at any time, and no session can keep it on.
+        batch.BatchCommands.Add(new NpgsqlBatchCommand("SELECT current_setting('fsync')"));
+        using var reader = batch.ExecuteReader();
+        var isSynced = reader.Read() && reader.GetString(0) == "on";
+
+        // The commit follows the last result, and can fail.
+        reader.NextResult();
+        if (!isSynced) throw new IOException("The server has turned fsync off, so a power failure can lose what it commits.");
     }
 
     /// <summary>
@@ -121,6 +139,31 @@ internal sealed class PostgresSession(NpgsqlConnection connection) : IDisposable
         })
             batch.BatchCommands.Add(new NpgsqlBatchCommand(sql) { Parameters = { Text(persistenceId), Number(toSequenceNr) } });
         batch.ExecuteNonQuery();
+    }
+
+    /// <summary>Returns the names of the journals that begin with a text.</summary>
+    /// <exception cref="NpgsqlException">The connection is lost.</exception>
+    public IReadOnlyList<string> NamesWith(string prefix)
+    {
+        using var command = Command(
+            $"SELECT DISTINCT persistence_id FROM {Table} WHERE starts_with(persistence_id, $1) ORDER BY 1", Text(prefix));
+        command.CommandTimeout = WholeTableSeconds;
+        using var reader = command.ExecuteReader();
+        var names = new List<string>();
+        while (reader.Read()) names.Add(reader.GetString(0));
+        return names;
+    }
+
+    /// <summary>Puts a text before the names of journals whose locks this session holds, in one transaction.</summary>
+    /// <exception cref="NpgsqlException">The connection is lost.</exception>
+    public void Rename(string[] persistenceIds, string prefix)
+    {
+        using var command = Command(
+            $"UPDATE {Table} SET persistence_id = $1 || persistence_id WHERE persistence_id = ANY($2)",
+            Text(prefix),
+            new NpgsqlParameter<string[]> { TypedValue = persistenceIds });
+        command.CommandTimeout = WholeTableSeconds;
+        command.ExecuteNonQuery();
     }
 
     /// <summary>Verifies that the session still exists, and with it its locks.</summary>

@@ -1,0 +1,69 @@
+using System.IO.Pipelines;
+using Raft.Actors.Protocol;
+using Raft.Host.Client;
+using Raft.Host.Commands;
+using Raft.Host.Hosting;
+using Raft.Host.Tests.Http;
+using Raft.Programs.Configuration;
+using Xunit;
+
+namespace Raft.Host.Tests.Commands;
+
+/// <summary>The file of <c>raft backup</c>, and the folders into which <c>raft restore</c> writes it.</summary>
+public sealed class BackupCommandTests(SharedNode shared) : IClassFixture<SharedNode>, IDisposable
+{
+    private readonly TempFolder _data = new();
+
+    private string Backup => _data.File("backup");
+
+    public void Dispose() => _data.Dispose();
+
+    [Fact]
+    public async Task Only_its_owner_can_read_a_backup()
+    {
+        var run = await CommandLine.DoAsync(shared.Node, "backup", Backup);
+
+        Assert.Equal("", run.Error);
+        if (!OperatingSystem.IsWindows())
+            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Backup));
+    }
+
+    [Fact]
+    public async Task A_download_ends_when_its_connection_is_silent()
+    {
+        var silent = new Pipe().Reader.AsStream();
+
+        var failure = await Assert.ThrowsAsync<IOException>(
+            () => BackupCommand.CopyAsync(silent, Stream.Null, TimeSpan.FromMilliseconds(1), _ => { }, CancellationToken.None));
+
+        Assert.Contains("has sent nothing", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_restore_fills_the_folder_that_a_link_names_and_leaves_what_the_file_system_keeps_there()
+    {
+        await CommandLine.DoAsync(shared.Node, "backup", Backup);
+        var volume = Directory.CreateDirectory(_data.File("volume"));
+        volume.CreateSubdirectory("lost+found");
+        var link = Directory.CreateSymbolicLink(_data.File("link"), volume.FullName);
+
+        await CommandLine.ExpectAsync(ExitCode.Done, ["restore", Backup, "--data", link.FullName, "--members", "n1"]);
+
+        Assert.Equal(volume.FullName, new DirectoryInfo(link.FullName).LinkTarget);
+        Assert.Equal(["lost+found"], volume.EnumerateDirectories().Select(folder => folder.Name));
+        Assert.Equal("n1\n", await File.ReadAllTextAsync(Path.Combine(volume.FullName, "node-id")));
+        Assert.Equal(3, Directory.GetFileSystemEntries(Path.GetDirectoryName(Backup)!).Length);
+    }
+
+    [Fact]
+    public async Task No_node_starts_on_a_restore_that_was_cut_off()
+    {
+        Directory.CreateDirectory(Path.Combine(_data.File("n1"), "restore.unfinished"));
+
+        var refused = Assert.Throws<StartupException>(() => DataFolder.Open(_data.File("n1"), new NodeId("n1")));
+
+        Assert.Contains("raft restore", refused.Message, StringComparison.Ordinal);
+        await CommandLine.DoAsync(shared.Node, "backup", Backup);
+        await CommandLine.ExpectAsync(ExitCode.Done, ["restore", Backup, "--data", _data.File("n1"), "--members", "n1"]);
+    }
+}
