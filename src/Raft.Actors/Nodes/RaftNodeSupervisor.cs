@@ -16,6 +16,9 @@ internal sealed class RaftNodeSupervisor(RaftSettings settings, Func<RaftSetting
 {
     public const string NodeName = "node";
 
+    /// <summary>Why a node is unavailable between a failure and its next start.</summary>
+    public const string Restarting = "it is restarting";
+
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly List<IActorRef> _listeners = [];
     private TimeSpan _pause = settings.RestartBackoffMin;
@@ -35,7 +38,7 @@ internal sealed class RaftNodeSupervisor(RaftSettings settings, Func<RaftSetting
     public static Props Props(RaftSettings settings, Func<RaftSettings, Props> node) =>
         ActorProps.Create(() => new RaftNodeSupervisor(settings, node)).WithDispatcher(RaftDispatchers.Nodes);
 
-    private string WhyDown => _haltReason ?? _downReason ?? "it is restarting";
+    private string WhyDown => _haltReason ?? _downReason ?? Restarting;
 
     protected override void PreStart() => StartNode();
 

@@ -3,6 +3,7 @@ using Raft.Actors.Backups;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
+using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
 using Raft.Actors.Signing;
 using Raft.Actors.StateMachines.KeyValue;
@@ -30,6 +31,9 @@ internal sealed class OfflineNode : IAsyncDisposable
     /// <summary>A journal of gigabytes takes minutes to read.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromHours(1);
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>How often a restarting node is asked again; a journal that keeps failing ends the command.</summary>
+    private const int MaxRestartAsks = 10;
 
     private readonly DataFolder _data;
     private readonly ActorSystem _system;
@@ -125,6 +129,7 @@ internal sealed class OfflineNode : IAsyncDisposable
     /// <exception cref="NodeDownException">The journal belongs to no cluster, or is damaged.</exception>
     public async Task<NodeStatus> ReadAsync(CancellationToken cancellationToken)
     {
+        var restarts = 0;
         for (var waited = TimeSpan.Zero; ; waited += AskInterval)
         {
             try
@@ -134,6 +139,11 @@ internal sealed class OfflineNode : IAsyncDisposable
             catch (NoAnswerException) when (waited < Patience)
             {
                 // A node that halts while it reads its journal never answers. Its supervisor answers the next request.
+            }
+            catch (NodeDownException e) when (e.Down.Reason == RaftNodeSupervisor.Restarting && ++restarts <= MaxRestartAsks)
+            {
+                // On a busy machine the journal can lose its session in PostgreSQL, and the node reads it again.
+                await Task.Delay(AskInterval, cancellationToken).ConfigureAwait(false);
             }
         }
     }
