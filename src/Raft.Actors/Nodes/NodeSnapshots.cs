@@ -28,6 +28,9 @@ internal sealed class NodeSnapshots(
     /// <summary>Whether the state machine is about to capture its state for the journal.</summary>
     private bool _isTaking;
 
+    /// <summary>Whether that snapshot still waits for the node's turn.</summary>
+    private bool _waitsForTurn;
+
     /// <summary>The parts that were last passed to the journal, since the last one at offset 0.</summary>
     private SnapshotParts _written = new(LogIndex.Zero);
 
@@ -134,7 +137,7 @@ internal sealed class NodeSnapshots(
     {
         _isTaking = false;
         if (Reception is null && index > Index) return true;
-        turn.End();
+        EndTurn();
         if (Reception is null) AnswerRequesters();
         return false;
     }
@@ -152,7 +155,7 @@ internal sealed class NodeSnapshots(
         telemetry.SnapshotFailed();
         (_isTaking, Saving) = (false, null);
         _bytesSince = BytesBetween;
-        turn.End();
+        EndTurn();
         RefuseRequesters(Failure);
     }
 
@@ -165,7 +168,7 @@ internal sealed class NodeSnapshots(
     public SnapshotReception Receive(InstallSnapshot part, long lastSequenceNr)
     {
         Saving = null;
-        turn.End();
+        EndTurn();
         if (Reception?.IsOf(part) != true) Reception = new SnapshotReception(part, lastSequenceNr, telemetry.SnapshotBegins());
         return Reception;
     }
@@ -182,7 +185,7 @@ internal sealed class NodeSnapshots(
         if (Saving?.Last == snapshot.Last) Saving = null;
         if (Reception?.Last == snapshot.Last) Reception = null;
         (Newest, Failure) = (snapshot, null);
-        turn.End();
+        EndTurn();
         telemetry.SnapshotEnds("save", began);
     }
 
@@ -207,7 +210,7 @@ internal sealed class NodeSnapshots(
     /// <summary>The node stops.</summary>
     public void OnStopping()
     {
-        turn.End();
+        EndTurn();
         RefuseRequesters($"{settings.NodeId} stopped before its snapshot was on disk.");
     }
 
@@ -223,15 +226,24 @@ internal sealed class NodeSnapshots(
     {
         _requesters.AddRange(requesters);
         if (_isTaking || Saving is not null || Reception is not null) return;
-        _isTaking = true;
+        (_isTaking, _waitsForTurn) = (true, true);
         if (turn.TryBegin()) OnTurn();
     }
 
-    /// <summary>It is the node's turn to take the snapshot that is due.</summary>
+    /// <summary>It is the node's turn to take the snapshot that is due, unless it has passed the turn on.</summary>
     public void OnTurn()
     {
+        if (!_waitsForTurn) return;
+        _waitsForTurn = false;
         _bytesSince = 0;
         write();
+    }
+
+    /// <summary>A node that leaves the queue gets no turn, so it gives up the snapshot that waits for one.</summary>
+    private void EndTurn()
+    {
+        turn.End();
+        if (_waitsForTurn) (_isTaking, _waitsForTurn) = (false, false);
     }
 
     private SnapshotTaken Taken() => new(settings.NodeId, Index, Newest?.Length ?? 0);

@@ -47,6 +47,9 @@ internal sealed partial class RaftNode
     /// <summary>Whether the journal is deleting events that a snapshot replaces.</summary>
     public bool IsDeleting => _journal.IsDeleting;
 
+    /// <summary>Whether a snapshot is due and has not begun yet.</summary>
+    public bool IsTakingSnapshot => _snapshots.IsTaking;
+
     /// <summary>Whether a leadership transfer is under way.</summary>
     public bool IsTransferring => _transfer.IsUnderWay;
 

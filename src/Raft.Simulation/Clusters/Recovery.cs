@@ -44,6 +44,7 @@ internal sealed class Recovery(SimulatedWorld world)
         world.IsLoaded = false;
         Await(HasDelivered, "effects are not delivered");
         if (world.Groups.Count > 1) AwaitWhatIsShared();
+        Await(group => !group.Nodes.Any(node => node.IsTakingSnapshot), "a snapshot never begins");
         Await(
             group => world.Callers.All(caller => !caller.IsWaiting) && HasDelivered(group) && HasConverged(group),
             "the nodes have not converged");

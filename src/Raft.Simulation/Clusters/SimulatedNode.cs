@@ -40,6 +40,9 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
     /// <summary>The tampering that the running node has found.</summary>
     public IReadOnlyList<Tampering> Findings => Node?.Findings ?? [];
 
+    /// <summary>Whether the running node has a snapshot that is due and has not begun yet.</summary>
+    public bool IsTakingSnapshot => View.State.IsRunning && Node is { IsTakingSnapshot: true };
+
     /// <summary>Whether its journal is damaged; then it is right to refuse to work.</summary>
     public bool IsDamaged { get; set; }
 

@@ -151,6 +151,47 @@ public sealed class NodeSnapshotsTests
         Assert.False(_turns.TryBegin(_bob));
     }
 
+    [Fact]
+    public void A_node_that_receives_the_leaders_snapshot_while_it_waits_for_its_turn_takes_later_ones()
+    {
+        Assert.True(_turns.TryBegin(_bob));
+        Ask(_ann, commitIndex: 7);
+        Receive(last: 20);
+        _snapshots.OnSaved(Stored(20, "abc"), began: null);
+        _turns.End(_bob);
+
+        Assert.False(_snapshots.IsTaking);
+        Ask(_ann, commitIndex: 21);
+        Assert.Equal(1, _asked);
+    }
+
+    [Fact]
+    public void A_node_that_waits_for_its_turn_while_the_leaders_snapshot_reaches_the_disk_takes_later_ones()
+    {
+        Assert.True(_turns.TryBegin(_bob));
+        Receive(last: 20);
+        _snapshots.GiveUpReception();
+        Ask(_ann, commitIndex: 21);
+        _snapshots.OnSaved(Stored(20, "abc"), began: null);
+        _turns.End(_bob);
+
+        Ask(_ann, commitIndex: 22);
+        Assert.Equal(1, _asked);
+    }
+
+    [Fact]
+    public void A_turn_that_a_node_has_passed_on_starts_no_snapshot()
+    {
+        Assert.True(_turns.TryBegin(_bob));
+        Ask(_ann, commitIndex: 7);
+        _turns.End(_bob);
+        Receive(last: 20);
+
+        _snapshots.OnTurn();
+
+        Assert.Equal(0, _asked);
+    }
+
     private static LogPoint Point(long index) => new(new LogIndex(index), new Term(1), TimeSpan.Zero);
 
     private static StoredSnapshot Stored(long last, string text)
