@@ -120,8 +120,7 @@ public sealed class ChangeWatch : IAsyncEnumerable<Change>
             var next = _block.Next;
             if (next == ChangeBlock.Gone)
             {
-                (_block, _offset) = (_log.Start, 0);
-                _isGone = _block.After.IsAfter(_position);
+                Enter(_log.Start);
             }
             else if (_offset < _block.Written)
             {
@@ -134,9 +133,16 @@ public sealed class ChangeWatch : IAsyncEnumerable<Change>
             }
             else
             {
-                (_block, _offset) = (next, 0);
+                Enter(next);
             }
         }
+    }
+
+    /// <summary>Changes are missing before a block that follows dropped ones, or a snapshot.</summary>
+    private void Enter(ChangeBlock block)
+    {
+        (_block, _offset) = (block, 0);
+        _isGone = block.After.IsAfter(ChangePosition.Max(_position, _returned?.Position ?? _position));
     }
 
     private void Read(StoredChange change)

@@ -218,6 +218,19 @@ public sealed class ChangeLogTests
         Assert.Empty(WithoutChanges(1, 100));
     }
 
+    /// <summary>A snapshot first links its block, and then drops the older ones. A watch can look in between.</summary>
+    [Fact]
+    public void A_watch_does_not_step_over_the_gap_of_a_snapshot_that_is_being_restored()
+    {
+        var watch = _log.WatchPrefix("");
+        Apply(1, "seat");
+        Assert.Equal(["1.1 seat"], Read(watch));
+
+        _log.Start.Next!.Next = ChangeBlock.StartAfter(new ChangePosition(new LogIndex(20)));
+
+        Assert.Throws<ChangesGoneException>(watch.TryNext);
+    }
+
     private IEnumerable<long> WithoutChanges(int first, int last) =>
         _log.WithoutChanges(Enumerable.Range(first, last - first + 1).Select(i => new LogIndex(i))).Select(index => index.Value);
 
