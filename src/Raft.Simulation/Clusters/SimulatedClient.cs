@@ -56,7 +56,9 @@ internal sealed class SimulatedClient(SimulatedGroup group, int client, int numb
         }
         else
         {
-            var outcome = reply.Exception!.InnerException is OutcomeUnknownException
+            // Above the quota this is the right answer until somebody deletes, which a seldom used group may never see.
+            if (reply.Exception!.InnerException is NoSpaceException) Group.Observer.Served.OnDone(operation);
+            var outcome = reply.Exception.InnerException is OutcomeUnknownException
                 ? OperationOutcome.Unknown
                 : OperationOutcome.NotDone;
             Group.Observer.OnReturned(operation, outcome, default, LogIndex.Zero);

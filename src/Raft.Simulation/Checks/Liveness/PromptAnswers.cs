@@ -1,3 +1,4 @@
+using Raft.Actors.Protocol;
 using Raft.Simulation.Workloads;
 
 namespace Raft.Simulation.Checks.Liveness;
@@ -6,7 +7,8 @@ namespace Raft.Simulation.Checks.Liveness;
 /// Without faults no client waits long, because messages and writes take milliseconds. A client that does wait was forgotten
 /// until it retries. The time starts at the last change of a role, because all clients wait during an election, or at the last
 /// start of a node, because that node's own clients wait for it. The check applies only while few clients send requests, because
-/// many clients wait for each other.
+/// many clients wait for each other, and only while there is a leader. If more nodes take part in a bootstrap than become
+/// members, it leaves out follower reads: a client tries its nearest node several times before it uses another.
 /// </summary>
 internal sealed class PromptAnswers : Check
 {
@@ -14,7 +16,8 @@ internal sealed class PromptAnswers : Check
 
     private static readonly TimeSpan Longest = TimeSpan.FromMilliseconds(250);
 
-    private bool _isWithoutFaults;
+    private bool _hasLeader;
+    private bool _clientsKnowOutsiders;
     private int _underWay;
     private TimeSpan _calmSince;
 
@@ -27,7 +30,9 @@ internal sealed class PromptAnswers : Check
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)
     {
-        _isWithoutFaults = cluster.IsWithoutFaults;
+        if (!cluster.IsWithoutFaults) return;
+        _hasLeader = cluster.Nodes.Any(node => node.State.Role == RaftRole.Leader);
+        _clientsKnowOutsiders = cluster.Settings.BootstrapExpect > 0 && cluster.Nodes.Count > cluster.Settings.BootstrapExpect;
         if (change.Before.Role != change.After.Role || !change.IsSameIncarnation) _calmSince = cluster.Now;
     }
 
@@ -43,7 +48,7 @@ internal sealed class PromptAnswers : Check
     {
         if (_underWay > FewRequests) _calmSince = operation.ReturnedAt!.Value;
         _underWay--;
-        if (!_isWithoutFaults) return;
+        if (!_hasLeader || (_clientsKnowOutsiders && operation.Request.Kind == RequestType.FollowerQuery)) return;
         Examine();
         var since = operation.InvokedAt > _calmSince ? operation.InvokedAt : _calmSince;
         if (operation.ReturnedAt - since > Longest)

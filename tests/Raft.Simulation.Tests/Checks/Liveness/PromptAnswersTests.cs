@@ -44,6 +44,32 @@ public sealed class PromptAnswersTests
     }
 
     [Fact]
+    public void Without_a_leader_a_request_may_run_out_of_time()
+    {
+        _run.Follow(1, term: 1);
+
+        Answer(Ask(at: 1000), at: 6000);
+
+        Assert.Equal(0, _run.Examined);
+    }
+
+    [Theory]
+    [InlineData(RequestType.FollowerQuery, 0)]
+    [InlineData(RequestType.Query, 1)]
+    public void Only_a_follower_read_may_wait_for_a_node_that_the_bootstrap_left_out(RequestType type, int examined)
+    {
+        var run = new CheckedRun(
+            new PromptAnswers(), hocon: "raft.members = [], raft.bootstrap-expect = 2", isWithoutFaults: true);
+        run.Lead(1, term: 1);
+        var operation = new Operation(0, new Request(type, CheckedRun.Bytes("x"), "x"), 1, TimeSpan.Zero);
+        run.Invoke(operation);
+        operation.ReturnedAt = TimeSpan.Zero;
+        run.Return(operation, index: 1);
+
+        Assert.Equal(examined, run.Examined);
+    }
+
+    [Fact]
     public void Many_wait_for_each_other()
     {
         Operation[] operations = [.. Enumerable.Range(0, 17).Select(_ => Ask(at: 1000))];
