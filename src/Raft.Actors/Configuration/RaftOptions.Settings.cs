@@ -105,6 +105,15 @@ public sealed partial class RaftOptions
     /// <summary>Time after which the leader retries a failed delivery of an effect. Default 1 s.</summary>
     public TimeSpan? EffectRetryInterval { get; set; }
 
+    /// <summary>Limit up to which the pause doubles with each failure of the same effect. Default 30 s.</summary>
+    public TimeSpan? EffectBackoffMax { get; set; }
+
+    /// <summary>When the first delivery of an effect is cancelled; it doubles each time that it expires. Default 15 s.</summary>
+    public TimeSpan? EffectTimeout { get; set; }
+
+    /// <summary>Longest time for which the leader appends no entry while a timer waits. Default 60 s.</summary>
+    public TimeSpan? TimerCheckpointInterval { get; set; }
+
     /// <summary>Maximum number of effects that the leader delivers at the same time; at least 1. Default 256.</summary>
     public int? MaxEffectsInProgress { get; set; }
 
@@ -247,6 +256,9 @@ public sealed partial class RaftOptions
         ("transfer-at-shutdown", TransferAtShutdown),
         ("session-timeout", SessionTimeout),
         ("effect-retry-interval", EffectRetryInterval),
+        ("effect-backoff-max", EffectBackoffMax),
+        ("effect-timeout", EffectTimeout),
+        ("timer-checkpoint-interval", TimerCheckpointInterval),
         ("max-effects-in-progress", MaxEffectsInProgress),
         ("idempotency-retention", IdempotencyRetention),
         ("max-sessions", MaxSessions),

@@ -106,6 +106,9 @@ public sealed partial class RaftSettings
     /// <summary>Returns whether the disk is full but has a reserve, from which it still takes deletions.</summary>
     internal Func<bool> IsOnReserve { get; init; } = static () => false;
 
+    /// <summary>Returns why a node without a cluster must not plan one now, as a clause; null if it may.</summary>
+    internal Func<string?> WhyNoBootstrap { get; init; } = static () => null;
+
     /// <summary>Signs and verifies the log; null if it is not signed (docs/design/security.md).</summary>
     internal INodeKeys? Keys { get => _keys; init => _keys = value; }
 
@@ -227,6 +230,18 @@ public sealed partial class RaftSettings
     /// <summary>Time after which the leader retries a failed delivery of an effect.</summary>
     [Duration("raft.effect-retry-interval")]
     public TimeSpan EffectRetryInterval { get; private init; }
+
+    /// <summary>Limit up to which the pause doubles with each failure of the same effect.</summary>
+    [Duration("raft.effect-backoff-max")]
+    public TimeSpan EffectBackoffMax { get; private init; }
+
+    /// <summary>When the first delivery of an effect is cancelled; it doubles each time that it expires.</summary>
+    [Duration("raft.effect-timeout")]
+    public TimeSpan EffectTimeout { get; private init; }
+
+    /// <summary>Longest time for which the leader appends no entry while a timer waits.</summary>
+    [Duration("raft.timer-checkpoint-interval")]
+    public TimeSpan TimerCheckpointInterval { get; private init; }
 
     /// <summary>Maximum number of effects that the leader delivers at the same time; at least 1.</summary>
     [Count("raft.max-effects-in-progress")]

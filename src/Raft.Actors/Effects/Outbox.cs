@@ -6,24 +6,30 @@ namespace Raft.Actors.Effects;
 /// </summary>
 internal sealed class Outbox
 {
-    private readonly SortedDictionary<Position, Effect> _effects = [];
+    private readonly SortedSet<Position> _effects = [];
     private readonly Dictionary<Guid, Position> _positions = [];
     private long _added;
 
     /// <summary>All effects, in order.</summary>
-    public IEnumerable<Effect> All => _effects.Values;
+    public IEnumerable<Effect> All => _effects.Select(position => position.Effect);
 
     public int Count => _effects.Count;
+
+    /// <summary>The log time at which the last effect is due; null if there is none.</summary>
+    public TimeSpan? LastDue => _effects.Count > 0 ? _effects.Max.Effect.Due : null;
+
+    /// <summary>Returns an effect; null if it was delivered or withdrawn.</summary>
+    public Effect? Find(Guid id) => _positions.TryGetValue(id, out var position) ? position.Effect : null;
 
     /// <summary>Returns the log time before which all effects are delivered.</summary>
     /// <param name="now">The log time of the newest applied entry; later commands emit no effects that are due earlier.</param>
     public TimeSpan DeliveredBefore(TimeSpan now) =>
-        _effects.Count > 0 && _effects.First().Key.Due is var first && first < now ? first : now;
+        _effects.Count > 0 && _effects.Min.Effect.Due is var first && first < now ? first : now;
 
     public void Add(Effect effect)
     {
-        var position = new Position(effect.Due, _added++);
-        _effects.Add(position, effect);
+        var position = new Position(effect, _added++);
+        _effects.Add(position);
         _positions.Add(effect.Id, position);
     }
 
@@ -56,7 +62,7 @@ internal sealed class Outbox
     {
         var due = new List<Effect>();
         nextIn = null;
-        foreach (var effect in _effects.Values)
+        foreach (var (effect, _) in _effects)
         {
             if (effect.Due > time)
             {
@@ -71,9 +77,9 @@ internal sealed class Outbox
         return due;
     }
 
-    private readonly record struct Position(TimeSpan Due, long Number) : IComparable<Position>
+    private readonly record struct Position(Effect Effect, long Number) : IComparable<Position>
     {
         public int CompareTo(Position other) =>
-            Due.CompareTo(other.Due) is var order and not 0 ? order : Number.CompareTo(other.Number);
+            Effect.Due.CompareTo(other.Effect.Due) is var order and not 0 ? order : Number.CompareTo(other.Number);
     }
 }

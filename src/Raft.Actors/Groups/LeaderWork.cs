@@ -19,28 +19,29 @@ internal sealed class LeaderWork(IActorRef node, ITimeProvider clock, TimeSpan i
         while (true)
         {
             var lease = await AskAsync(cancellationToken).ConfigureAwait(false);
-            if (Left(lease) > TimeSpan.Zero && await RunAsync(lease, work, cancellationToken).ConfigureAwait(false)) return;
+            var left = Left(lease);
+            if (left > TimeSpan.Zero && await RunAsync(lease.Term, left, work, cancellationToken).ConfigureAwait(false)) return;
             await PauseAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 
     /// <returns>Whether the work ended by itself.</returns>
     private async Task<bool> RunAsync(
-        LeadershipLease lease, Func<Term, CancellationToken, Task> work, CancellationToken cancellationToken)
+        Term term, TimeSpan time, Func<Term, CancellationToken, Task> work, CancellationToken cancellationToken)
     {
         using var leads = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
 
         // This timer ends the work, whatever happens to the node and to the renewals.
-        leads.CancelAfter(Left(lease));
-        var running = work(lease.Term, leads.Token);
+        leads.CancelAfter(time);
+        var running = work(term, leads.Token);
         while (!leads.IsCancellationRequested)
         {
             if (await Task.WhenAny(running, PauseAsync(CancellationToken.None)).ConfigureAwait(false) == running) break;
             var next = await AskAsync(CancellationToken.None).ConfigureAwait(false);
 
             // Without a new lease the work has the rest of this one.
-            if (next.Term == lease.Term && Left(next) > TimeSpan.Zero) leads.CancelAfter(Left(next));
-            else if (next.Term > lease.Term) await leads.CancelAsync().ConfigureAwait(false);
+            if (next.Term == term && Left(next) is { Ticks: > 0 } left) leads.CancelAfter(left);
+            else if (next.Term > term) await leads.CancelAsync().ConfigureAwait(false);
         }
 
         try

@@ -28,6 +28,8 @@ namespace Raft.Actors.Groups;
 /// </example>
 public sealed class RaftGroup : IRaftGroup
 {
+    private const int MaxFailedEffects = 1000;
+
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ActorSystem _system;
@@ -35,6 +37,7 @@ public sealed class RaftGroup : IRaftGroup
     private readonly NodeTelemetry _telemetry;
     private readonly Lazy<RaftMonitor> _monitor;
     private IActorRef _diagnostics = ActorRefs.Nobody;
+    private volatile IActorRef? _delivery;
 
     private RaftGroup(ActorSystem system, RaftSettings settings, GroupNodes nodes, IActorRef node, ChangeLog changes,
         NodeScope scope, NodeTelemetry telemetry)
@@ -140,8 +143,7 @@ public sealed class RaftGroup : IRaftGroup
     /// </summary>
     /// <remarks>
     /// A process that was suspended notices the end of its leadership too late. So give the term to every other system that the
-    /// work writes to; it must reject a lower term than it has seen (a fencing token). After a failed leadership
-    /// transfer, the work runs again only in the next term.
+    /// work writes to; it must reject a lower term than it has seen (a fencing token).
     /// </remarks>
     /// <param name="work">The work. It gets the node's term, and a token that is cancelled when the leadership ends.</param>
     /// <param name="cancellationToken">Ends the work and the wait for the leadership.</param>
@@ -161,8 +163,9 @@ public sealed class RaftGroup : IRaftGroup
     /// leader changes before the group knows that it succeeded. Several are delivered at the same time, in no fixed order.
     /// </summary>
     /// <param name="deliver">
-    /// Delivers one effect. If it throws, it is called again after <c>raft.effect-retry-interval</c>. Its token is cancelled when
-    /// the node stops leading.
+    /// Delivers one effect, without blocking its thread. If it throws, it is called again after a pause that begins at
+    /// <c>raft.effect-retry-interval</c>. Its token is cancelled after <c>raft.effect-timeout</c>, or when the node stops
+    /// leading.
     /// </param>
     /// <param name="cancellationToken">Ends the delivery.</param>
     /// <exception cref="InvalidOperationException">This process is already delivering the effects of the group.</exception>
@@ -171,16 +174,43 @@ public sealed class RaftGroup : IRaftGroup
     {
         var started = await Node.Ask<Status>(new DeliverEffects(deliver), cancellationToken).ConfigureAwait(false);
         if (started is Status.Failure { Cause: { } why }) throw why;
-        var delivery = (IActorRef)((Status.Success)started).Status;
+        var delivery = _delivery = (IActorRef)((Status.Success)started).Status;
         try
         {
             await _system.WhenTerminated.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         finally
         {
+            _delivery = null;
             if (!_system.WhenTerminated.IsCompleted) await delivery.GracefulStop(StopTimeout).ConfigureAwait(false);
         }
     }
+
+    /// <summary>
+    /// Gets up to 1,000 effects that this process could not deliver and tries again, first those that have failed most often.
+    /// Only the process of the leader has any.
+    /// </summary>
+    /// <param name="timeout">The time to wait for the answer.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="NoAnswerException">The delivery did not answer in time.</exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    public async Task<IReadOnlyList<FailedEffect>> GetFailedEffectsAsync(
+        TimeSpan timeout, CancellationToken cancellationToken = default) =>
+        await AskDeliveryAsync(new GetFailedEffects(MaxFailedEffects), timeout, cancellationToken).ConfigureAwait(false)
+            as FailedEffect[] ?? [];
+
+    /// <summary>
+    /// Gives up an effect of <see cref="GetFailedEffectsAsync"/>: the group removes it as if it was delivered. If the leader
+    /// changes before that is committed, the next one tries the effect again.
+    /// </summary>
+    /// <param name="id">The effect's id.</param>
+    /// <param name="timeout">The time to wait for the answer.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>False if this process has no such effect; then nothing is changed.</returns>
+    /// <exception cref="NoAnswerException">The delivery did not answer in time; the effect may still be dropped.</exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled; the effect may still be dropped.</exception>
+    public async Task<bool> DropEffectAsync(Guid id, TimeSpan timeout, CancellationToken cancellationToken = default) =>
+        await AskDeliveryAsync(new DropEffect(id), timeout, cancellationToken).ConfigureAwait(false) is true;
 
     /// <inheritdoc/>
     public Task<NodeStatus> GetStatusAsync(
@@ -258,6 +288,12 @@ public sealed class RaftGroup : IRaftGroup
         where T : class => node is { } name && name != Settings.NodeId
         ? _nodes.AskAsync<T>(name, message, timeout, cancellationToken)
         : GroupNodes.AskAsync<T>(Node, Settings.NodeId, message, timeout, cancellationToken);
+
+    private async Task<object?> AskDeliveryAsync(object message, TimeSpan timeout, CancellationToken cancellationToken) =>
+        _delivery is { } delivery
+            ? await GroupNodes.AskAsync<object>(delivery, Settings.NodeId, message, timeout, cancellationToken)
+                .ConfigureAwait(false)
+            : null;
 
     private void StartHelpers(PeerLinks links, IDiskProbe? disk)
     {

@@ -20,9 +20,11 @@ namespace Raft.Actors.Hosting;
 /// <param name="group">This process's node of the group.</param>
 public abstract class EffectService(RaftGroup group) : BackgroundService
 {
-    /// <summary>Delivers one effect. If it throws, it is called again after <c>raft.effect-retry-interval</c>.</summary>
+    /// <summary>Delivers one effect. If it throws, it is called again after a pause.</summary>
     /// <param name="effect">The effect. The receiver can recognise it by its id.</param>
-    /// <param name="cancellationToken">Cancelled when the node stops leading, or the host stops.</param>
+    /// <param name="cancellationToken">
+    /// Cancelled after <c>raft.effect-timeout</c>, when the node stops leading, or when the host stops.
+    /// </param>
     protected abstract Task DeliverAsync(Effect effect, CancellationToken cancellationToken);
 
     /// <inheritdoc/>

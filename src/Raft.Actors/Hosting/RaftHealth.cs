@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Raft.Actors.Effects;
 using Raft.Actors.Groups;
 using Raft.Actors.Monitoring;
 
@@ -10,6 +11,8 @@ namespace Raft.Actors.Hosting;
 /// </summary>
 internal static class RaftHealth
 {
+    private const int StuckAfterAttempts = 3;
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
     /// <summary>
@@ -45,6 +48,10 @@ internal static class RaftHealth
             if (Readiness.IsReady(status))
                 return status.WhyReadOnly is { } why
                     ? HealthCheckResult.Degraded($"{status.NodeId} serves reads and accepts no writes: {why}.")
+                    : await FindStuckEffectAsync(group, cancellationToken).ConfigureAwait(false) is { } stuck
+                    ? HealthCheckResult.Degraded(
+                        $"{status.NodeId} could not deliver effect {stuck.Effect.Id} in {stuck.Attempts} attempts: "
+                        + stuck.Reason)
                     : HealthCheckResult.Healthy($"{status.NodeId} is {status.Role} in term {status.Term}.");
             var seen = await group.GetClusterAsync(Patience, cancellationToken).ConfigureAwait(false);
             return HealthCheckResult.Unhealthy(string.Join(' ', Readiness.Reasons(status, seen)));
@@ -52,6 +59,21 @@ internal static class RaftHealth
         catch (RaftGroupException e)
         {
             return HealthCheckResult.Unhealthy(e.Message);
+        }
+    }
+
+    private static async Task<FailedEffect?> FindStuckEffectAsync(IRaftGroup group, CancellationToken cancellationToken)
+    {
+        if (group is not RaftGroup own) return null;
+        try
+        {
+            var failed = await own.GetFailedEffectsAsync(Patience, cancellationToken).ConfigureAwait(false);
+            return failed is [{ Attempts: >= StuckAfterAttempts } worst, ..] ? worst : null;
+        }
+        catch (NoAnswerException)
+        {
+            // A busy delivery does not keep the node from serving.
+            return null;
         }
     }
 }

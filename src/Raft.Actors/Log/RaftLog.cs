@@ -41,6 +41,9 @@ internal sealed class RaftLog
     /// <summary>Log time of the last entry; 0 if the log never had one.</summary>
     public TimeSpan LastTime => _entries.Count == 0 ? InMemoryAfter.Time : _entries[^1].Time;
 
+    /// <summary>The time with a leader since then, as far as this node knows.</summary>
+    public IdleTime Idle { get; } = new();
+
     /// <summary>The entry at <paramref name="index"/>.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The log has no such entry in memory.</exception>
     public LogEntry this[LogIndex index] => _entries[Position(index)];
@@ -115,7 +118,9 @@ internal sealed class RaftLog
             BytesInMemory += entry.EncodedBytes;
         }
 
-        if (entries.Count > 0) _newest = entries as EntryBatch;
+        if (entries.Count == 0) return;
+        _newest = entries as EntryBatch;
+        Idle.Reset();
     }
 
     /// <summary>Removes the entry at <paramref name="from"/> and all after it.</summary>
@@ -126,6 +131,7 @@ internal sealed class RaftLog
         for (var i = position; i < _entries.Count; i++) BytesInMemory -= _entries[i].EncodedBytes;
         _entries.RemoveRange(position, _entries.Count - position);
         _newest = null;
+        Idle.Reset();
     }
 
     /// <summary>Drops the entries up to this one, which a snapshot replaces (§7).</summary>
@@ -185,6 +191,7 @@ internal sealed class RaftLog
         _newest = null;
         BytesInMemory = 0;
         Start = InMemoryAfter = start;
+        Idle.Reset();
     }
 
     /// <summary>

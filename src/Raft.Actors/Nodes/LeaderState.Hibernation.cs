@@ -38,6 +38,13 @@ internal sealed partial class LeaderState
         return false;
     }
 
+    /// <summary>The leader appends an entry of its own. The followers have to agree again after it.</summary>
+    public void Interrupt(TimeSpan now)
+    {
+        _proposal = null;
+        if (IsHibernating) WakeUp(now);
+    }
+
     /// <summary>All nodes hibernate.</summary>
     public void Hibernate() => (IsHibernating, _proposal) = (true, null);
 
@@ -48,7 +55,6 @@ internal sealed partial class LeaderState
     public void WakeUp(TimeSpan now)
     {
         IsHibernating = false;
-        OnUsed(now);
         Rounds.OnPauseEnded(now);
         foreach (var progress in Followers.Values) progress.OnRound(progress.Round, now);
     }

@@ -66,6 +66,12 @@ internal sealed record HeartbeatDue
     public static readonly HeartbeatDue Instance = new();
 }
 
+/// <summary>The log time may have to be written to the log.</summary>
+internal sealed record CheckpointDue
+{
+    public static readonly CheckpointDue Instance = new();
+}
+
 /// <summary>Requests that a node which is about to be shut down transfers its leadership.</summary>
 internal sealed record TransferOnShutdown
 {

@@ -97,7 +97,8 @@ internal sealed partial class RaftNode
         Enter(
             new RoleState(RaftRole.Candidate) { Leave = leaving => CountElection(candidacy, leaving) },
             leader: null,
-            isTransfer ? "its leader is transferring leadership"
+            Role == RaftRole.Leader ? "its transfer failed, and leases need a new term"
+            : isTransfer ? "its leader is transferring leadership"
             : Role == RaftRole.Candidate ? "the election was undecided"
             : "no contact with a leader");
         _journal.WhenDurable(() => RequestVotes(candidacy));

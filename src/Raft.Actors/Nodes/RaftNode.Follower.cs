@@ -57,6 +57,7 @@ internal sealed partial class RaftNode
 
         _telemetry.Journal.Follow(append, _log.LastIndex);
         Merge(append.Entries, append.LeaderCommit, append.Head);
+        _log.Idle.OnLeaderHeard(_term, Now);
         var verified = append.PreviousIndex + append.Entries.Count;
         Commit(LogIndex.Min(append.LeaderCommit, verified), waiting: []);
         Acknowledge(append, verified);
@@ -138,6 +139,7 @@ internal sealed partial class RaftNode
         if (_log.Contains(part.Last.Index, part.Last.Term)) Commit(part.Last.Index, waiting: []);
         if (part.Last.Index <= _commitIndex)
         {
+            _log.Idle.OnLeaderHeard(_term, Now);
             if (!_machine.IsRestoring)
                 SendWhenDurable(
                     Sender, new AppendAccepted(Cluster, Id, _term, part.Last.Index, part.Round, _transfer.Preference));

@@ -41,6 +41,7 @@ internal sealed partial class RaftNode
         if (message is not (RaftRpc or Propose or FindLeader or Links.WakeUp
             or ClientQuery { Consistency: not ReadConsistency.Stale })) return;
         var heardAt = _leader is { } heard ? _peers.Signals.HeardAt(heard) : null;
+        if (heardAt is { } at) _log.Idle.OnLeaderHeard(_term, at);
         var left = _election.Resume(heardAt, Now, _transfer.Preference);
         Timers.StartSingleTimer(ElectionTimeout.Instance, ElectionTimeout.Instance, left);
         if (_leader is { } leader && (message as RaftRpc)?.From != leader)
@@ -63,6 +64,7 @@ internal sealed partial class RaftNode
         }
 
         Log.Debug("{Node} term {Term}: wakes its group up", Id, _term.Value);
+        leader.OnUsed(Now);
         leader.WakeUp(Now);
         OnHeartbeatDue(leader);
     }

@@ -23,7 +23,7 @@ internal sealed partial class RaftNode
         var salt = _numbers.Next(SessionOpening.Salts);
         var leader = new LeaderState(_term, _members.Current, _log.LastIndex, InheritedBytes(), salt, _settings, Now)
         {
-            Clock = new LogClock(_log.LastTime, Now),
+            Clock = new LogClock(_log.LastTime + _log.Idle.Elapsed, Now),
             Telemetry = new LeaderTelemetry(_telemetry),
             PendingOfProcess = _shared.Pending,
         };
@@ -41,7 +41,7 @@ internal sealed partial class RaftNode
         _snapshots.GiveUpReception();
         leader.BeginRound(Now);
         _transfer.OnElected(Now);
-        Append(leader, [new LogEntry(leader.FirstIndexOfTerm, _term, EntryKind.NoOp, default) { Time = _log.LastTime }]);
+        AppendNoOp(leader);
         StartHeartbeatTimer();
     }
 
@@ -68,7 +68,8 @@ internal sealed partial class RaftNode
             case AppendRejected reply when reply.Term == _term: OnRejected(leader, reply); return true;
             case SnapshotReceived reply when reply.Term == _term: OnReceived(leader, reply); return true;
             case HeartbeatDue: OnHeartbeatDue(leader); return true;
-            case LeaseLeadership: Answer(Lease(leader)); return true;
+            case CheckpointDue: OnCheckpointDue(leader); return true;
+            case LeaseLeadership: OnLeaseLeadership(leader); return true;
             case TakeEffects take: OnTakeEffects(leader, take); return true;
             case GetStatus: Sender.Tell(LeaderStatus(leader)); return true;
             case TransferLeadership transfer: OnTransferLeadership(leader, transfer); return true;
@@ -79,7 +80,7 @@ internal sealed partial class RaftNode
                 return false;
             case BootstrapPresence presence: WarnTwin(leader, presence.From.Node); return false;
             case RequestPreVote request: WarnTwin(leader, request.From); return false;
-            case EntriesApplied applied: leader.OnApplied(applied.LastApplied); return false;
+            case EntriesApplied applied: OnApplied(leader, applied); return false;
             case AppendEntries or InstallSnapshot when message is RaftRpc rpc && rpc.Term == _term:
                 WarnOnce($"{rpc.From} claims to lead term {_term}, which {Id} leads: a defect, or a forged message.");
                 return true;
@@ -90,6 +91,9 @@ internal sealed partial class RaftNode
     private void StepDown(LeaderState leader, Leaving leaving)
     {
         Timers.Cancel(HeartbeatDue.Instance);
+        Timers.Cancel(CheckpointDue.Instance);
+        _election.OnSteppedDown(leader.LeasedUntil);
+        _log.Idle.OnSteppedDown(UnrecordedTime(leader));
         leader.AnswerAll(Context.Parent, leaving);
         leader.Changes.DrainCommitted(LogIndex.Limit)?.Tell(
             new MembersRefused(
@@ -163,6 +167,9 @@ internal sealed partial class RaftNode
             room -= batch.EncodedBytes;
         }
     }
+
+    private void AppendNoOp(LeaderState leader) =>
+        Append(leader, [new LogEntry(_log.LastIndex.Next(), _term, EntryKind.NoOp, default) { Time = leader.Clock.At(Now) }]);
 
     private void Append(LeaderState leader, IReadOnlyList<LogEntry> entries)
     {

@@ -42,6 +42,17 @@ internal sealed partial class RaftNode
         && leader.Lease.ConfirmedAt is { } sentAt
         && Now - sentAt < _settings.Lease;
 
+    /// <summary>
+    /// A transfer that failed leaves no lease for the rest of the term. Work would wait for ever, so the leader takes the place
+    /// of its successor and is elected for the next term, in which a late TimeoutNow means nothing.
+    /// </summary>
+    private void OnLeaseLeadership(LeaderState leader)
+    {
+        Answer(Lease(leader));
+        if (leader.HasSentTimeoutNow && !_transfer.IsUnderWay && leader.HasQuorum(_members.Current, Now) && MayTakeOver)
+            BecomeCandidate(isTransfer: true);
+    }
+
     /// <summary>Leases the leadership to work of this process. Before that has ended, the leader makes nobody campaign.</summary>
     private LeadershipLease Lease(LeaderState leader)
     {

@@ -28,7 +28,15 @@ internal sealed partial class RaftNode
     private void OnTransferOnShutdown(LeaderState leader)
     {
         _transfer.OnLeaving();
-        OnTransferLeadership(leader, new TransferLeadership(Target: null));
+        if (leader.Followers.Count > 0)
+        {
+            OnTransferLeadership(leader, new TransferLeadership(Target: null));
+            return;
+        }
+
+        // The process ends when it has the answer.
+        Checkpoint(leader);
+        SendWhenDurable(Sender, new TransferRefused(TransferRefusal.Conflict, $"{Id} is the only member."));
     }
 
     /// <summary>
@@ -59,6 +67,7 @@ internal sealed partial class RaftNode
 
     private void BeginTransfer(LeaderState leader, NodeId target, params ReadOnlySpan<IActorRef> requesters)
     {
+        Checkpoint(leader);
         _transfer.Begin(target, requesters);
         Timers.StartSingleTimer(TransferDeadline.Instance, TransferDeadline.Instance, _settings.ElectionTimeoutMax);
         PursueTransfer(leader);
@@ -81,8 +90,10 @@ internal sealed partial class RaftNode
     /// </summary>
     private void OnTimeoutNow(TimeoutNow now)
     {
-        if (now.From == _leader && !_journal.IsStalled && _members.MayCampaign(_commitIndex)) BecomeCandidate(isTransfer: true);
+        if (now.From == _leader && MayTakeOver) BecomeCandidate(isTransfer: true);
     }
+
+    private bool MayTakeOver => !_journal.IsStalled && _members.MayCampaign(_commitIndex);
 
     /// <summary>Ends the transfer: the new leader is known, the deadline has passed, or the node stops.</summary>
     /// <param name="isStopping">Whether the node stops.</param>

@@ -30,6 +30,9 @@ internal sealed class StateMachineLink(
     /// <summary>The newest entry that the state machine has applied.</summary>
     public LogIndex LastApplied { get; private set; } = LogIndex.Zero;
 
+    /// <summary>Whether effects wait for a log time after that of this entry.</summary>
+    public bool HasTimers { get; private set; }
+
     /// <summary>Whether there is space for more commands.</summary>
     public SpaceQuota Quota { get; } = new(settings);
 
@@ -151,6 +154,7 @@ internal sealed class StateMachineLink(
     {
         LastApplied = applied.LastApplied;
         Quota.StateBytes = applied.StateBytes;
+        HasTimers = applied.HasTimers;
         _queue.OnApplied(LastApplied);
         if (_restoring?.Snapshot is { } snapshot && snapshot.Last.Index <= LastApplied)
         {

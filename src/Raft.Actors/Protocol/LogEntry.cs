@@ -3,7 +3,10 @@ namespace Raft.Actors.Protocol;
 /// <summary>The purpose of a log entry.</summary>
 public enum EntryKind
 {
-    /// <summary>Appended by a new leader at the start of its term, so that it can commit older entries (Raft §8).</summary>
+    /// <summary>
+    /// Appended by a new leader at the start of its term, so that it can commit older entries (Raft §8); and to record the log
+    /// time of an idle group in which timers wait.
+    /// </summary>
     NoOp = 0,
 
     /// <summary>A command for the state machine.</summary>

@@ -13,6 +13,7 @@ internal sealed class ElectionTimer(TimeSpan min, TimeSpan max, Random random)
 {
     private TimeSpan _startedAt;
     private TimeSpan _leaderHeardAt;
+    private TimeSpan _leasedUntil = TimeSpan.MinValue;
 
     /// <summary>The current timeout.</summary>
     public TimeSpan Timeout { get; private set; }
@@ -64,9 +65,16 @@ internal sealed class ElectionTimer(TimeSpan min, TimeSpan max, Random random)
     /// <summary>The node handled a message from its leader, or started.</summary>
     public void OnLeaderHeard(TimeSpan now) => _leaderHeardAt = now;
 
+    /// <summary>The node has stepped down, and work of its process has the leadership until this time.</summary>
+    public void OnSteppedDown(TimeSpan leasedUntil)
+    {
+        if (leasedUntil > _leasedUntil) _leasedUntil = leasedUntil;
+    }
+
     /// <summary>
     /// Whether the node has heard its leader within the shortest election timeout. A restarted node does not know whether it had
-    /// heard one, so it behaves as if it had.
+    /// heard one, so it behaves as if it had. So does a former leader until its lease ends: it is one of the majority on which
+    /// that rests.
     /// </summary>
-    public bool IsLeaderHeard(TimeSpan now) => now - _leaderHeardAt < min;
+    public bool IsLeaderHeard(TimeSpan now) => now - _leaderHeardAt < min || now < _leasedUntil;
 }

@@ -11,15 +11,23 @@ namespace Raft.Actors.StateMachines;
 /// <param name="Requester">Receives the answers.</param>
 /// <param name="Cluster">The cluster of the node.</param>
 /// <param name="Time">The log time.</param>
-/// <param name="Except">Effects that the requester has already.</param>
-/// <param name="Max">The number of effects to return at most.</param>
-internal sealed record GetEffects(
-    IActorRef Requester, ClusterId Cluster, TimeSpan Time, IReadOnlySet<Guid> Except, int Max);
+/// <param name="Wanted">The effects to return.</param>
+internal sealed record GetEffects(IActorRef Requester, ClusterId Cluster, TimeSpan Time, WantedEffects Wanted);
+
+/// <summary>The effects that a requester has room for.</summary>
+/// <param name="Except">Effects that it has had already.</param>
+/// <param name="Max">The number of others to return at most.</param>
+/// <param name="Again">Effects that it wants to try again.</param>
+internal sealed record WantedEffects(IReadOnlySet<Guid> Except, int Max, IReadOnlyList<Guid> Again);
 
 /// <summary>The next effects to deliver.</summary>
 /// <param name="Effects">Effects that are due.</param>
 /// <param name="NextIn">When to ask again, because another effect becomes due; null if none waits.</param>
-internal sealed record DueEffects(IReadOnlyList<Effect> Effects, TimeSpan? NextIn);
+internal sealed record DueEffects(IReadOnlyList<Effect> Effects, TimeSpan? NextIn)
+{
+    /// <summary>The effects to try again; null for one that was withdrawn meanwhile.</summary>
+    public IReadOnlyList<(Guid Id, Effect? Effect)> Again { get; init; } = [];
+}
 
 /// <summary>Commands have emitted effects.</summary>
 internal sealed record EffectsEmitted

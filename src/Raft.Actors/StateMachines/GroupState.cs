@@ -26,6 +26,9 @@ internal sealed class GroupState
     /// <summary>Whether a command has emitted effects since this was last reset.</summary>
     public bool HasEmitted { get; set; }
 
+    /// <summary>Whether effects wait for a log time after that of the newest entry.</summary>
+    public bool HasTimers => _outbox.LastDue > _sessions.Now;
+
     /// <summary>Applies the next committed entry.</summary>
     /// <returns>The reply to the waiting client, with request id 0; null for an entry that no client waits for.</returns>
     public ClientReply? Apply(LogEntry entry)
@@ -42,9 +45,12 @@ internal sealed class GroupState
     public DueEffects Take(GetEffects get)
     {
         var delivered = _outbox.DeliveredBefore(_sessions.Now);
-        var due = _outbox.Due(get.Time, get.Except, get.Max, out var nextIn);
-        return new DueEffects(
-            [.. due.Select(effect => effect with { Cluster = get.Cluster, DeliveredBefore = delivered })], nextIn);
+        Effect Stamped(Effect effect) => effect with { Cluster = get.Cluster, DeliveredBefore = delivered };
+        var due = _outbox.Due(get.Time, get.Wanted.Except, get.Wanted.Max, out var nextIn);
+        return new DueEffects([.. due.Select(Stamped)], nextIn)
+        {
+            Again = [.. get.Wanted.Again.Select(id => (id, _outbox.Find(id) is { } effect ? Stamped(effect) : null))],
+        };
     }
 
     /// <summary>Everything except the state of the user's state machine, for a snapshot.</summary>

@@ -85,7 +85,7 @@ internal sealed class StateMachineActor(
         _waitsForEffects = null;
     }
 
-    private EntriesApplied Progress() => new(_lastApplied, (machine as ISizedStateMachine)?.StateBytes ?? 0);
+    private EntriesApplied Progress() => new(_lastApplied, (machine as ISizedStateMachine)?.StateBytes ?? 0, _state.HasTimers);
 
     private ClientReply? Apply(LogEntry entry)
     {
@@ -270,7 +270,8 @@ internal sealed record PartRestored
 /// <summary>All entries up to an index are applied.</summary>
 /// <param name="LastApplied">Last index applied.</param>
 /// <param name="StateBytes">The size of the state; 0 if the state machine does not know it.</param>
-internal sealed record EntriesApplied(LogIndex LastApplied, long StateBytes = 0);
+/// <param name="HasTimers">Whether effects wait for a later log time.</param>
+internal sealed record EntriesApplied(LogIndex LastApplied, long StateBytes = 0, bool HasTimers = false);
 
 /// <summary>A client that waits for an entry.</summary>
 /// <param name="Index">The entry's index.</param>

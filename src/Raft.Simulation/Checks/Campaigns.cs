@@ -11,7 +11,8 @@ internal static class Campaigns
         && (change.Before.Role != RaftRole.Candidate || change.Before.Term != change.After.Term);
 
     /// <summary>
-    /// Whether the node campaigns because its leader asked it to: it received TimeoutNow in the previous term.
+    /// Whether the node campaigns because its leader asked it to: it received TimeoutNow in the previous term. A leader
+    /// that sent it may take the place of its successor.
     /// </summary>
     public static bool IsAsked(IReadOnlySet<Term> timeoutsNow, NodeState candidate) =>
         timeoutsNow.Contains(new Term(candidate.Term.Value - 1));

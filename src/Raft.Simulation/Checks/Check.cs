@@ -55,6 +55,9 @@ internal abstract class Check
     /// <summary>A node leased its leadership to work of its process.</summary>
     public virtual void OnLeadershipLeased(NodeView node, LeadershipLease lease, Func<bool> isValid) { }
 
+    /// <summary>Work of a node's process asked for the leadership, and did not get it.</summary>
+    public virtual void OnLeadershipRefused(ClusterView cluster, NodeView node) { }
+
     /// <summary>A node answered a request of a client.</summary>
     public virtual void OnReplySent(ClusterView cluster, NodeView node, string client, ClientReply reply) { }
 

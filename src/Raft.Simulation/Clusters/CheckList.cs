@@ -22,6 +22,8 @@ internal sealed class CheckList(IReadOnlyList<Check> all)
 
     public Check[] OnLeadershipLeased { get; } = Overriding(all, nameof(Check.OnLeadershipLeased));
 
+    public Check[] OnLeadershipRefused { get; } = Overriding(all, nameof(Check.OnLeadershipRefused));
+
     public Check[] OnQueue { get; } = Overriding(all, nameof(Check.OnQueue));
 
     public Check[] OnRpcDelivered { get; } = Overriding(all, nameof(Check.OnRpcDelivered));

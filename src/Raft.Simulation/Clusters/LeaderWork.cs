@@ -37,9 +37,10 @@ internal sealed class LeaderWork(SimulatedGroup group)
 
         protected override void TellInternal(object message, IActorRef sender)
         {
-            if (message is not LeadershipLease lease || lease == LeadershipLease.None) return;
-            group.Observer.OnLeadershipLeased(
-                node.View, lease, () => !process.IsDead && process.Clock(group.Loop.Now) < lease.Until);
+            if (message is not LeadershipLease lease) return;
+            bool IsValid() => !process.IsDead && process.Clock(group.Loop.Now) < lease.Until;
+            if (lease == LeadershipLease.None) group.Observer.OnLeadershipRefused(node.View);
+            else group.Observer.OnLeadershipLeased(node.View, lease, IsValid);
         }
     }
 }

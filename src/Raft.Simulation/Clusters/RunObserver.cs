@@ -211,6 +211,11 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
         foreach (var check in _checks.OnLeadershipLeased) check.OnLeadershipLeased(node, lease, isValid);
     }
 
+    public void OnLeadershipRefused(NodeView node)
+    {
+        foreach (var check in _checks.OnLeadershipRefused) check.OnLeadershipRefused(Cluster, node);
+    }
+
     /// <summary>A node lost its disk: from now on checks see a different node.</summary>
     public void OnDiskLost(SimulatedNode node)
     {

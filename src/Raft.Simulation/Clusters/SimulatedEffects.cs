@@ -11,16 +11,19 @@ namespace Raft.Simulation.Clusters;
 
 /// <summary>
 /// Delivers the effects of the workload's state machine: each node has the real actor for that, and the commands that effects
-/// cause go through one client of the receiving group. Some deliveries fail, before or after the command is done.
+/// cause go through one client of the receiving group. Some deliveries fail, before or after the command is done, and
+/// some never end.
 /// </summary>
 internal sealed class SimulatedEffects : ClientMachine
 {
     private const double FailureBefore = 0.05;
     private const double FailureAfter = 0.05;
+    private const double Hanging = 0.03;
 
     private readonly SeededRandom _random;
     private readonly List<Sent> _sent = [];
     private readonly HashSet<Guid> _awaited = [];
+    private readonly HashSet<Guid> _tried = [];
     private LogIndex _last = LogIndex.Zero;
 
     public SimulatedEffects(SimulatedGroup group, int number)
@@ -64,6 +67,7 @@ internal sealed class SimulatedEffects : ClientMachine
         Group.Observer.OnEffectDelivered(node.View, effect);
         if (_random.Chance(FailureBefore)) return Task.FromException(new IOException("The delivery failed."));
         var delivered = new TaskCompletionSource();
+        if (_tried.Add(effect.Id) && _random.Chance(Hanging)) return delivered.Task;
         if (Group.Workload.RequestOf(effect) is not { } request) End(effect, delivered);
         else Group.World.Groups[request.Group ?? Group.Number].Effects!.Send(this, effect, request, delivered);
         return delivered.Task;

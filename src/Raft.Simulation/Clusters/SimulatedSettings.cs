@@ -81,8 +81,10 @@ internal static class SimulatedSettings
     private static readonly string[] ProcessLimits =
         ["", "raft.max-command-bytes = 1KiB\nraft.max-pending-bytes = 1KiB\nraft.max-pending-bytes-of-process = 1KiB"];
 
-    private static readonly Config Base = ConfigurationFactory.ParseString(
-        "akka.remote.dot-netty.tcp.maximum-frame-size = 1MiB\nraft.hibernate-after = 0s");
+    private static readonly Config Base = ConfigurationFactory.ParseString("""
+        akka.remote.dot-netty.tcp.maximum-frame-size = 1MiB
+        raft { hibernate-after = 0s, effect-timeout = 2s, effect-backoff-max = 4s, timer-checkpoint-interval = 1s }
+        """);
 
     private static readonly ConcurrentDictionary<(int Nodes, int Outsiders, string Hocon), RaftSettings[]> Cache = new();
 

@@ -100,6 +100,8 @@ internal static class StandardChecks
         new LeaderStickiness(),
         new LeadersStay(),
         new LeasedLeadershipIsExclusive(),
+        new LeaderWorkResumes(),
+        new LogTimeKeepsPace(),
         new LeadersWithoutQuorumStepDown(),
         new ProposalsMoveOn(),
         new HibernationEnds(),

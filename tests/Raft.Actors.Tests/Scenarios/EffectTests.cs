@@ -141,6 +141,103 @@ public sealed class EffectTests : RaftScenario
     }
 
     [Fact]
+    public void An_untried_effect_goes_before_those_that_have_failed()
+    {
+        EstablishedLeader(members: 1, settings: "raft.max-effects-in-progress = 2");
+        Deliver();
+        _isReceiverDown = true;
+        Client.Proposes("emit a", "emit b");
+        Assert.Equal(["a", "b"], Delivered());
+        (_isReceiverDown, _isReceiverSlow) = (false, true);
+        Advance(TimeSpan.FromSeconds(1));
+        Assert.Single(Delivered());
+
+        Client.Proposes("emit c");
+
+        Assert.Equal(["c"], Delivered());
+    }
+
+    [Fact]
+    public void The_pause_between_two_attempts_doubles_up_to_a_limit()
+    {
+        EstablishedLeader(members: 1, settings: "raft.effect-backoff-max = 4s");
+        Deliver();
+        _isReceiverDown = true;
+        Client.Proposes("emit mail");
+        var seconds = new List<int>();
+        for (var second = 0; second < 12; second++)
+        {
+            if (Delivered().Count > 0) seconds.Add(second);
+            Advance(TimeSpan.FromSeconds(1));
+        }
+
+        Assert.Equal([0, 1, 3, 7, 11], seconds);
+    }
+
+    [Fact]
+    public void A_delivery_that_hangs_gives_up_its_place_and_gets_twice_the_time_at_its_next_attempt()
+    {
+        EstablishedLeader(members: 1, settings: "raft { max-effects-in-progress = 1, effect-timeout = 5s }");
+        Deliver();
+        _isReceiverSlow = true;
+        Client.Proposes("emit slow", "emit quick");
+        var slow = Assert.Single(Received()).Id;
+        _isReceiverSlow = false;
+
+        Advance(TimeSpan.FromSeconds(5));
+        Assert.Equal(["quick"], Delivered());
+        Assert.True(_held[slow].Task.IsCanceled);
+        Assert.Contains("did not end within 5 s", Assert.Single(Warnings()), StringComparison.Ordinal);
+
+        _isReceiverSlow = true;
+        Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal(["slow"], Delivered());
+        Advance(TimeSpan.FromSeconds(9));
+        Assert.Empty(Delivered());
+        Assert.False(_held[slow].Task.IsCanceled);
+    }
+
+    [Fact]
+    public void An_effect_that_fails_is_listed_with_its_reason_and_can_be_dropped_for_good()
+    {
+        EstablishedLeader(members: 1);
+        Deliver();
+        _isReceiverDown = true;
+        Client.Proposes("emit mail");
+        var mail = Assert.Single(Received());
+        _delivery.Tell(new GetFailedEffects(Max: 10), _receiver.Ref);
+        Assert.Equal([new FailedEffect(mail, Attempts: 1, "The receiver is down.")], _receiver.ExpectMsg<FailedEffect[]>());
+
+        _delivery.Tell(new DropEffect(Guid.Empty), _receiver.Ref);
+        Assert.False(_receiver.ExpectMsg<bool>());
+        _delivery.Tell(new DropEffect(mail.Id), _receiver.Ref);
+        Assert.True(_receiver.ExpectMsg<bool>());
+
+        Advance(TimeSpan.FromMinutes(1));
+        Assert.Empty(Received());
+        CrashAndRestart();
+        WinElection(members: 1);
+        Assert.Empty(ReceivedFromNewLeader());
+    }
+
+    [Fact]
+    public void An_effect_that_fails_and_is_withdrawn_is_not_tried_again()
+    {
+        EstablishedLeader(members: 1);
+        Deliver();
+        _isReceiverDown = true;
+        Client.Proposes("emit mail");
+        Assert.Equal(["mail"], Delivered());
+
+        Client.Proposes("withdraw");
+        Advance(TimeSpan.FromSeconds(1));
+
+        Assert.Empty(Delivered());
+        _delivery.Tell(new GetFailedEffects(Max: 10), _receiver.Ref);
+        Assert.Empty(_receiver.ExpectMsg<FailedEffect[]>());
+    }
+
+    [Fact]
     public void Effects_survive_in_a_snapshot()
     {
         EstablishedLeader(members: 1, settings: "raft.snapshot-keep-entries = 0");

@@ -130,6 +130,44 @@ public sealed class LeaseReadTests : RaftScenario
         N2.ExpectsAfterHeartbeats<TimeoutNow>();
     }
 
+    /// <summary>The leader is one of the majority on which its lease rests.</summary>
+    [Fact]
+    public void A_leader_that_steps_down_votes_only_when_work_of_its_process_has_the_leadership_no_more()
+    {
+        var term = LeaderWithLease();
+        Assert.Equal(term, AskForLeadership().Term.Value);
+        N3.Sends(new AppendOutdated(Cluster, N3.Id, new Term(term + 1)));
+        Assert.Equal(RaftRole.Follower, Status().Role);
+
+        Advance(Lease);
+        N3.AsksForVote(term + 1, lastIndex: 1, lastTerm: term);
+        Assert.Equal(VoteDenial.LeaderIsKnown, N3.Expects<VoteDenied>().Reason);
+
+        Advance(TimeSpan.FromMilliseconds(1));
+        N3.AsksForVote(term + 1, lastIndex: 1, lastTerm: term);
+        N3.Expects<VoteGranted>();
+    }
+
+    [Fact]
+    public void After_a_failed_transfer_the_leader_is_elected_again_so_that_its_work_can_run()
+    {
+        var term = LeaderWithLease();
+        Tell(new TransferLeadership(N2.Id), N3.Ref);
+        N2.ExpectsAfterHeartbeats<TimeoutNow>();
+        for (var i = 0; i < 11; i++)
+        {
+            HeartbeatIntervalPasses();
+            N3.Accepts(term, match: 1, Round());
+        }
+
+        Assert.Equal(LeadershipLease.None, AskForLeadership());
+        Assert.Equal((RaftRole.Candidate, term + 1), (Status().Role, Status().Term.Value));
+        Assert.True(N3.ExpectsAfterHeartbeats<RequestVote>().IsTransfer);
+        N3.Votes(term + 1);
+        N3.Accepts(term + 1, match: 2, round: 1);
+        Assert.Equal(term + 1, AskForLeadership().Term.Value);
+    }
+
     [Fact]
     public void With_leases_off_lease_reads_are_refused()
     {
@@ -147,6 +185,13 @@ public sealed class LeaseReadTests : RaftScenario
         N2.Heartbeats(term: 1, (1, 1));
         var id = Client.Asks(consistency: ReadConsistency.Lease);
         Assert.Equal(id, Client.Expects<NotLeader>().RequestId);
+    }
+
+    private LeadershipLease AskForLeadership()
+    {
+        Settle();
+        N3.Sends(LeaseLeadership.Instance);
+        return N3.ExpectsAfterHeartbeats<LeadershipLease>();
     }
 
     private long Elect()

@@ -1,4 +1,6 @@
+using System.Buffers;
 using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
 using Raft.Simulation.Scenarios;
 using Xunit;
 
@@ -109,6 +111,43 @@ public sealed class HibernationTests
         Assert.NotEmpty(cluster.Sent<AppendEntries>());
     }
 
+    [Theory]
+    [ClassData(typeof(ScheduleSeeds))]
+    public void The_next_leader_counts_the_time_for_which_the_group_hibernated(long seed)
+    {
+        using var cluster = Idle(seed, out var leader);
+        cluster.Run(TimeSpan.FromSeconds(20));
+
+        cluster.Crash(leader);
+        var next = cluster.AwaitLeader(TimeSpan.FromSeconds(3), among: cluster.Others(leader));
+
+        var first = cluster.Sent<AppendEntries>(next).SelectMany(append => append.Entries).First();
+        Assert.InRange(first.Time.TotalSeconds, 24.8, 25.8);
+    }
+
+    [Theory]
+    [ClassData(typeof(ScheduleSeeds))]
+    public void A_group_in_which_a_timer_waits_wakes_up_only_to_record_the_time(long seed)
+    {
+        var options = Hibernating with
+        {
+            Settings = $"{Hibernating.Settings}\nraft.timer-checkpoint-interval = 10s",
+            StateMachine = () => new Timers(),
+        };
+        using var cluster = new SimulatedCluster(3, seed, options).Start();
+        var leader = cluster.AwaitLeader(TimeSpan.FromSeconds(5));
+        cluster.Propose(leader, "a").ExpectDone();
+        cluster.Run(TimeSpan.FromSeconds(5));
+        cluster.ForgetSent();
+
+        cluster.Run(TimeSpan.FromSeconds(30));
+
+        var sent = cluster.Sent<AppendEntries>(leader, cluster.Others(leader).Split(' ')[0]);
+        Assert.Equal(3, sent.Sum(append => append.Entries.Count));
+        Assert.InRange(sent.Count, 3, 3 * 4);
+        cluster.ExpectTerm("n1 n2 n3", 1);
+    }
+
     private static SimulatedCluster Idle(long seed, out string leader, string settings = "")
     {
         var cluster = new SimulatedCluster(3, seed, Hibernating with { Settings = Hibernating.Settings + settings }).Start();
@@ -117,5 +156,25 @@ public sealed class HibernationTests
         cluster.Run(TimeSpan.FromSeconds(5));
         cluster.ForgetSent();
         return cluster;
+    }
+
+    /// <summary>Each command sets a timer for the next day.</summary>
+    private sealed class Timers : IStateMachine
+    {
+        public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
+        {
+            context.Emit(command, TimeSpan.FromDays(1));
+            return default;
+        }
+
+        public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => default;
+
+        public void TakeSnapshot(IBufferWriter<byte> snapshot)
+        {
+        }
+
+        public void Restore(ReadOnlySequence<byte> snapshot)
+        {
+        }
     }
 }

@@ -54,6 +54,7 @@ internal sealed class CampaignsNotEarly : Check
     /// </summary>
     public override void OnRpcSent(ClusterView cluster, NodeView sender, NodeId receiver, RaftRpc rpc)
     {
+        if (rpc is TimeoutNow) _waitings[sender].TimeoutsNow.Add(rpc.Term);
         if (rpc is not (AppendAccepted or AppendRejected or SnapshotReceived or RequestPreVote)) return;
         var waiting = _waitings[sender];
         waiting.FastestRate = Math.Max(waiting.FastestRate, sender.ClockRate);

@@ -5,7 +5,8 @@ namespace Raft.Simulation.Checks.Leadership;
 
 /// <summary>
 /// While a process works as the leader, because its node leased it the leadership, no other process does, and no node is elected
-/// in a newer term. A node may still win the election of an older term, which comes to nothing.
+/// in a newer term. A node may still win the election of an older term, which comes to nothing. The former leader is one of the
+/// majority on which the lease rests, so it gives no vote meanwhile.
 /// </summary>
 internal sealed class LeasedLeadershipIsExclusive : Check
 {
@@ -32,6 +33,10 @@ internal sealed class LeasedLeadershipIsExclusive : Check
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)
     {
+        if (change.After.VotedFor is { } candidate && candidate != change.Before.VotedFor && change.IsSameIncarnation
+            && _leases.Exists(lease => lease.Leader == change.Node && lease.IsValid()))
+            throw Violated(
+                $"{change.Node} leased its leadership", $"it votes for {candidate} in term {change.After.Term} meanwhile");
         if (change.After.Role != RaftRole.Leader || change.Before.Role == RaftRole.Leader) return;
         foreach (var (leader, term, isValid) in _leases)
         {

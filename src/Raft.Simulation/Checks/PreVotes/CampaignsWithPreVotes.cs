@@ -22,6 +22,7 @@ internal sealed class CampaignsWithPreVotes : Check
     {
         var memory = _memories[sender];
         if (rpc is RequestPreVote request) memory.Attempts.TryAdd(request.Attempt, new Attempt(request.Term));
+        if (rpc is TimeoutNow) memory.TimeoutsNow.Add(rpc.Term);
         if (rpc is not RequestVote { IsTransfer: true }) return;
         Examine();
         if (!memory.TimeoutsNow.Contains(new Term(rpc.Term.Value - 1)))

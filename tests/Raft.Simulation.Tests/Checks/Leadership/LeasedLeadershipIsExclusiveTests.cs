@@ -32,6 +32,10 @@ public sealed class LeasedLeadershipIsExclusiveTests
     public void A_newer_leader_contradicts_it() => _run.Contradicts(
         "n1 leased the leadership of term 2", "n2 leads in term 3 meanwhile", () => _run.Lead(2, term: 3));
 
+    [Fact]
+    public void A_vote_of_the_former_leader_contradicts_it() => _run.Contradicts(
+        "n1 leased its leadership", "it votes for n2 in term 3 meanwhile", () => _run.Vote(1, term: 3, candidate: 2));
+
     /// <summary>It has no majority any more, and so it gets no lease.</summary>
     [Fact]
     public void A_late_leader_of_an_older_term_does_not() => _run.Lead(2, term: 1);

@@ -1,0 +1,53 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Raft.Actors.Groups;
+using Raft.Actors.Nodes;
+using Raft.Actors.Protocol;
+using Raft.Actors.Tests.Fixtures;
+using Xunit;
+
+namespace Raft.Actors.Tests.Groups;
+
+/// <summary>Work that only the leader may do; the test is its node.</summary>
+public sealed class LeaderWorkTests() : PatientTestKit(Config.Empty)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(4);
+
+    /// <summary>A timer of -1 ms never fires, and a timer of less is refused.</summary>
+    [Theory]
+    [InlineData(2)]
+    [InlineData(50)]
+    public async Task A_lease_that_ends_while_it_is_looked_at_cancels_its_work(int millisecondsPerLook)
+    {
+        var cancelled = new TaskCompletionSource();
+        using var stop = new CancellationTokenSource();
+        var work = new LeaderWork(
+            TestActor, new HastyClock(TimeSpan.FromMilliseconds(millisecondsPerLook)), Interval, RemainingOrDefault);
+        var running = work.RunAsync(
+            (_, leads) =>
+            {
+                leads.Register(cancelled.SetResult);
+                return cancelled.Task;
+            },
+            stop.Token);
+
+        await ExpectMsgAsync<LeaseLeadership>();
+        LastSender.Tell(new LeadershipLease(new Term(1), Until: TimeSpan.FromMilliseconds(2)));
+
+        await await Task.WhenAny(running, cancelled.Task).WaitAsync(RemainingOrDefault);
+        Assert.False(running.IsCompleted);
+        await stop.CancelAsync();
+    }
+
+    /// <summary>Starts at zero, and moves on whenever it is read.</summary>
+    private sealed class HastyClock(TimeSpan step) : ITimeProvider
+    {
+        private int _looks;
+
+        public DateTimeOffset Now => DateTimeOffset.UnixEpoch + MonotonicClock;
+
+        public TimeSpan MonotonicClock => _looks++ * step;
+
+        public TimeSpan HighResMonotonicClock => MonotonicClock;
+    }
+}
