@@ -63,7 +63,9 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     /// replaces the previous one.
     /// </summary>
     /// <param name="reminder">The reminder's name.</param>
-    /// <param name="delay">How long to wait, in log time: while the group has no leader, time stands still.</param>
+    /// <param name="delay">
+    /// How long to wait, in log time: while the group has no leader, time stands still. If it is negative, the command fails.
+    /// </param>
     /// <param name="message">The command.</param>
     public void Remind(string reminder, TimeSpan delay, ICommand message) =>
         _actions.Add(new SetReminder(reminder, delay, message));

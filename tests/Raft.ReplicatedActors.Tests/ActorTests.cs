@@ -44,6 +44,35 @@ public sealed class ActorTests : IDisposable
         Assert.Equal(11, await _bank["ann"].AskAsync(new Deposit(1)));
     }
 
+    [Theory]
+    [InlineData(-1)]
+    [InlineData(long.MaxValue)]
+    public async Task A_command_that_fails_at_its_last_action_sends_nothing_and_keeps_its_reminders(long ticks)
+    {
+        _bank.Now = TimeSpan.FromHours(1);
+        await _bank["ann"].AskAsync(new Deposit(100));
+        await _bank["ann"].TellAsync(new Remember("interest", TimeSpan.FromDays(1), 3));
+
+        await Assert.ThrowsAsync<ActorFailedException>(
+            () => _bank["ann"].TellAsync(new TransferUntil("bob", 30, TimeSpan.FromTicks(ticks))));
+
+        _bank.Now = TimeSpan.FromDays(2);
+        await _bank.DeliverAsync();
+        Assert.Equal((103, 0), (await _bank.BalanceOfAsync("ann"), await _bank.BalanceOfAsync("bob")));
+    }
+
+    [Fact]
+    public async Task A_message_that_is_too_large_for_the_log_comes_back_once()
+    {
+        _bank.MaxCommandBytes = 1000;
+        await _bank["ann"].AskAsync(new Deposit(100));
+        await _bank["ann"].TellAsync(new TransferWithNote("bob", 30, NoteLength: 1000));
+
+        await _bank.DeliverAsync();
+
+        Assert.Equal((100, 0), (await _bank.BalanceOfAsync("ann"), await _bank.BalanceOfAsync("bob")));
+    }
+
     [Fact]
     public async Task The_caller_learns_that_an_actor_sends_what_its_receiver_does_not_handle()
     {

@@ -131,7 +131,7 @@ public sealed class InspectionTests : IDisposable
         var ann = await _bank.Inspector.FindAsync("Account", "ann");
 
         Assert.Equal("{\"Balance\":6,\"From\":[]}", Encoding.UTF8.GetString(ann.State!.Value.Span));
-        Assert.Equal(("accounts-0", 1, new LogIndex(1)), (ann.Group, ann.Version, ann.CommandsSince));
+        Assert.Equal(("accounts-0", 1, new LogIndex(2)), (ann.Group, ann.Version, ann.CommandsSince));
         Assert.Equal([new PendingReminder("bonus", TimeSpan.FromSeconds(80))], ann.Reminders);
         Assert.Equal(
             [
@@ -181,7 +181,7 @@ public sealed class InspectionTests : IDisposable
 
         Assert.Equal((0, LogIndex.Zero), (before.Commands.Count, before.CommandsSince));
         Assert.Equal([new PendingReminder("interest", DueIn: null)], before.Reminders);
-        Assert.Equal((0, new LogIndex(2)), (after.Commands.Count, after.CommandsSince));
+        Assert.Equal((0, new LogIndex(3)), (after.Commands.Count, after.CommandsSince));
         Assert.Equal([new PendingReminder("interest", TimeSpan.FromSeconds(10))], after.Reminders);
     }
 

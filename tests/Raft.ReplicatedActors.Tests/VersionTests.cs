@@ -100,6 +100,18 @@ public sealed class VersionTests
         Assert.Contains("set Groups to 1", refused.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_process_with_another_number_of_groups_answers_no_query_and_delivers_no_message()
+    {
+        using var bank = new Bank();
+        await bank["ann"].TellAsync(new Remember("interest", TimeSpan.Zero, 3));
+        using var other = new Bank(options => options.Groups = 2);
+        other.Machine.RestoreFrom(bank);
+
+        await Assert.ThrowsAsync<ActorRefusedException>(() => bank.DeliverAsync(to: other));
+        await Assert.ThrowsAsync<ActorRefusedException>(() => other.BalanceOfAsync("ann"));
+    }
+
     private static byte[] Gone(Call ifRefused) => new ActorCommand
     {
         Groups = 1,

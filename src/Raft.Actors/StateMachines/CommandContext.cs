@@ -85,6 +85,17 @@ public sealed class CommandContext(LogIndex index, Term term = default, TimeSpan
     /// <summary>What the command has emitted so far.</summary>
     public IReadOnlyList<Effect> Emitted => _emitted ?? (IReadOnlyList<Effect>)[];
 
+    /// <summary>
+    /// Undoes what the command has emitted and withdrawn. The ids stay in use, by effects that do nothing and are due at once:
+    /// logs and nodes of earlier versions, which undid nothing, know the same ids.
+    /// </summary>
+    /// <param name="nothing">An effect that does nothing.</param>
+    internal void Void(ReadOnlyMemory<byte> nothing)
+    {
+        _emitted = _emitted?.ConvertAll(effect => new Effect(effect.Id, time, nothing));
+        _withdrawn = null;
+    }
+
     /// <summary>Whether the command has emitted or withdrawn effects.</summary>
     internal bool HasEffects => _emitted is not null || _withdrawn is not null;
 

@@ -11,8 +11,13 @@ namespace Raft.ReplicatedActors.Clients;
 /// <param name="catalog">The program's actors.</param>
 /// <param name="groups">The client of each group.</param>
 /// <param name="meter">Measures the calls.</param>
-internal sealed class ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClient> groups, CallMeter meter) : IActorClient
+/// <param name="count">Knows which groups have the number of groups that this process has.</param>
+internal sealed class ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClient> groups, CallMeter meter, GroupCount count)
+    : IActorClient
 {
+    /// <summary>No handler has a type that ends like this, so every version refuses it.</summary>
+    private const string TooLarge = "(too large)";
+
     public async Task<TResult> AskAsync<TActor, TResult>(
         string name, ICommand<TResult> command, IdempotencyKey? key, CancellationToken cancellationToken)
         where TActor : ReplicatedActor =>
@@ -26,11 +31,13 @@ internal sealed class ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClien
         where TActor : ReplicatedActor =>
         Read<TAnswer>(await CallAsync<TActor>(name, query, key: null, consistency, cancellationToken).ConfigureAwait(false));
 
-    public Task RaiseVersionAsync(CancellationToken cancellationToken)
+    public async Task RaiseVersionAsync(CancellationToken cancellationToken)
     {
+        await ConfirmAsync(group: 0, cancellationToken).ConfigureAwait(false);
         var command = catalog.NewCommand();
         command.RaiseVersion = new Empty();
-        return Task.WhenAll(groups.Select(group => group.ProposeAsync(command.ToByteArray(), cancellationToken)));
+        await Task.WhenAll(groups.Select(group => group.ProposeAsync(command.ToByteArray(), cancellationToken)))
+            .ConfigureAwait(false);
     }
 
     /// <summary>
@@ -38,21 +45,15 @@ internal sealed class ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClien
     /// the first program that uses it. During an upgrade that may be the new one, and nodes with the old one would stop.
     /// </summary>
     /// <exception cref="ActorRefusedException">The groups were made with other options.</exception>
-    public Task StartAsync()
-    {
-        var command = catalog.NewCommand();
-        command.Start = new Empty();
-        return Task.WhenAll(groups.Select(group => StartAsync(group, command.ToByteArray())));
-    }
+    public Task StartAsync() => Task.WhenAll(Enumerable.Range(0, groups.Count).Select(StartAsync));
 
-    private static async Task StartAsync(IRaftClient group, byte[] command)
+    private async Task StartAsync(int group)
     {
         while (true)
         {
             try
             {
-                var applied = await group.ProposeAsync(command, CancellationToken.None).ConfigureAwait(false);
-                _ = Outcomes.ResultOf(applied.Result);
+                await ConfirmAsync(group, CancellationToken.None).ConfigureAwait(false);
                 return;
             }
             catch (RaftClientException)
@@ -62,12 +63,43 @@ internal sealed class ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClien
         }
     }
 
-    /// <summary>Sends a command of another actor. Its receiver recognises it if it comes again.</summary>
+    /// <summary>
+    /// Makes sure that a group has this process's number of groups, and starts the group if it has none. The first group is asked
+    /// first, because every number includes it: a group beyond the right number is empty and would agree to any.
+    /// </summary>
+    /// <exception cref="ActorRefusedException">The groups were made with another number.</exception>
+    private async ValueTask ConfirmAsync(int group, CancellationToken cancellationToken)
+    {
+        if (group > 0) await ConfirmAsync(group: 0, cancellationToken).ConfigureAwait(false);
+        if (count.Agrees(group)) return;
+        var command = catalog.NewCommand();
+        command.Start = new Empty();
+        var applied = await groups[group].ProposeAsync(command.ToByteArray(), cancellationToken).ConfigureAwait(false);
+        _ = Outcomes.ResultOf(applied.Result);
+        count.OnStored(group, catalog.Groups);
+    }
+
+    /// <summary>
+    /// Sends a command of another actor. Its receiver recognises it if it comes again. If it is too large for the log, the
+    /// receiver gets it without its content and refuses it, so that the sender gets its <c>ifRefused</c>, once.
+    /// </summary>
+    /// <returns>What the actor answered.</returns>
+    /// <exception cref="ActorRefusedException">The group would refuse the command before the actor has it.</exception>
     public async Task<Outcome> SendAsync(ActorCommand command, CancellationToken cancellationToken)
     {
-        var applied = await groups[GroupOf(command.Call)]
-            .ProposeAsync(command.ToByteArray(), cancellationToken)
-            .ConfigureAwait(false);
+        var group = GroupOf(command.Call);
+        await ConfirmAsync(group, cancellationToken).ConfigureAwait(false);
+        Applied<ReadOnlyMemory<byte>> applied;
+        try
+        {
+            applied = await groups[group].ProposeAsync(command.ToByteArray(), cancellationToken).ConfigureAwait(false);
+        }
+        catch (RequestRefusedException) when (command.Call.IfRefused is not null)
+        {
+            (command.Call.Type, command.Call.Message) = ($"{command.Call.Type} {TooLarge}", ByteString.Empty);
+            applied = await groups[group].ProposeAsync(command.ToByteArray(), cancellationToken).ConfigureAwait(false);
+        }
+
         return Outcome.Parser.ParseFrom(applied.Result.Span);
     }
 
@@ -83,6 +115,7 @@ internal sealed class ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClien
         ReadOnlyMemory<byte> result;
         try
         {
+            await ConfirmAsync(group, cancellationToken).ConfigureAwait(false);
             result = Outcomes.ResultOf(consistency is { } recent
                 ? (await QueryAsync(groups[group], call, recent, cancellationToken).ConfigureAwait(false)).Answer
                 : (await ProposeAsync(groups[group], call, key, cancellationToken).ConfigureAwait(false)).Result);

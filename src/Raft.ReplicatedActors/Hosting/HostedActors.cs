@@ -1,7 +1,10 @@
 using Akka.Actor;
 using Akka.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Raft.Actors.Clients;
+using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Inspection;
@@ -37,39 +40,56 @@ internal sealed class HostedActors : IExtension
     public ActorInspector GetInspector(string? name) => Find(name).Inspector;
 
     /// <summary>Starts the groups, and delivers what the actors send, while this process leads their groups.</summary>
-    public void Start()
+    /// <exception cref="ActorDefinitionException">The journal has another number of groups than the options.</exception>
+    public async Task StartAsync()
     {
         var services = ((ServiceProviderDependencyResolver)DependencyResolver.For(_system).Resolver).ServiceProvider;
         var log = ActorLog.Of(services);
         foreach (var actors in _named.Values)
         {
-            _ = StartGroupsAsync(actors.Name, log);
+            var client = _access[actors.Name].Value.Client;
+            RaftGroup[] groups = [.. actors.Groups.Select(RaftGroups.Get(_system).GetGroup)];
+            await new GroupCountGuard(actors, groups, _system.Scheduler).RequireAsync().ConfigureAwait(false);
+            _ = StopOnMismatchAsync(actors, log, services.GetService<IHostApplicationLifetime>());
+            _ = ObserveAsync(client.StartAsync(), actors.Name, log);
             var effects = new ActorEffects(
                 actors.Catalog,
-                _access[actors.Name].Value.Client,
+                client,
                 actors.Receivers,
                 services,
                 (call, why) => ActorLog.MessageLost(log, ActorKey.Of(call.Kind, call.Name), call.Type, why));
-            foreach (var (number, group) in actors.Groups.Index())
-                _ = RaftGroups.Get(_system).GetGroup(group).DeliverEffectsAsync(
+            foreach (var (number, group) in groups.Index())
+            {
+                var delivery = group.DeliverEffectsAsync(
                     (effect, cancellationToken) => effects.DeliverAsync(number, effect, cancellationToken),
                     CancellationToken.None);
+                _ = ObserveAsync(delivery, actors.Name, log);
+            }
         }
     }
 
-    private async Task StartGroupsAsync(string name, ILogger log)
+    /// <summary>A node without data learns the number of groups from the leader, when the host has started.</summary>
+    private static async Task StopOnMismatchAsync(NamedActors actors, ILogger log, IHostApplicationLifetime? host)
+    {
+        ActorLog.WrongOptions(log, actors.Name, await actors.Count.Mismatch.ConfigureAwait(false));
+        host?.StopApplication();
+    }
+
+    private static async Task ObserveAsync(Task work, string name, ILogger log)
     {
         try
         {
-            await _access[name].Value.Client.StartAsync().ConfigureAwait(false);
-        }
-        catch (ActorRefusedException e)
-        {
-            ActorLog.WrongOptions(log, name, e.Message);
+            await work.ConfigureAwait(false);
         }
         catch (ObjectDisposedException)
         {
             // The process stops. The next one starts the groups.
+        }
+#pragma warning disable CA1031 // Nobody else would learn of it.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            ActorLog.WrongOptions(log, name, e.Message);
         }
     }
 
@@ -95,7 +115,7 @@ internal sealed class HostedActors : IExtension
         _system.RegisterOnTermination(meter.Dispose);
         _system.ActorOf(Props.Create(() => new CallReporter(meter)), CallReporter.NameOf(actors.Name));
         return new Access(
-            new ActorClient(actors.Catalog, clients, meter),
+            new ActorClient(actors.Catalog, clients, meter, actors.Count),
             new ActorInspector(actors.Catalog, names, clients, new CallsOfProcesses(group, actors.Name).GetAsync));
     }
 

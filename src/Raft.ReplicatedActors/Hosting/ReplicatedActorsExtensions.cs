@@ -4,7 +4,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Raft.Actors.Hosting;
 using Raft.ReplicatedActors.Inspection;
-using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Machine;
 
 namespace Raft.ReplicatedActors.Hosting;
@@ -15,7 +14,8 @@ public static class ReplicatedActorsExtensions
     /// <summary>
     /// Hosts replicated actors in this process, which is a node of all their Raft groups. See
     /// <see cref="RaftHostingExtensions.WithRaft(AkkaConfigurationBuilder, string, Action{Actors.Configuration.RaftOptions})"/>
-    /// for what the ActorSystem needs.
+    /// for what the ActorSystem needs. The host's start throws an <see cref="ActorDefinitionException"/> if the journal has
+    /// another number of <see cref="ReplicatedActorsOptions.Groups"/>; a process that learns this later stops.
     /// </summary>
     /// <example>
     /// <code>
@@ -46,8 +46,8 @@ public static class ReplicatedActorsExtensions
         var actors = new NamedActors(name, options.ToCatalog(), options.Receivers);
         if (!builder.SetupOfActors().Add(actors))
             throw new ActorDefinitionException($"WithReplicatedActors uses the name {name} twice.");
-        foreach (var group in actors.Groups)
-            builder.WithRaft(group, options.Raft, services => NewMachine(services, actors.Catalog, options));
+        foreach (var (number, group) in actors.Groups.Index())
+            builder.WithRaft(group, options.Raft, services => NewMachine(services, actors, number, options));
         return builder;
     }
 
@@ -69,22 +69,25 @@ public static class ReplicatedActorsExtensions
         HostedActors.Get(provider.GetRequiredService<ActorSystem>());
 
     private static ActorStateMachine NewMachine(
-        IServiceProvider services, ActorCatalog catalog, ReplicatedActorsOptions options)
+        IServiceProvider services, NamedActors actors, int group, ReplicatedActorsOptions options)
     {
         var log = ActorLog.Of(services);
         var clock = services.GetRequiredService<ActorSystem>().Scheduler;
         return new ActorStateMachine(
-            catalog,
+            actors.Catalog,
             options.MaxActiveActors,
             new RecentCommands(options.RecentCommands, () => clock.HighResMonotonicClock),
-            (exception, actor) => ActorLog.HandlerFailed(log, exception, actor));
+            (exception, actor) => ActorLog.HandlerFailed(log, exception, actor))
+        {
+            OnGroups = stored => actors.Count.OnStored(group, stored),
+        };
     }
 
     private static ReplicatedActorsSetup SetupOfActors(this AkkaConfigurationBuilder builder)
     {
         if (builder.Setups.OfType<ReplicatedActorsSetup>().FirstOrDefault() is { } present) return present;
         var setup = new ReplicatedActorsSetup();
-        builder.AddSetup(setup).StartActors((system, _) => HostedActors.Get(system).Start());
+        builder.AddSetup(setup).StartActors((system, _) => HostedActors.Get(system).StartAsync());
         return setup;
     }
 }

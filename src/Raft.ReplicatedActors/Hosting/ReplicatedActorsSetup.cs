@@ -21,6 +21,9 @@ internal sealed class ReplicatedActorsSetup : Setup
 internal sealed record NamedActors(
     string Name, ActorCatalog Catalog, IReadOnlyDictionary<string, EffectReceiver> Receivers)
 {
+    /// <summary>Compares the number of groups with the data.</summary>
+    public GroupCount Count { get; } = new(Catalog.Groups);
+
     /// <summary>The names of the Raft groups.</summary>
     public IEnumerable<string> Groups => Enumerable.Range(0, Catalog.Groups).Select(i => $"{Name}-{i}");
 }

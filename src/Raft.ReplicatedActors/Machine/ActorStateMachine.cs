@@ -30,6 +30,9 @@ internal sealed class ActorStateMachine(
     private int _groups;
     private int _version;
 
+    /// <summary>Learns over how many groups the log spreads the names.</summary>
+    public Action<int> OnGroups { get; init; } = _ => { };
+
     /// <summary>The version of the group; 0 before its first command.</summary>
     public int Version => _version;
 
@@ -100,10 +103,7 @@ internal sealed class ActorStateMachine(
     {
         if (command is not { Groups: > 0, Version: > 0 }) return Outcomes.Refused("The command is not one of actors.");
         if (_version == 0) Begin(command.Groups, command.Version);
-        if (command.Groups != _groups)
-            return Outcomes.Refused(
-                $"The names of these actors are spread over {_groups} groups, and the sender has {command.Groups}: set Groups to "
-                + $"{_groups}. It can't change.");
+        if (command.Groups != _groups) return Outcomes.Refused(GroupCount.Refusal(_groups, command.Groups));
         switch (command.CommandCase)
         {
             case ActorCommand.CommandOneofCase.Call: return Handle(context, command.Call);
@@ -121,6 +121,7 @@ internal sealed class ActorStateMachine(
     private void Begin(int groups, int version)
     {
         (_groups, _version) = (groups, version);
+        OnGroups(groups);
         if (version > catalog.Version)
             throw new InvalidOperationException(
                 $"the actors have version {version}, and this program has version {catalog.Version}; start the newer program");

@@ -19,7 +19,24 @@ internal sealed class ActorWork(ActorCatalog catalog, Call call, CommandContext 
     /// <param name="state">The new state.</param>
     /// <returns>The actor after the command; null if it is deleted.</returns>
     /// <exception cref="ActorDefinitionException">The handler sent a message that its receiver does not handle.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The delay of a reminder is negative.</exception>
+    /// <exception cref="OverflowException">The delay of a reminder is too long.</exception>
     public ActorRecord? End(ReadOnlyMemory<byte> state)
+    {
+        try
+        {
+            return Perform(state);
+        }
+        catch
+        {
+            // Every version ignores a reminder that the actor does not have.
+            var nothing = new Call { Kind = call.Kind, Name = call.Name, Reminder = "failed" };
+            command.Void(new ActorEffect { Call = nothing }.ToByteArray());
+            throw;
+        }
+    }
+
+    private ActorRecord? Perform(ReadOnlyMemory<byte> state)
     {
         // All messages are written before the first one leaves: this can fail.
         var actions = Context.Actions.Select(action => (Action: action, Effect: EffectOf(action)?.ToByteArray())).ToArray();

@@ -14,6 +14,12 @@ public sealed record Misbehave(bool Throws) : ICommand<decimal>;
 
 public sealed record RemindWrongly : ICommand;
 
+public sealed record TransferWithNote(string To, decimal Amount, int NoteLength) : ICommand;
+
+public sealed record DepositWithNote(decimal Amount, string Note) : ICommand;
+
+public sealed record TransferUntil(string To, decimal Amount, TimeSpan Delay) : ICommand;
+
 public sealed record Unheard : ICommand;
 
 public sealed record GetBalance : IQuery<decimal>;
@@ -47,6 +53,21 @@ public sealed class Account : ReplicatedActor<AccountState>
         context.Tell<Account>(transfer.To, new Deposit(transfer.Amount), ifRefused: new Deposit(Math.Abs(transfer.Amount)));
         return State.Balance;
     }
+
+    public void Handle(TransferUntil transfer, ActorContext context)
+    {
+        Handle(new Transfer(transfer.To, transfer.Amount), context);
+        context.Remind("interest", transfer.Delay, new Deposit(1));
+    }
+
+    public void Handle(TransferWithNote transfer, ActorContext context)
+    {
+        State.Balance -= transfer.Amount;
+        var deposit = new DepositWithNote(transfer.Amount, new string('x', transfer.NoteLength));
+        context.Tell<Account>(transfer.To, deposit, ifRefused: new Deposit(transfer.Amount));
+    }
+
+    public void Handle(DepositWithNote deposit) => State.Balance += deposit.Amount;
 
     public void Handle(Remember remember, ActorContext context) =>
         context.Remind(remember.Reminder, remember.Delay, new Deposit(remember.Amount));

@@ -23,6 +23,7 @@ internal sealed class Bank : IRaftClient
     private readonly List<Effect> _effects = [];
     private readonly ActorEffects _delivery;
     private readonly CallMeter _meter;
+    private readonly GroupCount _count;
     private long _index;
 
     public Bank(Action<ReplicatedActorsOptions>? configure = null, int maxActive = 10, string group = "accounts-0")
@@ -35,9 +36,10 @@ internal sealed class Bank : IRaftClient
         });
         configure?.Invoke(options);
         (_catalog, _maxActive) = (options.ToCatalog(), maxActive);
+        _count = new GroupCount(_catalog.Groups);
         Machine = NewMachine();
         _meter = new CallMeter(_catalog, [group], "n1", () => Now);
-        var client = new ActorClient(_catalog, [this], _meter);
+        var client = new ActorClient(_catalog, [this], _meter, _count);
         Inspector = new ActorInspector(
             _catalog, [group], [this], _ => Task.FromResult<IReadOnlyList<ProcessCalls>>([_meter.Report()]));
         _delivery = new ActorEffects(
@@ -60,6 +62,9 @@ internal sealed class Bank : IRaftClient
     public List<string> Lost { get; } = [];
 
     public TimeSpan Now { get; set; }
+
+    /// <summary>The size above which the group refuses a command.</summary>
+    public int MaxCommandBytes { get; set; } = int.MaxValue;
 
     public ActorHandle<Account> this[string name] => Actors.Get<Account>(name);
 
@@ -107,6 +112,7 @@ internal sealed class Bank : IRaftClient
 
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
     {
+        if (command.Length > MaxCommandBytes) throw new RequestRefusedException($"The command has {command.Length} bytes.");
         var context = new CommandContext(new LogIndex(++_index), new Term(1), Now);
         var result = Machine.Apply(context, command);
         _effects.RemoveAll(effect => context.Withdrawn.Contains(effect.Id));
@@ -134,5 +140,8 @@ internal sealed class Bank : IRaftClient
         _catalog,
         _maxActive,
         new RecentCommands(max: 100, () => Now),
-        (exception, actor) => Failures.Add($"{actor}: {exception.Message}"));
+        (exception, actor) => Failures.Add($"{actor}: {exception.Message}"))
+    {
+        OnGroups = stored => _count.OnStored(group: 0, stored),
+    };
 }
