@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Hosting;
 using Akka.Persistence.Sql.Config;
@@ -6,7 +8,9 @@ using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Raft.Actors.Configuration;
+using Raft.Actors.Hosting;
 using Raft.Actors.Sqlite;
+using Raft.Actors.StateMachines.KeyValue;
 using Xunit;
 
 namespace Seats.Tests;
@@ -90,10 +94,53 @@ public sealed class SqliteJournalTests : IDisposable
         Assert.Equal(1, connection.Execute<long>("PRAGMA fullfsync"));
     }
 
-    private static async Task<IHost> StartAsync(string folder)
+    /// <summary>The plugin keeps the last event of a journal, to know its number.</summary>
+    [Fact]
+    public async Task No_row_has_the_last_command_of_a_dropped_group()
+    {
+        using var late = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        var port = FreePort();
+        using var host = await StartAsync(_folder, akka => akka.WithRaftGroups(groups =>
+            groups.AddKind("store", () => new KeyValueStore()).Raft = raft =>
+                (raft.NodeId, raft.Members) = ("n1", [$"n1=127.0.0.1:{port}"])));
+        var groups = RaftGroups.Get(host.Services.GetRequiredService<ActorSystem>());
+        var id = (await groups.CreateAsync("tenant", "store", late.Token)).Settings.Group.Value;
+        await groups.GetClient("tenant").ProposeAsync("a secret"u8.ToArray(), late.Token);
+        Assert.Equal(1, RowsWith("a secret"));
+        var changes = groups.GetGroup(RaftGroups.SystemGroup).Changes.WatchTopic(id);
+
+        await groups.DropAsync("tenant", late.Token);
+        await changes.FirstAsync(change => change.Value is null, late.Token);
+
+        Assert.Equal(0, RowsWith("a secret"));
+        await host.StopAsync(late.Token);
+    }
+
+    private long RowsWith(string text)
+    {
+        using var connection = new SqliteConnection($"Data Source={Journal};Pooling=false");
+        connection.Open();
+        using var count = new SqliteCommand("SELECT count(*) FROM journal WHERE instr(message, CAST($text AS BLOB))", connection);
+        count.Parameters.AddWithValue("$text", text);
+        return (long)count.ExecuteScalar()!;
+    }
+
+    private static int FreePort()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        return ((IPEndPoint)listener.LocalEndpoint).Port;
+    }
+
+    private static async Task<IHost> StartAsync(string folder, Action<AkkaConfigurationBuilder>? configure = null)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddAkka("test", akka => akka.WithSqliteJournal(folder));
+        builder.Services.AddHealthChecks();
+        builder.Services.AddAkka("test", akka =>
+        {
+            akka.WithSqliteJournal(folder);
+            configure?.Invoke(akka);
+        });
         var host = builder.Build();
         await host.StartAsync();
         return host;

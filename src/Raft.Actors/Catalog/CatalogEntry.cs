@@ -16,6 +16,16 @@ internal sealed record CatalogEntry(
     /// <summary>The longest name. The group's id has the log index, too, and is no longer than other ids.</summary>
     public const int MaxName = 40;
 
+    /// <summary>
+    /// Among the hosts of a group that has had a leader; no node can have this name. Earlier versions would refuse a command of
+    /// its own for that, and drop a property from their snapshots, so their catalogues would differ.
+    /// </summary>
+    public const string FormedMark = "(formed)";
+
+    /// <summary>Whether the group has had a leader. Then no node bootstraps it again.</summary>
+    [JsonIgnore]
+    public bool IsFormed => Hosts.Contains(FormedMark);
+
     /// <summary>The name under which the group's nodes run. No other group ever gets it.</summary>
     [JsonIgnore]
     public GroupId Id => new($"{Name}.{Created}");

@@ -34,7 +34,8 @@ internal sealed record CatalogResult(CatalogEntry? Entry, string? Refused = null
 
 /// <summary>Requests the groups, a page at a time.</summary>
 /// <param name="After">Only groups that were created after this log index.</param>
-internal sealed record CatalogQuery(long After);
+/// <param name="Max">The number of groups to return at most; 0 for a whole page, which earlier versions always return.</param>
+internal sealed record CatalogQuery(long After, int Max = 0);
 
 /// <param name="Entries">The groups in the order of their creation, also dropped ones; empty after the last one.</param>
 internal sealed record CatalogPage(IReadOnlyList<CatalogEntry> Entries);

@@ -54,23 +54,32 @@ internal sealed class GroupAdministration
                 + "underscores.");
         if (!_kinds.ContainsKey(kind)) throw new GroupRefusedException($"The group {name} was not created: {Unknown(kind)}");
         var system = await LeaderAsync(_group.GetMembersAsync, cancellationToken).ConfigureAwait(false);
-        var members = system.Members.Where(member => member.Phase != MemberPhase.Leaving)
-            .Select(member => $"{member.NodeId}={member.Address}");
-        var create = new CreateGroup(name, kind, [.. members], _group.Settings.MaxGroups);
-        var entry = await SendAsync(new CatalogCommand { Create = create }, cancellationToken).ConfigureAwait(false);
-        await _keeper.WhenAsync(() => _keeper.Has(entry!), cancellationToken).ConfigureAwait(false);
-        var local = _keeper.Find(name) ?? throw new GroupRefusedException($"The group {name} has since been dropped.");
+        var create = new CreateGroup(name, kind, FirstMembers(name, system.Members, _directory), _group.Settings.MaxGroups);
+        var entry = (await SendAsync(new CatalogCommand { Create = create }, cancellationToken).ConfigureAwait(false))!;
+        if (entry.IsHostedBy(_group.Settings.NodeId)) await LocalAsync(entry, cancellationToken).ConfigureAwait(false);
         try
         {
-            await LeaderAsync(local.Nodes.FindLeaderAsync, cancellationToken).ConfigureAwait(false);
-            return local;
+            await LeaderAsync(_keeper.NodesOf(entry).FindLeaderAsync, cancellationToken).ConfigureAwait(false);
         }
         catch (NoAnswerException e)
         {
             throw new NoAnswerException(
                 $"The group {name} was created but has no leader yet; it will start serving automatically. {e.Message}");
         }
+
+        if (!entry.IsFormed) await _keeper.Formation.RecordAsync(entry, cancellationToken).ConfigureAwait(false);
+        return await LocalAsync(entry, cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>Returns the members of a new group, as <c>n1=host:port</c>: the voters of the system group that stay.</summary>
+    /// <exception cref="GroupRefusedException">Neither the leader nor this process knows the address of one.</exception>
+    public static IReadOnlyList<string> FirstMembers(string name, IEnumerable<MemberStatus> voters, NodeDirectory directory) =>
+    [
+        .. voters.Where(voter => voter.Phase != MemberPhase.Leaving).Select(voter => voter.Address.Length > 0
+            ? $"{voter.NodeId}={voter.Address}"
+            : directory.Find(voter.NodeId)?.ToString() ?? throw new GroupRefusedException(
+                $"The group {name} was not created: the address of {voter.NodeId} is not known. Start that node, or remove it.")),
+    ];
 
     /// <summary>Drops a group. Each process then deletes its data, at once or when it runs again.</summary>
     /// <returns>Whether there was such a group.</returns>
@@ -82,6 +91,14 @@ internal sealed class GroupAdministration
         await _keeper.WhenAsync(() => _keeper.Find(name)?.Entry.Created != entry.Created, cancellationToken)
             .ConfigureAwait(false);
         return true;
+    }
+
+    private async Task<LocalGroup> LocalAsync(CatalogEntry entry, CancellationToken cancellationToken)
+    {
+        await _keeper.WhenSettledAsync(entry, cancellationToken).ConfigureAwait(false);
+        return _keeper.Find(entry.Name) is { } local && local.Entry.Created == entry.Created
+            ? local
+            : throw new GroupRefusedException($"The group {entry.Name} has since been dropped.");
     }
 
     private async Task<CatalogEntry?> SendAsync(CatalogCommand command, CancellationToken cancellationToken)
@@ -114,14 +131,30 @@ internal sealed class GroupAdministration
     {
         if (!_kinds.TryGetValue(entry.Kind, out var machine)) throw new RaftConfigurationException(Unknown(entry.Kind));
         StateMachineTrial.Run(machine);
-        var members = entry.Members.Select(RaftMember.Parse).ToList();
+        var members = MembersOf(entry);
         foreach (var member in members) _directory.PutIfNew(member);
 
         // A node that was added later takes no part in bootstrapping the group: it asks to be added.
         if (members.All(member => member.Id != _group.Settings.NodeId) && _directory.Find(_group.Settings.NodeId) is { } self)
             members.Add(self);
         var config = RaftConfig.ForCreated(_system.Settings.Config, _group.Settings, entry.Name, entry.Id, members);
-        return RaftGroup.Start(_system, new RaftSettings(config), machine, _directory);
+        var settings = new RaftSettings(config) { WhyNoBootstrap = () => _keeper.Formation.WhyNoBootstrap(entry) };
+        return RaftGroup.Start(_system, settings, machine, _directory);
+    }
+
+    private static List<RaftMember> MembersOf(CatalogEntry entry)
+    {
+        try
+        {
+            return [.. entry.Members.Select(RaftMember.Parse)];
+        }
+        catch (FormatException e)
+        {
+            throw new RaftConfigurationException(
+                $"it was created with the members {string.Join(", ", entry.Members)}, of which one has no valid address, so it "
+                + "has no data: drop it and create it again.",
+                e);
+        }
     }
 
     private string Unknown(string kind) =>

@@ -32,7 +32,8 @@ internal sealed class GroupCatalog()
 
     /// <inheritdoc/>
     protected override CatalogPage Query(CatalogQuery query) =>
-        new([.. _entries.Values.SkipWhile(entry => entry.Created <= query.After).Take(PageSize)]);
+        new([.. _entries.Values.SkipWhile(entry => entry.Created <= query.After)
+            .Take(query.Max is > 0 and < PageSize ? query.Max : PageSize)]);
 
     /// <inheritdoc/>
     public override void TakeSnapshot(IBufferWriter<byte> snapshot) =>
@@ -55,6 +56,8 @@ internal sealed class GroupCatalog()
             return new CatalogResult(
                 Entry: null,
                 $"There are {create.Limit} groups, as many as raft.max-groups allows. Raise the limit to create more.");
+        if (create.Members?.All(member => member is not null) != true)
+            return new CatalogResult(Entry: null, $"The group {create.Name} was not created: the command names no members.");
         var hosts = create.Members.Select(member => member.Split('=')[0]);
         return Put(context, new CatalogEntry(create.Name, create.Kind, context.Index.Value, create.Members, [.. hosts]));
     }

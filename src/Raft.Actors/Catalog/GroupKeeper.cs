@@ -12,8 +12,8 @@ namespace Raft.Actors.Catalog;
 
 /// <summary>
 /// Follows the catalogue: starts this process's node of each group that exists, and deletes the data of groups that were dropped.
-/// It reads what the process's own node of the system group has applied, which may be old. Therefore a group that is missing
-/// there means nothing; only an entry that says so makes the process delete anything.
+/// It reads what the process's own node of the system group has applied, which may be old. So it deletes a group only if an entry
+/// says so, or if the catalogue has had the group and has it no longer.
 /// </summary>
 internal sealed class GroupKeeper
 {
@@ -25,28 +25,34 @@ internal sealed class GroupKeeper
     private readonly NodeDirectory _directory;
     private readonly Func<CatalogEntry, RaftGroup> _start;
     private readonly ILoggingAdapter _log;
+    private readonly CatalogReader _reader;
     private readonly ConcurrentDictionary<long, LocalGroup> _groups = new();
     private readonly ConcurrentDictionary<string, LocalGroup> _named = new();
 
     /// <summary>The groups for which this process is telling the catalogue something, or deleting data.</summary>
-    private readonly ConcurrentDictionary<(long Created, bool IsDropped), CatalogEntry> _work = new();
+    private readonly ConcurrentDictionary<(long Created, Job Job), CatalogEntry> _work = new();
     private volatile TaskCompletionSource _changed = NewSignal();
 
     /// <param name="system">The ActorSystem.</param>
     /// <param name="group">This process's node of the system group.</param>
     /// <param name="client">Its client.</param>
     /// <param name="directory">The addresses of the nodes.</param>
-    /// <param name="start">Starts this process's node of a group; throws a <see cref="RaftConfigurationException"/>.</param>
+    /// <param name="start">Starts this process's node of a group; throws an exception that says why it can't.</param>
     public GroupKeeper(
         ActorSystem system, RaftGroup group, IRaftClient client, NodeDirectory directory, Func<CatalogEntry, RaftGroup> start)
     {
         (_system, _group, _directory, _start) = (system, group, directory, start);
         Catalog = CatalogCodec.Typed(client);
+        Formation = new GroupFormation(Catalog);
+        _reader = new CatalogReader(Catalog, group.Changes, Follow);
         _log = Logging.GetLogger(system, nameof(GroupKeeper));
     }
 
     /// <summary>Sends commands to the system group.</summary>
     public RaftClient<CatalogCommand, CatalogResult, CatalogQuery, CatalogPage> Catalog { get; }
+
+    /// <summary>Knows which groups may be bootstrapped.</summary>
+    public GroupFormation Formation { get; }
 
     /// <summary>The groups that this process knows, in the order of their creation.</summary>
     public IEnumerable<LocalGroup> Groups => _groups.Values.OrderBy(group => group.Entry.Created);
@@ -56,8 +62,9 @@ internal sealed class GroupKeeper
     /// <summary>Returns the group that has a name now; null if this process knows none.</summary>
     public LocalGroup? Find(string name) => _named.GetValueOrDefault(name);
 
-    /// <summary>Returns whether this process has a part of a group.</summary>
-    public bool Has(CatalogEntry entry) => _groups.ContainsKey(entry.Created);
+    /// <summary>Waits until this process has a part of a group, or knows that it was dropped.</summary>
+    public Task WhenSettledAsync(CatalogEntry entry, CancellationToken cancellationToken) =>
+        WhenAsync(() => _groups.ContainsKey(entry.Created) || _reader.IsDropped(entry.Created), cancellationToken);
 
     /// <summary>Waits until this process has followed the catalogue so far that a condition is met.</summary>
     public async Task WhenAsync(Func<bool> isMet, CancellationToken cancellationToken)
@@ -75,89 +82,89 @@ internal sealed class GroupKeeper
     {
         while (!_system.WhenTerminated.IsCompleted)
         {
+            var pause = _group.Settings.Client.RetryInterval;
             try
             {
-                var after = await ReadAllAsync().ConfigureAwait(false);
-                await foreach (var change in _group.Changes.WatchPrefix("", after).ConfigureAwait(false)) Follow(change);
-                return;
+                if (await _reader.FollowAsync().ConfigureAwait(false)) return;
             }
-            catch (ChangesGoneException)
+            catch (Exception e) when (e is ChangesGoneException or RaftClientException)
             {
-                // Many changes came at once, or a snapshot from the leader. The whole catalogue is read again.
-            }
-            catch (RaftClientException)
-            {
-                await Pause.ForAsync(_group.Settings.Client.RetryInterval).ConfigureAwait(false);
+                // The whole catalogue is read again.
             }
             catch (ObjectDisposedException)
             {
                 return;
             }
+            catch (Exception e)
+            {
+                _log.Warning(e, "{Node} could not read the catalogue of groups and will try again.", Self);
+                pause = RetryPause;
+            }
+
+            await Pause.ForAsync(pause).ConfigureAwait(false);
         }
     }
 
-    private async Task<ChangePosition> ReadAllAsync()
+    /// <summary>Reaches the nodes of a group in all processes.</summary>
+    public GroupNodes NodesOf(CatalogEntry entry) =>
+        new((ExtendedActorSystem)_system, entry.Id, _directory, new OwnCluster(configured: null));
+
+    private void Follow(IReadOnlyList<CatalogEntry> changed)
     {
-        LogIndex? first = null;
-        for (var after = 0L; ;)
+        foreach (var entry in changed)
         {
-            var page = await Catalog.QueryAsync(new CatalogQuery(after), ReadConsistency.Stale).ConfigureAwait(false);
-            first ??= page.AppliedIndex;
-            if (page.Answer.Entries is not [.., var last]) return new ChangePosition(first.Value);
-            Follow(page.Answer);
-            after = last.Created;
-        }
-    }
-
-    private void Follow(Change change)
-    {
-        if (change.Value is { } changed)
-        {
-            Follow(CatalogCodec.Read(changed));
-            return;
+            try
+            {
+                Formation.Follow(entry);
+                if (entry.IsDropped) OnDropped(entry);
+                else OnExists(entry);
+            }
+            catch (Exception e)
+            {
+                // The entry stays in the catalogue, and must not keep this process from following the others.
+                _log.Warning(e, "{Node} can't use what the catalogue says of group {Group}.", Self, entry.Name);
+            }
         }
 
-        // All hosts have deleted their data. This one did so before it started again, from an old state.
-        foreach (var group in _groups.Values.Where(group => group.Entry.Id.Value == change.Topic))
-            Follow(new CatalogPage([group.Entry with { IsDropped = true }]));
-    }
-
-    private void Follow(CatalogPage changed)
-    {
-        foreach (var entry in changed.Entries) Follow(entry);
         var signal = _changed;
         _changed = NewSignal();
         signal.TrySetResult();
     }
 
-    private void Follow(CatalogEntry entry)
+    private void OnDropped(CatalogEntry entry)
     {
-        var isHost = entry.IsHostedBy(Self);
-        if (entry.IsDropped)
-        {
-            if (_groups.TryGetValue(entry.Created, out var dropped)) _named.TryRemove(KeyValuePair.Create(entry.Name, dropped));
-            if (isHost || dropped is not null) Work(entry, () => DeleteAsync(entry));
-        }
-        else if (!isHost)
+        if (_groups.TryGetValue(entry.Created, out var dropped)) _named.TryRemove(KeyValuePair.Create(entry.Name, dropped));
+        if (entry.IsHostedBy(Self) || dropped is not null) Work(entry, Job.Delete, () => DeleteAsync(entry));
+        if (entry.IsFormed) Work(entry, Job.Unmark, () => TellDeletedAsync(entry, CatalogEntry.FormedMark));
+    }
+
+    /// <summary>A node that was added later waits until the group is formed, so no group grows before that is recorded.</summary>
+    private void OnExists(CatalogEntry entry)
+    {
+        if (!entry.IsHostedBy(Self))
         {
             // The change that this command makes leads here again.
-            Work(entry, () => Catalog.ProposeAsync(new CatalogCommand { Begins = NodeOf(entry) }));
+            var begins = new CatalogCommand { Begins = new NodeOfGroup(entry.Created, Self.Value) };
+            if (entry.IsFormed) Work(entry, Job.Begin, () => Catalog.ProposeAsync(begins));
         }
         else if (!_groups.ContainsKey(entry.Created))
         {
-            _named[entry.Name] = _groups[entry.Created] = Start(entry);
+            // The name comes first: who waits for the group looks it up by its name.
+            _groups[entry.Created] = _named[entry.Name] = Start(entry);
         }
+
+        if (!entry.IsFormed)
+            Work(entry, Job.Form, () => Formation.AccompanyAsync(entry, NodesOf(entry), _group.Settings.ElectionTimeoutMax));
     }
 
     private LocalGroup Start(CatalogEntry entry)
     {
-        var nodes = new GroupNodes((ExtendedActorSystem)_system, entry.Id, _directory, new OwnCluster(configured: null));
-        var group = new LocalGroup(entry, nodes);
+        var group = new LocalGroup(entry, NodesOf(entry));
         try
         {
             return group.With(_start(entry));
         }
-        catch (RaftConfigurationException e)
+        catch (Exception e)
         {
             _log.Warning("{Node} can't run group {Group}: {Reason}", Self, entry.Name, e.Message);
             return group.Without(_system, Self, e.Message.TrimEnd('.'));
@@ -171,8 +178,11 @@ internal sealed class GroupKeeper
             .ConfigureAwait(false);
         _groups.TryRemove(entry.Created, out _);
         _log.Info("{Node} has deleted its data of group {Group}, which was dropped.", Self, entry.Name);
-        await Catalog.ProposeAsync(new CatalogCommand { Deleted = NodeOf(entry) }).ConfigureAwait(false);
+        await TellDeletedAsync(entry, Self.Value).ConfigureAwait(false);
     }
+
+    private async Task TellDeletedAsync(CatalogEntry entry, string host) =>
+        await Catalog.ProposeAsync(new CatalogCommand { Deleted = new NodeOfGroup(entry.Created, host) }).ConfigureAwait(false);
 
     private Task DeleteJournalAsync(string persistenceId)
     {
@@ -181,12 +191,10 @@ internal sealed class GroupKeeper
         return ended.Task;
     }
 
-    private NodeOfGroup NodeOf(CatalogEntry entry) => new(entry.Created, Self.Value);
-
     /// <summary>Does something for a group until it succeeds, unless that is under way already.</summary>
-    private void Work(CatalogEntry entry, Func<Task> work)
+    private void Work(CatalogEntry entry, Job job, Func<Task> work)
     {
-        var key = (entry.Created, entry.IsDropped);
+        var key = (entry.Created, job);
         if (_work.TryAdd(key, entry)) _ = RepeatAsync();
 
         async Task RepeatAsync()
@@ -204,17 +212,25 @@ internal sealed class GroupKeeper
             await work().ConfigureAwait(false);
             return true;
         }
-        catch (Exception e) when (e is RaftClientException or ObjectDisposedException)
+        catch (Exception e) when (e is RaftClientException or NoAnswerException or ObjectDisposedException)
         {
-            // The system group has no leader, or the process stops.
+            // The system group or the new one has no leader, or the process stops.
             return false;
         }
         catch (Exception e)
         {
-            _log.Warning(e, "{Node} could not delete its data of group {Group} and will try again.", Self, entry.Name);
+            _log.Warning(e, "{Node} could not update its data of group {Group} and will try again.", Self, entry.Name);
             return false;
         }
     }
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private enum Job
+    {
+        Form,
+        Begin,
+        Delete,
+        Unmark,
+    }
 }

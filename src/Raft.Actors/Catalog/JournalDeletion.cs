@@ -1,13 +1,16 @@
 using Akka.Actor;
 using Akka.Persistence;
+using Raft.Actors.Events;
 using Raft.Actors.Nodes;
+using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
 
 namespace Raft.Actors.Catalog;
 
 /// <summary>
 /// Deletes the journal of a dropped group, which also contains its snapshots. Like the node's own deletions, it deletes in
-/// batches with pauses, so that the writes of the other groups in the database don't wait for long.
+/// batches with pauses, so that the writes of the other groups in the database don't wait for long. A journal may keep its last
+/// event to remember its number, so the last one that is deleted is an event without data.
 /// </summary>
 internal sealed class JournalDeletion : JournalOnlyActor, IWithTimers
 {
@@ -40,7 +43,7 @@ internal sealed class JournalDeletion : JournalOnlyActor, IWithTimers
     {
         if (message is not RecoveryCompleted) _first = _first == 0 ? LastSequenceNr : _first;
         else if (_first == 0) End();
-        else DeleteFrom(_first);
+        else Self.Tell(Next.Instance);
     }
 
     /// <inheritdoc/>
@@ -49,9 +52,10 @@ internal sealed class JournalDeletion : JournalOnlyActor, IWithTimers
         switch (message)
         {
             case DeleteMessagesSuccess when _deletedTo >= LastSequenceNr: End(); break;
+            case DeleteMessagesSuccess when _deletedTo == LastSequenceNr - 1: DeleteLast(); break;
             case DeleteMessagesSuccess: Timers.StartSingleTimer(Next.Instance, Next.Instance, ReplacedEvents.Pause); break;
             case DeleteMessagesFailure failure: Fail(failure.Cause); break;
-            case Next: DeleteFrom(_deletedTo + 1); break;
+            case Next: DeleteFrom(Math.Max(_first, _deletedTo + 1)); break;
             default: Unhandled(message); break;
         }
     }
@@ -65,9 +69,17 @@ internal sealed class JournalDeletion : JournalOnlyActor, IWithTimers
 
     private void DeleteFrom(long sequenceNr)
     {
-        _deletedTo = Math.Min(sequenceNr + BatchSize - 1, LastSequenceNr);
-        DeleteMessages(_deletedTo);
+        _deletedTo = Math.Min(sequenceNr + BatchSize - 1, LastSequenceNr - 1);
+        if (_deletedTo < sequenceNr) DeleteLast();
+        else DeleteMessages(_deletedTo);
     }
+
+    /// <summary>This write comes last, because a full disk has no room for it before.</summary>
+    private void DeleteLast() =>
+        Persist(new LogTruncated(new LogIndex(1)), _ => DeleteMessages(_deletedTo = LastSequenceNr));
+
+    /// <inheritdoc/>
+    protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) => Fail(cause);
 
     private void End()
     {

@@ -30,11 +30,27 @@ internal sealed class LeaderBalancer(ActorSystem system, RaftGroup group, Func<I
         system.RegisterOnTermination(stop.Cancel);
         try
         {
-            await group.RunAsLeaderAsync((_, leads) => BalanceAsync(leads), stop.Token).ConfigureAwait(false);
+            await group.RunAsLeaderAsync((_, leads) => KeepBalancingAsync(leads), stop.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
             // The process stops.
+        }
+    }
+
+    private async Task KeepBalancingAsync(CancellationToken leads)
+    {
+        while (true)
+        {
+            try
+            {
+                await BalanceAsync(leads).ConfigureAwait(false);
+            }
+            catch (Exception e) when (!leads.IsCancellationRequested)
+            {
+                _log.Warning(e, "The leaderships could not be spread; the next attempt follows after raft.balance-interval.");
+                await Pause.ForAsync(Interval, leads).ConfigureAwait(false);
+            }
         }
     }
 
@@ -47,7 +63,8 @@ internal sealed class LeaderBalancer(ActorSystem system, RaftGroup group, Func<I
         {
             await Pause.ForAsync(Interval, leads).ConfigureAwait(false);
             var nodes = (await group.GetClusterAsync(Patience, leads).ConfigureAwait(false))
-                .Select(view => view.Status).OfType<NodeStatus>().ToDictionary(node => node.NodeId, node => node.Preference);
+                .Select(view => view.Status).OfType<NodeStatus>().DistinctBy(node => node.NodeId)
+                .ToDictionary(node => node.NodeId, node => node.Preference);
             var led = await LookAsync(rates, leads).ConfigureAwait(false);
             led = [.. led.Select(one => one with { IsFixed = one.Id == refused })];
             refused = null;

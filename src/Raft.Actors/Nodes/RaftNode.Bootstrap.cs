@@ -77,7 +77,10 @@ internal sealed partial class RaftNode
         _journal.Flush();
     }
 
-    private string WaitsForCluster() => $"it has no cluster yet: {_negotiation!.WaitsFor(Now)}";
+    private string WaitsForCluster() =>
+        _negotiation is { Plan: null, Existing: null } && _settings.WhyNoBootstrap() is { } why
+            ? $"it has no cluster yet: {why}"
+            : $"it has no cluster yet: {_negotiation!.WaitsFor(Now)}";
 
     private void OnBootstrapTick()
     {
@@ -88,7 +91,7 @@ internal sealed partial class RaftNode
         negotiation.Listen(_peers.Discovery, BootstrapDelay, Now);
         if (negotiation.IsPlanHopeless(Now)) Withdraw($"{negotiation.WaitsFor(Now)}, without success");
         if (negotiation.IsPlanLost) Withdraw("its planner lost its journal before the cluster was bootstrapped");
-        if (negotiation.Participants(Now) is { } participants)
+        if (_settings.WhyNoBootstrap() is null && negotiation.Participants(Now) is { } participants)
             PromiseTo(new BootstrapPlan(_settings.ConfiguredClusterId ?? _numbers.NextClusterId(), participants));
         if (negotiation.IsComplete) CompletePlan();
         else Announce(negotiation);

@@ -1,5 +1,7 @@
 using System.Buffers;
 using Raft.Actors.Catalog;
+using Raft.Actors.Groups;
+using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Xunit;
@@ -79,6 +81,29 @@ public sealed class GroupCatalogTests
     {
         Assert.StartsWith("A node has an earlier version", Apply(new CatalogCommand()).Refused, StringComparison.Ordinal);
         Assert.Empty(All());
+    }
+
+    [Fact]
+    public void A_command_without_members_is_refused_and_stops_no_node()
+    {
+        var create = new CreateGroup("orders", "store", Members: null!, Limit: 10);
+
+        var refused = Apply(new CatalogCommand { Create = create }).Refused;
+
+        Assert.Equal("The group orders was not created: the command names no members.", refused);
+        Assert.Empty(All());
+    }
+
+    [Fact]
+    public void No_group_is_created_while_the_address_of_a_voter_is_unknown()
+    {
+        MemberStatus[] voters = [new(new NodeId("n1"), "a:1"), new(new NodeId("n2"), "")];
+        var knowing = new NodeDirectory([RaftMember.Parse("n2=b:1")]);
+
+        Assert.Equal(["n1=a:1", "n2=b:1"], GroupAdministration.FirstMembers("orders", voters, knowing));
+        var refused = Assert.Throws<GroupRefusedException>(
+            () => GroupAdministration.FirstMembers("orders", voters, new NodeDirectory([])));
+        Assert.Contains("the address of n2 is not known", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -12,12 +12,21 @@ namespace Raft.Actors.Tests.Hosting;
 /// <summary>Three processes of a service that creates groups at run time. They keep their journals when they restart.</summary>
 internal sealed class GroupsService
 {
-    private readonly string _disks = $"{Guid.NewGuid():N}";
+    private readonly string[] _disks = [NewDisk(), NewDisk(), NewDisk()];
     private readonly int[] _ports = [.. Enumerable.Range(0, 3).Select(_ => TestHost.FreePort())];
     private readonly IHost?[] _hosts = new IHost?[3];
 
     /// <summary>How often leaderships are balanced; zero for never.</summary>
     public TimeSpan BalanceInterval { get; set; }
+
+    /// <summary>How many members the settings of the next processes name.</summary>
+    public int Members { get; set; } = 3;
+
+    /// <summary>Whether processes that are no members ask to be added.</summary>
+    public bool Join { get; set; }
+
+    /// <summary>Gives a process that is down an empty disk.</summary>
+    public void ReplaceDisk(int number) => _disks[number - 1] = NewDisk();
 
     /// <summary>Starts processes, all or some, numbered from 1.</summary>
     public Task StartAsync(params int[] numbers) => StartAsync(Texts, numbers);
@@ -39,7 +48,7 @@ internal sealed class GroupsService
     public RaftGroups this[int number] => _hosts[number - 1]!.Services.GetRequiredService<RaftGroups>();
 
     /// <summary>The number of events that a node has of a group on its disk.</summary>
-    public int EventsOf(string group, int number) => SharedJournal.CountOf($"{_disks}{number}", $"raft-{group}-n{number}");
+    public int EventsOf(string group, int number) => SharedJournal.CountOf(_disks[number - 1], $"raft-{group}-n{number}");
 
     /// <summary>Waits until all processes have deleted their data of a group.</summary>
     /// <param name="number">The process that watches the catalogue.</param>
@@ -62,10 +71,12 @@ internal sealed class GroupsService
 
     private static void Texts(RaftGroupsOptions groups) => groups.AddKind<TextMachine>("texts").AddKind<TextMachine>("others");
 
+    private static string NewDisk() => $"{Guid.NewGuid():N}";
+
     private static int[] AllOr(int[] numbers) => numbers.Length > 0 ? numbers : [1, 2, 3];
 
     private IHost Build(int number, Action<RaftGroupsOptions> kinds) => TestHost.Build(akka => akka
-        .AddHocon(SharedJournal.ConfigOf($"{_disks}{number}"), HoconAddMode.Prepend)
+        .AddHocon(SharedJournal.ConfigOf(_disks[number - 1]), HoconAddMode.Prepend)
         .WithRaftGroups(groups =>
         {
             kinds(groups);
@@ -73,7 +84,8 @@ internal sealed class GroupsService
             {
                 raft.NodeId = $"n{number}";
                 raft.BalanceInterval = BalanceInterval;
-                raft.Members = [.. _ports.Select((port, i) => $"n{i + 1}=127.0.0.1:{port}")];
+                raft.Join = Join;
+                raft.Members = [.. _ports.Take(Members).Select((port, i) => $"n{i + 1}=127.0.0.1:{port}")];
             };
         }));
 }

@@ -1,3 +1,5 @@
+using Akka.Actor;
+using Raft.Actors.Catalog;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Nodes;
@@ -123,6 +125,57 @@ public sealed class RunTimeGroupsTests : IAsyncLifetime
         await _service.StartAsync(3);
 
         await leaders.WhenAsync(led => (LedBy(led, "n1"), LedBy(led, "n2"), LedBy(led, "n3")) == (2, 2, 2));
+    }
+
+    /// <summary>Earlier versions created such a group while the address of a voter was unknown.</summary>
+    [Fact]
+    public async Task A_group_whose_members_are_unreadable_says_so_can_be_dropped_and_holds_up_no_other()
+    {
+        _service.Members = 1;
+        await _service.StartAsync(1);
+        var create = new CreateGroup("orders", "texts", ["n1=127.0.0.1:1", "n2="], Limit: 10);
+        await CatalogCodec.Typed(_service[1].GetClient(RaftGroups.SystemGroup))
+            .ProposeAsync(new CatalogCommand { Create = create }).WaitAsync(TestHost.Patience);
+
+        await CreateAsync(1, "stock");
+
+        var unusable = Assert.Throws<InvalidOperationException>(() => _service[1].GetClient("orders"));
+        Assert.Contains("drop it and create it again", unusable.Message, StringComparison.Ordinal);
+        Assert.True(await _service[1].DropAsync("orders").WaitAsync(TestHost.Patience));
+        await CreateAsync(1, "orders");
+    }
+
+    [Fact]
+    public async Task The_only_first_member_of_a_group_that_has_grown_does_not_form_it_again_when_it_loses_its_disk()
+    {
+        (_service.Members, _service.Join) = (1, true);
+        await _service.StartAsync(1);
+        var orders = await CreateAsync(1, "orders");
+        await WriteAsync(1, "orders", "apple");
+        _service.Members = 3;
+        await _service.StartAsync(2, 3);
+        await AwaitThreeVotersAsync(_service.SystemOf(1));
+        await AwaitThreeVotersAsync(orders);
+
+        await _service.StopAsync(1);
+        _service.ReplaceDisk(1);
+        await _service.StartAsync(1);
+        await AwaitThreeVotersAsync(_service.SystemOf(1));
+        await CreateAsync(1, "orders");
+
+        Assert.Equal("apple", await ReadAsync(1, "orders"));
+    }
+
+    /// <summary>Waits until this node, too, knows that the group has three voters.</summary>
+    private static async Task AwaitThreeVotersAsync(RaftGroup group)
+    {
+        using var late = new CancellationTokenSource(TestHost.Patience);
+        using var timer = new PeriodicTimer(group.Settings.HeartbeatInterval);
+        while (await timer.WaitForNextTickAsync(late.Token))
+        {
+            var answer = await group.Node.Ask<object>(GetStatus.Instance, late.Token);
+            if (answer is NodeStatus { Members.Count: 3, IsChangingMembers: false, AwaitsReadmission: false }) return;
+        }
     }
 
     private static int LedBy(IReadOnlyDictionary<GroupId, NodeId?> leaders, string node) =>
