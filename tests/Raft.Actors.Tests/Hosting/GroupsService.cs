@@ -85,6 +85,9 @@ internal sealed class GroupsService
                 raft.NodeId = $"n{number}";
                 raft.BalanceInterval = BalanceInterval;
                 raft.Join = Join;
+
+                // The delay would hide whether the catalogue keeps a group from being formed twice.
+                raft.BootstrapDelay = TimeSpan.Zero;
                 raft.Members = [.. _ports.Take(Members).Select((port, i) => $"n{i + 1}=127.0.0.1:{port}")];
             };
         }));

@@ -85,7 +85,7 @@ public sealed class LeaseReadTests : RaftScenario
     public void Before_an_entry_of_its_own_term_is_committed_there_is_no_lease()
     {
         var term = Elect();
-        foreach (var peer in new[] { N2, N3 }) peer.Rejects(term, rejected: 0, conflictTerm: null, conflictIndex: 1, round: 1);
+        foreach (var peer in new[] { N2, N3 }) peer.Accepts(term, match: 0, round: 1);
         Client.Asks(consistency: ReadConsistency.Lease);
         Client.ExpectsNothing();
     }
