@@ -110,7 +110,10 @@ public sealed class SqliteJournalTests : IDisposable
         var changes = groups.GetGroup(RaftGroups.SystemGroup).Changes.WatchTopic(id);
 
         await groups.DropAsync("tenant", late.Token);
-        await changes.FirstAsync(change => change.Value is null, late.Token);
+        await foreach (var change in changes.WithCancellation(late.Token))
+        {
+            if (change.Value is null) break;
+        }
 
         Assert.Equal(0, RowsWith("a secret"));
         await host.StopAsync(late.Token);
