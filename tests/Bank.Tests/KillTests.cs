@@ -6,7 +6,7 @@ using Xunit;
 namespace Bank.Tests;
 
 /// <summary>Three processes of the bank. One is killed and started again while customers move money.</summary>
-[Trait(Lane.Name, Lane.CI)]
+[Trait(Lane.Name, Lane.Soak)]
 public sealed class KillTests : IDisposable
 {
     private const int Rounds = 15;

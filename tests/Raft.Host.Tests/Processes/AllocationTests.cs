@@ -16,6 +16,9 @@ public sealed class AllocationTests
     /// <summary>100 ms, in hexadecimal: optimized code allocates less, and the bound is about what users run.</summary>
     private const string UsualDelayOfOptimization = "64";
 
+    /// <summary>30 calls, for the same reason.</summary>
+    private const string UsualCallsBeforeOptimization = "1E";
+
     [Fact]
     public async Task A_write_of_sixteen_clients_allocates_no_more_than_its_bound_on_client_and_nodes_together()
     {
@@ -23,7 +26,11 @@ public sealed class AllocationTests
 
         var (code, output) = await RaftProcess.RunAsync(
             ["bench", "--json", "--clients", "16", "--warmup", "4000", "--count", "4000", "--data", data.File("bench")],
-            new() { ["DOTNET_TC_CallCountingDelayMs"] = UsualDelayOfOptimization });
+            new()
+            {
+                ["DOTNET_TC_CallCountingDelayMs"] = UsualDelayOfOptimization,
+                ["DOTNET_TC_CallCountThreshold"] = UsualCallsBeforeOptimization,
+            });
 
         Assert.True(code == 0, output);
         var bytes = JsonSerializer.Deserialize<JsonElement>(output).GetProperty("allocatedBytes").GetDouble();
