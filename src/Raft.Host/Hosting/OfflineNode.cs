@@ -83,7 +83,7 @@ internal sealed class OfflineNode : IAsyncDisposable
     /// <summary>
     /// Verifies a backup as <see cref="RestoreAsync"/> will, and rewinds it. A pipe can be read only once, so it is left alone.
     /// </summary>
-    /// <exception cref="InvalidDataException">The stream is no backup, or it is damaged or incomplete.</exception>
+    /// <exception cref="InvalidDataException">The stream is not a backup, or it is damaged or incomplete.</exception>
     public static async Task VerifyAsync(
         NodeId node, Variables variables, Stream backup, bool isTrusted, CancellationToken cancellationToken)
     {

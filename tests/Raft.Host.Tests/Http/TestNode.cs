@@ -213,7 +213,8 @@ public sealed class SharedNode : IAsyncLifetime
     /// </summary>
     public async Task InitializeAsync()
     {
-        Node = await TestNode.StartAsync();
+        // On a busy machine a write to the journal can take an election timeout, after which the leader would step down.
+        Node = await TestNode.StartAsync(overrides: "raft.check-quorum = off");
         using var read = await Node.Http.GetAsync("/api/kv/none");
         Assert.Equal(HttpStatusCode.NotFound, read.StatusCode);
     }

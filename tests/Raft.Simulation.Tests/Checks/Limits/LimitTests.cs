@@ -51,6 +51,6 @@ public sealed class LimitTests
         var check = new BoundedQueues(limit: 3);
 
         new CheckedRun(check).Contradicts(
-            "at most 3 messages may wait in a queue", "4 wait in n1 → n2", () => check.OnQueue("n1 → n2", 4));
+            "at most 3 messages may wait in a queue", "4 are waiting in n1 → n2", () => check.OnQueue("n1 → n2", 4));
     }
 }
