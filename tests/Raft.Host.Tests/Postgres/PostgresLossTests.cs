@@ -135,10 +135,23 @@ public sealed class PostgresLossTests : IDisposable
         var database = await DatabaseAsync();
         using var other = new PostgresSession(database.OpenForWriting());
         Assert.True(other.TryLock(Id, TimeSpan.FromSeconds(1)));
-        using var signs = new Timer(_ => other.Check(), state: null, TimeSpan.Zero, TimeSpan.FromMilliseconds(200));
+        using var done = new ManualResetEventSlim();
 
-        var refused = Assert.Throws<StartupException>(() => LossIn("n1", database));
+        // A busy thread pool would delay the signs of life, and then run two of them at once.
+        var signs = Task.Factory.StartNew(
+            () =>
+            {
+                while (!done.Wait(TimeSpan.FromMilliseconds(200))) other.Check();
+            },
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default);
 
+        var thrown = Record.Exception(() => LossIn("n1", database));
+        done.Set();
+        await signs;
+
+        var refused = Assert.IsType<StartupException>(thrown);
         Assert.StartsWith($"Another process at 127.0.0.1 uses the journal {Id}", refused.Message, StringComparison.Ordinal);
     }
 
