@@ -1,5 +1,6 @@
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
+using Raft.Programs.Logging;
 using Raft.Programs.Security;
 
 namespace Raft.Lighthouse;
@@ -18,7 +19,7 @@ internal sealed record SeedNodeOptions(string Cluster, OwnAddress Remote, IReadO
     /// <exception cref="BadVariableException">A value is invalid. The message names the variable.</exception>
     public static SeedNodeOptions Read(Func<string, string?> read)
     {
-        var variables = new Variables(read);
+        var variables = new Variables(read, ProgramLog.Warn);
         var seeds = variables.Parse("RAFT_SEED_NODES", HostPort.ParseList);
         var remote = OwnAddress.Of(variables, seeds ?? []);
         return new SeedNodeOptions(variables.Cluster(), remote, seeds ?? [remote.Advertised], variables.LogLevel())

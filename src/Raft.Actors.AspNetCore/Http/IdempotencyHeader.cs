@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Microsoft.Net.Http.Headers;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Protocol;
 
@@ -16,7 +17,10 @@ internal static class IdempotencyHeader
         if (values.Count > 1) throw Bad($"{ApiNames.IdempotencyKeyHeader} is given {values.Count} times. Send it once.");
         try
         {
-            return IdempotencyKey.Parse(values.ToString());
+            // The IETF's draft of the header puts the key in quotes; most clients don't.
+            var text = values.ToString();
+            return IdempotencyKey.Parse(
+                HeaderUtilities.IsQuoted(text) ? $"{HeaderUtilities.UnescapeAsQuotedString(text)}" : text);
         }
         catch (FormatException e)
         {

@@ -10,6 +10,9 @@ internal static class KeyValueDocument
 {
     private const string Tag = "Key-value store";
     private const string IfMatch = "If-Match";
+
+    private const string Matches =
+        "the key has this revision, `\"12\"` or `12`. Without `Idempotency-Key` it may be a list, or `*` for any revision.";
     private const string NotDone = "No leader responded in time. Nothing was done. Try again after `Retry-After` seconds.";
     private const string Busy = "A queue is full. Nothing was done. Try again after `Retry-After` seconds.";
     private const string Unknown =
@@ -25,7 +28,7 @@ internal static class KeyValueDocument
         Parameters =
         [
             Key,
-            ApiDocument.Header(IfMatch, "Compare-and-set: write only if the key has this revision, `\"12\"` or `12`.", "\"12\""),
+            ApiDocument.Header(IfMatch, $"Compare-and-set: write only if {Matches}", "\"12\""),
             ApiDocument.Header("If-None-Match", "`*`: write only if the key does not exist. Excludes `If-Match`.", "*"),
             Idempotency,
         ],
@@ -76,7 +79,7 @@ internal static class KeyValueDocument
         Parameters =
         [
             Key,
-            ApiDocument.Header(IfMatch, "Delete only if the key has this revision, `\"12\"` or `12`.", "\"12\""),
+            ApiDocument.Header(IfMatch, $"Delete only if {Matches}", "\"12\""),
             Idempotency,
         ],
         Answer = "The key was deleted.",
@@ -114,7 +117,7 @@ internal static class KeyValueDocument
 
     private static Dictionary<int, ProblemExample> WritingExamples => new()
     {
-        [400] = new("Invalid condition", "If-Match is 'red'; it must be one revision, such as 12 or \"12\"."),
+        [400] = new("Invalid condition", "If-Match has 'red'; it must have revisions, such as 12 or \"12\", or *."),
         [404] = NoSuchKey,
         [412] = new("Condition failed", "The key 'colour' has revision 14. Nothing was changed."),
         [413] = KeyTooLarge,

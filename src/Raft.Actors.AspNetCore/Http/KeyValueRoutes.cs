@@ -28,10 +28,12 @@ internal sealed class KeyValueRoutes(Func<KeyValueClient> store)
     private async Task<IResult> PutAsync(HttpRequest request, CancellationToken cancellationToken)
     {
         var key = KeyPath.KeyOf(request);
-        var condition = RequestConditions.Of(request, mayCreate: true);
+        var conditions = RequestConditions.Of(request, mayCreate: true);
         var idempotencyKey = IdempotencyHeader.Of(request);
         var value = await RequestBody.ReadValueAsync(request, cancellationToken).ConfigureAwait(false);
-        var write = await store().PutAsync(key, value, condition, idempotencyKey, cancellationToken).ConfigureAwait(false);
+        RequestBody.RequireWhole(request, value.Length);
+        var write = await conditions.WriteAsync(condition =>
+            store().PutAsync(key, value, condition, idempotencyKey, cancellationToken)).ConfigureAwait(false);
         if (write.Outcome == WriteOutcome.Done) request.HttpContext.Response.Headers.ETag = Quoted(write.Revision);
         return Answer(key, write);
     }
@@ -39,9 +41,11 @@ internal sealed class KeyValueRoutes(Func<KeyValueClient> store)
     private async Task<IResult> DeleteAsync(HttpRequest request, CancellationToken cancellationToken)
     {
         var key = KeyPath.KeyOf(request);
-        var condition = RequestConditions.Of(request, mayCreate: false);
+        var conditions = RequestConditions.Of(request, mayCreate: false);
         var idempotencyKey = IdempotencyHeader.Of(request);
-        return Answer(key, await store().DeleteAsync(key, condition, idempotencyKey, cancellationToken).ConfigureAwait(false));
+        var write = await conditions.WriteAsync(condition =>
+            store().DeleteAsync(key, condition, idempotencyKey, cancellationToken)).ConfigureAwait(false);
+        return Answer(key, write);
     }
 
     private async Task<IResult> GetAsync(HttpRequest request, CancellationToken cancellationToken)
@@ -77,7 +81,12 @@ internal sealed class KeyValueRoutes(Func<KeyValueClient> store)
     {
         var headers = context.Request.Headers;
         if (headers.IfMatch.Count > 0 || headers.IfNoneMatch.Count > 0)
+        {
+            headers.IfMatch = RequestConditions.Quoted(headers.IfMatch);
+            headers.IfNoneMatch = RequestConditions.Quoted(headers.IfNoneMatch);
             return TypedResults.Bytes(value, Binary, entityTag: new EntityTagHeaderValue(tag));
+        }
+
         context.Response.Headers.ETag = tag;
         return new BodyAnswer(value, Binary, StatusCodes.Status200OK);
     }

@@ -22,13 +22,28 @@ internal sealed class NodeBody(string field)
         using var json = Parse(body);
         if (json.RootElement.ValueKind != JsonValueKind.Object)
             throw Bad($"The body must be a JSON object: {{\"{field}\":\"n2\"}}.");
+        JsonElement? node = null;
         foreach (var given in json.RootElement.EnumerateObject())
         {
-            if (given.Name != field)
+            if (!NameOf(given).Equals(field, StringComparison.OrdinalIgnoreCase))
                 throw Bad($"The body has the unknown field '{given.Name}'. Only \"{field}\", the name of a node, is allowed.");
+            node = node is null ? given.Value : throw Bad($"The body has \"{field}\" twice. Name one node.");
         }
 
-        return json.RootElement.TryGetProperty(field, out var node) ? NodeOf(node) : null;
+        return node is { } value ? NodeOf(value) : null;
+    }
+
+    /// <summary>An escape sequence may stand for half a character.</summary>
+    private string NameOf(JsonProperty given)
+    {
+        try
+        {
+            return given.Name;
+        }
+        catch (InvalidOperationException)
+        {
+            throw NotJson();
+        }
     }
 
     private JsonDocument Parse(ReadOnlyMemory<byte> body)
@@ -37,9 +52,9 @@ internal sealed class NodeBody(string field)
         {
             return JsonDocument.Parse(body, Strict);
         }
-        catch (JsonException)
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
-            throw Bad($"The body is not valid JSON. Send {{\"{field}\":\"n2\"}}.");
+            throw NotJson();
         }
     }
 
@@ -59,6 +74,8 @@ internal sealed class NodeBody(string field)
                 : $"\"{field}\" is not valid UTF-16. Use the name of a node such as \"n2\".");
         }
     }
+
+    private RequestProblemException NotJson() => Bad($"The body is not valid JSON. Send {{\"{field}\":\"n2\"}}.");
 
     private static RequestProblemException Bad(string detail) => RequestProblemException.BadRequest("Invalid body", detail);
 }

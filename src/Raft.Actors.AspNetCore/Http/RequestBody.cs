@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Text;
+using System.Text.Unicode;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
 using Raft.Actors.AspNetCore.Api;
@@ -14,17 +16,34 @@ internal static class RequestBody
     public static Task<ReadOnlyMemory<byte>> ReadValueAsync(HttpRequest request, CancellationToken cancellationToken) =>
         ReadAsync(request, ApiLimits.MaxValueBytes, ValueTooLarge, cancellationToken);
 
-    /// <summary>Reads the body of a POST, which is JSON or empty: <see cref="OriginGuard"/> rejects all others.</summary>
-    /// <exception cref="RequestProblemException">The body is too large.</exception>
-    /// <exception cref="BadHttpRequestException">The body is incomplete or malformed.</exception>
-    public static Task<ReadOnlyMemory<byte>> ReadJsonAsync(HttpRequest request, CancellationToken cancellationToken) =>
-        ReadAsync(request, ApiLimits.MaxJsonBytes, JsonTooLarge, cancellationToken);
+    /// <summary>Rejects a value that is only a part, which would replace the whole (RFC 9110 §14.5).</summary>
+    /// <exception cref="RequestProblemException">The request has a <c>Content-Range</c> for less than the whole.</exception>
+    public static void RequireWhole(HttpRequest request, int bytes)
+    {
+        var header = request.Headers.ContentRange;
+        if (header.Count == 0) return;
+        if (!ContentRangeHeaderValue.TryParse(header.ToString(), out var range)
+            || (range.From, range.To + 1, range.Length) != (0, bytes, bytes))
+            throw RequestProblemException.BadRequest(
+                "Partial value", "A value can't be written in parts. Send all of it, without Content-Range.");
+    }
 
-    /// <summary>Returns whether the content type of a request is JSON.</summary>
+    /// <summary>Reads the body of a POST, which is JSON or empty: <see cref="OriginGuard"/> rejects all others.</summary>
+    /// <returns>UTF-8, without the byte order mark that tools on Windows write.</returns>
+    /// <exception cref="RequestProblemException">The body is too large, or is not UTF-8.</exception>
+    /// <exception cref="BadHttpRequestException">The body is incomplete or malformed.</exception>
+    public static async Task<ReadOnlyMemory<byte>> ReadJsonAsync(HttpRequest request, CancellationToken cancellationToken)
+    {
+        var body = await ReadAsync(request, ApiLimits.MaxJsonBytes, JsonTooLarge, cancellationToken).ConfigureAwait(false);
+        if (!Utf8.IsValid(body.Span) || body.Span.Contains((byte)0))
+            throw RequestProblemException.BadRequest("Invalid body", "The body is not UTF-8, as JSON must be. Encode it so.");
+        return body.Span.StartsWith(Encoding.UTF8.Preamble) ? body[Encoding.UTF8.Preamble.Length..] : body;
+    }
+
+    /// <summary>Returns whether the content type of a request is JSON. A charset has no effect (RFC 8259 §11).</summary>
     public static bool IsJson(HttpRequest request) =>
         MediaTypeHeaderValue.TryParse(request.ContentType, out var type)
-        && type.MediaType.Equals("application/json", StringComparison.OrdinalIgnoreCase)
-        && (!type.Charset.HasValue || type.Charset.Equals("utf-8", StringComparison.OrdinalIgnoreCase));
+        && type.MediaType.Equals("application/json", StringComparison.OrdinalIgnoreCase);
 
     private static async Task<ReadOnlyMemory<byte>> ReadAsync(
         HttpRequest request, int limit, Func<RequestProblemException> tooLarge, CancellationToken cancellationToken)

@@ -29,6 +29,10 @@ public sealed partial class RaftSettings
             $"raft.election-timeout-max ({Show(ElectionTimeoutMax)}) must be above raft.election-timeout-min "
             + $"({Show(ElectionTimeoutMin)}).");
         Require(
+            DeadNodeTimeout == TimeSpan.Zero || DeadNodeTimeout >= ElectionTimeoutMax,
+            $"raft.dead-node-timeout ({Show(DeadNodeTimeout)}) must be at least raft.election-timeout-max "
+            + $"({Show(ElectionTimeoutMax)}), or healthy nodes are removed. Write it with a unit, such as 10m.");
+        Require(
             Math.Max(MaxAppendBytes, Client.MaxBatchBytes) <= frameSize - FrameOverhead,
             $"raft.max-append-bytes ({MaxAppendBytes}) and raft.client.max-batch-bytes ({Client.MaxBatchBytes}) must be "
             + $"at least {FrameOverhead} below akka.remote.dot-netty.tcp.maximum-frame-size ({frameSize}).");

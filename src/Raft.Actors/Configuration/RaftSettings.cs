@@ -35,7 +35,11 @@ public sealed partial class RaftSettings
         SnapshotChunkBytes = Math.Min(SnapshotChunkBytes, MaxAppendBytes);
         IdempotencyRetention = IdempotencyRetention > Client.RequestTimeout ? IdempotencyRetention : Client.RequestTimeout;
         Check(read.Bytes("akka.remote.dot-netty.tcp.maximum-frame-size", min: 1));
+        Warnings = read.Warnings;
     }
+
+    /// <inheritdoc cref="SettingsReader.Warnings"/>
+    internal IReadOnlyList<string> Warnings { get; }
 
     /// <summary>The Raft group.</summary>
     [GroupName("raft.group")]

@@ -9,7 +9,12 @@ internal sealed class SettingsReader(Config config)
 {
     private static readonly TimeSpan MaxDuration = TimeSpan.FromHours(24);
 
-    public string Text(string key) => Read(key, "a text", () => config.GetString(key));
+    private readonly List<string> _warnings = [];
+
+    /// <summary>A sentence for each value that was read, but may have been meant differently.</summary>
+    public IReadOnlyList<string> Warnings => _warnings;
+
+    public string Text(string key) => Read(key, "a text", text => text);
 
     public T Parsed<T>(string key, Func<string, T> parse)
     {
@@ -27,10 +32,10 @@ internal sealed class SettingsReader(Config config)
 
     public IReadOnlyList<RaftMember> Members(string key)
     {
-        var items = Read(key, "a list of members", () => config.GetStringList(key));
+        Require(key);
         try
         {
-            return RaftMember.ParseList(string.Join(',', items));
+            return RaftMember.ParseList(config.GetString(key) ?? string.Join(',', config.GetStringList(key)));
         }
         catch (FormatException e)
         {
@@ -40,19 +45,24 @@ internal sealed class SettingsReader(Config config)
 
     public TimeSpan Duration(string key, bool canBeOff = false)
     {
-        var value = Read(key, "a duration such as 150ms or 1s", () => config.GetTimeSpan(key, allowInfinite: false));
+        var written = Read(key, "a duration such as 150ms or 1s", DurationText.Parse);
+        if (written.Refusal(RaftConfig.Reference.GetTimeSpan(key)) is { } why)
+            throw new RaftConfigurationException($"{key} {why}");
+        if (written.Warning is { } warning) _warnings.Add($"{key} {warning}");
+        var value = written.Value;
         return (value > TimeSpan.Zero || (canBeOff && value == TimeSpan.Zero)) && value <= MaxDuration
             ? value
             : throw new RaftConfigurationException(
                 $"{key} is {value.TotalMilliseconds} ms; it must be above 0 and at most {MaxDuration.TotalHours} hours.");
     }
 
-    public bool Flag(string key) => Read(key, "on or off", () => config.GetBoolean(key));
+    public bool Flag(string key) => Read(key, "on or off", FlagText.Parse);
 
     /// <summary>A fraction from 0 to below <paramref name="limit"/>.</summary>
     public double Fraction(string key, double limit)
     {
-        var value = Read(key, "a number such as 0.02", () => config.GetDouble(key));
+        var value = Read(
+            key, "a number such as 0.02", text => double.Parse(text, NumberStyles.Float, CultureInfo.InvariantCulture));
         return value >= 0 && value < limit
             ? value
             : throw new RaftConfigurationException(
@@ -75,7 +85,7 @@ internal sealed class SettingsReader(Config config)
 
     public int Count(string key, int min)
     {
-        var value = Read(key, "a whole number", () => config.GetInt(key));
+        var value = Read(key, "a whole number", text => int.Parse(text, CultureInfo.InvariantCulture));
         return value >= min ? value : throw new RaftConfigurationException($"{key} is {value}; it must be at least {min}.");
     }
 
@@ -83,26 +93,30 @@ internal sealed class SettingsReader(Config config)
 
     public long Bytes(string key, long min, long max)
     {
-        var value = Read(key, "a size such as 512KiB", () => config.GetByteSize(key)) ?? 0;
+        var value = Read(key, "a size such as 512KiB", text => text.Length == 0 ? 0 : SizeText.Parse(text));
         return value >= min && value <= max
             ? value
             : throw new RaftConfigurationException($"{key} is {value} bytes; it must be {min} to {max}.");
     }
 
-    private T Read<T>(string key, string expected, Func<T> read)
+    private T Read<T>(string key, string expected, Func<string, T> parse)
     {
-        if (!config.HasPath(key))
-            throw new RaftConfigurationException($"{key} is missing; is RaftConfig.Reference a fallback of the configuration?");
+        Require(key);
+        var text = config.GetString(key)
+            ?? throw new RaftConfigurationException($"{key} is a section, a list or null; it must be {expected}.");
         try
         {
-            return read();
+            return parse(text);
         }
-        catch (Exception e) when (
-            e is FormatException or ArgumentException or OverflowException or NotSupportedException or ConfigurationException)
+        catch (Exception e) when (e is FormatException or OverflowException)
         {
-            throw new RaftConfigurationException($"{key} is '{Raw(key)}'; it must be {expected}.", e);
+            throw new RaftConfigurationException($"{key} is '{text}'; it must be {expected}.", e);
         }
     }
 
-    private string Raw(string key) => config.GetString(key) ?? "";
+    private void Require(string key)
+    {
+        if (!config.HasPath(key))
+            throw new RaftConfigurationException($"{key} is missing; is RaftConfig.Reference a fallback of the configuration?");
+    }
 }

@@ -42,6 +42,7 @@ public sealed class RaftGateway : IRaftGroup
         var read = new SettingsReader(system.Settings.Config);
         _system = system;
         _client = new ClientSettings(read);
+        SettingWarnings.Log(system, read.Warnings);
         var group = read.Parsed("raft.group", GroupId.Parse);
         _nodes = new GroupNodes((ExtendedActorSystem)system, group, directory, new OwnCluster(_client.ClusterId));
         _monitor = new Lazy<RaftMonitor>(() => RaftMonitor.Start(

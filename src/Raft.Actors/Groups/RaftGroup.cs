@@ -88,6 +88,7 @@ public sealed class RaftGroup : IRaftGroup
         IDiskProbe? disk = null)
     {
         RequireDurableJournal(system, settings);
+        SettingWarnings.Log(system, settings.Warnings);
         directory ??= new NodeDirectory(settings.Members);
         var links = SharedLinks.Of(system);
         links.Start(settings);

@@ -27,12 +27,16 @@ public sealed record NodeDiagnostics(
 }
 
 /// <summary>The protection of a process's connections to the others.</summary>
-/// <param name="CertificateSecondsLeft">The time until its certificate expires; null without TLS.</param>
+/// <param name="CertificateSecondsLeft">The time until its certificate or one of its CAs expires; null without TLS.</param>
 /// <param name="IsExposed">Whether it listens on a network without TLS.</param>
 /// <param name="RefusedConnections">How many connections it has refused since its start.</param>
 /// <param name="DroppedMessages">How many messages it has dropped since then.</param>
 internal sealed record TransportDiagnostics(
-    long? CertificateSecondsLeft, bool IsExposed, long RefusedConnections, long DroppedMessages);
+    long? CertificateSecondsLeft, bool IsExposed, long RefusedConnections, long DroppedMessages)
+{
+    /// <summary>The CA that expires then; null if it is the certificate of the process.</summary>
+    public string? ExpiringAuthority { get; init; }
+}
 
 /// <summary>A named text value.</summary>
 /// <param name="Name">The name.</param>

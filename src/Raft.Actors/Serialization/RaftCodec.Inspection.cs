@@ -58,11 +58,15 @@ internal static partial class RaftCodec
             DroppedMessages = m.DroppedMessages,
         };
         if (m.CertificateSecondsLeft is { } left) proto.CertificateSecondsLeft = left;
+        if (m.ExpiringAuthority is { } authority) proto.ExpiringAuthority = authority;
         return proto;
     }
 
     private static TransportDiagnostics FromProto(TransportDiagnosticsMessage p) => new(
-        p.HasCertificateSecondsLeft ? p.CertificateSecondsLeft : null, p.IsExposed, p.RefusedConnections, p.DroppedMessages);
+        p.HasCertificateSecondsLeft ? p.CertificateSecondsLeft : null, p.IsExposed, p.RefusedConnections, p.DroppedMessages)
+    {
+        ExpiringAuthority = p.HasExpiringAuthority ? p.ExpiringAuthority : null,
+    };
 
     private static NamedTextMessage ToProto(NamedText m) => new() { Name = m.Name, Text = m.Text };
 

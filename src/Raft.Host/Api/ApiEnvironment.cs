@@ -16,7 +16,6 @@ internal static partial class ApiEnvironment
     /// <summary>The variable for the prefix of the API, both of the served API and of the API that commands call.</summary>
     public const string PrefixVariable = "RAFT_API_PREFIX";
 
-    private const string Off = "off";
     private const int MaxText = 10_000;
 
     /// <summary>Paths that are reserved for other uses. /page has the files of the dashboard.</summary>
@@ -28,13 +27,15 @@ internal static partial class ApiEnvironment
         var standard = new ApiOptions();
         var options = standard with
         {
-            Title = variables.Parse("RAFT_API_TITLE", Text) ?? standard.Title,
-            Description = variables.Parse("RAFT_API_DESCRIPTION", Text) ?? standard.Description,
-            Version = variables.Parse("RAFT_API_VERSION", Text) ?? standard.Version,
+            Title = variables.Text("RAFT_API_TITLE", Text) ?? standard.Title,
+            Description = variables.Text("RAFT_API_DESCRIPTION", Text) ?? standard.Description,
+            Version = variables.Text("RAFT_API_VERSION", Text) ?? standard.Version,
             Contact = Contact(variables),
             Prefix = Prefix(variables),
             DocumentPath = variables.Parse("RAFT_API_OPENAPI", Path) ?? standard.DocumentPath,
-            DocsPath = variables["RAFT_API_DOCS"] == Off ? null : variables.Parse("RAFT_API_DOCS", Path) ?? standard.DocsPath,
+            DocsPath = variables["RAFT_API_DOCS"]?.ToLowerInvariant() is "off" or "0" or "false" or "no"
+                ? null
+                : variables.Parse("RAFT_API_DOCS", Path) ?? standard.DocsPath,
             BasePath = variables.Parse("RAFT_API_BASE_PATH", Path) ?? standard.BasePath,
             Hosts = variables.Parse("RAFT_HTTP_HOSTS", HostNames) ?? standard.Hosts,
             Published = variables.Parse("RAFT_HTTP_PUBLISHED", PublishedAddress),
@@ -61,7 +62,7 @@ internal static partial class ApiEnvironment
     {
         var contact = new OpenApiContact
         {
-            Name = variables.Parse("RAFT_API_CONTACT_NAME", Text),
+            Name = variables.Text("RAFT_API_CONTACT_NAME", Text),
             Url = variables.Parse("RAFT_API_CONTACT_URL", WebAddress),
             Email = variables.Parse("RAFT_API_CONTACT_EMAIL", MailAddressOf),
         };

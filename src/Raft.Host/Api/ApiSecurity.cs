@@ -88,6 +88,7 @@ internal sealed record ApiSecurity
     {
         Listening.RequireHttp(http);
         if (Monitoring is not null) Listening.RequireHttp(Monitoring);
+        if (RequiresTokens && Folder?.RootTokenProblem() is { } problem) ProgramLog.Warn(problem);
         if (Warning is null) return;
         if (!peers.AllowsInsecure)
             throw new BadVariableException(

@@ -14,21 +14,22 @@ internal static class ClientCredentials
     /// nobody else. It sends the root token of that folder only to them: any user can open a port on loopback.
     /// </summary>
     /// <exception cref="BadVariableException">A variable can't be used.</exception>
-    public static HttpClient Connect(Uri node, Variables variables)
+    public static HttpClient Connect(Uri node, Variables variables, TimeSpan? connectTimeout = null)
     {
         var handler = new SocketsHttpHandler { UseProxy = !node.IsLoopback };
-        var folder = variables["RAFT_CERTS"] is { } path ? new CertificateFolder(path) : null;
+        if (connectTimeout is { } timeout) handler.ConnectTimeout = timeout;
+        var folder = FolderOf(variables);
         var isHttps = node.Scheme == Uri.UriSchemeHttps;
         if (isHttps && folder?.ReadAuthorities(variables.Cluster()) is { } authorities)
         {
             handler.SslOptions.CertificateChainPolicy = authorities.Policy();
-            handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, _, _) =>
-                certificate is X509Certificate2 shown && authorities.Verify(shown).ServesHttp
+            handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
+                certificate is X509Certificate2 shown && authorities.Verify(shown, Authorities.IntermediatesOf(chain)).ServesHttp
                     ? true
                     : throw new AuthenticationException("The certificate is not that of a node or a gateway.");
         }
 
-        var token = variables["RAFT_TOKEN"]?.Trim() ?? (isHttps ? folder?.ReadRootToken() : null);
+        var token = variables["RAFT_TOKEN"] ?? (isHttps ? folder?.ReadRootToken() : null);
         if (token is not null && token.Any(c => c is <= ' ' or > '~'))
             throw new BadVariableException("RAFT_TOKEN is not a token. Use the line that raft token create printed.");
         if (token is not null && !isHttps && !node.IsLoopback && variables.Flag("RAFT_INSECURE") != true)
@@ -37,4 +38,11 @@ internal static class ClientCredentials
         if (token is not null) http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
         return http;
     }
+
+    /// <summary>Returns why no token was sent although the folder has one; otherwise null.</summary>
+    public static string? TokenProblem(Variables variables) =>
+        variables["RAFT_TOKEN"] is null ? FolderOf(variables)?.RootTokenProblem() : null;
+
+    private static CertificateFolder? FolderOf(Variables variables) =>
+        variables.Path("RAFT_CERTS") is { } path ? new CertificateFolder(path) : null;
 }

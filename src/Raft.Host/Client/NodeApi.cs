@@ -16,29 +16,51 @@ internal sealed class NodeApi : IDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
 
-    private readonly Uri _node;
+    /// <summary>How long a connection may take while there is another node to try.</summary>
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly Variables _variables = new(Environment.GetEnvironmentVariable);
     private readonly string _prefix;
     private readonly string _option;
-    private readonly HttpClient _http;
+
+    /// <summary>The current node, then those that are left to try.</summary>
+    private readonly Queue<(Uri Url, HttpClient Http)> _nodes = new();
+    private bool _hasAnswered;
 
     /// <param name="node">The URL of the dashboard.</param>
     /// <param name="prefix">The path prefix of the API, relative to the dashboard.</param>
     /// <param name="option">The option that names the node.</param>
     public NodeApi(Uri node, string prefix = ApiOptions.DefaultPrefix, string option = "--node")
+        : this([node], prefix, option)
     {
-        _node = node;
+    }
+
+    /// <param name="nodes">The URLs of dashboards. All requests go to the first one that answers.</param>
+    /// <param name="prefix">The path prefix of the API, relative to the dashboard.</param>
+    /// <param name="option">The option that names the nodes.</param>
+    public NodeApi(IReadOnlyList<Uri> nodes, string prefix, string option = "--node")
+    {
         _prefix = prefix;
         _option = option;
-        _http = ClientCredentials.Connect(node, new Variables(Environment.GetEnvironmentVariable));
-        _http.BaseAddress = new UriBuilder(node) { Path = $"{node.AbsolutePath.TrimEnd('/')}/", Query = "" }.Uri;
-        _http.Timeout = System.Threading.Timeout.InfiniteTimeSpan;
+        foreach (var node in nodes)
+        {
+            var http = ClientCredentials.Connect(node, _variables, _nodes.Count < nodes.Count - 1 ? ConnectTimeout : null);
+            http.BaseAddress = new UriBuilder(node) { Path = $"{node.AbsolutePath.TrimEnd('/')}/", Query = "" }.Uri;
+            http.Timeout = System.Threading.Timeout.InfiniteTimeSpan;
+            _nodes.Enqueue((node, http));
+        }
     }
+
+    /// <summary>Receives the reason when a node fails and the next one is tried.</summary>
+    public Action<string>? OnFailover { get; init; }
 
     /// <summary>The JSON format of the API.</summary>
     public static JsonSerializerOptions Json { get; } = new(JsonSerializerDefaults.Web)
     {
         TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { FormerNodes.Complete } },
     };
+
+    private Uri Node => _nodes.Peek().Url;
 
     /// <summary>Sends a GET request for JSON.</summary>
     /// <returns>The text of the response.</returns>
@@ -101,12 +123,47 @@ internal sealed class NodeApi : IDisposable
     private async Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, HttpCompletionOption completion, TimeSpan patience, CancellationToken cancellationToken)
     {
+        while (true)
+        {
+            try
+            {
+                var answer = await SendOnceAsync(CopyOf(request), completion, patience, cancellationToken).ConfigureAwait(false);
+                _hasAnswered = true;
+                return answer;
+            }
+            catch (CommandFailedException e) when (!_hasAnswered && _nodes.Count > 1 && MayRepeat(request, e))
+            {
+                var failed = _nodes.Dequeue();
+                failed.Http.Dispose();
+                OnFailover?.Invoke($"{failed.Url} is {(e.IsUnavailable ? "unavailable" : "unreachable")}; trying {Node}.");
+            }
+        }
+    }
+
+    /// <summary>A POST that a node has passed on may take effect although the node has given up waiting.</summary>
+    private static bool MayRepeat(HttpRequestMessage request, CommandFailedException failure) =>
+        failure.ExitCode == ExitCode.NotReachable
+        || (failure.IsUnavailable && (request.Method == HttpMethod.Get || IsOfKey(request)));
+
+    private static bool IsOfKey(HttpRequestMessage request) =>
+        request.RequestUri!.OriginalString.Contains("/kv/", StringComparison.Ordinal);
+
+    /// <summary>A message can be sent only once. The content stays that of the original.</summary>
+    private HttpRequestMessage CopyOf(HttpRequestMessage request)
+    {
+        var copy = new HttpRequestMessage(request.Method, Here(request.RequestUri!.OriginalString)) { Content = request.Content };
+        foreach (var (name, values) in request.Headers.NonValidated) copy.Headers.TryAddWithoutValidation(name, values);
+        return copy;
+    }
+
+    private async Task<HttpResponseMessage> SendOnceAsync(
+        HttpRequestMessage request, HttpCompletionOption completion, TimeSpan patience, CancellationToken cancellationToken)
+    {
         using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         late.CancelAfter(patience);
         try
         {
-            request.RequestUri = Here(request.RequestUri!.OriginalString);
-            var answer = await _http.SendAsync(request, completion, late.Token).ConfigureAwait(false);
+            var answer = await _nodes.Peek().Http.SendAsync(request, completion, late.Token).ConfigureAwait(false);
             if (answer.IsSuccessStatusCode) return answer;
             using (answer) throw await RefusalAsync(request, answer, late.Token).ConfigureAwait(false);
         }
@@ -114,10 +171,14 @@ internal sealed class NodeApi : IDisposable
         {
             throw Unreachable(request, e);
         }
+        catch (OperationCanceledException) when (!late.IsCancellationRequested)
+        {
+            throw new CommandFailedException($"{Node} accepts no connection.", ExitCode.NotReachable);
+        }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             throw new CommandFailedException(
-                $"{_node} did not respond within {patience.TotalSeconds} s{Fate(request)}.", CodeOf(request));
+                $"{Node} did not respond within {patience.TotalSeconds} s{Fate(request)}.", CodeOf(request));
         }
     }
 
@@ -136,7 +197,10 @@ internal sealed class NodeApi : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _http.Dispose();
+    public void Dispose()
+    {
+        foreach (var (_, http) in _nodes) http.Dispose();
+    }
 
     /// <summary>Maps a default path to this node, relative to its dashboard.</summary>
     private Uri Here(string path)
@@ -155,22 +219,25 @@ internal sealed class NodeApi : IDisposable
             // A proxy that lost its node responds like this, and the node may have applied the write.
             var isKnown = status < StatusCodes.Status500InternalServerError || request.Method == HttpMethod.Get;
             return isKnown
-                ? new CommandFailedException($"{_node} responded with status {status} and no reason. Is it a raft node?")
+                ? new CommandFailedException($"{Node} responded with status {status} and no reason. Is it a raft node?")
                 {
                     IsUnknownPath = status == StatusCodes.Status404NotFound,
                 }
                 : new CommandFailedException(
-                    $"{_node} responded with status {status} and no reason{Fate(request)}.", ExitCode.OutcomeUnknown);
+                    $"{Node} responded with status {status} and no reason{Fate(request)}.", ExitCode.OutcomeUnknown);
         }
 
         var body = await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
         var problem = Parse<ProblemDetails>(body);
         if (FormerNodes.LacksRoute(answer, problem))
-            return new CommandFailedException($"{_node} runs an earlier release, which can't do this; upgrade all nodes first.");
+            return new CommandFailedException($"{Node} runs an earlier release, which can't do this; upgrade all nodes first.");
+        if (status == StatusCodes.Status401Unauthorized && ClientCredentials.TokenProblem(_variables) is { } ignored)
+            return new CommandFailedException(ignored);
         return new CommandFailedException(
             problem.Detail ?? problem.Title ?? $"the node responded with status {status}",
             problem.Title == ApiNames.OutcomeUnknown ? ExitCode.OutcomeUnknown : CodeOf(status))
         {
+            IsUnavailable = status == StatusCodes.Status503ServiceUnavailable,
             IsNotFound = status == StatusCodes.Status404NotFound,
             IsUnknownPath = status == StatusCodes.Status404NotFound
                 && (problem.Detail is null || problem.Title == ApiNames.UnknownPath),
@@ -181,17 +248,17 @@ internal sealed class NodeApi : IDisposable
     {
         if (e.HttpRequestError == HttpRequestError.SecureConnectionError)
             return new CommandFailedException(
-                $"there is no secure connection to {_node} ({e.GetBaseException().Message}). Set RAFT_CERTS to a folder with "
+                $"there is no secure connection to {Node} ({e.GetBaseException().Message}). Set RAFT_CERTS to a folder with "
                 + "the cluster's ca.pem; a node on loopback uses http:// by default.",
                 ExitCode.NotReachable);
-        var hint = _node.Scheme == Uri.UriSchemeHttp ? " If the node uses HTTPS, address it with https://." : "";
+        var hint = Node.Scheme == Uri.UriSchemeHttp ? " If the node uses HTTPS, address it with https://." : "";
         var neverSent = e.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError;
         return neverSent
             ? new CommandFailedException(
-                $"no node responds at {_node} ({e.Message}). Start one with 'raft dev', or name another one with {_option} URL.",
+                $"no node responds at {Node} ({e.Message}). Start one with 'raft dev', or name another one with {_option} URL.",
                 ExitCode.NotReachable)
             : new CommandFailedException(
-                $"the connection to {_node} broke ({e.Message}){Fate(request)}.{hint}", CodeOf(request));
+                $"the connection to {Node} broke ({e.Message}){Fate(request)}.{hint}", CodeOf(request));
     }
 
     /// <summary>Returns the exit code for a request that was sent but got no response.</summary>
@@ -203,15 +270,14 @@ internal sealed class NodeApi : IDisposable
         ? ExitCode.NotNow
         : ExitCode.Failed;
 
-    private CommandFailedException NoNode() => new($"{_node} sent an invalid response. Is it a raft node?");
+    private CommandFailedException NoNode() => new($"{Node} sent an invalid response. Is it a raft node?");
 
     /// <summary>
     /// Describes the outcome of a request without a response. It is unknown, unless the request changes nothing.
     /// </summary>
     private static string Fate(HttpRequestMessage request) =>
         request.Method == HttpMethod.Get ? ""
-        : request.RequestUri!.OriginalString.Contains("/kv/", StringComparison.Ordinal)
-            ? "; the write may or may not have been applied. Read the key before you repeat it"
+        : IsOfKey(request) ? "; the write may or may not have been applied. Read the key before you repeat it"
         : "; the request may or may not have been carried out. Check raft status before you repeat it";
 }
 
@@ -222,6 +288,9 @@ internal sealed class CommandFailedException(string message, int exitCode = Exit
 {
     /// <summary>The exit code of the command.</summary>
     public int ExitCode { get; } = exitCode;
+
+    /// <summary>Whether the node responded that it can't serve now.</summary>
+    public bool IsUnavailable { get; init; }
 
     /// <summary>Whether the node responded that something does not exist.</summary>
     public bool IsNotFound { get; init; }

@@ -28,6 +28,7 @@ internal static class BenchCommand
         var data = new Option<string?>("--data")
         {
             Description = "Folder for the journals. It must not exist yet and is deleted afterwards. Default: a new folder here.",
+            CustomParser = FolderOption.Parse,
         };
         var tls = new Option<bool>("--tls") { Description = "Connect the nodes in this process with mutual TLS." };
         var json = new Option<bool>("--json") { Description = "Print the result as one JSON object." };

@@ -15,7 +15,8 @@ internal sealed class CertCommand(Variables variables)
     {
         Description = "The folder of the CA and the certificates. Overrides RAFT_CERTS.",
         HelpName = "FOLDER",
-        DefaultValueFactory = _ => variables["RAFT_CERTS"] ?? "certs",
+        DefaultValueFactory = FolderOption.From(variables, "RAFT_CERTS", "certs"),
+        CustomParser = FolderOption.Parse,
         Recursive = true,
     };
 
@@ -32,7 +33,7 @@ internal sealed class CertCommand(Variables variables)
 
     private static string NewRootToken(CertificateFolder folder)
     {
-        if (!File.Exists(folder.Bundle)) throw NoAuthority(folder.Bundle);
+        if (!File.Exists(folder.Trusted)) throw NoAuthority(folder.Bundle);
         folder.ReplaceRootToken();
         return $"{folder.RootToken} contains a new token. Copy it over each old one; no process needs a restart.";
     }

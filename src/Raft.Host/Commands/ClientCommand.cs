@@ -12,7 +12,7 @@ namespace Raft.Host.Commands;
 /// </summary>
 internal sealed class ClientCommand : Command
 {
-    private readonly Option<Uri> _node;
+    private readonly Option<Uri[]> _node;
     private readonly Option<bool> _json;
 
     /// <param name="name">The command's name.</param>
@@ -21,7 +21,7 @@ internal sealed class ClientCommand : Command
     public ClientCommand(string name, string description, string json)
         : base(name, description)
     {
-        _node = NodeOption.One();
+        _node = NodeOption.Once();
         _json = new Option<bool>("--json") { Description = $"Print {json} as JSON." };
         Options.Add(_node);
         Options.Add(_json);
@@ -50,7 +50,10 @@ internal sealed class ClientCommand : Command
     public void Does(Func<ClientCall, CancellationToken, Task<int>> action) => SetAction(async (parsed, cancellationToken) =>
     {
         using var api = new NodeApi(
-            parsed.GetRequiredValue(_node), ApiEnvironment.Prefix(new Variables(Environment.GetEnvironmentVariable)));
+            parsed.GetRequiredValue(_node), ApiEnvironment.Prefix(new Variables(Environment.GetEnvironmentVariable)))
+        {
+            OnFailover = why => Terminal.WriteLine(parsed.InvocationConfiguration.Error, $"raft: {why}", Tone.Warning),
+        };
         return await ReportAsync(
             parsed.InvocationConfiguration,
             () => action(new ClientCall(parsed, api, parsed.GetValue(_json)), cancellationToken),

@@ -7,6 +7,7 @@ using Raft.Host.Hosting;
 using Raft.Host.Telemetry;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
+using Raft.Programs.Logging;
 using Raft.Programs.Security;
 
 namespace Raft.Host.Commands;
@@ -26,6 +27,7 @@ internal static class DevCommand
         {
             Description = "Data folder. Each node has its own folder in it.",
             DefaultValueFactory = _ => "data",
+            CustomParser = FolderOption.Parse,
         };
         var port = NumberOption.Create(
             "--port", "HTTP port of the first node. The other nodes use the ports after "
@@ -46,7 +48,7 @@ internal static class DevCommand
         int nodes, string data, int port, Func<string, string?> environment, CancellationToken cancellationToken)
     {
         KnownVariables.WarnOfOthers();
-        var variables = new Variables(environment);
+        var variables = new Variables(environment, ProgramLog.Warn);
         var options = Enumerable.Range(0, nodes).Select(i => Options(variables, data, i, port)).ToArray();
         using var telemetry = OtlpExport.Start(environment, options[0].Api.IsKeyValuePath);
         foreach (var node in options) Listening.RequireHttp(node.Http);

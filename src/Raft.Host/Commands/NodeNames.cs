@@ -17,9 +17,8 @@ internal static class NodeNames
     {
         try
         {
-            var node = context.ParseResult.GetValue<Uri>("--node");
-            if (node is null) return [];
-            using var api = new NodeApi(node, ApiEnvironment.Prefix(new Variables(Environment.GetEnvironmentVariable)));
+            if (context.ParseResult.GetValue<Uri[]>("--node") is not { Length: > 0 } nodes) return [];
+            using var api = new NodeApi(nodes, ApiEnvironment.Prefix(new Variables(Environment.GetEnvironmentVariable)));
             using var patience = new CancellationTokenSource(Patience);
             var (cluster, _) = api.GetAsync<ClusterAnswer>("/api/cluster", patience.Token).GetAwaiter().GetResult();
             return cluster.Nodes.Select(n => new CompletionItem(n.NodeId));

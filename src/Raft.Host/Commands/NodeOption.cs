@@ -1,12 +1,13 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Raft.Programs.Configuration;
 
 namespace Raft.Host.Commands;
 
-/// <summary><c>--node</c>: the node to connect to; <c>--url</c> of <c>raft bench</c>: the nodes to load.</summary>
+/// <summary><c>--node</c>: the nodes to connect to; <c>--url</c> of <c>raft bench</c>: the nodes to load.</summary>
 internal static class NodeOption
 {
-    /// <summary>The variable that names the node if <c>--node</c> is not given.</summary>
+    /// <summary>The variable that names the nodes if <c>--node</c> is not given.</summary>
     public const string Variable = "RAFT_NODE";
 
     /// <summary>The option of <c>raft bench</c>.</summary>
@@ -14,13 +15,17 @@ internal static class NodeOption
 
     private const string Standard = "http://localhost:8080";
 
-    /// <summary>Creates the option for one node.</summary>
-    public static Option<Uri> One() => new("--node")
+    /// <summary>
+    /// Creates the option for a command with arguments of its own. It takes one list, or completion would wait for another.
+    /// </summary>
+    public static Option<Uri[]> Once() => new("--node")
     {
-        Description = $"The node to connect to, as URL or HOST:PORT. Any node will do. Overrides {Variable}.",
+        Description = "The node to connect to, as URL or HOST:PORT. Any node will do. Of several, separated by commas, the "
+            + $"first that answers is used. Overrides {Variable}.",
         HelpName = "URL",
-        DefaultValueFactory = result => Parse(Named, result)!,
-        CustomParser = result => Parse(result.Tokens[0].Value, result),
+        Arity = ArgumentArity.ExactlyOne,
+        DefaultValueFactory = result => ParseList(Named, result),
+        CustomParser = result => ParseList(result.Tokens[0].Value, result),
     };
 
     /// <summary>Creates the option for one or more nodes: if one is unreachable, the command continues with the next.</summary>
@@ -44,19 +49,17 @@ internal static class NodeOption
         CustomParser = result => [.. result.Tokens.SelectMany(t => ParseList(t.Value, result))],
     };
 
-    private static string Named => Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } node ? node : Standard;
+    private static string Named => new Variables(Environment.GetEnvironmentVariable)[Variable] ?? Standard;
 
     private static Uri[] ParseList(string text, ArgumentResult result) =>
     [
-        .. text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+        .. text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).DefaultIfEmpty(text)
             .Select(t => Parse(t, result)).OfType<Uri>(),
     ];
 
-    /// <summary>The variable may name several nodes for <c>raft watch</c>; the other commands use the first.</summary>
     private static Uri? Parse(string text, ArgumentResult result)
     {
-        var first = text.Split(',')[0].Trim();
-        var url = first.Contains("://", StringComparison.Ordinal) ? first : $"http://{first}";
+        var url = text.Contains("://", StringComparison.Ordinal) ? text : $"http://{text}";
         if (Uri.TryCreate(url, UriKind.Absolute, out var node) && node.Scheme is "http" or "https") return node;
         var source = result.Tokens.Count == 0 ? $"{Variable} is '{text}', which" : $"'{text}'";
         result.AddError($"{source} is not the URL of a node. Use a URL such as {Standard}.");

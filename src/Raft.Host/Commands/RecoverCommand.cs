@@ -21,7 +21,8 @@ internal static class RecoverCommand
         var data = new Option<string>("--data")
         {
             Description = "The data folder of the node, which must be stopped. Default: RAFT_DATA, or data.",
-            DefaultValueFactory = _ => variables["RAFT_DATA"] ?? "data",
+            DefaultValueFactory = FolderOption.From(variables, "RAFT_DATA", "data"),
+            CustomParser = FolderOption.Parse,
         };
         var members = NodeNamesOption.Create(
             "--members",

@@ -17,6 +17,7 @@ internal static class RestoreCommand
         var data = new Option<string>("--data")
         {
             Description = "The data folder of the first node. It must be empty or missing.",
+            CustomParser = FolderOption.Parse,
             Required = true,
         };
         var members = NodeNamesOption.Create(

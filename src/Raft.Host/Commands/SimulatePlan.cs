@@ -1,5 +1,5 @@
 using System.Globalization;
-using Akka.Configuration;
+using Raft.Actors.Configuration;
 using Raft.Simulation;
 using Raft.Simulation.Faults;
 using Raft.Simulation.Workloads;
@@ -99,16 +99,14 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
             ? number
             : throw new FormatException($"'{text}' is not a whole number from {min} to {max}.");
 
-    /// <summary>Parses a duration in HOCON syntax, as in the settings of the nodes.</summary>
+    /// <summary>Parses a duration as in the settings of the nodes.</summary>
     private static TimeSpan Duration(string text)
     {
-        const string Key = "duration";
         try
         {
-            if (text.Any(c => !char.IsAsciiLetterOrDigit(c) && c is not ('.' or ' '))) throw new FormatException();
-            return ConfigurationFactory.ParseString($"{Key} = \"{text}\"").GetTimeSpan(Key, allowInfinite: false);
+            return DurationText.Parse(text).Value;
         }
-        catch (Exception e) when (e is FormatException or ArgumentException or OverflowException or ConfigurationException)
+        catch (Exception e) when (e is FormatException or OverflowException)
         {
             throw new FormatException($"'{text}' is not a duration. Use a value such as 500ms, 60s or 5m.", e);
         }

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Text.RegularExpressions;
-using Raft.Host.Formatting;
+using Raft.Actors.Configuration;
 
 namespace Raft.Host.Commands;
 

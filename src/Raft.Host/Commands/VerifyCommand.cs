@@ -31,7 +31,8 @@ internal static class VerifyCommand
         {
             Description = "A folder with the cluster's ca.pem, from a source that you trust. Overrides RAFT_CERTS.",
             HelpName = "FOLDER",
-            DefaultValueFactory = _ => variables["RAFT_CERTS"] ?? "certs",
+            DefaultValueFactory = FolderOption.From(variables, "RAFT_CERTS", "certs"),
+            CustomParser = FolderOption.Parse,
         };
         var signers = NumberOption.Create("--signers", "How many nodes must have signed a receipt.", standard: 2, min: 1, max: 9);
         Command command = new("verify", "Check a journal, a backup or a receipt by its signatures.") { path, certs, signers };
@@ -67,10 +68,8 @@ internal static class VerifyCommand
         {
             if (Directory.Exists(path)) return await VerifyJournalAsync(path, keys, variables, cancellationToken);
             await using var file = File.OpenRead(path);
-            var isJson = file.ReadByte() == '{';
-            file.Position = 0;
-            return isJson
-                ? VerifyReceipt((await JsonSerializer.DeserializeAsync<Receipt>(file, Strict, cancellationToken))!, keys, signers)
+            return ReceiptIn(file) is { } receipt
+                ? VerifyReceipt(receipt, keys, signers)
                 : ["The backup matches its signatures.", Describe(await RaftBackup.VerifyAsync(file, keys, cancellationToken))];
         }
         catch (NodeDownException e)
@@ -85,6 +84,15 @@ internal static class VerifyCommand
         {
             throw new CommandFailedException($"{path}: {e.Message}");
         }
+    }
+
+    /// <summary>Returns null if the file is not JSON. Windows PowerShell saves what a command prints as UTF-16.</summary>
+    private static Receipt? ReceiptIn(FileStream file)
+    {
+        using var text = new StreamReader(file, leaveOpen: true);
+        var receipt = text.Peek() == '{' ? JsonSerializer.Deserialize<Receipt>(text.ReadToEnd(), Strict) : null;
+        file.Position = 0;
+        return receipt;
     }
 
     private static async Task<string[]> VerifyJournalAsync(

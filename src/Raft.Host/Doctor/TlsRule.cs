@@ -1,4 +1,5 @@
 using Raft.Actors.Protocol;
+using Raft.Programs.Security;
 
 namespace Raft.Host.Doctor;
 
@@ -6,7 +7,6 @@ namespace Raft.Host.Doctor;
 internal static class TlsRule
 {
     private const string Subject = "tls";
-    private const int WarningDays = 30;
 
     public static IEnumerable<Finding> Check(ClusterFacts facts)
     {
@@ -32,13 +32,15 @@ internal static class TlsRule
                 node,
                 $"{node} runs with RAFT_INSECURE: it listens on a network without TLS or without tokens.",
                 "Create certificates with raft cert, and start all processes with RAFT_CERTS alone (docs/security.md).");
-        if (transport.CertificateSecondsLeft is { } left and < WarningDays * TimeSpan.SecondsPerDay)
+        if (transport.CertificateSecondsLeft is { } left and < Credentials.WarningDays * TimeSpan.SecondsPerDay)
             yield return new Finding(
                 left > 0 ? Severity.Warning : Severity.Problem,
                 Subject,
                 node,
-                $"The certificate of {node} {(left > 0 ? $"expires in {Days(left)}" : "has expired")}.",
-                $"Run raft cert node {node}, and copy the file to the node's RAFT_CERTS. It needs no restart.");
+                $"{FirstToExpire(node, transport)} {(left > 0 ? $"expires in {Days(left)}" : "has expired")}.",
+                transport.ExpiringAuthority is not null
+                    ? "Renew or replace the CA in the ca.pem of all processes (docs/security.md). They need no restart."
+                    : $"Run raft cert node {node}, and copy the file to the node's RAFT_CERTS. It needs no restart.");
         if (transport is not { RefusedConnections: 0, DroppedMessages: 0 })
             yield return new Finding(
                 Severity.Note,
@@ -48,6 +50,14 @@ internal static class TlsRule
                 + $"({transport.DroppedMessages}) from other processes. Its log names them.");
     }
 
-    private static string Days(long seconds) =>
-        seconds / TimeSpan.SecondsPerDay is > 1 and var days ? $"{days} days" : "less than 2 days";
+    private static string FirstToExpire(NodeId node, TransportDiagnostics transport) =>
+        transport.ExpiringAuthority is { } name ? $"The CA {name} of {node}" : $"The certificate of {node}";
+
+    private static string Days(long seconds) => TimeSpan.FromSeconds(seconds) switch
+    {
+        { Days: > 1 } left => $"{left.Days} days",
+        { TotalHours: >= 2 } left => $"{(int)left.TotalHours} hours",
+        { TotalMinutes: >= 2 } left => $"{(int)left.TotalMinutes} minutes",
+        _ => "less than 2 minutes",
+    };
 }

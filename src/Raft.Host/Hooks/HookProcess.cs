@@ -36,7 +36,7 @@ internal static class HookProcess
             await Task.WhenAny(read, Task.Delay(OutputGrace, CancellationToken.None)).ConfigureAwait(false);
             await closed.CancelAsync().ConfigureAwait(false);
             lock (output) output.End();
-            return problem;
+            return problem is not null && ScriptFile.Problem(script) is { } cause ? $"{problem}: it {cause}" : problem;
         }
         catch (Win32Exception e)
         {

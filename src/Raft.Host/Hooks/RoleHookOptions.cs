@@ -1,4 +1,4 @@
-using Akka.Configuration;
+using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 using Raft.Programs.Configuration;
 
@@ -37,34 +37,34 @@ internal sealed record RoleHookOptions
     {
         var options = new RoleHookOptions
         {
-            OnLeader = variables.Parse(OnLeaderVariable, Script),
-            OnFollower = variables.Parse(OnFollowerVariable, Script),
+            OnLeader = Script(variables, OnLeaderVariable),
+            OnFollower = Script(variables, OnFollowerVariable),
         };
-        return variables.Parse(TimeoutVariable, text => (TimeSpan?)Duration(text)) is { } timeout
-            ? options with { Timeout = timeout }
-            : options;
+        if (variables.Parse(TimeoutVariable, Duration) is not { } timeout) return options;
+        if (timeout.Refusal(options.Timeout) is { } why) throw new BadVariableException($"{TimeoutVariable} {why}");
+        if (timeout.Warning is { } warning) variables.Warn($"{TimeoutVariable} {warning}");
+        return options with { Timeout = timeout.Value };
     }
 
-    private static string Script(string text)
+    private static string? Script(Variables variables, string variable)
     {
-        var path = Path.GetFullPath(text);
+        if (variables.Path(variable) is not { } named) return null;
+        var path = Path.GetFullPath(named);
         if (!File.Exists(path))
-            throw new FormatException($"{path} is not a file. Name a script or a program, without arguments.");
+            throw new BadVariableException($"{variable}: {path} is not a file. Name a script or a program, without arguments.");
         if (!OperatingSystem.IsWindows() && (File.GetUnixFileMode(path) & Executable) == 0)
-            throw new FormatException($"{path} is not executable. Run chmod +x {path}");
+            throw new BadVariableException($"{variable}: {path} is not executable. Run chmod +x {path}");
+        if (ScriptFile.Problem(path) is { } problem) variables.Warn($"{variable}: {path} {problem}.");
         return path;
     }
 
-    private static TimeSpan Duration(string text)
+    private static DurationText? Duration(string text)
     {
         try
         {
-            var isPlain = text.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or ' ');
-            var hocon = isPlain ? $"t = \"{text}\"" : "t = 0";
-            var time = ConfigurationFactory.ParseString(hocon).GetTimeSpan("t", allowInfinite: false);
-            if (time > TimeSpan.Zero && time <= MaxTimeout) return time;
+            if (DurationText.Parse(text) is var time && time.Value > TimeSpan.Zero && time.Value <= MaxTimeout) return time;
         }
-        catch (Exception e) when (e is FormatException or OverflowException or ConfigurationException)
+        catch (Exception e) when (e is FormatException or OverflowException)
         {
             // The exception below reports it.
         }

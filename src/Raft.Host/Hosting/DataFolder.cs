@@ -30,6 +30,22 @@ internal sealed class DataFolder : IDisposable
     /// </summary>
     public static bool IsOfOneNode(string path) => File.Exists(Path.Combine(path, NameFile));
 
+    /// <summary>Returns the names of the nodes whose data are in a folder, or in the folders of replicas inside it.</summary>
+    /// <exception cref="StartupException">The folder can't be read.</exception>
+    public static IReadOnlyList<string> OwnersOf(string path)
+    {
+        try
+        {
+            return Directory.Exists(path)
+                ? [.. Directory.GetDirectories(path).Prepend(path).Select(folder => ReadName(folder)?.Value).OfType<string>()]
+                : [];
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new StartupException($"Can't read the data folder {path}: {e.Message}", e);
+        }
+    }
+
     /// <summary>The id of the node that owns the folder.</summary>
     public NodeId Node { get; }
 

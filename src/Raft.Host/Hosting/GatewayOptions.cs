@@ -2,6 +2,7 @@ using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
+using Raft.Programs.Logging;
 using Raft.Programs.Security;
 
 namespace Raft.Host.Hosting;
@@ -29,7 +30,7 @@ internal sealed record GatewayOptions(
     /// <exception cref="BadVariableException">A value is missing or invalid. The message names the variable.</exception>
     public static GatewayOptions Read(Func<string, string?> read)
     {
-        var variables = new Variables(read);
+        var variables = new Variables(read, ProgramLog.Warn);
         var seeds = variables.Parse("RAFT_SEED_NODES", HostPort.ParseList)
             ?? throw new BadVariableException(
                 "RAFT_SEED_NODES is not set. A gateway finds the nodes through lighthouses or nodes, such as lighthouse:4053.");

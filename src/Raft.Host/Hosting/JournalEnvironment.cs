@@ -12,7 +12,7 @@ internal static class JournalEnvironment
 
     /// <returns>The database of the journal; null for a SQLite file in the data folder.</returns>
     /// <exception cref="BadVariableException">A value is missing or invalid. The message names the variable.</exception>
-    public static PostgresDatabase? Read(Variables variables) => (variables[Kind], variables[Connection]) switch
+    public static PostgresDatabase? Read(Variables variables) => (KindOf(variables), variables[Connection]) switch
     {
         (null or "sqlite", null) => null,
         ("postgres", not null) => variables.Parse(Connection, PostgresDatabase.Of),
@@ -21,4 +21,7 @@ internal static class JournalEnvironment
             $"{Connection} is set, but the journal is a SQLite file. Set {Kind}=postgres, or remove {Connection}."),
         (var other, _) => throw new BadVariableException($"{Kind} is '{other}'; it must be sqlite or postgres."),
     };
+
+    private static string? KindOf(Variables variables) =>
+        variables[Kind]?.ToLowerInvariant() is var kind && kind == "postgresql" ? "postgres" : kind;
 }

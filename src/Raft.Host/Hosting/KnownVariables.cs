@@ -1,7 +1,7 @@
 using System.Collections;
 using System.Text.RegularExpressions;
 using Raft.Actors.Compatibility;
-using Raft.Host.Formatting;
+using Raft.Actors.Configuration;
 using Raft.Programs.Logging;
 
 namespace Raft.Host.Hosting;

@@ -1,10 +1,13 @@
 using System.Globalization;
+using Akka.Configuration;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Host.Hooks;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
+using Raft.Programs.Hosting;
+using Raft.Programs.Logging;
 using Raft.Programs.Security;
 
 namespace Raft.Host.Hosting;
@@ -16,9 +19,15 @@ internal static class NodeEnvironment
 
     /// <param name="read">Returns the value of a variable; null if it is not set.</param>
     /// <exception cref="BadVariableException">A value is missing or invalid. The message names the variable.</exception>
-    public static NodeOptions Read(Func<string, string?> read)
+    public static NodeOptions Read(Func<string, string?> read) =>
+        Read(new Variables(read, ProgramLog.Warn), Hocon.Load("node.conf", "common.conf"));
+
+    /// <param name="given">The variables.</param>
+    /// <param name="files">The files in <c>hocon/</c>.</param>
+    /// <exception cref="BadVariableException">A value is missing or invalid. The message names the variable.</exception>
+    public static NodeOptions Read(Variables given, Config files)
     {
-        var variables = new Variables(read);
+        var variables = new IdentityKeys(files).Complete(given, DataFolderOf(given));
         var members = variables.Parse("RAFT_MEMBERS", RaftMember.ParseList);
         var expect = variables.Parse("RAFT_BOOTSTRAP_EXPECT", ParseExpect);
         return (members, expect) switch
@@ -46,7 +55,8 @@ internal static class NodeEnvironment
             NodeId = nodeId,
             Seeds = variables.Parse("RAFT_SEED_NODES", HostPort.ParseList) ?? advertised,
             Advertised = advertised,
-            Overrides = $"raft.members = [{string.Join(", ", members.Select(m => $"\"{m}\""))}]\n{Overrides(variables)}",
+            Overrides = $"raft.members = [{string.Join(", ", members.Select(m => $"\"{m}\""))}]\nraft.bootstrap-expect = 0\n"
+                + Overrides(variables),
         };
     }
 
@@ -63,14 +73,15 @@ internal static class NodeEnvironment
             NodeId = nodeId,
             IsDataShared = nodeId is null && !DataFolder.IsOfOneNode(common.DataFolder),
             Seeds = seeds,
-            Overrides = $"raft.bootstrap-expect = {expect.ToString(CultureInfo.InvariantCulture)}\n{Overrides(variables)}",
+            Overrides = $"raft.members = []\nraft.bootstrap-expect = {expect.ToString(CultureInfo.InvariantCulture)}\n"
+                + Overrides(variables),
         };
     }
 
     private static NodeOptions Common(Variables variables, OwnAddress remote) => new()
     {
         Cluster = variables.Cluster(),
-        DataFolder = variables["RAFT_DATA"] ?? "data",
+        DataFolder = DataFolderOf(variables),
         Postgres = JournalEnvironment.Read(variables),
         Http = ApiEnvironment.Listener(variables),
         Api = ApiEnvironment.Read(variables, ApiEnvironment.Listener(variables), PeerSecurity.Read(variables)),
@@ -78,6 +89,8 @@ internal static class NodeEnvironment
         Remote = remote,
         Security = PeerSecurity.Read(variables),
     };
+
+    private static string DataFolderOf(Variables variables) => variables.Path("RAFT_DATA") ?? "data";
 
     private static int? ParseExpect(string text) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count is >= 1 and <= MaxMembers

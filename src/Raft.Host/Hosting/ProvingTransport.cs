@@ -49,6 +49,12 @@ internal sealed class ProvingTransport(Dialer dialer, Refusals refusals, bool is
             "raft.transport.dropped_messages",
             () => new Measurement<long>(refusals.Messages, tags),
             description: "Messages that their senders may not send");
+        if (Dialer.Of(system).Credentials is not { } credentials) return;
+        meter.CreateObservableGauge(
+            "raft.transport.certificate_remaining",
+            () => new Measurement<long>(SecondsLeft(credentials.Recent), tags),
+            unit: "s",
+            description: "Time until the certificate of the process, or one of its CAs, expires");
     }
 
     /// <inheritdoc/>
@@ -58,9 +64,14 @@ internal sealed class ProvingTransport(Dialer dialer, Refusals refusals, bool is
     public Task ProveAsync(Address process) => dialer.ProveAsync(process);
 
     /// <inheritdoc/>
-    public TransportDiagnostics Diagnose() => new(
-        (long?)(dialer.Credentials?.Current().Expires - DateTimeOffset.UtcNow)?.TotalSeconds,
-        isExposed,
-        refusals.Connections,
-        refusals.Messages);
+    public TransportDiagnostics Diagnose()
+    {
+        var credentials = dialer.Credentials?.Current();
+        return new(credentials is null ? null : SecondsLeft(credentials), isExposed, refusals.Connections, refusals.Messages)
+        {
+            ExpiringAuthority = credentials?.ExpiringAuthority,
+        };
+    }
+
+    private static long SecondsLeft(Credentials credentials) => (long)(credentials.Expires - DateTimeOffset.UtcNow).TotalSeconds;
 }

@@ -15,9 +15,6 @@ internal static partial class RaftKeys
 {
     private const string Section = "raft";
 
-    /// <summary>Settings whose variables <see cref="NodeEnvironment"/> reads, because other options depend on them.</summary>
-    private static readonly string[] ReadApart = ["raft.node-id", "raft.members", "raft.bootstrap-expect"];
-
     /// <summary>All settings, with their defaults as text.</summary>
     public static IReadOnlyDictionary<string, string> All { get; } =
         LeavesOf(RaftConfig.Reference.GetConfig(Section).Root, Section).ToDictionary(leaf => leaf.Key, leaf => leaf.Default);
@@ -30,7 +27,7 @@ internal static partial class RaftKeys
     public static string Overrides(Variables variables)
     {
         var hocon = new StringBuilder();
-        foreach (var key in All.Keys.Except(ReadApart).Append(Former.VolatileKey))
+        foreach (var key in All.Keys.Except(IdentityKeys.All).Append(Former.VolatileKey))
         {
             var variable = VariableOf(key);
             if (variables[variable] is { } value)

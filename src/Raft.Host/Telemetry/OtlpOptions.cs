@@ -28,7 +28,7 @@ internal sealed record OtlpOptions(bool AreTracesOn, bool AreMetricsOn, bool Are
     /// <exception cref="BadVariableException">A value is invalid. The message names the variable.</exception>
     public static OtlpOptions Read(Func<string, string?> read)
     {
-        var variables = new Variables(read);
+        var variables = new Variables(read) { AreVerbatim = true };
         OneOf(variables, "OTEL_EXPORTER_OTLP_PROTOCOL", Protocols);
         OneOf(variables, "OTEL_TRACES_SAMPLER", Samplers);
         variables.Parse("OTEL_TRACES_SAMPLER_ARG", ParseRatio);

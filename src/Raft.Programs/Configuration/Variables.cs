@@ -1,13 +1,57 @@
 using System.Text.RegularExpressions;
+using Raft.Actors.Configuration;
 
 namespace Raft.Programs.Configuration;
 
 /// <summary>Reads the <c>RAFT_*</c> variables of a process, among them those that all programs share.</summary>
 /// <param name="read">Returns the value of a variable; null if it is not set.</param>
-internal sealed partial class Variables(Func<string, string?> read)
+/// <param name="warn">Receives a sentence for each value that works, but may have been meant differently.</param>
+internal sealed partial class Variables(Func<string, string?> read, Action<string>? warn = null)
 {
-    /// <summary>Returns the value of a variable; null if it is not set or empty.</summary>
-    public string? this[string variable] => read(variable) is { Length: > 0 } value ? value : null;
+    private readonly HashSet<string> _warnings = [];
+
+    /// <summary>Whether values are taken as they are, because a library reads the same variables by itself.</summary>
+    public bool AreVerbatim { get; init; }
+
+    /// <summary>Returns the <see cref="Clean"/> value of a variable; null if it is not set or empty.</summary>
+    public string? this[string variable] =>
+        AreVerbatim ? Verbatim(variable) : Clean(read(variable) ?? "") is { Length: > 0 } value ? value : null;
+
+    /// <summary>Removes what files of variables leave around a value: white space, a carriage return, quotes.</summary>
+    public static string Clean(string text) => text.Trim() switch
+    {
+        ['"', .. var inner, '"'] when !inner.Contains('"', StringComparison.Ordinal) => inner,
+        ['\'', .. var inner, '\''] when !inner.Contains('\'', StringComparison.Ordinal) => inner,
+        var trimmed => trimmed,
+    };
+
+    /// <summary>Returns the value of a variable as it is; null if it is not set or empty.</summary>
+    public string? Verbatim(string variable) => read(variable) is { Length: > 0 } value ? value : null;
+
+    /// <summary>Reads the path of a file or a folder; null if it is not set.</summary>
+    /// <exception cref="BadVariableException">A shell should have expanded it.</exception>
+    public string? Path(string variable)
+    {
+        if (Verbatim(variable) is not { } text || (this[variable] is null && !Directory.Exists(text))) return null;
+        var typed = Parse(variable, text, TypedPath.Parse);
+        if (typed.Warning is { } warning) Warn($"{variable} {warning}");
+        return typed.Path;
+    }
+
+    /// <summary>Reads a text for people, to which quotes belong; null if it is not set.</summary>
+    /// <exception cref="BadVariableException">The value does not parse.</exception>
+    public string? Text(string variable, Func<string, string> parse) =>
+        Verbatim(variable)?.TrimEnd('\r') is { Length: > 0 } text ? Parse(variable, text, parse) : null;
+
+    /// <summary>Reports a doubt about a value, once.</summary>
+    public void Warn(string warning)
+    {
+        if (_warnings.Add(warning)) warn?.Invoke(warning);
+    }
+
+    /// <summary>Returns the same variables, with values for some that are not set.</summary>
+    public Variables WithDefaults(IReadOnlyDictionary<string, string?> values) =>
+        new(variable => values.GetValueOrDefault(variable) ?? read(variable), Warn);
 
     /// <summary>Reads <c>RAFT_CLUSTER</c>: the name of the ActorSystem, the same in all processes of a cluster.</summary>
     /// <exception cref="BadVariableException">It is not a valid name of an ActorSystem.</exception>
@@ -22,7 +66,7 @@ internal sealed partial class Variables(Func<string, string?> read)
 
     /// <summary>Reads <c>RAFT_LOG_LEVEL</c> as HOCON; empty if it is not set.</summary>
     /// <exception cref="BadVariableException">The level, or the format in <see cref="LogFormat"/>, does not exist.</exception>
-    public string LogLevel() => this[LogFormat] is { } format && format != "text" && !IsJson(format)
+    public string LogLevel() => this[LogFormat]?.ToLowerInvariant() is { } format and not ("text" or "json")
         ? throw new BadVariableException($"{LogFormat} is '{format}'; it must be text or json.")
         : this["RAFT_LOG_LEVEL"] is not { } level ? "" : level.ToLowerInvariant() switch
         {
@@ -31,22 +75,20 @@ internal sealed partial class Variables(Func<string, string?> read)
         };
 
     /// <summary>Whether the format of the log is JSON instead of text.</summary>
-    public static bool IsJson(string? format) => string.Equals(format, "json", StringComparison.OrdinalIgnoreCase);
+    public static bool IsJson(string? format) =>
+        string.Equals(Clean(format ?? ""), "json", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Reads a variable that is 1 or 0; null if it is not set.</summary>
     /// <exception cref="BadVariableException">It is neither.</exception>
-    public bool? Flag(string variable) => Parse<bool?>(variable, text => text switch
-    {
-        "1" or "on" or "true" => true,
-        "0" or "off" or "false" => false,
-        _ => throw new FormatException($"'{text}' is neither 1 nor 0."),
-    });
+    public bool? Flag(string variable) => Parse<bool?>(variable, text => FlagText.Parse(text));
 
     /// <summary>Parses the value of a variable; the default of its type if it is not set.</summary>
     /// <exception cref="BadVariableException">The value does not parse.</exception>
-    public T? Parse<T>(string variable, Func<string, T> parse)
+    public T? Parse<T>(string variable, Func<string, T> parse) =>
+        this[variable] is { } text ? Parse(variable, text, parse) : default;
+
+    private static T Parse<T>(string variable, string text, Func<string, T> parse)
     {
-        if (this[variable] is not { } text) return default;
         try
         {
             return parse(text);

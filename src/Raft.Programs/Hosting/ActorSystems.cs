@@ -3,6 +3,7 @@ using Akka.Actor.Setup;
 using Akka.Configuration;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
+using Raft.Programs.Logging;
 using Raft.Programs.Remoting;
 using Raft.Programs.Security;
 
@@ -29,6 +30,7 @@ internal static class ActorSystems
     {
         Listening.RequireRemote(remote);
         RequireTransportWithTls(config, security);
+        foreach (var warning in Hocon.Strays(config)) ProgramLog.Warn(warning);
         var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config));
         if (security.Open(self, remote) is { } credentials) setup = setup.And(credentials);
         try

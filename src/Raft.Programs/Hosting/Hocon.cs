@@ -27,7 +27,7 @@ internal static class Hocon
         }
         catch (Exception e) when (e is ConfigurationException or FormatException)
         {
-            throw new StartupException($"{source} does not parse: {e.Message}", e);
+            throw new BadVariableException($"{source} does not parse: {e.Message}", e);
         }
     }
 
@@ -42,11 +42,25 @@ internal static class Hocon
 
         """;
 
+    /// <summary>Returns a warning for each key outside the known sections that no substitution uses.</summary>
+    public static IEnumerable<string> Strays(Config config)
+    {
+        var used = new HashSet<string> { "akka", "raft", "petabridge" };
+        for (var layer = config; layer is not null; layer = layer.Fallback)
+            used.UnionWith(layer.Substitutions?.Select(substitution => substitution.Path.Split('.')[0]) ?? []);
+
+        // Dispatchers and plugins may stand anywhere.
+        return config.Root.GetObject().Items
+            .Where(item => !used.Contains(item.Key))
+            .Where(item => item.Value.GetChildObject("type") is null && item.Value.GetChildObject("class") is null)
+            .Select(item => $"Ignoring '{item.Key}' in hocon/: settings belong to the sections raft and akka.");
+    }
+
     private static Config Load(string file)
     {
         var path = Path.Combine(AppContext.BaseDirectory, "hocon", file);
         return File.Exists(path)
-            ? Parse(path, FormerClasses.Rename(File.ReadAllText(path)))
+            ? Parse(path, FormerClasses.Rename(HoconFile.Read(path, new Variables(Environment.GetEnvironmentVariable))))
             : throw new StartupException($"{path} is missing. Install the program with its hocon folder.");
     }
 }

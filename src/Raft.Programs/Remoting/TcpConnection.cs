@@ -1,6 +1,5 @@
 using System.Security.Authentication;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
 using Akka.Remote.Transport;
 using Google.Protobuf;
@@ -77,8 +76,7 @@ internal sealed class TcpConnection : AssociationHandle
     {
         try
         {
-            using var certificate = X509CertificateLoader.LoadCertificate(_wire.Certificate!);
-            credentials.Authorities.Verify(certificate);
+            _wire.Verify(credentials.Authorities);
         }
         catch (Exception e) when (e is AuthenticationException or CryptographicException)
         {

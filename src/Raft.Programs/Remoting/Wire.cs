@@ -16,6 +16,9 @@ internal sealed class Wire(Socket socket) : IDisposable
     /// <summary>A message of a handshake is little more than an address.</summary>
     private const int MaxHandshakeBytes = 1024;
 
+    /// <summary>The certificate of the peer, then its intermediate CAs, in DER.</summary>
+    private byte[][] _shown = [];
+
     /// <summary>The other end of the socket.</summary>
     public IPEndPoint Remote { get; } = (IPEndPoint)socket.RemoteEndPoint!;
 
@@ -26,7 +29,7 @@ internal sealed class Wire(Socket socket) : IDisposable
     public PeerName? Name { get; private set; }
 
     /// <summary>The certificate by which it did so, in DER; null without TLS.</summary>
-    public byte[]? Certificate { get; private set; }
+    public byte[]? Certificate => _shown.FirstOrDefault();
 
     /// <summary>Whether an exception says that a connection has failed or was closed.</summary>
     public static bool IsBroken(Exception e) =>
@@ -37,10 +40,11 @@ internal sealed class Wire(Socket socket) : IDisposable
     /// <exception cref="IOException">The peer closed the connection.</exception>
     public Task SecureAsync(Credentials credentials, bool isServer, CancellationToken cancellationToken)
     {
-        var tls = new SslStream(Stream, leaveInnerStreamOpen: false, (_, certificate, _, _) =>
+        var tls = new SslStream(Stream, leaveInnerStreamOpen: false, (_, certificate, chain, _) =>
         {
             var shown = certificate as X509Certificate2 ?? throw new AuthenticationException("It has no certificate.");
-            (Name, Certificate) = (credentials.Authorities.Verify(shown), shown.RawData);
+            _shown = [shown.RawData, .. Authorities.IntermediatesOf(chain).Select(authority => authority.RawData)];
+            Name = Verify(credentials.Authorities);
             return Name is not null;
         });
         Stream = tls;
@@ -65,6 +69,21 @@ internal sealed class Wire(Socket socket) : IDisposable
                     AllowTlsResume = false,
                 },
                 cancellationToken);
+    }
+
+    /// <summary>Returns the name that the peer's certificate proves now.</summary>
+    /// <exception cref="AuthenticationException">It proves no name of this cluster.</exception>
+    public PeerName Verify(Authorities authorities)
+    {
+        X509Certificate2[] shown = [.. _shown.Select(bytes => X509CertificateLoader.LoadCertificate(bytes))];
+        try
+        {
+            return authorities.Verify(shown[0], shown[1..]);
+        }
+        finally
+        {
+            foreach (var certificate in shown) certificate.Dispose();
+        }
     }
 
     /// <summary>Sends a frame, before Akka.Remote has the connection.</summary>

@@ -31,6 +31,17 @@ internal sealed class CertificateFolder(string path)
     /// <summary>The file with the certificate and key of a process.</summary>
     public string FileOf(PeerName name) => PathOf(name.FileName);
 
+    /// <summary>The file from which the trusted CAs are read: <see cref="Bundle"/>, or else that of cert-manager.</summary>
+    public string Trusted => Either(Bundle, PathOf("ca.crt"));
+
+    /// <summary>The file with the certificate that a process uses: <see cref="FileOf"/>, or else that of cert-manager.</summary>
+    public string SourceOf(PeerName name) => Either(FileOf(name), PathOf("tls.crt"));
+
+    /// <summary>Reads the certificate of a process, its intermediate CAs and its key, as PEM.</summary>
+    public string ReadOwn(PeerName name) => SourceOf(name) is var file && file == FileOf(name)
+        ? PemFile.Read(file)
+        : $"{PemFile.Read(file)}\n{PemFile.Read(PathOf("tls.key"))}";
+
     /// <summary>Creates a CA. Several processes may try at the same time.</summary>
     /// <returns>False if the folder has one already.</returns>
     public bool Init(DateTimeOffset now)
@@ -50,11 +61,11 @@ internal sealed class CertificateFolder(string path)
     {
         try
         {
-            return new Authorities(cluster, File.ReadAllText(Bundle));
+            return new Authorities(cluster, PemFile.Read(Trusted));
         }
         catch (Exception e) when (IsProblem(e))
         {
-            throw new BadVariableException($"{Bundle} can't be used. {e.Message} Set RAFT_CERTS to the cluster's folder.", e);
+            throw new BadVariableException($"{Trusted} can't be used. {e.Message} Set RAFT_CERTS to the cluster's folder.", e);
         }
     }
 
@@ -83,11 +94,16 @@ internal sealed class CertificateFolder(string path)
         }
     }
 
+    /// <summary>Returns why the file of the root token is ignored; null if it is used, or does not exist.</summary>
+    public string? RootTokenProblem() => File.Exists(RootToken) && ReadRootToken() is null
+        ? $"{RootToken} is ignored: it can't be read, or is not a token that raft made. Create one with raft cert root-token."
+        : null;
+
     /// <summary>Creates a new CA for all further certificates. The former ones are still trusted.</summary>
     public void RotateAuthority(DateTimeOffset now)
     {
         var authority = Certificates.NewAuthority(now);
-        Replace(Bundle, Certificates.WithoutKey(authority) + File.ReadAllText(Bundle), Public);
+        Replace(Bundle, Certificates.WithoutKey(authority) + PemFile.Read(Bundle), Public);
         Replace(Authority, authority, Private);
     }
 
@@ -95,12 +111,14 @@ internal sealed class CertificateFolder(string path)
     public void RetireAuthorities()
     {
         var newest = Certificates.WithoutKey(File.ReadAllText(Authority));
-        Replace(Bundle, newest + Authorities.Retire(File.Exists(Bundle) ? File.ReadAllText(Bundle) : "", except: newest), Public);
+        Replace(Bundle, newest + Authorities.Retire(File.Exists(Bundle) ? PemFile.Read(Bundle) : "", except: newest), Public);
     }
 
     /// <summary>Creates or replaces the certificate of a process.</summary>
     public void Issue(PeerName name, DateTimeOffset now, int days = Certificates.DefaultDays, params string[] hosts) =>
         Replace(FileOf(name), Certificates.Issue(File.ReadAllText(Authority), name, now, days, hosts), Private);
+
+    private static string Either(string usual, string other) => !File.Exists(usual) && File.Exists(other) ? other : usual;
 
     private static void Replace(string file, string content, UnixFileMode mode)
     {

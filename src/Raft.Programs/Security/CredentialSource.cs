@@ -17,20 +17,28 @@ internal sealed class CredentialSource : Setup
     private readonly Lock _lock = new();
     private readonly CertificateFolder _folder;
     private readonly bool _issuesOwn;
+    private readonly bool _signsLog;
     private readonly string[] _hosts;
     private (string Own, string Bundle) _files;
     private DateTimeOffset _readAt;
+    private DateTimeOffset _warnedAt;
     private volatile Credentials? _credentials;
     private string? _problem;
+
+    /// <summary>The file that is being checked, for messages.</summary>
+    private string _file;
 
     /// <param name="folder">The files.</param>
     /// <param name="name">The name of this process.</param>
     /// <param name="issuesOwn">Whether the process issues its own certificate, and creates the CA if there is none.</param>
+    /// <param name="signsLog">Whether the process signs a log with its key.</param>
     /// <param name="hosts">The host names for a certificate that it issues.</param>
     /// <exception cref="BadVariableException">The files are missing, or are not those of this process.</exception>
-    public CredentialSource(CertificateFolder folder, PeerName name, bool issuesOwn, params string[] hosts)
+    public CredentialSource(
+        CertificateFolder folder, PeerName name, bool issuesOwn, bool signsLog = false, IEnumerable<string>? hosts = null)
     {
-        (_folder, Name, _issuesOwn, _hosts) = (folder, name, issuesOwn, hosts);
+        (_folder, Name, _issuesOwn, _signsLog, _hosts) = (folder, name, issuesOwn, signsLog, [.. hosts ?? []]);
+        _file = OwnFile;
         try
         {
             if (issuesOwn) folder.Init(DateTimeOffset.UtcNow);
@@ -39,8 +47,10 @@ internal sealed class CredentialSource : Setup
         }
         catch (Exception e) when (IsProblem(e))
         {
-            var advice = issuesOwn ? "" : $" Create it with '{name.Command}', and copy it there together with ca.pem.";
-            throw new BadVariableException($"RAFT_CERTS: {OwnFile} can't be used. {e.Message}{advice}", e);
+            var advice = issuesOwn || _file != folder.FileOf(name)
+                ? ""
+                : $" Create it with '{name.Command}', and copy it there together with ca.pem.";
+            throw new BadVariableException($"RAFT_CERTS: {_file} can't be used. {e.Message}{advice}", e);
         }
     }
 
@@ -50,7 +60,7 @@ internal sealed class CredentialSource : Setup
     /// <summary>What the files had at the last handshake or check of a connection.</summary>
     public Credentials Recent => _credentials!;
 
-    private string OwnFile => _issuesOwn ? _folder.Authority : _folder.FileOf(Name);
+    private string OwnFile => _issuesOwn ? _folder.Authority : _folder.SourceOf(Name);
 
     /// <summary>Returns what the files have now. While they are wrong, as in the middle of a copy, the last ones count.</summary>
     public Credentials Current()
@@ -65,10 +75,11 @@ internal sealed class CredentialSource : Setup
             catch (Exception e) when (IsProblem(e))
             {
                 if (_problem != e.Message)
-                    ProgramLog.Warn($"{OwnFile} can't be used, so the previous certificate and CAs stay in use. {e.Message}");
+                    ProgramLog.Warn($"{_file} can't be used, so the previous certificate and CAs stay in use. {e.Message}");
                 _problem = e.Message;
             }
 
+            WarnOfExpiry(DateTimeOffset.UtcNow);
             return _credentials!;
         }
     }
@@ -78,10 +89,24 @@ internal sealed class CredentialSource : Setup
     private void Read()
     {
         var now = DateTimeOffset.UtcNow;
-        var files = (Own: File.ReadAllText(OwnFile), Bundle: File.ReadAllText(_folder.Bundle));
+        _file = OwnFile;
+        var text = _issuesOwn ? File.ReadAllText(_file) : _folder.ReadOwn(Name);
+        _file = _folder.Trusted;
+        var files = (Own: text, Bundle: PemFile.Read(_file));
         if (files == _files && now - _readAt < RenewAfter) return;
-        var own = _issuesOwn ? Certificates.Issue(files.Own, Name, now, hosts: _hosts) : files.Own;
-        _credentials = new Credentials(Name, own, files.Bundle);
-        (_files, _readAt) = (files, now);
+        var authorities = new Authorities(Name.Cluster, files.Bundle);
+        _file = OwnFile;
+        var own = _issuesOwn ? Certificates.Issue(text, Name, now, hosts: _hosts) : text;
+        var credentials = new Credentials(Name, own, authorities);
+        if (_signsLog && authorities.SignerOf(credentials.Own.TargetCertificate, out _) is null)
+            throw new AuthenticationException("Signatures carry no intermediate CA, so with RAFT_SIGN_LOG add it to ca.pem.");
+        (_credentials, _files, _readAt, _warnedAt) = (credentials, files, now, default);
+    }
+
+    private void WarnOfExpiry(DateTimeOffset now)
+    {
+        if (now - _warnedAt < TimeSpan.FromDays(1) || _credentials!.ExpiryWarning(now) is not { } warning) return;
+        _warnedAt = now;
+        ProgramLog.Warn(warning);
     }
 }

@@ -30,7 +30,7 @@ internal sealed record PeerSecurity
     /// <exception cref="BadVariableException">A value is invalid, or the values contradict each other.</exception>
     public static PeerSecurity Read(Variables variables) => new PeerSecurity
     {
-        Folder = variables["RAFT_CERTS"],
+        Folder = variables.Path("RAFT_CERTS"),
         IssuesOwn = variables.Flag("RAFT_CERTS_AUTO") ?? false,
         SignsLog = variables.Flag("RAFT_SIGN_LOG") ?? false,
         AllowsInsecure = variables.Flag("RAFT_INSECURE") ?? false,
@@ -56,7 +56,7 @@ internal sealed record PeerSecurity
     public CredentialSource? Open(PeerName name, OwnAddress address)
     {
         if (PlatformWarning(HasTls13) is { } lack) ProgramLog.Warn(lack);
-        if (Folder is not null) return new CredentialSource(new CertificateFolder(Folder), name, IssuesOwn, [.. Hosts]);
+        if (Folder is not null) return new CredentialSource(new CertificateFolder(Folder), name, IssuesOwn, SignsLog, Hosts);
         if (Warning(address) is not { } warning) return null;
         if (!AllowsInsecure)
             throw new BadVariableException(

@@ -28,7 +28,7 @@ public sealed class NodeEnvironmentTests
     {
         var options = Read(("RAFT_BOOTSTRAP_EXPECT", "3"), ("RAFT_SEED_NODES", "lighthouse:4053"));
 
-        Assert.Equal("raft.bootstrap-expect = 3", options.Overrides.Trim());
+        Assert.Equal("raft.members = []\nraft.bootstrap-expect = 3", options.Overrides.Trim());
         Assert.Equal([new HostPort("lighthouse", 4053)], options.Seeds);
         Assert.Equal(4053, options.Remote.Advertised.Port);
         Assert.Empty(options.Advertised);

@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using System.Net.Http.Json;
+using System.Text;
 using System.Text.Json;
 using Google.Protobuf;
 using Microsoft.Data.Sqlite;
@@ -49,6 +50,8 @@ public sealed class SignedLogTests : IDisposable
         await SaysAsync("cert rotate-ca", 0, "new CA");
         await SaysAsync("cert retire-ca", 0, "newest CA");
         await SaysAsync("verify @receipt", 0, "put second (7 bytes)");
+        await File.WriteAllTextAsync(_data.File("utf16"), await File.ReadAllTextAsync(_data.File("receipt")), Encoding.Unicode);
+        await SaysAsync("verify @utf16", 0, "put second (7 bytes)");
         await SaysAsync("verify @receipt --signers 4", 1, "asks for 4 nodes");
         await SaysAsync("verify @backup", 0, "A signature is from a retired CA.");
         await SaysAsync("verify @n1", 0, "The journal of n1 matches its signatures.");

@@ -20,6 +20,9 @@ public sealed partial class MetricsTests(ThreeNodes nodes) : IClassFixture<Three
     /// <summary>Only services have replicated actors; Raft.ReplicatedActors.Tests has tests of their metrics.</summary>
     private const string Actors = "raft_actor_";
 
+    /// <summary>These nodes have no TLS; <see cref="Security.ExpiryTests"/> has one that does.</summary>
+    private const string Certificates = "raft_transport_certificate_";
+
     [Fact]
     public async Task The_leader_has_every_metric_that_is_documented_and_no_other()
     {
@@ -28,6 +31,7 @@ public sealed partial class MetricsTests(ThreeNodes nodes) : IClassFixture<Three
         var documented = DocumentRow().Matches(await DocumentAsync("observe.md"))
             .Where(row => !row.Groups["name"].Value.StartsWith(Snapshots, StringComparison.Ordinal))
             .Where(row => !row.Groups["name"].Value.StartsWith(Actors, StringComparison.Ordinal))
+            .Where(row => !row.Groups["name"].Value.StartsWith(Certificates, StringComparison.Ordinal))
             .ToDictionary(row => row.Groups["name"].Value, row => row.Groups["kind"].Value);
 
         Assert.NotEmpty(documented);

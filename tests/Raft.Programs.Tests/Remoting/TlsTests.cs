@@ -45,6 +45,21 @@ public sealed class TlsTests : IAsyncLifetime
         Assert.Equal((0, 0), (Refusals.Of(_n1).Connections, Refusals.Of(_n1).Messages));
     }
 
+    [Fact]
+    public async Task A_peer_with_an_intermediate_CA_that_only_it_has_is_accepted_and_stays_connected()
+    {
+        var (authority, folder) = (new OperatorAuthority(), Path.Combine(_folder, "own"));
+        authority.Write(folder, "n3");
+        File.AppendAllText(new CertificateFolder(_folder).Bundle, authority.Root);
+        File.AppendAllText(new CertificateFolder(folder).Bundle, Certificates.WithoutKey(Authority));
+        var n3 = Start("n3", new PeerSecurity { Folder = folder });
+
+        using var wire = await Dialer.Of(_n1).DialAsync(At(n3));
+
+        Assert.Equal("hello", await n3.ActorSelection($"{At(_n1)}/user/joining").Ask<string>("hello", Patience));
+        Assert.Equal(Node("n3"), wire.Verify(Dialer.Of(_n1).Credentials!.Current().Authorities));
+    }
+
     [Theory]
     [InlineData("no TLS")]
     [InlineData("TLS 1.2")]
@@ -197,7 +212,9 @@ public sealed class TlsTests : IAsyncLifetime
     private async Task AssertServesAsync() =>
         Assert.Equal("hello", await _n2.ActorSelection($"{At(_n1)}/user/joining").Ask<string>("hello", Patience));
 
-    private ActorSystem Start(string node, string? folder = null)
+    private ActorSystem Start(string node, string? folder = null) => Start(node, PeerSecurity.Automatic(folder ?? _folder));
+
+    private ActorSystem Start(string node, PeerSecurity security)
     {
         var address = new OwnAddress(new HostPort("127.0.0.1", 0));
         var config = Hocon.Parse("the test", Hocon.Remote(address) + """
@@ -205,7 +222,7 @@ public sealed class TlsTests : IAsyncLifetime
             akka.remote.transport-failure-detector.acceptable-heartbeat-pause = 600s
             akka.remote.dot-netty.tcp { connection-timeout = 600s, tls { handshake-timeout = 600s, recheck-interval = 200ms } }
             """).WithFallback(Hocon.Load("common.conf"));
-        var system = ActorSystems.Start("raft", address, config, PeerSecurity.Automatic(folder ?? _folder), Node(node));
+        var system = ActorSystems.Start("raft", address, config, security, Node(node));
         system.ActorOf(Props.Create(() => new Echo()), "joining");
         _systems.Add(system);
         return system;

@@ -102,7 +102,7 @@ public sealed class CredentialsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("RAFT_INSECURE=yes", "RAFT_INSECURE: 'yes' is neither")]
+    [InlineData("RAFT_INSECURE=sure", "RAFT_INSECURE: 'sure' is neither")]
     [InlineData("RAFT_CERTS_AUTO=1", "RAFT_CERTS_AUTO needs RAFT_CERTS")]
     public void Variables_that_make_no_sense_are_refused(string variables, string why)
     {

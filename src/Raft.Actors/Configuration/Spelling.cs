@@ -1,4 +1,4 @@
-namespace Raft.Host.Formatting;
+namespace Raft.Actors.Configuration;
 
 /// <summary>Compares words, to say what a misspelled one may mean.</summary>
 internal static class Spelling

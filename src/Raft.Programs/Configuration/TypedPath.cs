@@ -1,0 +1,51 @@
+using System.Text.RegularExpressions;
+
+namespace Raft.Programs.Configuration;
+
+/// <summary>A path from a file of variables or from an option, which no shell has unquoted or expanded.</summary>
+/// <param name="Path">The path to use.</param>
+/// <param name="Warning">Why it is not the path that was meant, as the rest of a sentence; null if it is.</param>
+internal sealed partial record TypedPath(string Path, string? Warning = null)
+{
+    /// <summary>Returns the path that was meant, unless there are data under the literal name.</summary>
+    /// <exception cref="FormatException">What was meant is unknown.</exception>
+    public static TypedPath Parse(string text)
+    {
+        var meant = WithHome(Variables.Clean(text));
+        var isClear = meant.Length > 0 && !Unexpanded().IsMatch(meant);
+        if (isClear && meant == text) return new(text);
+        var shown = $"'{text.Replace("\r", "\\r", StringComparison.Ordinal).Replace("\n", "\\n", StringComparison.Ordinal)}'";
+        if (IsInUse(text))
+            return new(
+                text,
+                $"is {shown}, which exists under this very name and stays in use. "
+                + $"If you meant {(isClear ? meant : "another path")}, stop the process and move it there.");
+        return isClear
+            ? new(meant)
+            : throw new FormatException(
+                $"{shown} {(meant.Length == 0 ? "is empty" : "has a name that nothing has expanded")}. Write the whole path.");
+    }
+
+    private static string WithHome(string path) =>
+        path is "~" or ['~', '/' or '\\', ..] && Environment.GetFolderPath(
+            Environment.SpecialFolder.UserProfile, Environment.SpecialFolderOption.DoNotVerify) is { Length: > 0 } home
+            ? home + path[1..]
+            : path;
+
+    private static bool IsInUse(string path)
+    {
+        try
+        {
+            return File.Exists(path) || (Directory.Exists(path) && Directory.EnumerateFileSystemEntries(path).Any());
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // It may have data, and its user reports why it can't be read.
+            return true;
+        }
+    }
+
+    /// <summary>Matches <c>~user</c>, <c>$NAME</c>, <c>${NAME}</c>, <c>$(NAME)</c> and <c>%NAME%</c>.</summary>
+    [GeneratedRegex(@"\A~|(?:\A|[/\\])(?:\$[A-Za-z_]|%\w+%)|\$[{(]")]
+    private static partial Regex Unexpanded();
+}

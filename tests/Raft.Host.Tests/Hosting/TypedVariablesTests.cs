@@ -1,0 +1,142 @@
+using Akka.Configuration;
+using Raft.Actors.Protocol;
+using Raft.Host.Hosting;
+using Raft.Host.Telemetry;
+using Raft.Host.Tests.Hooks;
+using Raft.Programs.Configuration;
+using Xunit;
+
+namespace Raft.Host.Tests.Hosting;
+
+/// <summary>A variable as people type it, or as a file of variables passes it on, means what its clean form means.</summary>
+public sealed class TypedVariablesTests : IDisposable
+{
+    private readonly TempFolder _folder = new();
+    private readonly List<string> _warnings = [];
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("\"/srv/n1\"")]
+    [InlineData("'/srv/n1'")]
+    [InlineData("/srv/n1\r")]
+    [InlineData(" /srv/n1 ")]
+    [InlineData("\"/srv/n1\"\r")]
+    public void Quotes_and_white_space_are_not_part_of_a_folder(string typed) =>
+        Assert.Equal("/srv/n1", Read(("RAFT_DATA", typed)).DataFolder);
+
+    [Fact]
+    public void A_tilde_is_the_home_folder() =>
+        Assert.Equal(
+            Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), "n1"),
+            Read(("RAFT_DATA", "~/n1")).DataFolder);
+
+    [Theory]
+    [InlineData("$HOME/n1")]
+    [InlineData("/srv/${NODE}")]
+    [InlineData("%APPDATA%\\n1")]
+    [InlineData("~raft/n1")]
+    public void A_folder_that_a_shell_should_have_expanded_is_refused(string typed) =>
+        Assert.Contains(
+            "nothing has expanded",
+            Assert.Throws<BadVariableException>(() => Read(("RAFT_DATA", typed))).Message,
+            StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("n1\r")]
+    [InlineData("n1 ")]
+    [InlineData("$NODE")]
+    public void A_folder_with_such_a_name_stays_in_use_if_it_has_data(string name)
+    {
+        var literal = Directory.CreateDirectory(_folder.File(name)).FullName;
+        File.WriteAllText(Path.Combine(literal, "node-id"), "n1\n");
+
+        Assert.Equal(literal, Read(("RAFT_DATA", literal)).DataFolder);
+        Assert.Contains("exists under this very name", Assert.Single(_warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Other_variables_lose_their_quotes_and_line_ends_too()
+    {
+        var options = Read(
+            ("RAFT_NODE_ID", "'n1'\r"),
+            ("RAFT_MEMBERS", "\"n1=127.0.0.1:1\""),
+            ("RAFT_JOIN", "on\r"),
+            ("RAFT_JOURNAL", "SQLite"),
+            ("RAFT_LOG_FORMAT", "TEXT"),
+            ("RAFT_INSECURE", "Yes"),
+            ("RAFT_HOOK_TIMEOUT", "5min"),
+            ("RAFT_API_DOCS", "OFF"),
+            ("RAFT_API_TITLE", "\"Orders\"\r"));
+
+        Assert.Contains("raft.join = \"on\"\n", options.Overrides, StringComparison.Ordinal);
+        Assert.Equal(
+            (true, TimeSpan.FromMinutes(5), null, "\"Orders\""),
+            (options.Security.AllowsInsecure, options.Hooks.Timeout, options.Api.DocsPath, options.Api.Title));
+    }
+
+    [Fact]
+    public void Quotes_that_OpenTelemetry_would_read_as_part_of_a_value_are_refused() =>
+        Assert.Throws<BadVariableException>(() => OtlpOptions.Read(name => name == "OTEL_TRACES_SAMPLER" ? "'always_on'" : null));
+
+    [Fact]
+    public void A_time_for_scripts_that_can_not_mean_milliseconds_is_refused() =>
+        Assert.Contains(
+            "Write 30s",
+            Assert.Throws<BadVariableException>(() => Read(("RAFT_HOOK_TIMEOUT", "30"))).Message,
+            StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("#!/bin/sh\r\ntrue\r\n", "CRLF")]
+    [InlineData("\uFEFF#!/bin/sh\ntrue\n", "byte order mark")]
+    public void A_script_that_an_editor_has_spoiled_is_warned_of(string text, string cause)
+    {
+        var script = HookScript.Write(_folder, "hook", "");
+        File.WriteAllText(script, text);
+
+        Read(("RAFT_ON_LEADER", script));
+
+        Assert.Contains(cause, Assert.Single(_warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_file_may_name_the_node_and_the_members()
+    {
+        var options = Read("raft { node-id = n2, members = [\"n1=a:1\", \"n2=b:2\"] }", new() { ["RAFT_DATA"] = _folder.Path });
+
+        Assert.Equal((new NodeId("n2"), "b:2"), (options.NodeId, options.Remote.Advertised.ToString()));
+    }
+
+    [Fact]
+    public void The_variables_override_the_identity_in_a_file()
+    {
+        const string File = "raft { node-id = n2, bootstrap-expect = 3 }";
+
+        var options = Read(File, new() { ["RAFT_NODE_ID"] = "n1", ["RAFT_MEMBERS"] = "n1=a:1" });
+
+        var config = ConfigurationFactory.ParseString(options.Overrides).WithFallback(File);
+        Assert.Equal((new NodeId("n1"), 0), (options.NodeId, config.GetInt("raft.bootstrap-expect")));
+    }
+
+    [Fact]
+    public void A_name_in_a_file_does_not_rename_a_node_that_has_data()
+    {
+        File.WriteAllText(_folder.File("node-id"), "n1\n");
+
+        var options = Read(
+            "raft.node-id = n2", new() { ["RAFT_DATA"] = _folder.Path, ["RAFT_MEMBERS"] = "n1=a:1", ["RAFT_REMOTE"] = "a:1" });
+
+        Assert.Null(options.NodeId);
+        Assert.Contains("Ignoring raft.node-id = n2", Assert.Single(_warnings), StringComparison.Ordinal);
+    }
+
+    private NodeOptions Read(params (string Name, string Value)[] variables)
+    {
+        var all = new Dictionary<string, string> { ["RAFT_NODE_ID"] = "n1", ["RAFT_MEMBERS"] = "n1=127.0.0.1:1" };
+        foreach (var (name, value) in variables) all[name] = value;
+        return Read("", all);
+    }
+
+    private NodeOptions Read(string file, Dictionary<string, string> variables) =>
+        NodeEnvironment.Read(new Variables(variables.GetValueOrDefault, _warnings.Add), ConfigurationFactory.ParseString(file));
+}
