@@ -1,3 +1,4 @@
+using Raft.Actors.Groups;
 using Raft.Actors.StateMachines.KeyValue;
 
 namespace Raft.Actors.AspNetCore.Api;
@@ -51,9 +52,9 @@ internal static class ApiLimits
     /// <summary>
     /// How long a request waits for a snapshot; a state of gigabytes takes minutes. The node completes it in any case.
     /// </summary>
-    public static readonly TimeSpan SnapshotTimeout = TimeSpan.FromMinutes(30);
+    public static readonly TimeSpan SnapshotTimeout = SnapshotWait.Limit;
 
-    /// <summary>How long a request waits for the first part of a backup.</summary>
+    /// <summary>How long a request waits for a node to catch up for a backup, and for each part of it.</summary>
     public static readonly TimeSpan BackupTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The timeout for the status of a single node.</summary>

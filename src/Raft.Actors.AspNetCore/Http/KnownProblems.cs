@@ -32,7 +32,7 @@ internal static class KnownProblems
         ObjectDisposedException disposed when disposed.ObjectName == typeof(RaftClient).FullName => Problem(
             StatusCodes.Status503ServiceUnavailable,
             "Stopping",
-            "This process is stopping and accepts no more requests. Nothing was done."),
+            "This process is stopping and accepts no more requests. This attempt changed nothing."),
         BadHttpRequestException bad => Problem(bad.StatusCode, "Bad request", bad.Message),
         _ => null,
     };

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Api;
+using Raft.Actors.Backups;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 
@@ -25,7 +26,7 @@ internal sealed class SnapshotRoutes(Func<IRaftGroup> group)
     private async Task<IResult> TakeAsync(HttpRequest request, CancellationToken cancellationToken)
     {
         var node = QueryParameters.Node(request);
-        var taken = await group().WaitForSnapshotAsync(node, cancellationToken).ConfigureAwait(false);
+        var taken = await group().WaitForSnapshotAsync(ApiLimits.NodeTimeout, node, cancellationToken).ConfigureAwait(false);
         return RaftJson.Answer(SnapshotAnswer.Of(taken));
     }
 
@@ -33,13 +34,18 @@ internal sealed class SnapshotRoutes(Func<IRaftGroup> group)
     {
         var node = QueryParameters.Node(request);
         var isStale = QueryParameters.Flag(request, "stale");
-        var taken = isStale
-            ? await group().WaitForSnapshotAsync(node, cancellationToken).ConfigureAwait(false)
-            : await group().WaitForCurrentSnapshotAsync(node, cancellationToken).ConfigureAwait(false);
-        var backup = await group().OpenBackupAsync(ApiLimits.BackupTimeout, taken.NodeId, cancellationToken)
-            .ConfigureAwait(false);
+        var backup = isStale
+            ? await OpenStaleAsync(node, cancellationToken).ConfigureAwait(false)
+            : await new CurrentBackup(group(), ApiLimits.NodeTimeout, ApiLimits.BackupTimeout).OpenAsync(node, cancellationToken)
+                .ConfigureAwait(false);
         ReadHeaders.Write(
             request.HttpContext.Response, isStale ? ReadConsistency.Stale : ReadConsistency.Linearizable, backup.Index.Value);
         return new BackupAnswer(backup);
+    }
+
+    private async Task<RaftBackup> OpenStaleAsync(NodeId? node, CancellationToken cancellationToken)
+    {
+        var taken = await group().WaitForSnapshotAsync(ApiLimits.NodeTimeout, node, cancellationToken).ConfigureAwait(false);
+        return await group().OpenBackupAsync(ApiLimits.BackupTimeout, taken.NodeId, cancellationToken).ConfigureAwait(false);
     }
 }

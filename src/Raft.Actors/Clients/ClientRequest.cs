@@ -72,6 +72,9 @@ internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> paylo
     /// <summary>Whether a node may have accepted an attempt, or may accept it later.</summary>
     public bool MayBeDone => _open > 0;
 
+    /// <summary>Whether a node may have accepted an attempt before the one that was just sent.</summary>
+    public bool IsRepeated => _open > 1;
+
     /// <summary>Makes the node's spans children of a command's span.</summary>
     public void TraceFrom(Activity? span)
     {
@@ -106,12 +109,15 @@ internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> paylo
 
     public void Fail(RaftClientException exception) => _reply.TrySetException(exception);
 
-    /// <summary>Fails the request. The outcome of a command that a node may have accepted is unknown.</summary>
+    /// <summary>
+    /// Fails the request. The outcome of a command that a node may have accepted is unknown, and one with a key may have been
+    /// applied for another request.
+    /// </summary>
     public void GiveUp(string why)
     {
         if (Kind == RequestKind.Command && MayBeDone)
             Fail(new OutcomeUnknownException($"{why}; the command may or may not have been applied, now or later."));
         else
-            Fail(new RaftUnavailableException($"{why}; nothing was done."));
+            Fail(new RaftUnavailableException($"{why}; {(Key is null ? "nothing was done" : "this attempt changed nothing")}."));
     }
 }

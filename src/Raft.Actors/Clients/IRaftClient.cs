@@ -49,7 +49,7 @@ public interface IRaftClient : IAsyncDisposable, IDisposable
     /// </exception>
     /// <exception cref="NoSpaceException">The quota or the disks are full; this attempt was not applied.</exception>
     /// <exception cref="OverloadedException">
-    /// The client has too many pending requests, or the group too many recent keys; the command was not applied.
+    /// The client has too many pending requests, or the group too many recent keys; this attempt was not applied.
     /// </exception>
     /// <exception cref="RequestRefusedException">The command is too large, or the key belongs to another command.</exception>
     /// <exception cref="OutcomeUnknownException">The timeout expired; send the command again with the same key.</exception>

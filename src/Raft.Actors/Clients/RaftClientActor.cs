@@ -206,7 +206,10 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
             case ReadOnly { LacksSpace: true } full:
                 request.Fail(new NoSpaceException($"{full.Reason} This attempt changed nothing."));
                 break;
-            case ReadOnly readOnly: request.Fail(new RaftUnavailableException($"{readOnly.Reason} Nothing was done.")); break;
+            case ReadOnly readOnly:
+                var effect = request.Key is null ? "Nothing was done." : "This attempt changed nothing.";
+                request.Fail(new RaftUnavailableException($"{readOnly.Reason} {effect}"));
+                break;
             case OutcomeUnknown unknown: request.Fail(new OutcomeUnknownException(unknown.Reason)); break;
             default: request.Fail(new OverloadedException("The leader's queue is full; try again after a pause.")); break;
         }

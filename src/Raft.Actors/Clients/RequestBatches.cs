@@ -62,6 +62,7 @@ internal sealed class RequestBatches(ClientSettings settings, OwnCluster cluster
         Kind = request.Kind == RequestKind.OpenSession ? EntryKind.OpenSession : EntryKind.Command,
         Origin = request.Origin(),
         Trace = request.Trace,
+        IsRepeated = request.Session is not null && request.IsRepeated,
     };
 
     private sealed class Batch(ReadConsistency? consistency)

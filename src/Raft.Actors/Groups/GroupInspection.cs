@@ -27,6 +27,10 @@ public sealed class GroupInspection
     /// <inheritdoc cref="GroupNodes.ActorsNamed"/>
     internal IEnumerable<IActorRef> ActorsNamed(string name) => _nodes.ActorsNamed(name);
 
+    /// <inheritdoc cref="GroupNodes.ReadIndexAsync"/>
+    internal Task<LogIndex> ReadIndexAsync(NodeStatus leader, TimeSpan timeout, CancellationToken cancellationToken) =>
+        _nodes.ReadIndexAsync(leader, timeout, cancellationToken);
+
     /// <summary>
     /// Checks whether only a new process helps: the ActorSystem has ended, or Akka.Remote or the process's node has stopped or
     /// has answered none of several pings for 30 seconds. A node that reads a long journal is not dead. A check takes up to a

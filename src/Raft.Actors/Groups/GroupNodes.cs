@@ -112,6 +112,29 @@ internal sealed class GroupNodes(ExtendedActorSystem system, GroupId group, Node
     }
 
     /// <summary>
+    /// Returns an index at or after every entry that was committed before the call: a majority has confirmed the leader since
+    /// then (dissertation §6.4).
+    /// </summary>
+    /// <exception cref="RaftGroupException">The node does not lead any more, or no majority confirmed it in time.</exception>
+    public async Task<LogIndex> ReadIndexAsync(NodeStatus leader, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var barrier = new Query(RequestId: 1, Payload: default) { IsBarrier = true };
+        var query = new ClientQuery([barrier], ReadConsistency.Linearizable) { Cluster = leader.ClusterId };
+        var answer = await AskAsync<ClientReplies>(leader.NodeId, query, timeout, cancellationToken).ConfigureAwait(false);
+        if (answer.Replies is [QueryAnswered answered]) return answered.AppliedIndex;
+
+        // A node of an earlier release asks its state machine after the round, and a refusal of that has no index.
+        if (answer.Replies is [RequestRefused])
+        {
+            var now = await AskAsync<NodeStatus>(leader.NodeId, GetStatus.Instance, timeout, cancellationToken)
+                .ConfigureAwait(false);
+            if ((now.Role, now.Term, now.ClusterId) == (RaftRole.Leader, leader.Term, leader.ClusterId)) return now.CommitIndex;
+        }
+
+        throw new NoAnswerException($"{leader.NodeId} has lost leadership, or is overloaded.");
+    }
+
+    /// <summary>
     /// Asks the leader to change the members. The own node is not asked to pass the request on: a node that waits to be added, or
     /// that was removed, knows no leader.
     /// </summary>

@@ -125,7 +125,8 @@ public interface IRaftGroup
         TimeSpan timeout, NodeId? node = null, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Opens a backup of the group: a node's newest snapshot. For the current state, take a snapshot of the same node first.
+    /// Opens a backup of the group: a node's newest snapshot, however old. For the current state, call
+    /// <see cref="RaftGroupExtensions.OpenCurrentBackupAsync"/>.
     /// </summary>
     /// <param name="timeout">The time to wait for each answer of the node.</param>
     /// <param name="node">The node, as for <see cref="GetStatusAsync"/>. A follower is less busy than the leader.</param>

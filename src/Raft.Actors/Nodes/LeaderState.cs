@@ -73,6 +73,8 @@ internal sealed partial class LeaderState
 
     public PendingReads Reads { get; }
 
+    public PendingRefusals Refusals { get; } = new();
+
     public HeartbeatRounds Rounds { get; }
 
     /// <summary>The same rounds, confirmed only by followers that keep the leader for as long as the lease assumes.</summary>
@@ -176,6 +178,9 @@ internal sealed partial class LeaderState
     /// <summary>Proposals that are not in the log yet.</summary>
     public int PendingProposals => _pending.Count;
 
+    /// <summary>Accepted proposals that are not committed yet.</summary>
+    public int UncommittedProposals => _pending.Count + _uncommitted.Count;
+
     /// <summary>
     /// Turns pending proposals into entries, as many as one append carries. Their clients wait from now on for the result. The
     /// limits on idempotency keys are those in the log entry that opens a session; if no session was opened in this term before
@@ -234,6 +239,7 @@ internal sealed partial class LeaderState
             _applying.Enqueue(waiting);
         }
 
+        Refusals.OnCommitted(committed.Count);
         return committed;
     }
 
@@ -261,6 +267,7 @@ internal sealed partial class LeaderState
         var replies = new ReplyBatches(sender, _settings.MaxAppendBytes);
         foreach (var (client, proposal, _) in _pending) replies.Add(client, new NotLeader(proposal.RequestId));
         foreach (var (client, query) in Reads.Queries) replies.Add(client, new NotLeader(query.RequestId));
+        foreach (var (client, command) in Refusals.All) replies.Add(client, new NotLeader(command.RequestId));
         foreach (var waiting in _uncommitted)
         {
             replies.Add(waiting.Client, new OutcomeUnknown(

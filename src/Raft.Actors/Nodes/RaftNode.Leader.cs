@@ -113,23 +113,25 @@ internal sealed partial class RaftNode
 
         var noSpace = _machine.Quota.Alarm;
         ReplyBatches? refusals = null;
-        void Refuse(ClientReply reply, string reason)
+        void Refuse(Proposal proposal, ClientReply reply, string reason)
         {
-            (refusals ??= new ReplyBatches(Context.Parent, _settings.MaxAppendBytes)).Add(Sender, reply);
+            if (!TryHoldRefusal(leader, proposal, reply))
+                (refusals ??= new ReplyBatches(Context.Parent, _settings.MaxAppendBytes)).Add(Sender, reply);
             _telemetry.Refused(reason);
         }
 
         foreach (var proposal in propose.Proposals)
         {
             if (ProposalGuard.Problem(proposal, _settings) is { } problem)
-                Refuse(new RequestRefused(proposal.RequestId, problem), "invalid");
+                Refuse(proposal, new RequestRefused(proposal.RequestId, problem), "invalid");
             else if (noSpace is not null && _machine.Quota.NeedsSpace(proposal))
-                Refuse(new ReadOnly(proposal.RequestId, noSpace) { LacksSpace = true }, "no-space");
+                Refuse(proposal, new ReadOnly(proposal.RequestId, noSpace) { LacksSpace = true }, "no-space");
             else if (_machine.IsLagging || !leader.TryEnqueue(proposal, Sender))
-                Refuse(new Overloaded(proposal.RequestId), "overloaded");
+                Refuse(proposal, new Overloaded(proposal.RequestId), "overloaded");
         }
 
         refusals?.Send();
+        if (leader.Refusals.Count > 0) BeginReadRound(leader);
     }
 
     private bool HasSuccessor(LeaderState leader) =>
@@ -149,8 +151,13 @@ internal sealed partial class RaftNode
 
         var replies = new ReplyBatches(Context.Parent, _settings.MaxAppendBytes);
         foreach (var proposal in propose.Proposals)
-            replies.Add(Sender, new ReadOnly(proposal.RequestId, $"{Id} leads and accepts no writes: {why}."));
+        {
+            var refusal = new ReadOnly(proposal.RequestId, $"{Id} leads and accepts no writes: {why}.");
+            if (!TryHoldRefusal(leader, proposal, refusal)) replies.Add(Sender, refusal);
+        }
+
         replies.Send();
+        if (leader.Refusals.Count > 0) BeginReadRound(leader);
     }
 
     /// <summary>

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replication;
+using Raft.Actors.Sessions;
 
 namespace Raft.Actors.Nodes;
 
@@ -62,6 +63,30 @@ internal sealed partial class RaftNode
         return new LeadershipLease(_term, leader.LeasedUntil);
     }
 
+    /// <summary>
+    /// Turns the refusal of a possible repetition into a linearizable read of the sessions, so that a command that was applied
+    /// gets its first answer (dissertation §6.3). Only its client knows whether a command of a session was sent before; a key can
+    /// come from any client. Half of the room for reads remains for queries.
+    /// </summary>
+    /// <returns>False if the caller must send the refusal.</returns>
+    private bool TryHoldRefusal(LeaderState leader, Proposal proposal, ClientReply refusal)
+    {
+        if (refusal is RequestRefused || proposal.Origin is not { } origin) return false;
+        if (origin is SessionCommand && !proposal.IsRepeated) return false;
+        if (2L * (leader.Refusals.Count + leader.Reads.Count + _machine.Unanswered) >= _settings.MaxPendingReads) return false;
+        var command = new RefusedCommand(origin, CommandHash.Of(proposal.Command.Span), refusal);
+        leader.Refusals.Add(Sender, command, leader.UncommittedProposals);
+        return true;
+    }
+
+    private void ReadRefusals(LeaderState leader)
+    {
+        while (leader.Refusals.Next() is var (client, command))
+        {
+            if (!leader.Reads.TryAdd(client, command)) client.Tell(new ClientReplies([command.Refusal]), Context.Parent);
+        }
+    }
+
     private void OnRequestReadIndex(LeaderState leader, RequestReadIndex request)
     {
         leader.Reads.Add(request);
@@ -75,6 +100,7 @@ internal sealed partial class RaftNode
     /// </summary>
     private void BeginReadRound(LeaderState leader)
     {
+        ReadRefusals(leader);
         if (_commitIndex < leader.FirstIndexOfTerm || !leader.Reads.IsRoundDue) return;
         leader.BeginRound(Now);
         leader.Reads.BeginRound(leader.Rounds.Newest, _commitIndex);

@@ -13,12 +13,21 @@ internal sealed record Proposal(long RequestId, ReadOnlyMemory<byte> Command)
 
     /// <summary>The span of the client's request; null if it is not traced.</summary>
     public TraceParent? Trace { get; init; }
+
+    /// <summary>Whether a node may have accepted an earlier attempt of this command of a session.</summary>
+    public bool IsRepeated { get; init; }
 }
 
 /// <summary>A client's query.</summary>
 /// <param name="RequestId">Chosen by the client; the reply repeats it.</param>
 /// <param name="Payload">The bytes for the state machine's <c>Query</c>.</param>
-internal sealed record Query(long RequestId, ReadOnlyMemory<byte> Payload);
+internal record Query(long RequestId, ReadOnlyMemory<byte> Payload)
+{
+    /// <summary>
+    /// Whether only the index of the answer is wanted, so the state machine is not asked. A node of an earlier release asks it.
+    /// </summary>
+    public bool IsBarrier { get; init; }
+}
 
 /// <summary>
 /// Commands of one client, to be appended in this order. The sender is answered by <see cref="ClientReplies"/>.

@@ -29,6 +29,7 @@ internal static partial class RaftCodec
             RequestId = m.RequestId,
             Payload = UnsafeByteOperations.UnsafeWrap(m.Command),
             OpensSession = m.Kind == EntryKind.OpenSession,
+            IsRepeated = m.IsRepeated,
         };
         if (m.Trace is { } trace) proto.TraceParent = trace.Value;
         switch (m.Origin)
@@ -52,25 +53,28 @@ internal static partial class RaftCodec
             : p.Session != 0 ? new SessionCommand(new SessionId(p.Session), p.Sequence, p.Acknowledged)
             : null,
         Trace = p.HasTraceParent ? new TraceParent(p.TraceParent) : null,
+        IsRepeated = p.IsRepeated,
     };
 
     private static ClientQueryMessage ToProto(ClientQuery m)
     {
         var proto = new ClientQueryMessage { Consistency = (int)m.Consistency };
         foreach (var query in m.Queries)
-            proto.Queries.Add(ToRequest(query.RequestId, query.Payload));
+            proto.Queries.Add(ToProto(query));
         if (m.Cluster is { } cluster) proto.Cluster = cluster.Value;
         return proto;
     }
 
     private static ClientQuery FromProto(ClientQueryMessage p) =>
-        new(Map(p.Queries, r => new Query(r.RequestId, r.Payload.Memory)), (ReadConsistency)p.Consistency)
+        new(Map(p.Queries, FromProto), (ReadConsistency)p.Consistency)
         {
             Cluster = ClusterOf(p.HasCluster, p.Cluster),
         };
 
-    private static Request ToRequest(long requestId, ReadOnlyMemory<byte> payload) =>
-        new() { RequestId = requestId, Payload = UnsafeByteOperations.UnsafeWrap(payload) };
+    private static Request ToProto(Query m) =>
+        new() { RequestId = m.RequestId, Payload = UnsafeByteOperations.UnsafeWrap(m.Payload), IsBarrier = m.IsBarrier };
+
+    private static Query FromProto(Request p) => new(p.RequestId, p.Payload.Memory) { IsBarrier = p.IsBarrier };
 
     private static ClientRepliesMessage ToProto(ClientReplies m)
     {

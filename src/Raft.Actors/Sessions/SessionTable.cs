@@ -55,6 +55,18 @@ internal sealed class SessionTable
         return reply;
     }
 
+    /// <summary>Returns the first answer to a command, or its refusal if it was not applied. Changes nothing.</summary>
+    public ClientReply Answer(RefusedCommand refused)
+    {
+        var first = refused.Origin switch
+        {
+            SessionCommand origin when _sessions.TryGet(origin.Session, out var session) => session.ReplyTo(origin.Sequence),
+            KeyedCommand origin => ReplyTo(origin.Key, refused.Command),
+            _ => null,
+        };
+        return first is null ? refused.Refusal : first with { RequestId = refused.RequestId };
+    }
+
     /// <summary>The table's state for a snapshot.</summary>
     public SessionsState State() => new(
         _now,
@@ -162,10 +174,7 @@ internal sealed class SessionTable
     private ClientReply Apply(LogEntry entry, IdempotencyKey key)
     {
         var hash = CommandHash.Of(entry.Command.Span);
-        if (_keys.TryGet(key, out var first))
-            return first.Command == hash
-                ? first.Reply.Reply
-                : new RequestRefused(RequestId: 0, $"The idempotency key '{key}' was used for another command; use a new one.");
+        if (ReplyTo(key, hash) is { } first) return first;
 
         _keys.TrimTo(_limits.MaxSessions - 1, OldEnough);
         if (_keys.Count >= _limits.MaxSessions) return new Overloaded(RequestId: 0);
@@ -175,6 +184,11 @@ internal sealed class SessionTable
         ResultBytes += reply.Result.Length;
         return reply;
     }
+
+    private ClientReply? ReplyTo(IdempotencyKey key, CommandHash command) =>
+        !_keys.TryGet(key, out var first) ? null
+        : first.Command == command ? first.Reply.Reply
+        : new RequestRefused(RequestId: 0, $"The idempotency key '{key}' was used for another command; use a new one.");
 
     private sealed class KeyedReply(CommandHash command)
     {

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Protocol;
+using Raft.Actors.Sessions;
 using Raft.Actors.Telemetry;
 using Raft.Actors.Watching;
 
@@ -196,6 +197,8 @@ internal sealed class StateMachineActor(
 
     private ClientReply Answer(Query query)
     {
+        if (query is RefusedCommand refused) return _state.Answer(refused);
+        if (query.IsBarrier) return new QueryAnswered(query.RequestId, _lastApplied, Result: default);
         try
         {
             return new QueryAnswered(query.RequestId, _lastApplied, machine.Query(query.Payload));

@@ -76,7 +76,7 @@ internal sealed class InspectionConsole(IRaftGroup group, IRaftClient client)
     /// <param name="node">As for <see cref="StatusAsync"/>.</param>
     public Task<string> SnapshotAsync(string node) => ShowAsync(async output =>
     {
-        var taken = await group.WaitForSnapshotAsync(NodeOf(node)).ConfigureAwait(false);
+        var taken = await group.WaitForSnapshotAsync(ApiLimits.NodeTimeout, NodeOf(node)).ConfigureAwait(false);
         SnapshotText.Write(output, SnapshotAnswer.Of(taken));
     });
 

@@ -29,6 +29,9 @@ internal sealed class ClientNode(TestProbe probe)
     /// <summary>The origins of the commands in the last message.</summary>
     public IEnumerable<CommandOrigin?> Origins => _proposals.Select(p => p.Origin);
 
+    /// <summary>Whether the last commands say that an earlier attempt may have been accepted.</summary>
+    public bool AreRepeated => _proposals.All(p => p.IsRepeated);
+
     /// <summary>Ignores the messages that it got.</summary>
     public void ForgetsAll()
     {

@@ -23,9 +23,10 @@ internal sealed class NodeClient(RaftScenario scenario, TestProbe probe)
 
     /// <summary>Sends one command with this origin.</summary>
     /// <returns>Its id.</returns>
-    public long Proposes(string command, CommandOrigin origin)
+    public long Proposes(string command, CommandOrigin origin, bool isRepeated = false)
     {
-        scenario.Tell(new Propose([new Proposal(++_lastId, TextMachine.Bytes(command)) { Origin = origin }]), probe.Ref);
+        var proposal = new Proposal(++_lastId, TextMachine.Bytes(command)) { Origin = origin, IsRepeated = isRepeated };
+        scenario.Tell(new Propose([proposal]), probe.Ref);
         return _lastId;
     }
 

@@ -128,6 +128,26 @@ public sealed class ClientOutcomeTests : ClientScenario
         NobodyHasAnything();
     }
 
+    /// <summary>Another client may have sent the same key.</summary>
+    [Fact]
+    public async Task The_failure_of_a_command_with_a_key_speaks_only_of_this_attempt()
+    {
+        var client = ClientOfA();
+        var refused = Propose(client, "x", "key");
+        A.ExpectsCommands("x");
+        A.Answers(id => new ReadOnly(id, "Its disk is full."));
+        var failure = await Fails<RaftUnavailableException>(refused);
+        Assert.Equal("Its disk is full. This attempt changed nothing.", failure.Message);
+
+        var unsent = Propose(client, "x", "key");
+        A.ExpectsCommands("x");
+        A.GivesBack();
+        AllAreAsked();
+        client.Dispose();
+        failure = await Fails<RaftUnavailableException>(unsent);
+        Assert.Equal("The client was stopped; this attempt changed nothing.", failure.Message);
+    }
+
     /// <summary>A leader with a full disk opens no session.</summary>
     [Fact]
     public async Task A_command_that_needs_a_session_does_not_wait_for_a_disk_that_takes_none()
@@ -146,9 +166,11 @@ public sealed class ClientOutcomeTests : ClientScenario
     public async Task A_command_that_was_sent_before_is_sent_again_to_an_overloaded_leader_after_a_pause()
     {
         var request = Sent();
+        Assert.False(A.AreRepeated);
         AdvanceInSilence(A, FailoverAfter);
         A.Leads();
         A.ExpectsCommands(session: 2, acknowledged: 1, (2, "x"));
+        Assert.True(A.AreRepeated);
         A.Answers(id => new Overloaded(id));
         NobodyHasAnything();
         Advance(A, RetryInterval);

@@ -24,6 +24,18 @@ public sealed class ReadTests : RaftScenario
         Assert.Equal(new LogIndex(2), Client.ExpectsAnswer(id, "2:a").AppliedIndex);
     }
 
+    [Fact]
+    public void A_barrier_gets_the_index_without_a_query_of_the_state_machine()
+    {
+        Leader(members: 1);
+        var probe = CreateTestProbe();
+        var barrier = new Query(1, TextMachine.Bytes(TextMachine.Boom)) { IsBarrier = true };
+
+        Tell(new ClientQuery([barrier], ReadConsistency.Linearizable), probe.Ref);
+
+        Assert.Equal(1, Assert.IsType<QueryAnswered>(probe.ExpectMsg<ClientReplies>().Replies[0]).AppliedIndex.Value);
+    }
+
     /// <summary>§8: before an entry of its own term is committed, a leader does not know the commit index. Hazard 12.</summary>
     [Fact]
     public void A_new_leader_answers_no_query_before_an_entry_of_its_term_is_committed()

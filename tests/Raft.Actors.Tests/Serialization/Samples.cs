@@ -57,6 +57,19 @@ internal static partial class Samples
 
     public static IReadOnlyList<object> All { get; } =
     [
+        new Propose(
+        [
+            new Proposal(1, Bytes("put"))
+            {
+                Origin = new SessionCommand(new SessionId(250), Sequence: 9, Acknowledged: 7),
+                Trace = Trace,
+                IsRepeated = true,
+            },
+        ])
+        {
+            Cluster = Cluster,
+        },
+        new ClientQuery([new Query(2, Bytes("get")) { IsBarrier = true }], ReadConsistency.Stale) { Cluster = Cluster },
         .. WithJournals(WithRemovals()),
         WithSignatures().OfType<NodeStatus>().First() with { RoleReason = "n2 leads", PreVoteRounds = 2, Host = "3f2a9c1b7d0e" },
         WithSignatures().OfType<NodeStatus>().First() with { RoleReason = "n2 leads", PreVoteRounds = 2 },

@@ -27,6 +27,21 @@ public sealed class QuotaTests
         Assert.DoesNotContain("spaceAlarm", await node.Http.GetStringAsync("/api/status"), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Over_the_quota_the_repetition_of_an_applied_write_gets_its_first_answer()
+    {
+        await using var node = await TestNode.StartAsync(overrides: "raft.max-state-bytes = 1000");
+        Task<HttpResponseMessage> PutAsync(string key) =>
+            node.SendAsync(HttpMethod.Put, "/api/kv/large", new string('x', 1000), ("Idempotency-Key", key));
+
+        using var first = await PutAsync("first");
+        using var again = await PutAsync("first");
+        using var other = await PutAsync("second");
+
+        Assert.Equal((HttpStatusCode.OK, first.Headers.ETag), (again.StatusCode, again.Headers.ETag));
+        Assert.Equal(HttpStatusCode.InsufficientStorage, other.StatusCode);
+    }
+
     [SmallDiskFact]
     [Trait(Lane.Name, Lane.CI)]
     public async Task A_disk_that_the_keys_have_filled_is_cleaned_up_from_its_reserve()

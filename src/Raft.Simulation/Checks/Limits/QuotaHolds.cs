@@ -5,7 +5,7 @@ namespace Raft.Simulation.Checks.Limits;
 /// <summary>A leader whose state exceeds the quota accepts no command that needs space, and refuses nothing else.</summary>
 internal sealed class QuotaHolds : Check
 {
-    private readonly Dictionary<(string Client, long Request), Proposal> _proposals = [];
+    private readonly Dictionary<(string Client, long Request), (Proposal Proposal, bool WasExceeded)> _proposals = [];
 
     /// <inheritdoc/>
     public override string Name => "the quota holds";
@@ -31,14 +31,18 @@ internal sealed class QuotaHolds : Check
     public override void OnProposalsDelivered(
         ClusterView cluster, NodeView node, string client, IReadOnlyList<Proposal> proposals)
     {
-        foreach (var proposal in proposals) _proposals[(client, proposal.RequestId)] = proposal;
+        foreach (var proposal in proposals) _proposals[(client, proposal.RequestId)] = (proposal, IsExceeded(cluster, node));
     }
 
     /// <inheritdoc/>
     public override void OnReplySent(ClusterView cluster, NodeView node, string client, ClientReply reply)
     {
-        if (!_proposals.Remove((client, reply.RequestId), out var proposal) || reply is not ReadOnly { LacksSpace: true }) return;
-        if (!IsExceeded(cluster, node) || !NeedsSpace(node, proposal.Kind, proposal.Command))
+        if (!_proposals.Remove((client, reply.RequestId), out var asked) || reply is not ReadOnly { LacksSpace: true }) return;
+
+        // The refusal of a possible repetition is sent later than it is decided.
+        var (proposal, wasExceeded) = asked;
+        var isDelayed = proposal.IsRepeated || proposal.Origin is KeyedCommand;
+        if (!(IsExceeded(cluster, node) || (isDelayed && wasExceeded)) || !NeedsSpace(node, proposal.Kind, proposal.Command))
             throw Violated(Size(cluster, node), $"{node} told {client} that there is no space for a request that fits");
     }
 

@@ -1,0 +1,72 @@
+using Raft.Actors.Backups;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Groups;
+
+/// <summary>
+/// A backup that a leader confirms. A node that is cut off or was removed has an old state and can't know that by itself.
+/// </summary>
+/// <param name="group">The group.</param>
+/// <param name="answerTimeout">The time to wait for a leader, and for the status of a node.</param>
+/// <param name="dataTimeout">The time to wait for the node to catch up, and for each part of the backup.</param>
+internal sealed class CurrentBackup(IRaftGroup group, TimeSpan answerTimeout, TimeSpan dataTimeout)
+{
+    private const string WayOut = "Ask another node or try again; a stale backup (raft backup --stale) takes the state as it is.";
+
+    /// <summary>How often a node is asked whether it leads, or has caught up.</summary>
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
+
+    /// <inheritdoc cref="RaftGroupExtensions.OpenCurrentBackupAsync"/>
+    public async Task<RaftBackup> OpenAsync(NodeId? node, CancellationToken cancellationToken)
+    {
+        var source = await group.GetStatusAsync(answerTimeout, node, cancellationToken).ConfigureAwait(false);
+        if (source.IsRemoved) throw Refused($"{source.NodeId} was removed from the members, so its state is old.");
+        var needed = await ConfirmedIndexAsync(source, cancellationToken).ConfigureAwait(false);
+        await TakeSnapshotAsync(source, needed, cancellationToken).ConfigureAwait(false);
+        var backup = await group.OpenBackupAsync(dataTimeout, source.NodeId, cancellationToken).ConfigureAwait(false);
+        return backup.Cluster == source.ClusterId && backup.Index >= needed
+            ? backup
+            : throw Refused($"{source.NodeId} has restarted with other data since it took the snapshot.");
+    }
+
+    private async Task<LogIndex> ConfirmedIndexAsync(NodeStatus source, CancellationToken cancellationToken)
+    {
+        using var patience = new CancellationTokenSource(answerTimeout);
+        while (true)
+        {
+            try
+            {
+                var leader = await group.GetMembersAsync(answerTimeout, cancellationToken).ConfigureAwait(false);
+                if (leader.ClusterId != source.ClusterId)
+                    throw Refused($"{source.NodeId} is of cluster {source.ClusterId}, and the leader of {leader.ClusterId}.");
+                return await group.Inspection.ReadIndexAsync(leader, answerTimeout, cancellationToken).ConfigureAwait(false);
+            }
+            catch (RaftGroupException e) when (e is NoAnswerException or NodeDownException)
+            {
+                // An election may be under way.
+                if (patience.IsCancellationRequested)
+                    throw Refused($"No leader confirms that the state of {source.NodeId} is current. {e.Message}");
+            }
+
+            await Pause.ForAsync(Interval, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task TakeSnapshotAsync(NodeStatus source, LogIndex needed, CancellationToken cancellationToken)
+    {
+        for (var look = 0; dataTimeout == Timeout.InfiniteTimeSpan || look * Interval <= dataTimeout; look++)
+        {
+            if (look > 0) await Pause.ForAsync(Interval, cancellationToken).ConfigureAwait(false);
+            source = await group.GetStatusAsync(answerTimeout, source.NodeId, cancellationToken).ConfigureAwait(false);
+            if (source.CommitIndex < needed) continue;
+
+            // A snapshot that was under way already can be too old.
+            var taken = await group.WaitForSnapshotAsync(answerTimeout, source.NodeId, cancellationToken).ConfigureAwait(false);
+            if (taken.Index >= needed) return;
+        }
+
+        throw Refused($"{source.NodeId} has the state up to index {source.CommitIndex}, and the leader up to {needed}.");
+    }
+
+    private static SnapshotRefusedException Refused(string why) => new($"{why} {WayOut}");
+}

@@ -1,0 +1,120 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Raft.Actors.Configuration;
+using Raft.Actors.Groups;
+using Raft.Actors.Hosting;
+using Raft.Actors.Membership;
+using Raft.Actors.Nodes;
+using Raft.Actors.Protocol;
+using Raft.Actors.Tests.Fixtures;
+using Xunit;
+
+namespace Raft.Actors.Tests.Hosting;
+
+/// <summary>A current backup has every acknowledged command, or there is none.</summary>
+public sealed class CurrentBackupTests
+{
+    private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(200);
+    private static readonly NodeId N1 = new("n1");
+    private static readonly LogPoint Last = new(new LogIndex(7), new Term(1), TimeSpan.Zero, default);
+
+    [Fact]
+    public async Task A_leader_that_is_cut_off_and_does_not_step_down_gives_only_a_stale_backup()
+    {
+        string[] members = [$"n1=127.0.0.1:{TestHost.FreePort()}", $"n2=127.0.0.1:{TestHost.FreePort()}"];
+        using var first = Service("n1", members);
+        using var second = Service("n2", members);
+        await Task.WhenAll(first.StartAsync(), second.StartAsync());
+        var client = first.Services.GetRequiredService<RaftGroups>().GetClient();
+        var applied = await client.ProposeAsync(TextMachine.Bytes("a"));
+        var leads = (await GroupOf(first).GetMembersAsync(TestHost.Patience)).NodeId == N1;
+        var (leader, follower) = leads ? (first, second) : (second, first);
+        var current = await GroupOf(follower).OpenCurrentBackupAsync(TestHost.Patience);
+        Assert.True(current.Index >= applied.Index);
+
+        var group = GroupOf(leader);
+        await group.TakeSnapshotAsync(TestHost.Patience);
+        await GroupOf(follower).Node.GracefulStop(TestHost.Patience);
+
+        await Assert.ThrowsAnyAsync<RaftGroupException>(() => group.OpenCurrentBackupAsync(Moment));
+        Assert.Equal(RaftRole.Leader, (await group.GetStatusAsync(TestHost.Patience)).Role);
+        Assert.True((await group.OpenBackupAsync(TestHost.Patience)).Index >= applied.Index);
+    }
+
+    /// <summary>Statuses prove less than a round: a member that has lost its journal reports an old term, too.</summary>
+    [Fact]
+    public async Task A_leader_confirms_nothing_by_its_status_alone()
+    {
+        await using var old = new OneLeader(id => new NotLeader(id));
+
+        await Assert.ThrowsAnyAsync<RaftGroupException>(() => old.Gateway.OpenCurrentBackupAsync(Moment));
+    }
+
+    [Fact]
+    public async Task A_node_gives_no_backup_before_it_has_reached_the_read_index()
+    {
+        await using var behind = new OneLeader(id => new QueryAnswered(id, Last.Index.Next(), default));
+
+        var refused = await Assert.ThrowsAsync<SnapshotRefusedException>(
+            () => new CurrentBackup(behind.Gateway, TestHost.Patience, TimeSpan.Zero).OpenAsync(N1, CancellationToken.None));
+
+        Assert.StartsWith("n1 has the state up to index 7, and the leader up to 8.", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_leader_of_an_earlier_release_confirms_a_backup_although_its_state_machine_rejects_the_barrier()
+    {
+        await using var earlier = new OneLeader(id => new RequestRefused(id, "The state machine could not answer the query."));
+
+        Assert.Equal(Last.Index, (await earlier.Gateway.OpenCurrentBackupAsync(TestHost.Patience)).Index);
+    }
+
+    private static RaftGroup GroupOf(IHost host) => host.Services.GetRequiredService<RaftGroups>().GetGroup();
+
+    private static IHost Service(string node, string[] members) => TestHost.Build(akka => akka.WithRaft<TextMachine>(
+        "orders",
+        options =>
+        {
+            (options.NodeId, options.Members, options.AllowInMemoryJournal) = (node, members, true);
+            options.CheckQuorum = false;
+            options.Client.RequestTimeout = TestHost.Patience;
+        }));
+
+    /// <summary>A gateway to a node that says it leads, has a snapshot, and answers queries as the test says.</summary>
+    private sealed class OneLeader : IAsyncDisposable
+    {
+        private readonly ActorSystem _system;
+
+        public OneLeader(Func<long, ClientReply> answer)
+        {
+            var port = TestHost.FreePort();
+            var remote = ConfigurationFactory.ParseString($$"""
+                akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote }
+                akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = {{port}} }
+                """);
+            _system = ActorSystem.Create("backups", remote.WithFallback(RaftConfig.Reference));
+            _system.ActorOf(Props.Create(() => new Leading(answer)), RaftNodeSupervisor.NameOf(new GroupId("default")));
+            Gateway = new RaftGateway(_system, new NodeDirectory([RaftMember.Parse($"n1=127.0.0.1:{port}")]));
+        }
+
+        public RaftGateway Gateway { get; }
+
+        public async ValueTask DisposeAsync() => await _system.Terminate();
+    }
+
+    private sealed class Leading : ReceiveActor
+    {
+        public Leading(Func<long, ClientReply> answer)
+        {
+            var status = new NodeStatus(
+                N1, RaftScenario.Cluster, new GroupId("default"), RaftRole.Leader, Last.Term, N1, N1, Last.Index, Last.Index,
+                Last.Index, Last.Term, Last.Index, Last.Index, [new MemberStatus(N1, "")], Last.Index.Next(), null, null, false);
+            Receive<GetStatus>(_ => Sender.Tell(status));
+            Receive<ClientQuery>(query => Sender.Tell(new ClientReplies([answer(query.Queries[0].RequestId)])));
+            Receive<TakeSnapshot>(_ => Sender.Tell(new SnapshotTaken(N1, Last.Index, Bytes: 1)));
+            Receive<ReadSnapshot>(_ => Sender.Tell(new SnapshotBytes(N1, status.ClusterId, Last, 1, Hash: 0, new byte[1])));
+        }
+    }
+}
