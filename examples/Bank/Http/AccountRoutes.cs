@@ -1,12 +1,12 @@
 using Bank.Domain;
 using Microsoft.AspNetCore.Http.HttpResults;
-using Microsoft.AspNetCore.Mvc;
+using Raft.Actors.AspNetCore;
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors;
 
 namespace Bank.Http;
 
-/// <summary>The HTTP API. Every node accepts every request.</summary>
+/// <summary>The HTTP API. Every node accepts every request, and every change of an account an Idempotency-Key.</summary>
 internal static class AccountRoutes
 {
     public static void MapAccounts(this IEndpointRouteBuilder routes)
@@ -42,43 +42,36 @@ internal static class AccountRoutes
             : TypedResults.Problem($"There is no account {name}.", statusCode: StatusCodes.Status404NotFound);
 
     private static async Task<Ok<BalanceBody>> OpenAsync(
-        string name, IActorClient actors, CancellationToken cancellationToken) =>
-        Ok(await actors.Get<Account>(name).AskAsync(new OpenAccount(), key: null, cancellationToken));
+        string name, HttpRequest request, IActorClient actors, CancellationToken cancellationToken) =>
+        Ok(await actors.Get<Account>(name).AskAsync(new OpenAccount(), request.GetIdempotencyKey(), cancellationToken));
 
-    private static async Task<NoContent> CloseAsync(string name, IActorClient actors, CancellationToken cancellationToken)
+    private static async Task<NoContent> CloseAsync(
+        string name, HttpRequest request, IActorClient actors, CancellationToken cancellationToken)
     {
-        await actors.Get<Account>(name).TellAsync(new CloseAccount(), key: null, cancellationToken);
+        await actors.Get<Account>(name).TellAsync(new CloseAccount(), request.GetIdempotencyKey(), cancellationToken);
         return TypedResults.NoContent();
     }
 
     private static async Task<Ok<BalanceBody>> DepositAsync(
-        string name,
-        Deposit deposit,
-        [FromHeader(Name = "Idempotency-Key")] string? key,
-        IActorClient actors,
-        CancellationToken cancellationToken) =>
-        Ok(await actors.Get<Account>(name).AskAsync(deposit, KeyOf(key), cancellationToken));
+        string name, Deposit deposit, HttpRequest request, IActorClient actors, CancellationToken cancellationToken) =>
+        Ok(await actors.Get<Account>(name).AskAsync(deposit, request.GetIdempotencyKey(), cancellationToken));
 
     private static async Task<Ok<BalanceBody>> TransferAsync(
-        string name,
-        Transfer transfer,
-        [FromHeader(Name = "Idempotency-Key")] string? key,
-        IActorClient actors,
-        CancellationToken cancellationToken) =>
-        Ok(await actors.Get<Account>(name).AskAsync(transfer, KeyOf(key), cancellationToken));
+        string name, Transfer transfer, HttpRequest request, IActorClient actors, CancellationToken cancellationToken) =>
+        Ok(await actors.Get<Account>(name).AskAsync(transfer, request.GetIdempotencyKey(), cancellationToken));
 
     private static async Task<NoContent> SetOrderAsync(
-        string name, string to, OrderTerms terms, IActorClient actors, CancellationToken cancellationToken)
+        string name, string to, OrderTerms terms, HttpRequest request, IActorClient actors, CancellationToken cancellationToken)
     {
         var order = new StandingOrder(to, terms.Amount, TimeSpan.FromSeconds(terms.EverySeconds));
-        await actors.Get<Account>(name).TellAsync(new SetStandingOrder(order), key: null, cancellationToken);
+        await actors.Get<Account>(name).TellAsync(new SetStandingOrder(order), request.GetIdempotencyKey(), cancellationToken);
         return TypedResults.NoContent();
     }
 
     private static async Task<NoContent> CancelOrderAsync(
-        string name, string to, IActorClient actors, CancellationToken cancellationToken)
+        string name, string to, HttpRequest request, IActorClient actors, CancellationToken cancellationToken)
     {
-        await actors.Get<Account>(name).TellAsync(new CancelStandingOrder(to), key: null, cancellationToken);
+        await actors.Get<Account>(name).TellAsync(new CancelStandingOrder(to), request.GetIdempotencyKey(), cancellationToken);
         return TypedResults.NoContent();
     }
 
@@ -94,18 +87,6 @@ internal static class AccountRoutes
             : null;
 
     private static OrderBody BodyOf(StandingOrder order) => new(order.To, order.Amount, (int)order.Every.TotalSeconds);
-
-    private static IdempotencyKey? KeyOf(string? header)
-    {
-        try
-        {
-            return header is null ? null : IdempotencyKey.Parse(header);
-        }
-        catch (FormatException e)
-        {
-            throw new BadHttpRequestException(e.Message);
-        }
-    }
 
     private static Ok<BalanceBody> Ok(decimal balance) => TypedResults.Ok(new BalanceBody(balance));
 }

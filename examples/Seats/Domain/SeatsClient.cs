@@ -13,13 +13,9 @@ internal sealed class SeatsClient(IRaftClient client)
     /// <param name="command">The command.</param>
     /// <param name="key">Makes all commands with the same key one command; null for a command of its own.</param>
     /// <param name="cancellationToken">Stops waiting; the outcome is then unknown.</param>
-    public async Task<SeatResult> ExecuteAsync(SeatCommand command, IdempotencyKey? key, CancellationToken cancellationToken)
-    {
-        var applied = key is { } name
-            ? await _group.ProposeAsync(command, name, cancellationToken)
-            : await _group.ProposeAsync(command, cancellationToken);
-        return applied.Result;
-    }
+    public async Task<SeatResult> ExecuteAsync(
+        SeatCommand command, IdempotencyKey? key, CancellationToken cancellationToken) =>
+        (await _group.ProposeAsync(command, key, cancellationToken)).Result;
 
     /// <summary>Gets a show, with every booking that was acknowledged before the call; null if there is no such show.</summary>
     public async Task<ShowState?> GetAsync(string show, CancellationToken cancellationToken) =>

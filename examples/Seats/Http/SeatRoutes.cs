@@ -1,11 +1,10 @@
 using Microsoft.AspNetCore.Http.HttpResults;
-using Microsoft.AspNetCore.Mvc;
-using Raft.Actors.Protocol;
+using Raft.Actors.AspNetCore;
 using Seats.Domain;
 
 namespace Seats.Http;
 
-/// <summary>The HTTP API. Every node accepts every request.</summary>
+/// <summary>The HTTP API. Every node accepts every request, and every write accepts an Idempotency-Key.</summary>
 internal static class SeatRoutes
 {
     public static void MapSeats(this IEndpointRouteBuilder routes)
@@ -19,8 +18,8 @@ internal static class SeatRoutes
     }
 
     private static async Task<IResult> OpenAsync(
-        string show, ShowBody body, SeatsClient seats, CancellationToken cancellationToken) =>
-        Answer(await seats.ExecuteAsync(new OpenShow(show, body.Seats), key: null, cancellationToken));
+        string show, ShowBody body, HttpRequest request, SeatsClient seats, CancellationToken cancellationToken) =>
+        Answer(await seats.ExecuteAsync(new OpenShow(show, body.Seats), request.GetIdempotencyKey(), cancellationToken));
 
     private static async Task<IResult> GetAsync(string show, SeatsClient seats, CancellationToken cancellationToken) =>
         await seats.GetAsync(show, cancellationToken) is { } state
@@ -28,31 +27,15 @@ internal static class SeatRoutes
             : Problem(StatusCodes.Status404NotFound, $"There is no show {show}.");
 
     private static async Task<IResult> BookAsync(
-        string show,
-        BookingBody body,
-        [FromHeader(Name = "Idempotency-Key")] string? key,
-        SeatsClient seats,
-        CancellationToken cancellationToken)
+        string show, BookingBody body, HttpRequest request, SeatsClient seats, CancellationToken cancellationToken)
     {
         var book = new BookSeats(show, body.Customer, body.Seats);
-        return Answer(await seats.ExecuteAsync(book, KeyOf(key), cancellationToken));
+        return Answer(await seats.ExecuteAsync(book, request.GetIdempotencyKey(), cancellationToken));
     }
 
     private static async Task<IResult> CancelAsync(
-        string show, long id, SeatsClient seats, CancellationToken cancellationToken) =>
-        Answer(await seats.ExecuteAsync(new CancelBooking(show, id), key: null, cancellationToken));
-
-    private static IdempotencyKey? KeyOf(string? header)
-    {
-        try
-        {
-            return header is null ? null : IdempotencyKey.Parse(header);
-        }
-        catch (FormatException e)
-        {
-            throw new BadHttpRequestException(e.Message);
-        }
-    }
+        string show, long id, HttpRequest request, SeatsClient seats, CancellationToken cancellationToken) =>
+        Answer(await seats.ExecuteAsync(new CancelBooking(show, id), request.GetIdempotencyKey(), cancellationToken));
 
     private static IResult Answer(SeatResult result) => result switch
     {

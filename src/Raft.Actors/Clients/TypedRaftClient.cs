@@ -25,6 +25,14 @@ public sealed class RaftClient<TCommand, TResult, TQuery, TAnswer>(IRaftClient c
         TCommand command, IdempotencyKey key, CancellationToken cancellationToken = default) =>
         Typed(await client.ProposeAsync(codec.Write(command), key, cancellationToken).ConfigureAwait(false));
 
+    /// <summary>Appends a command with its key if it has one, such as the optional key of an HTTP request.</summary>
+    /// <param name="command">The command.</param>
+    /// <param name="key">Makes all commands with the same key one command; null for a command of its own.</param>
+    /// <param name="cancellationToken">Stops waiting, not the command: its outcome is then unknown.</param>
+    public Task<Applied<TResult>> ProposeAsync(
+        TCommand command, IdempotencyKey? key, CancellationToken cancellationToken = default) =>
+        key is { } given ? ProposeAsync(command, given, cancellationToken) : ProposeAsync(command, cancellationToken);
+
     /// <inheritdoc cref="IRaftClient.QueryAsync"/>
     public async Task<Answered<TAnswer>> QueryAsync(
         TQuery query,

@@ -35,9 +35,9 @@ internal static class Node
         app.MapRaft("/raft", options => (options.Group, options.Actors) = ("stock-0", "stock"));
         app.MapRaftHealthChecks();
         app.MapGet("/stock/{item}", (string item, IActorClient actors) => actors.Get<Stock>(item).AskAsync(new GetCount()));
-        app.MapPost("/stock/{item}", async (string item, int by, IActorClient actors) =>
+        app.MapPost("/stock/{item}", async (string item, int by, HttpRequest request, IActorClient actors) =>
         {
-            var result = await actors.Get<Stock>(item).AskAsync(new ChangeStock(by));
+            var result = await actors.Get<Stock>(item).AskAsync(new ChangeStock(by), request.GetIdempotencyKey());
             return result.Accepted ? Results.Ok(result) : Results.Conflict(result);
         });
         return app;

@@ -35,9 +35,9 @@ internal static class Node
         app.MapRaftHealthChecks();
         app.MapGet("/stock/{item}", async (string item, StockClient stock) =>
             (await stock.QueryAsync(new GetCount(item))).Answer);
-        app.MapPost("/stock/{item}", async (string item, int by, StockClient stock) =>
+        app.MapPost("/stock/{item}", async (string item, int by, HttpRequest request, StockClient stock) =>
         {
-            var result = (await stock.ProposeAsync(new ChangeStock(item, by))).Result;
+            var result = (await stock.ProposeAsync(new ChangeStock(item, by), request.GetIdempotencyKey())).Result;
             return result.Accepted ? Results.Ok(result) : Results.Conflict(result);
         });
         return app;
