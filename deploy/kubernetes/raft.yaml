@@ -98,8 +98,6 @@ spec:
   serviceName: raft-peers
   # No node is ready without the others, so they start together. An update still replaces one pod at a time.
   podManagementPolicy: Parallel
-  # DNS caches may keep the old address of a pod this long. The next pod must not stop before all nodes reach this one.
-  minReadySeconds: 30
   selector:
     matchLabels:
       app.kubernetes.io/name: raft
@@ -215,9 +213,12 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # An election is over before three probes have failed.
+          # An election is over before three probes have failed. DNS caches may keep the old address of a pod for 30 seconds,
+          # and the next pod must not stop before all nodes reach this one. minReadySeconds would not hold it back: drains ignore
+          # it, and so do updates of Parallel pods in older versions of Kubernetes.
           readinessProbe:
             httpGet: {path: /health/ready, port: monitoring, scheme: HTTPS}
+            initialDelaySeconds: 30
             periodSeconds: 3
             timeoutSeconds: 3
             failureThreshold: 3

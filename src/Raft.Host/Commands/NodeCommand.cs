@@ -1,7 +1,11 @@
 using System.CommandLine;
+using System.Net.Sockets;
+using Raft.Host.Client;
 using Raft.Host.Hosting;
 using Raft.Host.Inspection;
 using Raft.Host.Telemetry;
+using Raft.Programs.Addresses;
+using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
 
 namespace Raft.Host.Commands;
@@ -52,8 +56,31 @@ internal static class NodeCommand
               RAFT_...                    any other setting: RAFT_LEASE_READS sets raft.lease-reads. See docs/configure.md
             SIGTERM and Ctrl-C stop it.
             """);
-        command.SetAction((_, cancellationToken) => RunAsync(environment, cancellationToken));
+        AddAction(command, environment);
         return command;
+    }
+
+    private static void AddAction(Command command, Func<string, string?> environment)
+    {
+        var mayBeLate = new Option<bool>("--network-may-be-late")
+        {
+            Description = "Exit with 5, not 2, if an address is missing, in use or does not resolve, so that a service manager "
+                + "can tell that from an invalid configuration.",
+        };
+        command.Add(mayBeLate);
+        command.SetAction(async (parsed, cancellationToken) =>
+        {
+            try
+            {
+                return await RunAsync(environment, cancellationToken);
+            }
+            catch (StartupException e) when (
+                parsed.GetValue(mayBeLate) && AddressException.CauseOf(e) is { SocketErrorCode: not SocketError.AccessDenied })
+            {
+                await parsed.InvocationConfiguration.Error.WriteLineAsync($"raft: {e.Message}");
+                return ExitCode.NotNow;
+            }
+        });
     }
 
     private static async Task<int> RunAsync(Func<string, string?> environment, CancellationToken cancellationToken)

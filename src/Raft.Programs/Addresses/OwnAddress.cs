@@ -62,14 +62,15 @@ internal sealed record OwnAddress(HostPort Advertised)
     {
         try
         {
-            if (Seed.Of(written, Dns.GetHostAddresses(written.Host)).Addresses is [var first, ..]) return first;
+            return Seed.Of(written, Dns.GetHostAddresses(written.Host)).Addresses is [var first, ..]
+                ? first
+                : throw new SocketException((int)SocketError.NoData);
         }
-        catch (SocketException)
+        catch (SocketException e)
         {
-            // The exception below reports it.
+            throw new FormatException(
+                $"'{written.Host}' does not resolve. Use the address of this process, or unset the variable.", e);
         }
-
-        throw new FormatException($"'{written.Host}' does not resolve. Use the address of this process, or unset the variable.");
     }
 
     /// <summary>

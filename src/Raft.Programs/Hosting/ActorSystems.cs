@@ -49,10 +49,10 @@ internal static class ActorSystems
         const string Tcp = "akka.remote.dot-netty.tcp";
         var isOwn = Type.GetType(config.GetString($"{Tcp}.transport-class", "")) == typeof(TcpTransport);
         if (isOwn && config.GetBoolean($"{Tcp}.enable-ssl"))
-            throw new StartupException(
+            throw new BadVariableException(
                 $"{Tcp}.enable-ssl is on, but this program's transport does not read it. Turn it off, and set RAFT_CERTS.");
         if (!isOwn && security.Folder is not null)
-            throw new StartupException(
+            throw new BadVariableException(
                 $"RAFT_CERTS is set, but {Tcp}.transport-class names a transport that does not read it. Use the program's own.");
     }
 

@@ -18,7 +18,7 @@ public sealed class ActorSystemsTests
         var config = ConfigurationFactory.ParseString($"akka.remote.dot-netty.tcp.{key}").WithFallback(Hocon.Load("common.conf"));
         var address = new OwnAddress(new HostPort("127.0.0.1", 0));
 
-        var refusal = Assert.Throws<StartupException>(() => ActorSystems.Start(
+        var refusal = Assert.Throws<BadVariableException>(() => ActorSystems.Start(
             "tls", address, config, new PeerSecurity { Folder = folder }, new PeerName("tls", PeerKind.Gateway)));
 
         Assert.StartsWith(why, refusal.Message, StringComparison.Ordinal);
