@@ -49,6 +49,12 @@ internal static class ApiLimits
     /// </summary>
     public static readonly TimeSpan MembersTimeout = TimeSpan.FromSeconds(10);
 
+    /// <summary>How long a node that has just been started may take to contact the leader.</summary>
+    public static readonly TimeSpan ArrivalTimeout = TimeSpan.FromSeconds(15);
+
+    /// <summary>How often a change of the members is tried until then.</summary>
+    public static readonly TimeSpan ArrivalInterval = TimeSpan.FromMilliseconds(250);
+
     /// <summary>
     /// How long a request waits for a snapshot; a state of gigabytes takes minutes. The node completes it in any case.
     /// </summary>

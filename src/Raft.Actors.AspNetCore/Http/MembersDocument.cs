@@ -18,6 +18,7 @@ internal static class MembersDocument
         [
             ApiDocument.Flag("learner", "Whether the node stays a learner until `promoteMember` gives it a vote."),
             Force,
+            Wait,
         ],
         JsonBody = NodeSchema("node", "The node to add."),
         BodyExample = new JsonObject { ["node"] = "n4" },
@@ -51,7 +52,7 @@ internal static class MembersDocument
     {
         Description = "The new node first catches up. Then it gets the vote of the old one, which is removed in the same step "
             + "and may already be gone for good." + Continues,
-        Parameters = [Node("The voter to replace.", "n3"), Force],
+        Parameters = [Node("The voter to replace.", "n3"), Force, Wait],
         JsonBody = NodeSchema("by", "The new node: a learner, or a node as for `addMember`."),
         BodyExample = new JsonObject { ["by"] = "n4" },
         Problems = WithBody(Problems(
@@ -61,6 +62,9 @@ internal static class MembersDocument
 
     private static OpenApiParameter Force => ApiDocument.Flag(
         "force", "Whether to make the change even if so few of the remaining voters respond that writes would wait for others.");
+
+    private static OpenApiParameter Wait => ApiDocument.Flag(
+        "wait", $"Whether to wait up to {ApiLimits.ArrivalTimeout.TotalSeconds} s until the new node has contacted the leader.");
 
     private static RouteDocument Change(string id, string summary) => new(id, "Members", summary)
     {

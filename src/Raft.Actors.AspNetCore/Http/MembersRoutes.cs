@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -52,10 +53,11 @@ internal sealed class MembersRoutes(Func<IRaftGroup> group)
     private async Task<IResult> ChangeAsync(HttpRequest request, MembersChange change, CancellationToken cancellationToken)
     {
         change = change with { IsForced = QueryParameters.Flag(request, "force") };
+        var waits = change.Kind is not (MembersChangeKind.Remove or MembersChangeKind.Promote)
+            && QueryParameters.Flag(request, "wait");
         try
         {
-            var leader = await group().ChangeMembersAsync(change, ApiLimits.MembersTimeout, cancellationToken)
-                .ConfigureAwait(false);
+            var leader = await BeginAsync(change, waits, cancellationToken).ConfigureAwait(false);
             return RaftJson.Answer(StatusAnswer.Of(leader), StatusCodes.Status202Accepted);
         }
         catch (NoAnswerException)
@@ -64,6 +66,25 @@ internal sealed class MembersRoutes(Func<IRaftGroup> group)
                 StatusCodes.Status504GatewayTimeout,
                 ApiNames.OutcomeUnknown,
                 "No response arrived in time. The members may be changing. Check them before you repeat the request.");
+        }
+    }
+
+    /// <summary>A client that repeated its request instead would add a record to the audit trail each time.</summary>
+    private async Task<NodeStatus> BeginAsync(MembersChange change, bool waits, CancellationToken cancellationToken)
+    {
+        var began = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                return await group().ChangeMembersAsync(change, ApiLimits.MembersTimeout, cancellationToken)
+                    .ConfigureAwait(false);
+            }
+            catch (MembersRefusedException e) when (
+                waits && e.Refusal == MembersRefusal.NoSuchNode && Stopwatch.GetElapsedTime(began) < ApiLimits.ArrivalTimeout)
+            {
+                await Task.Delay(ApiLimits.ArrivalInterval, cancellationToken).ConfigureAwait(false);
+            }
         }
     }
 }

@@ -1,4 +1,5 @@
 using Raft.Actors.AspNetCore.Answers;
+using Raft.Actors.AspNetCore.Api;
 using Raft.Host.Client;
 using Raft.Host.Formatting;
 using Raft.Host.Rendering;
@@ -23,11 +24,14 @@ internal sealed record MembersRequest(string Node, string Goal, HttpMethod Metho
     public bool IsForced { get; init; }
 
     /// <summary>Creates the request.</summary>
-    public HttpRequestMessage ToMessage() => new(
-        Method, IsForced ? $"{Path}{(Path.Contains('?', StringComparison.Ordinal) ? '&' : '?')}force=true" : Path)
+    /// <param name="awaitsNode">Whether the API waits until the new node has contacted the leader.</param>
+    public HttpRequestMessage ToMessage(bool awaitsNode) => new(Method, With(With(Path, "force", IsForced), "wait", awaitsNode))
     {
         Content = Method == HttpMethod.Post ? JsonContent.Create(Body ?? new { }) : null,
     };
+
+    private static string With(string path, string flag, bool isSet) =>
+        isSet ? $"{path}{(path.Contains('?', StringComparison.Ordinal) ? '&' : '?')}{flag}=true" : path;
 }
 
 /// <summary>Requests a change of the members and follows it until it is done.</summary>
@@ -38,8 +42,8 @@ internal sealed class MembersChanging(ClientCall call, MembersRequest request)
     private const string Path = "/api/members";
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>How long a node that has just been started may take to contact the leader.</summary>
-    private static readonly TimeSpan Arrival = TimeSpan.FromSeconds(15);
+    /// <summary>How long a request may take that waits for the new node, then for the leader, then for its commit.</summary>
+    private static readonly TimeSpan WaitingRequest = ApiLimits.ArrivalTimeout + (2 * ApiLimits.MembersTimeout);
 
     /// <summary>How long the change may make no progress before the command stops waiting.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromMinutes(1);
@@ -60,7 +64,10 @@ internal sealed class MembersChanging(ClientCall call, MembersRequest request)
             Tone.Good)).ConfigureAwait(false);
     }
 
-    /// <summary>Requests the change, and repeats the request until the node to add has contacted the leader.</summary>
+    /// <summary>
+    /// Requests the change, and once more if the node to add has yet to contact the leader. The API of an earlier release does
+    /// not wait for that, so there the request is repeated.
+    /// </summary>
     private async Task RequestAsync(bool waits, CancellationToken cancellationToken)
     {
         var since = TimeProvider.System.GetTimestamp();
@@ -68,12 +75,13 @@ internal sealed class MembersChanging(ClientCall call, MembersRequest request)
         {
             try
             {
-                using var message = request.ToMessage();
-                (await call.Api.SendAsync(message, cancellationToken).ConfigureAwait(false)).Dispose();
+                using var message = request.ToMessage(awaitsNode: !isFirst);
+                var patience = isFirst ? (TimeSpan?)null : WaitingRequest;
+                (await call.Api.SendAsync(message, cancellationToken, patience).ConfigureAwait(false)).Dispose();
                 return;
             }
             catch (CommandFailedException e) when (
-                waits && e.IsNotFound && TimeProvider.System.GetElapsedTime(since) < Arrival)
+                waits && e.IsNotFound && TimeProvider.System.GetElapsedTime(since) < ApiLimits.ArrivalTimeout)
             {
                 if (!await IsAwaitedAsync(cancellationToken).ConfigureAwait(false)) throw;
                 if (isFirst)

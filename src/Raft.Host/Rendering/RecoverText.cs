@@ -64,8 +64,9 @@ internal static class RecoverText
         if (setAside is not null)
             output.WriteLine(
                 $"""
-                This database has no journal of {Names(elsewhere)}. A node that finds its old journal in another database would
-                serve the old cluster, even with an empty data folder. So first run this there; it deletes nothing:
+                If all nodes use this database, no journal is left to rename.
+                Only if {Names(elsewhere)} will use another database that has an old journal, first run this there, or the old
+                cluster would serve again, even with empty data folders. It deletes nothing:
                   {setAside}
                 """);
         output.WriteLine(

@@ -1,12 +1,8 @@
 using Akka.Actor;
-using Akka.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
-using Raft.Actors.Membership;
-using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
 using Raft.Actors.Tests.Fixtures;
 using Xunit;
@@ -18,7 +14,7 @@ public sealed class CurrentBackupTests
 {
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(200);
     private static readonly NodeId N1 = new("n1");
-    private static readonly LogPoint Last = new(new LogIndex(7), new Term(1), TimeSpan.Zero, default);
+    private static readonly LogPoint Last = OneLeader.Last;
 
     [Fact]
     public async Task A_leader_that_is_cut_off_and_does_not_step_down_gives_only_a_stale_backup()
@@ -47,9 +43,9 @@ public sealed class CurrentBackupTests
     [Fact]
     public async Task A_leader_confirms_nothing_by_its_status_alone()
     {
-        await using var old = new OneLeader(id => new NotLeader(id));
+        await using var deposed = new OneLeader(id => new NotLeader(id));
 
-        await Assert.ThrowsAnyAsync<RaftGroupException>(() => old.Gateway.OpenCurrentBackupAsync(Moment));
+        await Assert.ThrowsAnyAsync<RaftGroupException>(() => deposed.Gateway.OpenCurrentBackupAsync(Moment));
     }
 
     [Fact]
@@ -81,40 +77,4 @@ public sealed class CurrentBackupTests
             options.CheckQuorum = false;
             options.Client.RequestTimeout = TestHost.Patience;
         }));
-
-    /// <summary>A gateway to a node that says it leads, has a snapshot, and answers queries as the test says.</summary>
-    private sealed class OneLeader : IAsyncDisposable
-    {
-        private readonly ActorSystem _system;
-
-        public OneLeader(Func<long, ClientReply> answer)
-        {
-            var port = TestHost.FreePort();
-            var remote = ConfigurationFactory.ParseString($$"""
-                akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote }
-                akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = {{port}} }
-                """);
-            _system = ActorSystem.Create("backups", remote.WithFallback(RaftConfig.Reference));
-            _system.ActorOf(Props.Create(() => new Leading(answer)), RaftNodeSupervisor.NameOf(new GroupId("default")));
-            Gateway = new RaftGateway(_system, new NodeDirectory([RaftMember.Parse($"n1=127.0.0.1:{port}")]));
-        }
-
-        public RaftGateway Gateway { get; }
-
-        public async ValueTask DisposeAsync() => await _system.Terminate();
-    }
-
-    private sealed class Leading : ReceiveActor
-    {
-        public Leading(Func<long, ClientReply> answer)
-        {
-            var status = new NodeStatus(
-                N1, RaftScenario.Cluster, new GroupId("default"), RaftRole.Leader, Last.Term, N1, N1, Last.Index, Last.Index,
-                Last.Index, Last.Term, Last.Index, Last.Index, [new MemberStatus(N1, "")], Last.Index.Next(), null, null, false);
-            Receive<GetStatus>(_ => Sender.Tell(status));
-            Receive<ClientQuery>(query => Sender.Tell(new ClientReplies([answer(query.Queries[0].RequestId)])));
-            Receive<TakeSnapshot>(_ => Sender.Tell(new SnapshotTaken(N1, Last.Index, Bytes: 1)));
-            Receive<ReadSnapshot>(_ => Sender.Tell(new SnapshotBytes(N1, status.ClusterId, Last, 1, Hash: 0, new byte[1])));
-        }
-    }
 }

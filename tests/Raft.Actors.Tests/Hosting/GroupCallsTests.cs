@@ -92,6 +92,20 @@ public sealed class GroupCallsTests : IAsyncLifetime
         Assert.All<Exception>([silent, unknown], e => Assert.IsAssignableFrom<RaftGroupException>(e));
     }
 
+    [Fact]
+    public async Task A_dead_member_is_not_heard_when_its_successor_answers_at_its_address()
+    {
+        await using var successor = new OneLeader(id => new NotLeader(id));
+        await successor.Gateway.GetMembersAsync(Patience);
+        successor.Directory.Put(RaftMember.Parse($"dead={successor.Address}"));
+
+        var seen = await successor.Gateway.GetClusterAsync(Patience);
+
+        Assert.Equal(
+            [("dead", false, null), ("n1", true, TimeSpan.Zero)],
+            seen.Select(view => (view.Node.NodeId.Value, view.IsReachable, view.LastHeard)));
+    }
+
     /// <summary>Akka removes the actor of an ask just after the ask has ended.</summary>
     private int PendingAsks() =>
         Assert.Single(ActorTreeReader.Read((ExtendedActorSystem)_system, new GetActors("/temp", 0, 1)).Actors).Children;

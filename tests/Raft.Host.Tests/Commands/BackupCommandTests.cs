@@ -3,6 +3,7 @@ using Raft.Actors.Protocol;
 using Raft.Host.Client;
 using Raft.Host.Commands;
 using Raft.Host.Hosting;
+using Raft.Host.Rendering;
 using Raft.Host.Tests.Http;
 using Raft.Programs.Configuration;
 using Xunit;
@@ -53,6 +54,18 @@ public sealed class BackupCommandTests(SharedNode shared) : IClassFixture<Shared
         Assert.Equal(["lost+found"], volume.EnumerateDirectories().Select(folder => folder.Name));
         Assert.Equal("n1\n", await File.ReadAllTextAsync(Path.Combine(volume.FullName, "node-id")));
         Assert.Equal(3, Directory.GetFileSystemEntries(Path.GetDirectoryName(Backup)!).Length);
+    }
+
+    [Fact]
+    public void A_restore_does_not_claim_that_journals_exist_in_another_database()
+    {
+        using var said = new StringWriter();
+        NodeId[] others = [new("n2")];
+
+        RecoverText.WriteDone(said, Statuses.Leader("n1"), others, elsewhere: others, setAside: "UPDATE");
+
+        Assert.Contains("If all nodes use this database, no journal is left to rename.", $"{said}", StringComparison.Ordinal);
+        Assert.Contains("Only if n2 will use another database", $"{said}", StringComparison.Ordinal);
     }
 
     [Fact]

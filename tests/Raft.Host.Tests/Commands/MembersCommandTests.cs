@@ -1,4 +1,7 @@
 using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.AspNetCore;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 using Raft.Host.Client;
@@ -70,6 +73,31 @@ public sealed class MembersCommandTests
 
         Assert.Equal(
             (0, "n4 has not contacted the leader yet."), (run.ExitCode, run.Error.Trim()));
+    }
+
+    /// <summary>Each request of an administrator is a record of the audit trail.</summary>
+    [Fact]
+    public async Task Waiting_for_a_node_takes_only_one_more_request()
+    {
+        var (refusals, requests) = (3, 0);
+        await using var node = await TestNode.StartAsync();
+        var group = new ChangingGroup(node.Group)
+        {
+            Seen = [Leader("n1", "n2", "n3", "n4")],
+            OnChange = _ => refusals-- > 0 ? throw new MembersRefusedException(MembersRefusal.NoSuchNode, "Not yet.") : Three,
+        };
+        await using var service = await TestService.StartAsync(
+            node,
+            app => app.MapRaft(configure: options => options.AllowChanges = true).AddEndpointFilter((context, next) =>
+            {
+                if (HttpMethods.IsPost(context.HttpContext.Request.Method)) requests++;
+                return next(context);
+            }),
+            services => services.AddSingleton<IRaftGroup>(group));
+
+        await CommandLine.ExpectAsync(0, ["members", "add", "n4", "--node", $"{service.Http.BaseAddress}raft"]);
+
+        Assert.Equal(2, requests);
     }
 
     [Fact]
