@@ -59,6 +59,7 @@ public static class RaftEndpointExtensions
             Store = options.IsKeyValueStore ? () => new KeyValueClient(Find<IRaftClient>(services, options.Group)) : null,
             Groups = known?.IsService(typeof(RaftGroups)) == true ? services.GetRequiredService<RaftGroups> : null,
             Actors = options.Actors is { } actors ? () => services.GetRequiredKeyedService<ActorInspector>(actors) : null,
+            HasEffects = true,
             AllowChanges = options.AllowChanges,
         }.Map(group.MapGroup(DashboardPage.StandardApi));
         if (options.Dashboard) DashboardRoutes.Map(group, new DashboardPage());

@@ -15,9 +15,9 @@ public sealed class RaftEndpointOptions
     public bool Dashboard { get; set; } = true;
 
     /// <summary>
-    /// Whether endpoints that change something are mapped: leadership transfers, snapshots, changes of the members, and writes of
-    /// keys. Off by default, because everyone who reaches the endpoints could use them. Require authorization before you turn it
-    /// on.
+    /// Whether endpoints that change something are mapped: leadership transfers, snapshots, changes of the members, drops of
+    /// effects, and writes of keys. Off by default, because everyone who reaches the endpoints could use them. Require
+    /// authorization before you turn it on.
     /// </summary>
     public bool AllowChanges { get; set; }
 

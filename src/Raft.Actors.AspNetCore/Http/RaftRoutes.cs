@@ -26,6 +26,9 @@ internal sealed class RaftRoutes
     /// <summary>Returns the inspector of the service's replicated actors; null to show none.</summary>
     public Func<ActorInspector>? Actors { get; init; }
 
+    /// <summary>Whether the state machine can emit effects; that of the <c>raft</c> program emits none.</summary>
+    public bool HasEffects { get; init; }
+
     /// <summary>Whether to map routes that change something.</summary>
     public required bool AllowChanges { get; init; }
 
@@ -44,6 +47,7 @@ internal sealed class RaftRoutes
         new InspectionRoutes(Group, isKeyValue: Store is not null).Map(routes);
         new EventRoutes(Group, streams).Map(routes);
         if (Groups is not null) new GroupsRoutes(Groups).Map(routes, AllowChanges);
+        if (HasEffects) new EffectsRoutes(Group, Groups).Map(routes, AllowChanges);
         if (Actors is not null) new ReplicatedActorRoutes(Actors).Map(routes);
         if (!AllowChanges) return;
         new LeadershipRoutes(Group).Map(routes);

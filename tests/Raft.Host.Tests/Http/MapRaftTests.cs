@@ -3,8 +3,11 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.AspNetCore;
+using Raft.Actors.Clients;
+using Raft.Actors.StateMachines.KeyValue;
 using Xunit;
 
 namespace Raft.Host.Tests.Http;
@@ -15,13 +18,32 @@ public sealed class MapRaftTests(SharedNode shared) : IClassFixture<SharedNode>
     private readonly TestNode _node = shared.Node;
 
     [Fact]
+    public async Task An_own_endpoint_honours_an_idempotency_key_and_refuses_an_invalid_one()
+    {
+        await using var service = await TestService.StartAsync(_node, app => app.MapPost("/orders", async (HttpRequest request) =>
+        {
+            var store = new KeyValueClient(_node.Client);
+            return $"{await store.PutAsync("order", new byte[1], WriteCondition.None, request.GetIdempotencyKey())}";
+        }));
+        async Task<string> OrderAsync(params (string, string)[] headers) =>
+            await (await service.SendAsync(HttpMethod.Post, "/orders", headers)).Content.ReadAsStringAsync();
+
+        var first = await OrderAsync(("Idempotency-Key", "order 1"));
+        using var invalid = await service.SendAsync(HttpMethod.Post, "/orders", ("Idempotency-Key", new string('x', 256)));
+
+        Assert.Equal(first, await OrderAsync(("Idempotency-Key", "order 1")));
+        Assert.NotEqual(first, await OrderAsync());
+        Assert.Equal(HttpStatusCode.BadRequest, invalid.StatusCode);
+    }
+
+    [Fact]
     public async Task The_API_and_the_dashboard_are_below_the_pattern_and_change_nothing()
     {
         await using var service = await TestService.StartAsync(_node, app => app.MapRaft());
 
         Assert.Equal("n1", (await service.GetJsonAsync("/raft/api/status")).GetProperty("nodeId").GetString());
         Assert.Contains(
-            "content=\"GET cluster,GET events,GET log,GET members,GET status\"",
+            "content=\"GET cluster,GET effects,GET events,GET log,GET members,GET status\"",
             await service.Http.GetStringAsync("/raft/"),
             StringComparison.Ordinal);
         foreach (var path in new[] { "/raft/api/snapshot", "/raft/api/leadership/transfer", "/raft/api/kv/x" })
