@@ -99,11 +99,9 @@ public sealed class GroupCallsTests : IAsyncLifetime
         await successor.Gateway.GetMembersAsync(Patience);
         successor.Directory.Put(RaftMember.Parse($"dead={successor.Address}"));
 
-        var seen = await successor.Gateway.GetClusterAsync(Patience);
+        var seen = Assert.Single(await successor.Gateway.GetClusterAsync(Patience));
 
-        Assert.Equal(
-            [("dead", false, null), ("n1", true, TimeSpan.Zero)],
-            seen.Select(view => (view.Node.NodeId.Value, view.IsReachable, view.LastHeard)));
+        Assert.Equal(("dead", false, null), (seen.Node.NodeId.Value, seen.IsReachable, seen.LastHeard));
     }
 
     /// <summary>Akka removes the actor of an ask just after the ask has ended.</summary>
