@@ -73,6 +73,10 @@ internal sealed class GroupNodes(ExtendedActorSystem system, GroupId group, Node
         return await Task.WhenAll(directory.Known.Select(m => AskAsync(m, timeout, cancellationToken))).ConfigureAwait(false);
     }
 
+    /// <summary>Queries all nodes for a monitor, which does not show those that have left.</summary>
+    public async Task<IReadOnlyList<NodeView>> PollAsync(NodeId? self, TimeSpan timeout) =>
+        ClusterView.WithoutDeparted(await AskAllAsync(timeout, CancellationToken.None).ConfigureAwait(false), self);
+
     /// <summary>Returns the diagnostics actor of a node's process.</summary>
     /// <exception cref="NoSuchNodeException">This process knows no address of the node.</exception>
     public IActorRef DiagnosticsActor(NodeId node) => DiagnosticsActorOf(directory.Find(node) ?? throw Unknown(node));
@@ -80,6 +84,11 @@ internal sealed class GroupNodes(ExtendedActorSystem system, GroupId group, Node
     /// <summary>Returns the diagnostics actors of all nodes' processes except one.</summary>
     public IEnumerable<(NodeId Node, IActorRef DiagnosticsActor)> DiagnosticsActorsBut(NodeId self) =>
         directory.Known.Where(m => m.Id != self).Select(m => (m.Id, DiagnosticsActorOf(m)));
+
+    /// <summary>Returns the actor with this name below <c>/user</c> in a node's process.</summary>
+    /// <exception cref="NoSuchNodeException">This process knows no address of the node.</exception>
+    public IActorRef ActorNamed(NodeId node, string name) =>
+        system.Provider.ResolveActorRef(ProcessPath.Of(system, name, directory.Find(node) ?? throw Unknown(node)));
 
     /// <summary>Returns the actors with this name below <c>/user</c> in the nodes' processes.</summary>
     public IEnumerable<IActorRef> ActorsNamed(string name) =>

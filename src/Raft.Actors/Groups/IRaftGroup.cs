@@ -27,7 +27,7 @@ public interface IRaftGroup
 
     /// <summary>
     /// The changes that this process's node applies: what the state machine publishes with its commands. Null if the process has
-    /// no node.
+    /// no node; a gateway has <see cref="RaftGateway.GetChangesAsync"/>.
     /// </summary>
     ChangeLog? Changes { get; }
 

@@ -27,13 +27,14 @@ public sealed class RaftGateway : IRaftGroup
     private readonly GroupNodes _nodes;
     private readonly ClientSettings _client;
     private readonly Lazy<RaftMonitor> _monitor;
+    private readonly Lazy<ChangeMirror> _changes;
 
     /// <summary>
     /// Creates a gateway. It starts no actor until <see cref="Monitor"/> or <see cref="CreateClient"/> is used.
     /// </summary>
     /// <param name="system">
     /// An ActorSystem with Akka.Remote, and with <see cref="RaftConfig.Reference"/> in its configuration. The gateway reads
-    /// <c>raft.group</c>, <c>raft.cluster-id</c> and <c>raft.client</c>.
+    /// <c>raft.group</c>, <c>raft.cluster-id</c>, <c>raft.watch-buffer-bytes</c> and <c>raft.client</c>.
     /// </param>
     /// <param name="directory">The addresses of the nodes; may be empty at first.</param>
     /// <exception cref="RaftConfigurationException">A setting is wrong.</exception>
@@ -45,7 +46,9 @@ public sealed class RaftGateway : IRaftGroup
         var group = read.Parsed("raft.group", GroupId.Parse);
         _nodes = new GroupNodes((ExtendedActorSystem)system, group, directory, new OwnCluster(_client.ClusterId));
         _monitor = new Lazy<RaftMonitor>(() => RaftMonitor.Start(
-            system, $"raft-{group}-gateway-monitor", group, timeout => _nodes.AskAllAsync(timeout, CancellationToken.None)));
+            system, $"raft-{group}-gateway-monitor", group, timeout => _nodes.PollAsync(self: null, timeout)));
+        var buffer = read.Bytes("raft.watch-buffer-bytes");
+        _changes = new Lazy<ChangeMirror>(() => ChangeMirror.Start(system, group, _nodes, buffer));
         Inspection = new GroupInspection((ExtendedActorSystem)system, _nodes, self: null, ownGroup: null);
     }
 
@@ -77,6 +80,19 @@ public sealed class RaftGateway : IRaftGroup
     /// </summary>
     public IRaftClient CreateClient() =>
         RaftClient.Create(_system, () => [.. _nodes.All], _client, ContactKind.AllKnown, _nodes.Cluster);
+
+    /// <summary>
+    /// Gets the group's changes, to watch them as at a node. The first call starts copying them from the leader, up to
+    /// <c>raft.watch-buffer-bytes</c>, until the ActorSystem ends. Watches go on by themselves after a change of the leader.
+    /// </summary>
+    /// <param name="timeout">The time to wait until the copy has caught up with a leader.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>The copy; the same for all calls.</returns>
+    /// <exception cref="NoAnswerException">There is no leader, or the copy has not caught up in time.</exception>
+    /// <exception cref="NotSupportedException">The leader runs an earlier release, which sends no changes.</exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    public Task<ChangeLog> GetChangesAsync(TimeSpan timeout, CancellationToken cancellationToken = default) =>
+        _changes.Value.GetAsync(timeout, cancellationToken);
 
     /// <inheritdoc/>
     public Task<NodeStatus> GetStatusAsync(

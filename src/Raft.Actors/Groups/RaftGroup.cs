@@ -50,7 +50,7 @@ public sealed class RaftGroup : IRaftGroup
             system,
             $"raft-{settings.Group}-monitor",
             settings.Group,
-            timeout => _nodes.AskAllAsync(timeout, CancellationToken.None)));
+            timeout => _nodes.PollAsync(settings.NodeId, timeout)));
         Settings = settings;
         Node = node;
         Changes = changes;

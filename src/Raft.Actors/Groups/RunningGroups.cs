@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka;
 using Akka.Actor;
+using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Groups;
@@ -8,7 +9,7 @@ namespace Raft.Actors.Groups;
 /// <summary>
 /// The groups that run in an ActorSystem, for what happens when it ends: leaders transfer their leadership in the first phase of
 /// a shutdown, while the nodes still reach each other. Akka.NET keeps each action for its end for good, so all groups share
-/// these.
+/// these. They also share one <see cref="ChangeSource"/>.
 /// </summary>
 internal sealed class RunningGroups : IExtension
 {
@@ -23,6 +24,7 @@ internal sealed class RunningGroups : IExtension
             shutdown.AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "raft-transfer-leadership", TransferAllAsync);
             return shutdown;
         });
+        system.ActorOf(ActorProps.Create(() => new ChangeSource(group => _groups.GetValueOrDefault(group))), ChangeSource.Name);
         system.RegisterOnTermination(() =>
         {
             foreach (var group in _groups.Values) group.Release();

@@ -43,6 +43,24 @@ public static class ClusterView
                 .FirstOrDefault()?.Key;
     }
 
+    /// <summary>Returns the most up-to-date status of a node of the cluster; null if none reports one.</summary>
+    internal static NodeStatus? NewestOf(IReadOnlyCollection<NodeView> views, ClusterId? cluster) => views
+        .Select(s => s.Status).OfType<NodeStatus>().Where(s => s.ClusterId == cluster)
+        .OrderBy(s => s.IsRemoved).ThenByDescending(s => s.Term).ThenByDescending(s => s.CommitIndex).FirstOrDefault();
+
+    /// <summary>
+    /// Leaves out the nodes that are neither members nor learners and don't answer, although their last address is still known.
+    /// While no node reports the members, all are kept.
+    /// </summary>
+    /// <param name="views">The nodes' answers.</param>
+    /// <param name="self">This process's node; null if it has none.</param>
+    internal static IReadOnlyList<NodeView> WithoutDeparted(IReadOnlyList<NodeView> views, NodeId? self)
+    {
+        if (NewestOf(views, FindCluster(views, self)) is not { } newest) return views;
+        var belonging = newest.Members.Select(m => m.NodeId).Concat(newest.Learners.Select(l => l.NodeId)).ToHashSet();
+        return [.. views.Where(view => view.IsReachable || belonging.Contains(view.Node.NodeId))];
+    }
+
     private static NodeStatus? LeaderOf(IEnumerable<NodeStatus> cluster)
     {
         var nodes = cluster.ToArray();

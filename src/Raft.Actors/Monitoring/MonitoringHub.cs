@@ -27,6 +27,9 @@ internal sealed class MonitoringHub : ReceiveActor, IWithTimers
 
     /// <summary>When each node last published something since the last poll; at most <see cref="MaxUnpolled"/> nodes.</summary>
     private readonly Dictionary<NodeId, TimeSpan> _publishedAt = [];
+
+    /// <summary>The readers that wait for a poll which has not begun yet.</summary>
+    private readonly List<PollWanted> _waiting = [];
     private Term _activeTerm = Term.Zero;
     private TimeSpan _sampled = Clock;
     private bool _isPolling;
@@ -48,6 +51,11 @@ internal sealed class MonitoringHub : ReceiveActor, IWithTimers
         Receive<Polled>(OnPolled);
         Receive<Tick>(_ => OnTick());
         Receive<Watched>(_ => RequestPublishing());
+        Receive<PollWanted>(wanted =>
+        {
+            _waiting.Add(wanted);
+            Poll();
+        });
         Receive<SubscribeAck>(_ => { });
     }
 
@@ -91,10 +99,16 @@ internal sealed class MonitoringHub : ReceiveActor, IWithTimers
     {
         RequestPublishing();
         if (Clock - _sampled > Silence) Add(new ActivitySample(Time, null, null, null));
+        Poll();
+    }
+
+    private void Poll()
+    {
         if (_isPolling) return;
         _isPolling = true;
-        var since = Clock;
-        _pollAll(Interval).PipeTo(Self, success: views => new Polled(since, views), failure: _ => new Polled(since, []));
+        var begun = new Polled(Clock, Views: [], Wanted: [.. _waiting]);
+        _waiting.Clear();
+        _pollAll(Interval).PipeTo(Self, success: views => begun with { Views = views }, failure: _ => begun);
     }
 
     private void RequestPublishing() =>
@@ -115,7 +129,12 @@ internal sealed class MonitoringHub : ReceiveActor, IWithTimers
         _monitor.Change(state => state.Keep(known));
         foreach (var (node, _) in _publishedAt.Where(h => h.Value < polled.Since).ToArray()) _publishedAt.Remove(node);
         _monitor.OnPolled();
+        foreach (var wanted in polled.Wanted) wanted.Done.TrySetResult();
+        if (_waiting.Count > 0) Poll();
     }
+
+    /// <summary>A reader wants to begin with the present state.</summary>
+    internal sealed record PollWanted(TaskCompletionSource Done) : INoSerializationVerificationNeeded;
 
     /// <summary>A reader subscribed.</summary>
     internal sealed class Watched : INoSerializationVerificationNeeded
@@ -128,5 +147,6 @@ internal sealed class MonitoringHub : ReceiveActor, IWithTimers
         public static readonly Tick Instance = new();
     }
 
-    private sealed record Polled(TimeSpan Since, IReadOnlyList<NodeView> Views) : INoSerializationVerificationNeeded;
+    private sealed record Polled(TimeSpan Since, IReadOnlyList<NodeView> Views, IReadOnlyList<PollWanted> Wanted)
+        : INoSerializationVerificationNeeded;
 }

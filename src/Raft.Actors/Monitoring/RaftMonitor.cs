@@ -21,6 +21,9 @@ namespace Raft.Actors.Monitoring;
 /// </example>
 public sealed class RaftMonitor
 {
+    /// <summary>How long the first reader waits for a new poll, which a silent node delays.</summary>
+    private static readonly TimeSpan PollPatience = TimeSpan.FromSeconds(1);
+
     private readonly Lock _changes = new();
     private readonly MonitoringState _state = new();
     private readonly HashSet<MonitoringReader> _readers = [];
@@ -59,6 +62,7 @@ public sealed class RaftMonitor
     public async IAsyncEnumerable<MonitoringEvent> WatchAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
+        if (Readers.Count == 0) await PollAsync(cancellationToken).ConfigureAwait(false);
         await _polled.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
         var reader = new MonitoringReader(() => _state.Snapshot, _changes);
         Join(reader);
@@ -114,6 +118,15 @@ public sealed class RaftMonitor
             _hasEnded = true;
             foreach (var reader in _readers) reader.End();
         }
+    }
+
+    /// <summary>Nodes push little while nobody watches, so the state may be a second old.</summary>
+    private async Task PollAsync(CancellationToken cancellationToken)
+    {
+        if (_hub.IsNobody() || !_polled.Task.IsCompleted) return;
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _hub.Tell(new MonitoringHub.PollWanted(done));
+        await done.Task.WaitAsync(PollPatience, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private void Join(MonitoringReader reader)

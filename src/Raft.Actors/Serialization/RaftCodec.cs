@@ -59,6 +59,10 @@ internal static partial class RaftCodec
         Format.Of<LeaderActivity, LeaderActivityMessage>("FA", ToProto, LeaderActivityMessage.Parser, FromProto),
         Format.Of<GetLog, GetLogMessage>("GL", ToProto, GetLogMessage.Parser, FromProto),
         Format.Of<LogPage, LogPageMessage>("LP", ToProto, LogPageMessage.Parser, FromProto),
+
+        // The transport accepts manifests by prefix, so a common.conf of db5aba17, which lets gateways send GL, passes this one.
+        Format.Of<GetChanges, GetChangesMessage>("GLC", ToProto, GetChangesMessage.Parser, FromProto),
+        Format.Of<ChangesPage, ChangesPageMessage>("LC", ToProto, ChangesPageMessage.Parser, FromProto),
         Format.Of<GetActors, GetActorsMessage>("IA", ToProto, GetActorsMessage.Parser, FromProto),
         Format.Of<ActorTree, ActorTreeMessage>("IT", ToProto, ActorTreeMessage.Parser, FromProto),
         Format.Of<GetDiagnostics, GetDiagnosticsMessage>(

@@ -3,8 +3,8 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Watching;
 
 /// <summary>
-/// The newest changes that this process's node has applied, up to <c>raft.watch-buffer-bytes</c>. Watches read them at their own
-/// pace, so a slow one delays neither writes nor other watches. Thread-safe.
+/// The newest changes that this process's node has applied or its gateway has copied, up to <c>raft.watch-buffer-bytes</c>.
+/// Watches read them at their own pace, so a slow one delays neither writes nor other watches. Thread-safe.
 /// </summary>
 /// <example>
 /// <code>

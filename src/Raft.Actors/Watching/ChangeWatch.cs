@@ -122,8 +122,9 @@ public sealed class ChangeWatch : IAsyncEnumerable<Change>
             {
                 Enter(_log.Start);
             }
-            else if (_offset < _block.Written)
+            else if (_offset < _block.Written && (next is null || next.After.IsAfter(_position)))
             {
+                // A block that ends before the position is not read: a gateway begins a watch for each page.
                 Read(_block.Read(_offset));
             }
             else if (next is null)

@@ -77,6 +77,8 @@ internal static partial class Samples
         .. OfTheMonitor(),
         .. OfProcesses(),
         .. InTheJournal(),
+        new GetChanges(Cluster, new GroupId("orders"), new LogIndex(300), Offset: 512),
+        new ChangesPage(new LogIndex(300), new LogIndex(302), Bytes("changes")),
     ];
 
     public static IEnumerable<RaftEvent> Events => All.OfType<RaftEvent>();

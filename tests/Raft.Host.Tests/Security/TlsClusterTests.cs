@@ -4,9 +4,12 @@ using Akka.Dispatch.SysMsg;
 using Akka.Event;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
+using Raft.Actors.Groups;
 using Raft.Actors.Links;
+using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue;
+using Raft.Actors.Watching;
 using Raft.Host.Commands;
 using Raft.Host.Doctor;
 using Raft.Host.Hosting;
@@ -173,6 +176,30 @@ public sealed class TlsClusterTests : IAsyncLifetime, IDisposable
     }
 
     private static string PathOf(NodeHost node) => $"akka.tcp://raft@{node.Self.Address}/user/raft-default";
+
+    [Fact]
+    public async Task A_watch_at_a_gateway_gets_each_change_once_although_they_exceed_a_frame_and_the_leader_dies()
+    {
+        StartHostile(node: null);
+        var gateway = new RaftGateway(_hostile[^1], new NodeDirectory(_cluster.Nodes.Select(node => node.Self)));
+        var store = new KeyValueClient(Follower.Client);
+        for (var i = 0; i < 5; i++) await store.PutAsync($"k{i}", new byte[250_000], WriteCondition.None);
+        using var patience = new CancellationTokenSource(Patience);
+        var changes = await gateway.GetChangesAsync(Patience);
+
+        await _leader.KillAsync();
+        await store.PutAsync("k5", new byte[1], WriteCondition.None);
+
+        var watch = changes.WatchPrefix("k", new ChangePosition(LogIndex.Zero));
+        var seen = new List<string>();
+        await foreach (var change in watch.WithCancellation(patience.Token))
+        {
+            seen.Add($"{change.Topic} {change.Value?.Length}");
+            if (change.Topic == "k5") break;
+        }
+
+        Assert.Equal(["k0 250000", "k1 250000", "k2 250000", "k3 250000", "k4 250000", "k5 1"], seen);
+    }
 
     private void IssueAll()
     {
