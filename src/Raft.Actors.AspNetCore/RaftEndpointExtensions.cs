@@ -22,7 +22,7 @@ public static class RaftEndpointExtensions
     /// </summary>
     /// <remarks>
     /// By default the endpoints change nothing, but everyone who reaches them can read addresses and, with a key-value store,
-    /// keys. <c>AddRaftGroups</c> provides the group, which the first request starts if it is not running.
+    /// keys. <c>AddRaftGroups</c> provides the group, which is monitored from the start of the application.
     /// </remarks>
     /// <example>
     /// <code>
@@ -60,6 +60,7 @@ public static class RaftEndpointExtensions
             Groups = known?.IsService(typeof(RaftGroups)) == true ? services.GetRequiredService<RaftGroups> : null,
             Actors = options.Actors is { } actors ? () => services.GetRequiredKeyedService<ActorInspector>(actors) : null,
             AllowChanges = options.AllowChanges,
+            MaxWatches = (options.MaxWatches, $"{nameof(RaftEndpointOptions)}.{nameof(options.MaxWatches)}"),
         }.Map(group.MapGroup(DashboardPage.StandardApi));
         if (options.Dashboard) DashboardRoutes.Map(group, new DashboardPage());
         return group;

@@ -1,3 +1,5 @@
+using Raft.Actors.AspNetCore.Api;
+
 namespace Raft.Actors.AspNetCore;
 
 /// <summary>
@@ -27,6 +29,21 @@ public sealed class RaftEndpointOptions
     /// requests.
     /// </summary>
     public bool IsKeyValueStore { get; set; }
+
+    /// <summary>
+    /// The maximum number of clients of <c>/api/changes</c>, 512 by default; further ones get 503. Each one holds a connection.
+    /// The streams of dashboards don't count.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is less than 1.</exception>
+    public int MaxWatches
+    {
+        get;
+        set
+        {
+            ArgumentOutOfRangeException.ThrowIfLessThan(value, 1, nameof(MaxWatches));
+            field = value;
+        }
+    } = ApiLimits.DefaultMaxWatches;
 
     /// <summary>
     /// The replicated actors to show: the name that was passed to <c>WithReplicatedActors</c>. Their kinds, states and last

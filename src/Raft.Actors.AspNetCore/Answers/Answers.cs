@@ -157,7 +157,11 @@ internal sealed record LearnerAnswer(
 /// <summary>All nodes as one process sees them, members or not.</summary>
 internal sealed record ClusterAnswer(
     [property: Description("The node that responds; null for a gateway.")] string? SeenFrom,
-    IReadOnlyList<ClusterNodeAnswer> Nodes);
+    IReadOnlyList<ClusterNodeAnswer> Nodes)
+{
+    public static ClusterAnswer Of(NodeId? seenFrom, IReadOnlyList<NodeView> seen) =>
+        new(seenFrom?.Value, [.. ClusterView.WithoutDeparted(seen, seenFrom).Select(ClusterNodeAnswer.Of)]);
+}
 
 /// <summary>A node and its status.</summary>
 internal sealed record ClusterNodeAnswer(

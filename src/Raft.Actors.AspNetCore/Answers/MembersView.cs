@@ -18,10 +18,10 @@ internal static class MembersView
         var cluster = ClusterView.FindCluster(seen, seenFrom);
         seen = [.. seen.Select(s => Of(s, cluster))];
         var leader = ClusterView.FindLeader(seen);
-        var newest = leader ?? NewestOf(seen, cluster);
+        var newest = leader ?? ClusterView.NewestOf(seen, cluster);
         var names = MembersOf(seen, cluster)
             .Concat(newest?.Learners.Select(l => l.NodeId) ?? [])
-            .Concat(seen.Where(s => newest is null || s.IsReachable).Select(s => s.Node.NodeId))
+            .Concat(ClusterView.WithoutDeparted(seen, seenFrom).Select(s => s.Node.NodeId))
             .Concat(akka.Select(a => a.NodeId).OfType<NodeId>())
             .Distinct().OrderBy(n => n.Value, StringComparer.Ordinal);
         return new MembersAnswer(
@@ -37,12 +37,7 @@ internal static class MembersView
 
     /// <summary>Returns the voting members as the most up-to-date node of the cluster reports them.</summary>
     public static IReadOnlyList<NodeId> MembersOf(IReadOnlyList<NodeView> seen, ClusterId? cluster) =>
-        NewestOf(seen, cluster) is { } status ? [.. status.Members.Select(m => m.NodeId)] : [];
-
-    /// <summary>Returns the most up-to-date status of a node of the cluster; null if none reports one.</summary>
-    public static NodeStatus? NewestOf(IReadOnlyList<NodeView> seen, ClusterId? cluster) => seen
-        .Select(s => s.Status).OfType<NodeStatus>().Where(s => s.ClusterId == cluster)
-        .OrderBy(s => s.IsRemoved).ThenByDescending(s => s.Term).ThenByDescending(s => s.CommitIndex).FirstOrDefault();
+        ClusterView.NewestOf(seen, cluster) is { } status ? [.. status.Members.Select(m => m.NodeId)] : [];
 
     /// <summary>If a node of another cluster responds in a member's place, the address of the member is unknown.</summary>
     private static NodeView Of(NodeView seen, ClusterId? cluster) =>

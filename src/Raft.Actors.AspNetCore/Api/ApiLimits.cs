@@ -20,10 +20,11 @@ internal static class ApiLimits
     /// <summary>The maximum number of keys in a page.</summary>
     public const int MaxKeyPage = KeyValueStore.MaxRangeKeys;
 
-    /// <summary>
-    /// The maximum number of clients of <c>/api/events</c> and <c>/api/changes</c> together. Each one holds a connection.
-    /// </summary>
+    /// <summary>The maximum number of clients of <c>/api/events</c>. Each one holds a connection.</summary>
     public const int MaxEventStreams = 512;
+
+    /// <summary>The default maximum number of clients of <c>/api/changes</c>, in addition to those.</summary>
+    public const int DefaultMaxWatches = 512;
 
     /// <summary>The maximum number of event streams of the status view, in addition to <see cref="MaxEventStreams"/>.</summary>
     public const int MaxStatusViewStreams = 128;

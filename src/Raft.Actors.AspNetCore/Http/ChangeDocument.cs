@@ -14,8 +14,9 @@ internal static class ChangeDocument
             + "- `progress`, first and about every ten seconds: all changes up to `index` were sent.\n"
             + "- `gone`, last: this node no longer has the next change, because the client was too slow. Read the keys, and "
             + "follow the changes after the `Raft-Index` of that response.\n\n"
-            + "The id of each event is the index after which a client resumes, on any node: browsers send it as `Last-Event-ID` "
-            + "when they reconnect. The node ends the response when it has no leader.",
+            + "The id of each event is the index after which a client resumes, on any node or gateway: browsers send it as "
+            + "`Last-Event-ID` when they reconnect. The server ends the response when it has no leader. "
+            + EventDocument.Reconnects,
         Parameters =
         [
             ApiDocument.Query("key", "Follow only this key.", ApiDocument.Text(), "colour"),
@@ -36,16 +37,17 @@ internal static class ChangeDocument
             [410] = "This node no longer has all changes after that index, only those after `oldestIndex`, or the index is "
                 + "of another cluster. Read the keys, and follow the changes after the `Raft-Index` of that response.",
             [429] = "A queue is full. Try again after `Retry-After` seconds.",
-            [501] = "This is a gateway, which has no state. Use a node.",
-            [503] = $"The node has no leader, or {ApiLimits.MaxEventStreams} clients are already connected. Try again after "
-                + "`Retry-After` seconds, or use another node.",
+            [501] = "This is a gateway, and the leader runs an earlier release. Upgrade all nodes, or use a node.",
+            [503] = "There is no leader, or the server has reached its limit of watches. Try again after `Retry-After` "
+                + "seconds, or use another node.",
         },
         ProblemExamples = new Dictionary<int, ProblemExample>
         {
             [400] = new("Invalid after", "after is 'ten'; it must be a whole number from 0 to 9223372036854775807."),
             [410] = new("Changes gone", "This node no longer has all changes after index 12, only those after 9041. Read the "
                 + "state, and watch the changes after the index of that read."),
-            [501] = new("No node here", "A gateway has no state whose changes it could report. Send the request to a node."),
+            [501] = new("Earlier release", "The leader, n1, runs an earlier release, which sends no changes to gateways. "
+                + "Upgrade all nodes, or watch at a node."),
         },
     };
 }

@@ -19,29 +19,56 @@ namespace Raft.Actors.AspNetCore.Http;
 /// <param name="streams">The event streams.</param>
 internal sealed class ChangeRoutes(Func<IRaftGroup> group, Func<KeyValueClient> store, EventStreams streams)
 {
-    public void Map(IEndpointRouteBuilder routes) => routes.MapGet("/changes", FollowAsync)
+    public void Map(IEndpointRouteBuilder routes) => routes.MapGet("/changes", Follow)
         .Produces<string>(StatusCodes.Status200OK, "text/event-stream")
         .Documented(ChangeDocument.Changes);
 
-    private async Task<IResult> FollowAsync(HttpContext context, CancellationToken cancellationToken)
+    private IResult Follow(HttpRequest request, CancellationToken cancellationToken) =>
+        streams.Answer(() => OpenAsync(request, cancellationToken));
+
+    private async Task<IAsyncEnumerable<SseItem<string>>> OpenAsync(HttpRequest request, CancellationToken cancellationToken)
     {
-        var (key, prefix) = (QueryParameters.Text(context.Request, "key"), QueryParameters.Text(context.Request, "prefix"));
+        var (key, prefix) = (QueryParameters.Text(request, "key"), QueryParameters.Text(request, "prefix"));
         if (key.Length > 0 && prefix.Length > 0)
             throw RequestProblemException.BadRequest("Invalid key", "key and prefix are both given. Use one of them.");
-        var after = After(context.Request);
-        var changes = group().Changes ?? throw new RequestProblemException(
-            StatusCodes.Status501NotImplemented,
-            "No node here",
-            "A gateway has no state whose changes it could report. Send the request to a node.");
-        if (!await HasLeaderAsync(cancellationToken).ConfigureAwait(false))
-            throw new RequestProblemException(
-                StatusCodes.Status503ServiceUnavailable,
-                "No leader",
-                "This node currently has no leader, so it receives no changes. Try again later, or use another node.");
+        var after = After(request);
+        var changes = await CurrentChangesAsync(cancellationToken).ConfigureAwait(false);
         if (after is { } given) await RequireReachedAsync(given, changes, cancellationToken).ConfigureAwait(false);
         after ??= await NowAsync(cancellationToken).ConfigureAwait(false);
         var watch = key.Length > 0 ? changes.WatchTopic(key, after) : changes.WatchPrefix(prefix, after);
-        return streams.Answer(context, () => EventsAsync(watch));
+        return EventsAsync(watch, CancellationToken.None);
+    }
+
+    /// <summary>Returns the changes of this process, or throws why no new ones arrive.</summary>
+    private async Task<ChangeLog> CurrentChangesAsync(CancellationToken cancellationToken)
+    {
+        if (group() is RaftGateway gateway)
+        {
+            try
+            {
+                return await gateway.GetChangesAsync(ApiLimits.NodeTimeout, cancellationToken).ConfigureAwait(false);
+            }
+            catch (NotSupportedException e)
+            {
+                throw new RequestProblemException(StatusCodes.Status501NotImplemented, "Earlier release", e.Message);
+            }
+        }
+
+        var changes = group().Changes ?? throw new RequestProblemException(
+            StatusCodes.Status501NotImplemented, "No node here", "This process has no changes. Send the request to a node.");
+        return await HasLeaderAsync(cancellationToken).ConfigureAwait(false)
+            ? changes
+            : throw new RequestProblemException(
+                StatusCodes.Status503ServiceUnavailable,
+                "No leader",
+                "This node currently has no leader, so it receives no changes. Try again later, or use another node.");
+    }
+
+    private async Task<bool> ReceivesChangesAsync(CancellationToken cancellationToken)
+    {
+        Task asked = CurrentChangesAsync(cancellationToken);
+        await asked.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return asked.IsCompletedSuccessfully;
     }
 
     /// <summary>
@@ -93,8 +120,8 @@ internal sealed class ChangeRoutes(Func<IRaftGroup> group, Func<KeyValueClient> 
                 next = changes.MoveNextAsync().AsTask();
                 while (!await EndsSoonAsync(next).ConfigureAwait(false))
                 {
-                    // A node without a leader would stay silent for ever. The client goes on at another one.
-                    if (!await HasLeaderAsync(ended.Token).ConfigureAwait(false)) yield break;
+                    // A process without a leader would stay silent for ever. The client goes on at another one.
+                    if (!await ReceivesChangesAsync(ended.Token).ConfigureAwait(false)) yield break;
                     yield return Progress(watch);
                 }
 

@@ -22,7 +22,7 @@ internal sealed class EventRoutes(Func<IRaftGroup> group, EventStreams streams)
         .Produces<string>(StatusCodes.Status200OK, "text/event-stream")
         .Documented(EventDocument.Events);
 
-    public IResult Follow(HttpContext context) => streams.Answer(context, () => EventsAsync());
+    public IResult Follow() => streams.Answer(() => EventsAsync());
 
     private async IAsyncEnumerable<SseItem<string>> EventsAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
@@ -48,6 +48,8 @@ internal sealed class EventRoutes(Func<IRaftGroup> group, EventStreams streams)
     {
         GroupView seen => new(Text(ClusterEventAnswer.Of(group().Self?.Value, seen)), "cluster")
         {
+            // Nothing resumes after it. Only a browser that has seen an id shows that it reconnects.
+            EventId = "0",
             ReconnectionInterval = ApiLimits.EventRetry,
         },
         NodeChanged changed => new(Text(ClusterNodeAnswer.Of(changed.Node)), "node"),

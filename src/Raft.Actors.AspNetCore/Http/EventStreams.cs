@@ -1,6 +1,6 @@
 using System.Net.ServerSentEvents;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Mvc;
 using Raft.Actors.AspNetCore.Api;
 
 namespace Raft.Actors.AspNetCore.Http;
@@ -9,6 +9,11 @@ namespace Raft.Actors.AspNetCore.Http;
 /// <param name="stopping">Cancelled when the API stops, which ends open streams.</param>
 internal sealed class EventStreams(CancellationToken stopping)
 {
+    private const string MediaType = "text/event-stream";
+
+    /// <summary>How long a stream may take to end once the API stops.</summary>
+    private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(500);
+
     private int _open;
 
     /// <summary>Cancelled when the API stops.</summary>
@@ -17,34 +22,92 @@ internal sealed class EventStreams(CancellationToken stopping)
     /// <summary>The maximum number of open streams.</summary>
     public int Limit { get; init; } = ApiLimits.MaxEventStreams;
 
+    /// <summary>What the streams are, for the refusal at the limit.</summary>
+    public string Kind { get; init; } = "event streams";
+
+    /// <summary>The setting that raises the limit; null if there is none.</summary>
+    public string? Setting { get; init; }
+
     /// <summary>Creates the response. A HEAD request gets only its headers.</summary>
-    /// <exception cref="RequestProblemException">There are too many clients.</exception>
-    public IResult Answer(HttpContext context, Func<IAsyncEnumerable<SseItem<string>>> events)
+    public IResult Answer(Func<IAsyncEnumerable<SseItem<string>>> events) => Answer(() => Task.FromResult(events()));
+
+    /// <summary>Creates the response of a stream that may be refused.</summary>
+    /// <param name="open">Returns the events, or throws one of the <see cref="KnownProblems"/>.</param>
+    public IResult Answer(Func<Task<IAsyncEnumerable<SseItem<string>>>> open) => new Response(this, open);
+
+    /// <summary>
+    /// A browser's EventSource gives up for good at any status but 200. It sends both headers when it reconnects; the ids of all
+    /// streams are numbers.
+    /// </summary>
+    private static string? IdOfReconnect(HttpRequest request) =>
+        HttpMethods.IsGet(request.Method)
+        && $"{request.Headers.Accept}".Contains(MediaType, StringComparison.OrdinalIgnoreCase)
+        && $"{request.Headers[ApiNames.LastEventIdHeader]}" is { Length: > 0 } id && id.All(char.IsAsciiDigit)
+            ? id
+            : null;
+
+    /// <summary>501 ends with a rolling upgrade.</summary>
+    private static bool IsTemporary(ProblemDetails problem) => problem.Status
+        is StatusCodes.Status429TooManyRequests or StatusCodes.Status501NotImplemented or StatusCodes.Status503ServiceUnavailable;
+
+    private async Task AnswerAsync(HttpContext context, Func<Task<IAsyncEnumerable<SseItem<string>>>> open)
     {
-        if (HttpMethods.IsHead(context.Request.Method)) return Headers(context.Response);
-        if (Interlocked.Increment(ref _open) > Limit)
+        try
         {
-            Interlocked.Decrement(ref _open);
-            throw new RequestProblemException(
-                StatusCodes.Status503ServiceUnavailable,
-                "Too many clients",
-                $"This node already serves the limit of {Limit} event streams. Close some, or use another node.");
+            await ServeAsync(context, open).ConfigureAwait(false);
         }
-
-        context.Response.OnCompleted(() =>
+        catch (Exception e) when (!context.Response.HasStarted && KnownProblems.Of(e) is { } problem && IsTemporary(problem)
+            && IdOfReconnect(context.Request) is { } id)
         {
-            Interlocked.Decrement(ref _open);
-            return Task.CompletedTask;
-        });
-
-        // A proxy that buffers the response would delay the events.
-        context.Response.Headers["X-Accel-Buffering"] = "no";
-        return TypedResults.ServerSentEvents(events());
+            // The id is repeated, because the standard lets a stream without one reset it.
+            context.Response.ContentType = MediaType;
+            context.Response.Headers.CacheControl = "no-cache,no-store";
+            var retry = (int)ApiLimits.EventRetry.TotalMilliseconds;
+            await context.Response.WriteAsync($": {problem.Title}\nid: {id}\nretry: {retry}\n\n").ConfigureAwait(false);
+        }
     }
 
-    private static EmptyHttpResult Headers(HttpResponse response)
+    private async Task ServeAsync(HttpContext context, Func<Task<IAsyncEnumerable<SseItem<string>>>> open)
     {
-        response.ContentType = "text/event-stream";
-        return TypedResults.Empty;
+        if (HttpMethods.IsHead(context.Request.Method))
+        {
+            await open().ConfigureAwait(false);
+            context.Response.ContentType = MediaType;
+            return;
+        }
+
+        try
+        {
+            if (Interlocked.Increment(ref _open) > Limit) throw TooMany();
+            await WriteAsync(context, await open().ConfigureAwait(false)).ConfigureAwait(false);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _open);
+        }
+    }
+
+    private async Task WriteAsync(HttpContext context, IAsyncEnumerable<SseItem<string>> events)
+    {
+        // A proxy that buffers the response would delay the events.
+        context.Response.Headers["X-Accel-Buffering"] = "no";
+        var writing = TypedResults.ServerSentEvents(events).ExecuteAsync(context);
+        await writing.WaitAsync(stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // A write to a client that has stopped reading would wait for the server's whole shutdown timeout.
+        await writing.WaitAsync(Grace).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!writing.IsCompleted) context.Abort();
+        await writing.ConfigureAwait(false);
+    }
+
+    private RequestProblemException TooMany() => new(
+        StatusCodes.Status503ServiceUnavailable,
+        "Too many clients",
+        $"This server already serves the limit of {Limit} {Kind}. Close some, "
+        + (Setting is null ? "or use another node." : $"use another node, or raise {Setting}."));
+
+    private sealed class Response(EventStreams streams, Func<Task<IAsyncEnumerable<SseItem<string>>>> open) : IResult
+    {
+        public Task ExecuteAsync(HttpContext httpContext) => streams.AnswerAsync(httpContext, open);
     }
 }

@@ -34,7 +34,7 @@ internal sealed class InspectionRoutes(Func<IRaftGroup> group, bool isKeyValue)
     public async Task<ClusterAnswer> GetClusterAsync(CancellationToken cancellationToken)
     {
         var nodes = await group().GetClusterAsync(ApiLimits.MemberTimeout, cancellationToken).ConfigureAwait(false);
-        return new ClusterAnswer(group().Self?.Value, [.. nodes.Select(ClusterNodeAnswer.Of)]);
+        return ClusterAnswer.Of(group().Self, nodes);
     }
 
     public async Task<LogAnswer> GetLogAsync(HttpRequest request, CancellationToken cancellationToken)

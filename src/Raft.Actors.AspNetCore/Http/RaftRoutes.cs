@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Raft.Actors.Clients;
+using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.ReplicatedActors.Inspection;
@@ -11,7 +12,9 @@ namespace Raft.Actors.AspNetCore.Http;
 /// <summary>Maps the routes of the API for one group.</summary>
 internal sealed class RaftRoutes
 {
-    /// <summary>Returns the group. The first request calls it first.</summary>
+    private static readonly TimeSpan GroupLookInterval = TimeSpan.FromSeconds(5);
+
+    /// <summary>Returns the group. It is first called when the application has started.</summary>
     public required Func<IRaftGroup> Group { get; init; }
 
     /// <summary>
@@ -29,25 +32,51 @@ internal sealed class RaftRoutes
     /// <summary>Whether to map routes that change something.</summary>
     public required bool AllowChanges { get; init; }
 
+    /// <summary>The maximum number of clients of <c>/api/changes</c>, and the name of the setting that has it.</summary>
+    public required (int Limit, string Setting) MaxWatches { get; init; }
+
     /// <summary>Maps the routes.</summary>
     /// <param name="routes">The route group at the prefix of the API.</param>
     public void Map(IEndpointRouteBuilder routes)
     {
         var lifetime = routes.ServiceProvider.GetRequiredService<IHostApplicationLifetime>();
-        var streams = new EventStreams(lifetime.ApplicationStopping);
+        var stopping = lifetime.ApplicationStopping;
+        lifetime.ApplicationStarted.Register(() => _ = StartMonitorAsync(stopping));
         if (Store is not null)
         {
             new KeyValueRoutes(Store).Map(routes, AllowChanges);
-            new ChangeRoutes(Group, Store, streams).Map(routes);
+            var watches = new EventStreams(stopping) { Limit = MaxWatches.Limit, Kind = "watches", Setting = MaxWatches.Setting };
+            new ChangeRoutes(Group, Store, watches).Map(routes);
         }
 
         new InspectionRoutes(Group, isKeyValue: Store is not null).Map(routes);
-        new EventRoutes(Group, streams).Map(routes);
+        new EventRoutes(Group, new EventStreams(stopping)).Map(routes);
         if (Groups is not null) new GroupsRoutes(Groups).Map(routes, AllowChanges);
         if (Actors is not null) new ReplicatedActorRoutes(Actors).Map(routes);
         if (!AllowChanges) return;
         new LeadershipRoutes(Group).Map(routes);
         new MembersRoutes(Group).Map(routes);
         new SnapshotRoutes(Group).Map(routes);
+    }
+
+    /// <summary>People look after an incident, so its history must be recorded before the first request.</summary>
+    private async Task StartMonitorAsync(CancellationToken stopping)
+    {
+        while (!stopping.IsCancellationRequested && !TryStartMonitor())
+            await Task.Delay(GroupLookInterval, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private bool TryStartMonitor()
+    {
+        try
+        {
+            _ = Group().Monitor;
+            return true;
+        }
+        catch (Exception e) when (e is InvalidOperationException or RaftConfigurationException)
+        {
+            // The group may be created at run time. Until then, requests report the reason.
+            return false;
+        }
     }
 }

@@ -16,6 +16,9 @@ internal static partial class ApiEnvironment
     /// <summary>The variable for the prefix of the API, both of the served API and of the API that commands call.</summary>
     public const string PrefixVariable = "RAFT_API_PREFIX";
 
+    /// <summary>The variable for the maximum number of watches.</summary>
+    public const string MaxWatchesVariable = "RAFT_HTTP_MAX_WATCHES";
+
     private const string Off = "off";
     private const int MaxText = 10_000;
 
@@ -38,6 +41,7 @@ internal static partial class ApiEnvironment
             BasePath = variables.Parse("RAFT_API_BASE_PATH", Path) ?? standard.BasePath,
             Hosts = variables.Parse("RAFT_HTTP_HOSTS", HostNames) ?? standard.Hosts,
             Published = variables.Parse("RAFT_HTTP_PUBLISHED", PublishedAddress),
+            MaxWatches = variables.Parse(MaxWatchesVariable, Watches) ?? standard.MaxWatches,
         };
         RequireApart(options);
         return options;
@@ -74,6 +78,11 @@ internal static partial class ApiEnvironment
         var address = HostPort.Parse(ushort.TryParse(text, NumberStyles.None, null, out var port) ? $"localhost:{port}" : text);
         return address.Port == 0 ? null : address.IsAny ? address with { Host = "localhost" } : address;
     }
+
+    private static int? Watches(string text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) && n is > 0 and <= ServerLimits.MaxWatches
+            ? n
+            : throw new FormatException($"'{text}' is not a whole number from 1 to {ServerLimits.MaxWatches}.");
 
     private static string Text(string text) =>
         text.Length <= MaxText && !text.Any(c => char.IsControl(c) && c is not ('\n' or '\t'))

@@ -1,4 +1,5 @@
 using Microsoft.OpenApi;
+using Raft.Actors.AspNetCore.Api;
 using Raft.Programs.Addresses;
 using Raft.Programs.Security;
 
@@ -50,6 +51,9 @@ internal sealed record ApiOptions
 
     /// <summary>The address at which browsers reach the server, if it is not the one that it listens on; else null.</summary>
     public HostPort? Published { get; init; }
+
+    /// <summary>The maximum number of clients of <c>/api/changes</c>.</summary>
+    public int MaxWatches { get; init; } = ApiLimits.DefaultMaxWatches;
 
     /// <summary>The login links and sessions, if they outlive the server; null to let the server have its own.</summary>
     public Logins? Logins { get; init; }

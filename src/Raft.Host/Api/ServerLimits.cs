@@ -18,6 +18,9 @@ internal static class ServerLimits
     /// <summary>The part of <see cref="MaxConnections"/> that plain HTTP may have on the ports with HTTPS.</summary>
     public const int MaxPlainConnections = 2_000;
 
+    /// <summary>The part of <see cref="MaxConnections"/> that an operator may give to watches.</summary>
+    public const int MaxWatches = 7_000;
+
     /// <summary>How long a port with HTTPS waits for the first byte of a connection, which tells its protocol.</summary>
     public static readonly TimeSpan FirstByteTimeout = TimeSpan.FromSeconds(10);
 

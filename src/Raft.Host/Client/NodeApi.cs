@@ -171,6 +171,7 @@ internal sealed class NodeApi : IDisposable
             problem.Detail ?? problem.Title ?? $"the node responded with status {status}",
             problem.Title == ApiNames.OutcomeUnknown ? ExitCode.OutcomeUnknown : CodeOf(status))
         {
+            IsNotImplemented = status == StatusCodes.Status501NotImplemented,
             IsNotFound = status == StatusCodes.Status404NotFound,
             IsUnknownPath = status == StatusCodes.Status404NotFound
                 && (problem.Detail is null || problem.Title == ApiNames.UnknownPath),
@@ -225,6 +226,9 @@ internal sealed class CommandFailedException(string message, int exitCode = Exit
 
     /// <summary>Whether the node responded that something does not exist.</summary>
     public bool IsNotFound { get; init; }
+
+    /// <summary>Whether the server can't do this, although another one may.</summary>
+    public bool IsNotImplemented { get; init; }
 
     /// <summary>Whether there is no such path at the node, because it does not have this part of the API.</summary>
     public bool IsUnknownPath { get; init; }

@@ -13,7 +13,7 @@ internal sealed class MotionRoutes(SlowMotion motion)
     public void Map(IEndpointRouteBuilder routes)
     {
         var streams = new EventStreams(routes.ServiceProvider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping);
-        routes.MapGet("/dev/motion", (HttpContext context) => streams.Answer(context, () => EventsAsync(streams)))
+        routes.MapGet("/dev/motion", () => streams.Answer(() => EventsAsync(streams)))
             .Produces<string>(StatusCodes.Status200OK, "text/event-stream").Documented(MotionDocument.Follow);
         Post("run", MotionDocument.Run, request => motion.Run(
             (int)QueryParameters.Number(request, "slowdown", otherwise: 1, min: 1, SlowMotion.MaxSlowdown)));

@@ -30,7 +30,7 @@ internal sealed record ClusterFacts(
     public IReadOnlyList<NodeId> Members => MembersView.MembersOf(Nodes, Cluster);
 
     /// <summary>The status of the leader, or without one, of the most up-to-date node; null if no node reports one.</summary>
-    public NodeStatus? Newest => Leader ?? MembersView.NewestOf(Nodes, Cluster);
+    public NodeStatus? Newest => Leader ?? ClusterView.NewestOf(Nodes, Cluster);
 
     /// <summary>
     /// The nodes as they were at least a second earlier; empty if no node was behind then, since a second look would show nothing

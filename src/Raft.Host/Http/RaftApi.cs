@@ -62,7 +62,8 @@ internal static class RaftApi
         var (tokens, audit) = (TokensOf(options, Store), new AuditTrail(Store));
         Use(api, options, tokens, audit);
         var routes = api.MapGroup(options.Prefix).WithKnownProblems();
-        new RaftRoutes { Group = () => group, Store = Store, AllowChanges = true }.Map(routes);
+        var watches = (options.MaxWatches, ApiEnvironment.MaxWatchesVariable);
+        new RaftRoutes { Group = () => group, Store = Store, AllowChanges = true, MaxWatches = watches }.Map(routes);
         new OperatorRoutes(group).Map(routes);
         new ReceiptRoutes(group, options.Credentials is { } credentials ? new(credentials) : null).Map(routes);
         if (tokens is not null) new AccessRoutes(Store, tokens).Map(routes);

@@ -32,8 +32,7 @@ internal sealed class InspectionConsole(IRaftGroup group, IRaftClient client)
     {
         var status = await group.GetStatusAsync(ApiLimits.NodeTimeout, NodeOf(node)).ConfigureAwait(false);
         var seen = await group.GetClusterAsync(ApiLimits.MemberTimeout).ConfigureAwait(false);
-        StatusText.Write(
-            output, StatusAnswer.Of(status), new ClusterAnswer(group.Self?.Value, [.. seen.Select(ClusterNodeAnswer.Of)]));
+        StatusText.Write(output, StatusAnswer.Of(status), ClusterAnswer.Of(group.Self, seen));
     });
 
     /// <summary>Like <c>raft members</c>.</summary>

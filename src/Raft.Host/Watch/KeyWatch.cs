@@ -57,7 +57,7 @@ internal sealed class KeyWatch(IReadOnlyList<Uri> nodes, string prefix, Action<s
             if (!await events.MoveNextAsync().ConfigureAwait(false))
                 return new CommandFailedException("the node ended the watch", ExitCode.NotNow);
         }
-        catch (CommandFailedException e) when (e.ExitCode is ExitCode.NotReachable or ExitCode.NotNow)
+        catch (CommandFailedException e) when (e.ExitCode is ExitCode.NotReachable or ExitCode.NotNow || e.IsNotImplemented)
         {
             return e;
         }

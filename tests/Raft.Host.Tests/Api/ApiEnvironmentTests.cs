@@ -19,6 +19,7 @@ public sealed class ApiEnvironmentTests
             ("RAFT_API_PREFIX", "/raft/v1"),
             ("RAFT_API_OPENAPI", "/api.json"),
             ("RAFT_API_DOCS", "/about"),
+            ("RAFT_HTTP_MAX_WATCHES", "2000"),
             ("RAFT_API_BASE_PATH", "/orders"));
 
         Assert.Equal(
@@ -31,9 +32,19 @@ public sealed class ApiEnvironmentTests
                 DocumentPath = "/api.json",
                 DocsPath = "/about",
                 BasePath = "/orders",
+                MaxWatches = 2000,
             },
             options);
     }
+
+    [Theory]
+    [InlineData("0")]
+    [InlineData("7001")]
+    [InlineData("many")]
+    public void A_limit_of_watches_that_the_server_cannot_keep_is_refused(string limit) => Assert.Contains(
+        "from 1 to 7000",
+        Assert.Throws<BadVariableException>(() => Read(("RAFT_HTTP_MAX_WATCHES", limit))).Message,
+        StringComparison.Ordinal);
 
     [Fact]
     public void A_contact_has_what_is_set_of_it()

@@ -1,6 +1,9 @@
 using System.Net.Http.Json;
 using System.Text.Json;
+using Akka.Actor;
 using Raft.Actors.AspNetCore.Api;
+using Raft.Actors.Groups;
+using Raft.Actors.Membership;
 using Raft.Host.Api;
 using Raft.Host.Hosting;
 using Raft.Programs.Addresses;
@@ -146,6 +149,9 @@ public sealed class EventStreamTests(ThreeNodes nodes) : IClassFixture<ThreeNode
             Enumerable.Range(0, ApiLimits.MaxEventStreams).Select(_ => EventStream.OpenAsync(node.Http, url)));
         using (var refused = await node.Http.GetAsync("/api/events"))
             Assert.Contains("limit of", await Problems.DetailOf(refused, 503), StringComparison.Ordinal);
+        await node.PutAsync("/api/kv/led", "x");
+        await using (var watch = await EventStream.OpenAsync(node.Http, url, "changes"))
+            Assert.Equal("progress", (await watch.NextAsync())!.Value.Kind);
 
         foreach (var reader in readers) await reader.DisposeAsync();
 
@@ -154,6 +160,21 @@ public sealed class EventStreamTests(ThreeNodes nodes) : IClassFixture<ThreeNode
             using var answer = await node.Http.GetAsync("/api/events", HttpCompletionOption.ResponseHeadersRead);
             if (answer.IsSuccessStatusCode) return;
         }
+    }
+
+    [Fact]
+    public async Task A_node_that_is_no_member_and_gone_is_not_among_the_nodes_of_the_monitor()
+    {
+        await using var node = await TestNode.StartAsync();
+        await node.PutAsync("/api/kv/led", "x");
+        var port = ((ExtendedActorSystem)node.System).Provider.DefaultAddress.Port;
+        var known = RaftMember.ParseList($"n1=127.0.0.1:{port},n4=127.0.0.1:1");
+        var gateway = new RaftGateway(node.System, new NodeDirectory(known));
+
+        var seen = await Eventually.GetAsync(
+            () => Task.FromResult(gateway.Monitor.Current), view => view.Nodes.Any(n => n.Status is not null));
+
+        Assert.Equal("n1", Assert.Single(seen.Nodes).Node.NodeId.Value);
     }
 
     private static string? Name(JsonElement node) => node.GetProperty("nodeId").GetString();

@@ -139,11 +139,24 @@ public sealed class GatewayTests(ThreeNodes nodes) : IClassFixture<ThreeNodes>, 
     }
 
     [Fact]
-    public async Task It_has_no_changes_to_follow_and_says_who_has()
+    public async Task A_watch_through_it_gets_what_a_watch_at_a_node_gets_also_across_a_change_of_the_leader()
     {
-        using var refused = await _nodes.Http.GetAsync($"{_gateway.Url}/api/changes");
+        (await RunAsync("kv", "put", "watched/1", "a")).EndedWith(0);
+        await using var atNode = await EventStream.OpenAsync(_nodes.Http, _nodes.Urls[0], "changes?prefix=watched/&after=0");
+        await using var here = await EventStream.OpenAsync(_nodes.Http, _gateway.Url, "changes?prefix=watched/&after=0");
+        (await RunAsync("transfer")).EndedWith(0);
+        (await RunAsync("kv", "put", "unwatched", "b")).EndedWith(0);
+        (await RunAsync("kv", "delete", "watched/1")).EndedWith(0);
 
-        Assert.Contains("Send the request to a node", await Problems.DetailOf(refused, 501), StringComparison.Ordinal);
+        foreach (var value in (string?[])["YQ==", null])
+        {
+            var change = await here.NextAsync("change", _ => true);
+            Assert.Equal(value, change.GetProperty("value").GetString());
+            Assert.Equal($"{await atNode.NextAsync("change", _ => true)} {atNode.LastId}", $"{change} {here.LastId}");
+        }
+
+        using var foreign = await _nodes.Http.GetAsync($"{_gateway.Url}/api/changes?after=1000000");
+        Assert.Contains("has not reached", await Problems.DetailOf(foreign, 410), StringComparison.Ordinal);
     }
 
     private async Task<JsonElement> GetAsync(string path) => await _nodes.Http.GetFromJsonAsync<JsonElement>(_gateway.Url + path);

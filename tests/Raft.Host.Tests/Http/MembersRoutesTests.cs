@@ -103,13 +103,15 @@ public sealed class MembersRoutesTests
         Assert.Equal(40, nodes[3].GetProperty("learner").GetProperty("caughtUpPercent").GetInt32());
     }
 
-    [Fact]
-    public async Task A_node_that_is_no_member_and_gone_is_not_listed()
+    [Theory]
+    [InlineData("/api/members")]
+    [InlineData("/api/cluster")]
+    public async Task A_node_that_is_no_member_and_gone_is_not_listed(string path)
     {
         await using var node = await TestNode.StartAsync(
             served: real => new ChangingGroup(real) { Seen = [Leader("n1")], Gone = [new NodeId("n4")] });
 
-        var members = await node.GetJsonAsync("/api/members");
+        var members = await node.GetJsonAsync(path);
 
         Assert.Equal("n1", Assert.Single(members.GetProperty("nodes").EnumerateArray()).GetProperty("nodeId").GetString());
     }
