@@ -38,6 +38,7 @@ RUN sbom() { dotnet tool exec --yes cyclonedx -- "src/$1/$1.csproj" --disable-pa
 
 # Neither symbols nor documentation, and native libraries for this processor only.
 COPY .editorconfig BannedSymbols.txt ./
+COPY docs/learn.md docs/
 COPY hocon hocon
 COPY src src
 ARG REVISION

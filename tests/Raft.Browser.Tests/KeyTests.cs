@@ -78,6 +78,44 @@ public sealed class KeyTests(Dashboard dashboard)
     }
 
     [BrowserFact]
+    public async Task Keys_and_values_that_a_field_would_change_are_saved_unchanged_or_refused()
+    {
+        const string Key = "odd/ x\ny\r\t ";
+        await dashboard.Cluster.PutAsync(Key, "\ufeff a\tb\n"u8.ToArray());
+        await using var page = await dashboard.OpenAsync();
+        var answer = page.Page.Locator("#store-answer");
+        Task PasteAsync(string field, string text) => page.Page.Locator(field).EvaluateAsync(
+            """
+            (field, text) => {
+              const clipboardData = new DataTransfer();
+              clipboardData.setData("text/plain", text);
+              field.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
+            }
+            """,
+            text);
+
+        await page.Page.FillAsync("#prefix", "odd/");
+        await page.Page.Locator("#keys button", new() { HasText = "odd/" }).ClickAsync();
+        await Expect(answer).ToContainTextAsync("has 8 bytes");
+        await PasteAsync("#value", "c\r\n");
+        await page.Button("Save").ClickAsync();
+        await Expect(answer).ToContainTextAsync("was written");
+        await page.Button("Reload").ClickAsync();
+        await Expect(answer).ToContainTextAsync("has 11 bytes");
+        Assert.EndsWith(" a\tb\nc\r\n", await dashboard.Cluster.GetAsync(Key), StringComparison.Ordinal);
+
+        await page.Button("New key").ClickAsync();
+        await PasteAsync("#key", "x\ny");
+        await Expect(answer).ToContainTextAsync("line break");
+        foreach (var dots in (string[])["..", "."])
+        {
+            await page.Page.FillAsync("#key", dots);
+            await page.Button("Create").ClickAsync();
+            await Expect(answer).ToContainTextAsync($"A URL can't address the key “{dots}”");
+        }
+    }
+
+    [BrowserFact]
     public async Task A_write_by_another_client_appears_without_a_reload()
     {
         await using var page = await dashboard.OpenAsync();

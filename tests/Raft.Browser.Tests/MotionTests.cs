@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Raft.Browser.Tests.Browser;
 using Xunit;
 using static Microsoft.Playwright.Assertions;
@@ -27,6 +28,7 @@ public sealed class MotionTests(Dashboard dashboard) : IAsyncLifetime
 
         await appends.First.Locator("button").ClickAsync();
         await Expect(page.Page.Locator("#message-list")).ToContainTextAsync("dropped");
+        await Expect(page.Page.Locator("#message-list time").First).ToContainTextAsync(":");
         await page.StepUntilAsync("No: I have no entry");
         await Expect(cells).ToHaveCountAsync(2);
 
@@ -35,6 +37,18 @@ public sealed class MotionTests(Dashboard dashboard) : IAsyncLifetime
         await page.Button("Real time").ClickAsync();
         await Expect(page.Page.Locator("#pace")).ToContainTextAsync("Real time");
         await Expect(page.Page.Locator(".dot")).ToHaveCountAsync(0);
+    }
+
+    [BrowserFact]
+    public async Task The_page_links_the_tour_which_it_serves_itself()
+    {
+        await using var page = await dashboard.OpenAsync();
+
+        var tour = await page.Page.RunAndWaitForPopupAsync(() => page.Page.Locator("#faults a").ClickAsync());
+
+        await Expect(tour.Locator("h2").First).ToHaveTextAsync("1. Who leads?");
+        await Expect(tour.Locator("td b").First).ToHaveTextAsync("committed");
+        await Expect(tour.Locator("main")).Not.ToContainTextAsync(new Regex(@"\*|`|\]\(|\|"));
     }
 
     [BrowserFact]

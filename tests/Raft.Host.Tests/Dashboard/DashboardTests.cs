@@ -35,6 +35,7 @@ public sealed partial class DashboardTests(SharedNode shared) : IClassFixture<Sh
         var links = Link().Matches(page).Select(m => m.Groups["to"].Value).ToArray();
 
         Assert.Contains("openapi.json", links);
+        Assert.Contains("page/tour.html", links);
         foreach (var link in links)
         {
             using var answer = await _node.Http.GetAsync($"/{link}");

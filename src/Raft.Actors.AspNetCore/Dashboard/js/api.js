@@ -69,7 +69,12 @@ export function read(path, parameters = {}) {
   return send("GET", query ? `${path}?${query}` : path);
 }
 
-export const keyPath = key => `kv/${encodeURIComponent(key)}`;
+/** A browser resolves . and .. in a path, however they are encoded, and the request would go elsewhere. */
+export function keyPath(key) {
+  if (key === "." || key === "..") throw new Problem(`A URL can't address the key “${key}”. Use another key.`);
+  if (!key.isWellFormed()) throw new Problem("The key contains half of a Unicode character. Type it again.");
+  return `kv/${encodeURIComponent(key)}`;
+}
 
 /** The operations that this process serves, as it wrote them into the page: "POST snapshot". */
 export const operations = new Set(document.querySelector('meta[name="raft-operations"]').content.split(","));

@@ -66,3 +66,9 @@ export function onNextFrame(draw) {
     });
   };
 }
+
+/** Calls `take` with the text that is about to be pasted or dropped into a field, which changes line breaks, and the event. */
+export function beforeInsertion(field, take) {
+  field.addEventListener("paste", event => take(event.clipboardData.getData("text/plain"), event));
+  field.addEventListener("drop", event => take(event.dataTransfer.getData("text/plain"), event));
+}

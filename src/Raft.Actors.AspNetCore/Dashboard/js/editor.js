@@ -1,8 +1,8 @@
 // Reads and writes a key. A write names the revision that it replaces, so that no concurrent change is overwritten unnoticed.
 import { keyPath, read, send } from "./api.js";
-import { previewOf, sizeOf } from "./bytes.js";
+import { previewOf, shownKey, sizeOf } from "./bytes.js";
 import { confirmed } from "./confirm.js";
-import { byId, make, say } from "./dom.js";
+import { beforeInsertion, byId, make, say } from "./dom.js";
 import { ValueField } from "./value-field.js";
 
 const revisionOf = answer => Number(answer.headers.get("ETag").replace(/^W\//, "").replaceAll('"', ""));
@@ -20,6 +20,8 @@ export class Editor {
   #key = null;
   #revision = null;
   #newer = null;
+  /** The key that was last put into the field, which can't hold line breaks. */
+  #entered = "";
   #onChange;
 
   /** Calls `onChange` with the open key, or null, after each change. */
@@ -30,11 +32,16 @@ export class Editor {
       this.#try(() => this.#save(this.#revision));
     });
     byId("editor").addEventListener("input", () => this.#newer === null || this.#showMine());
+    beforeInsertion(byId("key"), (text, event) => {
+      if (!/[\r\n]/.test(text)) return;
+      event.preventDefault();
+      this.#say("Nothing was inserted: the text has a line break, which this field can't hold. Copy the key without it.", true);
+    });
     byId("new-key").onclick = () => this.#clear();
     byId("reload").onclick = () => this.#try(() => this.#read(this.#key));
     byId("download").onclick = () => this.#try(() => download(this.#key));
     byId("delete").onclick = () => this.#try(() => this.#delete());
-    byId("take-theirs").onclick = () => this.#try(() => (this.#newer === 0 ? this.#gone() : this.#read(byId("key").value)));
+    byId("take-theirs").onclick = () => this.#try(() => (this.#newer === 0 ? this.#gone() : this.#read(this.#named)));
     byId("keep-mine").onclick = () => this.#try(() => this.#save(this.#newer === 0 ? null : this.#newer));
     this.#show(null, null);
   }
@@ -49,29 +56,40 @@ export class Editor {
     if (listed && this.#revision !== null && listed.revision > this.#revision) this.#warn(listed.revision);
   }
 
+  /** The key that the field stands for. */
+  get #named() {
+    const { value } = byId("key");
+    return value === shownKey(this.#entered) ? this.#entered : value;
+  }
+
+  #enter(key) {
+    this.#entered = key;
+    byId("key").value = shownKey(key);
+  }
+
   async #read(key) {
     const answer = await read(keyPath(key));
     const bytes = new Uint8Array(await answer.arrayBuffer());
     this.#value.bytes = bytes;
     this.#show(key, revisionOf(answer));
-    this.#say(`${key} has ${sizeOf(bytes.length)}, revision ${this.#revision}.`);
+    this.#say(`${shownKey(key)} has ${sizeOf(bytes.length)}, revision ${this.#revision}.`);
   }
 
   async #save(revision) {
-    const key = byId("key").value;
+    const key = this.#named;
     const headers = revision === null ? { "If-None-Match": "*" } : { "If-Match": `"${revision}"` };
     const done = await (await send("PUT", keyPath(key), { body: this.#value.bytes, headers })).json();
     this.#show(key, done.revision);
-    this.#say(`${key} was written at log index ${done.index} in term ${done.term}.`);
+    this.#say(`${shownKey(key)} was written at log index ${done.index} in term ${done.term}.`);
   }
 
   async #delete() {
     const key = this.#key;
     const warning = "This deletes the key and its value and can't be undone.";
-    if (!await confirmed(`Delete ${key}?`, warning, "Delete key", { destroys: true })) return;
+    if (!await confirmed(`Delete ${shownKey(key)}?`, warning, "Delete key", { destroys: true })) return;
     await send("DELETE", keyPath(key), { headers: { "If-Match": `"${this.#revision}"` } });
     this.#clear();
-    this.#say(`${key} was deleted.`);
+    this.#say(`${shownKey(key)} was deleted.`);
   }
 
   #gone() {
@@ -81,7 +99,7 @@ export class Editor {
 
   #clear() {
     this.#value.bytes = new Uint8Array();
-    byId("key").value = "";
+    this.#enter("");
     this.#show(null, null);
     this.#say("");
     byId("key").focus();
@@ -92,7 +110,7 @@ export class Editor {
     this.#revision = revision;
     this.#warn(null);
     const isNew = key === null;
-    if (!isNew) byId("key").value = key;
+    if (!isNew) this.#enter(key);
     byId("key").readOnly = !isNew;
     say(byId("editor-title"), isNew ? "New key" : `Revision ${revision}`);
     say(byId("save"), isNew ? "Create" : "Save");
@@ -125,7 +143,7 @@ export class Editor {
   async #showTheirs(revision) {
     say(byId("theirs"), revision === 0 ? "(deleted)" : "…");
     if (revision === 0) return;
-    const text = await read(keyPath(byId("key").value))
+    const text = await read(keyPath(this.#named))
       .then(async answer => previewOf(new Uint8Array(await answer.arrayBuffer())))
       .catch(e => e.message);
     if (revision === this.#newer) say(byId("theirs"), text);

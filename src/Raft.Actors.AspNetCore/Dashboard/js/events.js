@@ -1,6 +1,6 @@
 // The list of events, newest first.
 import { byId, make } from "./dom.js";
-import { exactTimeOfDay } from "./time.js";
+import { exactDateAndTime } from "./time.js";
 
 const kept = 200;
 
@@ -16,7 +16,7 @@ export class Events {
   }
 
   take(event) {
-    const time = make("time", { dateTime: event.at, textContent: exactTimeOfDay(event.at) });
+    const time = make("time", { dateTime: event.at, textContent: exactDateAndTime(event.at) });
     const item = make("li", { className: `event ${lookOf(event)}` }, time, make("span", { textContent: event.text }));
     this.#list.prepend(item);
     this.#newest = event.at;

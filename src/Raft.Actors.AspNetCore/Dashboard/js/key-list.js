@@ -1,6 +1,6 @@
 // The list of keys, filtered by a prefix and paged. It reloads when entries were committed.
 import { read } from "./api.js";
-import { sizeOf } from "./bytes.js";
+import { shownKey, sizeOf } from "./bytes.js";
 import { byId, make, refill, say } from "./dom.js";
 
 const page = 50;
@@ -112,7 +112,7 @@ export class KeyList {
 
   #item({ key, revision, bytes }) {
     const button = make("button", { type: "button", "data-key": key, "aria-pressed": key === this.#selected },
-      make("span", { className: "key-name", textContent: key }),
+      make("span", { className: "key-name", textContent: shownKey(key) }),
       make("span", { className: "aside", textContent: `${sizeOf(bytes)}, revision ${revision}` }));
     return make("li", {}, button);
   }

@@ -1,6 +1,6 @@
 // The messages between the nodes in words, newest first.
 import { byId, make, mark, say } from "./dom.js";
-import { nodeClock } from "./time.js";
+import { nodeClock, timeOfDay } from "./time.js";
 
 const kept = 200;
 
@@ -47,12 +47,14 @@ export class MessageList {
 
   #add(message) {
     const { id, from, to, name, term, kind, text } = message;
+    const sentAt = new Date();
     const fate = make("span", { className: "problem" });
     const button = make("button", { type: "button", textContent: "Drop", "aria-label": `Drop ${name} from ${from} to ${to}` });
     const element = make("li", { className: `message is-flying${this.#repeats(message) ? " is-routine" : ""}` },
       make("span", { className: `sign is-${kind}`, "aria-hidden": true, textContent: signs[kind] }),
       make("p", {}, make("b", {}, `${from} → ${to} `), make("span", { className: "aside" }, `${name}, term ${term} `), fate,
         make("span", { className: "message-text" }, text)),
+      make("time", { className: "aside number", dateTime: sentAt.toISOString(), textContent: timeOfDay(sentAt) }),
       button);
     const row = { message, element, fate, button, isDropped: false };
     button.onclick = () => {

@@ -34,3 +34,10 @@ export const timeOfDay = time => new Date(time).toTimeString().slice(0, 8);
 
 /** Formats a time as 14:03:09.250. */
 export const exactTimeOfDay = time => `${timeOfDay(time)}.${String(new Date(time).getMilliseconds()).padStart(3, "0")}`;
+
+/** Formats a time as 2026-01-31 14:03:09.250, because a list may stay open for days. */
+export function exactDateAndTime(time) {
+  const date = new Date(time);
+  const twoDigits = number => String(number).padStart(2, "0");
+  return `${date.getFullYear()}-${twoDigits(date.getMonth() + 1)}-${twoDigits(date.getDate())} ${exactTimeOfDay(time)}`;
+}

@@ -1,6 +1,6 @@
 // The value in the editor: bytes, shown as text or as hexadecimal.
 import { bytesOfHex, hexOf, sizeOf, textOf } from "./bytes.js";
-import { byId, say } from "./dom.js";
+import { beforeInsertion, byId, say } from "./dom.js";
 
 const formats = () => [...document.querySelectorAll('input[name="format"]')];
 
@@ -11,11 +11,15 @@ export class ValueField {
   constructor() {
     formats().forEach(radio => radio.addEventListener("change", () => this.#switchTo(radio.value)));
     this.#field.addEventListener("input", () => this.#describe());
+    beforeInsertion(this.#field, (text, event) => this.#keepCarriageReturns(text, event));
   }
 
-  /** Returns the bytes. Throws an Error that says what is wrong with the digits. */
+  /** Returns the bytes. Throws an Error that says what is wrong with the digits or the text. */
   get bytes() {
-    return this.#format === "hex" ? bytesOfHex(this.#field.value) : new TextEncoder().encode(this.#field.value);
+    const { value } = this.#field;
+    if (this.#format === "hex") return bytesOfHex(value);
+    if (!value.isWellFormed()) throw new Error("The value contains half of a Unicode character. Type it again.");
+    return new TextEncoder().encode(value);
   }
 
   set bytes(bytes) {
@@ -31,8 +35,20 @@ export class ValueField {
       else if (text !== null) this.#show("text", text);
       else this.#show("hex", this.#field.value, "This value is not text.");
     } catch (e) {
-      this.#show("hex", this.#field.value, e.message);
+      this.#show(this.#format, this.#field.value, e.message);
     }
+  }
+
+  /** A text area turns CR and CRLF into LF. The position of a drop is unknown. */
+  #keepCarriageReturns(text, event) {
+    if (this.#format === "hex" || !text.includes("\r")) return;
+    event.preventDefault();
+    const { value, selectionStart, selectionEnd } = this.#field;
+    const whole = value.slice(0, selectionStart) + text + value.slice(selectionEnd);
+    if (event.type === "drop") return this.#describe("Nothing was inserted: the text has carriage returns. Paste it instead.");
+    if (!whole.isWellFormed()) return this.#describe("Nothing was inserted: the text contains half of a Unicode character.");
+    this.#show("hex", hexOf(new TextEncoder().encode(whole)), "The text has carriage returns, which only hexadecimal keeps.");
+    this.#field.form.dispatchEvent(new Event("input"));
   }
 
   #show(format, value, problem) {
