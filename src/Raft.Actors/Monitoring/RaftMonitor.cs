@@ -123,7 +123,7 @@ public sealed class RaftMonitor
     /// <summary>Nodes push little while nobody watches, so the state may be a second old.</summary>
     private async Task PollAsync(CancellationToken cancellationToken)
     {
-        if (_hub.IsNobody() || !_polled.Task.IsCompleted) return;
+        if (_hub.IsNobody()) return;
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _hub.Tell(new MonitoringHub.PollWanted(done));
         await done.Task.WaitAsync(PollPatience, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

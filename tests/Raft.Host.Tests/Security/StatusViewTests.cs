@@ -58,7 +58,7 @@ public sealed class StatusViewTests
     {
         await using var node = await StartAsync(
             new() { Warning = "secret-warning", Security = new() { HasStatusView = true, AuditsWrites = true } },
-            "raft.max-state-bytes = 1, raft.group = secret-group");
+            "raft.max-state-bytes = 1, raft.group = secret-group, raft.check-quorum = off");
         await node.FieldAsync("token", node.Root, "POST /api/tokens", new { name = "secret-name", role = "read" });
         node.Secure.DefaultRequestHeaders.Add("Idempotency-Key", "secret-once");
         var index = await node.FieldAsync("index", node.Root, "PUT /api/kv/secret-key", "secret-value");
