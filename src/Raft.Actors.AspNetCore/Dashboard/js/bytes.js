@@ -34,7 +34,7 @@ export function bytesOfHex(text) {
   return Uint8Array.from(digits.match(/../g) ?? [], pair => parseInt(pair, 16));
 }
 
-/** Shows the line breaks of a key as signs, because a field of one line would drop them. */
-export const shownKey = key => key.replaceAll("\n", "␊").replaceAll("\r", "␍");
+/** Shows the line breaks of a key as escapes, because a field of one line would drop them. */
+export const shownKey = key => key.replaceAll("\n", "\\n").replaceAll("\r", "\\r");
 
 export const sizeOf = bytes => (bytes === 1 ? "1 byte" : `${bytes.toLocaleString("en")} bytes`);
