@@ -1,4 +1,5 @@
 using Raft.Actors.Protocol;
+using Raft.Simulation.Workloads;
 
 namespace Raft.Simulation.Checks.Commitment;
 
@@ -23,14 +24,24 @@ internal sealed class CommittedIsDurable : Check
         if (change.Node.Log.TermAt(after.CommitIndex) is not { } term) return;
         Examine();
         var isLeader = change.IsSameIncarnation && change.Before.Role == RaftRole.Leader && after.Role == RaftRole.Leader;
-
-        // The step may have changed the members again after the commit.
-        var disks = isLeader
-            ? Disks.Holding(cluster, cluster.MembersOf(change.Node, change.Before.LastIndex), after.CommitIndex, term)
-            : Disks.HoldingCommitted(cluster, change.Node, after.CommitIndex, term);
-        if (!disks.IsQuorum)
-            throw Violated(
-                $"{disks} disks have entry {after.CommitIndex} of term {term}",
-                $"{change.Node}, {after.Role} in term {after.Term}, committed it");
+        if (isLeader)
+        {
+            CompareLeader(cluster, change);
+        }
+        else if (Disks.HoldingCommitted(cluster, change.Node, after.CommitIndex, term) is { IsQuorum: false } disks)
+        {
+            throw NotDurable(change, after.CommitIndex, disks);
+        }
     }
+
+    private void CompareLeader(ClusterView cluster, NodeChange change)
+    {
+        Agreement Holding(ClusterConfiguration members, LogIndex entry) =>
+            Disks.Holding(cluster, members, entry, change.Node.Log.TermAt(entry)!.Value);
+        if (LeaderCommits.WithoutQuorum(cluster, change, Holding) is var (index, disks)) throw NotDurable(change, index, disks);
+    }
+
+    private ViolationException NotDurable(NodeChange change, LogIndex index, Agreement disks) => Violated(
+        $"{disks} disks have entry {index} of term {change.Node.Log.TermAt(index)}",
+        $"{change.Node}, {change.After.Role} in term {change.After.Term}, committed it");
 }

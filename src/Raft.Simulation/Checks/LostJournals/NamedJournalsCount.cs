@@ -58,8 +58,7 @@ internal sealed class NamedJournalsCount : Check
         if (after is not { IsRunning: true, Role: RaftRole.Leader }) return;
         var isElected = !change.IsSameIncarnation || before.Role != RaftRole.Leader || before.Term != after.Term;
         if (isElected) CompareVotes(cluster, change.Node);
-        else if (after.CommitIndex > before.CommitIndex)
-            CompareMatches(change.Node, cluster.MembersOf(change.Node, before.LastIndex));
+        else if (after.CommitIndex > before.CommitIndex) CompareMatches(cluster, change);
     }
 
     private void CompareVotes(ClusterView cluster, NodeView leader)
@@ -76,16 +75,14 @@ internal sealed class NamedJournalsCount : Check
                 $"{leader} became leader of term {leader.State.Term}");
     }
 
-    /// <param name="leader">The leader.</param>
-    /// <param name="members">The members before the step, which may have changed them after the commit.</param>
-    private void CompareMatches(NodeView leader, ClusterConfiguration members)
+    private void CompareMatches(ClusterView cluster, NodeChange change)
     {
         Examine();
-        var (term, index) = (leader.State.Term, leader.State.CommitIndex);
-        var matches = Count(members, leader, follower =>
+        var (leader, term) = (change.Node, change.After.Term);
+        Agreement Matching(ClusterConfiguration members, LogIndex entry) => Count(members, leader, follower =>
             (term, follower, Named(leader, follower)) is var answer && _heard[leader].Counting.Contains(answer)
-            && _heard[leader].Matches.TryGetValue(answer, out var match) && match >= index);
-        if (!matches.IsQuorum)
+            && _heard[leader].Matches.TryGetValue(answer, out var match) && match >= entry);
+        if (LeaderCommits.WithoutQuorum(cluster, change, Matching) is var (index, matches))
             throw Violated(
                 $"{matches} nodes acknowledged entry {index} on journals that the log of {leader} names",
                 $"{leader} committed it in term {term}");
