@@ -8,7 +8,8 @@ namespace Raft.Simulation.Checks.Liveness;
 /// until it retries. The time starts at the last change of a role, because all clients wait during an election, or at the last
 /// start of a node, because that node's own clients wait for it. The check applies only while few clients send requests, because
 /// many clients wait for each other, and only while there is a leader. If more nodes take part in a bootstrap than become
-/// members, it leaves out follower reads: a client tries its nearest node several times before it uses another.
+/// members, it leaves out follower reads: a client tries its nearest node several times before it uses another. It also
+/// leaves out stale reads at a node that is no member, because a client sends them to no other.
 /// </summary>
 internal sealed class PromptAnswers : Check
 {
@@ -16,6 +17,7 @@ internal sealed class PromptAnswers : Check
 
     private static readonly TimeSpan Longest = TimeSpan.FromMilliseconds(250);
 
+    private IReadOnlyList<NodeView> _nodes = [];
     private bool _hasLeader;
     private bool _clientsKnowOutsiders;
     private int _underWay;
@@ -31,6 +33,7 @@ internal sealed class PromptAnswers : Check
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)
     {
         if (!cluster.IsWithoutFaults) return;
+        _nodes = cluster.Nodes;
         _hasLeader = cluster.Nodes.Any(node => node.State.Role == RaftRole.Leader);
         _clientsKnowOutsiders = cluster.Settings.BootstrapExpect > 0 && cluster.Nodes.Count > cluster.Settings.BootstrapExpect;
         if (change.Before.Role != change.After.Role || !change.IsSameIncarnation) _calmSince = cluster.Now;
@@ -48,7 +51,7 @@ internal sealed class PromptAnswers : Check
     {
         if (_underWay > FewRequests) _calmSince = operation.ReturnedAt!.Value;
         _underWay--;
-        if (!_hasLeader || (_clientsKnowOutsiders && operation.Request.Kind == RequestType.FollowerQuery)) return;
+        if (!_hasLeader || (_clientsKnowOutsiders && MayWaitForOutsider(operation))) return;
         Examine();
         var since = operation.InvokedAt > _calmSince ? operation.InvokedAt : _calmSince;
         if (operation.ReturnedAt - since > Longest)
@@ -57,4 +60,8 @@ internal sealed class PromptAnswers : Check
                 $"{operation} was asked at {operation.InvokedAt} and answered at {operation.ReturnedAt}, "
                     + $"though since {_calmSince} no role changed, no node started and few clients asked");
     }
+
+    /// <summary>The nearest node of a client is the one with its number.</summary>
+    private bool MayWaitForOutsider(Operation operation) => operation.Request.Kind == RequestType.FollowerQuery
+        || (operation.Request.Kind == RequestType.StaleQuery && !_nodes[operation.Client % _nodes.Count].State.IsRunning);
 }

@@ -69,6 +69,23 @@ public sealed class PromptAnswersTests
         Assert.Equal(examined, run.Examined);
     }
 
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(2, 0)]
+    public void A_stale_read_may_wait_only_at_a_node_that_the_bootstrap_left_out(int client, int examined)
+    {
+        var run = new CheckedRun(
+            new PromptAnswers(), hocon: "raft.members = [], raft.bootstrap-expect = 2", isWithoutFaults: true);
+        run.Stop(3);
+        run.Lead(1, term: 1);
+        var operation = new Operation(client, new Request(RequestType.StaleQuery, CheckedRun.Bytes("x"), "x"), 1, TimeSpan.Zero);
+        run.Invoke(operation);
+        operation.ReturnedAt = TimeSpan.Zero;
+        run.Return(operation, index: 1);
+
+        Assert.Equal(examined, run.Examined);
+    }
+
     [Fact]
     public void Many_wait_for_each_other()
     {
