@@ -1,3 +1,4 @@
+using Raft.Simulation.Catalog;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Faults;
 using Raft.Simulation.Workloads;
@@ -27,7 +28,7 @@ public sealed record SimulationOptions
     /// <summary>
     /// The number of nodes that bootstrap the cluster, which find each other gradually (<c>raft.bootstrap-expect</c>); 0 if all
     /// nodes are members from the start. It must be more than half of <see cref="Nodes"/>, because fewer could bootstrap two
-    /// clusters.
+    /// clusters; or 1, for a cluster that the first node begins and the others join.
     /// </summary>
     public int BootstrapExpect { get; init; }
 
@@ -75,6 +76,9 @@ public sealed record SimulationOptions
     /// <summary>Creates the default workload.</summary>
     internal static Func<Workload> KeyValue { get; } = () => new KeyValueWorkload();
 
+    /// <summary>Whether the clients create and drop groups, which the processes then run.</summary>
+    internal bool CreatesGroups => Workload == CatalogWorkload.Create;
+
     /// <summary>Validates the options.</summary>
     /// <exception cref="ArgumentException">An option is invalid. The message says which, and what is allowed.</exception>
     internal SimulationOptions Checked() =>
@@ -83,10 +87,12 @@ public sealed record SimulationOptions
         : Groups is < 1 or > MaxGroups ? throw new ArgumentException($"{Groups} groups can't be simulated. Use 1 to {MaxGroups}.")
         : HasAdversary && (Groups > 1 || Nodes < 3)
             ? throw new ArgumentException("An adversary needs one group with at least 3 nodes.")
-        : BootstrapExpect < 0 || BootstrapExpect > Nodes || (BootstrapExpect > 0 && BootstrapExpect <= Nodes / 2)
+        : CreatesGroups && (Groups > 1 || BootstrapExpect > 0 || HasAdversary)
+            ? throw new ArgumentException("Groups are created only in runs with one group, fixed members and no adversary.")
+        : BootstrapExpect < 0 || BootstrapExpect > Nodes || (BootstrapExpect > 1 && BootstrapExpect <= Nodes / 2)
             ? throw new ArgumentException(
-                $"{BootstrapExpect} of {Nodes} nodes can't bootstrap a cluster. Use more than half of them, or 0 for fixed "
-                + "members.")
+                $"{BootstrapExpect} of {Nodes} nodes can't bootstrap a cluster. Use more than half of them, 1 for a cluster "
+                + "that grows, or 0 for fixed members.")
         : Duration < TimeSpan.FromSeconds(1) || Duration > TimeSpan.FromDays(1)
             ? throw new ArgumentException($"A run of {Duration.TotalSeconds} s can't be simulated. Use 1 second to 1 day.")
         : Clients is < 1 or > 1000 ? throw new ArgumentException($"{Clients} clients can't be simulated. Use 1 to 1000.")

@@ -1,4 +1,5 @@
 using Raft.Simulation.Attacks;
+using Raft.Simulation.Catalog;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Engine;
 using Raft.Simulation.Faults;
@@ -48,6 +49,7 @@ internal sealed class SimulationRun
         // Members compare their heads only while their group is awake. The program has one group, which never hibernates.
         if (options.HasAdversary) limits += "\nraft.hibernate-after = 0s";
         if (options is { DrawLimits: true, Groups: > 1 }) limits += $"\n{SimulatedSettings.DrawForProcess(draws)}";
+        if (options.CreatesGroups) limits += $"\n{CreatedGroups.Settings}";
         var hocon = $"{limits}{QuotaSetting(options)}\n{options.Settings}{BootstrapSetting(options)}{JoinSettings(options)}";
         var groups = options.Groups == 1
             ? [hocon]
@@ -73,6 +75,7 @@ internal sealed class SimulationRun
         using var world = NewWorld();
         SimulatedGroup? Failed() => world.Groups.FirstOrDefault(group => group.Observer.Violation is not null);
         var adversary = _plan.Options.HasAdversary ? new Adversary(world.Groups[0]) : null;
+        using var created = _plan.Options.CreatesGroups ? new CreatedGroups(world) : null;
         Violation? violation = null;
         try
         {
@@ -80,6 +83,7 @@ internal sealed class SimulationRun
             new Recovery(world).Run();
             foreach (var group in world.Groups) group.Observer.End();
             adversary?.Run();
+            created?.Settle();
         }
         catch (ViolationException e)
         {
@@ -99,7 +103,7 @@ internal sealed class SimulationRun
         if (violation is not null && world.Groups.Count > 1 && Failed() is { } failed)
             violation = violation with { Fact = $"in group {failed.Settings.Group}, {violation.Fact}" };
         toTrace = (title, command) => _recorder!.ToTrace(title, command, world.Groups[_recorder.Group], violation);
-        return Result(world, violation, Failed(), adversary);
+        return Result(world, violation, Failed(), adversary, created);
     }
 
     /// <summary>
@@ -118,7 +122,8 @@ internal sealed class SimulationRun
             : "";
 
     private static string BootstrapSetting(SimulationOptions options) =>
-        options.BootstrapExpect == 0 ? "" : $"\nraft.bootstrap-expect = {options.BootstrapExpect}";
+        (options.BootstrapExpect == 0 ? "" : $"\nraft.bootstrap-expect = {options.BootstrapExpect}")
+        + (options is { BootstrapExpect: 1, Nodes: > 1 } ? "\nraft.join = on" : "");
 
     private void Trouble(SimulatedWorld world)
     {
@@ -131,12 +136,14 @@ internal sealed class SimulationRun
         world.RunUntil(_plan.Options.Duration);
     }
 
-    private RunResult Result(SimulatedWorld world, Violation? violation, SimulatedGroup? failed, Adversary? adversary)
+    private RunResult Result(
+        SimulatedWorld world, Violation? violation, SimulatedGroup? failed, Adversary? adversary, CreatedGroups? created)
     {
         RunObserver[] observers = [.. world.Groups.Select(group => group.Observer)];
         var checks = observers.SelectMany(o => o.Checks).AggregateBy(c => c.Name, 0L, (sum, check) => sum + check.Examined);
         if (adversary is not null)
             checks = [.. checks, new(Adversary.Detection, adversary.HasAttacked ? 1 : 0), new(RunObserver.Innocence, 1)];
+        if (created is not null) checks = [.. checks, .. created.Examined];
         return new RunResult(
             _plan.Seed,
             violation,
@@ -188,6 +195,8 @@ internal sealed record RunPlan(
     /// <summary>Draws the plan of a seed.</summary>
     public static RunPlan Of(SimulationOptions options, long seed)
     {
+        // A node that is removed from the system group follows the catalogue no more.
+        if (options.CreatesGroups) options = options with { Faults = options.Faults with { MemberChange = 0 } };
         return new RunPlan(options, seed, seed, Faults(), int.MaxValue);
 
         IReadOnlyList<Fault> Faults() =>

@@ -10,11 +10,11 @@ namespace Raft.Actors.Catalog;
 /// state of a group after a newer one, although each page is read at another index.
 /// </summary>
 /// <param name="catalog">Queries the system group.</param>
-/// <param name="changes">The changes of the node.</param>
+/// <param name="watch">Returns the changes of the node after a position.</param>
 /// <param name="report">Gets the entries that have changed. A forgotten one is dropped and has no hosts.</param>
 internal sealed class CatalogReader(
     RaftClient<CatalogCommand, CatalogResult, CatalogQuery, CatalogPage> catalog,
-    ChangeLog changes,
+    Func<ChangePosition, IAsyncEnumerable<Change>> watch,
     Action<IReadOnlyList<CatalogEntry>> report)
 {
     private readonly ConcurrentDictionary<long, CatalogEntry> _entries = new();
@@ -34,9 +34,9 @@ internal sealed class CatalogReader(
     {
         if (await ReadPagesAsync().ConfigureAwait(false) is not { } pages) return false;
         var present = pages.SelectMany(page => page.Entries).ToArray();
-        var missing = _entries.Keys.Except(present.Select(entry => entry.Created)).ToArray();
+        var missing = _entries.Keys.Except(present.Select(entry => entry.Created)).Order().ToArray();
         Report(pages[^1].Index, present, [.. missing.Select(created => _entries[created])]);
-        await foreach (var change in changes.WatchPrefix("", new ChangePosition(pages[0].Index)).ConfigureAwait(false))
+        await foreach (var change in watch(new ChangePosition(pages[0].Index)).ConfigureAwait(false))
         {
             var index = change.Position.Index;
             bool IsNews(CatalogEntry entry) => index > pages.FindLast(page => page.After < entry.Created).Index;

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Raft.Actors.Clients;
-using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
@@ -16,8 +15,8 @@ internal sealed class GroupAdministration
     private readonly ActorSystem _system;
     private readonly RaftGroup _group;
     private readonly NodeDirectory _directory;
-    private readonly IReadOnlyDictionary<string, Func<IStateMachine>> _kinds;
-    private readonly GroupKeeper _keeper;
+    private readonly GroupProcess _process;
+    private readonly GroupKeeper<LocalGroup> _keeper;
 
     /// <param name="system">The ActorSystem.</param>
     /// <param name="group">This process's node of the system group.</param>
@@ -31,8 +30,9 @@ internal sealed class GroupAdministration
         NodeDirectory directory,
         IReadOnlyDictionary<string, Func<IStateMachine>> kinds)
     {
-        (_system, _group, _directory, _kinds) = (system, group, directory, kinds);
-        _keeper = new GroupKeeper(system, group, client, directory, StartNode);
+        (_system, _group, _directory) = (system, group, directory);
+        _process = new GroupProcess(system, group, directory, kinds);
+        _keeper = new GroupKeeper<LocalGroup>(_process, group.Settings, client, _process.Log);
         _ = _keeper.RunAsync();
     }
 
@@ -52,14 +52,14 @@ internal sealed class GroupAdministration
             throw new GroupRefusedException(
                 $"'{name}' is not a valid name for a group: use 1 to {CatalogEntry.MaxName} letters, digits, dots, dashes and "
                 + "underscores.");
-        if (!_kinds.ContainsKey(kind)) throw new GroupRefusedException($"The group {name} was not created: {Unknown(kind)}");
+        if (_process.WhyUnknown(kind) is { } why) throw new GroupRefusedException($"The group {name} was not created: {why}");
         var system = await LeaderAsync(_group.GetMembersAsync, cancellationToken).ConfigureAwait(false);
         var create = new CreateGroup(name, kind, FirstMembers(name, system.Members, _directory), _group.Settings.MaxGroups);
         var entry = (await SendAsync(new CatalogCommand { Create = create }, cancellationToken).ConfigureAwait(false))!;
         if (entry.IsHostedBy(_group.Settings.NodeId)) await LocalAsync(entry, cancellationToken).ConfigureAwait(false);
         try
         {
-            await LeaderAsync(_keeper.NodesOf(entry).FindLeaderAsync, cancellationToken).ConfigureAwait(false);
+            await LeaderAsync(_process.NodesOf(entry).FindLeaderAsync, cancellationToken).ConfigureAwait(false);
         }
         catch (NoAnswerException e)
         {
@@ -126,37 +126,4 @@ internal sealed class GroupAdministration
             }
         }
     }
-
-    private RaftGroup StartNode(CatalogEntry entry)
-    {
-        if (!_kinds.TryGetValue(entry.Kind, out var machine)) throw new RaftConfigurationException(Unknown(entry.Kind));
-        StateMachineTrial.Run(machine);
-        var members = MembersOf(entry);
-        foreach (var member in members) _directory.PutIfNew(member);
-
-        // A node that was added later takes no part in bootstrapping the group: it asks to be added.
-        if (members.All(member => member.Id != _group.Settings.NodeId) && _directory.Find(_group.Settings.NodeId) is { } self)
-            members.Add(self);
-        var config = RaftConfig.ForCreated(_system.Settings.Config, _group.Settings, entry.Name, entry.Id, members);
-        var settings = new RaftSettings(config) { WhyNoBootstrap = () => _keeper.Formation.WhyNoBootstrap(entry) };
-        return RaftGroup.Start(_system, settings, machine, _directory);
-    }
-
-    private static List<RaftMember> MembersOf(CatalogEntry entry)
-    {
-        try
-        {
-            return [.. entry.Members.Select(RaftMember.Parse)];
-        }
-        catch (FormatException e)
-        {
-            throw new RaftConfigurationException(
-                $"it was created with the members {string.Join(", ", entry.Members)}, of which one has no valid address, so it "
-                + "has no data: drop it and create it again.",
-                e);
-        }
-    }
-
-    private string Unknown(string kind) =>
-        $"this program knows no kind of group named {kind}, only {string.Join(", ", _kinds.Keys.Order(StringComparer.Ordinal))}.";
 }

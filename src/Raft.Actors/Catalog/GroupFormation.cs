@@ -31,19 +31,25 @@ internal sealed class GroupFormation(RaftClient<CatalogCommand, CatalogResult, C
     /// <summary>Lets the node bootstrap a group that is new, and records that the group is formed once it has a leader.</summary>
     /// <exception cref="NoAnswerException">The group has no leader yet; call it again.</exception>
     /// <exception cref="RaftClientException">The system group has no leader; call it again.</exception>
-    public async Task AccompanyAsync(CatalogEntry entry, GroupNodes nodes, TimeSpan patience)
+    public async Task AccompanyAsync(CatalogEntry entry, Func<CatalogEntry, Task> findLeader)
     {
         if (!_new.TryGetValue(entry.Created, out var isConfirmed)) return;
         if (!isConfirmed)
         {
-            var current = await catalog.QueryAsync(new CatalogQuery(entry.Created - 1, Max: 1)).ConfigureAwait(false);
-            if (current.Answer.Entries is not [{ IsFormed: false, IsDropped: false } found, ..] || found.Created != entry.Created)
-                return;
+            if (await AskLeaderAsync(entry).ConfigureAwait(false) is not { IsFormed: false }) return;
             _new.TryUpdate(entry.Created, newValue: true, comparisonValue: false);
         }
 
-        await nodes.FindLeaderAsync(patience, CancellationToken.None).ConfigureAwait(false);
+        await findLeader(entry).ConfigureAwait(false);
         await RecordAsync(entry, CancellationToken.None).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns a group as the leader of the system group knows it; null if it was dropped.</summary>
+    /// <exception cref="RaftClientException">The system group has no leader.</exception>
+    public async Task<CatalogEntry?> AskLeaderAsync(CatalogEntry entry)
+    {
+        var current = await catalog.QueryAsync(new CatalogQuery(entry.Created - 1, Max: 1)).ConfigureAwait(false);
+        return current.Answer.Entries is [{ IsDropped: false } found, ..] && found.Created == entry.Created ? found : null;
     }
 
     /// <summary>Records that a group has had a leader.</summary>

@@ -1,10 +1,8 @@
 using System.Collections.Concurrent;
-using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
-using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.Watching;
 
@@ -15,37 +13,37 @@ namespace Raft.Actors.Catalog;
 /// It reads what the process's own node of the system group has applied, which may be old. So it deletes a group only if an entry
 /// says so, or if the catalogue has had the group and has it no longer.
 /// </summary>
-internal sealed class GroupKeeper
+/// <typeparam name="TGroup">A process's part of a group.</typeparam>
+internal sealed class GroupKeeper<TGroup>
+    where TGroup : class
 {
     /// <summary>The pause before work is tried again that failed.</summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
 
-    private readonly ActorSystem _system;
-    private readonly RaftGroup _group;
-    private readonly NodeDirectory _directory;
-    private readonly Func<CatalogEntry, RaftGroup> _start;
+    private readonly IGroupProcess<TGroup> _process;
+    private readonly RaftSettings _settings;
     private readonly ILoggingAdapter _log;
     private readonly CatalogReader _reader;
-    private readonly ConcurrentDictionary<long, LocalGroup> _groups = new();
-    private readonly ConcurrentDictionary<string, LocalGroup> _named = new();
+    private readonly ConcurrentDictionary<long, TGroup> _groups = new();
+    private readonly ConcurrentDictionary<string, TGroup> _named = new();
+
+    /// <summary>The groups that are known to have existed after this process began.</summary>
+    private readonly ConcurrentDictionary<long, CatalogEntry> _confirmed = new();
 
     /// <summary>The groups for which this process is telling the catalogue something, or deleting data.</summary>
     private readonly ConcurrentDictionary<(long Created, Job Job), CatalogEntry> _work = new();
     private volatile TaskCompletionSource _changed = NewSignal();
 
-    /// <param name="system">The ActorSystem.</param>
-    /// <param name="group">This process's node of the system group.</param>
+    /// <param name="process">Runs the nodes.</param>
+    /// <param name="settings">The settings of this process's node of the system group.</param>
     /// <param name="client">Its client.</param>
-    /// <param name="directory">The addresses of the nodes.</param>
-    /// <param name="start">Starts this process's node of a group; throws an exception that says why it can't.</param>
-    public GroupKeeper(
-        ActorSystem system, RaftGroup group, IRaftClient client, NodeDirectory directory, Func<CatalogEntry, RaftGroup> start)
+    /// <param name="log">The log.</param>
+    public GroupKeeper(IGroupProcess<TGroup> process, RaftSettings settings, IRaftClient client, ILoggingAdapter log)
     {
-        (_system, _group, _directory, _start) = (system, group, directory, start);
+        (_process, _settings, _log) = (process, settings, log);
         Catalog = CatalogCodec.Typed(client);
         Formation = new GroupFormation(Catalog);
-        _reader = new CatalogReader(Catalog, group.Changes, Follow);
-        _log = Logging.GetLogger(system, nameof(GroupKeeper));
+        _reader = new CatalogReader(Catalog, process.WatchCatalog, Follow);
     }
 
     /// <summary>Sends commands to the system group.</summary>
@@ -55,12 +53,12 @@ internal sealed class GroupKeeper
     public GroupFormation Formation { get; }
 
     /// <summary>The groups that this process knows, in the order of their creation.</summary>
-    public IEnumerable<LocalGroup> Groups => _groups.Values.OrderBy(group => group.Entry.Created);
+    public IEnumerable<TGroup> Groups => _groups.ToArray().OrderBy(group => group.Key).Select(group => group.Value);
 
-    private NodeId Self => _group.Settings.NodeId;
+    private NodeId Self => _settings.NodeId;
 
     /// <summary>Returns the group that has a name now; null if this process knows none.</summary>
-    public LocalGroup? Find(string name) => _named.GetValueOrDefault(name);
+    public TGroup? Find(string name) => _named.GetValueOrDefault(name);
 
     /// <summary>Waits until this process has a part of a group, or knows that it was dropped.</summary>
     public Task WhenSettledAsync(CatalogEntry entry, CancellationToken cancellationToken) =>
@@ -77,12 +75,12 @@ internal sealed class GroupKeeper
         }
     }
 
-    /// <summary>Follows the catalogue until the ActorSystem terminates.</summary>
+    /// <summary>Follows the catalogue until the process ends.</summary>
     public async Task RunAsync()
     {
-        while (!_system.WhenTerminated.IsCompleted)
+        while (!_process.HasEnded)
         {
-            var pause = _group.Settings.Client.RetryInterval;
+            var pause = _settings.Client.RetryInterval;
             try
             {
                 if (await _reader.FollowAsync().ConfigureAwait(false)) return;
@@ -101,13 +99,9 @@ internal sealed class GroupKeeper
                 pause = RetryPause;
             }
 
-            await Pause.ForAsync(pause).ConfigureAwait(false);
+            await _process.PauseAsync(pause).ConfigureAwait(false);
         }
     }
-
-    /// <summary>Reaches the nodes of a group in all processes.</summary>
-    public GroupNodes NodesOf(CatalogEntry entry) =>
-        new((ExtendedActorSystem)_system, entry.Id, _directory, new OwnCluster(configured: null));
 
     private void Follow(IReadOnlyList<CatalogEntry> changed)
     {
@@ -150,46 +144,39 @@ internal sealed class GroupKeeper
         else if (!_groups.ContainsKey(entry.Created))
         {
             // The name comes first: who waits for the group looks it up by its name.
-            _groups[entry.Created] = _named[entry.Name] = Start(entry);
+            _groups[entry.Created] = _named[entry.Name] = _process.Start(
+                entry, settings => settings.OfCreatedGroup(() => Formation.WhyNoBootstrap(entry), () => MayBeDropped(entry)));
         }
 
-        if (!entry.IsFormed)
-            Work(entry, Job.Form, () => Formation.AccompanyAsync(entry, NodesOf(entry), _group.Settings.ElectionTimeoutMax));
+        if (!entry.IsFormed) Work(entry, Job.Form, () => Formation.AccompanyAsync(entry, _process.FindLeaderAsync));
     }
 
-    private LocalGroup Start(CatalogEntry entry)
+    /// <summary>
+    /// After a restart the catalogue may be older than a drop for which this process has deleted a journal already. So a node
+    /// that can't use its journal reports damage only when the leader of the system group has confirmed that the group exists.
+    /// </summary>
+    private bool MayBeDropped(CatalogEntry entry)
     {
-        var group = new LocalGroup(entry, NodesOf(entry));
-        try
+        if (_confirmed.ContainsKey(entry.Created)) return false;
+        Work(entry, Job.Confirm, async () =>
         {
-            return group.With(_start(entry));
-        }
-        catch (Exception e)
-        {
-            _log.Warning("{Node} can't run group {Group}: {Reason}", Self, entry.Name, e.Message);
-            return group.Without(_system, Self, e.Message.TrimEnd('.'));
-        }
+            if (await Formation.AskLeaderAsync(entry).ConfigureAwait(false) is not null) _confirmed[entry.Created] = entry;
+        });
+        return true;
     }
 
     private async Task DeleteAsync(CatalogEntry entry)
     {
-        if (_groups.TryGetValue(entry.Created, out var group)) await group.StopAsync().ConfigureAwait(false);
-        await DeleteJournalAsync(RaftSettings.PersistenceIdOf(_group.Settings.JournalCluster, entry.Id, Self))
-            .ConfigureAwait(false);
+        if (_groups.TryGetValue(entry.Created, out var group)) await _process.StopAsync(group).ConfigureAwait(false);
+        await _process.DeleteJournalAsync(entry).ConfigureAwait(false);
         _groups.TryRemove(entry.Created, out _);
+        _confirmed.TryRemove(entry.Created, out _);
         _log.Info("{Node} has deleted its data of group {Group}, which was dropped.", Self, entry.Name);
         await TellDeletedAsync(entry, Self.Value).ConfigureAwait(false);
     }
 
     private async Task TellDeletedAsync(CatalogEntry entry, string host) =>
         await Catalog.ProposeAsync(new CatalogCommand { Deleted = new NodeOfGroup(entry.Created, host) }).ConfigureAwait(false);
-
-    private Task DeleteJournalAsync(string persistenceId)
-    {
-        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _system.ActorOf(ActorProps.Create(() => new JournalDeletion(persistenceId, ended)));
-        return ended.Task;
-    }
 
     /// <summary>Does something for a group until it succeeds, unless that is under way already.</summary>
     private void Work(CatalogEntry entry, Job job, Func<Task> work)
@@ -199,8 +186,8 @@ internal sealed class GroupKeeper
 
         async Task RepeatAsync()
         {
-            while (!_system.WhenTerminated.IsCompleted && !await TryAsync(entry, work).ConfigureAwait(false))
-                await Pause.ForAsync(RetryPause).ConfigureAwait(false);
+            while (!_process.HasEnded && !await TryAsync(entry, work).ConfigureAwait(false))
+                await _process.PauseAsync(RetryPause).ConfigureAwait(false);
             _work.TryRemove(key, out _);
         }
     }
@@ -230,6 +217,7 @@ internal sealed class GroupKeeper
     {
         Form,
         Begin,
+        Confirm,
         Delete,
         Unmark,
     }

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 
@@ -10,35 +11,22 @@ namespace Raft.Actors.Catalog;
 /// only in the process that leads the system group. It asks this process's nodes, which know their leaders and commit indexes, so
 /// looking costs no messages between processes.
 /// </summary>
-/// <param name="system">The ActorSystem.</param>
-/// <param name="group">This process's node of the system group.</param>
-/// <param name="groups">Returns this process's nodes of the other groups; null for a group without a node here.</param>
-internal sealed class LeaderBalancer(ActorSystem system, RaftGroup group, Func<IEnumerable<RaftGroup?>> groups)
+/// <param name="groups">Reaches the groups.</param>
+/// <param name="settings">The settings of this process's node of the system group.</param>
+/// <param name="clock">The ActorSystem's scheduler.</param>
+/// <param name="log">The log.</param>
+internal sealed class LeaderBalancer(IBalancedGroups groups, RaftSettings settings, ITimeProvider clock, ILoggingAdapter log)
 {
-    private readonly ILoggingAdapter _log = Logging.GetLogger(system, nameof(LeaderBalancer));
+    /// <summary>Whether the settings want it to work, and let a leader know for how long it leads.</summary>
+    public bool IsOn => Interval != TimeSpan.Zero && settings is { IsPreVoteOn: true, IsCheckQuorumOn: true };
 
-    private TimeSpan Interval => group.Settings.BalanceInterval;
+    private TimeSpan Interval => settings.BalanceInterval;
 
     /// <summary>How long to wait for a node, and for a transfer.</summary>
-    private TimeSpan Patience => 2 * group.Settings.ElectionTimeoutMax;
+    private TimeSpan Patience => 2 * settings.ElectionTimeoutMax;
 
-    /// <summary>Works until the ActorSystem terminates, if the settings want it.</summary>
-    public async Task RunAsync()
-    {
-        if (Interval == TimeSpan.Zero || group.Settings is not { IsPreVoteOn: true, IsCheckQuorumOn: true }) return;
-        using var stop = new CancellationTokenSource();
-        system.RegisterOnTermination(stop.Cancel);
-        try
-        {
-            await group.RunAsLeaderAsync((_, leads) => KeepBalancingAsync(leads), stop.Token).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException)
-        {
-            // The process stops.
-        }
-    }
-
-    private async Task KeepBalancingAsync(CancellationToken leads)
+    /// <summary>Works until the token is cancelled, because the process leads the system group no more.</summary>
+    public async Task KeepBalancingAsync(CancellationToken leads)
     {
         while (true)
         {
@@ -48,8 +36,8 @@ internal sealed class LeaderBalancer(ActorSystem system, RaftGroup group, Func<I
             }
             catch (Exception e) when (!leads.IsCancellationRequested)
             {
-                _log.Warning(e, "The leaderships could not be spread; the next attempt follows after raft.balance-interval.");
-                await Pause.ForAsync(Interval, leads).ConfigureAwait(false);
+                log.Warning(e, "The leaderships could not be spread; the next attempt follows after raft.balance-interval.");
+                await groups.PauseAsync(Interval, leads).ConfigureAwait(false);
             }
         }
     }
@@ -61,14 +49,14 @@ internal sealed class LeaderBalancer(ActorSystem system, RaftGroup group, Func<I
         await LookAsync(rates, leads).ConfigureAwait(false);
         while (true)
         {
-            await Pause.ForAsync(Interval, leads).ConfigureAwait(false);
-            var nodes = (await group.GetClusterAsync(Patience, leads).ConfigureAwait(false))
-                .Select(view => view.Status).OfType<NodeStatus>().DistinctBy(node => node.NodeId)
+            await groups.PauseAsync(Interval, leads).ConfigureAwait(false);
+            var nodes = (await groups.AskSystemGroupAsync(Patience, leads).ConfigureAwait(false))
+                .OfType<NodeStatus>().DistinctBy(node => node.NodeId)
                 .ToDictionary(node => node.NodeId, node => node.Preference);
             var led = await LookAsync(rates, leads).ConfigureAwait(false);
             led = [.. led.Select(one => one with { IsFixed = one.Id == refused })];
             refused = null;
-            while (refused is null && LeaderBalance.Next(led, nodes, group.Settings.BalanceTolerance) is { } move)
+            while (refused is null && LeaderBalance.Next(led, nodes, settings.BalanceTolerance) is { } move)
             {
                 if (!await TryAsync(move, leads).ConfigureAwait(false)) refused = move.Group;
                 led = [.. led.Select(one => one.Id == move.Group ? one with { Leader = move.To } : one)];
@@ -78,36 +66,22 @@ internal sealed class LeaderBalancer(ActorSystem system, RaftGroup group, Func<I
 
     private async Task<LedGroup[]> LookAsync(WriteRates rates, CancellationToken leads)
     {
-        var statuses = await Task.WhenAll(groups().Select(found => AskAsync(found, leads))).ConfigureAwait(false);
-        return rates.Measure(statuses, system.Scheduler.MonotonicClock);
-    }
-
-    /// <returns>The status of this process's node; null if it is unavailable.</returns>
-    private async Task<NodeStatus?> AskAsync(RaftGroup? found, CancellationToken leads)
-    {
-        try
-        {
-            return found is null ? null : await found.GetStatusAsync(Patience, node: null, leads).ConfigureAwait(false);
-        }
-        catch (RaftGroupException)
-        {
-            return null;
-        }
+        var statuses = await groups.AskOwnNodesAsync(Patience, leads).ConfigureAwait(false);
+        return rates.Measure(statuses, clock.MonotonicClock);
     }
 
     private async Task<bool> TryAsync(LeaderMove move, CancellationToken leads)
     {
         try
         {
-            if (groups().FirstOrDefault(one => one?.Settings.Group == move.Group) is not { } moved) return false;
-            await moved.TransferLeadershipAsync(move.To, Patience, leads).ConfigureAwait(false);
-            _log.Info(
+            if (!await groups.TransferAsync(move, Patience, leads).ConfigureAwait(false)) return false;
+            log.Info(
                 "The leadership of group {Group} moved from {From} to {To} to spread the load.", move.Group, move.From, move.To);
             return true;
         }
         catch (RaftGroupException e)
         {
-            _log.Info("The leadership of group {Group} stays where it is: {Reason}", move.Group, e.Message);
+            log.Info("The leadership of group {Group} stays where it is: {Reason}", move.Group, e.Message);
             return false;
         }
     }

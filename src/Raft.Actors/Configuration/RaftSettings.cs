@@ -107,7 +107,10 @@ public sealed partial class RaftSettings
     internal Func<bool> IsOnReserve { get; init; } = static () => false;
 
     /// <summary>Returns why a node without a cluster must not plan one now, as a clause; null if it may.</summary>
-    internal Func<string?> WhyNoBootstrap { get; init; } = static () => null;
+    internal Func<string?> WhyNoBootstrap { get; private set; } = static () => null;
+
+    /// <summary>Whether an earlier process may have deleted the journal because the group was dropped.</summary>
+    internal Func<bool> MayBeDropped { get; private set; } = static () => false;
 
     /// <summary>Signs and verifies the log; null if it is not signed (docs/design/security.md).</summary>
     internal INodeKeys? Keys { get => _keys; init => _keys = value; }
@@ -123,6 +126,14 @@ public sealed partial class RaftSettings
     {
         var copy = (RaftSettings)MemberwiseClone();
         copy.Host = host;
+        return copy;
+    }
+
+    /// <summary>Returns the same settings for a group of the catalogue.</summary>
+    internal RaftSettings OfCreatedGroup(Func<string?> whyNoBootstrap, Func<bool> mayBeDropped)
+    {
+        var copy = (RaftSettings)MemberwiseClone();
+        (copy.WhyNoBootstrap, copy.MayBeDropped) = (whyNoBootstrap, mayBeDropped);
         return copy;
     }
 

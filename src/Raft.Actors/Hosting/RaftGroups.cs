@@ -166,7 +166,7 @@ public sealed class RaftGroups : IExtension
             kinds.ToDictionary(kind => kind.Key, kind => (Func<IStateMachine>)(() => kind.Value(services))));
         IEnumerable<RaftGroup?> Balanced() => _groups.Where(group => group.Key != SystemGroup)
             .Select(RaftGroup? (group) => group.Value.Value.Group).Concat(created.Groups.Select(group => group.Group));
-        _ = new LeaderBalancer(_system, system.Group, Balanced).RunAsync();
+        _ = new BalancedGroups(_system, system.Group, Balanced).RunAsync();
         return created;
     }
 

@@ -52,12 +52,12 @@ internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule,
 
     /// <summary>
     /// Gives a cluster that exists the time to make itself known before this node bootstraps one alone. The time begins with the
-    /// first call after the seed nodes have answered.
+    /// first call after the seed nodes have answered, and anew as long as this node's disk holds its announcements back.
     /// </summary>
-    public void Listen(Discovery discovery, TimeSpan delay, TimeSpan now)
+    public void Listen(Discovery discovery, TimeSpan delay, bool isHeldBack, TimeSpan now)
     {
         if (!rule.IsAlone || discovery == Discovery.None || delay == TimeSpan.Zero) return;
-        if (_listensUntil is null || _awaitsSeeds) _listensUntil = now + delay;
+        if (_listensUntil is null || _awaitsSeeds || isHeldBack) _listensUntil = now + delay;
         _awaitsSeeds = discovery == Discovery.AskingSeeds;
     }
 

@@ -88,7 +88,7 @@ internal sealed partial class RaftNode
         var interval = _shared.Bootstraps.Next(_settings.Group, _settings.ElectionTimeoutMin);
         Timers.StartSingleTimer(BootstrapTick.Instance, BootstrapTick.Instance, interval);
         negotiation.ExtendPatience(BootstrapPatience * interval);
-        negotiation.Listen(_peers.Discovery, BootstrapDelay, Now);
+        negotiation.Listen(_peers.Discovery, BootstrapDelay, isHeldBack: _journal.IsWriting, Now);
         if (negotiation.IsPlanHopeless(Now)) Withdraw($"{negotiation.WaitsFor(Now)}, without success");
         if (negotiation.IsPlanLost) Withdraw("its planner lost its journal before the cluster was bootstrapped");
         if (_settings.WhyNoBootstrap() is null && negotiation.Participants(Now) is { } participants)

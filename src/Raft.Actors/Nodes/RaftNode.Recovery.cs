@@ -18,6 +18,20 @@ internal sealed partial class RaftNode
     /// <inheritdoc/>
     protected override void OnRecover(object message)
     {
+        try
+        {
+            OnRecovering(message);
+        }
+        catch (NodeHaltedException) when (_settings.MayBeDropped())
+        {
+            Log.Warning(
+                "{Node} can't use its journal and waits to learn whether group {Group} was dropped.", Id, _settings.Group);
+            Context.Stop(Self);
+        }
+    }
+
+    private void OnRecovering(object message)
+    {
         switch (message)
         {
             case RaftEvent e: Replay(e); break;

@@ -16,8 +16,8 @@ internal sealed class SimulateOptions
         Text("--groups", "N", "1", $"Number of Raft groups that share the processes. From 1 to {SimulationOptions.MaxGroups}.");
 
     private readonly Option<string> _bootstrap = Text(
-        "--bootstrap", "N", "0", "Number of nodes that bootstrap the cluster, more than half of all nodes; 0 for a fixed "
-        + "member list.");
+        "--bootstrap", "N", "0", "Number of nodes that bootstrap the cluster, more than half of all nodes; 1 for a cluster "
+        + "that grows from one node; 0 for a fixed member list.");
 
     private readonly Option<string> _duration =
         Text("--duration", "TIME", "60s", "Virtual time during which faults are injected, for example 90s or 5m.");
@@ -29,7 +29,8 @@ internal sealed class SimulateOptions
         Text("--clients", "N", "5", "Number of clients, each with one request in flight. From 1 to 1000.");
 
     private readonly Option<string> _workload = Text(
-        "--workload", "NAME", SimulatePlan.KeyValue, "What the clients do: key-value, or actors that send each other messages.");
+        "--workload", "NAME", SimulatePlan.KeyValue, "What the clients do: key-value; actors, which send each other messages; "
+        + "or catalog, to create and drop groups.");
 
     private readonly Option<bool> _adversary =
         new("--adversary") { Description = "Sign the log, and let one member forge, equivocate, replay or rewrite." };

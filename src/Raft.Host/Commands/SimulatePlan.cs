@@ -1,6 +1,7 @@
 using System.Globalization;
 using Akka.Configuration;
 using Raft.Simulation;
+using Raft.Simulation.Catalog;
 using Raft.Simulation.Faults;
 using Raft.Simulation.Workloads;
 
@@ -18,6 +19,8 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
     public const string KeyValue = "key-value";
 
     private const string Actors = "actors";
+
+    private const string Catalog = "catalog";
 
     /// <summary>The default folder for pages.</summary>
     public const string DefaultFolder = "simulation";
@@ -54,8 +57,10 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
             Clients = Named("--clients", () => Number(clients, 1, 1000)),
             Workload = Named("--workload", () => Workload(workload, standard)),
         };
-        Named("--bootstrap", () => new Simulator(options with { Duration = standard.Duration, HasAdversary = false }));
-        Named("--adversary", () => new Simulator(options with { Duration = standard.Duration }));
+        var plain = options with { Duration = standard.Duration, Workload = standard.Workload };
+        Named("--bootstrap", () => new Simulator(plain with { HasAdversary = false }));
+        Named("--adversary", () => new Simulator(plain));
+        Named("--workload", () => new Simulator(plain with { Workload = options.Workload }));
         var simulator = Named("--duration", () => new Simulator(options));
         var parallelism = Named("--parallel", () => Number(parallel, 0, MaxParallelism));
         return new SimulatePlan(
@@ -76,7 +81,8 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
     {
         KeyValue => standard.Workload,
         Actors => Accounts.Simulation.ToOptions().Workload,
-        _ => throw new FormatException($"'{name}' is not a workload. Use {KeyValue} or {Actors}."),
+        Catalog => CatalogWorkload.Create,
+        _ => throw new FormatException($"'{name}' is not a workload. Use {KeyValue}, {Actors} or {Catalog}."),
     };
 
     private static string Bootstrap(SimulationOptions options) =>

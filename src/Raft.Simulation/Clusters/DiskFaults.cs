@@ -74,9 +74,11 @@ internal sealed class DiskFaults(SimulatedWorld world)
 
     private static Action Lose(Fault fault, SimulatedNode[] nodes)
     {
-        if (!nodes.All(MayLoseData)) return () => { };
         var host = nodes[0].Host;
+        var created = fault.Kind == FaultKind.BlankDisk ? host.Created : null;
+        if (!nodes.All(MayLoseData) || created is { MayLoseDisk: false }) return () => { };
         host.Crash("crash; its disk loses data");
+        created?.LoseDisk();
         foreach (var node in nodes)
         {
             if (fault.Kind == FaultKind.BlankDisk) node.LoseDisk(isNoticed: fault.Strength < 0.5);

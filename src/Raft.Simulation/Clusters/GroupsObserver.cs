@@ -9,6 +9,7 @@ internal sealed class GroupsObserver(SimulatedWorld world) : INetworkObserver
 {
     public void OnSent(Packet packet)
     {
+        if (!packet.IsObserved) return;
         if (packet.Message is not ProcessSignal) Of(packet).OnSent(packet);
         else foreach (var group in world.Groups) group.Observer.OnSent(packet);
     }
@@ -17,12 +18,14 @@ internal sealed class GroupsObserver(SimulatedWorld world) : INetworkObserver
 
     public void OnDelivered(Packet packet, object message)
     {
+        if (!packet.IsObserved) return;
         if (message is not RpcBatch batch) Of(packet).OnDelivered(packet, message);
         else foreach (var part in Parts(packet, batch)) Of(part).OnDelivered(part, part.Message);
     }
 
     public void OnEnded(Packet packet, MessageFate fate, TimeSpan? arrival)
     {
+        if (!packet.IsObserved) return;
         foreach (var part in packet.Message is RpcBatch batch ? Parts(packet, batch) : [packet])
             Of(part).OnEnded(part, fate, arrival);
     }

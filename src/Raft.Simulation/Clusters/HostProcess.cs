@@ -17,6 +17,8 @@ internal sealed class HostProcess(SimulatedHost host, SimulatedWorld world)
 
     private readonly Dictionary<string, NodeMachine> _bySupervisor = [];
 
+    public SimulatedHost Host => host;
+
     public SharedByNodes Shared { get; } = new();
 
     public ProcessSignals Signals => field ??= new ProcessSignals((long)Number << EpochBits);
@@ -53,9 +55,14 @@ internal sealed class HostProcess(SimulatedHost host, SimulatedWorld world)
     public NodeMachine NodeAt(string path) =>
         path.Split('/', '#', ']').Select(_bySupervisor.GetValueOrDefault).FirstOrDefault(n => n is not null) ?? host.Nodes[0];
 
-    public SimulatedDisk DiskOf(string supervisor) => _bySupervisor[supervisor].Disk;
+    public SimulatedDisk DiskOf(string actor) =>
+        _bySupervisor.TryGetValue(actor, out var node) ? node.Disk : host.Created!.DiskOf(actor);
 
-    public override TimeSpan StateMachineSlowness(string supervisor) => _bySupervisor[supervisor].StateMachineSlowness;
+    public override Endpoint EndpointOf(IActorRef sender, Endpoint receiver) =>
+        host.Created?.FindEndpoint(sender) ?? base.EndpointOf(sender, receiver);
+
+    public override TimeSpan StateMachineSlowness(string supervisor) =>
+        _bySupervisor.TryGetValue(supervisor, out var node) ? node.StateMachineSlowness : TimeSpan.Zero;
 
     private string NameOf(string companion) => $"{Name}{EventLoop.Separator}{companion}";
 }

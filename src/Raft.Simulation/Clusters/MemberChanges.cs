@@ -31,13 +31,18 @@ internal sealed class MemberChanges(SimulatedGroup group)
     /// </summary>
     public bool MayLoseData(SimulatedNode node)
     {
-        // If all first members were blank, they would bootstrap another cluster, as their settings say.
+        // If all first members were blank, they would bootstrap another cluster, as their settings say. A single one listens.
         var first = group.Observer.Cluster.FirstMembers.VoterIds.Select(group.NodeOf);
-        if (first.All(n => n == node || n.View.HasLostData)) return false;
+        if (group.Growth is null && first.All(n => n == node || n.View.HasLostData)) return false;
         foreach (var other in group.Nodes)
         {
             var members = group.Observer.Cluster.MembersOf(other.View);
             if (!CanLose(members.VoterIds, node) || !CanLose(members.OutgoingIds, node)) return false;
+
+            // A learner may get its vote in this moment, and a cluster of one would then need it for a majority.
+            if (group.Growth is not null && members.IsLearner(node.View.Id)
+                && !CanLose([.. members.VoterIds, node.View.Id], node))
+                return false;
         }
 
         return true;

@@ -131,7 +131,8 @@ internal abstract class NodeMachine : Machine, IDisposable
     {
         public IEnumerable<NodeId> Known => group.Nodes.Where(n => group.Knows(self, n)).Select(n => n.Settings.NodeId);
 
-        public Discovery Discovery => group.Nodes.Count > 1 ? Discovery.Open : Discovery.None;
+        public Discovery Discovery =>
+            group.Growth?.DiscoveryOf(self) ?? (group.Nodes.Count > 1 ? Discovery.Open : Discovery.None);
 
         public IActorRef this[NodeId node] => Find(node, isUrgent: true);
 

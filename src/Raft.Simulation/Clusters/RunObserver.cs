@@ -80,6 +80,8 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
             if (machine is SimulatedNode node) node.Observe();
             else (machine as ClientMachine)?.Observe();
         }
+
+        (process as HostProcess)?.Host.Created?.Observe();
     }
 
     public void OnNodeChanged(NodeChange change)

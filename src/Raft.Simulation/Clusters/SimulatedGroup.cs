@@ -23,6 +23,7 @@ internal sealed class SimulatedGroup
             options.Recorder?.Group == number ? options.Recorder : null);
         Nodes = [.. options.Settings[number].Select((settings, i) => new SimulatedNode(this, settings, i))];
         if (Settings.BootstrapExpect > 0) _discoveries = Discoveries(options.LatestDiscovery);
+        if (Settings.BootstrapExpect == 1 && Nodes.Count > 1) Growth = new GrowthFromOne(this);
         Clients = [.. Enumerable.Range(0, options.Clients).Select(i => new SimulatedClient(this, i, Nodes.Count + i))];
         if (options.HasTwin) Twin = new SimulatedTwin(this, Nodes.Count + Clients.Count);
         if (Workload.HasEffects) Effects = new SimulatedEffects(this, Nodes.Count + Clients.Count + (Twin is null ? 0 : 1));
@@ -47,6 +48,9 @@ internal sealed class SimulatedGroup
 
     /// <summary>A machine that can become a member's clone; null if nobody clones machines in this run.</summary>
     public SimulatedTwin? Twin { get; }
+
+    /// <summary>Null unless the cluster begins with one node, which the others join.</summary>
+    public GrowthFromOne? Growth { get; }
 
     /// <summary>Delivers effects; null if the workload has none.</summary>
     public SimulatedEffects? Effects { get; }

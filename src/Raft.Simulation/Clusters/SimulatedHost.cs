@@ -14,6 +14,9 @@ internal sealed class SimulatedHost(SimulatedWorld world)
     /// <summary>Its process; null while it is down.</summary>
     public HostProcess? Process { get; private set; }
 
+    /// <summary>Its nodes of created groups; null if the run creates none.</summary>
+    public ICreatedNodes? Created { get; set; }
+
     /// <summary>Receives the signals of other processes.</summary>
     public Endpoint SignalsEndpoint { get; private set; } = null!;
 
@@ -50,6 +53,7 @@ internal sealed class SimulatedHost(SimulatedWorld world)
         Process.SetClockRate(ClockRate, world.Loop.Now);
         foreach (var node in _nodes) node.StartIn(Process, why);
         Process.StartKeepers();
+        Created?.StartIn(Process);
     }
 
     /// <summary>Kills the process between two messages; nothing in it runs again.</summary>
@@ -60,5 +64,6 @@ internal sealed class SimulatedHost(SimulatedWorld world)
         world.Loop.Remove(process);
         Process = null;
         foreach (var node in _nodes) node.OnKilled(why);
+        Created?.OnKilled();
     }
 }

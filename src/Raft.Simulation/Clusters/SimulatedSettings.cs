@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using Akka.Configuration;
 using Raft.Actors.Configuration;
+using Raft.Actors.Membership;
+using Raft.Actors.Protocol;
 using Raft.Simulation.Engine;
 
 namespace Raft.Simulation.Clusters;
@@ -88,6 +90,8 @@ internal static class SimulatedSettings
 
     private static readonly ConcurrentDictionary<(int Nodes, int Outsiders, string Hocon), RaftSettings[]> Cache = new();
 
+    private static readonly ConcurrentDictionary<string, RaftSettings> Created = new();
+
     /// <summary>Returns the settings that a run draws; empty if it draws none.</summary>
     /// <param name="random">The source of randomness.</param>
     /// <param name="given">Settings that are fixed: the draw does not contradict what leases need.</param>
@@ -112,6 +116,15 @@ internal static class SimulatedSettings
     /// <exception cref="RaftConfigurationException">A value is invalid. The message names the key.</exception>
     public static IReadOnlyList<RaftSettings> Of(int nodes, string hocon, int outsiders = 0) =>
         Cache.GetOrAdd((nodes, outsiders, hocon), key => Read(key.Nodes, key.Outsiders, key.Hocon));
+
+    /// <summary>Returns the settings of a node of a group that is created in the run.</summary>
+    public static RaftSettings OfCreated(NodeId node, GroupId group, IEnumerable<RaftMember> members, string hocon)
+    {
+        var list = string.Join(", ", members.Select(member => $"\"{member}\""));
+        return Created.GetOrAdd(
+            $"raft {{ node-id = {node}, group = \"{group}\", members = [{list}] }}\n{hocon}",
+            own => Read(ConfigurationFactory.ParseString(own)));
+    }
 
     private static bool SaysHowToLead(string hocon)
     {
@@ -140,10 +153,8 @@ internal static class SimulatedSettings
     private static RaftSettings Read(int node, Config shared)
     {
         var own = shared.GetConfig($"nodes.n{node}") ?? Config.Empty;
-        return new RaftSettings(ConfigurationFactory.ParseString($"raft.node-id = n{node}")
-            .WithFallback(own)
-            .WithFallback(shared)
-            .WithFallback(Base)
-            .WithFallback(RaftConfig.Reference));
+        return Read(ConfigurationFactory.ParseString($"raft.node-id = n{node}").WithFallback(own).WithFallback(shared));
     }
+
+    private static RaftSettings Read(Config config) => new(config.WithFallback(Base).WithFallback(RaftConfig.Reference));
 }

@@ -25,7 +25,7 @@ internal sealed class SimulatedDisk(EventLoop loop, Serialization serialization,
     private int _reads;
 
     /// <summary>The current faults.</summary>
-    public DiskTrouble Trouble { get; } = new();
+    public DiskTrouble Trouble { get; init; } = new();
 
     /// <summary>The duration of a write or read without faults.</summary>
     public Latency Latency { get; set; } = new(MinWrite, MaxWrite);

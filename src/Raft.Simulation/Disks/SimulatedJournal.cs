@@ -24,10 +24,12 @@ internal sealed class SimulatedJournal : UntypedActor
     }
 
     /// <summary>Null if the process is dead; then its requests are ignored.</summary>
-    private SimulatedDisk? DiskOf(IActorRef persistentActor) =>
-        persistentActor.Path.Parent.Name is var supervisor && _loop.ProcessOf(supervisor) is IHasDisks { IsDead: false } process
-            ? process.DiskOf(supervisor)
-            : null;
+    private SimulatedDisk? DiskOf(IActorRef persistentActor)
+    {
+        // A node is the child of its supervisor; the actor that deletes a journal has none.
+        var top = persistentActor.Path is { Depth: 2 } own ? own.Name : persistentActor.Path.Parent.Name;
+        return _loop.ProcessOf(top) is IHasDisks { IsDead: false } process ? process.DiskOf(top) : null;
+    }
 }
 
 /// <summary>The snapshot plugin: it never has a snapshot, because a node keeps its snapshots in its journal.</summary>
@@ -45,5 +47,5 @@ internal interface IHasDisks
 {
     bool IsDead { get; }
 
-    SimulatedDisk DiskOf(string supervisor);
+    SimulatedDisk DiskOf(string actor);
 }

@@ -18,6 +18,9 @@ internal abstract class Machine(string name, int number, int groupNumber)
     /// <summary>The process on it; null while it is down.</summary>
     public NetworkedProcess? Process { get; protected set; }
 
+    /// <summary>Whether its messages are shown to the checks of its group.</summary>
+    public virtual bool IsObserved => true;
+
     /// <summary>Returns the address of an actor of this machine for other machines.</summary>
     public abstract Endpoint EndpointOf(IActorRef actor);
 
@@ -48,14 +51,20 @@ internal sealed class Endpoint(Machine machine, int number, string path, Func<IA
 internal class NetworkedProcess(string name, int number, Machine[] machines, SimulatedNetwork network)
     : SimulatedProcess(name, number)
 {
-    private readonly NetworkRef?[] _references = new NetworkRef?[network.Endpoints.Count];
+    private NetworkRef?[] _references = new NetworkRef?[network.Endpoints.Count];
 
     public Machine[] Machines { get; } = machines;
 
     /// <summary>Returns its machine as the group of the receiver sees it.</summary>
     public Machine MachineFor(Endpoint receiver) => Machines[Machines.Length == 1 ? 0 : receiver.Machine.GroupNumber];
 
-    /// <summary>Returns this process's reference to an endpoint.</summary>
-    public IActorRef RefTo(Endpoint endpoint) =>
-        _references[endpoint.Number] ??= new NetworkRef(network, this, endpoint);
+    /// <summary>Returns the address from which one of its actors sends to a receiver.</summary>
+    public virtual Endpoint EndpointOf(IActorRef sender, Endpoint receiver) => MachineFor(receiver).EndpointOf(sender);
+
+    /// <summary>Returns this process's reference to an endpoint, which may be younger than the process.</summary>
+    public IActorRef RefTo(Endpoint endpoint)
+    {
+        if (endpoint.Number >= _references.Length) Array.Resize(ref _references, 2 * network.Endpoints.Count);
+        return _references[endpoint.Number] ??= new NetworkRef(network, this, endpoint);
+    }
 }

@@ -23,6 +23,9 @@ internal sealed record Packet(
     /// command.
     /// </summary>
     public bool MayBeDuplicated => Message is not Propose;
+
+    /// <summary>Whether the message is shown to checks.</summary>
+    public bool IsObserved => To.Machine.IsObserved && ReplyTo.Machine.IsObserved;
 }
 
 /// <summary>What a scenario does with a message.</summary>

@@ -60,7 +60,7 @@ internal sealed class SimulatedNetwork(
         if (origin.IsDead) return;
         if (Lie is not null) message = Lie(origin.MachineFor(to), to.Machine, message);
         var encoded = _codec.Encode(message);
-        var from = origin.MachineFor(to).EndpointOf(sender);
+        var from = origin.EndpointOf(sender, to);
         var replyTo = (sender as NetworkRef)?.Endpoint ?? from;
         var packet = new Packet(from, to, replyTo, message, encoded, loop.Now);
         loop.Record(encoded.Hash);

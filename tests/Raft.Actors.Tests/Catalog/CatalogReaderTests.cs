@@ -20,7 +20,9 @@ public sealed class CatalogReaderTests : IRaftClient
     public CatalogReaderTests()
     {
         _reader = new CatalogReader(
-            CatalogCodec.Typed(this), _changes, entries => _reported.AddRange(entries.Select(Describe)));
+            CatalogCodec.Typed(this),
+            after => _changes.WatchPrefix("", after),
+            entries => _reported.AddRange(entries.Select(Describe)));
         _changes.End();
     }
 

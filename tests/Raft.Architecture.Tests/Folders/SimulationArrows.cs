@@ -16,7 +16,8 @@ internal static class SimulationArrows
         ("Clusters", ["Engine", "Traces", "Network", "Disks", "Faults", "Workloads", "Checks"]),
         ("Scenarios", ["Engine", "Traces", "Network", "Disks", "Workloads", "Checks", "Clusters"]),
         ("Attacks", ["Engine", "Network", "Disks", "Workloads", "Checks", "Clusters"]),
-        (Arrows.Root, ["Engine", "Traces", "Faults", "Workloads", "Checks", "Clusters", "Attacks"]),
+        ("Catalog", ["Engine", "Network", "Disks", "Workloads", "Checks", "Clusters"]),
+        (Arrows.Root, ["Engine", "Traces", "Faults", "Workloads", "Checks", "Clusters", "Attacks", "Catalog"]),
     ]);
 
     /// <summary>The folders of the checks: a subject sees what all checks share, and no other subject.</summary>

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Raft.Actors.Catalog;
 using Raft.Actors.StateMachines;
+using Raft.Simulation.Catalog;
 using Raft.Simulation.Faults;
 using Raft.Simulation.Workloads;
 using Xunit;
@@ -10,6 +11,14 @@ namespace Raft.Simulation.Tests.Runs;
 /// <summary>The catalogue of the system group under all faults.</summary>
 public sealed class CatalogSimulationTests
 {
+    private static readonly SimulationOptions Created = new()
+    {
+        Nodes = 3,
+        Faults = FaultOptions.All,
+        Duration = TimeSpan.FromSeconds(10),
+        Workload = CatalogWorkload.Create,
+    };
+
     [Fact]
     public void A_name_has_one_group_at_a_time_and_each_group_that_was_acknowledged_is_another_one_after_a_drop()
     {
@@ -25,6 +34,30 @@ public sealed class CatalogSimulationTests
         Assert.Empty(report.Failures.Select(run => $"seed {run.Seed}: {run.Violation}"));
         Assert.InRange(report.Committed, 200, long.MaxValue);
     }
+
+    [Fact]
+    public void Processes_run_and_balance_the_groups_of_the_catalogue_in_the_same_way_each_time()
+    {
+        var simulator = new Simulator(Created);
+
+        var (run, again) = (simulator.Run(2), simulator.Run(2));
+
+        Assert.Null(run.Violation);
+        Assert.Equal(run.TraceHash, again.TraceHash);
+        Assert.All(
+            [CreatedGroup.FormedOnce, CreatedGroups.Followed, CreatedGroups.Balanced],
+            check => Assert.InRange(run.Checks[check], 1, long.MaxValue));
+    }
+
+    /// <summary>Here n3 restarts with a catalogue that is older than a drop for which it has deleted its journal.</summary>
+    [Fact]
+    public void The_deleted_journal_of_a_dropped_group_is_not_reported_as_damaged() =>
+        Assert.Null(new Simulator(Created with { Duration = TimeSpan.FromSeconds(20) }).Run(43).Violation);
+
+    [Fact]
+    public void Groups_are_not_created_beside_other_groups() => Assert.Equal(
+        "Groups are created only in runs with one group, fixed members and no adversary.",
+        Assert.Throws<ArgumentException>(() => new Simulator(Created with { Groups = 2 })).Message);
 
     /// <summary>Operators who create and drop the same few groups, and nodes that delete their data.</summary>
     private sealed class Operators : Workload

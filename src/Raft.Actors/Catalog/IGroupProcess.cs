@@ -1,0 +1,34 @@
+using Raft.Actors.Configuration;
+using Raft.Actors.Groups;
+using Raft.Actors.Watching;
+
+namespace Raft.Actors.Catalog;
+
+/// <summary>What the keeper of groups needs of its process, which is real or simulated.</summary>
+/// <typeparam name="TGroup">The process's part of a group.</typeparam>
+internal interface IGroupProcess<TGroup>
+{
+    /// <summary>Whether the process has ended.</summary>
+    bool HasEnded { get; }
+
+    /// <summary>Returns the changes that the process's node of the system group applies after a position.</summary>
+    IAsyncEnumerable<Change> WatchCatalog(ChangePosition after);
+
+    /// <summary>Starts the process's node of a group, or something that says why there is none.</summary>
+    /// <param name="entry">The group.</param>
+    /// <param name="guarded">Adds to the node's settings what it has to ask the keeper.</param>
+    TGroup Start(CatalogEntry entry, Func<RaftSettings, RaftSettings> guarded);
+
+    /// <summary>Stops what <see cref="Start"/> has started. If it fails, call it again.</summary>
+    Task StopAsync(TGroup group);
+
+    /// <summary>Deletes the process's journal of a group whose node does not run. If it fails, call it again.</summary>
+    Task DeleteJournalAsync(CatalogEntry entry);
+
+    /// <summary>Asks the nodes of a group whether it has a leader.</summary>
+    /// <exception cref="NoAnswerException">It has none.</exception>
+    Task FindLeaderAsync(CatalogEntry entry);
+
+    /// <summary>Waits.</summary>
+    Task PauseAsync(TimeSpan time);
+}

@@ -1,0 +1,47 @@
+using Akka.Actor;
+using Raft.Actors.Clients;
+using Raft.Actors.Protocol;
+
+namespace Raft.Simulation.Catalog;
+
+/// <summary>Uses the real actor in place of <see cref="RaftClient"/>, whose tasks continue in the thread pool.</summary>
+internal sealed class CatalogClient(IActorRef actor, ProcessTasks tasks) : IRaftClient
+{
+    public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
+        ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default) =>
+        ProposeAsync(new ClientRequest(RequestKind.Command, command));
+
+    public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
+        ReadOnlyMemory<byte> command, IdempotencyKey key, CancellationToken cancellationToken = default) =>
+        ProposeAsync(new ClientRequest(RequestKind.Command, command) { Key = key });
+
+    public async Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(
+        ReadOnlyMemory<byte> query,
+        ReadConsistency consistency = ReadConsistency.Linearizable,
+        CancellationToken cancellationToken = default)
+    {
+        var request = new ClientRequest(RequestKind.Query, query) { Consistency = consistency };
+        var answered = (QueryAnswered)await SubmitAsync(request).ConfigureAwait(false);
+        return new(answered.AppliedIndex, answered.Result);
+    }
+
+    /// <summary>The actor ends with its process.</summary>
+    public void Dispose()
+    {
+    }
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    private async Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(ClientRequest request)
+    {
+        var applied = (CommandApplied)await SubmitAsync(request).ConfigureAwait(false);
+        return new(applied.Index, applied.Term, applied.Result);
+    }
+
+    private async Task<ClientReply> SubmitAsync(ClientRequest request)
+    {
+        actor.Tell(request, ActorRefs.NoSender);
+        await tasks.WhenAsync(() => request.IsDone).ConfigureAwait(false);
+        return await request.Reply.ConfigureAwait(false);
+    }
+}

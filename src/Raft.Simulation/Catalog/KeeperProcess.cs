@@ -1,0 +1,171 @@
+using Akka.Actor;
+using Akka.Event;
+using Raft.Actors.Catalog;
+using Raft.Actors.Clients;
+using Raft.Actors.Configuration;
+using Raft.Actors.Groups;
+using Raft.Actors.Monitoring;
+using Raft.Actors.Protocol;
+using Raft.Actors.Watching;
+using Raft.Simulation.Clusters;
+using Raft.Simulation.Network;
+
+namespace Raft.Simulation.Catalog;
+
+/// <summary>Runs the real keeper in a simulated process, and the real balancer while it leads the system group.</summary>
+internal sealed class KeeperProcess : IGroupProcess<CreatedNode>, IBalancedGroups
+{
+    private readonly CreatedGroups _groups;
+    private readonly KeeperMachine _machine;
+    private readonly HostProcess _process;
+    private readonly ProcessTasks _tasks;
+    private readonly GroupKeeper<CreatedNode> _keeper;
+    private readonly LeaderBalancer _balancer;
+    private CancellationTokenSource? _leads;
+
+    public KeeperProcess(CreatedGroups groups, KeeperMachine machine, HostProcess process)
+    {
+        (_groups, _machine, _process) = (groups, machine, process);
+        var (settings, scheduler) = (machine.SystemNode.Settings, SystemGroup.System.Scheduler);
+        _tasks = new ProcessTasks(process, scheduler);
+        _keeper = new GroupKeeper<CreatedNode>(this, settings, new CatalogClient(StartClient(), _tasks), NoLogger.Instance);
+        _balancer = new LeaderBalancer(this, settings, scheduler, NoLogger.Instance);
+        _tasks.Post(() => _ = _keeper.RunAsync());
+    }
+
+    public bool HasEnded => _process.IsDead;
+
+    private SimulatedGroup SystemGroup => _machine.SystemNode.Group;
+
+    /// <summary>Returns the node that the process finds under a group's name; null if there is none.</summary>
+    public CreatedNode? Find(string name) => _keeper.Find(name);
+
+    /// <summary>The process has made a step.</summary>
+    public void Observe()
+    {
+        _tasks.Observe();
+        var leads = _machine.SystemNode.View.State is { IsRunning: true, Role: RaftRole.Leader };
+        if (leads && _leads is null && _balancer.IsOn)
+        {
+            var token = (_leads = new CancellationTokenSource()).Token;
+            _tasks.Post(() => _ = _balancer.KeepBalancingAsync(token));
+        }
+        else if (!leads && _leads is not null)
+        {
+            _leads.Cancel();
+            _leads = null;
+        }
+    }
+
+    public async IAsyncEnumerable<Change> WatchCatalog(ChangePosition after)
+    {
+        var changes = _machine.SystemNode.Changes!;
+        var watch = changes.WatchPrefix("", after);
+        while (true)
+        {
+            var applied = changes.Applied;
+            if (watch.TryNext() is { } change) yield return change;
+            else await _tasks.WhenAsync(() => changes.Applied != applied).ConfigureAwait(false);
+        }
+    }
+
+    public CreatedNode Start(CatalogEntry entry, Func<RaftSettings, RaftSettings> guarded)
+    {
+        var node = _groups.Of(entry).Nodes[_machine.Number];
+        node.StartIn(_process, guarded);
+        return node;
+    }
+
+    public Task StopAsync(CreatedNode group)
+    {
+        group.Stop();
+        return _tasks.WhenAsync(() => !group.IsRunning);
+    }
+
+    public async Task DeleteJournalAsync(CatalogEntry entry)
+    {
+        var node = _groups.Of(entry).Nodes[_machine.Number];
+        node.Group.IsDropped = true;
+
+        // A journal plugin replays only after the writes that are under way.
+        while (!node.Disk.IsIdle) await PauseAsync(SystemGroup.Settings.HeartbeatInterval).ConfigureAwait(false);
+        var (id, ended) = (entry.Id.Value, new TaskCompletionSource());
+        _machine.Start(Props.Create(() => new JournalDeletion(id, ended)), node.Endpoint, node.Disk);
+        await _tasks.WhenAsync(() => ended.Task.IsCompleted).ConfigureAwait(false);
+        await ended.Task.ConfigureAwait(false);
+    }
+
+    public async Task FindLeaderAsync(CatalogEntry entry)
+    {
+        var nodes = _groups.Of(entry).Nodes.Select(node => node.Endpoint);
+        var answers = await AskAllAsync(nodes, SystemGroup.Settings.ElectionTimeoutMax, default).ConfigureAwait(false);
+        NodeView[] seen = [.. answers.OfType<NodeStatus>().Select(s => new NodeView(new(s.NodeId, ""), s, Down: null))];
+        if (ClusterView.FindLeader(seen) is null) throw new NoAnswerException($"{entry.Id} has no leader.");
+    }
+
+    public Task PauseAsync(TimeSpan time) => _tasks.PauseAsync(time);
+
+    public async Task PauseAsync(TimeSpan time, CancellationToken cancellationToken)
+    {
+        await _tasks.PauseAsync(time).ConfigureAwait(false);
+        cancellationToken.ThrowIfCancellationRequested();
+    }
+
+    public Task<NodeStatus?[]> AskSystemGroupAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
+        AskAllAsync(SystemGroup.Nodes.Select(node => node.SupervisorEndpoint), timeout, cancellationToken);
+
+    public Task<NodeStatus?[]> AskOwnNodesAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
+        AskAllAsync(_keeper.Groups.Select(node => node.Endpoint), timeout, cancellationToken);
+
+    public async Task<bool> TransferAsync(LeaderMove move, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        if (_keeper.Groups.FirstOrDefault(node => node.Group.Entry.Id == move.Group) is not { } own) return false;
+        _groups.OnTransfer(move);
+        var answer = await AskAsync(own.Endpoint, new TransferLeadership(move.To), timeout).ConfigureAwait(false);
+        return answer is LeadershipTransferred ? true : throw new NoAnswerException($"{move.Group} was not transferred.");
+    }
+
+    private async Task<NodeStatus?[]> AskAllAsync(
+        IEnumerable<Endpoint> nodes, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        var answers = await Task.WhenAll(nodes.Select(node => AskAsync(node, GetStatus.Instance, timeout))).ConfigureAwait(false);
+        return [.. answers.Select(answer => answer as NodeStatus)];
+    }
+
+    /// <returns>The answer; null if none came in time.</returns>
+    private Task<object?> AskAsync(Endpoint node, object message, TimeSpan timeout)
+    {
+        var answer = new TaskCompletionSource<object?>();
+        var question = new Question(node, reply => _tasks.Post(() => answer.TrySetResult(reply)));
+        _process.RefTo(node).Tell(message, _process.RefTo(_machine.NewEndpoint(() => question)));
+        _tasks.Post(timeout, () => answer.TrySetResult(null));
+        return answer.Task;
+    }
+
+    private IActorRef StartClient()
+    {
+        var own = _machine.SystemNode;
+        IActorRef[] nodes =
+            [.. SystemGroup.Nodes.OrderBy(node => node != own).Select(node => _process.RefTo(node.SupervisorEndpoint))];
+        Func<IReadOnlyList<IActorRef>> contacts = () => nodes;
+        Func<string, IActorRef> resolve = path =>
+            SystemGroup.Network.Find(path) is { } endpoint ? _process.RefTo(endpoint) : ActorRefs.Nobody;
+        var (settings, cluster) = (own.Settings.Client, new OwnCluster());
+        IActorRef client = ActorRefs.Nobody;
+        return client = _machine.Start(
+            Props.Create(() => new RaftClientActor(contacts, resolve, settings, ContactKind.OwnNodeFirst, cluster)),
+            _machine.NewEndpoint(() => client),
+            disk: null);
+    }
+
+    private sealed class Question(Endpoint asked, Action<object> answer) : MinimalActorRef
+    {
+        public override ActorPath Path => asked.Path / "question";
+
+        public override IActorRefProvider Provider => throw new NotSupportedException("A question is only told its answer.");
+
+        protected override void TellInternal(object message, IActorRef sender) => answer(message);
+    }
+}
