@@ -14,8 +14,8 @@ internal static class NewHistory
     private const long IndexGap = 1L << 33;
 
     /// <summary>
-    /// Two clusters from one backup begin at different places within this range. It is small enough for hundreds of recoveries
-    /// in a row, since session ids are unique only below index 2^43.
+    /// Two clusters from one backup begin at different places within this range. It is small enough for 300,000 recoveries
+    /// in a row before an index passes 2^53, up to which JavaScript reads it exactly.
     /// </summary>
     private const ulong IndexSpread = 1UL << 34;
 

@@ -21,13 +21,20 @@ internal readonly record struct SessionOpening(SessionId Session, SessionLimits?
     /// <summary>With 20 bits for the salt, the indices of a log are unique up to 8 trillion entries.</summary>
     private const int SaltBits = 20;
 
+    /// <summary>
+    /// Each recovery of a cluster skips billions of indexes, so a log can pass this one. Then the numbers begin again, and the
+    /// salt tells a session from one that is trillions of entries older.
+    /// </summary>
+    private const long MaxNumber = long.MaxValue >> SaltBits;
+
     /// <summary>Reads an entry that opens a session, of either kind.</summary>
     public static SessionOpening Of(LogEntry entry)
     {
         if (entry.Kind == EntryKind.OpenSession || entry.Command.Length < SaltSize)
             return new(new SessionId(entry.Index.Value), SessionLimits.Decode(entry.Command));
         var salt = BinaryPrimitives.ReadInt32LittleEndian(entry.Command.Span) & (Salts - 1);
-        return new(new SessionId((entry.Index.Value << SaltBits) | (long)salt), SessionLimits.Decode(entry.Command[SaltSize..]));
+        var number = ((entry.Index.Value - 1) % MaxNumber) + 1;
+        return new(new SessionId((number << SaltBits) | (long)salt), SessionLimits.Decode(entry.Command[SaltSize..]));
     }
 
     /// <summary>Returns the command of an entry of kind <see cref="EntryKind.OpenSaltedSession"/>.</summary>

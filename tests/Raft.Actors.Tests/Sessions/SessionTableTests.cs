@@ -55,6 +55,23 @@ public sealed class SessionTableTests
         Assert.IsType<CommandApplied>(table.Apply(command with { Origin = new SessionCommand(first.Session, 1, 0) }));
     }
 
+    /// <summary>Each recovery of a cluster skips billions of indexes.</summary>
+    [Theory]
+    [InlineData((1L << 43) - 1)]
+    [InlineData(1L << 43)]
+    [InlineData(1L << 44)]
+    [InlineData(1L << 60)]
+    public void A_session_can_be_used_however_high_the_index_of_its_entry_is(long index)
+    {
+        var command = SessionOpening.Encode(salt: 0, SessionLimits.Default.Encode());
+        var entry = new LogEntry(new LogIndex(index), new Term(1), EntryKind.OpenSaltedSession, command);
+
+        var opened = Assert.IsType<SessionOpened>(new SessionTable(applied => applied.Command).Apply(entry));
+
+        // Nodes refuse the commands of a session whose number is not positive.
+        Assert.InRange(opened.Session.Value, 1, long.MaxValue);
+    }
+
     [Fact]
     public void A_command_without_an_origin_is_applied_each_time()
     {
