@@ -83,7 +83,7 @@ internal sealed class SimulationRun
             new Recovery(world).Run();
             foreach (var group in world.Groups) group.Observer.End();
             adversary?.Run();
-            created?.Settle();
+            created?.Settle(_plan.Options.Faults);
         }
         catch (ViolationException e)
         {

@@ -2,6 +2,7 @@ using Raft.Actors.Catalog;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Simulation.Clusters;
+using Raft.Simulation.Faults;
 using Raft.Simulation.Workloads;
 
 namespace Raft.Simulation.Catalog;
@@ -68,8 +69,10 @@ internal sealed class CreatedGroups : IDisposable
 
     /// <summary>Runs on after the system group has recovered and the clients have stopped.</summary>
     /// <exception cref="ViolationException">The groups don't settle.</exception>
-    public void Settle()
+    public void Settle(FaultOptions faults)
     {
+        Await(Followed, Difference);
+        if (faults.BlankDisk > 0) LoseDisk();
         Await(Followed, Difference);
         _isFollowed = true;
         Await(Balanced, Imbalance);
@@ -90,6 +93,17 @@ internal sealed class CreatedGroups : IDisposable
     public void Dispose()
     {
         foreach (var node in All.SelectMany(group => group.Nodes)) node.Dispose();
+    }
+
+    /// <summary>Among other faults, some group is mostly too young to survive the loss of a disk. Now all have grown.</summary>
+    private void LoseDisk()
+    {
+        var random = _world.Random("last disk");
+        var victim = SystemGroup.Nodes[random.Next(SystemGroup.Nodes.Count)];
+        var fault = new Fault(FaultKind.BlankDisk, _world.Loop.Now, TimeSpan.Zero, [victim.Number], random.NextDouble());
+        SystemGroup.Observer.OnFault(fault);
+        var restart = new DiskFaults(_world).Begin(fault, victim);
+        restart();
     }
 
     private void Await(string check, Func<string?> problem)

@@ -13,7 +13,9 @@ using Raft.Simulation.Network;
 namespace Raft.Simulation.Catalog;
 
 /// <summary>Runs the real keeper in a simulated process, and the real balancer while it leads the system group.</summary>
+#pragma warning disable CA1001 // A source of cancellation without a timer holds nothing.
 internal sealed class KeeperProcess : IGroupProcess<CreatedNode>, IBalancedGroups
+#pragma warning restore CA1001
 {
     private readonly CreatedGroups _groups;
     private readonly KeeperMachine _machine;

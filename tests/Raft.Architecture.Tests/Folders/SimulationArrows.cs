@@ -16,7 +16,7 @@ internal static class SimulationArrows
         ("Clusters", ["Engine", "Traces", "Network", "Disks", "Faults", "Workloads", "Checks"]),
         ("Scenarios", ["Engine", "Traces", "Network", "Disks", "Workloads", "Checks", "Clusters"]),
         ("Attacks", ["Engine", "Network", "Disks", "Workloads", "Checks", "Clusters"]),
-        ("Catalog", ["Engine", "Network", "Disks", "Workloads", "Checks", "Clusters"]),
+        ("Catalog", ["Engine", "Network", "Disks", "Faults", "Workloads", "Checks", "Clusters"]),
         (Arrows.Root, ["Engine", "Traces", "Faults", "Workloads", "Checks", "Clusters", "Attacks", "Catalog"]),
     ]);
 
