@@ -79,7 +79,7 @@ internal sealed partial class RaftNode
         return true;
     }
 
-    private void ReadRefusals(LeaderState leader)
+    private static void ReadRefusals(LeaderState leader)
     {
         while (leader.Refusals.Next() is var (client, command))
         {

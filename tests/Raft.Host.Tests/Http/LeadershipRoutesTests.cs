@@ -21,7 +21,6 @@ public sealed class LeadershipRoutesTests(SharedNode shared) : IClassFixture<Sha
     [InlineData("\"n2\"", "must be a JSON object")]
     [InlineData("null", "must be a JSON object")]
     [InlineData("{\"target\":\"n2\"}", "unknown field 'target'")]
-    [InlineData("{\"target\":\"n2\"}", "unknown field 'target'")]
     [InlineData("{\"to\":\"n2\",\"force\":true}", "unknown field 'force'")]
     [InlineData("{\"to\":2}", "must be a string")]
     [InlineData("{\"to\":[\"n2\"]}", "must be a string")]
