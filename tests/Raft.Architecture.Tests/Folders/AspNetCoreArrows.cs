@@ -12,6 +12,6 @@ internal static class AspNetCoreArrows
         ("Http", ["Api", "Answers"]),
         ("Health", ["Answers", "Http"]),
         ("Dashboard", []),
-        (Arrows.Root, ["Dashboard", "Health", "Http"]),
+        (Arrows.Root, ["Api", "Dashboard", "Health", "Http"]),
     ]);
 }
