@@ -17,6 +17,7 @@ public sealed class ClusterTests : IDisposable
     public void Dispose() => _host.Dispose();
 
     [Fact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task Three_nodes_serve_a_client_survive_a_stopped_node_and_keep_their_data_for_the_next_run()
     {
         await RunAsync(async (app, connection) =>

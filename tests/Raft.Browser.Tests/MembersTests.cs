@@ -145,6 +145,7 @@ public sealed class MembersTests(Dashboard dashboard)
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task A_node_of_a_real_cluster_is_removed_and_added_again()
     {
         var node = await dashboard.Cluster.FollowerAsync();

@@ -1,6 +1,8 @@
 using System.Text.RegularExpressions;
+using Microsoft.Playwright;
 using Raft.Browser.Tests.Browser;
 using Xunit;
+
 using static Microsoft.Playwright.Assertions;
 
 namespace Raft.Browser.Tests;
@@ -9,6 +11,8 @@ namespace Raft.Browser.Tests;
 [Collection(DashboardTestGroup.Name)]
 public sealed class MotionTests(Dashboard dashboard) : IAsyncLifetime
 {
+    private static BrowserNewContextOptions Animated => new() { ReducedMotion = ReducedMotion.NoPreference };
+
     public Task InitializeAsync() => Task.CompletedTask;
 
     public Task DisposeAsync() => dashboard.HealAsync();
@@ -16,7 +20,7 @@ public sealed class MotionTests(Dashboard dashboard) : IAsyncLifetime
     [BrowserFact]
     public async Task An_entry_reaches_a_follower_only_with_its_message_and_a_dropped_one_is_sent_again()
     {
-        await using var page = await dashboard.OpenAsync();
+        await using var page = await dashboard.OpenAsync(Animated);
         var cells = page.Page.Locator("#log-grid td[title*=\"put door (\"]");
         var appends = page.Flying("Append entry");
 
@@ -42,7 +46,7 @@ public sealed class MotionTests(Dashboard dashboard) : IAsyncLifetime
     [BrowserFact]
     public async Task The_page_links_the_tour_which_it_serves_itself()
     {
-        await using var page = await dashboard.OpenAsync();
+        await using var page = await dashboard.OpenAsync(Animated);
 
         var tour = await page.Page.RunAndWaitForPopupAsync(() => page.Page.Locator("#faults a").ClickAsync());
 
@@ -55,7 +59,7 @@ public sealed class MotionTests(Dashboard dashboard) : IAsyncLifetime
     public async Task Keys_can_be_read_while_time_stands_still_and_waiting_writes_do_not_block_the_page()
     {
         await dashboard.Cluster.PutAsync("motion/still", "first"u8.ToArray());
-        await using var page = await dashboard.OpenAsync();
+        await using var page = await dashboard.OpenAsync(Animated);
         page.Expected = "412";
         var key = page.Page.Locator("#keys button", new() { HasText = "motion/still" });
         var answer = page.Page.Locator("#store-answer");
@@ -78,7 +82,7 @@ public sealed class MotionTests(Dashboard dashboard) : IAsyncLifetime
     [BrowserFact]
     public async Task No_countdown_ends_while_time_stands_still()
     {
-        await using var page = await dashboard.OpenAsync();
+        await using var page = await dashboard.OpenAsync(Animated);
         page.Expected = "50";
         await page.StepUntilAsync("I still lead");
         var leader = await dashboard.Cluster.LeaderAsync();

@@ -17,6 +17,7 @@ public sealed class SizeTests(Dashboard dashboard)
     public Task Three_nodes_have_cards_and_pass_the_checks_of_axe() => CardsLookRightAsync((360, ColorScheme.Light));
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public Task More_nodes_have_a_table_and_pass_the_checks_of_axe() => TableLooksRightAsync(5, (1440, ColorScheme.Light));
 
     [BrowserTheory]

@@ -4,7 +4,7 @@ using Xunit;
 namespace Seats.Tests;
 
 /// <summary><c>seats --instances 3</c>, as the README starts it.</summary>
-[Trait(Lane.Name, Lane.CI)]
+[Trait(Lane.Name, Lane.Soak)]
 public sealed class InstancesTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);

@@ -6,7 +6,7 @@ using Xunit;
 namespace Seats.Tests;
 
 /// <summary><c>app.MapRaft()</c> in the service: operators can inspect the group.</summary>
-[Trait(Lane.Name, Lane.CI)]
+[Trait(Lane.Name, Lane.Soak)]
 public sealed class OperationsTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);

@@ -102,7 +102,10 @@ public sealed class SqliteJournalTests : IDisposable
         var port = FreePort();
         using var host = await StartAsync(_folder, akka => akka.WithRaftGroups(groups =>
             groups.AddKind("store", () => new KeyValueStore()).Raft = raft =>
-                (raft.NodeId, raft.Members) = ("n1", [$"n1=127.0.0.1:{port}"])));
+            {
+                (raft.NodeId, raft.Members) = ("n1", [$"n1=127.0.0.1:{port}"]);
+                (raft.BootstrapDelay, raft.Client.RequestTimeout) = (TimeSpan.Zero, TimeSpan.FromSeconds(30));
+            }));
         var groups = RaftGroups.Get(host.Services.GetRequiredService<ActorSystem>());
         var id = (await groups.CreateAsync("tenant", "store", late.Token)).Settings.Group.Value;
         await groups.GetClient("tenant").ProposeAsync("a secret"u8.ToArray(), late.Token);

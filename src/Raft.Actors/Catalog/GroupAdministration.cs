@@ -107,13 +107,14 @@ internal sealed class GroupAdministration
         return applied.Result.Refused is { } why ? throw new GroupRefusedException(why) : applied.Result.Entry;
     }
 
-    /// <summary>Waits until a group has a leader, for the time that a client waits.</summary>
+    /// <summary>Waits until a group has a leader, for the time that a client waits and a blank node listens.</summary>
     private async Task<NodeStatus> LeaderAsync(
         Func<TimeSpan, CancellationToken, Task<NodeStatus>> find, CancellationToken cancellationToken)
     {
         // A query can get lost while processes connect. So there are several within that time.
         var patience = _group.Settings.ElectionTimeoutMax;
-        var deadline = _system.Scheduler.MonotonicClock + _group.Settings.Client.RequestTimeout;
+        var deadline = _system.Scheduler.MonotonicClock + _group.Settings.Client.RequestTimeout
+            + _group.Settings.BootstrapDelay;
         while (true)
         {
             try

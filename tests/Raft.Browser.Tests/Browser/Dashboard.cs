@@ -74,7 +74,8 @@ public sealed class Dashboard : IAsyncLifetime
     internal async Task<DashboardPage> LoadAsync(
         Uri url, BrowserNewContextOptions? options, Func<IBrowserContext, Task>? before = null)
     {
-        var context = await _browser!.NewContextAsync(options ?? new());
+        // Without a graphics card, drawing the countdowns in each frame takes most of a processor.
+        var context = await _browser!.NewContextAsync(options ?? new() { ReducedMotion = ReducedMotion.Reduce });
         context.SetDefaultTimeout(Patience);
         if (before is not null) await before(context);
         var page = new DashboardPage(context, await context.NewPageAsync(), url);

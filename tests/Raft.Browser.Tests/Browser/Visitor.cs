@@ -21,6 +21,7 @@ internal sealed class Visitor(IPlaywright playwright, IBrowser browser) : IAsync
         var context = await browser.NewContextAsync(new()
         {
             IgnoreHTTPSErrors = home.Scheme == Uri.UriSchemeHttps,
+            ReducedMotion = ReducedMotion.Reduce,
             ViewportSize = new() { Width = 1280, Height = 900 },
         });
         context.SetDefaultTimeout(Patience);

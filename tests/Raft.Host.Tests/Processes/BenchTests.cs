@@ -49,7 +49,7 @@ public sealed class BenchTests
     }
 
     [Fact]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task An_interrupted_measurement_deletes_its_folder()
     {
         using var data = new TempFolder();
@@ -63,7 +63,7 @@ public sealed class BenchTests
     }
 
     [Fact]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task A_measurement_of_a_running_cluster_that_is_interrupted_deletes_its_keys()
     {
         await using var node = await TestNode.StartAsync();

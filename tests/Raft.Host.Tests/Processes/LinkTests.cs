@@ -24,12 +24,8 @@ public sealed class LinkTests(ITestOutputHelper output) : IDisposable
     public void Dispose() => _http.Dispose();
 
     [Fact]
-    [Trait(Lane.Name, Lane.CI)]
-    public Task Three_nodes_that_start_at_one_moment_and_stand_still_meanwhile_reach_each_other() => RunAsync(rounds: 1);
-
-    [Fact]
     [Trait(Lane.Name, Lane.Soak)]
-    public Task The_same_holds_round_after_round() => RunAsync(Rounds);
+    public Task Three_nodes_that_start_at_one_moment_and_stand_still_meanwhile_reach_each_other() => RunAsync(Rounds);
 
     private async Task RunAsync(int rounds)
     {

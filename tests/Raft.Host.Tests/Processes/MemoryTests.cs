@@ -4,7 +4,7 @@ using Xunit;
 namespace Raft.Host.Tests.Processes;
 
 /// <summary>A process without memory exits instead of continuing with half of its functions.</summary>
-[Trait(Lane.Name, Lane.CI)]
+[Trait(Lane.Name, Lane.Soak)]
 public sealed class MemoryTests
 {
     private const int Value = 256 * 1024;
@@ -40,7 +40,9 @@ public sealed class MemoryTests
 
         Assert.True(acknowledged > 0);
         await using var again = await StartAsync(data, port, heapLimit: 2000);
-        using var last = await http.GetAsync($"{url}/api/kv/{acknowledged - 1}");
+        using var last = await Eventually.GetAsync(
+            () => http.GetAsync($"{url}/api/kv/{acknowledged - 1}"),
+            answer => answer.StatusCode != HttpStatusCode.ServiceUnavailable);
         Assert.Equal(HttpStatusCode.OK, last.StatusCode);
     }
 

@@ -5,7 +5,7 @@ using Xunit;
 namespace Raft.Host.Tests.Processes;
 
 /// <summary>More replicas on a shared folder than the cluster has voters.</summary>
-[Trait(Lane.Name, Lane.CI)]
+[Trait(Lane.Name, Lane.Soak)]
 public sealed class OutsiderTests : IAsyncLifetime, IDisposable
 {
     private const int Members = 3;

@@ -125,8 +125,8 @@ public sealed class LoginLinkTests
     }
 
     [Theory]
-    [InlineData("STATUS_VIEW=yes", "RAFT_STATUS_VIEW: 'yes'")]
-    [InlineData("LOGIN_LINK=no", "RAFT_LOGIN_LINK: 'no'")]
+    [InlineData("STATUS_VIEW=sure", "RAFT_STATUS_VIEW: 'sure'")]
+    [InlineData("LOGIN_LINK=never", "RAFT_LOGIN_LINK: 'never'")]
     [InlineData("HTTP_PUBLISHED=70000", "RAFT_HTTP_PUBLISHED: '70000'")]
     public void A_bad_variable_is_named(string variables, string why) =>
         Assert.StartsWith(why, Assert.Throws<BadVariableException>(() => Read(variables, "c")).Message, StringComparison.Ordinal);

@@ -43,7 +43,7 @@ public sealed class QuotaTests
     }
 
     [SmallDiskFact]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task A_disk_that_the_keys_have_filled_is_cleaned_up_from_its_reserve()
     {
         using var disk = new SmallDisk(megabytes: 64);

@@ -25,18 +25,11 @@ public sealed class GeneratedHistoryTests
     }
 
     [Fact]
-    public void All_histories_with_one_wrong_answer_are_rejected()
-    {
-        for (var seed = 0; seed < Runs; seed++)
-        {
-            var history = Play(seed).ToArray();
-            var wrong = Corrupt(history, seed);
-            var verdict = _checker.Check(history);
+    public void All_histories_with_one_wrong_answer_are_rejected() => RejectWrongAnswers(Runs / 10);
 
-            Assert.True(verdict is NotLinearizable, $"Seed {seed}, operation {wrong}: {verdict}");
-            Assert.Equal(history[wrong].Input.Key, ((NotLinearizable)verdict).Key);
-        }
-    }
+    [Fact]
+    [Trait(Lane.Name, Lane.Soak)]
+    public void So_are_ten_times_as_many() => RejectWrongAnswers(Runs);
 
     [Fact]
     public void The_evidence_is_contradictory_by_itself_and_none_of_it_can_be_spared()
@@ -65,6 +58,19 @@ public sealed class GeneratedHistoryTests
 
         foreach (var history in histories.Concat(histories.Reverse()))
             Assert.Equivalent(new KeyValueChecker().Check(history), _checker.Check(history), strict: true);
+    }
+
+    private void RejectWrongAnswers(int runs)
+    {
+        for (var seed = 0; seed < runs; seed++)
+        {
+            var history = Play(seed).ToArray();
+            var wrong = Corrupt(history, seed);
+            var verdict = _checker.Check(history);
+
+            Assert.True(verdict is NotLinearizable, $"Seed {seed}, operation {wrong}: {verdict}");
+            Assert.Equal(history[wrong].Input.Key, ((NotLinearizable)verdict).Key);
+        }
     }
 
     private static IReadOnlyList<KeyValueOperation> Play(int seed) => new ConcurrentRun(new Random(seed)).Play();

@@ -13,15 +13,12 @@ public sealed class FaultTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public void A_fault_alone_is_survived_and_no_other_happens(FaultKind kind)
-    {
-        var report = new Simulator(new SimulationOptions { Faults = Only(kind), Duration = Duration, Nodes = 3 })
-            .Run(new SeedRange(1, 6));
+    public void A_fault_alone_is_survived_and_no_other_happens(FaultKind kind) => RunAlone(kind, new SeedRange(1, 2));
 
-        Assert.Empty(report.Failures);
-        Assert.Equal([kind], report.Faults.Keys);
-        Assert.True(report.Committed > 20, $"Only {report.Committed} entries were committed.");
-    }
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    [Trait(Lane.Name, Lane.Soak)]
+    public void That_holds_for_more_seeds(FaultKind kind) => RunAlone(kind, new SeedRange(3, 8));
 
     [Fact]
     public void Without_faults_there_is_one_election_and_every_operation_is_done()
@@ -92,6 +89,15 @@ public sealed class FaultTests
         var refusal = Assert.Throws<FormatException>(() => FaultOptions.Parse(text));
 
         Assert.Contains("network, crash, disk, clock, operator and members", refusal.Message, StringComparison.Ordinal);
+    }
+
+    private static void RunAlone(FaultKind kind, SeedRange seeds)
+    {
+        var report = new Simulator(new SimulationOptions { Faults = Only(kind), Duration = Duration, Nodes = 3 }).Run(seeds);
+
+        Assert.Empty(report.Failures);
+        Assert.Equal([kind], report.Faults.Keys);
+        Assert.True(report.Committed > 20, $"Only {report.Committed} entries were committed.");
     }
 
     private static FaultOptions Only(FaultKind kind) => kind switch
