@@ -13,6 +13,11 @@ internal sealed class NoGroupStarves : Check
     /// <summary>Whether a request was the first of each message that it came in. Others can meet the group's own limit.</summary>
     private readonly Dictionary<(string Client, long Request), bool> _isFirst = [];
 
+    /// <summary>
+    /// Possible repetitions that met a leader with work to do. Their refusal is sent later, when that work may be done.
+    /// </summary>
+    private readonly HashSet<(string Client, long Request)> _delayed = [];
+
     /// <inheritdoc/>
     public override string Name => Property;
 
@@ -27,6 +32,7 @@ internal sealed class NoGroupStarves : Check
         {
             var request = (client, proposals[i].RequestId);
             _isFirst[request] = i == 0 && _isFirst.GetValueOrDefault(request, true);
+            if ((proposals[i].IsRepeated || proposals[i].Origin is KeyedCommand) && !IsIdle(node)) _delayed.Add(request);
         }
     }
 
@@ -35,9 +41,12 @@ internal sealed class NoGroupStarves : Check
     {
         if (!_isFirst.GetValueOrDefault((client, reply.RequestId))) return;
         Examine();
-        if (reply is Overloaded && node.State is { PendingProposals: 0 } state && state.LastApplied == state.LastIndex)
+        if (reply is Overloaded && IsIdle(node) && !_delayed.Contains((client, reply.RequestId)))
             throw Violated(
-                $"{node} has applied its whole log, up to {state.LastIndex}, and no command of its group is waiting",
+                $"{node} has applied its whole log, up to {node.State.LastIndex}, and no command of its group is waiting",
                 $"{node} told {client} that it is overloaded");
     }
+
+    private static bool IsIdle(NodeView node) =>
+        node.State.PendingProposals == 0 && node.State.LastApplied == node.State.LastIndex;
 }
