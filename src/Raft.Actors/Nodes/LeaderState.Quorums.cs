@@ -88,6 +88,13 @@ internal sealed partial class LeaderState
     /// <summary>The newest heartbeat round after which a quorum keeps the leader for as long as the lease assumes.</summary>
     public long LeaseRound() => ReachedByQuorum(long.MaxValue, static progress => progress.LeaseRound);
 
+    /// <summary>
+    /// Whether work has a lease from the former voters, within which the new ones could elect another leader. They have heard
+    /// this one since the lease began, so only hasty ones can.
+    /// </summary>
+    public bool NeedsFormerVoters(TimeSpan now) =>
+        now < LeasedUntil && Lease.ConfirmedAt is null && Followers.Values.Any(p => p is { IsVoter: true, IsHasty: true });
+
     /// <summary>Whether a majority of these voters answers the leader, so that they could go on without the others.</summary>
     public bool HasQuorum(ClusterConfiguration members, TimeSpan now) =>
         members.VoterIds.Count(v => v == _settings.NodeId || IsReachable(v, now)) >= Majority.Of(members.VoterIds.Length);

@@ -287,8 +287,8 @@ internal sealed partial class RaftNode
         if (transfer is not null && progress.Transfer is null) _telemetry.SnapshotEnds("send", transfer.Began);
         leader.Telemetry.Accepted(reply);
         (progress.Preference, progress.ReadsMembers) = (reply.Preference, reply.ReadsMembers);
-        if (reply.KeepsLeaderFor >= _settings.ElectionTimeoutMin)
-            progress.LeaseRound = Math.Max(progress.LeaseRound, reply.Round);
+        progress.IsHasty = reply.KeepsLeaderFor < _settings.ElectionTimeoutMin;
+        if (!progress.IsHasty) progress.LeaseRound = Math.Max(progress.LeaseRound, reply.Round);
         progress.CatchUp?.OnMatch(progress.Match, _log.LastIndex, Now);
         CommitByCounting(leader);
         Replicate(leader, reply.From, progress);

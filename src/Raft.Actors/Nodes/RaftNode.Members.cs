@@ -72,6 +72,7 @@ internal sealed partial class RaftNode
         leader.Changes.DrainCommitted(_commitIndex)?.Tell(LeaderStatus(leader), Context.Parent);
         if (_transfer.IsUnderWay) return;
         var members = _members.Current;
+        if (members.IsJoint && leader.NeedsFormerVoters(Now)) return;
         if (members.IsJoint) Append(leader, MembersPlan.Leave(members));
         else if (!members.IsVoter(Id)) HandOver(leader);
         else if (leader.FirstCaughtUp(members.Learners, Now) is { } learner

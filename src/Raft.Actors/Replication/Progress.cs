@@ -86,6 +86,9 @@ internal sealed class Progress
     /// </summary>
     public long LeaseRound { get; set; }
 
+    /// <summary>Whether its last answer lacked that promise, for example because its election timeout is shorter.</summary>
+    public bool IsHasty { get; set; }
+
     /// <summary>
     /// The newest round that proposed hibernation and that the follower answered by hibernating, and the epoch of its process.
     /// </summary>

@@ -25,6 +25,9 @@ internal sealed class ClusterView(IReadOnlyList<NodeView> nodes, RaftSettings se
     public ClusterConfiguration FirstMembers { get; internal set; } = ClusterConfiguration.First(
         settings.Members.Count > 0 ? settings.Members.Select(m => m.Id) : nodes.Select(n => n.Id), []);
 
+    /// <summary>Whether a disk has the first members. A node that is alone campaigns before that.</summary>
+    public bool IsFormed { get; internal set; }
+
     /// <summary>The members according to the newest entries that any node knows to be committed.</summary>
     public ClusterConfiguration CommittedMembers
     {
@@ -50,7 +53,8 @@ internal sealed class ClusterView(IReadOnlyList<NodeView> nodes, RaftSettings se
     public ClusterConfiguration MembersOf(NodeView node) => MembersOf(node, LogIndex.Limit);
 
     /// <summary>Returns the members according to a node's log up to an entry.</summary>
-    public ClusterConfiguration MembersOf(NodeView node, LogIndex index) => node.Members.AsOf(index) ?? FirstMembers;
+    public ClusterConfiguration MembersOf(NodeView node, LogIndex index) => node.Members.AsOf(index)
+        ?? (!IsFormed && Settings.BootstrapExpect == 1 ? ClusterConfiguration.First([node.Id], []) : FirstMembers);
 
     /// <summary>Returns the node with this name.</summary>
     public NodeView this[NodeId id]

@@ -25,7 +25,6 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
     private readonly List<Operation> _history = [];
     private ClusterView _cluster = null!;
     private Watchers _watchers = null!;
-    private bool _isFormed;
 
     public IReadOnlyList<Check> Checks { get; } = checks;
 
@@ -160,8 +159,8 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
     public void OnWritten(NodeView node, IReadOnlyList<RaftEvent> events)
     {
         var cluster = Cluster;
-        if (!_isFormed && events.OfType<ClusterFormed>().FirstOrDefault(formed => formed.Voters.Count > 0) is { } first)
-            (_isFormed, cluster.FirstMembers) = (true, ClusterConfiguration.First(first.Voters, []));
+        if (!cluster.IsFormed && events.OfType<ClusterFormed>().FirstOrDefault(formed => formed.Voters.Count > 0) is { } first)
+            (cluster.IsFormed, cluster.FirstMembers) = (true, ClusterConfiguration.First(first.Voters, []));
         foreach (var check in _checks.OnWritten) check.OnWritten(cluster, node, events);
     }
 
@@ -221,7 +220,11 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
     /// <summary>A node lost its disk: from now on checks see a different node.</summary>
     public void OnDiskLost(SimulatedNode node)
     {
-        _cluster = new ClusterView([.. group.Nodes.Select(n => n.View)], group.Settings) { FirstMembers = _cluster.FirstMembers };
+        _cluster = new ClusterView([.. group.Nodes.Select(n => n.View)], group.Settings)
+        {
+            FirstMembers = _cluster.FirstMembers,
+            IsFormed = _cluster.IsFormed,
+        };
         OnNote(node, "its disk lost data");
         var cluster = Cluster;
         foreach (var check in _checks.OnDiskLost) check.OnDiskLost(cluster, node.View);

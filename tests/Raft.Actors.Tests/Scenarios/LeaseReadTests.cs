@@ -187,6 +187,32 @@ public sealed class LeaseReadTests : RaftScenario
         Assert.Equal(id, Client.Expects<NotLeader>().RequestId);
     }
 
+    /// <summary>The lease rests on n2. Without its vote, voters with a shorter timeout could elect a leader sooner.</summary>
+    [Theory]
+    [InlineData(499, 2)]
+    [InlineData(500, 3)]
+    public void Voters_that_promise_less_decide_alone_only_after_the_lease_of_leader_work(int milliseconds, long entries)
+    {
+        var term = Elect();
+        void Accept(Peer peer, long match) =>
+            peer.Sends(new AppendAccepted(Cluster, peer.Id, new Term(term), new LogIndex(match), 1)
+            {
+                ReadsMembers = true,
+                KeepsLeaderFor = TimeSpan.FromMilliseconds(peer == N3 ? milliseconds : 500),
+            });
+        AskForLeadership();
+        Accept(N2, match: 1);
+        Accept(N3, match: 1);
+        Assert.NotEqual(LeadershipLease.None, AskForLeadership());
+        N2.Sends(new ChangeMembers(MembersChange.Remove(N2.Id)));
+        Accept(N3, match: 2);
+        Assert.Equal((2, entries), (Status().CommitIndex.Value, Status().LastLogIndex.Value));
+
+        for (var beat = 0; beat < 5; beat++) HeartbeatIntervalPasses();
+
+        Assert.Equal(3, Status().LastLogIndex.Value);
+    }
+
     private LeadershipLease AskForLeadership()
     {
         Settle();

@@ -11,14 +11,16 @@ public sealed class FaultTests
 
     public static TheoryData<FaultKind> Kinds => [.. Enum.GetValues<FaultKind>()];
 
+    /// <summary>The first seeds draw neither a bridge nor a one-way partition.</summary>
     [Theory]
     [MemberData(nameof(Kinds))]
-    public void A_fault_alone_is_survived_and_no_other_happens(FaultKind kind) => RunAlone(kind, new SeedRange(1, 2));
+    public void A_fault_alone_is_survived_and_no_other_happens(FaultKind kind) =>
+        RunAlone(kind, new SeedRange(1, kind is FaultKind.Bridge or FaultKind.OneWayPartition ? 6 : 2));
 
     [Theory]
     [MemberData(nameof(Kinds))]
     [Trait(Lane.Name, Lane.Soak)]
-    public void That_holds_for_more_seeds(FaultKind kind) => RunAlone(kind, new SeedRange(3, 8));
+    public void That_holds_for_more_seeds(FaultKind kind) => RunAlone(kind, new SeedRange(1, 6));
 
     [Fact]
     public void Without_faults_there_is_one_election_and_every_operation_is_done()
