@@ -61,7 +61,6 @@ internal sealed class SimulatedHost(SimulatedWorld world)
     {
         if (Process is not { } process) return;
         process.Kill();
-        world.Loop.Remove(process);
         Process = null;
         foreach (var node in _nodes) node.OnKilled(why);
         Created?.OnKilled();

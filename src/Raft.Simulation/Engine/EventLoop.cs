@@ -126,8 +126,7 @@ internal sealed class EventLoop
         _allProcesses.Add(process);
     }
 
-    public void Remove(SimulatedProcess process) => _processes.Remove(process.Name);
-
+    /// <summary>Finds dead processes, too: Akka may start an actor only after the crash of the process that created it.</summary>
     public SimulatedProcess? ProcessOf(string topLevelActor) =>
         _processes.GetValueOrDefault(topLevelActor.Split(Separator)[0]);
 
