@@ -11,6 +11,9 @@ internal static class HookProcess
     /// </summary>
     private static readonly TimeSpan OutputGrace = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>The same if the shell could not run a command: only the output says why, so a busy machine gets time.</summary>
+    private static readonly TimeSpan NotRunGrace = TimeSpan.FromSeconds(5);
+
     /// <summary>Runs a script to its end, or kills it and everything that it started.</summary>
     /// <param name="script">The path of the script.</param>
     /// <param name="variables">Variables that are added to the inherited ones.</param>
@@ -33,7 +36,8 @@ internal static class HookProcess
             var read = Task.WhenAll(
                 ReadAsync(process.StandardOutput, output, closed.Token), ReadAsync(process.StandardError, output, closed.Token));
             var problem = await WaitAsync(process, timeout, cancellationToken).ConfigureAwait(false);
-            await Task.WhenAny(read, Task.Delay(OutputGrace, CancellationToken.None)).ConfigureAwait(false);
+            var grace = process.ExitCode is 126 or 127 ? NotRunGrace : OutputGrace;
+            await Task.WhenAny(read, Task.Delay(grace, CancellationToken.None)).ConfigureAwait(false);
             await closed.CancelAsync().ConfigureAwait(false);
             lock (output) output.End();
             return problem is not null && ScriptFile.Problem(script) is { } cause ? $"{problem}: it {cause}" : problem;

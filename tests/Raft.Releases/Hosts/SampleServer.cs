@@ -54,6 +54,7 @@ internal static class SampleServer
             "array" => Sample(document, schema["items"]!, within) is { } item ? new JsonArray(item) : [],
             "boolean" => false,
             "string" when (string?)schema["format"] == "date-time" => "2000-01-01T00:00:00Z",
+            "string" when (string?)schema["format"] == "uuid" => $"{Guid.Empty}",
             "string" => schema["enum"]?[0]?.DeepClone() ?? "text",
             _ => 1,
         };
