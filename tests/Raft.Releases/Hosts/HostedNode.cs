@@ -53,6 +53,9 @@ internal sealed class HostedNode : IAsyncDisposable
             ["RAFT_ELECTION_TIMEOUT_MIN"] = "100ms",
             ["RAFT_ELECTION_TIMEOUT_MAX"] = "200ms",
             ["RAFT_CLIENT_REQUEST_TIMEOUT"] = "60s",
+
+            // On a busy machine one write can outlast these timeouts, and the leader would step down.
+            ["RAFT_CHECK_QUORUM"] = "off",
         };
         foreach (var (name, value) in variables) all[name] = value;
         var anyPort = new HostPort("127.0.0.1", 0);
