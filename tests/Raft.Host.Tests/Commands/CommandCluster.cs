@@ -1,5 +1,4 @@
 using Raft.Host.Client;
-using Raft.Host.Commands;
 using Raft.Host.Hosting;
 using Xunit;
 
@@ -16,7 +15,7 @@ public sealed class CommandCluster : IAsyncLifetime, IDisposable
 
     public async Task InitializeAsync()
     {
-        _cluster = await LocalCluster.StartAsync([.. Enumerable.Range(1, 3).Select(i => BenchNode.Options(_data.Path, i))]);
+        _cluster = await LocalCluster.StartAsync(SteadyCluster.Options(_data.Path));
         foreach (var node in _cluster.Nodes) _servers.Add(await NodeServer.StartAsync(node));
         using var deadline = new CancellationTokenSource(Patience);
         await _cluster.WaitForLeaderAsync(deadline.Token);

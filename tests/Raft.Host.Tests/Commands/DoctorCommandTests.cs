@@ -28,7 +28,8 @@ public sealed class DoctorCommandTests
     {
         // The doctor judges a real round trip by the election timeout, which a busy machine must not come near.
         await using var node = await TestNode.StartAsync(
-            overrides: "raft { election-timeout-min = 5s, election-timeout-max = 6s, client.request-timeout = 60s }");
+            overrides: "raft { election-timeout-min = 5s, election-timeout-max = 6s, check-quorum = on }\n"
+                + "raft.client.request-timeout = 60s");
         await node.PutAsync("/api/kv/x", "y");
 
         var run = await CommandLine.RunAsync(node, "doctor", "--json");

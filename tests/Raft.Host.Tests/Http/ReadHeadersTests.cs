@@ -57,7 +57,7 @@ public sealed class ReadHeadersTests(SharedNode shared) : IClassFixture<SharedNo
     [Fact]
     public async Task A_lease_read_is_answered_where_leases_are_on()
     {
-        await using var node = await TestNode.StartAsync(overrides: "raft.lease-reads = on");
+        await using var node = await TestNode.StartAsync(overrides: "raft { lease-reads = on, check-quorum = on }");
         await node.PutAsync("/api/kv/leased", "x");
 
         using var get = await node.Http.GetAsync("/api/kv/leased?consistency=lease");

@@ -49,8 +49,7 @@ public sealed class StreamRefusalTests(SharedNode shared) : IClassFixture<Shared
     [Fact]
     public async Task Watches_have_a_limit_of_their_own_which_the_refusal_names_and_a_place_is_free_when_a_client_has_left()
     {
-        await using var node = await TestNode.StartAsync(
-            overrides: "raft.check-quorum = off", options: new ApiOptions { MaxWatches = 1 });
+        await using var node = await TestNode.StartAsync(options: new ApiOptions { MaxWatches = 1 });
         await node.PutAsync("/api/kv/led", "x");
 
         await using (await EventStream.OpenAsync(node.Http, "", "changes"))

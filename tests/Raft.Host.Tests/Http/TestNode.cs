@@ -37,6 +37,9 @@ internal sealed class TestNode : IAsyncDisposable
           election-timeout-min = 100ms
           election-timeout-max = 200ms
           heartbeat-interval = 20ms
+
+          # On a busy machine a write to the journal can take an election timeout, after which the leader would step down.
+          check-quorum = off
         }
         """;
 
@@ -213,8 +216,7 @@ public sealed class SharedNode : IAsyncLifetime
     /// </summary>
     public async Task InitializeAsync()
     {
-        // On a busy machine a write to the journal can take an election timeout, after which the leader would step down.
-        Node = await TestNode.StartAsync(overrides: "raft.check-quorum = off");
+        Node = await TestNode.StartAsync();
         using var read = await Node.Http.GetAsync("/api/kv/none");
         Assert.Equal(HttpStatusCode.NotFound, read.StatusCode);
     }

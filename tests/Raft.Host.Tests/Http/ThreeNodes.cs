@@ -1,6 +1,5 @@
 using System.Net.Http.Json;
 using System.Text.Json;
-using Raft.Host.Commands;
 using Raft.Host.Hosting;
 using Raft.Programs.Addresses;
 using Xunit;
@@ -26,7 +25,7 @@ public sealed class ThreeNodes : IAsyncLifetime, IDisposable
 
     public async Task InitializeAsync()
     {
-        _cluster = await LocalCluster.StartAsync([.. Enumerable.Range(1, 3).Select(i => BenchNode.Options(_data.Path, i))]);
+        _cluster = await LocalCluster.StartAsync(SteadyCluster.Options(_data.Path));
         foreach (var node in _cluster.Nodes) _servers.Add(await NodeServer.StartAsync(node));
         await _cluster.WaitForLeaderAsync(CancellationToken.None);
         foreach (var url in Urls)
@@ -48,14 +47,14 @@ public sealed class ThreeNodes : IAsyncLifetime, IDisposable
         _data.Dispose();
     }
 
-    /// <summary>Returns a follower that knows its leader, and that leader.</summary>
+    /// <summary>Returns a follower and its leader, once all nodes agree: one may still follow an earlier leader.</summary>
     internal async Task<(string Url, string NodeId, string Leader)> FollowerAsync()
     {
-        var turn = 0;
-        var status = await Eventually.GetAsync(
-            () => _http.GetFromJsonAsync<JsonElement>($"{Urls[turn++ % Urls.Count]}/api/status"),
-            status => Text(status, "role") == "follower" && Text(status, "leaderId") is not null);
-        return (Urls[(turn - 1) % Urls.Count], Text(status, "nodeId")!, Text(status, "leaderId")!);
+        var nodes = await Eventually.GetAsync(
+            () => Task.WhenAll(Urls.Select(url => _http.GetFromJsonAsync<JsonElement>($"{url}/api/status"))),
+            nodes => nodes.Select(node => Text(node, "leaderId")).Distinct().ToArray() is [not null]);
+        var follower = Array.FindIndex(nodes, node => Text(node, "role") == "follower");
+        return (Urls[follower], Text(nodes[follower], "nodeId")!, Text(nodes[follower], "leaderId")!);
     }
 
     /// <summary>Returns the leader, confirmed by a linearizable read.</summary>

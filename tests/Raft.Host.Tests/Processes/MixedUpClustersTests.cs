@@ -38,8 +38,11 @@ public class MixedUpClustersTests : IDisposable
         using var read = await _http.GetAsync($"{a.Urls[0]}/api/kv/of-a-0");
         Assert.Equal(HttpStatusCode.OK, read.StatusCode);
         Assert.DoesNotContain("of-a", await _http.GetStringAsync($"{b.Urls[0]}/api/kv?limit=1000"), StringComparison.Ordinal);
-        var diagnosis = await CommandLine.ExpectAsync(ExitCode.Problems, ["doctor", "--node", a.Urls[0]]);
-        Assert.Contains($"n3 at {b.Address(2)} belongs to cluster", diagnosis, StringComparison.Ordinal);
+
+        // The connection to the wrong node is renewed now and then, and that node is silent meanwhile.
+        var doctor = await Eventually.GetAsync(
+            () => CommandLine.RunAsync([], ["doctor", "--node", a.Urls[0]]), run => run.ExitCode == ExitCode.Problems);
+        Assert.Contains($"n3 at {b.Address(2)} belongs to cluster", doctor.Output, StringComparison.Ordinal);
     }
 
     /// <summary>Of two nodes that claim to lead, clients believe the one of the newer term.</summary>

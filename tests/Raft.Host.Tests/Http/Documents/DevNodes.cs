@@ -1,5 +1,4 @@
 using Raft.Actors.Protocol;
-using Raft.Host.Commands;
 using Raft.Host.Dev;
 using Raft.Host.Hosting;
 
@@ -19,8 +18,7 @@ internal sealed class DevNodes : IAsyncDisposable
     public static async Task<DevNodes> StartAsync()
     {
         var dev = new DevNodes();
-        dev._cluster = await DevCluster.StartAsync(
-            [.. Enumerable.Range(1, 3).Select(i => BenchNode.Options(dev._data.Path, i))], new ClusterId("dev"));
+        dev._cluster = await DevCluster.StartAsync(SteadyCluster.Options(dev._data.Path), new ClusterId("dev"));
         foreach (var node in dev._cluster.Nodes) dev._servers.Add(await DevServer.StartAsync(dev._cluster, node));
         dev.Http.BaseAddress = new Uri(dev.Urls[0]);
         await dev._cluster.Local.WaitForLeaderAsync(CancellationToken.None);
