@@ -11,8 +11,8 @@ internal static class HookProcess
     /// </summary>
     private static readonly TimeSpan OutputGrace = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The same if the shell could not run a command: only the output says why, so a busy machine gets time.</summary>
-    private static readonly TimeSpan NotRunGrace = TimeSpan.FromSeconds(5);
+    /// <summary>How long the readers may then take for what the pipes still hold.</summary>
+    private static readonly TimeSpan LastReadTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Runs a script to its end, or kills it and everything that it started.</summary>
     /// <param name="script">The path of the script.</param>
@@ -34,11 +34,12 @@ internal static class HookProcess
             using var closed = new CancellationTokenSource();
             var output = new HookOutput(write);
             var read = Task.WhenAll(
-                ReadAsync(process.StandardOutput, output, closed.Token), ReadAsync(process.StandardError, output, closed.Token));
+                HookPipe.ReadAsync(process.StandardOutput, output, closed.Token),
+                HookPipe.ReadAsync(process.StandardError, output, closed.Token));
             var problem = await WaitAsync(process, timeout, cancellationToken).ConfigureAwait(false);
-            var grace = process.ExitCode is 126 or 127 ? NotRunGrace : OutputGrace;
-            await Task.WhenAny(read, Task.Delay(grace, CancellationToken.None)).ConfigureAwait(false);
+            await Task.WhenAny(read, Task.Delay(OutputGrace, CancellationToken.None)).ConfigureAwait(false);
             await closed.CancelAsync().ConfigureAwait(false);
+            await Task.WhenAny(read, Task.Delay(LastReadTimeout, CancellationToken.None)).ConfigureAwait(false);
             lock (output) output.End();
             return problem is not null && ScriptFile.Problem(script) is { } cause ? $"{problem}: it {cause}" : problem;
         }
@@ -85,22 +86,6 @@ internal static class HookProcess
         {
             // It has just ended, or one of its children belongs to another user.
             return e is AggregateException;
-        }
-    }
-
-    private static async Task ReadAsync(StreamReader reader, HookOutput output, CancellationToken cancellationToken)
-    {
-        var buffer = new char[4096];
-        try
-        {
-            while (await reader.ReadAsync(buffer, cancellationToken).ConfigureAwait(false) is > 0 and var count)
-            {
-                lock (output) output.Take(buffer.AsSpan(0, count));
-            }
-        }
-        catch (Exception e) when (e is OperationCanceledException or IOException or ObjectDisposedException)
-        {
-            // Nobody reads the pipe any more.
         }
     }
 }
