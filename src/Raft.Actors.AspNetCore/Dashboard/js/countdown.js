@@ -1,5 +1,5 @@
 // A ring that empties while a follower waits for its leader's next heartbeat.
-import { makeSvg, mark, say } from "./dom.js";
+import { makeSvg, mark, onNextFrame, say } from "./dom.js";
 import { nodeClock } from "./time.js";
 
 const radius = 20;
@@ -38,9 +38,11 @@ export class Countdown {
 
 /** Draws all rings in each frame. If the user prefers reduced motion, draws them only when a node reports something new. */
 export function animate(countdowns) {
-  const draw = () => {
-    if (!stillness.matches) countdowns().forEach(countdown => countdown.draw(nodeClock.now));
-    requestAnimationFrame(draw);
-  };
-  requestAnimationFrame(draw);
+  const draw = onNextFrame(() => {
+    if (stillness.matches) return;
+    countdowns().forEach(countdown => countdown.draw(nodeClock.now));
+    draw();
+  });
+  stillness.addEventListener("change", draw);
+  draw();
 }

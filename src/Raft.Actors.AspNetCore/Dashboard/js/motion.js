@@ -1,6 +1,6 @@
 // Slow motion in `raft dev`: the buttons for the speed, and the stream that reports the nodes' clock and messages.
 import { post, send } from "./api.js";
-import { byId, mark, say } from "./dom.js";
+import { byId, mark, onNextFrame, say } from "./dom.js";
 import { EventStream } from "./event-stream.js";
 import { MessageList } from "./message-list.js";
 import { Stage } from "./stage.js";
@@ -14,6 +14,7 @@ export class Motion {
   #offset = null;
   #speed = "run?slowdown=1";
   #messages = [];
+  #animate = onNextFrame(() => this.#drawFrame());
 
   /** `attempt` sends a request and shows its problem. */
   constructor(cluster, attempt) {
@@ -24,6 +25,7 @@ export class Motion {
     stream.addEventListener("connection", () => {
       this.#offset = null;
       this.#messages = [];
+      this.#animate();
     });
     stream.addEventListener("motion", ({ detail }) => this.#take(detail));
     stream.start();
@@ -32,6 +34,7 @@ export class Motion {
 
   draw() {
     this.#stage.drawNodes();
+    this.#animate();
   }
 
   #take({ nowMs, slowdown, stopsAtMs, stepping, messages }) {
@@ -41,16 +44,19 @@ export class Motion {
     this.#messages = messages.map(message =>
       ({ ...message, sentAt: message.sentAtMs - offset, arrivesAt: message.arrivesAtMs - offset }));
     this.#list.take(this.#messages);
+    this.#animate();
   }
 
-  #animate() {
+  #drawFrame() {
     const speed = nodeClock.isStopped ? "stop" : this.#speed;
     for (const button of this.#buttons) mark(button, "aria-pressed", button.value === speed);
     say(byId("pace"), paceOf(speed));
     byId("pace").classList.toggle("is-slow", nodeClock.isSlow);
     this.#stage.drawMessages(this.#messages);
     this.#list.draw();
-    requestAnimationFrame(() => this.#animate());
+
+    // In real time, and while time stands still, only an event changes the picture.
+    if (speed === "step" || (nodeClock.isSlow && speed !== "stop")) this.#animate();
   }
 }
 
