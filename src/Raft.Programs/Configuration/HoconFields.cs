@@ -1,3 +1,5 @@
+using Raft.Actors.Configuration;
+
 namespace Raft.Programs.Configuration;
 
 /// <summary>
@@ -56,8 +58,7 @@ internal sealed class HoconFields
             return LeadsTo(substitution, substitution, [])
                 ? throw new BadVariableException($"{place}: ${{{name}}} depends on itself. Write its value instead.")
                 : $"${{{name}}}";
-        if (variables[name] is { } value)
-            return $"\"{value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
+        if (variables[name] is { } value) return HoconText.Quoted(value);
         return isOptional
             ? ""
             : throw new BadVariableException($"{place}: ${{{name}}} is neither a key of this file nor a variable that is set.");
