@@ -19,8 +19,8 @@ public sealed partial class RaftOptions
     public int? BootstrapExpect { get; set; }
 
     /// <summary>
-    /// Time for which a blank node asks the others and listens for a leader before it bootstraps a cluster of one; zero turns it
-    /// off. Default 3 s.
+    /// Time for which a blank node asks the others and listens for a leader before it bootstraps a cluster, alone or with
+    /// discovered nodes; zero turns it off. Default 3 s.
     /// </summary>
     public TimeSpan? BootstrapDelay { get; set; }
 

@@ -64,8 +64,8 @@ public sealed partial class RaftSettings
     public int BootstrapExpect { get; private init; }
 
     /// <summary>
-    /// Time for which a blank node asks the others and listens for a leader before it bootstraps a cluster of one; zero turns it
-    /// off.
+    /// Time for which a blank node asks the others and listens for a leader before it bootstraps a cluster, alone or with
+    /// discovered nodes; zero turns it off.
     /// </summary>
     [Duration("raft.bootstrap-delay", CanBeOff = true)]
     public TimeSpan BootstrapDelay { get; private init; }

@@ -27,7 +27,7 @@ internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule,
     private (NodeId From, ClusterId Cluster, TimeSpan At)? _leader;
     private string? _told;
     private TimeSpan? _listensUntil;
-    private bool _awaitsSeeds;
+    private bool _awaitsAnswers;
 
     /// <summary>The last cluster whose members differ from <c>raft.members</c>. It is only told.</summary>
     private ClusterExists? _ignored;
@@ -51,14 +51,15 @@ internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule,
     public void ExtendPatience(TimeSpan atLeast) => patience = atLeast > patience ? atLeast : patience;
 
     /// <summary>
-    /// Gives a cluster that exists the time to make itself known before this node bootstraps one alone. The time begins with the
-    /// first call after the seed nodes have answered, and anew as long as this node's disk holds its announcements back.
+    /// Gives a cluster that exists the time to make itself known before this node bootstraps one, alone or with discovered nodes,
+    /// which may all be new. The time begins with the first call after the seed nodes or enough participants have answered, and
+    /// anew as long as this node's disk holds its announcements back.
     /// </summary>
     public void Listen(Discovery discovery, TimeSpan delay, bool isHeldBack, TimeSpan now)
     {
-        if (!rule.IsAlone || discovery == Discovery.None || delay == TimeSpan.Zero) return;
-        if (_listensUntil is null || _awaitsSeeds || isHeldBack) _listensUntil = now + delay;
-        _awaitsSeeds = discovery == Discovery.AskingSeeds;
+        if (rule.Members.Count > 1 || discovery == Discovery.None || delay == TimeSpan.Zero) return;
+        if (_listensUntil is null || _awaitsAnswers || isHeldBack) _listensUntil = now + delay;
+        _awaitsAnswers = rule.IsAlone ? discovery == Discovery.AskingSeeds : Counted(now).Count() + 1 < rule.Expect;
     }
 
     /// <summary>Records a node without a cluster and forgets nodes that have been silent for too long.</summary>
@@ -168,8 +169,8 @@ internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule,
         if (Plan == promise.Plan && Plan.Participants.Contains(promise.From)) _promised.Add(promise.From);
     }
 
-    /// <summary>Whether this node is the planner and all participants have promised.</summary>
-    public bool IsComplete => IsPlanner && _promised.Count == Plan!.Participants.Count;
+    /// <summary>Whether this node is the planner, all participants have promised, and it knows of no cluster.</summary>
+    public bool IsComplete => IsPlanner && _promised.Count == Plan!.Participants.Count && Existing is null;
 
     /// <summary>What this node waits for, as a clause for log lines and messages.</summary>
     public string WaitsFor(TimeSpan now)
@@ -193,8 +194,10 @@ internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule,
                 + "says whether it belongs to it";
         }
 
-        if (_awaitsSeeds) return "it waits for its seed nodes, which may know a cluster, before it bootstraps one alone";
-        if (now < _listensUntil) return "it listens for the members of a cluster before it bootstraps one alone";
+        if (_awaitsAnswers && rule.IsAlone)
+            return "it waits for its seed nodes, which may know a cluster, before it bootstraps one alone";
+        if (!_awaitsAnswers && now < _listensUntil)
+            return $"it listens for the members of a cluster before it bootstraps one{(rule.IsAlone ? " alone" : "")}";
         if (_ignored is { } ignored && ignored.Voters.All(rule.Knows)) return OutsideOf(ignored);
 
         var here = Counted(now).Append(self).ToArray();

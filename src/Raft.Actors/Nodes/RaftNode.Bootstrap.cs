@@ -102,15 +102,19 @@ internal sealed partial class RaftNode
     /// </summary>
     private void Announce(BootstrapNegotiation negotiation)
     {
-        object announcement = negotiation.Plan is not { } plan
-            ? new BootstrapPresence(negotiation.Self, negotiation.Expect) { Joins = _settings.IsJoinOn }
+        var presence = new BootstrapPresence(negotiation.Self, negotiation.Expect) { Joins = _settings.IsJoinOn };
+        object announcement = negotiation.Plan is not { } plan ? presence
             : negotiation.IsPlanner ? new ProposeBootstrap(plan)
             : new BootstrapPromise(plan, negotiation.Self);
         var receivers = negotiation.Plan is { } promised ? promised.Voters : _peers.Known;
         var others = receivers.Where(node => node != Id).ToArray();
+
+        // The participants may all be new. Only other nodes can then tell the planner of their cluster.
+        NodeId[] asked = negotiation.IsPlanner && _settings.Members.Count == 0 ? [.. _peers.Known.Except(receivers)] : [];
         _journal.WhenDurable(() =>
         {
             foreach (var other in others) _peers[other].Tell(announcement);
+            foreach (var other in asked) _peers[other].Tell(presence);
         });
 
         if (negotiation.News(Now) is { } waitsFor) Log.Info("{Node} has no cluster yet: {Reason}", Id, waitsFor);

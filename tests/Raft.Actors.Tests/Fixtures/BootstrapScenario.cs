@@ -13,7 +13,7 @@ public abstract class BootstrapScenario : RaftScenario
     private protected static readonly Incarnation Self4 = Self with { Node = Id4 };
 
     private protected void StartBootstrapping(string settings = "") =>
-        Start(settings: $"raft {{ members = [], bootstrap-expect = 3, cluster-id = \"\" }}\n{settings}");
+        Start(settings: $"raft {{ members = [], bootstrap-expect = 3, bootstrap-delay = 0s, cluster-id = \"\" }}\n{settings}");
 
     private protected void StartFourth(string settings = "") => StartBootstrapping($"raft.node-id = n4\n{settings}");
 

@@ -8,6 +8,51 @@ namespace Raft.Actors.Tests.Scenarios;
 /// <summary>A node without a cluster learns of one: its own, one that it does not belong to, or one with other members.</summary>
 public sealed class BootstrapBesideAClusterTests : BootstrapScenario
 {
+    /// <summary>A cluster is scaled up by as many nodes as it was bootstrapped with, and they find each other first.</summary>
+    [Fact]
+    public void Nodes_that_are_enough_for_a_cluster_listen_for_an_existing_one_before_they_plan()
+    {
+        StartBootstrapping("raft.bootstrap-delay = 3s");
+        AdvanceBy(20);
+
+        for (var i = 0; i < 5; i++) MeetOnce();
+        Assert.DoesNotContain(Disk.Events, e => e is BootstrapPromised);
+        Assert.Contains("listens", WhyAbsent(), StringComparison.Ordinal);
+        for (var i = 0; i < 2; i++) MeetOnce();
+        Assert.Contains(Disk.Events, e => e is BootstrapPromised);
+
+        void MeetOnce()
+        {
+            Present(N2);
+            Present(N3);
+            AdvanceBy(1);
+        }
+    }
+
+    /// <summary>Participants that know of a cluster don't answer, so the planner would plan again and again.</summary>
+    [Fact]
+    public void A_planner_goes_on_asking_the_other_nodes_for_a_cluster()
+    {
+        Plans();
+
+        AdvanceBy(1);
+
+        Assert.Equal(Self, N4.Expects<BootstrapPresence>().From);
+    }
+
+    [Fact]
+    public void A_planner_that_has_learned_of_a_cluster_bootstraps_none_when_the_promises_arrive()
+    {
+        var plan = Plans();
+
+        N4.Sends(new ClusterExists(new ClusterId("older"), N4.Id, [N4.Id, N5.Id]));
+        N2.Sends(new BootstrapPromise(plan, ParticipantOf(N2)));
+        N3.Sends(new BootstrapPromise(plan, ParticipantOf(N3)));
+
+        Assert.Contains("cluster older", WhyAbsent(), StringComparison.Ordinal);
+        Assert.DoesNotContain(Disk.Events, e => e is ClusterFormed);
+    }
+
     [Fact]
     public void A_promised_participant_belongs_to_the_cluster_when_a_member_says_that_it_exists()
     {

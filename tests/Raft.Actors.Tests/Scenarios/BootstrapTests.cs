@@ -62,7 +62,7 @@ public sealed class BootstrapTests : BootstrapScenario
         var plan = N2.Expects<ProposeBootstrap>().Plan;
         Assert.Equal([Self, ParticipantOf(N2), ParticipantOf(N3)], plan.Participants);
         Assert.Equal(plan, N3.Expects<ProposeBootstrap>().Plan);
-        N4.ExpectsNothing();
+        Assert.Equal(Self, N4.Expects<BootstrapPresence>().From);
         Assert.Equal(new BootstrapPromised(plan), Disk.Events[^1]);
     }
 
@@ -174,6 +174,7 @@ public sealed class BootstrapTests : BootstrapScenario
         TakeAll();
         Advance(Interval);
         var own = N5.Expects<ProposeBootstrap>().Plan;
+        N2.Expects<BootstrapPresence>();
 
         var others = new BootstrapPlan(new ClusterId("of-n2"), [ParticipantOf(N2), Self4]);
         N2.Sends(new ProposeBootstrap(others));

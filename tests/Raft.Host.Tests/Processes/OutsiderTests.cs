@@ -91,6 +91,7 @@ public sealed class OutsiderTests : IAsyncLifetime, IDisposable
         {
             ["RAFT_DATA"] = _data.Path,
             ["RAFT_BOOTSTRAP_EXPECT"] = $"{Members}",
+            ["RAFT_BOOTSTRAP_DELAY"] = "3s",
             ["RAFT_SEED_NODES"] = string.Join(',', Enumerable.Range(0, Most).Select(i => $"127.0.0.1:{_ports + i}")),
             ["RAFT_REMOTE"] = $"127.0.0.1:{_ports + number}",
             ["RAFT_HTTP"] = Http(number),
