@@ -90,13 +90,13 @@ internal abstract class Check
     /// <summary>A node's state machine published changes with a command that it applied.</summary>
     public virtual void OnPublished(IReadOnlyList<Change> changes) { }
 
-    /// <summary>Somebody read the changes of a node.</summary>
-    /// <param name="node">The node.</param>
+    /// <summary>Somebody read the changes of a node or a gateway.</summary>
+    /// <param name="source">Its name.</param>
     /// <param name="prefix">The prefix of the watched topics.</param>
     /// <param name="after">The position after which the reader goes on.</param>
     /// <param name="change">The next change; null if there is none yet.</param>
     /// <param name="upTo">The position that the reader has reached.</param>
-    public virtual void OnWatched(NodeView node, string prefix, ChangePosition after, Change? change, ChangePosition upTo) { }
+    public virtual void OnWatched(string source, string prefix, ChangePosition after, Change? change, ChangePosition upTo) { }
 
     /// <summary>A client begins a request, which has not reached any node yet.</summary>
     public virtual void OnInvoked(Operation operation) { }

@@ -185,10 +185,10 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
         _watchers.OnApplied();
     }
 
-    /// <summary>Somebody read the changes of a node.</summary>
-    public void OnWatched(NodeView node, string prefix, ChangePosition after, Change? change, ChangePosition upTo)
+    /// <summary>Somebody read the changes of a node or a gateway.</summary>
+    public void OnWatched(string source, string prefix, ChangePosition after, Change? change, ChangePosition upTo)
     {
-        foreach (var check in _checks.OnWatched) check.OnWatched(node, prefix, after, change, upTo);
+        foreach (var check in _checks.OnWatched) check.OnWatched(source, prefix, after, change, upTo);
     }
 
     public void OnEffectDelivered(NodeView node, Effect effect)

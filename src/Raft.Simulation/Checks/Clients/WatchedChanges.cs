@@ -26,7 +26,7 @@ internal sealed class WatchedChanges : Check
     }
 
     /// <inheritdoc/>
-    public override void OnWatched(NodeView node, string prefix, ChangePosition after, Change? change, ChangePosition upTo)
+    public override void OnWatched(string source, string prefix, ChangePosition after, Change? change, ChangePosition upTo)
     {
         Examine();
         var expected = NextOf(prefix, after);
@@ -34,7 +34,7 @@ internal sealed class WatchedChanges : Check
         if (change is not null && expected is not null && AreEqual(change, expected)) return;
         throw Violated(
             $"after {Text(after)}, the next change of topics with '{prefix}' is {Text(expected)}",
-            $"{node} sends a watch {Text(change)} up to {Text(upTo)}");
+            $"{source} sends a watch {Text(change)} up to {Text(upTo)}");
     }
 
     private Change? NextOf(string prefix, ChangePosition after)

@@ -1,6 +1,5 @@
 using Raft.Actors.Protocol;
 using Raft.Actors.Watching;
-using Raft.Simulation.Checks;
 using Raft.Simulation.Checks.Clients;
 using Raft.Simulation.Workloads;
 using Xunit;
@@ -9,8 +8,6 @@ namespace Raft.Simulation.Tests.Checks.Clients;
 
 public sealed class WatchedChangesTests
 {
-    private static readonly NodeView Node = new(new NodeId("n2"));
-
     private readonly WatchedChanges _check = new();
 
     public WatchedChangesTests()
@@ -49,7 +46,7 @@ public sealed class WatchedChangesTests
     private static void Contradicts(Action watch) => Assert.Throws<ViolationException>(watch);
 
     private void Watch(string prefix, long after, Change? change, long upTo = 0) => _check.OnWatched(
-        Node,
+        "n2",
         prefix,
         new ChangePosition(new LogIndex(after)),
         change,
