@@ -25,6 +25,9 @@ internal sealed class GroupsService
     /// <summary>Whether processes that are no members ask to be added.</summary>
     public bool Join { get; set; }
 
+    /// <summary>The process that soon gives up waiting for an answer; 0 for none.</summary>
+    public int Hasty { get; set; }
+
     /// <summary>Gives a process that is down an empty disk.</summary>
     public void ReplaceDisk(int number) => _disks[number - 1] = NewDisk();
 
@@ -85,6 +88,7 @@ internal sealed class GroupsService
                 raft.NodeId = $"n{number}";
                 raft.BalanceInterval = BalanceInterval;
                 raft.Join = Join;
+                if (number == Hasty) raft.Client.RequestTimeout = TimeSpan.FromSeconds(5);
 
                 // The delay would hide whether the catalogue keeps a group from being formed twice.
                 raft.BootstrapDelay = TimeSpan.Zero;

@@ -95,8 +95,10 @@ public sealed class RunTimeGroupsTests : IAsyncLifetime
     [Fact]
     public async Task A_process_without_the_kind_of_a_group_runs_and_the_groups_status_says_why_it_has_no_node()
     {
+        _service.Hasty = 1;
         await _service.StartAsync(1, 2);
         await _service.StartAsync(groups => groups.AddKind<TextMachine>("others"), 3);
+        await CreateAsync(3, "more", "others");
 
         var missing = await Assert.ThrowsAsync<NoAnswerException>(() => _service[1].CreateAsync("orders", "texts"));
         Assert.StartsWith("The group orders was created but has no leader yet", missing.Message, StringComparison.Ordinal);
@@ -104,7 +106,6 @@ public sealed class RunTimeGroupsTests : IAsyncLifetime
             "n3 is unavailable: this program knows no kind of group named texts",
             missing.Message,
             StringComparison.Ordinal);
-        await CreateAsync(3, "more", "others");
 
         var listed = (await _service[3].ListAsync()).Single(group => group.Name == "orders");
         Assert.Contains(

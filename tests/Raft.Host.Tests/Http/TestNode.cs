@@ -40,6 +40,7 @@ internal sealed class TestNode : IAsyncDisposable
 
           # On a busy machine a write to the journal can take an election timeout, after which the leader would step down.
           check-quorum = off
+          client.request-timeout = 12s
         }
         """;
 
@@ -97,7 +98,7 @@ internal sealed class TestNode : IAsyncDisposable
     public static async Task<TestNode> StartWithLostMemberAsync(
         string overrides = "", Func<ActorSystem, RaftGroup, IActorRef>? contact = null)
     {
-        var system = NewSystem(overrides);
+        var system = NewSystem($"raft.check-quorum = on\n{overrides}");
         var lost = NewSystem("raft.node-id = n2");
         var members = $"\"n1={AddressOf(system)}\", \"n2={AddressOf(lost)}\"";
         RaftGroup.Start(lost, SettingsOf(lost, members), () => new KeyValueStore());

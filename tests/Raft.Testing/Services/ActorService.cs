@@ -36,6 +36,7 @@ public sealed class ActorService : IAsyncLifetime
                 """
                 akka { loglevel = OFF, stdout-loglevel = OFF }
                 raft { election-timeout-min = 200ms, election-timeout-max = 400ms, heartbeat-interval = 40ms }
+                raft.client.request-timeout = 25s
                 """,
                 HoconAddMode.Append)
             .WithReplicatedActors("bank", actors =>
