@@ -11,7 +11,7 @@ namespace Raft.Programs.Hosting;
 internal static class Hocon
 {
     /// <summary>Loads files. Earlier files override later ones.</summary>
-    /// <exception cref="StartupException">A file is missing or does not parse.</exception>
+    /// <exception cref="StartupException">A file is missing, is empty or does not parse.</exception>
     public static Config Load(params IEnumerable<string> files) =>
         files.Select(Load).Aggregate(Config.Empty, (config, file) => config.WithFallback(file));
 
@@ -59,8 +59,11 @@ internal static class Hocon
     private static Config Load(string file)
     {
         var path = Path.Combine(AppContext.BaseDirectory, "hocon", file);
-        return File.Exists(path)
-            ? Parse(path, FormerClasses.Rename(HoconFile.Read(path, new Variables(Environment.GetEnvironmentVariable))))
-            : throw new StartupException($"{path} is missing. Install the program with its hocon folder.");
+        if (!File.Exists(path)) throw new StartupException($"{path} is missing. Install the program with its hocon folder.");
+
+        // Each file has settings without which the process would find no cluster or journal.
+        return HoconFile.Read(path, new Variables(Environment.GetEnvironmentVariable)) is { Length: > 0 } text
+            ? Parse(path, FormerClasses.Rename(text))
+            : throw new StartupException($"{path} has no settings. Restore the file that came with the program.");
     }
 }

@@ -60,6 +60,19 @@ public sealed class HoconFileTests : IDisposable
         Assert.Throws<BadVariableException>(() => Read("a = \"gr\u00f6\u00dfer\"", Encoding.Latin1));
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("# comment\n")]
+    [InlineData("{}")]
+    public void A_file_without_settings_is_refused(string text)
+    {
+        File.WriteAllText(_folder.File("node.conf"), text);
+
+        var refusal = Assert.Throws<StartupException>(() => Hocon.Load(_folder.File("node.conf")));
+
+        Assert.Contains("node.conf has no settings", refusal.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void The_files_of_the_repository_mean_what_they_mean_to_Akka() => Assert.All(
         Directory.GetFiles(Repository.PathOf("hocon")).Append(Repository.PathOf("src/Raft.Actors/Configuration/reference.conf")),
