@@ -17,7 +17,9 @@ internal static class TestHost
 
     private static readonly ConcurrentDictionary<int, bool> GivenPorts = new();
 
-    /// <summary>Quick elections, and time for a busy machine to answer; the journal is in memory unless the test says otherwise.</summary>
+    /// <summary>
+    /// Quick elections, and time for a busy machine to answer; the journal is in memory unless the test says otherwise.
+    /// </summary>
     private const string Common = """
         akka { loglevel = OFF, stdout-loglevel = OFF }
         raft { election-timeout-min = 200ms, election-timeout-max = 400ms, heartbeat-interval = 40ms }
