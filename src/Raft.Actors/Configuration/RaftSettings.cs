@@ -111,7 +111,7 @@ public sealed partial class RaftSettings
     internal Func<bool> IsOnReserve { get; init; } = static () => false;
 
     /// <summary>Returns why a node without a cluster must not plan one now, as a clause; null if it may.</summary>
-    internal Func<string?> WhyNoBootstrap { get; private set; } = static () => null;
+    internal Func<string?> WhyNoBootstrap { get; set; } = static () => null;
 
     /// <summary>Whether an earlier process may have deleted the journal because the group was dropped.</summary>
     internal Func<bool> MayBeDropped { get; private set; } = static () => false;

@@ -100,6 +100,7 @@ internal sealed class NodeHost : IAsyncDisposable
         {
             JournalLoss = _data.JournalLoss,
             WhyReadOnly = () => health.WhyReadOnly,
+            WhyNoBootstrap = () => _options.IsDataShared ? new VotersFile(_options.DataFolder).WhyNoBootstrap(_data.Node) : null,
             IsOnReserve = () => health.IsOnReserve,
             Keys = _options.Security.SignsLog ? new CertificateKeys(Dialer.Of(_system).Credentials!) : null,
         };

@@ -23,10 +23,18 @@ internal sealed class VotersFile(string root)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The record only tells which folders to prefer.
+            // The record is only an aid, so the replica starts without it.
             return new HashSet<string>();
         }
     }
+
+    /// <summary>
+    /// Returns why a new replica must not bootstrap a cluster; null if it may. Members that are paused or cut off can't tell it.
+    /// </summary>
+    public string? WhyNoBootstrap(NodeId node) => Read() is { Count: > 0 } voters && !voters.Contains(node.Value)
+        ? $"{_path} records a cluster of {string.Join(", ", voters.Order(StringComparer.Ordinal))}, so it waits for those "
+            + "nodes. Delete that file only if their data is gone for good"
+        : null;
 
     /// <summary>
     /// Records the voters, once they decide alone and the entry that says so is committed. Before that, the former ones count.
