@@ -1,3 +1,4 @@
+using Raft.Actors.Groups;
 using Raft.Actors.Monitoring;
 using Raft.Actors.Protocol;
 
@@ -19,7 +20,7 @@ internal static class MembersView
         seen = [.. seen.Select(s => Of(s, cluster))];
         var leader = ClusterView.FindLeader(seen);
         var newest = leader ?? ClusterView.NewestOf(seen, cluster);
-        var names = MembersOf(seen, cluster)
+        var names = ClusterView.MembersOf(seen, cluster)
             .Concat(newest?.Learners.Select(l => l.NodeId) ?? [])
             .Concat(ClusterView.WithoutDeparted(seen, seenFrom).Select(s => s.Node.NodeId))
             .Concat(akka.Select(a => a.NodeId).OfType<NodeId>())
@@ -34,10 +35,6 @@ internal static class MembersView
             ],
             [.. akka.Where(a => a.NodeId is null).Select(Describe)]);
     }
-
-    /// <summary>Returns the voting members as the most up-to-date node of the cluster reports them.</summary>
-    public static IReadOnlyList<NodeId> MembersOf(IReadOnlyList<NodeView> seen, ClusterId? cluster) =>
-        ClusterView.NewestOf(seen, cluster) is { } status ? [.. status.Members.Select(m => m.NodeId)] : [];
 
     /// <summary>If a node of another cluster responds in a member's place, the address of the member is unknown.</summary>
     private static NodeView Of(NodeView seen, ClusterId? cluster) =>

@@ -15,6 +15,9 @@ internal static class ApiLimits
     /// <summary>The default number of log entries or keys in a page.</summary>
     public const int DefaultPage = 100;
 
+    /// <summary>The default number of actors in a response.</summary>
+    public const int DefaultActors = 500;
+
     /// <summary>The maximum number of log entries in a page.</summary>
     public const int MaxLogPage = 1000;
 

@@ -85,4 +85,8 @@ public static class ClusterView
         { Down: { } down } => $"{down.NodeId} is unavailable: {down.Reason.TrimEnd('.')}",
         _ => $"{seen.Node.NodeId} does not answer",
     };
+
+    /// <summary>Returns the voting members as the most up-to-date node of the cluster reports them.</summary>
+    internal static IReadOnlyList<NodeId> MembersOf(IReadOnlyList<NodeView> seen, ClusterId? cluster) =>
+        NewestOf(seen, cluster) is { } status ? [.. status.Members.Select(m => m.NodeId)] : [];
 }

@@ -23,10 +23,4 @@ internal static class ServerLimits
 
     /// <summary>How long a port with HTTPS waits for the first byte of a connection, which tells its protocol.</summary>
     public static readonly TimeSpan FirstByteTimeout = TimeSpan.FromSeconds(10);
-
-    /// <summary>The default number of actors in a response.</summary>
-    public const int DefaultActors = 500;
-
-    /// <summary>The timeout for the diagnostics of a node, which measure for up to two seconds.</summary>
-    public static readonly TimeSpan DiagnosticsTimeout = TimeSpan.FromSeconds(5);
 }

@@ -3,9 +3,9 @@ using System.Diagnostics;
 using System.Text.Json;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Backups;
+using Raft.Actors.Formatting;
 using Raft.Actors.Storage;
 using Raft.Host.Client;
-using Raft.Host.Formatting;
 using Raft.Host.Rendering;
 using Raft.Host.Storage;
 

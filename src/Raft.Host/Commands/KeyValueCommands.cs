@@ -1,8 +1,8 @@
 using System.CommandLine;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Api;
+using Raft.Actors.Formatting;
 using Raft.Actors.StateMachines.KeyValue;
-using Raft.Host.Formatting;
 using Raft.Host.Rendering;
 
 namespace Raft.Host.Commands;

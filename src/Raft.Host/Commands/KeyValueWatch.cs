@@ -1,8 +1,8 @@
 using System.CommandLine;
 using Raft.Actors.AspNetCore.Answers;
+using Raft.Actors.Formatting;
 using Raft.Host.Api;
 using Raft.Host.Client;
-using Raft.Host.Formatting;
 using Raft.Host.Rendering;
 using Raft.Host.Watch;
 using Raft.Programs.Configuration;

@@ -2,8 +2,8 @@ using System.CommandLine;
 using System.Text;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Api;
+using Raft.Actors.Formatting;
 using Raft.Host.Client;
-using Raft.Host.Formatting;
 using Raft.Host.Rendering;
 
 namespace Raft.Host.Commands;

@@ -1,7 +1,7 @@
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Api;
+using Raft.Actors.Formatting;
 using Raft.Host.Client;
-using Raft.Host.Formatting;
 using Raft.Host.Rendering;
 
 namespace Raft.Host.Commands;

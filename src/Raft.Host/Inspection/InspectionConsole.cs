@@ -3,13 +3,10 @@ using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Actors.Clients;
+using Raft.Actors.Doctor;
 using Raft.Actors.Groups;
 using Raft.Actors.Inspection;
 using Raft.Actors.Protocol;
-using Raft.Host.Answers;
-using Raft.Host.Api;
-using Raft.Host.Doctor;
-using Raft.Host.Http;
 using Raft.Host.Rendering;
 
 namespace Raft.Host.Inspection;
@@ -85,7 +82,7 @@ internal sealed class InspectionConsole(IRaftGroup group, IRaftClient client)
     public Task<string> ActorsAsync(string node, string path) => ShowAsync(async output =>
     {
         var under = path.Length == 0 ? "/user" : path;
-        var query = new GetActors(under, ActorTreeReader.MaxDepth, ServerLimits.DefaultActors);
+        var query = new GetActors(under, ActorTreeReader.MaxDepth, ApiLimits.DefaultActors);
         var tree = await group.Inspection.GetActorsAsync(query, ApiLimits.NodeTimeout, NodeOf(node) ?? group.Self)
             .ConfigureAwait(false);
         ActorsText.Write(output, ActorsAnswer.Of(OperatorRoutes.Found(tree, under)));

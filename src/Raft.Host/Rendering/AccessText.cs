@@ -1,5 +1,5 @@
+using Raft.Actors.Formatting;
 using Raft.Host.Answers;
-using Raft.Host.Formatting;
 
 namespace Raft.Host.Rendering;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using Raft.Actors.AspNetCore.Answers;
-using Raft.Host.Formatting;
+using Raft.Actors.Formatting;
 
 namespace Raft.Host.Rendering;
 

@@ -1,7 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Raft.Actors.AspNetCore.Answers;
-using Raft.Host.Formatting;
+using Raft.Actors.Formatting;
 
 namespace Raft.Host.Rendering;
 

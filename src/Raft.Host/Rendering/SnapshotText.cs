@@ -1,5 +1,5 @@
 using Raft.Actors.AspNetCore.Answers;
-using Raft.Host.Formatting;
+using Raft.Actors.Formatting;
 
 namespace Raft.Host.Rendering;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Raft.Actors.AspNetCore.Answers;
-using Raft.Host.Formatting;
+using Raft.Actors.Formatting;
 using Raft.Host.Rendering;
 
 namespace Raft.Host.Watch;

@@ -10,6 +10,7 @@ internal static class ActorsArrows
     public static readonly Arrows Table = Arrows.Of("src/Raft.Actors",
     [
         ("Protocol", []),
+        ("Formatting", []),
         ("Effects", ["Protocol"]),
         ("Events", ["Protocol"]),
         ("Log", ["Protocol", "Events"]),
@@ -36,12 +37,13 @@ internal static class ActorsArrows
             .. Pure, "Backups", "Configuration", "Serialization", "Telemetry", "StateMachines", "Links", "Nodes", "Clients",
             "Inspection", "Monitoring", "Watching",
         ]),
+        ("Doctor", [.. Pure, "Formatting", "Monitoring", "Groups"]),
         ("Catalog",
             [.. Pure, "Configuration", "StateMachines", "Nodes", "Clients", "Monitoring", "Watching", "Groups"]),
         ("Hosting",
         [
             .. Pure, "Configuration", "Serialization", "Telemetry", "StateMachines", "Nodes", "Clients", "Monitoring", "Groups",
-            "Catalog", "Reporting",
+            "Catalog", "Reporting", "Doctor",
         ]),
     ]);
 }

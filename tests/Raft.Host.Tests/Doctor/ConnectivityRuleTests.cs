@@ -1,4 +1,4 @@
-using Raft.Host.Doctor;
+using Raft.Actors.Doctor;
 using Xunit;
 using static Raft.Host.Tests.Doctor.Facts;
 

@@ -1,5 +1,5 @@
+using Raft.Actors.Doctor;
 using Raft.Actors.Protocol;
-using Raft.Host.Doctor;
 using Xunit;
 using static Raft.Host.Tests.Doctor.Facts;
 

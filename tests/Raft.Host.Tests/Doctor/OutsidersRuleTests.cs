@@ -1,7 +1,7 @@
-using Raft.Actors.AspNetCore.Answers;
+using Raft.Actors.Doctor;
+using Raft.Actors.Groups;
 using Raft.Actors.Monitoring;
 using Raft.Actors.Protocol;
-using Raft.Host.Doctor;
 using Xunit;
 using static Raft.Host.Tests.Doctor.Facts;
 

@@ -1,6 +1,6 @@
-using Raft.Actors.AspNetCore.Answers;
+using Raft.Actors.Doctor;
+using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
-using Raft.Host.Doctor;
 using Xunit;
 using static Raft.Host.Tests.Doctor.Facts;
 

@@ -1,6 +1,6 @@
 using Raft.Actors.Protocol;
 
-namespace Raft.Host.Doctor;
+namespace Raft.Actors.Doctor;
 
 /// <summary>The severity of a finding.</summary>
 internal enum Severity

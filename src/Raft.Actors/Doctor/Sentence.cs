@@ -1,4 +1,4 @@
-namespace Raft.Host.Doctor;
+namespace Raft.Actors.Doctor;
 
 /// <summary>Builds parts of sentences.</summary>
 internal static class Sentence

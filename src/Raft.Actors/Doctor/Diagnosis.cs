@@ -1,10 +1,7 @@
-using Raft.Actors.AspNetCore.Answers;
-using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Groups;
 using Raft.Actors.Monitoring;
-using Raft.Host.Api;
 
-namespace Raft.Host.Doctor;
+namespace Raft.Actors.Doctor;
 
 /// <summary>Diagnoses a cluster with all rules.</summary>
 internal static class Diagnosis
@@ -31,12 +28,16 @@ internal static class Diagnosis
     ];
 
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1.5);
+    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>The diagnostics of a node measure for up to two seconds.</summary>
+    private static readonly TimeSpan DiagnosticsTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Collects the facts that are available within a few seconds, whichever nodes are down. Changes nothing.</summary>
     public static async Task<ClusterFacts> GatherAsync(IRaftGroup group, CancellationToken cancellationToken)
     {
-        var seen = group.GetClusterAsync(ApiLimits.MemberTimeout, cancellationToken);
-        var diagnostics = group.Inspection.DiagnoseAllAsync(ServerLimits.DiagnosticsTimeout, cancellationToken);
+        var seen = group.GetClusterAsync(StatusTimeout, cancellationToken);
+        var diagnostics = group.Inspection.DiagnoseAllAsync(DiagnosticsTimeout, cancellationToken);
         var first = await seen.ConfigureAwait(false);
         var later = IsAnybodyBehind(first) ? LookAgainAsync(group, cancellationToken) : null;
         return new ClusterFacts(
@@ -45,7 +46,7 @@ internal static class Diagnosis
             await diagnostics.ConfigureAwait(false),
             AkkaView.Of(group.Inspection.System),
             group.Monitor.Current.Transitions,
-            DateTimeOffset.UtcNow)
+            group.Inspection.System.Scheduler.Now)
         {
             Earlier = later is null ? [] : first,
         };
@@ -58,8 +59,8 @@ internal static class Diagnosis
 
     private static async Task<IReadOnlyList<NodeView>> LookAgainAsync(IRaftGroup group, CancellationToken cancellationToken)
     {
-        await Task.Delay(LookInterval, cancellationToken).ConfigureAwait(false);
-        return await group.GetClusterAsync(ApiLimits.MemberTimeout, cancellationToken).ConfigureAwait(false);
+        await Pause.ForAsync(LookInterval, cancellationToken).ConfigureAwait(false);
+        return await group.GetClusterAsync(StatusTimeout, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Returns the findings of all rules, worst first.</summary>

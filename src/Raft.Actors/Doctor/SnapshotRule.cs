@@ -1,6 +1,6 @@
 using Raft.Actors.Protocol;
 
-namespace Raft.Host.Doctor;
+namespace Raft.Actors.Doctor;
 
 /// <summary>Checks that the nodes can take snapshots; without them logs and journals grow.</summary>
 internal static class SnapshotRule

@@ -1,9 +1,9 @@
 using System.Globalization;
-using Raft.Actors.AspNetCore.Answers;
+using Raft.Actors.Groups;
 using Raft.Actors.Monitoring;
 using Raft.Actors.Protocol;
 
-namespace Raft.Host.Doctor;
+namespace Raft.Actors.Doctor;
 
 /// <summary>The input of all rules: what one process saw of a cluster at one time.</summary>
 /// <param name="SeenFrom">The node that collected the facts; null for a gateway.</param>
@@ -27,7 +27,7 @@ internal sealed record ClusterFacts(
     public ClusterId? Cluster => ClusterView.FindCluster(Nodes, SeenFrom);
 
     /// <summary>The voting members, as the nodes of the cluster report them.</summary>
-    public IReadOnlyList<NodeId> Members => MembersView.MembersOf(Nodes, Cluster);
+    public IReadOnlyList<NodeId> Members => ClusterView.MembersOf(Nodes, Cluster);
 
     /// <summary>The status of the leader, or without one, of the most up-to-date node; null if no node reports one.</summary>
     public NodeStatus? Newest => Leader ?? ClusterView.NewestOf(Nodes, Cluster);
@@ -64,7 +64,7 @@ internal sealed record ClusterFacts(
         .Select(text => int.TryParse(text, CultureInfo.InvariantCulture, out var count) ? count : 0).DefaultIfEmpty().Max();
 
     /// <summary>The number of members needed to elect a leader and to commit.</summary>
-    public int Majority => Actors.Quorums.Majority.Of(Members.Count);
+    public int Majority => Quorums.Majority.Of(Members.Count);
 
     /// <summary>Returns what was seen of a node; null if its address is unknown.</summary>
     public NodeView? ViewOf(NodeId node) => Nodes.FirstOrDefault(n => n.Node.NodeId == node);

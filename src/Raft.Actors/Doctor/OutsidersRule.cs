@@ -1,6 +1,6 @@
 using Raft.Actors.Protocol;
 
-namespace Raft.Host.Doctor;
+namespace Raft.Actors.Doctor;
 
 /// <summary>
 /// Reports the nodes without a vote – learners, removed nodes, and nodes that wait outside – and a change of the voters.
@@ -37,7 +37,7 @@ internal static class OutsidersRule
         var isStuck = new[] { MemberPhase.Joining, MemberPhase.Leaving }.Any(absent =>
         {
             var voters = members.Where(m => m.Phase != absent).Select(m => m.NodeId).ToArray();
-            return voters.Count(facts.TakingPart.Contains) < Actors.Quorums.Majority.Of(voters.Length);
+            return voters.Count(facts.TakingPart.Contains) < Quorums.Majority.Of(voters.Length);
         });
         return new Finding(
             isStuck ? Severity.Problem : Severity.Note,

@@ -1,9 +1,8 @@
 using Akka.Actor;
 using Akka.Cluster;
-using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 
-namespace Raft.Actors.AspNetCore.Answers;
+namespace Raft.Actors.Groups;
 
 /// <summary>A process of the Akka cluster, as this process sees it.</summary>
 /// <param name="Address">The <c>host:port</c> on which its Akka.Remote listens.</param>

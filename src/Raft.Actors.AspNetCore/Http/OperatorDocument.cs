@@ -1,9 +1,8 @@
-using Raft.Actors.AspNetCore.Http;
+using Raft.Actors.AspNetCore.Answers;
+using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Inspection;
-using Raft.Host.Answers;
-using Raft.Host.Api;
 
-namespace Raft.Host.Http;
+namespace Raft.Actors.AspNetCore.Http;
 
 /// <summary>The documentation of <see cref="OperatorRoutes"/>.</summary>
 internal static class OperatorDocument
@@ -32,7 +31,7 @@ internal static class OperatorDocument
             ApiDocument.Query(
                 "limit",
                 "Maximum number of actors.",
-                InspectionDocument.Number(1, ActorTreeReader.MaxActors, ServerLimits.DefaultActors)),
+                InspectionDocument.Number(1, ActorTreeReader.MaxActors, ApiLimits.DefaultActors)),
         ],
         Answer = "The actors, parents before children.",
         Example = new ActorsAnswer(

@@ -1,4 +1,4 @@
-namespace Raft.Host.Doctor;
+namespace Raft.Actors.Doctor;
 
 /// <summary>Checks that all nodes run the same versions.</summary>
 internal static class VersionRule

@@ -1,6 +1,6 @@
-using Raft.Host.Formatting;
+using Raft.Actors.Formatting;
 
-namespace Raft.Host.Doctor;
+namespace Raft.Actors.Doctor;
 
 /// <summary>Checks how far the wall clocks of the nodes differ, and whether that matters.</summary>
 internal static class ClockRule

@@ -1,6 +1,6 @@
 using Raft.Actors.Protocol;
 
-namespace Raft.Host.Doctor;
+namespace Raft.Actors.Doctor;
 
 /// <summary>Reports the alarms that the nodes have raised.</summary>
 internal static class AlarmRule

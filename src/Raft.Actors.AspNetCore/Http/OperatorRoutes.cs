@@ -1,13 +1,14 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Api;
-using Raft.Actors.AspNetCore.Http;
+using Raft.Actors.Doctor;
 using Raft.Actors.Groups;
 using Raft.Actors.Inspection;
 using Raft.Actors.Protocol;
-using Raft.Host.Answers;
-using Raft.Host.Api;
-using Raft.Host.Doctor;
 
-namespace Raft.Host.Http;
+namespace Raft.Actors.AspNetCore.Http;
 
 /// <summary>
 /// Serves <c>/api/actors</c> and <c>/api/doctor</c>, for operators of the program. A service that embeds a group has neither:
@@ -36,7 +37,7 @@ internal sealed class OperatorRoutes(IRaftGroup group)
         var query = new GetActors(
             under,
             (int)QueryParameters.Number(request, "depth", ActorTreeReader.MaxDepth, min: 0, ActorTreeReader.MaxDepth),
-            (int)QueryParameters.Number(request, "limit", ServerLimits.DefaultActors, min: 1, ActorTreeReader.MaxActors));
+            (int)QueryParameters.Number(request, "limit", ApiLimits.DefaultActors, min: 1, ActorTreeReader.MaxActors));
         var node = QueryParameters.Node(request) ?? group.Self;
         var tree = await group.Inspection.GetActorsAsync(query, ApiLimits.NodeTimeout, node, cancellationToken)
             .ConfigureAwait(false);

@@ -1,6 +1,6 @@
-using Raft.Host.Formatting;
+using Raft.Actors.Formatting;
 
-namespace Raft.Host.Doctor;
+namespace Raft.Actors.Doctor;
 
 /// <summary>Checks Raft's timing requirement: a round trip takes far less time than the election timeout (Raft §5.6).</summary>
 internal static class TimingRule

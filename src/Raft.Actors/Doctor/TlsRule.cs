@@ -1,11 +1,13 @@
 using Raft.Actors.Protocol;
-using Raft.Programs.Security;
 
-namespace Raft.Host.Doctor;
+namespace Raft.Actors.Doctor;
 
 /// <summary>Checks whether strangers can act as nodes, whether some have tried, and whether certificates expire.</summary>
 internal static class TlsRule
 {
+    /// <summary>From then on, the node also warns in its log.</summary>
+    public const int WarningDays = 30;
+
     private const string Subject = "tls";
 
     public static IEnumerable<Finding> Check(ClusterFacts facts)
@@ -32,7 +34,7 @@ internal static class TlsRule
                 node,
                 $"{node} runs with RAFT_INSECURE: it listens on a network without TLS or without tokens.",
                 "Create certificates with raft cert, and start all processes with RAFT_CERTS alone (docs/security.md).");
-        if (transport.CertificateSecondsLeft is { } left and < Credentials.WarningDays * TimeSpan.SecondsPerDay)
+        if (transport.CertificateSecondsLeft is { } left and < WarningDays * TimeSpan.SecondsPerDay)
             yield return new Finding(
                 left > 0 ? Severity.Warning : Severity.Problem,
                 Subject,

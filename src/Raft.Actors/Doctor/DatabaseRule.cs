@@ -1,11 +1,13 @@
 using Raft.Actors.Protocol;
-using Raft.Host.Storage.Postgres;
 
-namespace Raft.Host.Doctor;
+namespace Raft.Actors.Doctor;
 
 /// <summary>Checks that the databases in which nodes keep their journals work, commit durably, and are fast enough.</summary>
 internal static class DatabaseRule
 {
+    /// <summary>The diagnostics of a database begin with it in place of a folder.</summary>
+    public const string Product = "PostgreSQL";
+
     private const string Subject = "database";
 
     public static IEnumerable<Finding> Check(ClusterFacts facts)
@@ -24,7 +26,7 @@ internal static class DatabaseRule
 
     /// <summary>Returns whether a journal is in a database and not on the node's own disk.</summary>
     public static bool IsDatabase(DiskDiagnostics disk) =>
-        disk.Folder.StartsWith(PostgresDatabase.Product, StringComparison.Ordinal);
+        disk.Folder.StartsWith(Product, StringComparison.Ordinal);
 
     private static IEnumerable<Finding> Look(NodeDiagnostics node, DiskDiagnostics disk)
     {

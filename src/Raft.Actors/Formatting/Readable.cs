@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Raft.Host.Formatting;
+namespace Raft.Actors.Formatting;
 
 /// <summary>Formats numbers, durations and sizes for people.</summary>
 internal static class Readable

@@ -1,8 +1,8 @@
 using System.ComponentModel;
+using Raft.Actors.Doctor;
 using Raft.Actors.Protocol;
-using Raft.Host.Doctor;
 
-namespace Raft.Host.Answers;
+namespace Raft.Actors.AspNetCore.Answers;
 
 /// <summary>The actor tree of a process.</summary>
 internal sealed record ActorsAnswer(

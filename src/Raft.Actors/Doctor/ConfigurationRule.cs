@@ -1,7 +1,7 @@
 using Raft.Actors.Compatibility;
 using Raft.Actors.Protocol;
 
-namespace Raft.Host.Doctor;
+namespace Raft.Actors.Doctor;
 
 /// <summary>Checks that the nodes are configured alike and that their configuration is sensible.</summary>
 internal static class ConfigurationRule

@@ -1,7 +1,7 @@
-using Raft.Actors.AspNetCore.Answers;
+using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 
-namespace Raft.Host.Doctor;
+namespace Raft.Actors.Doctor;
 
 /// <summary>
 /// Checks the Akka cluster, through which processes find each other: processes that are not members of the Raft group, duplicate

@@ -1,6 +1,6 @@
 using Raft.Actors.Protocol;
 
-namespace Raft.Host.Doctor;
+namespace Raft.Actors.Doctor;
 
 /// <summary>Advises how to restart a node safely. A restart loses no acknowledged write as long as the data is kept.</summary>
 internal static class Restarting

@@ -1,9 +1,8 @@
+using Raft.Actors.Formatting;
 using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
-using Raft.Host.Formatting;
-using Raft.Host.Storage;
 
-namespace Raft.Host.Doctor;
+namespace Raft.Actors.Doctor;
 
 /// <summary>Checks that the disks are fast enough, have free space, and do not lose what was synced.</summary>
 internal static class DiskRule
@@ -15,6 +14,9 @@ internal static class DiskRule
     private const long Mebibyte = 1024 * 1024;
     private const long Little = 1024 * Mebibyte;
     private const long VeryLittle = 100 * Mebibyte;
+
+    /// <summary>The SQLite journal empties a write-ahead log of this size, unless a reader is in the way.</summary>
+    internal const long LongLog = 32 * Mebibyte;
 
     public static IEnumerable<Finding> Check(ClusterFacts facts)
     {
@@ -51,7 +53,7 @@ internal static class DiskRule
                 $"{node.NodeId} writes its journal in mode '{mode}': a power failure can lose acknowledged writes.",
                 $"The mode must be '{SafeMode}'. If {disk.Folder} is on a network drive, stop the node and move RAFT_DATA to a "
                 + "local disk.");
-        if (disk.JournalLogBytes > JournalKeeper.MaxLogBytes)
+        if (disk.JournalLogBytes > LongLog)
             yield return Of(
                 Severity.Warning,
                 node,

@@ -1,8 +1,8 @@
+using Raft.Actors.Formatting;
 using Raft.Actors.Monitoring;
 using Raft.Actors.Protocol;
-using Raft.Host.Formatting;
 
-namespace Raft.Host.Doctor;
+namespace Raft.Actors.Doctor;
 
 /// <summary>Checks that leadership is stable. A healthy cluster elects a leader at its start and when a leader stops.</summary>
 internal static class ElectionsRule

@@ -1,6 +1,6 @@
 using Raft.Actors.Protocol;
 
-namespace Raft.Host.Doctor;
+namespace Raft.Actors.Doctor;
 
 /// <summary>
 /// Checks that all responding nodes belong to one cluster and agree on the members and their addresses. With a wrong address, a

@@ -1,8 +1,8 @@
+using Raft.Actors.Formatting;
 using Raft.Actors.Monitoring;
 using Raft.Actors.Protocol;
-using Raft.Host.Formatting;
 
-namespace Raft.Host.Doctor;
+namespace Raft.Actors.Doctor;
 
 /// <summary>Checks that all logs are close to the leader's log, and applied.</summary>
 internal static class ReplicationRule

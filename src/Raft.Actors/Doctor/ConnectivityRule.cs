@@ -1,7 +1,7 @@
+using Raft.Actors.Formatting;
 using Raft.Actors.Protocol;
-using Raft.Host.Formatting;
 
-namespace Raft.Host.Doctor;
+namespace Raft.Actors.Doctor;
 
 /// <summary>
 /// Checks that the nodes reach each other, as each node reports: which pairs are disconnected, and in which direction. A node

@@ -1,7 +1,7 @@
+using Raft.Actors.Formatting;
 using Raft.Actors.Protocol;
-using Raft.Host.Formatting;
 
-namespace Raft.Host.Doctor;
+namespace Raft.Actors.Doctor;
 
 /// <summary>Compares how long synced writes take with the node's timing.</summary>
 internal static class SyncSpeed

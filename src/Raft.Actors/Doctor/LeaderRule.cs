@@ -1,7 +1,7 @@
 using Raft.Actors.Monitoring;
 using Raft.Actors.Protocol;
 
-namespace Raft.Host.Doctor;
+namespace Raft.Actors.Doctor;
 
 /// <summary>Checks that there is a leader, and if not, explains why.</summary>
 internal static class LeaderRule

@@ -1,7 +1,7 @@
+using Raft.Actors.Formatting;
 using Raft.Actors.Protocol;
-using Raft.Host.Formatting;
 
-namespace Raft.Host.Doctor;
+namespace Raft.Actors.Doctor;
 
 /// <summary>
 /// Checks whether connections had to be replaced because they were open but delivered nothing. Which nodes can't reach each other
