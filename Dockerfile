@@ -22,6 +22,7 @@ COPY src/Raft.Analyzers/Raft.Analyzers.csproj src/Raft.Analyzers/packages.lock.j
 COPY src/Raft.Actors.AspNetCore/Raft.Actors.AspNetCore.csproj src/Raft.Actors.AspNetCore/packages.lock.json src/Raft.Actors.AspNetCore/
 COPY src/Raft.ReplicatedActors/Raft.ReplicatedActors.csproj src/Raft.ReplicatedActors/packages.lock.json src/Raft.ReplicatedActors/
 COPY src/Raft.Simulation/Raft.Simulation.csproj src/Raft.Simulation/packages.lock.json src/Raft.Simulation/
+COPY src/Raft.Client/Raft.Client.csproj src/Raft.Client/packages.lock.json src/Raft.Client/
 COPY src/Raft.Programs/Raft.Programs.csproj src/Raft.Programs/packages.lock.json src/Raft.Programs/
 COPY src/Raft.Lighthouse/Raft.Lighthouse.csproj src/Raft.Lighthouse/packages.lock.json src/Raft.Lighthouse/
 COPY src/Raft.Host/Raft.Host.csproj src/Raft.Host/packages.lock.json src/Raft.Host/

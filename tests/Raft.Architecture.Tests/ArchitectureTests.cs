@@ -29,11 +29,12 @@ public sealed class ArchitectureTests
     [InlineData("Raft.ReplicatedActors", "Raft.Actors")]
     [InlineData("Raft.Simulation", "Raft.Actors Raft.ReplicatedActors")]
     [InlineData("Raft.Programs", "")]
-    [InlineData("Raft.Aspire.Client", "")]
+    [InlineData("Raft.Client", "")]
+    [InlineData("Raft.Aspire.Client", "Raft.Client")]
     [InlineData("Raft.Aspire.Hosting", "")]
     [InlineData("Raft.Lighthouse", "Raft.Programs")]
     [InlineData("Raft.Actors.AspNetCore", "Raft.Actors Raft.ReplicatedActors")]
-    [InlineData("Raft.Host", "Raft.Actors Raft.Actors.AspNetCore Raft.Programs Raft.Simulation")]
+    [InlineData("Raft.Host", "Raft.Actors Raft.Actors.AspNetCore Raft.Client Raft.Programs Raft.Simulation")]
     public void An_assembly_references_at_most(string assembly, string allowed)
     {
         var file = Repository.PathOf($"src/{assembly}/{assembly}.csproj");

@@ -3,7 +3,7 @@ using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using Raft.Aspire.Client;
+using Raft.Client;
 using Xunit;
 
 namespace Raft.Aspire.Tests;
@@ -91,7 +91,7 @@ public sealed class ClusterTests : IDisposable
     {
         var settings = new ConnectionSettings(connection);
         var network = new LosesFirstSuccess { InnerHandler = settings.CreateHandler() };
-        using var store = new RaftKeyValueClient(new Failover(settings, network, TimeProvider.System));
+        using var store = new RaftKeyValueClient(settings, network, TimeProvider.System);
         Assert.NotNull(await store.PutAsync("once", "v", ifRevision: 0));
     }
 

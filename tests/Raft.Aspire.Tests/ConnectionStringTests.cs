@@ -1,5 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
-using Raft.Aspire.Client;
+using Raft.Client;
 using Xunit;
 
 namespace Raft.Aspire.Tests;

@@ -1,9 +1,12 @@
 using System.Globalization;
 using System.Net;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Time.Testing;
-using Raft.Aspire.Client;
+using Raft.Client;
 using Xunit;
+using Former = Raft.Aspire.Client;
 
 namespace Raft.Aspire.Tests;
 
@@ -92,7 +95,7 @@ public sealed class FailoverTests
     public async Task The_health_check_says_why_the_cluster_refuses_a_read()
     {
         using var store = Client("401");
-        var check = new ReadHealthCheck(store);
+        var check = new Former.ReadHealthCheck(store);
 
         var result = await check.CheckHealthAsync(new() { Registration = new("raft", check, null, null) });
 
@@ -109,8 +112,33 @@ public sealed class FailoverTests
             await Assert.ThrowsAsync<ArgumentException>(() => store.DeleteAsync(key));
     }
 
-    private RaftKeyValueClient Client(string script) => new(new Failover(
-        new ConnectionSettings("Endpoints=https://a,https://b,https://c;Token=secret"), new Script(this, script), _time));
+    [Fact]
+    public async Task The_client_under_its_former_name_fails_over_and_throws_its_former_exception()
+    {
+        using var store = new Former.RaftKeyValueClient(Client("503 200 200 504 401 401"));
+
+        Assert.Equal(3, await store.PutAsync("k", "v"));
+        Assert.Equal("red", (await store.GetAsync("k"))?.Text);
+        var e = await Assert.ThrowsAsync<Former.RaftRequestException>(() => store.DeleteAsync("k"));
+        await Assert.ThrowsAsync<Former.RaftRequestException>(async () => await store.ListAsync().ToArrayAsync());
+
+        Assert.Equal((true, HttpStatusCode.Unauthorized, "abbbcc"), (e.IsOutcomeUnknown, e.StatusCode!.Value, Nodes));
+    }
+
+    [Fact]
+    public void A_service_gets_the_client_under_both_names()
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Configuration["ConnectionStrings:raft"] = "Endpoints=http://localhost:1";
+        builder.AddRaftClient("raft", healthCheck: false);
+        using var host = builder.Build();
+
+        foreach (var type in new[] { typeof(RaftKeyValueClient), typeof(Former.RaftKeyValueClient) })
+            Assert.Same(host.Services.GetRequiredKeyedService(type, "raft"), host.Services.GetRequiredService(type));
+    }
+
+    private RaftKeyValueClient Client(string script) => new(
+        new ConnectionSettings("Endpoints=https://a,https://b,https://c;Token=secret"), new Script(this, script), _time);
 
     private sealed class Script(FailoverTests test, string steps) : HttpMessageHandler
     {

@@ -1,8 +1,8 @@
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.Hosting;
-using Raft.Aspire.Client;
 using Raft.Aspire.Hosting;
+using Raft.Client;
 
 namespace Raft.Aspire.Tests;
 

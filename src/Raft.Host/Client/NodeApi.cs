@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Mvc;
 using Raft.Actors.AspNetCore.Api;
+using Raft.Client;
 using Raft.Host.Api;
 using Raft.Host.Compatibility;
 using Raft.Programs.Configuration;
@@ -22,10 +23,10 @@ internal sealed class NodeApi : IDisposable
     private readonly Variables _variables = new(Environment.GetEnvironmentVariable);
     private readonly string _prefix;
     private readonly string _option;
+    private readonly Failover _nodes;
 
-    /// <summary>The current node, then those that are left to try.</summary>
-    private readonly Queue<(Uri Url, HttpClient Http)> _nodes = new();
-    private bool _hasAnswered;
+    /// <summary>The number of nodes left to try. None once a node has answered: a command sees one node's state.</summary>
+    private int _untried;
 
     /// <param name="node">The URL of the dashboard.</param>
     /// <param name="prefix">The path prefix of the API, relative to the dashboard.</param>
@@ -42,13 +43,8 @@ internal sealed class NodeApi : IDisposable
     {
         _prefix = prefix;
         _option = option;
-        foreach (var node in nodes)
-        {
-            var http = ClientCredentials.Connect(node, _variables, _nodes.Count < nodes.Count - 1 ? ConnectTimeout : null);
-            http.BaseAddress = new UriBuilder(node) { Path = $"{node.AbsolutePath.TrimEnd('/')}/", Query = "" }.Uri;
-            http.Timeout = System.Threading.Timeout.InfiniteTimeSpan;
-            _nodes.Enqueue((node, http));
-        }
+        _untried = nodes.Count - 1;
+        _nodes = new Failover([.. nodes.Select((node, i) => Connect(node, isLast: i == nodes.Count - 1))], TimeProvider.System);
     }
 
     /// <summary>Receives the reason when a node fails and the next one is tried.</summary>
@@ -60,7 +56,7 @@ internal sealed class NodeApi : IDisposable
         TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { FormerNodes.Complete } },
     };
 
-    private Uri Node => _nodes.Peek().Url;
+    private Uri Node => _nodes.Current;
 
     /// <summary>Sends a GET request for JSON.</summary>
     /// <returns>The text of the response.</returns>
@@ -123,21 +119,19 @@ internal sealed class NodeApi : IDisposable
     private async Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, HttpCompletionOption completion, TimeSpan patience, CancellationToken cancellationToken)
     {
-        while (true)
-        {
-            try
-            {
-                var answer = await SendOnceAsync(CopyOf(request), completion, patience, cancellationToken).ConfigureAwait(false);
-                _hasAnswered = true;
-                return answer;
-            }
-            catch (CommandFailedException e) when (!_hasAnswered && _nodes.Count > 1 && MayRepeat(request, e))
-            {
-                var failed = _nodes.Dequeue();
-                failed.Http.Dispose();
-                OnFailover?.Invoke($"{failed.Url} is {(e.IsUnavailable ? "unavailable" : "unreachable")}; trying {Node}.");
-            }
-        }
+        var outcome = await _nodes.SendAsync(new Attempts(this, request, completion, patience), cancellationToken)
+            .ConfigureAwait(false);
+        if (outcome.Failure is { } failure) throw failure;
+        _untried = 0;
+        return outcome.Response!;
+    }
+
+    private NodeEndpoint Connect(Uri node, bool isLast)
+    {
+        var http = ClientCredentials.Connect(node, _variables, isLast ? null : ConnectTimeout);
+        http.BaseAddress = new UriBuilder(node) { Path = $"{node.AbsolutePath.TrimEnd('/')}/", Query = "" }.Uri;
+        http.Timeout = System.Threading.Timeout.InfiniteTimeSpan;
+        return new NodeEndpoint(node, http);
     }
 
     /// <summary>A POST that a node has passed on may take effect although the node has given up waiting.</summary>
@@ -156,32 +150,6 @@ internal sealed class NodeApi : IDisposable
         return copy;
     }
 
-    private async Task<HttpResponseMessage> SendOnceAsync(
-        HttpRequestMessage request, HttpCompletionOption completion, TimeSpan patience, CancellationToken cancellationToken)
-    {
-        using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        late.CancelAfter(patience);
-        try
-        {
-            var answer = await _nodes.Peek().Http.SendAsync(request, completion, late.Token).ConfigureAwait(false);
-            if (answer.IsSuccessStatusCode) return answer;
-            using (answer) throw await RefusalAsync(request, answer, late.Token).ConfigureAwait(false);
-        }
-        catch (HttpRequestException e)
-        {
-            throw Unreachable(request, e);
-        }
-        catch (OperationCanceledException) when (!late.IsCancellationRequested)
-        {
-            throw new CommandFailedException($"{Node} accepts no connection.", ExitCode.NotReachable);
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw new CommandFailedException(
-                $"{Node} did not respond within {patience.TotalSeconds} s{Fate(request)}.", CodeOf(request));
-        }
-    }
-
     /// <summary>Parses JSON of the API.</summary>
     /// <exception cref="CommandFailedException">The text is not a response of a node.</exception>
     public T Parse<T>(string json)
@@ -197,10 +165,7 @@ internal sealed class NodeApi : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose()
-    {
-        foreach (var (_, http) in _nodes) http.Dispose();
-    }
+    public void Dispose() => _nodes.Dispose();
 
     /// <summary>Maps a default path to this node, relative to its dashboard.</summary>
     private Uri Here(string path)
@@ -280,6 +245,43 @@ internal sealed class NodeApi : IDisposable
         request.Method == HttpMethod.Get ? ""
         : IsOfKey(request) ? "; the write may or may not have been applied. Read the key before you repeat it"
         : "; the request may or may not have been carried out. Check raft status before you repeat it";
+
+    private sealed record Outcome(HttpResponseMessage? Response, CommandFailedException? Failure);
+
+    /// <summary>A command tries each node once, and a failure becomes its message and exit code.</summary>
+    private sealed class Attempts(NodeApi api, HttpRequestMessage request, HttpCompletionOption completion, TimeSpan limit)
+        : IAttempts<Outcome>
+    {
+        public TimeSpan Limit => limit;
+
+        public HttpCompletionOption Completion => completion;
+
+        public HttpRequestMessage NewRequest(Uri node) => api.CopyOf(request);
+
+        public async Task<Outcome> ReadAsync(HttpResponseMessage response, CancellationToken cancellationToken)
+        {
+            if (response.IsSuccessStatusCode) return new(response, null);
+            using (response) return new(null, await api.RefusalAsync(request, response, cancellationToken).ConfigureAwait(false));
+        }
+
+        public Outcome Broken(HttpRequestException failure) => new(null, api.Unreachable(request, failure));
+
+        public Outcome Late(bool mayBeSent) => new(null, mayBeSent
+            ? new($"{api.Node} did not respond within {limit.TotalSeconds} s{Fate(request)}.", CodeOf(request))
+            : new($"{api.Node} accepts no connection.", ExitCode.NotReachable));
+
+        public bool LeavesNode(Outcome? outcome) =>
+            api._untried > 0 && outcome?.Failure is { } failure && MayRepeat(request, failure);
+
+        public TimeSpan? PauseAfter(Outcome outcome, Uri node, Uri next)
+        {
+            if (!LeavesNode(outcome)) return null;
+            api._untried--;
+            var state = outcome.Failure!.IsUnavailable ? "unavailable" : "unreachable";
+            api.OnFailover?.Invoke($"{node} is {state}; trying {next}.");
+            return TimeSpan.Zero;
+        }
+    }
 }
 
 /// <summary>A command failed. The message is one line for the user.</summary>

@@ -4,7 +4,7 @@ using System.Net.Http.Headers;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
-namespace Raft.Aspire.Client;
+namespace Raft.Client;
 
 /// <summary>The result of one attempt at one node.</summary>
 /// <param name="Status">The status of the response; null if none arrived.</param>

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Raft.Aspire.Client;
+namespace Raft.Client;
 
 /// <summary>A node refused a request, or no node served it in time.</summary>
 public sealed class RaftRequestException : Exception

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Raft.Aspire.Client;
+namespace Raft.Client;
 
 /// <summary>The value of a key.</summary>
 /// <param name="bytes">The value.</param>

@@ -2,7 +2,7 @@ using System.Data.Common;
 using System.Globalization;
 using System.Security.Cryptography.X509Certificates;
 
-namespace Raft.Aspire.Client;
+namespace Raft.Client;
 
 /// <summary>A parsed connection string. No message quotes a value, because a misplaced token could be part of it.</summary>
 internal sealed class ConnectionSettings

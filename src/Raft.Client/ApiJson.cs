@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Raft.Aspire.Client;
+namespace Raft.Client;
 
 /// <summary>The JSON of the API, as far as the client reads it.</summary>
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]

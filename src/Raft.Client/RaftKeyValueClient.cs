@@ -4,7 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 
-namespace Raft.Aspire.Client;
+namespace Raft.Client;
 
 /// <summary>
 /// The key-value store of a cluster, over HTTP. Reads are linearizable. If a node fails, the client repeats the request at the
@@ -13,23 +13,29 @@ namespace Raft.Aspire.Client;
 /// </summary>
 public sealed class RaftKeyValueClient : IDisposable
 {
+    private readonly ConnectionSettings _settings;
+    private readonly TimeProvider _time;
     private readonly Failover _nodes;
 
     /// <summary>Creates a client. It connects at its first request.</summary>
     /// <param name="connectionString"><c>Endpoints=URL,URL,…</c>, and optionally Token, CaFile, Timeout and ApiPrefix.</param>
     /// <exception cref="ArgumentException">The connection string is invalid.</exception>
     public RaftKeyValueClient(string connectionString)
+        : this(new ConnectionSettings(connectionString), handler: null, TimeProvider.System)
     {
-        var settings = new ConnectionSettings(connectionString);
-        _nodes = new Failover(settings, settings.CreateHandler(), TimeProvider.System);
     }
 
-    internal RaftKeyValueClient(Failover nodes) => _nodes = nodes;
+    internal RaftKeyValueClient(ConnectionSettings settings, HttpMessageHandler? handler, TimeProvider time)
+    {
+        var http = new HttpClient(handler ?? settings.CreateHandler()) { Timeout = Timeout.InfiniteTimeSpan };
+        (_settings, _time) = (settings, time);
+        _nodes = new Failover([.. settings.Apis.Select(api => new NodeEndpoint(api, http))], time);
+    }
 
     /// <summary>Returns the value of a key; null if the key does not exist.</summary>
     public async Task<StoredValue?> GetAsync(string key, CancellationToken cancellationToken = default)
     {
-        var answer = await _nodes.SendAsync(HttpMethod.Get, PathOf(key), null, cancellationToken).ConfigureAwait(false);
+        var answer = await SendAsync(HttpMethod.Get, PathOf(key), null, cancellationToken).ConfigureAwait(false);
         return answer.Status == HttpStatusCode.OK ? new StoredValue(answer.Body, answer.Revision) : null;
     }
 
@@ -45,7 +51,7 @@ public sealed class RaftKeyValueClient : IDisposable
         CancellationToken cancellationToken = default)
     {
         var write = WriteHeaders(ifRevision, idempotencyKey) + (request => request.Content = new ReadOnlyMemoryContent(value));
-        var answer = await _nodes.SendAsync(HttpMethod.Put, PathOf(key), write, cancellationToken).ConfigureAwait(false);
+        var answer = await SendAsync(HttpMethod.Put, PathOf(key), write, cancellationToken).ConfigureAwait(false);
         return answer.Status == HttpStatusCode.OK ? answer.Revision : null;
     }
 
@@ -66,7 +72,7 @@ public sealed class RaftKeyValueClient : IDisposable
     {
         ArgumentOutOfRangeException.ThrowIfZero(ifRevision ?? 1, nameof(ifRevision));
         var write = WriteHeaders(ifRevision, idempotencyKey);
-        var answer = await _nodes.SendAsync(HttpMethod.Delete, PathOf(key), write, cancellationToken).ConfigureAwait(false);
+        var answer = await SendAsync(HttpMethod.Delete, PathOf(key), write, cancellationToken).ConfigureAwait(false);
         return answer.Status == HttpStatusCode.OK;
     }
 
@@ -77,7 +83,7 @@ public sealed class RaftKeyValueClient : IDisposable
         for (var cursor = ""; cursor is not null;)
         {
             var path = $"kv?prefix={Uri.EscapeDataString(prefix)}&cursor={cursor}";
-            var answer = await _nodes.SendAsync(HttpMethod.Get, path, null, cancellationToken).ConfigureAwait(false);
+            var answer = await SendAsync(HttpMethod.Get, path, null, cancellationToken).ConfigureAwait(false);
             var page = JsonSerializer.Deserialize(answer.Body, ApiJson.Default.KeyPage)!;
             foreach (var listed in page.Keys) yield return listed.Key;
             cursor = page.Cursor;
@@ -86,6 +92,10 @@ public sealed class RaftKeyValueClient : IDisposable
 
     /// <summary>Closes the connections.</summary>
     public void Dispose() => _nodes.Dispose();
+
+    private Task<Answer> SendAsync(
+        HttpMethod method, string path, Action<HttpRequestMessage>? complete, CancellationToken cancellationToken) =>
+        _nodes.SendAsync(new StoreAttempts(_settings, _time, method, path, complete), cancellationToken);
 
     private static Action<HttpRequestMessage> WriteHeaders(long? ifRevision, Guid? idempotencyKey)
     {
