@@ -20,6 +20,7 @@ COPY src/Directory.Build.props src/Directory.Build.targets src/
 COPY src/Raft.Actors/Raft.Actors.csproj src/Raft.Actors/packages.lock.json src/Raft.Actors/
 COPY src/Raft.Analyzers/Raft.Analyzers.csproj src/Raft.Analyzers/packages.lock.json src/Raft.Analyzers/
 COPY src/Raft.Actors.AspNetCore/Raft.Actors.AspNetCore.csproj src/Raft.Actors.AspNetCore/packages.lock.json src/Raft.Actors.AspNetCore/
+COPY src/Raft.Actors.Remote/Raft.Actors.Remote.csproj src/Raft.Actors.Remote/packages.lock.json src/Raft.Actors.Remote/
 COPY src/Raft.ReplicatedActors/Raft.ReplicatedActors.csproj src/Raft.ReplicatedActors/packages.lock.json src/Raft.ReplicatedActors/
 COPY src/Raft.Simulation/Raft.Simulation.csproj src/Raft.Simulation/packages.lock.json src/Raft.Simulation/
 COPY src/Raft.Client/Raft.Client.csproj src/Raft.Client/packages.lock.json src/Raft.Client/

@@ -22,15 +22,16 @@ public sealed class ArchitectureTests
     public void A_technology_is_seen_where_it_is_used() =>
         Assert.Contains(Product.Node.FullName, UsersOf("Akka", "Raft.Actors.Nodes"));
 
-    /// <summary>The library is the lowest assembly; the lighthouse and the programs' shared code don't reference Raft.</summary>
+    /// <summary>The library is the lowest assembly.</summary>
     [Theory]
     [InlineData("Raft.Actors", "")]
     [InlineData("Raft.Actors.Sqlite", "Raft.Actors")]
     [InlineData("Raft.ReplicatedActors", "Raft.Actors")]
     [InlineData("Raft.Simulation", "Raft.Actors Raft.ReplicatedActors")]
-    [InlineData("Raft.Programs", "")]
     [InlineData("Raft.Client", "")]
     [InlineData("Raft.Aspire.Client", "Raft.Client")]
+    [InlineData("Raft.Actors.Remote", "Raft.Actors")]
+    [InlineData("Raft.Programs", "Raft.Actors.Remote")]
     [InlineData("Raft.Aspire.Hosting", "")]
     [InlineData("Raft.Lighthouse", "Raft.Programs")]
     [InlineData("Raft.Actors.AspNetCore", "Raft.Actors Raft.ReplicatedActors")]

@@ -7,7 +7,10 @@ namespace Raft.Architecture.Tests;
 internal static class Product
 {
     private static readonly string[] Assemblies =
-        ["Raft.Actors", "Raft.Actors.AspNetCore", "Raft.ReplicatedActors", "Raft.Programs", "Raft.Simulation", "raft"];
+    [
+        "Raft.Actors", "Raft.Actors.AspNetCore", "Raft.Actors.Remote", "Raft.ReplicatedActors", "Raft.Programs",
+        "Raft.Simulation", "raft",
+    ];
 
     public static IReadOnlyList<IType> Types { get; } = Load([.. Assemblies.Select(System.Reflection.Assembly.Load)]);
 

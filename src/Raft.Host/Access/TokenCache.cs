@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remote.Security;
 using Raft.Actors.StateMachines.KeyValue.Proto;
 using Raft.Host.Api;
 using Raft.Programs.Security;

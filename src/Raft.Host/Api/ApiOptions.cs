@@ -1,7 +1,7 @@
 using Microsoft.OpenApi;
 using Raft.Actors.AspNetCore.Api;
+using Raft.Actors.Remote.Security;
 using Raft.Programs.Addresses;
-using Raft.Programs.Security;
 
 namespace Raft.Host.Api;
 

@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using Raft.Actors.Remote.Security;
 using Raft.Programs.Configuration;
 using Raft.Programs.Security;
 

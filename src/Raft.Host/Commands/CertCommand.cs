@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
+using Raft.Actors.Remote.Security;
 using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Programs.Configuration;

@@ -4,6 +4,8 @@ using System.Text.Json;
 using Raft.Actors.Backups;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remote.Security;
+using Raft.Actors.Remote.Signing;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Client;
 using Raft.Host.Hosting;

@@ -57,7 +57,7 @@ internal sealed class DevCluster : IAsyncDisposable
         var config = Hocon.Parse("the options", $"{nodes[0].Overrides}\n{Hocon.Remote(free)}")
             .WithFallback(Hocon.Load("gateway.conf", "common.conf"))
             .WithFallback(RaftConfig.Reference);
-        var observer = ProvingTransport.StartSystem(nodes[0].Cluster, free, config, nodes[0].Security, nodes[0].Api, node: null);
+        var observer = ProcessTransport.StartSystem(nodes[0].Cluster, free, config, nodes[0].Security, nodes[0].Api, node: null);
         var motion = new SlowMotion(TimeProvider.System);
         try
         {

@@ -5,7 +5,7 @@ using Akka.Dispatch;
 using Akka.Event;
 using Raft.Actors.Clients;
 using Raft.Actors.Nodes;
-using Raft.Programs.Hosting;
+using Raft.Actors.Remote.Dispatching;
 
 namespace Raft.Host.Dev;
 

@@ -15,7 +15,7 @@ internal static class DevServer
             new DevGroup(node, cluster.Observer, cluster.Motion),
             () => node.Down is { } down ? throw new NodeDownException(down) : node.Client,
             node.Options.Http,
-            ProvingTransport.Serve(node.Options.Api, cluster.Observer.Inspection.System, warningOfPeers: null),
+            ProcessTransport.Serve(node.Options.Api, cluster.Observer.Inspection.System, warningOfPeers: null),
             more: routes =>
             {
                 new FaultRoutes(cluster).Map(routes);

@@ -1,4 +1,5 @@
 using Raft.Host.Api;
+using Raft.Programs.Security;
 
 namespace Raft.Host.Hosting;
 

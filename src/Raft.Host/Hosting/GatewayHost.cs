@@ -62,7 +62,7 @@ internal sealed class GatewayHost : IRunningSystem
         var config = Hocon.Parse("the options", options.Overrides + learned + Hocon.Remote(options.Remote))
             .WithFallback(Hocon.Load("gateway.conf", "common.conf"))
             .WithFallback(RaftConfig.Reference);
-        var system = ProvingTransport.StartSystem(
+        var system = ProcessTransport.StartSystem(
             options.Cluster, options.Remote, config, options.Security, options.Api, node: null);
         try
         {
@@ -70,7 +70,7 @@ internal sealed class GatewayHost : IRunningSystem
             var isConfigured = options.Learned is null && gateway.Cluster is not null;
             var client = gateway.CreateClient();
             tools?.Invoke(system, gateway, client);
-            var api = ProvingTransport.Serve(options.Api, system, options.Security.Warning(options.Remote));
+            var api = ProcessTransport.Serve(options.Api, system, options.Security.Warning(options.Remote));
             var server = await NodeServer.StartAsync(gateway, client, options.Http, api).ConfigureAwait(false);
             var joining = new JoiningOptions
             {

@@ -5,14 +5,14 @@ using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Membership;
+using Raft.Actors.Remote.Signing;
+using Raft.Actors.Remote.Tcp;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Hooks;
-using Raft.Host.Signing;
 using Raft.Host.Storage;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
-using Raft.Programs.Remoting;
 
 namespace Raft.Host.Hosting;
 
@@ -78,7 +78,7 @@ internal sealed class NodeHost : IAsyncDisposable
         try
         {
             var config = NodeConfig.Build(options, data);
-            var system = ProvingTransport.StartSystem(
+            var system = ProcessTransport.StartSystem(
                 options.Cluster, options.Remote, config, options.Security, options.Api, data.Node);
             return new NodeHost(options, journals, data, system);
         }

@@ -33,7 +33,7 @@ internal sealed class NodeServer : IAsyncDisposable
         node.Group,
         node.Client,
         node.Options.Http,
-        ProvingTransport.Serve(node.Options.Api, node.System, node.Options.Security.Warning(node.Options.Remote)));
+        ProcessTransport.Serve(node.Options.Api, node.System, node.Options.Security.Warning(node.Options.Remote)));
 
     /// <summary>Starts the server for a group.</summary>
     /// <exception cref="AddressException">It can't listen on the address.</exception>

@@ -5,9 +5,10 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remote.Security;
+using Raft.Actors.Remote.Signing;
 using Raft.Actors.Signing;
 using Raft.Actors.StateMachines.KeyValue;
-using Raft.Host.Signing;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
@@ -159,8 +160,8 @@ internal sealed class OfflineNode : IAsyncDisposable
     }
 
     private static CertificateKeys? KeysOf(NodeId node, Variables variables) =>
-        PeerSecurity.Read(variables) is { SignsLog: true, Folder: { } folder } security
-            ? new(new CredentialSource(new(folder), new(variables.Cluster(), PeerKind.Node, node.Value), security.IssuesOwn))
+        PeerSecurity.Read(variables) is { SignsLog: true } security
+            ? new(security.CredentialsOf(new(variables.Cluster(), PeerKind.Node, node.Value)))
             : null;
 
     private static NodeOptions OptionsOf(string folder, Variables variables)

@@ -3,6 +3,7 @@ using Raft.Actors.AspNetCore.Http;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 using Raft.Actors.Quorums;
+using Raft.Actors.Remote.Signing;
 using Raft.Actors.Signing;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Access;

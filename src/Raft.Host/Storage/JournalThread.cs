@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Configuration;
 using Akka.Dispatch;
-using Raft.Programs.Dispatching;
+using Raft.Actors.Remote.Dispatching;
 
 namespace Raft.Host.Storage;
 

@@ -1,10 +1,11 @@
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
+using Raft.Actors.Remote.Security;
+using Raft.Actors.Remote.Tcp;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
 using Raft.Programs.Logging;
-using Raft.Programs.Remoting;
 using Raft.Programs.Security;
 
 namespace Raft.Programs.Hosting;
@@ -49,7 +50,7 @@ internal static class ActorSystems
     private static void RequireTransportWithTls(Config config, PeerSecurity security)
     {
         const string Tcp = "akka.remote.dot-netty.tcp";
-        var isOwn = Type.GetType(config.GetString($"{Tcp}.transport-class", "")) == typeof(TcpTransport);
+        var isOwn = typeof(TcpTransport).IsAssignableFrom(Type.GetType(config.GetString($"{Tcp}.transport-class", "")));
         if (isOwn && config.GetBoolean($"{Tcp}.enable-ssl"))
             throw new BadVariableException(
                 $"{Tcp}.enable-ssl is on, but this program's transport does not read it. Turn it off, and set RAFT_CERTS.");

@@ -1,3 +1,5 @@
+using Raft.Actors.Configuration;
+using Raft.Actors.Remote.Security;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
 using Raft.Programs.Logging;
@@ -56,7 +58,7 @@ internal sealed record PeerSecurity
     public CredentialSource? Open(PeerName name, OwnAddress address)
     {
         if (PlatformWarning(HasTls13) is { } lack) ProgramLog.Warn(lack);
-        if (Folder is not null) return new CredentialSource(new CertificateFolder(Folder), name, IssuesOwn, SignsLog, Hosts);
+        if (Folder is not null) return CredentialsOf(name);
         if (Warning(address) is not { } warning) return null;
         if (!AllowsInsecure)
             throw new BadVariableException(
@@ -64,6 +66,23 @@ internal sealed record PeerSecurity
                 + $"'{name.Command}', and set RAFT_CERTS to their folder; or set RAFT_INSECURE=1 if you trust the network.");
         ProgramLog.Warn(warning);
         return null;
+    }
+
+    /// <summary>Returns the credentials of a process that has a <see cref="Folder"/>.</summary>
+    /// <exception cref="BadVariableException">They can't be used.</exception>
+    public CredentialSource CredentialsOf(PeerName name)
+    {
+        var folder = new CertificateFolder(Folder!);
+        try
+        {
+            var source = new CredentialSource(folder, name, IssuesOwn, SignsLog, Hosts) { Warn = ProgramLog.Warn };
+            if (IssuesOwn) folder.InitRootToken();
+            return source;
+        }
+        catch (Exception e) when (e is RaftConfigurationException || CertificateFolder.IsProblem(e))
+        {
+            throw new BadVariableException($"RAFT_CERTS: {e.Message}", e);
+        }
     }
 
     private PeerSecurity Checked() => this is { Folder: null, IssuesOwn: true }

@@ -9,10 +9,8 @@ internal static class ProgramsArrows
         ("Configuration", []),
         ("Addresses", ["Configuration"]),
         ("Logging", ["Configuration"]),
-        ("Dispatching", []),
         ("Security", ["Configuration", "Addresses", "Logging"]),
-        ("Remoting", ["Dispatching", "Security"]),
-        ("Hosting", ["Configuration", "Addresses", "Logging", "Dispatching", "Security", "Remoting"]),
+        ("Hosting", ["Configuration", "Addresses", "Logging", "Security"]),
         ("Joining", ["Addresses", "Hosting"]),
     ]);
 }

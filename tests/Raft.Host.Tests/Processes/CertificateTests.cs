@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.RegularExpressions;
+using Raft.Actors.Remote.Security;
 using Raft.Host.Client;
 using Raft.Programs.Security;
 using Xunit;

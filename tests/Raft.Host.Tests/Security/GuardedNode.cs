@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using Raft.Actors.Remote.Security;
 using Raft.Host.Api;
 using Raft.Host.Tests.Http;
 using Raft.Programs.Security;

@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using Raft.Actors.Clients;
+using Raft.Actors.Remote.Security;
 using Raft.Host.Api;
 using Raft.Host.Tests.Http;
 using Raft.Programs.Security;
@@ -41,7 +42,7 @@ internal sealed class HttpsNode : IAsyncDisposable
         options = options with
         {
             Security = options.Security with { HasHttps = true, RequiresTokens = true, Folder = folder },
-            Credentials = new CredentialSource(folder, new PeerName("raft", PeerKind.Node, "n1"), issuesOwn: true),
+            Credentials = PeerSecurity.Automatic(certificates.Path).CredentialsOf(new PeerName("raft", PeerKind.Node, "n1")),
         };
         var node = await TestNode.StartAsync(members, overrides, options: options);
         if (members.Length == 0) await new KeyValueClient(node.Client).GetAsync("any");

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Raft.Actors.Remote.Security;
 using Raft.Host.Api;
 using Raft.Host.Hosting;
 using Raft.Host.Tests.Http.Documents;

@@ -9,14 +9,15 @@ using Raft.Actors.Groups;
 using Raft.Actors.Links;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remote.Security;
+using Raft.Actors.Remote.Signing;
+using Raft.Actors.Remote.Tcp;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Actors.Watching;
 using Raft.Host.Commands;
 using Raft.Host.Hosting;
-using Raft.Host.Signing;
 using Raft.Programs.Addresses;
 using Raft.Programs.Hosting;
-using Raft.Programs.Remoting;
 using Raft.Programs.Security;
 using Xunit;
 
@@ -213,7 +214,7 @@ public sealed class TlsClusterTests : IAsyncLifetime, IDisposable
         var address = new OwnAddress(new HostPort("127.0.0.1", 0));
         var config = Hocon.Parse("the test", $"{Patient}\nakka.actor.provider = remote\n{Hocon.Remote(address)}")
             .WithFallback(Hocon.Load("common.conf")).WithFallback(RaftConfig.Reference);
-        _hostile.Add(ProvingTransport.StartSystem("raft", address, config, PeerSecurity.Automatic(Certs), api: new(), node));
+        _hostile.Add(ProcessTransport.StartSystem("raft", address, config, PeerSecurity.Automatic(Certs), api: new(), node));
         return ((ExtendedActorSystem)_hostile[^1]).Provider;
     }
 }

@@ -1,5 +1,5 @@
 using Akka.Dispatch;
-using Raft.Programs.Dispatching;
+using Raft.Actors.Remote.Dispatching;
 using Xunit;
 
 namespace Raft.Programs.Tests.Dispatching;

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
-using Raft.Programs.Hosting;
+using Raft.Actors.Remote.Dispatching;
 using Xunit;
 
 namespace Raft.Programs.Tests.Hosting;

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Cluster;
+using Raft.Actors.Remote.Security;
 using Raft.Programs.Addresses;
 using Raft.Programs.Hosting;
 using Raft.Programs.Joining;

@@ -1,7 +1,7 @@
 using Akka.Remote;
 using Google.Protobuf;
-using Raft.Programs.Remoting;
-using Raft.Programs.Security;
+using Raft.Actors.Remote.Security;
+using Raft.Actors.Remote.Tcp;
 using Xunit;
 using static Raft.Programs.Tests.Remoting.Frames;
 

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Raft.Programs.Remoting;
+using Raft.Actors.Remote.Tcp;
 using Xunit;
 
 namespace Raft.Programs.Tests.Remoting;

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Raft.Programs.Remoting;
+using Raft.Actors.Remote.Tcp;
 using Xunit;
 
 namespace Raft.Programs.Tests.Remoting;

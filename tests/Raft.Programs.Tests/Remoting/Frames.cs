@@ -1,9 +1,9 @@
 using System.Text;
 using Akka.Actor;
 using Google.Protobuf;
+using Raft.Actors.Remote.Security;
+using Raft.Actors.Remote.Tcp;
 using Raft.Programs.Hosting;
-using Raft.Programs.Remoting;
-using Raft.Programs.Security;
 
 namespace Raft.Programs.Tests.Remoting;
 

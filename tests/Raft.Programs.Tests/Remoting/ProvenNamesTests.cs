@@ -1,5 +1,5 @@
-using Raft.Programs.Remoting;
-using Raft.Programs.Security;
+using Raft.Actors.Remote.Security;
+using Raft.Actors.Remote.Tcp;
 using Xunit;
 using static Raft.Programs.Tests.Remoting.Frames;
 

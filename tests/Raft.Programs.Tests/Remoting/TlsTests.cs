@@ -6,9 +6,10 @@ using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote.Transport;
+using Raft.Actors.Remote.Security;
+using Raft.Actors.Remote.Tcp;
 using Raft.Programs.Addresses;
 using Raft.Programs.Hosting;
-using Raft.Programs.Remoting;
 using Raft.Programs.Security;
 using Xunit;
 

@@ -1,3 +1,5 @@
+using Raft.Actors.Configuration;
+using Raft.Actors.Remote.Security;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
 using Raft.Programs.Security;
@@ -36,7 +38,7 @@ public sealed class CredentialsTests : IDisposable
                 _ => Certificates.WithoutKey(Certificates.Issue(authority, N1, Now)),
             });
 
-        var refusal = Assert.Throws<BadVariableException>(() => new CredentialSource(Folder, N1, issuesOwn: false));
+        var refusal = Assert.Throws<RaftConfigurationException>(() => new CredentialSource(Folder, N1, issuesOwn: false));
 
         Assert.All([file, why, "raft cert node n1"], part => Assert.Contains(part, refusal.Message, StringComparison.Ordinal));
     }
@@ -72,7 +74,7 @@ public sealed class CredentialsTests : IDisposable
         File.Delete(Folder.Authority);
         var bundle = File.ReadAllText(Folder.Bundle);
 
-        Assert.Throws<BadVariableException>(() => new CredentialSource(Folder, N1, issuesOwn: true));
+        Assert.Throws<RaftConfigurationException>(() => new CredentialSource(Folder, N1, issuesOwn: true));
 
         Assert.Equal(bundle, File.ReadAllText(Folder.Bundle));
     }

@@ -2,7 +2,8 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Raft.Programs.Configuration;
+using Raft.Actors.Configuration;
+using Raft.Actors.Remote.Security;
 using Raft.Programs.Security;
 using Xunit;
 
@@ -44,7 +45,7 @@ public sealed class OperatorFilesTests : IDisposable
     {
         Write(form, new OperatorAuthority());
 
-        Assert.Contains(cause, Assert.Throws<BadVariableException>(Open).Message, StringComparison.Ordinal);
+        Assert.Contains(cause, Assert.Throws<RaftConfigurationException>(Open).Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -63,7 +64,7 @@ public sealed class OperatorFilesTests : IDisposable
     {
         Write("intermediate in ca.pem", new OperatorAuthority(rootDays: -1));
 
-        Assert.Contains("CN=Root has expired", Assert.Throws<BadVariableException>(Open).Message, StringComparison.Ordinal);
+        Assert.Contains("CN=Root has expired", Assert.Throws<RaftConfigurationException>(Open).Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -84,7 +85,7 @@ public sealed class OperatorFilesTests : IDisposable
     {
         Write("with its intermediate", new OperatorAuthority());
 
-        var refusal = Assert.Throws<BadVariableException>(
+        var refusal = Assert.Throws<RaftConfigurationException>(
             () => new CredentialSource(new CertificateFolder(_folder.Path), N1, issuesOwn: false, signsLog: true));
 
         Assert.Contains("add it to ca.pem", refusal.Message, StringComparison.Ordinal);

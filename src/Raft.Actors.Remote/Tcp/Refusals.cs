@@ -1,0 +1,44 @@
+using Akka.Actor;
+using Akka.Event;
+
+namespace Raft.Actors.Remote.Tcp;
+
+/// <summary>Counts and logs what the transport of an ActorSystem refuses. Thread-safe.</summary>
+internal sealed class Refusals(ILoggingAdapter log) : IExtension
+{
+    private long _connections;
+    private long _messages;
+
+    /// <summary>How many connections the transport has refused or closed because of their peers.</summary>
+    public long Connections => Interlocked.Read(ref _connections);
+
+    /// <summary>How many messages it has dropped.</summary>
+    public long Messages => Interlocked.Read(ref _messages);
+
+    /// <summary>The refusals of an ActorSystem.</summary>
+    public static Refusals Of(ActorSystem system) => system.WithExtension<Refusals, Provider>();
+
+    /// <summary>The transport refuses a connection.</summary>
+    public void OnConnection(string warning)
+    {
+        Interlocked.Increment(ref _connections);
+        Warn(warning);
+    }
+
+    /// <summary>The transport drops a message.</summary>
+    /// <param name="warning">What to log; null for nothing.</param>
+    public void OnMessage(string? warning)
+    {
+        Interlocked.Increment(ref _messages);
+        if (warning is not null) Warn(warning);
+    }
+
+    /// <summary>The logger writes a warning with this cause only once in a while.</summary>
+    private void Warn(string warning) => log.Warning(new InvalidDataException(), "{Warning}", warning);
+
+    private sealed class Provider : ExtensionIdProvider<Refusals>
+    {
+        public override Refusals CreateExtension(ExtendedActorSystem system) =>
+            new(Akka.Event.Logging.GetLogger(system, typeof(TcpTransport)));
+    }
+}

@@ -1,0 +1,56 @@
+using Raft.Actors.Remote.Security;
+using Raft.Programs.Configuration;
+
+namespace Raft.Programs.Security;
+
+/// <summary>What the folder of <c>RAFT_CERTS</c> has for the API and its clients.</summary>
+internal static class CertificateFolderExtensions
+{
+    /// <summary>Reads the CAs, for a command that has no certificate of its own.</summary>
+    /// <exception cref="BadVariableException">The file can't be used.</exception>
+    public static Authorities ReadAuthorities(this CertificateFolder folder, string cluster)
+    {
+        try
+        {
+            return new Authorities(cluster, PemFile.Read(folder.Trusted));
+        }
+        catch (Exception e) when (CertificateFolder.IsProblem(e))
+        {
+            throw new BadVariableException(
+                $"{folder.Trusted} can't be used. {e.Message} Set RAFT_CERTS to the cluster's folder.", e);
+        }
+    }
+
+    /// <summary>Creates the root token, unless there is one. Several processes may try at the same time.</summary>
+    public static void InitRootToken(this CertificateFolder folder)
+    {
+        if (File.Exists(folder.RootToken)) return;
+        using var held = folder.TakeLock();
+        if (!File.Exists(folder.RootToken)) folder.ReplaceRootToken();
+    }
+
+    /// <summary>Creates or replaces the root token.</summary>
+    public static void ReplaceRootToken(this CertificateFolder folder) =>
+        CertificateFolder.Replace(folder.RootToken, $"{TokenSecret.New()}\n", CertificateFolder.Private);
+
+    /// <summary>Returns the root token; null if there is none that this process can read. It does not throw.</summary>
+    public static string? ReadRootToken(this CertificateFolder folder)
+    {
+        try
+        {
+            var text = File.Exists(folder.RootToken) ? File.ReadAllText(folder.RootToken).Trim() : "";
+            return TokenSecret.IsWellFormed(text) ? text : null;
+        }
+        catch (Exception e) when (CertificateFolder.IsProblem(e))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns why the file of the root token is ignored; null if it is used, or does not exist.</summary>
+    public static string? RootTokenProblem(this CertificateFolder folder) =>
+        File.Exists(folder.RootToken) && folder.ReadRootToken() is null
+            ? $"{folder.RootToken} is ignored: it can't be read, or is not a token that raft made. "
+                + "Create one with raft cert root-token."
+            : null;
+}

@@ -1,0 +1,13 @@
+namespace Raft.Architecture.Tests.Folders;
+
+/// <summary>Which folder of Raft.Actors.Remote may use which.</summary>
+internal static class RemoteArrows
+{
+    public static readonly Arrows Table = Arrows.Of("src/Raft.Actors.Remote",
+    [
+        ("Dispatching", []),
+        ("Security", []),
+        ("Signing", ["Security"]),
+        ("Tcp", ["Dispatching", "Security"]),
+    ]);
+}
