@@ -25,7 +25,9 @@ public sealed class ArchitectureTests
     /// <summary>The library is the lowest assembly.</summary>
     [Theory]
     [InlineData("Raft.Actors", "")]
-    [InlineData("Raft.Actors.Sqlite", "Raft.Actors")]
+    [InlineData("Raft.Actors.Sql", "Raft.Actors")]
+    [InlineData("Raft.Actors.Sqlite", "Raft.Actors Raft.Actors.Sql")]
+    [InlineData("Raft.Actors.Postgres", "Raft.Actors Raft.Actors.Sql")]
     [InlineData("Raft.ReplicatedActors", "Raft.Actors")]
     [InlineData("Raft.Simulation", "Raft.Actors Raft.ReplicatedActors")]
     [InlineData("Raft.Client", "")]
@@ -35,7 +37,9 @@ public sealed class ArchitectureTests
     [InlineData("Raft.Aspire.Hosting", "")]
     [InlineData("Raft.Lighthouse", "Raft.Programs")]
     [InlineData("Raft.Actors.AspNetCore", "Raft.Actors Raft.ReplicatedActors")]
-    [InlineData("Raft.Host", "Raft.Actors Raft.Actors.AspNetCore Raft.Client Raft.Programs Raft.Simulation")]
+    [InlineData(
+        "Raft.Host",
+        "Raft.Actors Raft.Actors.AspNetCore Raft.Actors.Postgres Raft.Actors.Sqlite Raft.Client Raft.Programs Raft.Simulation")]
     public void An_assembly_references_at_most(string assembly, string allowed)
     {
         var file = Repository.PathOf($"src/{assembly}/{assembly}.csproj");

@@ -4,10 +4,10 @@ using System.Text.Json;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Backups;
 using Raft.Actors.Formatting;
+using Raft.Actors.Sql;
 using Raft.Actors.Storage;
 using Raft.Host.Client;
 using Raft.Host.Rendering;
-using Raft.Host.Storage;
 
 namespace Raft.Host.Commands;
 

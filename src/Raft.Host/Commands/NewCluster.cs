@@ -3,6 +3,7 @@ using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
+using Raft.Actors.Sql;
 using Raft.Host.Client;
 using Raft.Host.Hosting;
 using Raft.Host.Rendering;
@@ -28,7 +29,7 @@ internal sealed class NewCluster(string folder, IReadOnlyList<NodeId> others, Va
     /// <exception cref="StartupException">A process uses one of the journals, or the database failed.</exception>
     public void SetOldJournalsAside(NodeId? kept, TextWriter output)
     {
-        _setAside = _journals.SetAside(kept, _id);
+        _setAside = ProgramJournals.Try(() => _journals.SetAside(kept, _id));
         if (_setAside.Count > 0) RecoverText.WriteSetAside(output, _setAside, _id);
     }
 

@@ -1,5 +1,5 @@
 using Raft.Actors.Protocol;
-using Raft.Host.Storage;
+using Raft.Actors.Sql;
 using Raft.Programs.Configuration;
 
 namespace Raft.Host.Hosting;
@@ -74,22 +74,22 @@ internal sealed class DataFolder : IDisposable
     public static DataFolder? OpenIfFree(string path, NodeId? wanted, INodeJournals? journals = null)
     {
         var folder = Path.GetFullPath(path);
-        if (FolderLock.Take(folder) is not { } taken) return null;
+        if (ProgramJournals.Lock(folder) is not { } taken) return null;
         try
         {
             if (Directory.Exists(Path.Combine(folder, UnfinishedRestore)))
                 throw new StartupException($"A restore into {folder} was cut off. Empty the folder, and run raft restore again.");
             var known = ReadName(folder);
             var node = Choose(folder, known, wanted);
-            var journal = (journals ?? SqliteJournals.Instance).Open(folder, node, wasThere: known is not null);
+            var journal = (journals ?? ProgramJournals.Sqlite).Open(folder, node, wasThere: known is not null);
             if (known is null) WriteName(folder, node, journal);
             return new DataFolder(folder, taken, node, journal);
         }
         catch (Exception e)
         {
             taken.Dispose();
-            if (DiskFull.IsCause(e, folder))
-                return DiskReserve.Release(folder) ? OpenIfFree(path, wanted, journals) : throw DiskFull.Refuse(folder, e);
+            if (e is UnusableJournalException unusable) throw ProgramJournals.Refusal(unusable);
+            if (DiskFull.IsCause(e)) throw ProgramJournals.Refusal(DiskFull.Refuse(folder, e));
             if (e is IOException or UnauthorizedAccessException)
                 throw new StartupException($"Can't write to the data folder {folder}: {e.Message}", e);
             throw;

@@ -1,4 +1,4 @@
-using Raft.Host.Storage.Postgres;
+using Raft.Actors.Postgres;
 using Raft.Programs.Configuration;
 
 namespace Raft.Host.Hosting;

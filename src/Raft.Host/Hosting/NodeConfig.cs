@@ -2,7 +2,9 @@ using Akka.Configuration;
 using Akka.Persistence.Sql;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
+using Raft.Actors.Postgres;
 using Raft.Actors.Protocol;
+using Raft.Actors.Sql;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
 
@@ -30,11 +32,11 @@ internal static class NodeConfig
     /// <exception cref="RaftConfigurationException">The name of the group, or of the cluster, is invalid.</exception>
     public static INodeJournals Journals(NodeOptions options)
     {
-        if (options.Postgres is not { } database) return SqliteJournals.Instance;
+        if (options.Postgres is not { } database) return ProgramJournals.Sqlite;
         var settings = new SettingsReader(Layers(options, own: "", PostgresJournals.ConfigFile));
         var cluster = settings.Parsed("raft.journal-cluster", ClusterId.Parse);
         var group = settings.Parsed("raft.group", GroupId.Parse);
-        return new PostgresJournals(database, node => RaftSettings.PersistenceIdOf(cluster, group, node));
+        return new PostgresJournals(database, node => RaftSettings.PersistenceIdOf(cluster, group, node), ProgramJournals.Host);
     }
 
     /// <summary>Returns a text as a value of HOCON.</summary>

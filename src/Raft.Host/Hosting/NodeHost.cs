@@ -7,9 +7,9 @@ using Raft.Actors.Groups;
 using Raft.Actors.Membership;
 using Raft.Actors.Remote.Signing;
 using Raft.Actors.Remote.Tcp;
+using Raft.Actors.Sql;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Hooks;
-using Raft.Host.Storage;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
@@ -71,7 +71,7 @@ internal sealed class NodeHost : IAsyncDisposable
     public static NodeHost Prepare(NodeOptions options)
     {
         var journals = NodeConfig.Journals(options);
-        journals.Require();
+        ProgramJournals.Require(journals);
         var data = options.IsDataShared
             ? SharedDataFolder.Claim(options.DataFolder, options.NodeId, journals)
             : DataFolder.Open(options.DataFolder, options.NodeId, journals);

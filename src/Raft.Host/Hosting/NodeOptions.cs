@@ -1,7 +1,7 @@
+using Raft.Actors.Postgres;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
 using Raft.Host.Hooks;
-using Raft.Host.Storage.Postgres;
 using Raft.Programs.Addresses;
 using Raft.Programs.Security;
 

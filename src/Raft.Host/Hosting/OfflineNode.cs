@@ -8,6 +8,7 @@ using Raft.Actors.Protocol;
 using Raft.Actors.Remote.Security;
 using Raft.Actors.Remote.Signing;
 using Raft.Actors.Signing;
+using Raft.Actors.Sql;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;

@@ -1,4 +1,4 @@
-using Raft.Host.Storage;
+using Raft.Actors.Sql;
 using Raft.Programs.Configuration;
 
 namespace Raft.Host.Hosting;
@@ -24,7 +24,8 @@ internal sealed class RestoreFolder : IDisposable
     {
         _path = Path.GetFullPath(path);
         _isNew = !Path.Exists(_path);
-        _lock = FolderLock.Take(_path) ?? throw new StartupException($"The data folder {_path} is locked by another process.");
+        _lock = ProgramJournals.Lock(_path)
+            ?? throw new StartupException($"The data folder {_path} is locked by another process.");
         if (Directory.Exists(Unfinished)) Directory.Delete(Unfinished, recursive: true);
         Directory.CreateDirectory(Unfinished);
     }

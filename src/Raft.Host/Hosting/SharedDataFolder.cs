@@ -1,6 +1,6 @@
 using System.Globalization;
 using Raft.Actors.Protocol;
-using Raft.Host.Storage;
+using Raft.Actors.Sql;
 using Raft.Programs.Configuration;
 using Raft.Programs.Logging;
 
@@ -63,7 +63,7 @@ internal static class SharedDataFolder
     {
         try
         {
-            using var taken = FolderLock.Take(folder);
+            using var taken = ProgramJournals.Lock(folder);
             return taken is null;
         }
         catch (StartupException)
@@ -104,9 +104,9 @@ internal static class SharedDataFolder
             var names = Directory.CreateDirectory(root).EnumerateDirectories("n*").Select(d => d.Name);
             return [.. names.Select(Number).Where(n => n > 0).Order()];
         }
-        catch (IOException e) when (DiskFull.IsCause(e, root))
+        catch (IOException e) when (DiskFull.IsCause(e))
         {
-            throw DiskFull.Refuse(root, e);
+            throw ProgramJournals.Refusal(DiskFull.Refuse(root, e));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

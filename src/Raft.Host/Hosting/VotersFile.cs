@@ -1,5 +1,5 @@
 using Raft.Actors.Protocol;
-using Raft.Host.Storage;
+using Raft.Actors.Sql;
 
 namespace Raft.Host.Hosting;
 

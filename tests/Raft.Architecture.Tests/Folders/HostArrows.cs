@@ -5,7 +5,6 @@ internal static class HostArrows
 {
     public static readonly Arrows Table = Arrows.Of("src/Raft.Host",
     [
-        ("Storage", []),
         ("Hooks", []),
         ("Telemetry", []),
         ("Api", []),
@@ -17,11 +16,11 @@ internal static class HostArrows
         ("Watch", ["Api", "Rendering", "Client"]),
         ("Http", ["Telemetry", "Api", "Access", "Signing", "Answers"]),
         ("Inspection", ["Api", "Answers", "Rendering", "Http"]),
-        ("Hosting", ["Storage", "Hooks", "Api", "Signing", "Http"]),
+        ("Hosting", ["Hooks", "Api", "Signing", "Http"]),
         ("Dev", ["Http", "Hosting"]),
         ("Commands",
         [
-            "Storage", "Hooks", "Telemetry", "Api", "Answers", "Rendering", "Client", "Watch", "Inspection",
+            "Hooks", "Telemetry", "Api", "Answers", "Rendering", "Client", "Watch", "Inspection",
             "Access", "Signing", "Hosting", "Dev",
         ]),
         (Arrows.Root, ["Client", "Commands", "Hosting"]),

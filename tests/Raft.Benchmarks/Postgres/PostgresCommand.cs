@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Raft.Host.Storage.Postgres;
+using Raft.Actors.Postgres;
 
 namespace Raft.Benchmarks.Postgres;
 

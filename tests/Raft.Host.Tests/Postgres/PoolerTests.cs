@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Npgsql;
-using Raft.Host.Storage.Postgres;
-using Raft.Programs.Configuration;
+using Raft.Actors.Postgres;
+using Raft.Actors.Sql;
 using Xunit;
 
 namespace Raft.Host.Tests.Postgres;
@@ -15,7 +15,7 @@ public sealed class PoolerTests
     [PgBouncerFact]
     public async Task A_pooler_that_shares_sessions_is_refused()
     {
-        var refusal = Assert.IsType<StartupException>(await ProblemAsync("transaction"));
+        var refusal = Assert.IsType<UnusableJournalException>(await ProblemAsync("transaction"));
 
         Assert.Contains("Set pool_mode = session", refusal.Message, StringComparison.Ordinal);
     }

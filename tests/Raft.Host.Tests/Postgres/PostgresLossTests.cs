@@ -1,8 +1,7 @@
 using Npgsql;
 using Raft.Actors.Nodes;
-using Raft.Host.Storage;
-using Raft.Host.Storage.Postgres;
-using Raft.Programs.Configuration;
+using Raft.Actors.Postgres;
+using Raft.Actors.Sql;
 using Xunit;
 
 namespace Raft.Host.Tests.Postgres;
@@ -151,7 +150,7 @@ public sealed class PostgresLossTests : IDisposable
         done.Set();
         await signs;
 
-        var refused = Assert.IsType<StartupException>(thrown);
+        var refused = Assert.IsType<UnusableJournalException>(thrown);
         Assert.StartsWith($"Another process at 127.0.0.1 uses the journal {Id}", refused.Message, StringComparison.Ordinal);
     }
 

@@ -1,7 +1,6 @@
 using Npgsql;
-using Raft.Host.Storage;
-using Raft.Host.Storage.Postgres;
-using Raft.Programs.Configuration;
+using Raft.Actors.Postgres;
+using Raft.Actors.Sql;
 using Xunit;
 
 namespace Raft.Host.Tests.Postgres;
@@ -87,7 +86,7 @@ public sealed class PostgresSessionTests
             change.ExecuteNonQuery();
         database.ClearPool();
 
-        var refused = Assert.Throws<StartupException>(database.OpenForWriting);
+        var refused = Assert.Throws<UnusableJournalException>(database.OpenForWriting);
 
         Assert.Contains("has synchronous_commit off, so a crash can lose", refused.Message, StringComparison.Ordinal);
     }
@@ -98,7 +97,7 @@ public sealed class PostgresSessionTests
         await using var server = await PostgresServer.StartAsync("fsync=off");
         var database = new PostgresDatabase(await server.CreateDatabaseAsync());
 
-        var refused = Assert.Throws<StartupException>(database.OpenForWriting);
+        var refused = Assert.Throws<UnusableJournalException>(database.OpenForWriting);
 
         Assert.Contains("has fsync off, so a power failure can lose", refused.Message, StringComparison.Ordinal);
     }
@@ -133,7 +132,7 @@ public sealed class PostgresSessionTests
         using (var change = new NpgsqlCommand("ALTER TABLE raft_journal SET UNLOGGED", connection))
             change.ExecuteNonQuery();
 
-        var refused = Assert.Throws<StartupException>(database.OpenForWriting);
+        var refused = Assert.Throws<UnusableJournalException>(database.OpenForWriting);
 
         Assert.Contains("ALTER TABLE raft_journal SET LOGGED", refused.Message, StringComparison.Ordinal);
     }

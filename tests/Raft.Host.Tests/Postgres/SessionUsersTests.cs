@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Raft.Host.Storage.Postgres;
+using Raft.Actors.Postgres;
 using Xunit;
 
 namespace Raft.Host.Tests.Postgres;

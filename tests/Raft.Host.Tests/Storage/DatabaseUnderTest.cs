@@ -1,8 +1,8 @@
 using System.Data.Common;
 using Microsoft.Data.Sqlite;
+using Raft.Actors.Postgres;
+using Raft.Actors.Sqlite;
 using Raft.Host.Hosting;
-using Raft.Host.Storage;
-using Raft.Host.Storage.Postgres;
 using Raft.Host.Tests.Postgres;
 
 namespace Raft.Host.Tests.Storage;

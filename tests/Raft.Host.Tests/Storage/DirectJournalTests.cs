@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Text;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
-using Raft.Host.Storage;
+using Raft.Actors.Sqlite;
 using Raft.Host.Tests.Postgres;
 using Xunit;
 

@@ -1,4 +1,5 @@
-using Raft.Host.Storage;
+using Raft.Actors.Sql;
+using Raft.Actors.Sqlite;
 using Xunit;
 
 namespace Raft.Host.Tests.Storage;

@@ -1,6 +1,6 @@
 using Raft.Actors.Protocol;
+using Raft.Actors.Sqlite;
 using Raft.Host.Hosting;
-using Raft.Host.Storage;
 using Raft.Programs.Configuration;
 using Xunit;
 

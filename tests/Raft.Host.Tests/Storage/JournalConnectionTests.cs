@@ -1,5 +1,6 @@
 using Microsoft.Data.Sqlite;
-using Raft.Host.Storage;
+using Raft.Actors.Sql;
+using Raft.Actors.Sqlite;
 using Xunit;
 
 namespace Raft.Host.Tests.Storage;

@@ -1,7 +1,8 @@
 using Microsoft.Data.Sqlite;
 using Raft.Actors.Protocol;
+using Raft.Actors.Sql;
+using Raft.Actors.Sqlite;
 using Raft.Host.Hosting;
-using Raft.Host.Storage;
 using Raft.Host.Tests.Damage;
 using Raft.Programs.Configuration;
 using Xunit;
@@ -80,7 +81,7 @@ public sealed class JournalKeeperTests : IDisposable
         var journal = new JournalFile(Path.Combine(journals.Ended, "journal.db"));
         var told = new List<string>();
         using var keeper = JournalKeeper.Begin(
-            journal, JournalMarks.Read(journals.Ended), wasThere: true, told.Add);
+            journal, JournalMarks.Read(journals.Ended), wasThere: true, onDamage: told.Add);
         var number = Journals.DamageNewest(journal.Path);
 
         keeper.Look();

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
 using Akka.Persistence.Sql;
-using Raft.Host.Storage;
+using Raft.Actors.Sql;
 using Raft.Host.Tests.Postgres;
 using Raft.Programs.Hosting;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Microsoft.Data.Sqlite;
-using Raft.Host.Storage;
+using Raft.Actors.Sqlite;
 
 namespace Raft.Host.Tests.Storage;
 

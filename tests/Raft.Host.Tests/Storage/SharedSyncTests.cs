@@ -1,4 +1,4 @@
-using Raft.Host.Storage;
+using Raft.Actors.Sqlite;
 using Xunit;
 
 namespace Raft.Host.Tests.Storage;

@@ -1,6 +1,7 @@
 using Raft.Actors.Protocol;
+using Raft.Actors.Sql;
+using Raft.Actors.Sqlite;
 using Raft.Host.Hosting;
-using Raft.Host.Storage;
 using Raft.Programs.Configuration;
 using Xunit;
 

@@ -1,0 +1,190 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Event;
+using Akka.Persistence;
+using Akka.Persistence.Sql.Journal;
+using Raft.Actors.Sql;
+
+namespace Raft.Actors.Postgres;
+
+/// <summary>
+/// The journal of a node in PostgreSQL. It reads as Akka.Persistence.Sql does, and writes the same rows through one session,
+/// which holds the lock of the journal. When that session is lost, another process may run the node. So the persistent actors
+/// stop, even idle ones (<see cref="SessionUsers"/>), and can only recover under the lock.
+/// </summary>
+#pragma warning disable CA1001 // An actor ends with PostStop, which closes the session.
+internal sealed class PostgresJournal : SqlWriteJournal
+#pragma warning restore CA1001
+{
+    /// <summary>How long an idle session goes without a check.</summary>
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long a recovery waits for the session of a process that has just ended.</summary>
+    private static readonly TimeSpan LockPatience = TimeSpan.FromSeconds(5);
+
+    private readonly PostgresDatabase _database;
+    private readonly string _writer;
+    private readonly GatheredWrites _writes;
+    private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly ICancelable _looks;
+
+    private readonly SessionUsers _users = new(TimeProvider.System);
+    private readonly ReachedEvents _reached;
+    private PostgresSession? _session;
+
+    /// <param name="journalConfig">
+    /// The section of the plugin: <c>connection-string</c> names the database, <c>writer</c> the data folder that writes, and
+    /// <c>marks</c> the folder of its marks.
+    /// </param>
+    public PostgresJournal(Config journalConfig)
+        : base(journalConfig)
+    {
+        _database = PostgresDatabase.Of(journalConfig.GetString("connection-string"));
+        _writer = journalConfig.GetString("writer");
+        _reached = new ReachedEvents(journalConfig.GetString("marks"));
+        _writes = new GatheredWrites(Self, (ExtendedActorSystem)Context.System, journalConfig);
+        _looks = Context.System.Scheduler.ScheduleTellRepeatedlyCancelable(Interval, Interval, Self, Look.Instance, Self);
+    }
+
+    /// <summary>
+    /// Every recovery calls this first. Under the lock it sees all that was ever committed: the session that held the lock before
+    /// has ended, and can't commit anything later.
+    /// </summary>
+    public override Task<long> ReadHighestSequenceNrAsync(
+        string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
+    {
+        CommitPending();
+        try
+        {
+            Use(session =>
+            {
+                Lock(session, persistenceId);
+                _reached.Check(persistenceId, session.Newest(persistenceId).SequenceNr);
+            });
+        }
+#pragma warning disable CA1031 // The persistent actor must learn of any failure.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            return Task.FromException<long>(e);
+        }
+
+        return base.ReadHighestSequenceNrAsync(persistenceId, fromSequenceNr, cancellationToken);
+    }
+
+    /// <summary>Takes writes from Akka.Persistence's own path, as the SQLite journal does.</summary>
+    protected override bool AroundReceive(Receive receive, object message)
+    {
+        if (message is WriteMessages request)
+        {
+            _writes.Add(request, PreparePersistentBatch(request.Messages));
+            return true;
+        }
+
+        var isHandled = base.AroundReceive(receive, message);
+
+        // Not before: an actor that can't recover has to learn the reason. Who reads with a limit does not recover.
+        if (message is ReplayMessages { Max: long.MaxValue } recovery) _users.Add(recovery.PersistentActor);
+        return isHandled;
+    }
+
+    protected override Task DeleteMessagesToAsync(
+        string persistenceId, long toSequenceNr, CancellationToken cancellationToken)
+    {
+        Use(session =>
+        {
+            Lock(session, persistenceId);
+            session.Delete(persistenceId, toSequenceNr);
+        });
+        return Task.CompletedTask;
+    }
+
+    protected override bool ReceivePluginInternal(object message)
+    {
+        switch (message)
+        {
+            case GatheredWrites.Commit: CommitPending(); return true;
+            case Look: CheckIdleSession(); return true;
+            default: return base.ReceivePluginInternal(message);
+        }
+    }
+
+    protected override void PostStop()
+    {
+        _looks.Cancel();
+        CommitPending();
+        _users.Dispose();
+        _session?.Dispose();
+        base.PostStop();
+    }
+
+    private void CommitPending() => _writes.Write(Insert, mayWait: _ => false);
+
+    private void Insert(IReadOnlyList<JournalRow> rows) => Use(session =>
+    {
+        foreach (var persistenceId in rows.Select(r => r.PersistenceId).Distinct()) Lock(session, persistenceId);
+        session.Insert(rows, _writer);
+        foreach (var row in rows) _reached.Add(row.PersistenceId, row.SequenceNr);
+    });
+
+    private void CheckIdleSession()
+    {
+        if (_session is null || _users.Silence < Interval) return;
+        try
+        {
+            Use(session => session.Check());
+        }
+#pragma warning disable CA1031 // The session is lost, for whatever reason, and the persistent actors are told.
+        catch (Exception)
+#pragma warning restore CA1031
+        {
+        }
+    }
+
+    private static void Lock(PostgresSession session, string persistenceId)
+    {
+        if (!session.TryLock(persistenceId, LockPatience))
+            throw new InvalidOperationException(
+                $"The journal {persistenceId} is in use by another process, at "
+                + $"{session.HolderOf(persistenceId)?.Address ?? "an unknown address"}.");
+    }
+
+    /// <summary>Uses the session, and opens a new one after a failure.</summary>
+    private void Use(Action<PostgresSession> action)
+    {
+        var began = _users.Now;
+        try
+        {
+            action(_session ??= Open());
+            _users.OnAnswer(began);
+        }
+        catch (Exception e)
+        {
+            if (_session is not null) Lose(e);
+            throw;
+        }
+    }
+
+    private PostgresSession Open()
+    {
+        _database.ClearPool();
+        return new PostgresSession(_database.OpenForWriting());
+    }
+
+    /// <summary>
+    /// Ends the session, and stops the persistent actors. Their supervisor starts them again, and they recover under the lock.
+    /// </summary>
+    private void Lose(Exception cause)
+    {
+        _log.Warning("The session in {0} ended: {1}", _database.Name, cause.Message);
+        _session!.Dispose();
+        _session = null;
+        _users.Stop();
+    }
+
+    /// <summary>It is time to check the session.</summary>
+    private sealed class Look
+    {
+        public static readonly Look Instance = new();
+    }
+}

@@ -1,0 +1,83 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Persistence;
+
+namespace Raft.Actors.Sql;
+
+/// <summary>
+/// The writes that wait in a journal's mailbox together. They share one transaction, whichever persistent actors they are from.
+/// </summary>
+/// <param name="journal">The journal.</param>
+/// <param name="system">The system whose serializers are used.</param>
+/// <param name="journalConfig">The section of the plugin.</param>
+internal sealed class GatheredWrites(IActorRef journal, ExtendedActorSystem system, Config journalConfig)
+{
+    private readonly JournalRowMaker _rows = new(system, journalConfig);
+    private readonly List<PendingWrite> _pending = [];
+
+    /// <summary>
+    /// Adds a write. The first one makes the journal send itself a <see cref="Commit"/>, which arrives after the writes that
+    /// already wait. A write with an event that can't be serialized is rejected; the others go on.
+    /// </summary>
+    /// <param name="request">The write.</param>
+    /// <param name="events">Its events, by atomic write.</param>
+    public void Add(WriteMessages request, IEnumerable<AtomicWrite> events)
+    {
+        var now = system.Scheduler.Now.UtcTicks;
+        var write = new PendingWrite(request);
+        foreach (var atomic in events)
+        {
+            try
+            {
+                write.Add(_rows.Rows(atomic, now));
+            }
+#pragma warning disable CA1031 // A serializer is any code; whatever it throws rejects these events alone.
+            catch (Exception e)
+#pragma warning restore CA1031
+            {
+                write.Reject(e);
+            }
+        }
+
+        _pending.Add(write);
+        if (_pending.Count == 1) journal.Tell(Commit.Instance);
+    }
+
+    /// <summary>Whether writes wait.</summary>
+    public bool AreWaiting => _pending.Count > 0;
+
+    /// <summary>Writes all rows in one transaction, and answers the persistent actors.</summary>
+    /// <param name="insert">Makes rows durable, or throws.</param>
+    /// <param name="mayWait">Whether the writes go on waiting after a failure, because they can succeed later.</param>
+    public void Write(Action<IReadOnlyList<JournalRow>> insert, Func<Exception, bool> mayWait)
+    {
+        if (_pending.Count == 0) return;
+        PendingWrite[] writes = [.. _pending];
+        try
+        {
+            var rows = writes is [var one] ? one.Rows : [.. writes.SelectMany(w => w.Rows)];
+            if (rows.Count > 0) insert(rows);
+        }
+        catch (Exception e) when (mayWait(e))
+        {
+            return;
+        }
+#pragma warning disable CA1031 // Whatever went wrong, the persistent actors must learn it.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            _pending.Clear();
+            foreach (var write in writes) write.Fail(e, journal);
+            return;
+        }
+
+        _pending.Clear();
+        foreach (var write in writes) write.Succeed(journal);
+    }
+
+    /// <summary>Follows the writes that are in the mailbox together.</summary>
+    public sealed class Commit
+    {
+        public static readonly Commit Instance = new();
+    }
+}

@@ -1,0 +1,59 @@
+using System.Diagnostics;
+using Microsoft.Data.Sqlite;
+using Raft.Actors.Inspection;
+using Raft.Actors.Protocol;
+using Raft.Actors.Sql;
+
+namespace Raft.Actors.Sqlite;
+
+/// <summary>
+/// Measures the disk of a journal's file with a few small synced writes to a temporary file next to it, which it deletes.
+/// </summary>
+/// <param name="folder">The folder of the journal.</param>
+/// <param name="journal">The journal's file.</param>
+/// <param name="keeper">Looks for damage.</param>
+/// <param name="health">What the journal says about the disk.</param>
+internal sealed class DiskProbe(string folder, JournalFile journal, JournalKeeper keeper, JournalHealth health) : IDiskProbe
+{
+    private const int Writes = 5;
+    private const int WriteBytes = 4096;
+    private const string FileName = "disk-probe";
+
+    /// <inheritdoc/>
+    public Task<DiskDiagnostics> MeasureAsync(CancellationToken cancellationToken) =>
+        Task.Run(() => Measure(cancellationToken), cancellationToken);
+
+    private DiskDiagnostics Measure(CancellationToken cancellationToken)
+    {
+        var found = new DiskDiagnostics(folder, 0, 0, 0, "", [], Problem: null);
+        try
+        {
+            var drive = new DriveInfo(folder);
+            found = found with { FreeBytes = drive.AvailableFreeSpace, TotalBytes = drive.TotalSize };
+            found = found with { JournalBytes = journal.DatabaseBytes + journal.LogBytes };
+            found = found with { JournalLogBytes = journal.LogBytes, JournalDamage = keeper.Damage };
+            if (health.WhyReadOnly is { } why) return found with { Problem = $"accepts no writes: {why}." };
+            found = found with { JournalMode = journal.Mode() };
+            return found with { SyncMicroseconds = Sync(Path.Combine(folder, FileName), cancellationToken) };
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or SqliteException)
+        {
+            return found with { Problem = $"can't write to {folder}: {e.Message}" };
+        }
+    }
+
+    private static long[] Sync(string file, CancellationToken cancellationToken)
+    {
+        using var stream = new FileStream(
+            file, FileMode.Create, FileAccess.Write, FileShare.Delete, bufferSize: 0, FileOptions.DeleteOnClose);
+        var block = new byte[WriteBytes];
+        return [.. Enumerable.Range(0, Writes).Select(_ =>
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            var began = Stopwatch.GetTimestamp();
+            stream.Write(block);
+            FileSync.Flush(stream.SafeFileHandle, file);
+            return (long)Stopwatch.GetElapsedTime(began).TotalMicroseconds;
+        })];
+    }
+}

@@ -1,0 +1,80 @@
+using Akka.Actor;
+using Akka.Persistence;
+using Microsoft.Data.Sqlite;
+
+namespace Raft.Actors.Sqlite;
+
+/// <summary>
+/// Reads events. It also sends running persistent actors those of their events that they ask for: a leader reads a snapshot or
+/// older entries in many small steps while it writes. Akka.Persistence.Sql would build a stream and a query for each step.
+/// </summary>
+/// <param name="file">The journal.</param>
+/// <param name="system">The system whose serializers are used.</param>
+internal sealed class EventReader(JournalFile file, ExtendedActorSystem system)
+{
+    /// <summary>Reads on another thread, so that writes go on.</summary>
+    public void Read(ReplayMessages request) => Task.Run(() => request.PersistentActor.Tell(Answer(request), ActorRefs.NoSender));
+
+    /// <summary>Sends the events, and returns the message that follows them.</summary>
+    private object Answer(ReplayMessages request)
+    {
+        try
+        {
+            SendEvents(request);
+            return new RecoverySuccess(request.ToSequenceNr);
+        }
+#pragma warning disable CA1031 // The persistent actor must learn of any failure.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            return new ReplayMessagesFailure(e);
+        }
+    }
+
+    /// <summary>Returns the number of the newest event of a persistent actor; 0 if it has none.</summary>
+    /// <exception cref="SqliteException">The journal can't be read.</exception>
+    public long HighestSequenceNr(string persistenceId)
+    {
+        using var connection = file.OpenForReading();
+        using var command = connection.CreateCommand();
+        command.CommandText = "SELECT MAX(sequence_number) FROM journal WHERE persistence_id = $id";
+        command.Parameters.AddWithValue("$id", persistenceId);
+        return command.ExecuteScalar() is long highest ? highest : 0;
+    }
+
+    /// <summary>Reads the events of a persistent actor in order.</summary>
+    /// <param name="persistenceId">The persistent actor.</param>
+    /// <param name="from">The number of the first event.</param>
+    /// <param name="to">The number of the last event.</param>
+    /// <param name="max">Maximum number of events.</param>
+    /// <param name="then">Receives each event.</param>
+    /// <exception cref="SqliteException">The journal can't be read.</exception>
+    public void Read(string persistenceId, long from, long to, long max, Action<IPersistentRepresentation> then)
+    {
+        using var connection = file.OpenForReading();
+        using var command = connection.CreateCommand();
+        command.CommandText = """
+            SELECT sequence_number, message, identifier, manifest, writer_uuid FROM journal
+            WHERE persistence_id = $id AND sequence_number BETWEEN $from AND $to AND deleted = 0
+            ORDER BY sequence_number LIMIT $max
+            """;
+        command.Parameters.AddWithValue("$id", persistenceId);
+        command.Parameters.AddWithValue("$from", from);
+        command.Parameters.AddWithValue("$to", to);
+        command.Parameters.AddWithValue("$max", max);
+        using var rows = command.ExecuteReader();
+        while (rows.Read())
+        {
+            var payload = system.Serialization.Deserialize(
+                rows.GetFieldValue<byte[]>(1), rows.GetInt32(2), rows.GetString(3));
+            then(new Persistent(payload, rows.GetInt64(0), persistenceId, writerGuid: rows.GetString(4)));
+        }
+    }
+
+    private void SendEvents(ReplayMessages request) => Read(
+        request.PersistenceId,
+        request.FromSequenceNr,
+        request.ToSequenceNr,
+        request.Max,
+        e => request.PersistentActor.Tell(new ReplayedMessage(e), ActorRefs.NoSender));
+}

@@ -1,0 +1,68 @@
+using System.Globalization;
+using Microsoft.Data.Sqlite;
+using Raft.Actors.Sql;
+
+namespace Raft.Actors.Sqlite;
+
+/// <summary>
+/// Returns the space of deleted events to the file system. SQLite fills the gaps in the database file with pages from its end, a
+/// few at a time (<c>auto_vacuum = INCREMENTAL</c>).
+/// </summary>
+internal static class JournalSpace
+{
+    /// <summary>
+    /// Pages that one step frees: 1 MiB. A step holds SQLite's lock for a few milliseconds, and the node's writes wait for it.
+    /// </summary>
+    public const int PagesPerStep = 256;
+
+    private const string Incremental = "2";
+
+    /// <summary>Sets up a file that has no table yet. Later SQLite ignores the setting.</summary>
+    /// <param name="connection">A connection to the database.</param>
+    /// <exception cref="SqliteException">The journal can't be used.</exception>
+    public static void Begin(SqliteConnection connection) => JournalFile.Pragma(connection, "auto_vacuum = INCREMENTAL");
+
+    /// <summary>
+    /// Converts the file of an earlier version, which can't shrink, by writing it anew in one transaction. If that fails, as on a
+    /// disk without room for a second copy, the file stays as it is, and the next start tries again.
+    /// </summary>
+    /// <param name="connection">A connection to the database, which nobody else uses.</param>
+    /// <param name="file">The file.</param>
+    /// <param name="host">Logs.</param>
+    public static void Convert(SqliteConnection connection, JournalFile file, JournalHost host)
+    {
+        if (JournalFile.Pragma(connection, "auto_vacuum") == Incremental) return;
+        try
+        {
+            if (new DriveInfo(Path.GetDirectoryName(file.Path)!).AvailableFreeSpace < 3 * file.DatabaseBytes) return;
+            host.Info($"{file.Path} is being rewritten, once, so that it can shrink from now on.");
+            Begin(connection);
+            using var vacuum = connection.CreateCommand();
+            vacuum.CommandText = "VACUUM";
+            vacuum.CommandTimeout = 0;
+            vacuum.ExecuteNonQuery();
+            JournalFile.Checkpoint(connection, "TRUNCATE");
+        }
+        catch (Exception e) when (e is SqliteException or IOException or UnauthorizedAccessException)
+        {
+            host.Warn($"{file.Path} can't shrink yet, because it could not be rewritten: {e.Message}");
+        }
+    }
+
+    /// <summary>Frees the next pages, if there are so many that the file is worth shrinking.</summary>
+    /// <param name="connection">A connection to the database.</param>
+    /// <returns>Whether there was something to free.</returns>
+    /// <exception cref="SqliteException">The disk failed, or another writer held the lock for too long.</exception>
+    public static bool Shrink(SqliteConnection connection)
+    {
+        var free = long.Parse(JournalFile.Pragma(connection, "freelist_count"), CultureInfo.InvariantCulture);
+        if (free < PagesPerStep) return false;
+        using var command = connection.CreateCommand();
+        command.CommandText = string.Create(CultureInfo.InvariantCulture, $"PRAGMA incremental_vacuum({PagesPerStep})");
+        command.ExecuteNonQuery();
+
+        // SQLite cuts the file when it moves the shorter one out of the write-ahead log.
+        JournalFile.Checkpoint(connection, "PASSIVE");
+        return true;
+    }
+}

@@ -1,0 +1,94 @@
+using Microsoft.Data.Sqlite;
+using Raft.Actors.Configuration;
+using Raft.Actors.Inspection;
+using Raft.Actors.Protocol;
+using Raft.Actors.Sql;
+using Raft.Actors.Storage;
+
+namespace Raft.Actors.Sqlite;
+
+/// <summary>Keeps the journal of each node in a SQLite file in its data folder.</summary>
+/// <param name="host">The process.</param>
+internal sealed class SqliteJournals(JournalHost host) : INodeJournals
+{
+    /// <summary>The name of the file.</summary>
+    public const string FileName = "journal.db";
+
+    /// <inheritdoc/>
+    public void Require()
+    {
+        // Whether a file can be used depends on its folder.
+    }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<NodeId> SetAside(NodeId? kept, ClusterId successor) => [];
+
+    /// <inheritdoc/>
+    public string? SetAsideStatement(IReadOnlyList<NodeId> nodes, ClusterId successor) => null;
+
+    /// <inheritdoc/>
+    public INodeJournal Open(string folder, NodeId node, bool wasThere)
+    {
+        var file = new JournalFile(Path.Combine(folder, FileName));
+        try
+        {
+            // A process whose last sync failed has left pages in memory that are not on the disk.
+            if (file.HasLog) FileSync.ForgetMemory(file.LogPath);
+            return new Journal(folder, file, Begin(file, JournalMarks.Read(folder), node, wasThere));
+        }
+        catch (Exception e) when (SqliteErrors.IsDiskFull(e, folder))
+        {
+            return DiskReserve.Release(folder) ? Open(folder, node, wasThere) : throw DiskFull.Refuse(folder, e);
+        }
+        catch (Exception e) when (e is JournalDamagedException or SqliteException)
+        {
+            throw Unusable(file, node, e);
+        }
+    }
+
+    private JournalKeeper Begin(JournalFile file, JournalMarks marks, NodeId node, bool wasThere)
+    {
+        try
+        {
+            return JournalKeeper.Begin(file, marks, wasThere, host, damage => host.Warn(
+                $"The journal of {node} is damaged: {damage}. {DamagedJournal.WhileRunning(node)}"));
+        }
+        catch
+        {
+            marks.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Says what is wrong with the journal, and what to do.</summary>
+    private static UnusableJournalException Unusable(JournalFile file, NodeId node, Exception cause)
+    {
+        var problem = cause is JournalDamagedException
+            ? $"{cause.Message}."
+            : $"{file.Path} can't be used as a journal: {cause.Message}";
+        var otherCauses = JournalDamagedException.IsDamage(cause)
+            ? ""
+            : " Check first who may write to the file, and whether the disk works.";
+        return new UnusableJournalException($"{problem}{otherCauses} {DamagedJournal.Remedy(node)}", cause);
+    }
+
+    private sealed class Journal(string folder, JournalFile file, JournalKeeper keeper) : INodeJournal
+    {
+        public string? Loss => keeper.Loss;
+
+        public string? Damage => keeper.Damage;
+
+        public string ConfigFile => "persistence-sqlite.conf";
+
+        public string Config => $"akka.persistence.journal.sql.connection-string = {HoconText.Quoted(file.ConnectionString)}";
+
+        public IDiskProbe NewProbe(JournalHealth health) => new DiskProbe(folder, file, keeper, health);
+
+        /// <summary>Closes the journal cleanly.</summary>
+        public void Dispose()
+        {
+            keeper.Dispose();
+            SqliteConnection.ClearPool(new SqliteConnection(file.ConnectionString));
+        }
+    }
+}
