@@ -47,6 +47,7 @@ public sealed class ActorTests(Dashboard dashboard, ActorService service) : ICla
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public Task The_actors_pass_the_checks_of_axe_and_fit_the_window() => LookRightAsync("dark", ColorScheme.Dark, 1280, 1200);
 
     [BrowserTheory]

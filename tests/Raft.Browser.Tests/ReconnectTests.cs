@@ -10,6 +10,7 @@ namespace Raft.Browser.Tests;
 public sealed class ReconnectTests(Dashboard dashboard)
 {
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task A_page_without_a_connection_says_so_disables_its_buttons_and_resumes_after_a_restart()
     {
         await using var cluster = new DevCluster();

@@ -14,6 +14,7 @@ public sealed class SizeTests(Dashboard dashboard)
         [(1440, ColorScheme.Light), (1440, ColorScheme.Dark), (360, ColorScheme.Light), (360, ColorScheme.Dark)];
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public Task Three_nodes_have_cards_and_pass_the_checks_of_axe() => CardsLookRightAsync((360, ColorScheme.Light));
 
     [BrowserFact]

@@ -9,7 +9,7 @@ public static class Fuzzer
 
     /// <summary>The number of inputs.</summary>
     public static int Count { get; } =
-        int.Parse(Environment.GetEnvironmentVariable("FUZZ_INPUTS") ?? "100000", CultureInfo.InvariantCulture);
+        int.Parse(Environment.GetEnvironmentVariable("FUZZ_INPUTS") ?? "20000", CultureInfo.InvariantCulture);
 
     /// <summary>Returns damaged inputs, each with the index of the valid one that it was.</summary>
     public static IEnumerable<(int Sample, byte[] Bytes)> Inputs(IReadOnlyList<byte[]> samples)

@@ -28,16 +28,8 @@ internal sealed class DevCluster(int nodes = 3) : IAsyncDisposable
     /// <summary>Returns the leader; waits until there is one.</summary>
     public async Task<string> LeaderAsync()
     {
-        while (true)
-        {
-            var cluster = await _http.GetFromJsonAsync<JsonElement>(new Uri(Url, "api/cluster"));
-            var leaders = cluster.GetProperty("nodes").EnumerateArray()
-                .Select(node => node.GetProperty("status"))
-                .Where(status => status.ValueKind == JsonValueKind.Object && status.GetProperty("role").GetString() == "leader")
-                .ToArray();
-            if (leaders.Length > 0)
-                return leaders.MaxBy(status => status.GetProperty("term").GetInt64()).GetProperty("nodeId").GetString()!;
-        }
+        var leaders = await Eventually.GetAsync(LeadersAsync, found => found.Length > 0);
+        return leaders.MaxBy(status => status.GetProperty("term").GetInt64()).GetProperty("nodeId").GetString()!;
     }
 
     /// <summary>Returns a node that is not the leader.</summary>
@@ -86,6 +78,14 @@ internal sealed class DevCluster(int nodes = 3) : IAsyncDisposable
         if (_process is not null) await _process.DisposeAsync();
         _http.Dispose();
         _data.Dispose();
+    }
+
+    private async Task<JsonElement[]> LeadersAsync()
+    {
+        var cluster = await _http.GetFromJsonAsync<JsonElement>(new Uri(Url, "api/cluster"));
+        return [.. cluster.GetProperty("nodes").EnumerateArray()
+            .Select(node => node.GetProperty("status"))
+            .Where(status => status.ValueKind == JsonValueKind.Object && status.GetProperty("role").GetString() == "leader")];
     }
 
     private Uri KeyUrl(string key) => new(Url, $"api/kv/{Uri.EscapeDataString(key)}");

@@ -11,9 +11,15 @@ public sealed class GeneratedHistoryTests
     private readonly KeyValueChecker _checker = new();
 
     [Fact]
-    public void All_histories_of_concurrent_clients_of_one_store_are_accepted()
+    public void All_histories_of_concurrent_clients_of_one_store_are_accepted() => Accept(Runs / 10);
+
+    [Fact]
+    [Trait(Lane.Name, Lane.Soak)]
+    public void So_are_those_of_ten_times_as_many_seeds() => Accept(Runs);
+
+    private void Accept(int runs)
     {
-        for (var seed = 0; seed < Runs; seed++)
+        for (var seed = 0; seed < runs; seed++)
         {
             var history = Play(seed);
             var verdict = _checker.Check(history);
@@ -32,9 +38,15 @@ public sealed class GeneratedHistoryTests
     public void So_are_ten_times_as_many() => RejectWrongAnswers(Runs);
 
     [Fact]
-    public void The_evidence_is_contradictory_by_itself_and_none_of_it_can_be_spared()
+    public void The_evidence_is_contradictory_by_itself_and_none_of_it_can_be_spared() => ExamineEvidence(Runs / 5);
+
+    [Fact]
+    [Trait(Lane.Name, Lane.Soak)]
+    public void So_is_that_of_five_times_as_many() => ExamineEvidence(Runs);
+
+    private void ExamineEvidence(int runs)
     {
-        for (var seed = 0; seed < Runs; seed += 10)
+        for (var seed = 0; seed < runs; seed += 10)
         {
             var history = Play(seed).ToArray();
             Corrupt(history, seed);

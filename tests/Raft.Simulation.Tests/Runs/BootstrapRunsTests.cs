@@ -22,7 +22,8 @@ public sealed class BootstrapRunsTests
             Faults = FaultOptions.All,
         };
 
-        var report = new Simulator(options).Run(new SeedRange(1, 10));
+        // tests/simulation-ranges.txt has many more.
+        var report = new Simulator(options).Run(new SeedRange(1, 4));
 
         Assert.Empty(report.Failures);
     }

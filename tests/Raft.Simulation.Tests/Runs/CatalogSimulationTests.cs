@@ -20,7 +20,14 @@ public sealed class CatalogSimulationTests
     };
 
     [Fact]
-    public void A_name_has_one_group_at_a_time_and_each_group_that_was_acknowledged_is_another_one_after_a_drop()
+    public void A_name_has_one_group_at_a_time_and_each_group_that_was_acknowledged_is_another_one_after_a_drop() =>
+        RunOperators(seeds: 3);
+
+    [Fact]
+    [Trait(Lane.Name, Lane.Soak)]
+    public void The_same_holds_for_more_seeds() => RunOperators(seeds: 10);
+
+    private static void RunOperators(int seeds)
     {
         var options = new SimulationOptions
         {
@@ -29,10 +36,10 @@ public sealed class CatalogSimulationTests
             Workload = () => new Operators(),
         };
 
-        var report = new Simulator(options).Run(new SeedRange(1, 10));
+        var report = new Simulator(options).Run(new SeedRange(1, seeds));
 
         Assert.Empty(report.Failures.Select(run => $"seed {run.Seed}: {run.Violation}"));
-        Assert.InRange(report.Committed, 200, long.MaxValue);
+        Assert.InRange(report.Committed, 20 * seeds, long.MaxValue);
     }
 
     [Fact]

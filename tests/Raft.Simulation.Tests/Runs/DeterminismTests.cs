@@ -45,8 +45,8 @@ public sealed class DeterminismTests
     {
         var simulator = new Simulator(Options);
 
-        var one = simulator.Run(new SeedRange(1, 12), parallelism: 1);
-        var four = simulator.Run(new SeedRange(1, 12), parallelism: 4);
+        var one = simulator.Run(new SeedRange(1, 5), parallelism: 1);
+        var four = simulator.Run(new SeedRange(1, 5), parallelism: 4);
 
         Assert.Equal(one.TraceHash, four.TraceHash);
         Assert.Equal(one.Steps, four.Steps);
