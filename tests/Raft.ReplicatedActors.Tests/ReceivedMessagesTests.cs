@@ -28,9 +28,25 @@ public sealed class ReceivedMessagesTests
         Assert.True(_received.IsNew(new Call { Source = "bank-0", Due = 30, Effect = ByteString.CopyFromUtf8("short") }));
     }
 
-    private static Call Message(byte id, long due, long deliveredBefore) => new()
+    /// <summary>The sender's outbox is restored with the message, and its cluster has a new id.</summary>
+    [Fact]
+    public void A_message_that_its_sender_delivers_again_after_a_restore_is_not_new()
     {
-        Source = "bank-0",
+        Assert.True(_received.IsNew(Message(1, due: 10, deliveredBefore: 10, "0@old")));
+        var restored = new ReceivedMessages();
+        restored.Restore(_received.State());
+
+        Assert.All([_received, restored], received =>
+        {
+            Assert.False(received.IsNew(Message(1, due: 10, deliveredBefore: 10, "0@new")));
+            Assert.True(received.IsNew(Message(2, due: 5, deliveredBefore: 5, "0@new")));
+            Assert.True(received.IsNew(Message(1, due: 10, deliveredBefore: 10, "1@new")));
+        });
+    }
+
+    private static Call Message(byte id, long due, long deliveredBefore, string source = "bank-0") => new()
+    {
+        Source = source,
         Due = due,
         DeliveredBefore = deliveredBefore,
         Effect = ByteString.CopyFrom([.. new byte[15], id]),

@@ -13,11 +13,22 @@ internal sealed class ReceivedMessages
 
     private readonly SortedDictionary<string, Source> _sources = new(StringComparer.Ordinal);
 
+    /// <summary>
+    /// The sources by their group. After a restore or a recovery, a group is another cluster and so another source, but it still
+    /// delivers what was in its outbox.
+    /// </summary>
+    private readonly Dictionary<string, List<Source>> _ofGroup = new(StringComparer.Ordinal);
+
     /// <summary>Whether the message has not come before; from now on it has.</summary>
     public bool IsNew(Call call)
     {
         if (call.Source.Length == 0) return true;
-        if (!_sources.TryGetValue(call.Source, out var source)) _sources[call.Source] = source = new Source();
+        if (!_sources.TryGetValue(call.Source, out var source)) Add(call.Source, source = new Source());
+        foreach (var other in source.OfSameGroup)
+        {
+            if (other != source && other.Remembers(call.Due, call.Effect)) return false;
+        }
+
         return source.IsNew(call.Due, call.Effect, call.DeliveredBefore);
     }
 
@@ -28,11 +39,20 @@ internal sealed class ReceivedMessages
     public void Restore(IEnumerable<ReceivedFrom> state)
     {
         _sources.Clear();
-        foreach (var source in state) _sources[source.Source] = new Source(source);
+        _ofGroup.Clear();
+        foreach (var source in state) Add(source.Source, new Source(source));
     }
 
     /// <summary>Returns the id of an effect; an empty one if the bytes are none.</summary>
     public static Guid IdOf(ByteString effect) => effect.Length == GuidBytes ? new Guid(effect.Span, bigEndian: true) : default;
+
+    private void Add(string name, Source source)
+    {
+        var group = name.Split('@')[0];
+        if (!_ofGroup.TryGetValue(group, out var same)) _ofGroup[group] = same = [];
+        same.Add(source);
+        (source.OfSameGroup, _sources[name]) = (same, source);
+    }
 
     private sealed class Source
     {
@@ -48,6 +68,11 @@ internal sealed class ReceivedMessages
             _deliveredBefore = state.DeliveredBefore;
             foreach (var (due, effect) in state.Dues.Zip(state.Effects)) _newest.Add((due, IdOf(effect)));
         }
+
+        public List<Source> OfSameGroup { get; set; } = [];
+
+        /// <summary>Only the id counts, because the log times of two clusters can't be compared.</summary>
+        public bool Remembers(long due, ByteString effect) => _newest.Contains((due, IdOf(effect)));
 
         public bool IsNew(long due, ByteString effect, long deliveredBefore)
         {
