@@ -84,7 +84,8 @@ internal sealed class GroupProcess(
         foreach (var member in first) directory.PutIfNew(member);
         var members = MembersFor(first, directory.Find(Self));
         var config = RaftConfig.ForCreated(system.Settings.Config, systemGroup.Settings, entry.Name, entry.Id, members);
-        return RaftGroup.Start(system, guarded(new RaftSettings(config)), machine, directory);
+        var settings = new RaftSettings(config) { Recovery = systemGroup.Settings.Recovery };
+        return RaftGroup.Start(system, guarded(settings), machine, directory);
     }
 
     private static List<RaftMember> MembersOf(CatalogEntry entry)

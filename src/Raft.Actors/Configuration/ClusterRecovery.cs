@@ -11,4 +11,30 @@ namespace Raft.Actors.Configuration;
 /// The id of the new cluster, never used before. A node that already belongs to it does nothing.
 /// </param>
 /// <param name="Others">The nodes that get a vote as soon as they have caught up. They start with empty journals.</param>
-public sealed record ClusterRecovery(ClusterId Cluster, IReadOnlyList<NodeId> Others);
+public sealed record ClusterRecovery(ClusterId Cluster, IReadOnlyList<NodeId> Others)
+{
+    /// <summary>The node that continues the group; all others ignore the recovery. Null for whichever node has it.</summary>
+    public NodeId? Node { get; init; }
+
+    /// <summary>
+    /// The ids of the clusters that are replaced, one for each group; a node of any other cluster ignores the recovery. So a
+    /// recovery that is left in place touches no group that is created, joined or recovered later. Null for any cluster.
+    /// </summary>
+    public IReadOnlyCollection<ClusterId>? Former { get; init; }
+
+    /// <summary>Returns whether a node that belongs to a cluster has yet to do the recovery.</summary>
+    internal bool IsDue(NodeId node, ClusterId cluster) =>
+        cluster != Cluster && (Node ?? node) == node && Former?.Contains(cluster) != false;
+
+    /// <summary>Returns why a service must not keep this recovery in its options, as a sentence; null if it may.</summary>
+    internal string? WhyUnsafe() =>
+        Node is null || Former is not { Count: > 0 }
+            ? "Recovery needs Node, which continues the group, and Former, the ids of the clusters that it replaces. Without "
+                + "them it would apply again, or on every node."
+        : !NameRule.IsValid(Cluster.Value) || !Others.Append(Node.Value).All(node => NameRule.IsValid(node.Value))
+            ? "Recovery has an invalid name: use 1 to 64 letters, digits, dots, dashes and underscores."
+        : Former.Contains(Cluster) ? $"Recovery needs a new id, but {Cluster} is that of a cluster that it replaces."
+        : Others.Distinct().Count() < Others.Count || Others.Count >= ClusterConfiguration.MaxMembers
+            ? $"Recovery needs fewer than {ClusterConfiguration.MaxMembers} other nodes, each named once."
+        : null;
+}

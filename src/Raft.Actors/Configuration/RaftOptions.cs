@@ -25,6 +25,12 @@ public sealed partial class RaftOptions
     /// </summary>
     public Func<IStateMachine>? StateMachine { get; set; }
 
+    /// <summary>
+    /// Continues the group from one node, because a majority is gone for good (docs/operate/lost-majority.md). It needs
+    /// <see cref="ClusterRecovery.Node"/> and <see cref="ClusterRecovery.Former"/>, so that all nodes can have it, and keep it.
+    /// </summary>
+    public ClusterRecovery? Recovery { get; set; }
+
     /// <summary>Settings of the group's client in this process.</summary>
     public RaftClientOptions Client { get; } = new();
 

@@ -119,6 +119,9 @@ public sealed partial class RaftSettings
     /// <summary>Signs and verifies the log; null if it is not signed (docs/design/security.md).</summary>
     internal INodeKeys? Keys { get => _keys; init => _keys = value; }
 
+    /// <summary>Whether the node only reads its journal and reports its status. It starts no state machine.</summary>
+    internal bool OnlyReports { get => field || Keys is { CanSign: false }; init; }
+
     /// <summary>The name of the machine or container, for the node's status; null in a simulation.</summary>
     internal string? Host { get; private set; }
 

@@ -193,7 +193,7 @@ public sealed class RaftGroups : IExtension
         try
         {
             var services = Services;
-            var settings = new RaftSettings(RaftConfig.ForGroup(_system.Settings.Config, named.Id));
+            var settings = new RaftSettings(RaftConfig.ForGroup(_system.Settings.Config, named.Id)) { Recovery = named.Recovery };
             var directory = _context.Value.DirectoryFor(settings);
             IStateMachine NewMachine() => named.StateMachine(services);
             var machine = StateMachineTrial.Run(NewMachine);

@@ -126,7 +126,8 @@ public static class RaftHostingExtensions
         this AkkaConfigurationBuilder builder, string name, RaftOptions options, Func<IServiceProvider, IStateMachine> machine)
     {
         var group = Parse(name);
-        builder.SetupOfRaft().Add(new NamedGroup(group, machine));
+        if (options.Recovery?.WhyUnsafe() is { } why) throw new RaftConfigurationException($"Raft group {group}: {why}");
+        builder.SetupOfRaft().Add(new NamedGroup(group, machine) { Recovery = options.Recovery });
         builder.AddHocon(options.ToConfig(group), HoconAddMode.Prepend);
         var config = RaftConfig.ForGroup(builder.Configuration.GetOrElse(Config.Empty).WithFallback(RaftConfig.Reference), group);
         return builder

@@ -1,4 +1,5 @@
 using Akka.Actor.Setup;
+using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 
@@ -20,4 +21,8 @@ internal sealed class RaftSetup : Setup
 /// <summary>A group of <c>WithRaft</c>.</summary>
 /// <param name="Id">The group's name.</param>
 /// <param name="StateMachine">Creates an empty state machine, with services of the application if it needs some.</param>
-internal sealed record NamedGroup(GroupId Id, Func<IServiceProvider, IStateMachine> StateMachine);
+internal sealed record NamedGroup(GroupId Id, Func<IServiceProvider, IStateMachine> StateMachine)
+{
+    /// <inheritdoc cref="RaftOptions.Recovery"/>
+    public ClusterRecovery? Recovery { get; init; }
+}

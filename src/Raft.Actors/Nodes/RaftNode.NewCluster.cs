@@ -20,7 +20,7 @@ namespace Raft.Actors.Nodes;
 internal sealed partial class RaftNode
 {
     /// <summary>The recovery that the settings ask for, until the node belongs to its cluster.</summary>
-    private ClusterRecovery? DueRecovery => _settings.Recovery is { } recovery && recovery.Cluster != Cluster ? recovery : null;
+    private ClusterRecovery? DueRecovery => _settings.Recovery is { } recovery && recovery.IsDue(Id, Cluster) ? recovery : null;
 
     private void BeginNewCluster()
     {

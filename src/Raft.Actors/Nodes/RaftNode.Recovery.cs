@@ -160,8 +160,9 @@ internal sealed partial class RaftNode
 
     /// <summary>Only the journal's last cluster counts: a recovery has changed the id, or is about to.</summary>
     private void RequireOwnCluster() => RequireOwn(
-        _settings.ConfiguredClusterId is { } configured && configured != Cluster && _settings.Recovery is null
-            ? $"cluster {Cluster}, but raft.cluster-id is {configured}"
+        _settings.ConfiguredClusterId is { } configured && _settings.Recovery is not { Former: null }
+            && (DueRecovery?.Cluster ?? Cluster) is var own && own != configured
+            ? $"cluster {own}, but raft.cluster-id is {configured}"
             : null);
 
     /// <summary>The settings name the first members. Once the log has changed them, only the log counts.</summary>
@@ -193,8 +194,10 @@ internal sealed partial class RaftNode
                 1, $"it is missing, as are all up to {_replay.DeletedTo}, and no complete snapshot replaces them");
 
         if (_members.IsFormed) RequireOwnCluster();
+        else if (_negotiation is null && LastSequenceNr > 0)
+            throw new NodeHaltedException("a restore into its journal was cut off. Empty the journal, and restore again.");
         RequireGenuine(_witness?.OnRecovered(_replay.Snapshot, Cluster));
-        if (_settings.Keys is { CanSign: false }) Become(UnlessForged(OnlyReport));
+        if (_settings.OnlyReports) Become(UnlessForged(OnlyReport));
         else Start();
     }
 

@@ -94,7 +94,7 @@ internal sealed partial class RaftNode
     /// <summary>Without keys, a node would continue a signed log with entries that nobody can verify.</summary>
     private void RequireKeys(bool isSigned)
     {
-        if (isSigned && _witness is null)
+        if (isSigned && _witness is null && !_settings.OnlyReports)
             throw new NodeHaltedException("its journal is signed. Set RAFT_SIGN_LOG=1 and RAFT_CERTS; nothing was changed.");
     }
 
@@ -114,7 +114,7 @@ internal sealed partial class RaftNode
     private void OnlyReport(object message)
     {
         if (message is not GetStatus) return;
-        var newest = _log.Last == (_replay.Snapshot?.Last ?? LogPoint.Zero) ? null : _witness!.Newest;
+        var newest = _log.Last == (_replay.Snapshot?.Last ?? LogPoint.Zero) ? null : _witness?.Newest;
         var signers = new[] { _replay.Snapshot?.Signature, newest }.OfType<SignedHead>().Select(s => s.Head);
         Sender.Tell(_members.IsFormed
             ? Status() with { Verified = [.. signers] }

@@ -71,6 +71,41 @@ public sealed class ClusterRecoveryTests : RaftScenario
         Assert.True(Status().AwaitsReadmission);
     }
 
+    [Theory]
+    [InlineData("n1", null, true)]
+    [InlineData("n2", null, false)]
+    [InlineData("n1", "an-earlier-cluster", false)]
+    public void A_recovery_applies_only_to_its_node_and_to_the_clusters_that_it_replaces(string node, string? former, bool isDue)
+    {
+        Store(Terms(1, 2), term: 2, votedFor: null, members: 3);
+
+        Start(
+            settings: "raft.cluster-id = \"\"",
+            recovery: Recovery with { Node = new(node), Former = [former is null ? Cluster : new(former)] });
+
+        Assert.Equal(isDue ? Recovery.Cluster : Cluster, Status().ClusterId);
+    }
+
+    [Fact]
+    public void A_node_whose_settings_still_name_the_replaced_cluster_halts_before_the_recovery()
+    {
+        Store(Terms(1, 2), term: 2, votedFor: null, members: 3);
+
+        Start(settings: $"raft.cluster-id = \"{Cluster}\"", recovery: Recovery with { Node = N1, Former = [Cluster] });
+
+        Assert.Contains($"cluster recovered, but raft.cluster-id is {Cluster}", HaltReason(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_node_does_not_take_a_journal_whose_restore_was_cut_off_for_a_blank_one()
+    {
+        Disk.Store(new SnapshotPartSaved(new LogIndex(7), Offset: 0, new byte[1]));
+
+        Start();
+
+        Assert.Contains("a restore into its journal was cut off", HaltReason(), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_learner_that_is_absent_keeps_no_other_from_getting_its_vote()
     {
