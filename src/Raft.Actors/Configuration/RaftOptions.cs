@@ -1,4 +1,6 @@
+using Akka.Actor;
 using Akka.Configuration;
+using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 
@@ -33,6 +35,33 @@ public sealed partial class RaftOptions
 
     /// <summary>Settings of the group's client in this process.</summary>
     public RaftClientOptions Client { get; } = new();
+
+    /// <summary>
+    /// With Akka.Cluster: where other nodes were last seen, such as in the previous run. The node uses these addresses until the
+    /// Akka cluster reports others, so it finds its peers also while no seed node answers.
+    /// </summary>
+    public IReadOnlyList<RaftMember> KnownAddresses { get; set; } = [];
+
+    /// <summary>
+    /// The seed nodes, if the application joins their Akka cluster in code instead of by <c>akka.cluster.seed-nodes</c>. A node
+    /// without data then waits for them before it bootstraps the group alone.
+    /// </summary>
+    public IReadOnlyList<Address> JoinedSeedNodes { get; set; } = [];
+
+    /// <summary>
+    /// Returns why a node without data must not bootstrap the group now, as a clause; null if it may. Use it if the application
+    /// can tell that the group exists elsewhere. The node calls it repeatedly, and joins an existing group in any case.
+    /// </summary>
+    public Func<string?>? WhyNoBootstrap { get; set; }
+
+    /// <summary>
+    /// Whether a few sentences replace what Akka.NET logs about absent nodes, dead letters, start and stop. Turn it off if the
+    /// application's logger does that. The first call of <c>WithRaft</c> decides for the ActorSystem.
+    /// </summary>
+    public bool FilterAkkaLog { get; set; } = true;
+
+    /// <summary>Whether <c>raft.groups</c> may have sections of other groups; configurations of earlier releases can.</summary>
+    internal bool IgnoresOtherSections { get; set; }
 
     /// <summary>The keys that are set, for the group's section of the configuration.</summary>
     /// <param name="group">The group.</param>

@@ -23,7 +23,7 @@ internal sealed class GroupContext
 
     /// <summary>Returns the addresses of a group's nodes: from the Akka cluster, or from the members without one.</summary>
     /// <exception cref="RaftConfigurationException">Other nodes could not reach this node.</exception>
-    public NodeDirectory DirectoryFor(RaftSettings settings)
+    public NodeDirectory DirectoryFor(RaftSettings settings, RaftOptions options)
     {
         if (_cluster is null || _directory is null) return Static(settings);
         var role = ClusterDirectory.RoleOf(settings.NodeId);
@@ -33,6 +33,9 @@ internal sealed class GroupContext
         if (_cluster.SelfRoles.FirstOrDefault(r => ClusterDirectory.IsRole(r) && r != role) is { } other)
             throw new RaftConfigurationException(
                 $"akka.cluster.roles contains {role} and {other}: all groups of one ActorSystem have the same node id.");
+        if (options.JoinedSeedNodes.Count > 0)
+            _directory.Discovery = options.JoinedSeedNodes.All(_address.Equals) ? Discovery.Open : Discovery.AskingSeeds;
+        foreach (var member in options.KnownAddresses) _directory.PutIfNew(member);
         foreach (var member in settings.Members) _directory.Fix(member);
         _directory.Fix(new RaftMember(settings.NodeId, _address.Host!, _address.Port!.Value));
         return _directory;

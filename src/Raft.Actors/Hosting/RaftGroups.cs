@@ -36,6 +36,7 @@ public sealed class RaftGroups : IExtension
     private readonly Lazy<GroupContext> _context;
     private readonly Dictionary<string, Lazy<HostedGroup>> _groups = [];
     private readonly Lazy<GroupAdministration>? _created;
+    private readonly bool _ignoresOtherSections;
 
     private RaftGroups(ExtendedActorSystem system)
     {
@@ -44,6 +45,7 @@ public sealed class RaftGroups : IExtension
         _context = new Lazy<GroupContext>(() => new GroupContext(system));
         var setup = system.Settings.Setup.Get<RaftSetup>() is { HasValue: true } given ? given.Value : new RaftSetup();
         if (setup.Kinds is { } kinds) _created = new Lazy<GroupAdministration>(() => Administer(kinds));
+        _ignoresOtherSections = _created is not null || setup.Groups.Any(group => group.Options.IgnoresOtherSections);
         foreach (var group in setup.Groups)
         {
             if (!_groups.TryAdd(group.Id.Value, new Lazy<HostedGroup>(() => Start(group))))
@@ -145,7 +147,7 @@ public sealed class RaftGroups : IExtension
     internal void StartAll(IActorRegistry registry)
     {
         var unknown = RaftConfig.GroupsIn(_system.Settings.Config).FirstOrDefault(name => !_groups.ContainsKey(name));
-        if (unknown is not null && _created is null)
+        if (unknown is not null && !_ignoresOtherSections)
             throw new RaftConfigurationException(
                 $"raft.groups contains {unknown}, but WithRaft names {string.Join(", ", Names)}: "
                 + "correct the name, or remove the section.");
@@ -188,16 +190,20 @@ public sealed class RaftGroups : IExtension
     private IServiceProvider Services =>
         ((ServiceProviderDependencyResolver)DependencyResolver.For(_system).Resolver).ServiceProvider;
 
+    private NodeParts? Parts => _system.Settings.Setup.Get<NodeParts>().GetOrElse(null!);
+
     private HostedGroup Start(NamedGroup named)
     {
         try
         {
             var services = Services;
-            var settings = new RaftSettings(RaftConfig.ForGroup(_system.Settings.Config, named.Id)) { Recovery = named.Recovery };
-            var directory = _context.Value.DirectoryFor(settings);
+            var config = RaftConfig.ForGroup(_system.Settings.Config, named.Id);
+            var settings = Parts?.ReadSettings(_system, config) ?? new RaftSettings(config) { Recovery = named.Options.Recovery };
+            if (named.Options.WhyNoBootstrap is { } whyNoBootstrap) settings.WhyNoBootstrap = whyNoBootstrap;
+            var directory = _context.Value.DirectoryFor(settings, named.Options);
             IStateMachine NewMachine() => named.StateMachine(services);
             var machine = StateMachineTrial.Run(NewMachine);
-            var group = RaftGroup.Start(_system, settings, NewMachine, directory);
+            var group = RaftGroup.Start(_system, settings, NewMachine, directory, Parts?.Disk(_system));
             return new HostedGroup(group, group.CreateClient(), machine, directory);
         }
         catch (RaftConfigurationException e)

@@ -104,10 +104,12 @@ public static class RaftHostingExtensions
         configure(options);
         if (options.Kinds.Count == 0)
             throw new RaftConfigurationException("WithRaftGroups has no group kinds: call AddKind.");
-        var setup = builder.SetupOfRaft();
+        var raft = new RaftOptions();
+        options.Raft(raft);
+        var setup = builder.SetupOfRaft(raft.FilterAkkaLog);
         if (setup.Kinds is not null) throw new RaftConfigurationException("WithRaftGroups is called twice; call it once.");
         setup.Kinds = options.Kinds;
-        return builder.WithRaft(RaftGroups.SystemGroup, options.Raft, _ => new GroupCatalog());
+        return builder.Add(RaftGroups.SystemGroup, raft, _ => new GroupCatalog());
     }
 
     /// <summary>Like the others, but the state machine gets services of the application.</summary>
@@ -127,7 +129,7 @@ public static class RaftHostingExtensions
     {
         var group = Parse(name);
         if (options.Recovery?.WhyUnsafe() is { } why) throw new RaftConfigurationException($"Raft group {group}: {why}");
-        builder.SetupOfRaft().Add(new NamedGroup(group, machine) { Recovery = options.Recovery });
+        builder.SetupOfRaft(options.FilterAkkaLog).Add(new NamedGroup(group, machine, options));
         builder.AddHocon(options.ToConfig(group), HoconAddMode.Prepend);
         var config = RaftConfig.ForGroup(builder.Configuration.GetOrElse(Config.Empty).WithFallback(RaftConfig.Reference), group);
         return builder
@@ -150,7 +152,7 @@ public static class RaftHostingExtensions
     }
 
     /// <summary>The first group adds what all groups share.</summary>
-    private static RaftSetup SetupOfRaft(this AkkaConfigurationBuilder builder)
+    private static RaftSetup SetupOfRaft(this AkkaConfigurationBuilder builder, bool filtersLog)
     {
         if (builder.Setups.OfType<RaftSetup>().FirstOrDefault() is { } present) return present;
         var setup = new RaftSetup();
@@ -158,8 +160,9 @@ public static class RaftHostingExtensions
             .AddSetup(setup)
             .AddHocon(RaftConfig.Serialization, HoconAddMode.Append)
             .AddHocon(RaftConfig.Hosting, HoconAddMode.Append)
-            .StartActors((system, registry) => RaftGroups.Get(system).StartAll(registry))
-            .StartActors((system, _) => QuietLog.Of(system).OnStarted());
+            .StartActors((system, registry) => RaftGroups.Get(system).StartAll(registry));
+        if (!filtersLog) return setup;
+        builder.StartActors((system, _) => QuietLog.Of(system).OnStarted());
         QuietLog.AddTo(builder);
         return setup;
     }

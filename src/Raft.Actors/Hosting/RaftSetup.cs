@@ -21,8 +21,5 @@ internal sealed class RaftSetup : Setup
 /// <summary>A group of <c>WithRaft</c>.</summary>
 /// <param name="Id">The group's name.</param>
 /// <param name="StateMachine">Creates an empty state machine, with services of the application if it needs some.</param>
-internal sealed record NamedGroup(GroupId Id, Func<IServiceProvider, IStateMachine> StateMachine)
-{
-    /// <inheritdoc cref="RaftOptions.Recovery"/>
-    public ClusterRecovery? Recovery { get; init; }
-}
+/// <param name="Options">The options; those that have a key are in the configuration, too.</param>
+internal sealed record NamedGroup(GroupId Id, Func<IServiceProvider, IStateMachine> StateMachine, RaftOptions Options);

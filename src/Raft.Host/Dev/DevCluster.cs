@@ -69,7 +69,8 @@ internal sealed class DevCluster : IAsyncDisposable
                 [.. processes.Zip(nodes, (process, node) => process.Inside(node))], clusterId, cluster.SelfAddress)
                 .ConfigureAwait(false);
             var directory = ClusterDirectory.Start(observer, local.Nodes.Select(n => n.Self));
-            DevNode[] all = [.. nodes.Select((node, i) => new DevNode(local.Nodes[i], node, processes[i], links, local.Join))];
+            DevNode[] all =
+                [.. nodes.Select((node, i) => new DevNode(local.Nodes[i], node, processes[i], links, local.JoinAsync))];
             return new DevCluster(observer, new RaftGateway(observer, directory), links, motion, local, all);
         }
         catch

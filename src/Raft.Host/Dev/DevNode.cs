@@ -12,7 +12,7 @@ namespace Raft.Host.Dev;
 internal sealed class DevNode
 {
     private readonly DevLinks _links;
-    private readonly Action<NodeHost> _join;
+    private readonly Func<NodeHost, Task> _join;
     private volatile NodeHost _host;
     private DevProcess _process;
 
@@ -21,7 +21,7 @@ internal sealed class DevNode
     /// <param name="process">The process in which it runs.</param>
     /// <param name="links">The links to other nodes.</param>
     /// <param name="join">Starts the restarted node and joins it to the others.</param>
-    public DevNode(NodeHost host, NodeOptions options, DevProcess process, DevLinks links, Action<NodeHost> join)
+    public DevNode(NodeHost host, NodeOptions options, DevProcess process, DevLinks links, Func<NodeHost, Task> join)
     {
         _host = host;
         _process = process;
@@ -100,7 +100,7 @@ internal sealed class DevNode
         try
         {
             var host = await Task.Run(() => NodeHost.Prepare(process.Inside(Options))).ConfigureAwait(false);
-            _join(host);
+            await _join(host).ConfigureAwait(false);
             (_host, _process) = (host, process);
             State = DevNodeState.Running;
         }

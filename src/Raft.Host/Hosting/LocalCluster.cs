@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
+using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Monitoring;
 using Raft.Actors.Protocol;
@@ -20,13 +21,13 @@ internal sealed class LocalCluster : IAsyncDisposable
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly Address _seed;
-    private readonly string _overrides;
+    private readonly RaftOptions _settings;
 
-    private LocalCluster(IReadOnlyList<NodeHost> nodes, Address seed, string overrides)
+    private LocalCluster(IReadOnlyList<NodeHost> nodes, Address seed, RaftOptions settings)
     {
         Nodes = nodes;
         _seed = seed;
-        _overrides = overrides;
+        _settings = settings;
     }
 
     /// <summary>The nodes n1, n2, …</summary>
@@ -45,10 +46,9 @@ internal sealed class LocalCluster : IAsyncDisposable
         {
             foreach (var preparation in nodes.Select(o => Task.Run(() => NodeHost.Prepare(o))).ToArray())
                 started.Add(await preparation.ConfigureAwait(false));
-            var members = string.Join(", ", started.Select(n => $"\"{n.Self}\""));
-            var overrides = $"raft {{ members = [{members}], cluster-id = \"{clusterId}\" }}";
-            var cluster = new LocalCluster(started, seed ?? Cluster.Get(started[0].System).SelfAddress, overrides);
-            foreach (var node in started) cluster.Join(node);
+            var settings = new RaftOptions { Members = [.. started.Select(n => $"{n.Self}")], ClusterId = $"{clusterId}" };
+            var cluster = new LocalCluster(started, seed ?? Cluster.Get(started[0].System).SelfAddress, settings);
+            foreach (var node in started) await cluster.JoinAsync(node).ConfigureAwait(false);
             return cluster;
         }
         catch
@@ -59,9 +59,9 @@ internal sealed class LocalCluster : IAsyncDisposable
     }
 
     /// <summary>Starts a prepared node as a node of this cluster.</summary>
-    public void Join(NodeHost node)
+    public async Task JoinAsync(NodeHost node)
     {
-        node.Start(_overrides);
+        await node.StartAsync(_settings).ConfigureAwait(false);
         Cluster.Get(node.System).JoinSeedNodes([_seed]);
     }
 

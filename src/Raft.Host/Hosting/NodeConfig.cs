@@ -1,7 +1,6 @@
 using Akka.Configuration;
 using Akka.Persistence.Sql;
 using Raft.Actors.Configuration;
-using Raft.Actors.Groups;
 using Raft.Actors.Postgres;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sql;
@@ -21,7 +20,7 @@ internal static class NodeConfig
         options,
         $$"""
         raft.node-id = "{{data.Node}}"
-        akka.cluster.roles = ["raft", "raft-monitor", "{{ClusterDirectory.RoleOf(data.Node)}}"]
+        akka.cluster.roles = ["raft", "raft-monitor"]
         {{data.Journal.Config}}
         {{Hocon.Remote(options.Remote)}}
         """,

@@ -1,16 +1,16 @@
 using System.Diagnostics.Metrics;
 using Akka.Actor;
-using Akka.Configuration;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
+using Raft.Actors.Hosting;
 using Raft.Actors.Membership;
+using Raft.Actors.Protocol;
 using Raft.Actors.Remote.Signing;
 using Raft.Actors.Remote.Tcp;
 using Raft.Actors.Sql;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Hooks;
-using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
 
@@ -24,18 +24,24 @@ internal sealed class NodeHost : IAsyncDisposable
 {
     private readonly DataFolder _data;
     private readonly NodeOptions _options;
+    private readonly GroupId _groupId;
+    private readonly HostedSystem _hosted;
     private readonly ActorSystem _system;
     private RaftGroup? _group;
     private IRaftClient? _client;
     private Meter? _metrics;
 
-    private NodeHost(NodeOptions options, INodeJournals journals, DataFolder data, ActorSystem system)
+    private NodeHost(NodeOptions options, INodeJournals journals, DataFolder data)
     {
         _options = options;
         Journals = journals;
         _data = data;
-        _system = system;
         KnownMembers = KnownMembers.Read(Path.Combine(data.Folder, "known-members"));
+        var config = NodeConfig.Build(options, data);
+        _groupId = new SettingsReader(config).Parsed("raft.group", GroupId.Parse);
+        _hosted = new HostedSystem(options.Cluster, akka => akka.AddSetup(Parts()).WithRaft(_groupId.Value, Configure));
+        _system = ProcessTransport.StartSystem(
+            options.Cluster, options.Remote, config, options.Security, options.Api, data.Node, _hosted);
     }
 
     /// <summary>The node as a member: its id, and the address that its peers connect to.</summary>
@@ -60,10 +66,10 @@ internal sealed class NodeHost : IAsyncDisposable
     /// <summary>The ActorSystem.</summary>
     public ActorSystem System => _system;
 
-    /// <summary>The Raft group. Available after <see cref="Start"/>.</summary>
+    /// <summary>The Raft group. Available after <see cref="StartAsync"/>.</summary>
     public RaftGroup Group => _group ?? throw new InvalidOperationException("The node has not been started.");
 
-    /// <summary>A client that contacts this node first. Available after <see cref="Start"/>.</summary>
+    /// <summary>A client that contacts this node first. Available after <see cref="StartAsync"/>.</summary>
     public IRaftClient Client => _client ?? throw new InvalidOperationException("The node has not been started.");
 
     /// <summary>Opens the data folder and starts the ActorSystem.</summary>
@@ -77,10 +83,7 @@ internal sealed class NodeHost : IAsyncDisposable
             : DataFolder.Open(options.DataFolder, options.NodeId, journals);
         try
         {
-            var config = NodeConfig.Build(options, data);
-            var system = ProcessTransport.StartSystem(
-                options.Cluster, options.Remote, config, options.Security, options.Api, data.Node);
-            return new NodeHost(options, journals, data, system);
+            return new NodeHost(options, journals, data);
         }
         catch
         {
@@ -90,28 +93,26 @@ internal sealed class NodeHost : IAsyncDisposable
     }
 
     /// <summary>Starts the Raft node.</summary>
-    /// <param name="overrides">HOCON that overrides the options, such as the members.</param>
+    /// <param name="settings">Keys of <c>raft</c> that depend on free ports, such as the members; null for none.</param>
     /// <exception cref="RaftConfigurationException">A setting is invalid.</exception>
-    public void Start(string overrides = "")
+    public async Task StartAsync(RaftOptions? settings = null)
     {
-        var config = ConfigurationFactory.ParseString(overrides).WithFallback(_system.Settings.Config);
-        var health = JournalHealth.Of(_system);
-        var settings = new RaftSettings(config)
+        // The section of the group overrides raft, even as a fallback.
+        if (settings is not null) _system.Settings.InjectTopLevelFallback(settings.ToConfig(_groupId));
+        RoleHooks.Start(_system, _options.Hooks, _groupId, _data.Node);
+        var groups = RaftGroups.Get(_system);
+        try
         {
-            JournalLoss = _data.JournalLoss,
-            WhyReadOnly = () => health.WhyReadOnly,
-            WhyNoBootstrap = () => _options.IsDataShared ? new VotersFile(_options.DataFolder).WhyNoBootstrap(_data.Node) : null,
-            IsOnReserve = () => health.IsOnReserve,
-            Keys = _options.Security.SignsLog ? new CertificateKeys(Dialer.Of(_system).Credentials!) : null,
-        };
-        var directory = ClusterDirectory.Start(_system, KnownMembers.Nodes, [.. settings.Members, Self]);
-        directory.Discovery = _options.Seeds.Count == 0 ? Discovery.None
-            : _options.Seeds.All(seed => seed == new HostPort(Self.Host, Self.Port)) ? Discovery.Open
-            : Discovery.AskingSeeds;
-        RoleHooks.Start(_system, _options.Hooks, settings.Group, settings.NodeId);
-        _group = RaftGroup.Start(_system, settings, () => new KeyValueStore(), directory, _data.Journal.NewProbe(health));
-        _client = _group.CreateClient();
-        _metrics?.Dispose();
+            // Akka.Hosting would print a failure with its stack.
+            (_group, _client) = (groups.GetGroup(), groups.GetClient());
+        }
+        catch (RaftConfigurationException e) when (e.InnerException is RaftConfigurationException withoutGroupName)
+        {
+            throw withoutGroupName;
+        }
+
+        await _hosted.StartAsync().ConfigureAwait(false);
+        var health = JournalHealth.Of(_system);
         _metrics = JournalMetrics.Measure(_group.Scope!, _data.Journal, health);
         ProvingTransport.Measure(_system, _group.Scope!, _metrics);
     }
@@ -134,4 +135,31 @@ internal sealed class NodeHost : IAsyncDisposable
         await ActorSystems.StopAsync(_system).ConfigureAwait(false);
         _data.Dispose();
     }
+
+    private void Configure(RaftOptions raft)
+    {
+        raft.StateMachine = () => new KeyValueStore();
+        raft.KnownAddresses = [.. KnownMembers.Nodes];
+        raft.JoinedSeedNodes =
+            [.. _options.Seeds.Select(seed => new Address("akka.tcp", _options.Cluster, seed.Host, seed.Port))];
+        raft.FilterAkkaLog = false;
+        raft.IgnoresOtherSections = true;
+        if (_options.IsDataShared) raft.WhyNoBootstrap = () => new VotersFile(_options.DataFolder).WhyNoBootstrap(_data.Node);
+    }
+
+    private NodeParts Parts() => new()
+    {
+        Disk = system => _data.Journal.NewProbe(JournalHealth.Of(system)),
+        ReadSettings = (system, config) =>
+        {
+            var health = JournalHealth.Of(system);
+            return new RaftSettings(config)
+            {
+                JournalLoss = _data.JournalLoss,
+                WhyReadOnly = () => health.WhyReadOnly,
+                IsOnReserve = () => health.IsOnReserve,
+                Keys = _options.Security.SignsLog ? new CertificateKeys(Dialer.Of(system).Credentials!) : null,
+            };
+        },
+    };
 }

@@ -17,10 +17,12 @@ internal static class ProcessTransport
     /// <summary>Starts the ActorSystem of a node, or of a gateway if <paramref name="node"/> is null.</summary>
     /// <exception cref="StartupException">The address, the certificates or the configuration can't be used.</exception>
     public static ActorSystem StartSystem(
-        string cluster, OwnAddress remote, Config config, PeerSecurity security, ApiOptions api, NodeId? node)
+        string cluster, OwnAddress remote, Config config, PeerSecurity security, ApiOptions api, NodeId? node,
+        HostedSystem? hosted = null)
     {
         var self = node is { } id ? new PeerName(cluster, PeerKind.Node, id.Value) : new PeerName(cluster, PeerKind.Gateway);
-        var system = ActorSystems.Start(cluster, remote, config, security with { Hosts = api.Hosts }, self);
+        var system = ActorSystems.Start(
+            cluster, remote, config, security with { Hosts = api.Hosts }, self, hosted is null ? null : hosted.Create);
         var isExposed = (security.Warning(remote) ?? api.Security.Warning) is not null;
         ProvingTransport.AddTo(system, isExposed);
         return system;

@@ -25,18 +25,21 @@ internal static class ActorSystems
     /// <param name="security">How the process protects its connections.</param>
     /// <param name="self">The name that its certificate must have.</param>
     /// <param name="config">The complete configuration.</param>
+    /// <param name="create">Creates the ActorSystem from its setups; null for Akka.NET without Akka.Hosting.</param>
     /// <exception cref="AddressException">It can't listen on the address.</exception>
     /// <exception cref="StartupException">The configuration can't be used.</exception>
-    public static ActorSystem Start(string name, OwnAddress remote, Config config, PeerSecurity security, PeerName self)
+    public static ActorSystem Start(
+        string name, OwnAddress remote, Config config, PeerSecurity security, PeerName self,
+        Func<IReadOnlyList<Setup>, ActorSystem>? create = null)
     {
         Listening.RequireRemote(remote);
         RequireTransportWithTls(config, security);
         foreach (var warning in Hocon.Strays(config)) ProgramLog.Warn(warning);
-        var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config));
-        if (security.Open(self, remote) is { } credentials) setup = setup.And(credentials);
+        List<Setup> setups = [BootstrapSetup.Create().WithConfig(config)];
+        if (security.Open(self, remote) is { } credentials) setups.Add(credentials);
         try
         {
-            return ActorSystem.Create(name, setup);
+            return create?.Invoke(setups) ?? ActorSystem.Create(name, ActorSystemSetup.Create([.. setups]));
         }
         catch (Exception e)
         {

@@ -43,7 +43,7 @@ internal static class ActorsArrows
         ("Hosting",
         [
             .. Pure, "Configuration", "Serialization", "Telemetry", "StateMachines", "Nodes", "Clients", "Monitoring", "Groups",
-            "Catalog", "Reporting", "Doctor",
+            "Catalog", "Reporting", "Inspection", "Doctor",
         ]),
     ]);
 }

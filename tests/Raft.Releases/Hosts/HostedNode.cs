@@ -22,7 +22,7 @@ internal sealed class HostedNode : IAsyncDisposable
     public static async Task<HostedNode> StartAsync(string folder, params (string Name, string Value)[] variables)
     {
         var node = NodeHost.Prepare(Options(folder, variables));
-        node.Start($"raft.members = [\"{node.Self}\"]");
+        await node.StartAsync(new() { Members = [$"{node.Self}"] });
         return new HostedNode(node, await NodeServer.StartAsync(node), node.Group);
     }
 
