@@ -200,8 +200,9 @@ internal sealed record LogAnswer(
 {
     /// <param name="page">The page.</param>
     /// <param name="isKeyValue">Whether the state machine is the key-value store, whose commands are known.</param>
-    public static LogAnswer Of(LogPage page, bool isKeyValue) => new(
-        [.. page.Entries.Select(e => LogEntryAnswer.Of(e, page, isKeyValue))],
+    /// <param name="describe">Describes its commands; null if they are only those of the store.</param>
+    public static LogAnswer Of(LogPage page, bool isKeyValue, Func<ReadOnlyMemory<byte>, string>? describe = null) => new(
+        [.. page.Entries.Select(e => LogEntryAnswer.Of(e, page, isKeyValue, describe ?? KeyValueDescription.Of))],
         page.CommitIndex.Value,
         page.LastApplied.Value,
         page.LastIndex.Value,
@@ -227,7 +228,8 @@ internal sealed record LogEntryAnswer(
         + "for entries whose changes it still keeps for watches.")]
     bool NoChange = false)
 {
-    public static LogEntryAnswer Of(LogEntry entry, LogPage page, bool isKeyValue) => new(
+    public static LogEntryAnswer Of(
+        LogEntry entry, LogPage page, bool isKeyValue, Func<ReadOnlyMemory<byte>, string> describe) => new(
         entry.Index.Value,
         entry.Term.Value,
         entry.Kind switch
@@ -240,7 +242,7 @@ internal sealed record LogEntryAnswer(
             _ => "no-op",
         },
         entry.Command.Length,
-        isKeyValue && entry.Kind == EntryKind.Command ? KeyValueDescription.Of(entry.Command) : null,
+        isKeyValue && entry.Kind == EntryKind.Command ? describe(entry.Command) : null,
         Committed: entry.Index <= page.CommitIndex,
         Applied: entry.Index <= page.LastApplied,
         NoChange: isKeyValue && page.WithoutChanges.Contains(entry.Index) && KeyValueDescription.IsWrite(entry.Command));

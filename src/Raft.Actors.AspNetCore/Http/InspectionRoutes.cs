@@ -14,7 +14,9 @@ namespace Raft.Actors.AspNetCore.Http;
 /// </summary>
 /// <param name="group">Returns the group.</param>
 /// <param name="isKeyValue">Whether the state machine is the key-value store.</param>
-internal sealed class InspectionRoutes(Func<IRaftGroup> group, bool isKeyValue)
+/// <param name="describe">Describes its commands; null if they are only those of the store.</param>
+internal sealed class InspectionRoutes(
+    Func<IRaftGroup> group, bool isKeyValue, Func<ReadOnlyMemory<byte>, string>? describe = null)
 {
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -45,7 +47,7 @@ internal sealed class InspectionRoutes(Func<IRaftGroup> group, bool isKeyValue)
         var values = QueryParameters.Flag(request, "values");
         var page = await group().GetLogAsync(new LogIndex(from), (int)limit, ApiLimits.NodeTimeout, node, cancellationToken)
             .ConfigureAwait(false);
-        var log = LogAnswer.Of(page, isKeyValue);
+        var log = LogAnswer.Of(page, isKeyValue, describe);
         return log with { Entries = [.. log.Entries.Zip(page.Entries, (told, e) => told.WithKey(e, values))] };
     }
 

@@ -23,6 +23,9 @@ internal sealed class RaftRoutes
     /// </summary>
     public required Func<KeyValueClient>? Store { get; init; }
 
+    /// <summary>Describes the commands of a state machine that wraps the key-value store; null for the store itself.</summary>
+    public Func<ReadOnlyMemory<byte>, string>? Describe { get; init; }
+
     /// <summary>Returns the groups of the service; null if the process has only the one.</summary>
     public Func<RaftGroups>? Groups { get; init; }
 
@@ -52,7 +55,7 @@ internal sealed class RaftRoutes
             new ChangeRoutes(Group, Store, watches).Map(routes);
         }
 
-        new InspectionRoutes(Group, isKeyValue: Store is not null).Map(routes);
+        new InspectionRoutes(Group, isKeyValue: Store is not null, Describe).Map(routes);
         new EventRoutes(Group, new EventStreams(stopping)).Map(routes);
         if (Groups is not null) new GroupsRoutes(Groups).Map(routes, AllowChanges);
         if (HasEffects) new EffectsRoutes(Group, Groups).Map(routes, AllowChanges);

@@ -51,7 +51,7 @@ internal sealed class AccessGuard(ApiOptions options, TokenCache? tokens, AuditT
             "Unauthorized",
             SecretOf(context.Request).Length == 0
                 ? "The request has no token. Send Authorization: Bearer TOKEN, or set RAFT_TOKEN for the raft program."
-                : "The token is wrong or revoked. An administrator creates one with raft token create.");
+                : "The token is wrong or revoked, or has expired. An administrator creates one with raft token create.");
     }
 
     /// <returns>The caller; null if the request needs no token.</returns>
@@ -103,7 +103,7 @@ internal sealed class AccessGuard(ApiOptions options, TokenCache? tokens, AuditT
                 "This listener serves only /metrics, /health/live and /health/ready. The API is at the address in RAFT_HTTP.");
     }
 
-    /// <summary>A stream of events ends when its token is revoked.</summary>
+    /// <summary>A stream of events ends when its token is revoked or expires.</summary>
     private async Task StreamAsync(HttpContext context, RequestDelegate next)
     {
         var secret = SecretOf(context.Request);

@@ -2,21 +2,21 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Http.Extensions;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Actors.Clients;
-using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Host.Access.Proto;
 using Raft.Programs.Logging;
 
 namespace Raft.Host.Access;
 
 /// <summary>Appends who asks for what to the log, before the request runs (docs/design/security.md).</summary>
-internal sealed class AuditTrail(Func<KeyValueClient> store)
+internal sealed class AuditTrail(AccessClient access)
 {
     private const int MaxPartChars = 400;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     /// <summary>Records the write of a key.</summary>
     /// <exception cref="RaftClientException">The record may be missing, so the write must not run.</exception>
-    public Task RecordWriteAsync(HttpContext context, Caller caller) => store().WriteAsync(
-        new Command { Audit = RecordOf(context, caller, body: "", isWrite: true) }, null, context.RequestAborted);
+    public Task RecordWriteAsync(HttpContext context, Caller caller) => access.WriteAsync(
+        new StoreCommand { Audit = RecordOf(context, caller, body: "", isWrite: true) }, context.RequestAborted);
 
     /// <summary>
     /// Records the request of an administrator, who must be able to mend a cluster without a leader. Then only the log of this
@@ -29,7 +29,7 @@ internal sealed class AuditTrail(Func<KeyValueClient> store)
         using var late = new CancellationTokenSource(Patience);
         try
         {
-            await store().WriteAsync(new Command { Audit = record }, null, late.Token).ConfigureAwait(false);
+            await access.WriteAsync(new StoreCommand { Audit = record }, late.Token).ConfigureAwait(false);
             ProgramLog.Info(line);
         }
         catch (Exception e) when (e is OperationCanceledException || KnownProblems.Of(e) is not null)

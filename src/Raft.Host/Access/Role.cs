@@ -1,3 +1,5 @@
+using Raft.Host.Access.Proto;
+
 namespace Raft.Host.Access;
 
 /// <summary>What a token allows. Each role includes those before it. The replicated state has the numbers.</summary>
@@ -19,8 +21,17 @@ internal enum Role
 /// <summary>Who sent a request.</summary>
 /// <param name="Name">The name of the token.</param>
 /// <param name="Role">Its role.</param>
-internal sealed record Caller(string Name, Role Role)
+/// <param name="ExpiresAt">When the token expires; null for never.</param>
+internal sealed record Caller(string Name, Role Role, DateTimeOffset? ExpiresAt = null)
 {
     /// <summary>The owner of the root token.</summary>
     public static Caller Root { get; } = new("root", Role.Admin);
+
+    public static Caller Of(Token token) => new(token.Name, (Role)token.Role, ExpiryOf(token));
+
+    /// <summary>Any client of the group can propose a token. A time that no calendar has must not lock others out.</summary>
+    private static DateTimeOffset? ExpiryOf(Token token) => token.ExpiringHash.IsEmpty
+        ? null
+        : DateTimeOffset.FromUnixTimeMilliseconds(
+            Math.Clamp(token.ExpiresAt, 0, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));
 }

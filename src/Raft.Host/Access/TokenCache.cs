@@ -1,10 +1,9 @@
 using System.Security.Cryptography;
 using Google.Protobuf;
 using Raft.Actors.AspNetCore.Http;
-using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
 using Raft.Actors.Remote.Security;
-using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Host.Access.Proto;
 using Raft.Host.Api;
 using Raft.Programs.Security;
 
@@ -14,10 +13,10 @@ namespace Raft.Host.Access;
 /// Finds the owners of tokens, without a read of the replicated state for each request. Whatever strangers send, one read is
 /// under way at a time. Thread-safe.
 /// </summary>
-/// <param name="store">Returns the client of the store.</param>
+/// <param name="access">Reads the tokens.</param>
 /// <param name="folder">Has the root token.</param>
 /// <param name="time">The clock.</param>
-internal sealed class TokenCache(Func<KeyValueClient> store, CertificateFolder? folder, TimeProvider time)
+internal sealed class TokenCache(AccessClient access, CertificateFolder? folder, TimeProvider time)
 {
     /// <summary>A revoked token changes nothing with a request that arrives this much later.</summary>
     public static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(1);
@@ -36,7 +35,7 @@ internal sealed class TokenCache(Func<KeyValueClient> store, CertificateFolder? 
     /// <summary>The sessions that stand for tokens; null if the server has no login links.</summary>
     public Logins? Logins { get; init; }
 
-    /// <summary>Returns the owner of a token; null if there is no such token.</summary>
+    /// <summary>Returns the owner of a token; null if there is no such token, or it has expired.</summary>
     /// <param name="secret">The token, or a session that stands for it.</param>
     /// <param name="mayBeStale">Whether the last known tokens count while no leader confirms them.</param>
     /// <exception cref="RequestProblemException">Nobody can tell at the moment.</exception>
@@ -56,6 +55,7 @@ internal sealed class TokenCache(Func<KeyValueClient> store, CertificateFolder? 
         {
             var known = _known;
             var caller = known.Callers.GetValueOrDefault(hash);
+            if (caller?.ExpiresAt <= time.GetUtcNow()) return null;
 
             // Another server may have created an unknown token a moment ago.
             var isRecent = known.AskedAt >= (caller is null ? arrived : arrived - age);
@@ -78,6 +78,8 @@ internal sealed class TokenCache(Func<KeyValueClient> store, CertificateFolder? 
         "Unavailable",
         "No leader is available to confirm the token. Nothing was done. Try again; only the root token needs no leader.");
 
+    private static ByteString HashOf(Token token) => token.ExpiringHash.IsEmpty ? token.Hash : token.ExpiringHash;
+
     private Task Refresh()
     {
         lock (_lock) return _reading.IsCompleted ? _reading = Task.Run(RefreshAsync) : _reading;
@@ -95,9 +97,8 @@ internal sealed class TokenCache(Func<KeyValueClient> store, CertificateFolder? 
         using var late = new CancellationTokenSource(ReadPatience);
         try
         {
-            var read = await store().QueryAsync(new KeyQuery { Tokens = true }, consistency, late.Token).ConfigureAwait(false);
-            var callers = TokenList.Parser.ParseFrom(read.Answer.Span).Tokens.DistinctBy(token => token.Hash)
-                .ToDictionary(token => token.Hash, token => new Caller(token.Name, (Role)token.Role));
+            var read = await access.QueryAsync(new AccessQuery { Tokens = true }, consistency, late.Token).ConfigureAwait(false);
+            var callers = TokenList.Parser.ParseFrom(read.Answer.Span).Tokens.DistinctBy(HashOf).ToDictionary(HashOf, Caller.Of);
             return new Known(callers, read.AppliedIndex, askedAt, consistency == ReadConsistency.Linearizable);
         }
         catch (Exception e) when (e is OperationCanceledException || KnownProblems.Of(e) is not null)

@@ -3,11 +3,17 @@ using System.ComponentModel;
 namespace Raft.Host.Answers;
 
 /// <summary>The owner of the token of a request.</summary>
-internal sealed record CallerAnswer(string Name, [property: Description("`read`, `write` or `admin`.")] string Role);
+internal sealed record CallerAnswer(
+    string Name,
+    [property: Description("`read`, `write` or `admin`.")] string Role,
+    [property: Description(TokenAnswer.Expiry)] DateTimeOffset? ExpiresAt = null);
 
 /// <summary>A token that was just created.</summary>
 internal sealed record NewTokenAnswer(
-    string Name, string Role, [property: Description("The secret. The cluster keeps only its hash.")] string Token);
+    string Name,
+    string Role,
+    [property: Description("The secret. The cluster keeps only its hash.")] string Token,
+    [property: Description(TokenAnswer.Expiry)] DateTimeOffset? ExpiresAt = null);
 
 /// <summary>A login link that was just created.</summary>
 internal sealed record LoginLinkAnswer(
@@ -20,8 +26,16 @@ internal sealed record SessionAnswer(
 /// <summary>All tokens but the root token.</summary>
 internal sealed record TokensAnswer(IReadOnlyList<TokenAnswer> Tokens);
 
-/// <summary>A token, without its secret.</summary>
-internal sealed record TokenAnswer(string Name, string Role, DateTimeOffset CreatedAt);
+/// <summary>A token, without its secret. One that has expired stays until it is revoked.</summary>
+internal sealed record TokenAnswer(
+    string Name,
+    string Role,
+    DateTimeOffset CreatedAt,
+    [property: Description(TokenAnswer.Expiry)] DateTimeOffset? ExpiresAt = null,
+    [property: Description("Whether it has expired, by the clock of this server.")] bool Expired = false)
+{
+    public const string Expiry = "When the token expires; null if it does not.";
+}
 
 /// <summary>Records of the audit trail, the newest first.</summary>
 internal sealed record AuditAnswer(IReadOnlyList<AuditRecordAnswer> Records);

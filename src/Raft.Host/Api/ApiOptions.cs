@@ -55,6 +55,9 @@ internal sealed record ApiOptions
     /// <summary>The maximum number of clients of <c>/api/changes</c>.</summary>
     public int MaxWatches { get; init; } = ApiLimits.DefaultMaxWatches;
 
+    /// <summary>The clock by which tokens, links and sessions expire.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     /// <summary>The login links and sessions, if they outlive the server; null to let the server have its own.</summary>
     public Logins? Logins { get; init; }
 

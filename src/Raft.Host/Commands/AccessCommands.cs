@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Raft.Actors.StateMachines.KeyValue;
+using System.Text.Json.Nodes;
 using Raft.Host.Access;
 using Raft.Host.Answers;
 using Raft.Host.Api;
@@ -13,6 +13,9 @@ namespace Raft.Host.Commands;
 internal static class AccessCommands
 {
     private const string Tokens = "/api/tokens";
+
+    /// <summary>How a server begins to refuse a field that it does not know.</summary>
+    private const string UnknownField = "Send the name and the role";
 
     public static Command CreateToken()
     {
@@ -46,21 +49,42 @@ internal static class AccessCommands
         var command = tokens.AddSubcommand("create", "Create a token, and print its secret.");
         command.Add(name);
         command.Add(role);
+        var expires = new Option<string?>("--expires") { Description = $"How long the token is valid: {TokenLifetime.Rule}" };
+        expires.Validators.Add(result =>
+        {
+            if (result.Tokens is [{ Value: var text }] && TokenLifetime.Parse(text) is null)
+                result.AddError($"--expires must be {TokenLifetime.Rule}");
+        });
+        command.Add(expires);
         Does(command, async (call, cancellationToken) =>
         {
             var owner = call.Parsed.GetValue(name) ?? $"{call.Parsed.GetValue(role)}-{Random.Shared.Next():x8}";
-            using var request = new HttpRequestMessage(HttpMethod.Post, Tokens)
-            {
-                Content = JsonContent.Create(new { name = owner, role = call.Parsed.GetValue(role) }),
-            };
-            using var answer = await call.Api.SendAsync(request, cancellationToken).ConfigureAwait(false);
-            var text = await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
+            var wanted = new JsonObject { ["name"] = owner, ["role"] = call.Parsed.GetValue(role) };
+            if (call.Parsed.GetValue(expires) is { } life) wanted["expiresIn"] = life;
+            var text = await PostAsync(call.Api, wanted, cancellationToken).ConfigureAwait(false);
             await call.PrintAsync(call.Api.Parse<NewTokenAnswer>(text), text, (output, token) =>
             {
-                call.Error.WriteLine($"Created {token.Name} with the role {token.Role}. Save the token: it is shown only once.");
+                var until = token.ExpiresAt is { } at ? $", valid until {at:u}" : "";
+                call.Error.WriteLine(
+                    $"Created {token.Name} with the role {token.Role}{until}. Save the token: it is shown only once.");
                 output.WriteLine(token.Token);
             }).ConfigureAwait(false);
         });
+    }
+
+    private static async Task<string> PostAsync(NodeApi api, JsonObject wanted, CancellationToken cancellationToken)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Post, Tokens) { Content = JsonContent.Create(wanted) };
+        try
+        {
+            using var answer = await api.SendAsync(request, cancellationToken).ConfigureAwait(false);
+            return await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (CommandFailedException e) when (e.Message.StartsWith(UnknownField, StringComparison.Ordinal))
+        {
+            throw new CommandFailedException(
+                "this node runs an earlier release, whose tokens can't expire, and created none; upgrade all nodes first.");
+        }
     }
 
     private static void AddRevoke(ClientCommand tokens)

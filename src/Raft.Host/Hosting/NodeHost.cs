@@ -9,7 +9,7 @@ using Raft.Actors.Protocol;
 using Raft.Actors.Remote.Signing;
 using Raft.Actors.Remote.Tcp;
 using Raft.Actors.Sql;
-using Raft.Actors.StateMachines.KeyValue;
+using Raft.Host.Access;
 using Raft.Host.Hooks;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
@@ -138,7 +138,7 @@ internal sealed class NodeHost : IAsyncDisposable
 
     private void Configure(RaftOptions raft)
     {
-        raft.StateMachine = () => new KeyValueStore();
+        raft.StateMachine = () => new ProgramStore();
         raft.KnownAddresses = [.. KnownMembers.Nodes];
         raft.JoinedSeedNodes =
             [.. _options.Seeds.Select(seed => new Address("akka.tcp", _options.Cluster, seed.Host, seed.Port))];

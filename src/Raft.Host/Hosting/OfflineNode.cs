@@ -9,7 +9,7 @@ using Raft.Actors.Remote.Security;
 using Raft.Actors.Remote.Signing;
 using Raft.Actors.Signing;
 using Raft.Actors.Sql;
-using Raft.Actors.StateMachines.KeyValue;
+using Raft.Host.Access;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
@@ -73,7 +73,7 @@ internal sealed class OfflineNode : IAsyncDisposable
                 Recovery = recovery,
                 Keys = verifier ?? KeysOf(data.Node, variables),
             };
-            return new OfflineNode(data, system, RaftGroup.Start(system, settings, () => new KeyValueStore()));
+            return new OfflineNode(data, system, RaftGroup.Start(system, settings, () => new ProgramStore()));
         }
         catch
         {

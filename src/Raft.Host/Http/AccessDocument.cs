@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Microsoft.OpenApi;
 using Raft.Actors.AspNetCore.Http;
-using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Access;
 using Raft.Host.Answers;
 
@@ -25,7 +24,7 @@ internal static class AccessDocument
     public static RouteDocument List => new("listTokens", Tag, "List the tokens")
     {
         Answer = "All tokens but the root token, without their secrets.",
-        Example = new TokensAnswer([new TokenAnswer("shop", "write", Time)]),
+        Example = new TokensAnswer([new TokenAnswer("shop", "write", Time, Time.AddDays(30))]),
         Problems = new Dictionary<int, string> { [503] = NoLeader },
     };
 
@@ -40,11 +39,16 @@ internal static class AccessDocument
             {
                 ["name"] = new OpenApiSchema { Type = JsonSchemaType.String, Description = $"It consists of {NameRule}" },
                 ["role"] = new OpenApiSchema { Type = JsonSchemaType.String, Enum = [.. Roles.ByName.Keys] },
+                ["expiresIn"] = new OpenApiSchema
+                {
+                    Type = JsonSchemaType.String,
+                    Description = $"How long the token is valid; without it, until it is revoked. It is {TokenLifetime.Rule}",
+                },
             },
         },
-        BodyExample = new JsonObject { ["name"] = "shop", ["role"] = "write" },
+        BodyExample = new JsonObject { ["name"] = "shop", ["role"] = "write", ["expiresIn"] = "30d" },
         Answer = "The token. No other response contains its secret.",
-        Example = new NewTokenAnswer("shop", "write", "raft_…"),
+        Example = new NewTokenAnswer("shop", "write", "raft_…", Time.AddDays(30)),
         Problems = new Dictionary<int, string>
         {
             [400] = "The body is invalid. Nothing was changed.",

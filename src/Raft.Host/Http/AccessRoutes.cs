@@ -2,11 +2,10 @@ using System.Text.RegularExpressions;
 using Google.Protobuf;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.AspNetCore.Http;
-using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue;
-using Raft.Actors.StateMachines.KeyValue.Proto;
 using Raft.Host.Access;
+using Raft.Host.Access.Proto;
 using Raft.Host.Answers;
 using Raft.Programs.Security;
 
@@ -16,7 +15,7 @@ namespace Raft.Host.Http;
 /// Serves tokens and the audit trail. A server that requires no tokens has none of these routes; otherwise anybody could create
 /// a token there, and use it at the others.
 /// </summary>
-internal sealed partial class AccessRoutes(Func<KeyValueClient> store, TokenCache tokens)
+internal sealed partial class AccessRoutes(AccessClient access, TokenCache tokens, TimeProvider time)
 {
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -31,30 +30,36 @@ internal sealed partial class AccessRoutes(Func<KeyValueClient> store, TokenCach
     private static IResult WhoAmI(HttpContext context)
     {
         var caller = context.Features.Get<Caller>()!;
-        return RaftJson.Answer(new CallerAnswer(caller.Name, Roles.NameOf(caller.Role)));
+        return RaftJson.Answer(new CallerAnswer(caller.Name, Roles.NameOf(caller.Role), caller.ExpiresAt));
     }
 
-    private static Token TokenOf(WantedToken wanted, string secret)
+    private Token TokenOf(WantedToken wanted, string secret)
     {
         if (!Roles.ByName.TryGetValue(wanted.Role, out var role))
             throw RequestProblemException.BadRequest("Invalid role", "The role must be read, write or admin.");
         var name = wanted.Name;
         if (!Name().IsMatch(name) || name.Equals(Caller.Root.Name, StringComparison.OrdinalIgnoreCase))
             throw RequestProblemException.BadRequest("Invalid name", $"A name consists of {AccessDocument.NameRule}");
-        return new Token
-        {
-            Name = name,
-            Role = (int)role,
-            Hash = ByteString.CopyFrom(TokenSecret.HashOf(secret)),
-            CreatedAt = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(),
-        };
+        var (now, hash) = (time.GetUtcNow(), ByteString.CopyFrom(TokenSecret.HashOf(secret)));
+        var token = new Token { Name = name, Role = (int)role, CreatedAt = now.ToUnixTimeMilliseconds() };
+        if (wanted.ExpiresIn is null) token.Hash = hash;
+        else if (TokenLifetime.Parse(wanted.ExpiresIn) is { } life)
+            (token.ExpiringHash, token.ExpiresAt) = (hash, (now + life).ToUnixTimeMilliseconds());
+        else throw RequestProblemException.BadRequest("Invalid lifetime", $"expiresIn must be {TokenLifetime.Rule}");
+        return token;
+    }
+
+    private TokenAnswer AnswerOf(Token token)
+    {
+        var (name, role, expiresAt) = Caller.Of(token);
+        var createdAt = DateTimeOffset.FromUnixTimeMilliseconds(token.CreatedAt);
+        return new TokenAnswer(name, Roles.NameOf(role), createdAt, expiresAt, Expired: expiresAt <= time.GetUtcNow());
     }
 
     private async Task<IResult> ListAsync(CancellationToken cancellationToken)
     {
-        var list = await ReadAsync(new KeyQuery { Tokens = true }, TokenList.Parser, cancellationToken).ConfigureAwait(false);
-        return RaftJson.Answer(new TokensAnswer([.. list.Tokens.Select(token => new TokenAnswer(
-            token.Name, Roles.NameOf((Role)token.Role), DateTimeOffset.FromUnixTimeMilliseconds(token.CreatedAt)))]));
+        var list = await ReadAsync(new AccessQuery { Tokens = true }, TokenList.Parser, cancellationToken).ConfigureAwait(false);
+        return RaftJson.Answer(new TokensAnswer([.. list.Tokens.Select(AnswerOf)]));
     }
 
     private async Task<IResult> CreateAsync(HttpRequest request, CancellationToken cancellationToken)
@@ -64,23 +69,24 @@ internal sealed partial class AccessRoutes(Func<KeyValueClient> store, TokenCach
             "Send the name and the role of the token: {\"name\":\"shop\",\"role\":\"write\"}.");
         var secret = TokenSecret.New();
         var token = TokenOf(wanted, secret);
-        var write = await store().WriteAsync(new Command { CreateToken = token }, null, cancellationToken).ConfigureAwait(false);
+        var outcome = await access.WriteAsync(new StoreCommand { CreateToken = token }, cancellationToken).ConfigureAwait(false);
         request.HttpContext.Response.Headers.CacheControl = "no-store";
-        return write.Outcome == WriteOutcome.Done
-            ? RaftJson.Answer(new NewTokenAnswer(token.Name, wanted.Role, secret))
+        return outcome == WriteOutcome.Done
+            ? RaftJson.Answer(new NewTokenAnswer(token.Name, wanted.Role, secret, Caller.Of(token).ExpiresAt))
             : throw new RequestProblemException(
                 StatusCodes.Status409Conflict,
                 "Refused",
-                write.Outcome == WriteOutcome.ConditionFailed
+                outcome == WriteOutcome.ConditionFailed
                     ? $"A token named {token.Name} already exists. Revoke it, or choose another name."
-                    : $"There are already {AccessState.MaxTokens} tokens, or the leader has a version without tokens.");
+                    : $"There are already {AccessState.MaxTokens} tokens, expired ones included, or the leader has a "
+                        + "version without tokens.");
     }
 
     private async Task<IResult> RevokeAsync(string name, CancellationToken cancellationToken)
     {
-        var write = await store().WriteAsync(new Command { RevokeToken = name }, null, cancellationToken).ConfigureAwait(false);
+        var outcome = await access.WriteAsync(new StoreCommand { RevokeToken = name }, cancellationToken).ConfigureAwait(false);
         await tokens.OnChangedAsync().ConfigureAwait(false);
-        return write.Outcome == WriteOutcome.Done
+        return outcome == WriteOutcome.Done
             ? TypedResults.NoContent()
             : throw new RequestProblemException(
                 StatusCodes.Status404NotFound,
@@ -97,20 +103,20 @@ internal sealed partial class AccessRoutes(Func<KeyValueClient> store, TokenCach
             Before = QueryParameters.Number(request, "before", long.MaxValue, min: 1, long.MaxValue),
             Limit = (int)QueryParameters.Number(request, "limit", ApiLimits.DefaultPage, min: 1, AccessState.MaxPage),
         };
-        var page = await ReadAsync(new KeyQuery { Audit = range }, AuditPage.Parser, cancellationToken).ConfigureAwait(false);
+        var page = await ReadAsync(new AccessQuery { Audit = range }, AuditPage.Parser, cancellationToken).ConfigureAwait(false);
         return RaftJson.Answer(new AuditAnswer([.. page.Records.Select(record => new AuditRecordAnswer(
             record.Index, DateTimeOffset.FromUnixTimeMilliseconds(record.At), record.Who, record.From, record.What))]));
     }
 
-    private async Task<T> ReadAsync<T>(KeyQuery query, MessageParser<T> parser, CancellationToken cancellationToken)
+    private async Task<T> ReadAsync<T>(AccessQuery query, MessageParser<T> parser, CancellationToken cancellationToken)
         where T : IMessage<T>
     {
-        var read = await store().QueryAsync(query, ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
+        var read = await access.QueryAsync(query, ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
         return parser.ParseFrom(read.Answer.Span);
     }
 
     [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9._-]{0,63}\z")]
     private static partial Regex Name();
 
-    private sealed record WantedToken(string Name, string Role);
+    private sealed record WantedToken(string Name, string Role, string? ExpiresIn = null);
 }

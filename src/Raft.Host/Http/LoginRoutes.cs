@@ -16,12 +16,16 @@ internal sealed class LoginRoutes(Logins logins, TokenCache tokens, AuditTrail a
         routes.MapDelete("/session", End).Answers(StatusCodes.Status204NoContent, typeof(void)).Documented(LoginDocument.End);
     }
 
+    /// <summary>A link or a session ends with the token that it stands for.</summary>
+    private static DateTimeOffset Limited(DateTimeOffset end, Caller caller) =>
+        caller.ExpiresAt is { } expiry && expiry < end ? expiry : end;
+
     private IResult CreateLink(HttpRequest request)
     {
         var dashboard = options.DashboardUrl(Uri.UriSchemeHttps, request.Host.ToUriComponent());
         var (url, expiresAt) = logins.CreateLink(dashboard, AccessGuard.SecretOf(request));
         request.HttpContext.Response.Headers.CacheControl = "no-store";
-        return RaftJson.Answer(new LoginLinkAnswer(url, expiresAt));
+        return RaftJson.Answer(new LoginLinkAnswer(url, Limited(expiresAt, request.HttpContext.Features.Get<Caller>()!)));
     }
 
     private async Task<IResult> OpenAsync(HttpRequest request, CancellationToken cancellationToken)
@@ -35,7 +39,7 @@ internal sealed class LoginRoutes(Logins logins, TokenCache tokens, AuditTrail a
         // Without the body, which has the code.
         await audit.RecordAsync(request.HttpContext, caller, body: default).ConfigureAwait(false);
         request.HttpContext.Response.Headers.CacheControl = "no-store";
-        return RaftJson.Answer(new SessionAnswer(session.Secret, session.ExpiresAt));
+        return RaftJson.Answer(new SessionAnswer(session.Secret, Limited(session.ExpiresAt, caller)));
     }
 
     private NoContent End(HttpRequest request)

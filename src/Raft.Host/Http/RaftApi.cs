@@ -58,15 +58,21 @@ internal static class RaftApi
         builder.Services.ConfigureHttpJsonOptions(json => RaftJson.Configure(json.SerializerOptions));
 
         var api = builder.Build();
-        KeyValueClient Store() => new(client());
-        var (tokens, audit) = (TokensOf(options, Store), new AuditTrail(Store));
+        var access = new AccessClient(client);
+        var (tokens, audit) = (TokensOf(options, access), new AuditTrail(access));
         Use(api, options, tokens, audit);
         var routes = api.MapGroup(options.Prefix).WithKnownProblems();
-        var watches = (options.MaxWatches, ApiEnvironment.MaxWatchesVariable);
-        new RaftRoutes { Group = () => group, Store = Store, AllowChanges = true, MaxWatches = watches }.Map(routes);
+        new RaftRoutes
+        {
+            Group = () => group,
+            Store = () => new KeyValueClient(client()),
+            Describe = ProgramStore.Describe,
+            AllowChanges = true,
+            MaxWatches = (options.MaxWatches, ApiEnvironment.MaxWatchesVariable),
+        }.Map(routes);
         new OperatorRoutes(group).Map(routes);
         new ReceiptRoutes(group, options.Credentials is { } credentials ? new(credentials) : null).Map(routes);
-        if (tokens is not null) new AccessRoutes(Store, tokens).Map(routes);
+        if (tokens is not null) new AccessRoutes(access, tokens, options.Time).Map(routes);
         if (tokens?.Logins is { } logins) new LoginRoutes(logins, tokens, audit, options).Map(routes);
         more(routes);
         api.MapRaftHealthChecks(Health);
@@ -82,11 +88,11 @@ internal static class RaftApi
         return api;
     }
 
-    private static TokenCache? TokensOf(ApiOptions options, Func<KeyValueClient> store) => !options.Security.RequiresTokens
+    private static TokenCache? TokensOf(ApiOptions options, AccessClient access) => !options.Security.RequiresTokens
         ? null
-        : new TokenCache(store, options.Security.Folder, TimeProvider.System)
+        : new TokenCache(access, options.Security.Folder, options.Time)
         {
-            Logins = options.Security.HasLoginLinks ? options.Logins ?? new Logins(TimeProvider.System) : null,
+            Logins = options.Security.HasLoginLinks ? options.Logins ?? new Logins(options.Time) : null,
         };
 
     /// <summary>What every request goes through.</summary>

@@ -8,8 +8,13 @@ internal static class AccessText
 {
     public static void Write(TextWriter output, TokensAnswer answer) => Terminal.WriteTable(
         output,
-        ["NAME", "ROLE", "CREATED"],
-        answer.Tokens.Select(token => new TableRow(Tone.Plain, token.Name, token.Role, $"{token.CreatedAt:u}")));
+        ["NAME", "ROLE", "CREATED", "EXPIRES"],
+        answer.Tokens.Select(token => new TableRow(
+            token.Expired ? Tone.Warning : Tone.Plain,
+            token.Name,
+            token.Role,
+            $"{token.CreatedAt:u}",
+            token.ExpiresAt is { } at ? $"{at:u}{(token.Expired ? " (expired)" : "")}" : "-")));
 
     /// <summary>Writes the newest record last, as a log does.</summary>
     public static void Write(TextWriter output, AuditAnswer answer) => Terminal.WriteTable(

@@ -15,8 +15,8 @@ internal static class HostArrows
         ("Client", ["Api"]),
         ("Watch", ["Api", "Rendering", "Client"]),
         ("Http", ["Telemetry", "Api", "Access", "Signing", "Answers"]),
-        ("Inspection", ["Api", "Answers", "Rendering", "Http"]),
-        ("Hosting", ["Hooks", "Api", "Signing", "Http"]),
+        ("Inspection", ["Api", "Access", "Answers", "Rendering", "Http"]),
+        ("Hosting", ["Hooks", "Api", "Access", "Signing", "Http"]),
         ("Dev", ["Http", "Hosting"]),
         ("Commands",
         [

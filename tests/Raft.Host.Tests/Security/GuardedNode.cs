@@ -13,13 +13,14 @@ internal sealed class GuardedNode(TestNode node, TempFolder certificates, string
 
     public string Root => root;
 
-    public static async Task<GuardedNode> StartAsync(ApiSecurity? security = null, string members = "", string overrides = "")
+    public static async Task<GuardedNode> StartAsync(
+        ApiSecurity? security = null, string members = "", string overrides = "", TimeProvider? time = null)
     {
         var certificates = new TempFolder();
         var folder = new CertificateFolder(certificates.Path);
         folder.InitRootToken();
         var options = new ApiOptions { Security = (security ?? new()) with { RequiresTokens = true, Folder = folder } };
-        var node = await TestNode.StartAsync(members, overrides, options: options);
+        var node = await TestNode.StartAsync(members, overrides, options: options with { Time = time ?? options.Time });
         if (members.Length == 0) await new Actors.Clients.KeyValueClient(node.Client).GetAsync("any");
         return new GuardedNode(node, certificates, folder.ReadRootToken()!);
     }

@@ -21,6 +21,7 @@ export async function logIn() {
 
   byId("controls").hidden = byId("connection").hidden = byId("log-out").hidden = false;
   say(byId("log-out"), `Log out ${caller.name} (${caller.role})`);
+  if (caller.expiresAt) byId("log-out").title = `The token expires on ${new Date(caller.expiresAt).toLocaleString()}.`;
   byId("log-out").onclick = () => logOut(shared, login);
   addEventListener("unauthorized", () => leave(shared, login));
   shared.addEventListener("change", () => shared.current?.id === login.id || location.reload());

@@ -1,7 +1,7 @@
 // The login that all tabs of the page share. It is no cookie, which would also go to every other port of the host.
 //
-// localStorage says which login is current. It has the secret only for the session of a login link, which expires. A token does
-// not expire, so it stays in the sessionStorage of the open tabs, which hand it to a new one.
+// localStorage says which login is current. It has the secret only for the session of a login link, which expires. A token may
+// never expire, so it stays in the sessionStorage of the open tabs, which hand it to a new one.
 const key = `raft-login ${location.pathname}`;
 const read = storage => JSON.parse(storage.getItem(key));
 

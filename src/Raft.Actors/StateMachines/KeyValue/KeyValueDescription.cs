@@ -17,9 +17,6 @@ internal static class KeyValueDescription
         {
             Command.OperationOneofCase.Put => Of(parsed.Put),
             Command.OperationOneofCase.Delete => Of(parsed.Delete),
-            Command.OperationOneofCase.CreateToken => "create a token",
-            Command.OperationOneofCase.RevokeToken => "revoke a token",
-            Command.OperationOneofCase.Audit => "audit record",
             _ => $"not a key-value command ({Bytes(command.Length)})",
         };
     }

@@ -4,11 +4,11 @@ using Raft.Actors.StateMachines.KeyValue.Proto;
 
 namespace Raft.Actors.StateMachines.KeyValue;
 
-/// <summary>Snapshots of the store: tokens and audit trail, then its keys in order, each with value and revision.</summary>
+/// <summary>Snapshots of the store: its keys in order, each with value and revision.</summary>
 public sealed partial class KeyValueStore
 {
     /// <inheritdoc/>
-    public IStateCapture Capture() => _access.CaptureBefore(_values.Capture(Write));
+    public IStateCapture Capture() => _values.Capture(Write);
 
     /// <inheritdoc/>
     /// <exception cref="FormatException">The bytes are not a snapshot of the key-value store.</exception>
@@ -24,12 +24,11 @@ public sealed partial class KeyValueStore
     private void Clear()
     {
         _values.Clear();
-        (StateBytes, _access) = (0, new AccessState());
+        StateBytes = 0;
     }
 
     private void Restore(Item item)
     {
-        _access.Restore(item);
         if (item.Key.Length == 0) return;
         _values.Set(item.Key, new Value(item.Value.Memory, item.Revision));
         StateBytes += BytesOf(item.Key, item.Value.Length);

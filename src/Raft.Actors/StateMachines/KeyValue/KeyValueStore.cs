@@ -24,7 +24,6 @@ public sealed partial class KeyValueStore : ICapturingStateMachine, ISizedStateM
     private const int KeyOverhead = 128;
 
     private readonly CapturableMap<Value> _values = new();
-    private AccessState _access = new();
 
     /// <summary>The characters of all keys, the bytes of all values, and 128 bytes for each key.</summary>
     public long StateBytes { get; private set; }
@@ -55,9 +54,6 @@ public sealed partial class KeyValueStore : ICapturingStateMachine, ISizedStateM
         {
             Command.OperationOneofCase.Put => Put(context, parsed.Put),
             Command.OperationOneofCase.Delete => Delete(context, parsed.Delete),
-            Command.OperationOneofCase.CreateToken => Result(_access.Create(parsed.CreateToken), 0),
-            Command.OperationOneofCase.RevokeToken => Result(_access.Revoke(parsed.RevokeToken), 0),
-            Command.OperationOneofCase.Audit => Result(_access.Record(parsed.Audit, context.Index.Value), 0),
             _ => Result(WriteOutcome.Invalid, 0),
         };
     }
@@ -72,13 +68,11 @@ public sealed partial class KeyValueStore : ICapturingStateMachine, ISizedStateM
         {
             Proto.KeyQuery.QueryOneofCase.Get => Get(parsed.Get),
             Proto.KeyQuery.QueryOneofCase.Range => Range(parsed.Range),
-            Proto.KeyQuery.QueryOneofCase.Tokens => _access.Tokens.ToByteArray(),
-            Proto.KeyQuery.QueryOneofCase.Audit => _access.Read(parsed.Audit).ToByteArray(),
             _ => throw new FormatException("The query is empty."),
         };
     }
 
-    private byte[] Put(CommandContext context, Put put)
+    internal byte[] Put(CommandContext context, Put put)
     {
         if (!IsValidKey(put.Key, out _)) return Result(WriteOutcome.Invalid, 0);
         var (current, bytes) = Find(put.Key);
@@ -92,7 +86,7 @@ public sealed partial class KeyValueStore : ICapturingStateMachine, ISizedStateM
         return Result(WriteOutcome.Done, revision);
     }
 
-    private byte[] Delete(CommandContext context, Delete delete)
+    internal byte[] Delete(CommandContext context, Delete delete)
     {
         var (current, bytes) = Find(delete.Key);
         if (delete.HasExpectedRevision && delete.ExpectedRevision != current)
@@ -146,10 +140,10 @@ public sealed partial class KeyValueStore : ICapturingStateMachine, ISizedStateM
 
     private static int BytesOf(string key, int valueBytes) => key.Length + valueBytes + KeyOverhead;
 
-    private static byte[] Result(WriteOutcome outcome, long revision) =>
+    internal static byte[] Result(WriteOutcome outcome, long revision) =>
         new WriteResult { Outcome = (int)outcome, Revision = revision }.ToByteArray();
 
-    private static bool TryParse<T>(MessageParser<T> parser, ReadOnlyMemory<byte> bytes, out T message)
+    internal static bool TryParse<T>(MessageParser<T> parser, ReadOnlyMemory<byte> bytes, out T message)
         where T : IMessage<T>
     {
         try

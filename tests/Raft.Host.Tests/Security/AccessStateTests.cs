@@ -1,8 +1,9 @@
 using Raft.Actors.StateMachines.KeyValue;
-using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Host.Access;
+using Raft.Host.Access.Proto;
 using Xunit;
 
-namespace Raft.Actors.Tests.StateMachines;
+namespace Raft.Host.Tests.Security;
 
 public sealed class AccessStateTests
 {

@@ -1,10 +1,12 @@
 using System.Buffers;
-using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Actors.StateMachines;
+using Raft.Actors.StateMachines.KeyValue;
+using Raft.Host.Access.Proto;
 
-namespace Raft.Actors.StateMachines.KeyValue;
+namespace Raft.Host.Access;
 
 /// <summary>
-/// The tokens of the store's HTTP API, and its audit trail (docs/design/security.md). The limits are constants, because all nodes
+/// The tokens of the HTTP API, and its audit trail (docs/design/security.md). The limits are constants, because all nodes
 /// must have the same state.
 /// </summary>
 internal sealed class AccessState
@@ -51,17 +53,17 @@ internal sealed class AccessState
 
     /// <summary>Captures this state, to be written before the keys. Tokens and records never change.</summary>
     public IStateCapture CaptureBefore(IStateCapture keys) => new Capture(
-        new Queue<Item>(_tokens.Values.Select(token => new Item { Token = token })
-            .Concat(_others.Concat(_writes).Select(record => new Item { Audit = record }))),
+        new Queue<AccessItem>(_tokens.Values.Select(token => new AccessItem { Token = token })
+            .Concat(_others.Concat(_writes).Select(record => new AccessItem { Audit = record }))),
         keys);
 
-    public void Restore(Item item)
+    public void Restore(AccessItem item)
     {
         if (item.Token is { } token) Create(token);
         if (item.Audit is { } record) Record(record, record.Index);
     }
 
-    private sealed class Capture(Queue<Item> items, IStateCapture keys) : IStateCapture
+    private sealed class Capture(Queue<AccessItem> items, IStateCapture keys) : IStateCapture
     {
         public bool WriteNext(IBufferWriter<byte> snapshot, int bytes)
         {

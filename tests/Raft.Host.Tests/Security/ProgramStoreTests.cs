@@ -1,0 +1,88 @@
+using System.Buffers;
+using Google.Protobuf;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+using Raft.Actors.StateMachines.KeyValue;
+using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Host.Access;
+using Raft.Host.Access.Proto;
+using Xunit;
+
+namespace Raft.Host.Tests.Security;
+
+/// <summary>The bytes are those of db5aba17, whose key-value store had the tokens.</summary>
+public sealed class ProgramStoreTests
+{
+    private const string Snapshot =
+        "0C000000220A0A016110011A01072002" + "070000002A0508041A0161" + "080000000A016B1201761805";
+
+    /// <summary>Creates the tokens a and b, revokes b, records a request of a, and puts k.</summary>
+    private static readonly string[] Log =
+        ["1A0A0A016110011A01072002", "1A030A0162", "220162", "2A031A0161", "0A060A016B120176"];
+
+    [Fact]
+    public void A_log_of_the_release_gives_its_snapshot()
+    {
+        var store = new ProgramStore();
+
+        Assert.All(Apply(store), outcome => Assert.Equal(WriteOutcome.Done, outcome));
+        Assert.Equal(Snapshot, SnapshotOf(store));
+    }
+
+    [Fact]
+    public void A_snapshot_that_is_split_anywhere_replaces_tokens_and_keys()
+    {
+        var bytes = Convert.FromHexString(Snapshot);
+        for (var split = 0; split <= bytes.Length; split++)
+        {
+            var store = new ProgramStore();
+            store.Apply(new CommandContext(new LogIndex(1)), Convert.FromHexString(Log[1]));
+            var part = new ReadOnlySequence<byte>(bytes, 0, split);
+            store.RestoreNext(ref part, isFirst: true, isLast: false);
+            part = new ReadOnlySequence<byte>([.. part.ToArray(), .. bytes[split..]]);
+            store.RestoreNext(ref part, isFirst: false, isLast: true);
+
+            Assert.Equal(Snapshot, SnapshotOf(store));
+        }
+    }
+
+    [Fact]
+    public void A_service_finds_the_keys_in_a_log_and_in_a_snapshot_of_the_program()
+    {
+        IStateMachine replayed = new KeyValueStore(), restored = new KeyValueStore();
+
+        var outcomes = Apply(replayed);
+        restored.Restore(new ReadOnlySequence<byte>(Convert.FromHexString(Snapshot)));
+
+        Assert.Equal([.. Enumerable.Repeat(WriteOutcome.Invalid, 4), WriteOutcome.Done], outcomes);
+        Assert.All([replayed, restored], store => Assert.Equal("080000000A016B1201761805", SnapshotOf(store)));
+    }
+
+    [Fact]
+    public void Only_the_write_of_a_key_needs_space() =>
+        Assert.Equal([Log[^1]], Log.Where(command => new ProgramStore().NeedsSpace(Convert.FromHexString(command))));
+
+    [Fact]
+    public void The_log_names_the_commands_of_the_program() => Assert.Equal(
+        ["create a token", "create a token", "revoke a token", "audit record", "put k (1 byte)"],
+        Log.Select(command => ProgramStore.Describe(Convert.FromHexString(command))));
+
+    [Theory]
+    [InlineData(long.MinValue)]
+    [InlineData(long.MaxValue)]
+    public void A_token_with_an_impossible_time_has_an_owner(long time) =>
+        Assert.NotNull(Caller.Of(new Token { ExpiringHash = ByteString.CopyFrom(1), ExpiresAt = time }).ExpiresAt);
+
+    private static WriteOutcome[] Apply(IStateMachine store) =>
+    [
+        .. Log.Select((command, i) => store.Apply(new CommandContext(new LogIndex(i + 1)), Convert.FromHexString(command)))
+            .Select(result => (WriteOutcome)WriteResult.Parser.ParseFrom(result.Span).Outcome),
+    ];
+
+    private static string SnapshotOf(IStateMachine store)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        store.TakeSnapshot(bytes);
+        return Convert.ToHexString(bytes.WrittenSpan);
+    }
+}
