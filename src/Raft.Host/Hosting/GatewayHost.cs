@@ -58,7 +58,7 @@ internal sealed class GatewayHost : IRunningSystem
     public static async Task<GatewayHost> StartAsync(GatewayOptions options, FormerLives former, OperatorTools? tools = null)
     {
         options.Api.Security.RequireListeners(options.Http, options.Security);
-        var learned = options.Learned is { } cluster ? $"raft.cluster-id = \"{cluster}\"\n" : "";
+        var learned = options.Learned is { } cluster ? $"raft.cluster-id = {HoconText.Quoted($"{cluster}")}\n" : "";
         var config = Hocon.Parse("the options", options.Overrides + learned + Hocon.Remote(options.Remote))
             .WithFallback(Hocon.Load("gateway.conf", "common.conf"))
             .WithFallback(RaftConfig.Reference);

@@ -19,7 +19,7 @@ internal static class NodeConfig
     public static Config Build(NodeOptions options, DataFolder data) => Layers(
         options,
         $$"""
-        raft.node-id = "{{data.Node}}"
+        raft.node-id = {{HoconText.Quoted(data.Node.Value)}}
         akka.cluster.roles = ["raft", "raft-monitor"]
         {{data.Journal.Config}}
         {{Hocon.Remote(options.Remote)}}
@@ -38,10 +38,6 @@ internal static class NodeConfig
         return new PostgresJournals(database, node => RaftSettings.PersistenceIdOf(cluster, group, node), ProgramJournals.Host);
     }
 
-    /// <summary>Returns a text as a value of HOCON.</summary>
-    public static string Quoted(string text) =>
-        $"\"{text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
-
     /// <summary>
     /// In a database that clusters share, the journals have the name of the Akka cluster, unless a file names another.
     /// </summary>
@@ -50,7 +46,7 @@ internal static class NodeConfig
             .WithFallback(Hocon.Parse("the options", own))
             .WithFallback(Hocon.Load("node.conf", journalFile, "common.conf"))
             .WithFallback(Hocon.Parse(
-                "the options", options.Postgres is null ? "" : $"raft.journal-cluster = {Quoted(options.Cluster)}"))
+                "the options", options.Postgres is null ? "" : $"raft.journal-cluster = {HoconText.Quoted(options.Cluster)}"))
             .WithFallback(SqlPersistence.DefaultConfiguration)
             .WithFallback(RaftConfig.Reference);
 }

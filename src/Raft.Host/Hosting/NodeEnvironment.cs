@@ -1,5 +1,6 @@
 using System.Globalization;
 using Akka.Configuration;
+using Raft.Actors.Configuration;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Host.Api;
@@ -55,8 +56,8 @@ internal static class NodeEnvironment
             NodeId = nodeId,
             Seeds = variables.Parse("RAFT_SEED_NODES", HostPort.ParseList) ?? advertised,
             Advertised = advertised,
-            Overrides = $"raft.members = [{string.Join(", ", members.Select(m => $"\"{m}\""))}]\nraft.bootstrap-expect = 0\n"
-                + Overrides(variables),
+            Overrides = $"raft.members = [{string.Join(", ", members.Select(m => HoconText.Quoted($"{m}")))}]\n"
+                + "raft.bootstrap-expect = 0\n" + Overrides(variables),
         };
     }
 

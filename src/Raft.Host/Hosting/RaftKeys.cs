@@ -31,7 +31,7 @@ internal static partial class RaftKeys
         {
             var variable = VariableOf(key);
             if (variables[variable] is { } value)
-                hocon.Append(key).Append(" = \"").Append(Quoted(variable, value)).Append("\"\n");
+                hocon.Append(key).Append(" = ").Append(HoconText.Quoted(OneLine(variable, value))).Append('\n');
         }
 
         return hocon.ToString();
@@ -45,9 +45,9 @@ internal static partial class RaftKeys
         ? value.GetObject().Items.SelectMany(item => LeavesOf(item.Value, $"{path}.{item.Key}"))
         : [(path, value.IsArray() ? "" : value.GetString() ?? "")];
 
-    private static string Quoted(string variable, string value) => value.Any(char.IsControl)
+    private static string OneLine(string variable, string value) => value.Any(char.IsControl)
         ? throw new BadVariableException($"{variable} contains a line break or another control character. Write it on one line.")
-        : value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal);
+        : value;
 
     [GeneratedRegex(@"raft(?:\.[a-z][a-z-]*[a-z])+")]
     private static partial Regex Key();

@@ -6,7 +6,6 @@ using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.StateMachines.KeyValue;
-using Raft.Host.Hosting;
 using Raft.Programs.Hosting;
 using Xunit;
 
@@ -37,7 +36,7 @@ public sealed class EmbeddedGroupsTests
             akka { loglevel = WARNING, actor.provider = remote }
             akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = {{port}}, maximum-frame-size = 1MiB }
             akka.remote.dot-netty.tcp { send-buffer-size = 2MiB, receive-buffer-size = 2MiB }
-            akka.persistence.journal.sql.connection-string = {{NodeConfig.Quoted(database)}}
+            akka.persistence.journal.sql.connection-string = {{HoconText.Quoted(database)}}
             raft.client.request-timeout = 60s
             raft { journal-cluster = shop, group = {{group}}, node-id = {{node}}, members = ["{{node}}=127.0.0.1:{{port}}"] }
             """);

@@ -1,8 +1,8 @@
 using System.Data.Common;
 using Microsoft.Data.Sqlite;
+using Raft.Actors.Configuration;
 using Raft.Actors.Postgres;
 using Raft.Actors.Sqlite;
-using Raft.Host.Hosting;
 using Raft.Host.Tests.Postgres;
 
 namespace Raft.Host.Tests.Storage;
@@ -73,7 +73,7 @@ internal abstract class DatabaseUnderTest : IDisposable
         public override string ConfigFile => "persistence-sqlite.conf";
 
         protected override string Connection =>
-            $"akka.persistence.journal.sql.connection-string = {NodeConfig.Quoted(_file.ConnectionString)}";
+            $"akka.persistence.journal.sql.connection-string = {HoconText.Quoted(_file.ConnectionString)}";
 
         protected override Type Direct => typeof(SqliteJournal);
 
@@ -109,10 +109,10 @@ internal abstract class DatabaseUnderTest : IDisposable
 
         protected override string Connection => $$"""
             akka.persistence.journal.sql {
-              connection-string = {{NodeConfig.Quoted(_database.ConnectionString)}}
+              connection-string = {{HoconText.Quoted(_database.ConnectionString)}}
               auto-initialize = off
               writer = {{Guid.NewGuid():N}}
-              marks = {{NodeConfig.Quoted(_marks.Path)}}
+              marks = {{HoconText.Quoted(_marks.Path)}}
             }
             """;
 
