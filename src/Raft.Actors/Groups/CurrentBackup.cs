@@ -11,7 +11,8 @@ namespace Raft.Actors.Groups;
 /// <param name="dataTimeout">The time to wait for the node to catch up, and for each part of the backup.</param>
 internal sealed class CurrentBackup(IRaftGroup group, TimeSpan answerTimeout, TimeSpan dataTimeout)
 {
-    private const string WayOut = "Ask another node or try again; a stale backup (raft backup --stale) takes the state as it is.";
+    private const string WayOut =
+        "Ask another node or try again; a stale backup (raft backup --stale, or OpenBackupAsync) takes the state as it is.";
 
     /// <summary>How often a node is asked whether it leads, or has caught up.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
