@@ -14,6 +14,7 @@ using Raft.Host.Access;
 using Raft.Host.Hooks;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
+using Raft.Programs.Joining;
 
 namespace Raft.Host.Hosting;
 

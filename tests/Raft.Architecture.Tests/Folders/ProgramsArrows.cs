@@ -11,6 +11,6 @@ internal static class ProgramsArrows
         ("Logging", ["Configuration"]),
         ("Security", ["Configuration", "Addresses", "Logging"]),
         ("Hosting", ["Configuration", "Addresses", "Logging", "Security"]),
-        ("Joining", ["Addresses", "Hosting"]),
+        ("Joining", ["Addresses", "Logging", "Hosting"]),
     ]);
 }

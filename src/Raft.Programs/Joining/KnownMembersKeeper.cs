@@ -6,7 +6,7 @@ using Raft.Actors.Membership;
 using Raft.Programs.Addresses;
 using Member = Akka.Cluster.Member;
 
-namespace Raft.Host.Hosting;
+namespace Raft.Programs.Joining;
 
 /// <summary>Keeps <see cref="KnownMembers"/> in step with the Akka cluster.</summary>
 internal sealed class KnownMembersKeeper : ReceiveActor

@@ -1,9 +1,9 @@
 using Raft.Actors.Membership;
-using Raft.Host.Hosting;
 using Raft.Programs.Addresses;
+using Raft.Programs.Joining;
 using Xunit;
 
-namespace Raft.Host.Tests.Hosting;
+namespace Raft.Programs.Tests.Joining;
 
 public sealed class KnownMembersTests : IDisposable
 {

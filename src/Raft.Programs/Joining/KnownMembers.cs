@@ -3,7 +3,7 @@ using Raft.Actors.Membership;
 using Raft.Programs.Addresses;
 using Raft.Programs.Logging;
 
-namespace Raft.Host.Hosting;
+namespace Raft.Programs.Joining;
 
 /// <summary>
 /// The last known addresses of the processes of the Akka cluster, in a file in the data folder. Each line is an address:

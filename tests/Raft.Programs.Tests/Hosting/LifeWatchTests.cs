@@ -1,8 +1,8 @@
-using Raft.Host.Hosting;
 using Raft.Programs.Configuration;
+using Raft.Programs.Hosting;
 using Xunit;
 
-namespace Raft.Host.Tests.Hosting;
+namespace Raft.Programs.Tests.Hosting;
 
 /// <summary>A process that is dead although it runs ends itself.</summary>
 public sealed class LifeWatchTests

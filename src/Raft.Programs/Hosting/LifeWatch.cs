@@ -1,7 +1,6 @@
 using Raft.Programs.Configuration;
-using Raft.Programs.Hosting;
 
-namespace Raft.Host.Hosting;
+namespace Raft.Programs.Hosting;
 
 /// <summary>
 /// Ends a process that is dead although it still runs, so that a supervisor, such as a container's restart policy, restarts it.

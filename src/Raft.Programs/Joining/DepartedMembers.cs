@@ -6,7 +6,7 @@ using Raft.Actors.Links;
 using Raft.Actors.Protocol;
 using Raft.Programs.Addresses;
 
-namespace Raft.Host.Hosting;
+namespace Raft.Programs.Joining;
 
 /// <summary>
 /// Removes processes that are gone for good from the Akka cluster, because while they are unreachable no other process can join

@@ -1,10 +1,10 @@
 using Akka.Actor;
 using Raft.Actors.Protocol;
-using Raft.Host.Hosting;
+using Raft.Programs.Joining;
 using Xunit;
 using MemberStatus = Akka.Cluster.MemberStatus;
 
-namespace Raft.Host.Tests.Hosting;
+namespace Raft.Programs.Tests.Joining;
 
 /// <summary>
 /// Which unreachable members are removed from the Akka cluster. Members are listed from the oldest to the youngest.

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Raft.Actors.Protocol;
 using MemberStatus = Akka.Cluster.MemberStatus;
 
-namespace Raft.Host.Hosting;
+namespace Raft.Programs.Joining;
 
 /// <summary>A process of the Akka cluster, as <see cref="Departures"/> sees it.</summary>
 /// <param name="Address">Its address.</param>
