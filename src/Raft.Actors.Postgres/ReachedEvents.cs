@@ -1,5 +1,5 @@
 using System.Globalization;
-using Raft.Actors.Nodes;
+using Raft.Actors.Runtime;
 using Raft.Actors.Sql;
 
 namespace Raft.Actors.Postgres;

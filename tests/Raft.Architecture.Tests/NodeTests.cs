@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using ArchUnitNET.Domain;
 using Xunit;
 
@@ -38,7 +39,28 @@ public sealed class NodeTests
             .Select(field => field.Name)
             .ToArray();
 
-        Assert.InRange(fields.Length, 10, 24);
+        Assert.InRange(fields.Length, 7, 12);
         Assert.All(fields, name => Assert.Matches($@"\n    private [\w<>?, ]+ {name}( =|;)", first));
     }
+
+    /// <summary>What Figure 2 does not describe belongs in a handler.</summary>
+    [Fact]
+    public void The_node_has_fewer_than_1500_lines_in_all_its_files() =>
+        Assert.InRange(
+            Repository.Sources("src/Raft.Actors")
+                .Where(file => Regex.IsMatch(file.Text, @"\bclass RaftNode\b"))
+                .Sum(file => file.Text.Count(c => c == '\n')),
+            500,
+            1499);
+
+    /// <summary>The others get the state as <c>IRaftState</c>, which has no setters.</summary>
+    [Fact]
+    public void Only_the_node_an_installed_snapshot_and_a_forced_cluster_change_term_vote_commit_index_or_role() =>
+        Assert.Equal(
+            ["ForcedNewCluster", "RaftNode", "RaftState", "SnapshotInstaller"],
+            Product.Types
+                .Where(type => type.Calls().Any(call => call.DeclaringType.Name == "RaftState"
+                    && (call.ShortName() == "StartTerm" || call.Name.StartsWith("set_", StringComparison.Ordinal))))
+                .Select(type => type.Name)
+                .Order(StringComparer.Ordinal));
 }

@@ -2,8 +2,8 @@ using System.IO.Hashing;
 using System.Security.Cryptography;
 using Akka.Actor;
 using Raft.Actors.Configuration;
-using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.Runtime;
 using Raft.Actors.Signing;
 
 namespace Raft.Actors.Backups;
@@ -132,7 +132,7 @@ public sealed class RaftBackup
 
     private static void RequireSignature(SnapshotBytes header, Digest state, INodeKeys keys)
     {
-        if (LogWitness.ProblemOf(header.Signature, header.Last, state, keys) is { } problem)
+        if (LogAuthenticator.ProblemOf(header.Signature, header.Last, state, keys) is { } problem)
             throw new InvalidDataException($"The backup fails verification: {problem}. See docs/signed-log.md.");
     }
 

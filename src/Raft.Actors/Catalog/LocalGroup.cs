@@ -4,6 +4,7 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.Runtime;
 
 namespace Raft.Actors.Catalog;
 

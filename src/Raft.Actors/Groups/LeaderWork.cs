@@ -1,6 +1,6 @@
 using Akka.Actor;
-using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.Reads;
 
 namespace Raft.Actors.Groups;
 

@@ -4,6 +4,7 @@ using Akka.Persistence;
 using Raft.Actors.Backups;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
+using Raft.Actors.Delivery;
 using Raft.Actors.Effects;
 using Raft.Actors.Inspection;
 using Raft.Actors.Links;
@@ -13,6 +14,7 @@ using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Telemetry;
+using Raft.Actors.Transfers;
 using Raft.Actors.Watching;
 
 namespace Raft.Actors.Groups;

@@ -12,9 +12,9 @@ namespace Raft.Actors.Membership;
 /// </summary>
 /// <param name="self">This node.</param>
 /// <param name="rule">Which nodes may bootstrap a cluster.</param>
-/// <param name="patience">How long a node counts as present after its last message, and how long a planner waits for
+/// <param name="timeout">How long a node counts as present after its last message, and how long a planner waits for
 /// promises.</param>
-internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule, TimeSpan patience)
+internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule, TimeSpan timeout)
 {
     /// <summary>The maximum number of nodes and clusters that are remembered; a multiple of the size of any cluster.</summary>
     private const int MaxPresent = 64;
@@ -48,7 +48,7 @@ internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule,
     public bool IsPlanner => Plan?.Planner == self;
 
     /// <summary>Waits at least so long from now on, because the nodes repeat their messages less often.</summary>
-    public void ExtendPatience(TimeSpan atLeast) => patience = atLeast > patience ? atLeast : patience;
+    public void ExtendTimeout(TimeSpan atLeast) => timeout = atLeast > timeout ? atLeast : timeout;
 
     /// <summary>
     /// Gives a cluster that exists the time to make itself known before this node bootstraps one, alone or with discovered nodes,
@@ -76,7 +76,7 @@ internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule,
 
         foreach (var (name, presence) in _present.ToArray())
         {
-            if (now - presence.At > patience) _present.Remove(name);
+            if (now - presence.At > timeout) _present.Remove(name);
         }
 
         var from = other.From.Node.Value;
@@ -92,8 +92,8 @@ internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule,
     {
         if (rpc is AppendEntries or InstallSnapshot && (rule.IsAlone || rule.Knows(rpc.From)))
             _leader = (rpc.From, rpc.Cluster, now);
-        else if (rule.IsAlone && rpc is RequestVote or RequestPreVote && !(_listensUntil > now + patience))
-            _listensUntil = now + patience;
+        else if (rule.IsAlone && rpc is RequestVote or RequestPreVote && !(_listensUntil > now + timeout))
+            _listensUntil = now + timeout;
     }
 
     /// <summary>Records a cluster. A cluster whose members differ from <c>raft.members</c> is ignored.</summary>
@@ -109,15 +109,15 @@ internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule,
         if (!rule.MayBe(cluster.Voters) && (cluster.Members is null || !isMember))
         {
             _ignored = cluster;
-            return Standing.Outsider;
+            return Standing.NonMember;
         }
 
         Existing ??= cluster;
-        if (!isMember || !cluster.Voters.Contains(cluster.From) || cluster.From == self.Node) return Standing.Outsider;
+        if (!isMember || !cluster.Voters.Contains(cluster.From) || cluster.From == self.Node) return Standing.NonMember;
         if (_existing.Count < MaxPresent) _existing.Add((cluster.Cluster, cluster.From));
         return _existing.Count(e => e.Cluster == cluster.Cluster) >= Majority.Of(cluster.Voters.Count(v => v != self.Node))
             ? Standing.MemberWithoutJournal
-            : Standing.Outsider;
+            : Standing.NonMember;
     }
 
     /// <summary>
@@ -152,7 +152,7 @@ internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule,
 
     /// <summary>Whether the planner has waited long enough for promises, or a cluster exists already.</summary>
     public bool IsPlanHopeless(TimeSpan now) =>
-        IsPlanner && (Existing is not null || HeardLeader(now) is not null || now - _plannedAt > patience);
+        IsPlanner && (Existing is not null || HeardLeader(now) is not null || now - _plannedAt > timeout);
 
     /// <summary>
     /// Whether the planner lost its journal and all other participants confirm that they still wait for it. Then no node that
@@ -201,7 +201,7 @@ internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule,
         if (_ignored is { } ignored && ignored.Voters.All(rule.Knows)) return OutsideOf(ignored);
 
         var here = Counted(now).Append(self).ToArray();
-        var others = _present.Values.Where(p => p.Message.Expect != rule.Expect && now - p.At <= patience).ToArray();
+        var others = _present.Values.Where(p => p.Message.Expect != rule.Expect && now - p.At <= timeout).ToArray();
         var expectations = string.Join(" and ", others.Select(p => $"{p.Message.From} expects {p.Message.Expect}"));
         var disagree = others.Length == 0 ? "" : $"; {expectations}, and so does not count";
         return here.Length < rule.Expect
@@ -227,11 +227,11 @@ internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule,
     }
 
     private IEnumerable<Incarnation> Counted(TimeSpan now) =>
-        _present.Values.Where(p => p.Message.Expect == rule.Expect && rule.Knows(p.Message.From.Node) && now - p.At <= patience)
+        _present.Values.Where(p => p.Message.Expect == rule.Expect && rule.Knows(p.Message.From.Node) && now - p.At <= timeout)
             .Select(p => p.Message.From);
 
     private (NodeId From, ClusterId Cluster, TimeSpan At)? HeardLeader(TimeSpan now) =>
-        _leader is { } leader && now - leader.At <= patience ? leader : null;
+        _leader is { } leader && now - leader.At <= timeout ? leader : null;
 
     private bool IsLower(Incarnation other) => string.CompareOrdinal(other.Node.Value, self.Node.Value) < 0;
 

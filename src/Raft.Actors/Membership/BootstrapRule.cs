@@ -34,7 +34,7 @@ internal sealed record BootstrapRule(int Expect, IReadOnlyCollection<NodeId> Mem
 internal enum Standing
 {
     /// <summary>The node is not a member, or too few members have confirmed that it is one.</summary>
-    Outsider,
+    NonMember,
 
     /// <summary>The node has promised to join the cluster and so belongs to it.</summary>
     Participant,

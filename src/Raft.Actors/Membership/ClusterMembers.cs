@@ -38,6 +38,9 @@ internal sealed class ClusterMembers(
     /// <summary>The voting members; while they change, the new ones.</summary>
     public NodeId[] Voters => Current.VoterIds;
 
+    /// <summary>The other voters, the old and the new ones while they change.</summary>
+    public IEnumerable<NodeId> OtherVoters => Current.VoterIds.Union(Current.OutgoingIds).Where(v => v != node);
+
     /// <summary>This node and its journal; the number is 0 in a journal from before incarnations existed.</summary>
     public Incarnation Self { get; private set; } = new(node, Journal: 0);
 
@@ -51,12 +54,6 @@ internal sealed class ClusterMembers(
     /// campaign.
     /// </summary>
     public bool IsToldRemoved { get; set; }
-
-    /// <summary>
-    /// Since when leaders say that another process takes part under this node's name; null if they don't, or a leader has
-    /// contacted the node since.
-    /// </summary>
-    public TimeSpan? NameTakenSince { get; set; }
 
     /// <summary>
     /// Whether this node got the entry that removed it before that was committed. So it was running when an operator removed it.

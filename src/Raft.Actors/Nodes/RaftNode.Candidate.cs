@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Protocol;
 using Raft.Actors.Quorums;
+using Raft.Actors.State;
 
 namespace Raft.Actors.Nodes;
 
@@ -14,17 +15,18 @@ internal sealed partial class RaftNode
     /// </summary>
     private void OnElectionTimeout()
     {
-        if (!_members.MayCampaign(_commitIndex))
+        if (!_members.MayCampaign(CommitIndex))
         {
             WaitForLeader(why: null);
-            if (!_members.Current.IsVoter(Id) || _members.IsToldRemoved || _members.AwaitsReadmission) AnnounceOutsider();
+            if (!_members.Current.IsVoter(Id) || _members.IsToldRemoved || _members.AwaitsReadmission)
+                _handlers.Membership.AnnouncePresence();
         }
         else if (!_settings.IsPreVoteOn) BecomeCandidate();
         else if (_journal.IsStalled) WaitForLeader(Role == RaftRole.Follower ? null : "its disk is stalled");
         else BeginPreElection();
     }
 
-    private void WaitForLeader(string? why)
+    public void WaitForLeader(string? why)
     {
         ResetElectionTimer();
         BecomeFollower(leader: null, why);
@@ -36,15 +38,15 @@ internal sealed partial class RaftNode
     /// </summary>
     private void BeginPreElection()
     {
-        if (_leader is { } lost)
-            Log.Info("{Node} term {Term}: has heard nothing from its leader {Leader}", Id, _term.Value, lost);
+        if (Leader is { } lost)
+            Log.Info("{Node} term {Term}: has heard nothing from its leader {Leader}", Id, Term.Value, lost);
         ResetElectionTimer();
-        var election = new PreElection(_numbers.Next(), NewTally());
+        var election = new PreElection(_context.Numbers.Next(), NewTally());
         Become(PreVoteBehaviour(election));
         var role = new RoleState(RaftRole.Follower)
         {
             Leave = _ => election.IsOver = true,
-            PreVoteRounds = _current.PreVoteRounds + 1,
+            PreVoteRounds = _state.Current.PreVoteRounds + 1,
         };
         Enter(role, leader: null, Role == RaftRole.Follower ? null : "the election was undecided");
         _journal.WhenTermDurable(() => RequestPreVotes(election));
@@ -57,8 +59,11 @@ internal sealed partial class RaftNode
     private void RequestPreVotes(PreElection election)
     {
         if (election.IsOver) return;
-        var request = new RequestPreVote(Cluster, Id, _term, election.Attempt, _log.LastIndex, _log.LastTerm) { Journal = Stamp };
-        foreach (var peer in Others) _peers[peer].Tell(request);
+        var request = new RequestPreVote(Cluster, Id, Term, election.Attempt, _log.LastIndex, _log.LastTerm)
+        {
+            Journal = _send.Stamp,
+        };
+        foreach (var peer in _members.OtherVoters) _context.Peers[peer].Tell(request);
     }
 
     private UntypedReceive PreVoteBehaviour(PreElection election) => InRole(message => RequestingPreVotes(election, message));
@@ -74,7 +79,7 @@ internal sealed partial class RaftNode
             case PreVoteDenied vote when vote.Attempt == election.Attempt:
                 election.Votes.Deny(vote.From);
                 return true;
-            case AppendEntries or InstallSnapshot when ((RaftRpc)message).Term == _term:
+            case AppendEntries or InstallSnapshot when ((RaftRpc)message).Term == Term:
                 BecomeFollower(leader: null, why: null).Invoke(message);
                 return true;
             case ElectionTimeout: OnElectionTimeout(); return true;
@@ -90,9 +95,9 @@ internal sealed partial class RaftNode
     /// <param name="isTransfer">Whether the leader requested the election with <see cref="TimeoutNow"/>.</param>
     private void BecomeCandidate(bool isTransfer = false)
     {
-        StartTerm(_term.Next(), votedFor: Id);
+        _state.StartTerm(Term.Next(), votedFor: Id);
         ResetElectionTimer();
-        var candidacy = new Candidacy(_term, NewTally(), isTransfer);
+        var candidacy = new Candidacy(Term, NewTally(), isTransfer);
         Become(CandidateBehaviour(candidacy));
         Enter(
             new RoleState(RaftRole.Candidate) { Leave = leaving => CountElection(candidacy, leaving) },
@@ -111,14 +116,14 @@ internal sealed partial class RaftNode
         candidacy.IsTimeUp = message is ElectionTimeout;
         switch (message)
         {
-            case VoteGranted vote when vote.Term == _term && _members.Counts(vote):
+            case VoteGranted vote when vote.Term == Term && _members.Counts(vote):
                 candidacy.Votes.Grant(vote.From);
                 DecideElection(candidacy);
                 return true;
-            case VoteDenied vote when vote.Term == _term:
+            case VoteDenied vote when vote.Term == Term:
                 candidacy.Votes.Deny(vote.From);
                 return true;
-            case AppendEntries or InstallSnapshot when message is RaftRpc rpc && rpc.Term == _term:
+            case AppendEntries or InstallSnapshot when message is RaftRpc rpc && rpc.Term == Term:
                 BecomeFollower(rpc.From, $"{rpc.From} leads").Invoke(message);
                 return true;
             case ElectionTimeout when candidacy.HasRequestedVotes: OnElectionTimeout(); return true;
@@ -130,14 +135,14 @@ internal sealed partial class RaftNode
     /// <summary>The term and the node's own vote are durable: now the vote counts, and the node may request others.</summary>
     private void RequestVotes(Candidacy candidacy)
     {
-        if (Role != RaftRole.Candidate || _term != candidacy.Term) return;
+        if (Role != RaftRole.Candidate || Term != candidacy.Term) return;
         candidacy.HasRequestedVotes = true;
         candidacy.Votes.Grant(Id);
-        var request = new RequestVote(Cluster, Id, _term, _log.LastIndex, _log.LastTerm, candidacy.IsTransfer)
+        var request = new RequestVote(Cluster, Id, Term, _log.LastIndex, _log.LastTerm, candidacy.IsTransfer)
         {
-            Journal = Stamp,
+            Journal = _send.Stamp,
         };
-        foreach (var peer in Others) _peers[peer].Tell(request);
+        foreach (var peer in _members.OtherVoters) _context.Peers[peer].Tell(request);
         DecideElection(candidacy);
     }
 
@@ -149,8 +154,18 @@ internal sealed partial class RaftNode
 
     private void CountElection(Candidacy candidacy, Leaving leaving)
     {
-        if (leaving == Leaving.Role) _telemetry.ElectionOver(candidacy.Outcome);
+        if (leaving == Leaving.Role) _context.Telemetry.ElectionOver(candidacy.Outcome);
     }
+
+    /// <summary>
+    /// The leader made this node its successor: it is up to date, so it campaigns without timeout and pre-vote.
+    /// </summary>
+    private void OnTimeoutNow(TimeoutNow now)
+    {
+        if (now.From == Leader && MayTakeOver) BecomeCandidate(isTransfer: true);
+    }
+
+    private bool MayTakeOver => !_journal.IsStalled && _members.MayCampaign(CommitIndex);
 
     /// <summary>The state of a pre-election.</summary>
     private sealed class PreElection(long attempt, VoteTally votes)

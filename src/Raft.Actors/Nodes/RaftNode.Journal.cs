@@ -2,12 +2,11 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
 using Raft.Actors.Events;
-using Raft.Actors.Protocol;
 using Raft.Actors.Storage;
 
 namespace Raft.Actors.Nodes;
 
-/// <summary>The node's part in its <see cref="DurableJournal"/>, and the messages that wait for durability.</summary>
+/// <summary>The node's part in its <see cref="DurableJournal"/>.</summary>
 internal sealed partial class RaftNode : IJournalOwner
 {
     /// <inheritdoc/>
@@ -25,7 +24,10 @@ internal sealed partial class RaftNode : IJournalOwner
         Timers.StartSingleTimer(DeletionDue.Instance, DeletionDue.Instance, pause);
 
     /// <inheritdoc/>
-    void IJournalOwner.AppendBatch() => _current.AppendBatch();
+    void IJournalOwner.AppendBatch() => _state.Current.AppendBatch();
+
+    /// <inheritdoc/>
+    void IJournalOwner.AppendSnapshotParts(long bytes) => _handlers.Compaction.AppendSnapshotParts(bytes);
 
     /// <inheritdoc/>
     void IJournalOwner.ReplayMessages(long fromSequenceNr, long toSequenceNr) =>
@@ -34,29 +36,31 @@ internal sealed partial class RaftNode : IJournalOwner
     /// <inheritdoc/>
     void IJournalOwner.OnWriteBegins(IReadOnlyList<RaftEvent> events)
     {
-        _telemetry.WriteBegins(events);
-        _snapshots.OnWriteBegins(events, LastSequenceNr + 1);
+        _context.Telemetry.WriteBegins(events);
+        _handlers.Snapshots.OnWriteBegins(events, LastSequenceNr + 1);
     }
 
     /// <inheritdoc/>
     void IJournalOwner.OnWriteEnds(bool isFirst)
     {
         if (isFirst) Context.Parent.Tell(JournalAnswers.Instance);
-        _telemetry.WriteEnds();
+        _context.Telemetry.WriteEnds();
     }
 
-    /// <summary>Sends a message that depends on the changes made so far, once they are durable.</summary>
-    private void SendWhenDurable(IActorRef receiver, object message) => _journal.WhenDurable(() => receiver.Tell(message));
-
-    /// <summary>
-    /// Sends an RPC that depends on the changes made so far, once they are durable, with the journal stamp of that moment.
-    /// </summary>
-    private void SendWhenDurable(IActorRef receiver, RaftRpc rpc) =>
-        _journal.WhenDurable(() => receiver.Tell(rpc with { Journal = Stamp }));
-
-    /// <summary>Sends an RPC that depends only on the current term, once the term is durable.</summary>
-    private void SendWhenTermDurable(IActorRef receiver, RaftRpc rpc) =>
-        _journal.WhenTermDurable(() => receiver.Tell(rpc with { Journal = Stamp }));
+    private bool FromJournal(object message)
+    {
+        switch (message)
+        {
+            case JournalDeadline deadline: _journal.OnDeadline(deadline); return true;
+            case ReplayedMessage replayed: OnReplayed(replayed.Persistent); return true;
+            case RecoverySuccess: OnReplayEnded(); return true;
+            case ReplayMessagesFailure failure: OnReplayFailed(failure.Cause); return true;
+            case DeletionDue: _journal.OnDeletionDue(); return true;
+            case DeleteMessagesSuccess deleted: _journal.OnDeleted(deleted.ToSequenceNr); return true;
+            case DeleteMessagesFailure failure: OnDeleteFailed(failure.Cause); return true;
+            default: return false;
+        }
+    }
 
     private void OnReplayed(IPersistentRepresentation stored) => OnRead(() =>
         _journal.OnReplayed(

@@ -1,8 +1,11 @@
 using Akka.Actor;
+using Raft.Actors.Proposals;
 using Raft.Actors.Protocol;
+using Raft.Actors.Reads;
 using Raft.Actors.Replication;
 using Raft.Actors.Sessions;
-using Raft.Actors.StateMachines;
+using Raft.Actors.State;
+using Raft.Actors.Storage;
 using Raft.Actors.Telemetry;
 
 namespace Raft.Actors.Nodes;
@@ -12,337 +15,187 @@ namespace Raft.Actors.Nodes;
 /// </summary>
 internal sealed partial class RaftNode
 {
-    /// <summary>
-    /// The limit of one write, in multiples of <c>raft.max-append-bytes</c>. Without it, a slow disk would look stalled under
-    /// load.
-    /// </summary>
-    private const int MaxAppendsPerWrite = 4;
-
     private void BecomeLeader(string why)
     {
-        var salt = _numbers.Next(SessionOpening.Salts);
-        var leader = new LeaderState(_term, _members.Current, _log.LastIndex, InheritedBytes(), salt, _settings, Now)
+        var salt = _context.Numbers.Next(SessionOpening.Salts);
+        var state = new LeaderState(Term, _members.Current, _log.LastIndex, _settings, Now)
         {
             Clock = new LogClock(_log.LastTime + _log.Idle.Elapsed, Now),
-            Telemetry = new LeaderTelemetry(_telemetry),
-            PendingOfProcess = _shared.Pending,
+            Telemetry = new LeaderTelemetry(_context.Telemetry),
         };
+        var proposals = new ProposalQueue(state, InheritedBytes(), salt, _settings, _handlers.Parts.Shared.Pending);
+        var leader = new Leadership(state, proposals, _handlers, OnOwnWriteDurable);
         Timers.Cancel(ElectionTimeout.Instance);
         Become(LeaderBehaviour(leader));
         var role = new RoleState(RaftRole.Leader)
         {
             Leave = leaving => StepDown(leader, leaving),
             AppendBatch = () => AppendBatch(leader),
-            PendingProposals = () => leader.PendingProposals,
-            IsHibernating = () => leader.IsHibernating,
-            OutgoingSnapshot = () => leader.Outgoing?.Snapshot,
+            PendingProposals = () => proposals.PendingProposals,
+            IsHibernating = () => state.IsHibernating,
+            OutgoingSnapshot = () => leader.Snapshots.Outgoing?.Snapshot,
         };
         Enter(role, Id, why);
-        _snapshots.GiveUpReception();
-        leader.BeginRound(Now);
-        _transfer.OnElected(Now);
-        AppendNoOp(leader);
-        StartHeartbeatTimer();
+        _handlers.Snapshots.GiveUpReception();
+        state.BeginRound(Now);
+        _handlers.Transfer.OnElected(Now);
+        leader.Replicator.Append(EntryKind.NoOp);
+        leader.Replicator.StartHeartbeatTimer();
     }
 
     /// <summary>
     /// The size of inherited commands that may not be committed. A node that has just started does not know its commit index, so
     /// it counts none.
     /// </summary>
-    private long InheritedBytes() => _commitIndex == LogIndex.Zero
+    private long InheritedBytes() => CommitIndex == LogIndex.Zero
         ? 0
-        : _log.Range(_commitIndex.Next(), _log.LastIndex).Sum(e => (long)e.Command.Length);
+        : _log.Range(CommitIndex.Next(), _log.LastIndex).Sum(e => (long)e.Command.Length);
 
-    private UntypedReceive LeaderBehaviour(LeaderState leader) => InRole(message => Leading(leader, message));
+    private UntypedReceive LeaderBehaviour(Leadership leader) => InRole(message => Leading(leader, message));
 
-    private bool Leading(LeaderState leader, object message)
+    private bool Leading(Leadership leader, object message)
     {
-        if (IsUse(message)) OnUsed(leader);
+        if (leader.Hibernation.WakesUpFor(message)) OnHeartbeatDue(leader);
         switch (message)
         {
-            case Propose propose: OnPropose(leader, propose); return true;
-            case ClientQuery { Consistency: ReadConsistency.Lease } query: OnLeaseQuery(leader, query); return true;
-            case ClientQuery { Consistency: not ReadConsistency.Stale } query: OnClientQuery(leader, query); return true;
-            case RequestReadIndex request when request.Term == _term: OnRequestReadIndex(leader, request); return true;
-            case AppendAccepted reply when reply.Term == _term: OnAccepted(leader, reply); return true;
-            case AppendRejected reply when reply.Term == _term: OnRejected(leader, reply); return true;
-            case SnapshotReceived reply when reply.Term == _term: OnReceived(leader, reply); return true;
+            case Propose propose: leader.Intake.OnPropose(propose); return true;
+            case AppendAccepted reply when reply.Term == Term: OnAccepted(leader, reply); return true;
+            case AppendRejected reply when reply.Term == Term: OnRejected(leader, reply); return true;
+            case SnapshotReceived reply when reply.Term == Term: OnReceived(leader, reply); return true;
             case HeartbeatDue: OnHeartbeatDue(leader); return true;
-            case CheckpointDue: OnCheckpointDue(leader); return true;
             case LeaseLeadership: OnLeaseLeadership(leader); return true;
-            case TakeEffects take: OnTakeEffects(leader, take); return true;
-            case GetStatus: Sender.Tell(LeaderStatus(leader)); return true;
-            case TransferLeadership transfer: OnTransferLeadership(leader, transfer); return true;
-            case TransferOnShutdown: OnTransferOnShutdown(leader); return true;
-            case ChangeMembers request: OnChangeMembers(leader, request.Change); return true;
-            case BootstrapPresence presence when !_members.Current.Contains(presence.From.Node):
-                OnOutsider(leader, presence);
-                return false;
-            case BootstrapPresence presence: WarnTwin(leader, presence.From.Node); return false;
-            case RequestPreVote request: WarnTwin(leader, request.From); return false;
-            case EntriesApplied applied: OnApplied(leader, applied); return false;
-            case AppendEntries or InstallSnapshot when message is RaftRpc rpc && rpc.Term == _term:
-                WarnOnce($"{rpc.From} claims to lead term {_term}, which {Id} leads: a defect, or a forged message.");
+            case AppendEntries or InstallSnapshot when message is RaftRpc rpc && rpc.Term == Term:
+                _handlers.Admission.RefuseSecondLeader(rpc);
                 return true;
-            default: return false;
+            default: return leader.Receive(message);
         }
     }
 
-    private void StepDown(LeaderState leader, Leaving leaving)
+    private void StepDown(Leadership leader, Leaving leaving)
     {
-        Timers.Cancel(HeartbeatDue.Instance);
-        Timers.Cancel(CheckpointDue.Instance);
-        _election.OnSteppedDown(leader.LeasedUntil);
-        _log.Idle.OnSteppedDown(UnrecordedTime(leader));
-        leader.AnswerAll(Context.Parent, leaving);
-        leader.Changes.DrainCommitted(LogIndex.Limit)?.Tell(
-            new MembersRefused(
-                MembersRefusal.Undecided,
-                $"{Id} lost leadership before the change was committed. Check the members, and try again if necessary."),
-            Context.Parent);
-        if (leaving == Leaving.Node) _peers.Signals.BeginEpoch();
-    }
-
-    private void OnPropose(LeaderState leader, Propose propose)
-    {
-        if (_settings.WhyReadOnly() is { } why && (!_settings.IsOnReserve() || HasSuccessor(leader)))
-        {
-            RefuseWrites(leader, propose, why);
-            return;
-        }
-
-        var noSpace = _machine.Quota.Alarm;
-        ReplyBatches? refusals = null;
-        void Refuse(Proposal proposal, ClientReply reply, string reason)
-        {
-            if (!TryHoldRefusal(leader, proposal, reply))
-                (refusals ??= new ReplyBatches(Context.Parent, _settings.MaxAppendBytes)).Add(Sender, reply);
-            _telemetry.Refused(reason);
-        }
-
-        foreach (var proposal in propose.Proposals)
-        {
-            if (ProposalGuard.Problem(proposal, _settings) is { } problem)
-                Refuse(proposal, new RequestRefused(proposal.RequestId, problem), "invalid");
-            else if (noSpace is not null && _machine.Quota.NeedsSpace(proposal))
-                Refuse(proposal, new ReadOnly(proposal.RequestId, noSpace) { LacksSpace = true }, "no-space");
-            else if (_machine.IsLagging || !leader.TryEnqueue(proposal, Sender))
-                Refuse(proposal, new Overloaded(proposal.RequestId), "overloaded");
-        }
-
-        refusals?.Send();
-        if (leader.Refusals.Count > 0) BeginReadRound(leader);
-    }
-
-    private bool HasSuccessor(LeaderState leader) =>
-        leader.PreferredSuccessor(_transfer.Preference, _commitIndex, Now) is not null;
-
-    /// <summary>
-    /// The disk takes no commands. While another node can take over, clients look for it; otherwise they learn the reason.
-    /// </summary>
-    private void RefuseWrites(LeaderState leader, Propose propose, string why)
-    {
-        foreach (var _ in propose.Proposals) _telemetry.Refused("read-only");
-        if (HasSuccessor(leader))
-        {
-            Redirect(propose.Proposals.Select(p => p.RequestId));
-            return;
-        }
-
-        var replies = new ReplyBatches(Context.Parent, _settings.MaxAppendBytes);
-        foreach (var proposal in propose.Proposals)
-        {
-            var refusal = new ReadOnly(proposal.RequestId, $"{Id} leads and accepts no writes: {why}.");
-            if (!TryHoldRefusal(leader, proposal, refusal)) replies.Add(Sender, refusal);
-        }
-
-        replies.Send();
-        if (leader.Refusals.Count > 0) BeginReadRound(leader);
+        _election.OnSteppedDown(leader.State.LeasedUntil);
+        _log.Idle.OnSteppedDown(leader.Effects.UnrecordedTime);
+        leader.End(leaving);
     }
 
     /// <summary>
     /// Appends the proposals that arrived during the last write: a few batches, one disk sync. What exceeds the limit of a write
     /// waits for the next one. During a leadership transfer proposals wait, so that the target can catch up (dissertation §3.10).
     /// </summary>
-    private void AppendBatch(LeaderState leader)
+    private void AppendBatch(Leadership leader)
     {
-        var room = (long)MaxAppendsPerWrite * _settings.MaxAppendBytes;
-        while (room > 0 && leader.PendingProposals > 0 && !IsTransferring)
+        var room = (long)DurableJournal.MaxAppendsPerWrite * _settings.MaxAppendBytes;
+        while (room > 0 && leader.Proposals.PendingProposals > 0 && !IsTransferring)
         {
-            var batch = leader.DrainBatch(_log.LastIndex, Now);
-            Append(leader, batch);
+            var batch = leader.Proposals.DrainBatch(_log.LastIndex, Now);
+            leader.Replicator.Append(batch);
             room -= batch.EncodedBytes;
         }
     }
 
-    private void AppendNoOp(LeaderState leader) =>
-        Append(leader, [new LogEntry(_log.LastIndex.Next(), _term, EntryKind.NoOp, default) { Time = leader.Clock.At(Now) }]);
-
-    private void Append(LeaderState leader, IReadOnlyList<LogEntry> entries)
+    private void OnOwnWriteDurable(Leadership leader)
     {
-        if (AppendOwn(entries)) leader.OnMembers(_members.Current, _log.LastIndex, Now);
-        _journal.WhenDurable(() => OnOwnWriteDurable(leader));
-        foreach (var (id, progress) in leader.Followers) Replicate(leader, id, progress);
+        if (_state.Leads(leader.State.Term)) CommitByCounting(leader);
     }
 
-    private void OnOwnWriteDurable(LeaderState leader)
-    {
-        if (Role != RaftRole.Leader || _term != leader.Term) return;
-        CommitByCounting(leader);
-    }
-
-    /// <summary>Sends the follower the entries that it lacks, as far as its window allows.</summary>
-    private void Replicate(LeaderState leader, NodeId id, Progress progress)
-    {
-        progress.OnCompacted(_log.FirstIndex);
-        if (progress.Mode == ReplicationMode.Snapshot) SendSnapshot(leader, id, progress);
-        while (progress.CanSend && progress.Next <= _log.LastIndex)
-        {
-            if (progress.Next <= _log.InMemoryAfter.Index)
-            {
-                ReadOlderEntries(leader, id, progress);
-                return;
-            }
-
-            SendEntries(leader, id, progress, _log.Slice(progress.Next, _settings.MaxAppendEntries, _settings.MaxAppendBytes));
-        }
-    }
-
-    private void SendEntries(LeaderState leader, NodeId id, Progress progress, IReadOnlyList<LogEntry> entries)
-    {
-        Send(leader, id, progress, entries, _peers[id]);
-        progress.OnSent(entries[^1].Index, entries.Sum(e => e.EncodedBytes));
-    }
-
-    private void Send(
-        LeaderState leader, NodeId id, Progress progress, IReadOnlyList<LogEntry> entries, IActorRef to, long hibernation = 0)
-    {
-        progress.OnCompacted(_log.FirstIndex);
-        var previous = progress.Next.Previous();
-        var previousTerm = _log.TermAt(previous)
-            ?? throw new InvalidOperationException(
-                $"{id} needs entry {progress.Next}, but the log has entries {_log.FirstIndex} to {_log.LastIndex}.");
-        var append = new AppendEntries(
-            Cluster, Id, _term, previous, previousTerm, entries, _commitIndex, leader.Rounds.Newest)
-        {
-            HasChangedMembers = _members.Current.IsChanged,
-            HibernationEpoch = hibernation,
-            Head = HeadOf(entries, previous),
-            Journal = Stamp,
-        };
-        to.Tell(leader.Telemetry.Sending(id, append));
-    }
-
-    private void StartHeartbeatTimer() =>
-        Timers.StartSingleTimer(HeartbeatDue.Instance, HeartbeatDue.Instance, _peers.UntilHeartbeat(_settings.HeartbeatInterval));
-
-    private void OnHeartbeatDue(LeaderState leader)
+    private void OnHeartbeatDue(Leadership leader)
     {
         if (_settings.IsCheckQuorumOn && ReasonToStepDown(leader) is { } why)
         {
-            ResetElectionTimer();
-            BecomeFollower(leader: null, why);
+            WaitForLeader(why);
             return;
         }
 
-        StartHeartbeatTimer();
-        leader.GiveUpSnapshots(Now);
-        DeleteReplaced();
-        leader.ForgetRemoved(_members.History.ChangedAt, _commitIndex, Now);
-        leader.BeginRound(Now);
-        var hibernation = ProposeHibernation(leader);
-        foreach (var (id, progress) in leader.Followers)
-        {
-            progress.Observe(_commitIndex, Now);
-            if (progress.CanSend && progress.Next <= _log.LastIndex) Replicate(leader, id, progress);
-            else Send(leader, id, progress, entries: [], _peers.Heartbeats(id), hibernation);
-        }
-
-        ConfirmRounds(leader);
-        if (_telemetry.Gauges.AreRead) _telemetry.Gauges.Leader = leader.Reading(_log.LastIndex, _commitIndex, Now);
-        PursueTransfer(leader);
-        ShareHeads();
-        TransferToPreferred(leader);
-        ContinueChange(leader);
+        leader.Replicator.StartHeartbeatTimer();
+        leader.BeforeHeartbeats();
+        leader.State.BeginRound(Now);
+        leader.Replicator.SendHeartbeats(leader.Hibernation.Propose());
+        leader.AfterHeartbeats();
     }
 
     /// <summary>
     /// Check quorum (dissertation §6.2): a leader that no majority answers, or whose disk is stalled, only prevents the election
     /// of one that works.
     /// </summary>
-    private string? ReasonToStepDown(LeaderState leader)
+    private string? ReasonToStepDown(Leadership leader)
     {
         var limit = _settings.ElectionTimeoutMax;
         return _journal.IsStalled ? $"its disk has been stalled for {limit.TotalMilliseconds} ms"
-            : Now - leader.Rounds.UnconfirmedSince > limit ? $"no majority answered for {limit.TotalMilliseconds} ms"
+            : Now - leader.State.Rounds.UnconfirmedSince > limit ? $"no majority answered for {limit.TotalMilliseconds} ms"
             : null;
     }
 
-    private void OnAccepted(LeaderState leader, AppendAccepted reply)
+    private void OnAccepted(Leadership leader, AppendAccepted reply)
     {
-        if (IsForeign(leader, reply, reply.MatchIndex, reply.Round)) return;
-        var progress = ProgressOf(leader, reply);
+        if (_handlers.Admission.IsForeign(leader.State, reply, reply.MatchIndex, reply.Round)) return;
+        var progress = leader.Readmission.ProgressOf(reply);
         var transfer = progress.Transfer;
-        progress.OnAccepted(reply.MatchIndex, leader.Rounds.Newest);
-        if (transfer is not null && progress.Transfer is null) _telemetry.SnapshotEnds("send", transfer.Began);
-        leader.Telemetry.Accepted(reply);
+        progress.OnAccepted(reply.MatchIndex, leader.State.Rounds.Newest);
+        if (transfer is not null && progress.Transfer is null) _context.Telemetry.SnapshotEnds("send", transfer.Began);
+        leader.State.Telemetry.Accepted(reply);
         (progress.Preference, progress.ReadsMembers) = (reply.Preference, reply.ReadsMembers);
         progress.IsHasty = reply.KeepsLeaderFor < _settings.ElectionTimeoutMin;
         if (!progress.IsHasty) progress.LeaseRound = Math.Max(progress.LeaseRound, reply.Round);
         progress.CatchUp?.OnMatch(progress.Match, _log.LastIndex, Now);
         CommitByCounting(leader);
-        Replicate(leader, reply.From, progress);
-        OnRound(leader, progress, reply.Round);
-        PursueTransfer(leader);
-        if (reply.HibernationEpoch != 0) OnHibernates(leader, progress, reply);
+        leader.Replicator.Replicate(reply.From, progress);
+        leader.Reads.OnRound(progress, reply.Round);
+        leader.Transfer.PursueTransfer();
+        if (reply.HibernationEpoch != 0) leader.Hibernation.OnHibernates(progress, reply);
     }
 
     /// <summary>Skips a whole term of conflicting entries at once (end of Raft §5.3).</summary>
-    private void OnRejected(LeaderState leader, AppendRejected reply)
+    private void OnRejected(Leadership leader, AppendRejected reply)
     {
-        if (IsForeign(leader, reply, reply.RejectedIndex, reply.Round)) return;
-        var progress = ProgressOf(leader, reply);
+        if (_handlers.Admission.IsForeign(leader.State, reply, reply.RejectedIndex, reply.Round)) return;
+        var progress = leader.Readmission.ProgressOf(reply);
         var retryAt = reply.ConflictTerm is { } term && _log.LastIndexOf(term) is { } last && last < reply.RejectedIndex
             ? last.Next()
             : reply.ConflictIndex;
         if (progress.HasForgotten(LogIndex.Min(retryAt, reply.RejectedIndex), reply.Round))
         {
-            OnForgotten(leader, reply);
+            leader.Readmission.OnForgotten(reply);
             return;
         }
 
-        leader.Telemetry.Rejected(reply);
+        leader.State.Telemetry.Rejected(reply);
         var isNews = progress.OnRejected(reply.RejectedIndex, retryAt);
         if (isNews && reply.RejectedIndex < _log.FirstIndex) progress.BeginSnapshot(_log.FirstIndex);
         progress.Transfer?.OnRound(reply.Round);
-        if (isNews || progress.Mode == ReplicationMode.Snapshot) Replicate(leader, reply.From, progress);
-        OnRound(leader, progress, reply.Round);
+        if (isNews || progress.Mode == ReplicationMode.Snapshot) leader.Replicator.Replicate(reply.From, progress);
+        leader.Reads.OnRound(progress, reply.Round);
     }
 
-    /// <summary>
-    /// Whether an answer is about an entry or a round that this leader never sent, which no correct follower sends, or from a
-    /// node that was removed.
-    /// </summary>
-    private bool IsForeign(LeaderState leader, RaftRpc reply, LogIndex index, long round)
+    private void OnReceived(Leadership leader, SnapshotReceived reply)
     {
-        if (!leader.Followers.ContainsKey(reply.From)) return true;
-        if (index <= _log.LastIndex && round <= leader.Rounds.Newest) return false;
-        WarnOnce($"{reply.GetType().Name} from {reply.From} refers to entry {index} and round {round}, but the log ends at "
-            + $"{_log.LastIndex} and the newest round is {leader.Rounds.Newest}.");
-        return true;
+        if (_handlers.Admission.IsForeign(leader.State, reply, reply.Index, reply.Round)) return;
+        var progress = leader.Readmission.ProgressOf(reply);
+        if (progress.Transfer?.OnReceived(reply.Index, reply.Part, reply.Offset) == true)
+            leader.Replicator.Replicate(reply.From, progress);
+        leader.Reads.OnRound(progress, reply.Round);
     }
 
     /// <summary>
     /// Only entries of the leader's own term are committed by counting replicas; they commit all entries before them (Raft
     /// §5.4.2).
     /// </summary>
-    private void CommitByCounting(LeaderState leader)
+    private void CommitByCounting(Leadership leader)
     {
-        var match = leader.MajorityMatch(_journal.DurableIndex);
-        if (match <= _commitIndex || _log.TermAt(match) != _term) return;
-        var isChanging = _members.History.ChangedAt > _commitIndex;
+        var match = leader.State.MajorityMatch(_journal.DurableIndex);
+        if (match <= CommitIndex || _log.TermAt(match) != Term) return;
+        var isChanging = _members.History.ChangedAt > CommitIndex;
         Commit(match, leader.DrainCommitted(match));
-        BeginReadRound(leader);
-        if (isChanging) ContinueChange(leader);
+        leader.Reads.BeginReadRound();
+        if (isChanging) leader.Changes.ContinueChange();
+    }
+
+    /// <summary>
+    /// Without a lease, work would wait for ever. So the leader takes the place of its successor and is elected for the next
+    /// term, in which a late TimeoutNow means nothing.
+    /// </summary>
+    private void OnLeaseLeadership(Leadership leader)
+    {
+        _context.Answer(leader.Lease.Grant());
+        if (leader.Lease.NeedsNewTerm && MayTakeOver) BecomeCandidate(isTransfer: true);
     }
 }

@@ -4,7 +4,9 @@ using Akka.Event;
 using Akka.Pattern;
 using Akka.Persistence;
 using Raft.Actors.Events;
+using Raft.Actors.Links;
 using Raft.Actors.Protocol;
+using Raft.Actors.Runtime;
 using Raft.Actors.Storage;
 
 namespace Raft.Actors.Nodes;
@@ -15,6 +17,8 @@ namespace Raft.Actors.Nodes;
 /// </summary>
 internal sealed partial class RaftNode
 {
+    private JournalOwnership Ownership => new(_settings, _state);
+
     /// <inheritdoc/>
     protected override void OnRecover(object message)
     {
@@ -47,7 +51,7 @@ internal sealed partial class RaftNode
             throw Damaged(_replay.LastSequenceNr + 1, $"it is missing; the next one is event {LastSequenceNr}");
         try
         {
-            if (!_replay.IsReplaced(e, _term)) Replay(e, LastSequenceNr);
+            if (!_replay.IsReplaced(e, Term)) Replay(e, LastSequenceNr);
         }
         catch (Exception impossible) when (impossible is InvalidOperationException or ArgumentOutOfRangeException)
         {
@@ -66,26 +70,25 @@ internal sealed partial class RaftNode
             case DamagedEvent damaged: throw Damaged(sequenceNr, damaged.Reason);
             case SnapshotPartSaved part: _replay.Add(part, sequenceNr); break;
             case SnapshotEntriesSaved part: _replay.Add(part); break;
-            case SnapshotSaved saved when _replay.IsWhole(saved, _term): Replay(saved); break;
-            case JournalBegun begun when _replay.LastSequenceNr == 0 || (IsNegotiating && begun.IsSuccessor):
+            case SnapshotSaved saved when _replay.IsWhole(saved, Term): Replay(saved); break;
+            case JournalBegun begun when _replay.LastSequenceNr == 0 || (_handlers.Bootstrap.IsNegotiating && begun.IsSuccessor):
                 Replay(begun);
                 break;
-            case BootstrapPromised promised when IsNegotiating: _negotiation!.Promise(promised.Plan, Now); break;
-            case BootstrapWithdrawn withdrawn when IsNegotiating && _negotiation!.Plan?.Cluster == withdrawn.Cluster:
-                _negotiation.Drop();
+            case BootstrapPromised or BootstrapWithdrawn when _handlers.Bootstrap.TryReplay(e): break;
+            case ClusterFormed formed when _replay.LastSequenceNr == 0 || _handlers.Bootstrap.IsNegotiating:
+                Replay(formed);
                 break;
-            case ClusterFormed formed when _replay.LastSequenceNr == 0 || IsNegotiating: Replay(formed); break;
             case TermStarted started when _members.IsFormed && CanFollow(started):
-                (_term, _votedFor) = (started.Term, started.VotedFor);
+                (_state.Term, _state.VotedFor) = (started.Term, started.VotedFor);
                 break;
             case ReadmissionSought sought: Replay(sought); break;
             case ClusterRecovered recovered when _members.IsFormed: _members.Recover(recovered.Cluster); break;
             case Readmitted when _members.AwaitsReadmission: _members.OnReadmitted(); break;
-            case EntriesAppended appended when _members.IsFormed && appended.Entries.All(entry => entry.Term <= _term):
+            case EntriesAppended appended when _members.IsFormed && appended.Entries.All(entry => entry.Term <= Term):
                 ReplayEntries(appended.Entries);
-                if (appended.Head is { } head) _witness?.Keep(head);
-                _committedOnDisk = LogIndex.Max(_committedOnDisk, appended.Committed);
-                _log.Forget(_settings.LogCacheBytes, _committedOnDisk);
+                _handlers.Signed?.Keep(appended.Head);
+                _state.CommittedOnDisk = LogIndex.Max(_state.CommittedOnDisk, appended.Committed);
+                _log.Forget(_settings.LogCacheBytes, _state.CommittedOnDisk);
                 break;
             case LogTruncated truncated when _members.IsFormed:
                 _log.TruncateFrom(truncated.From);
@@ -97,28 +100,25 @@ internal sealed partial class RaftNode
 
     /// <summary>Whether the event may follow: terms only increase, and a vote is final in its term (Raft §5.2).</summary>
     private bool CanFollow(TermStarted started) =>
-        started.Term > _term || (started.Term == _term && (_votedFor is null || _votedFor == started.VotedFor));
+        started.Term > Term || (started.Term == Term && (VotedFor is null || VotedFor == started.VotedFor));
 
     private void ReplayEntries(IReadOnlyList<LogEntry> entries)
     {
-        RequireKeys(isSigned: entries is [{ Link: not null }, ..]);
-        RequireGenuine(_witness?.OnEntriesReplayed(entries));
+        Ownership.RequireKeys(isSigned: entries is [{ Link: not null }, ..]);
+        _handlers.Signed?.OnEntriesReplayed(entries);
         _log.Append(entries);
         _members.History.Append(entries);
     }
 
-    private bool IsNegotiating => _negotiation is not null && !_members.IsFormed;
-
     private void Replay(JournalBegun begun)
     {
-        RequireOwn(begun.Group, begun.Self.Node);
-        BeginJournal(begun.Self, begun.IsSuccessor);
+        Ownership.RequireOwn(begun.Group, begun.Self.Node);
+        _handlers.Bootstrap.BeginJournal(begun.Self, begun.IsSuccessor);
     }
 
-    /// <summary>A journal belongs to one node of one cluster.</summary>
     private void Replay(ClusterFormed formed)
     {
-        RequireOwn(formed);
+        Ownership.RequireOwn(formed.Group, formed.Node);
         _members.Form(formed.Cluster, formed.Members ?? ClusterConfiguration.First(formed.Voters, formed.Participants));
     }
 
@@ -137,52 +137,23 @@ internal sealed partial class RaftNode
     /// </summary>
     private void Replay(SnapshotSaved saved)
     {
-        RequireOwn(saved.Formed);
+        Ownership.RequireOwn(saved.Formed.Group, saved.Formed.Node);
         _members.Form(
             saved.Formed.Cluster,
             saved.Formed.Members ?? ClusterConfiguration.First(saved.Formed.Voters, saved.Incarnations));
-        if (saved.Self is { } self) BeginJournal(self, isSuccessor: false);
+        if (saved.Self is { } self) _handlers.Bootstrap.BeginJournal(self, isSuccessor: false);
         _members.Restore(saved.AwaitsReadmission);
-        (_term, _votedFor) = (saved.Term, saved.VotedFor);
+        (_state.Term, _state.VotedFor) = (saved.Term, saved.VotedFor);
         _log.Restart(saved.Start);
-        RequireKeys(isSigned: saved.Signature is not null);
-        RequireGenuine(_witness?.OnSnapshotReplayed(saved.Last));
+        Ownership.RequireKeys(isSigned: saved.Signature is not null);
+        _handlers.Signed?.OnSnapshotReplayed(saved.Last);
         ReplayEntries(saved.Kept is null ? saved.Entries : _replay.Kept);
         foreach (var e in saved.Kept is null ? [] : _replay.LogEventsSince) Replay(e, LastSequenceNr);
         if (!_log.Contains(saved.Last.Index, saved.Last.Term))
             throw new InvalidOperationException($"its log ends at {_log.LastIndex}, and it replaces entry {saved.Last.Index}");
         _replay.Complete(saved);
-        if (saved.Head is { } head) _witness?.Keep(head);
-        _committedOnDisk = LogIndex.Max(_committedOnDisk, saved.Last.Index);
-    }
-
-    private void RequireOwn(ClusterFormed formed) => RequireOwn(formed.Group, formed.Node);
-
-    /// <summary>Only the journal's last cluster counts: a recovery has changed the id, or is about to.</summary>
-    private void RequireOwnCluster() => RequireOwn(
-        _settings.ConfiguredClusterId is { } configured && _settings.Recovery is not { Former: null }
-            && (DueRecovery?.Cluster ?? Cluster) is var own && own != configured
-            ? $"cluster {own}, but raft.cluster-id is {configured}"
-            : null);
-
-    /// <summary>The settings name the first members. Once the log has changed them, only the log counts.</summary>
-    private void RequireFirstMembers()
-    {
-        var named = _settings.Members.Select(m => m.Id).ToArray();
-        if (named.Length > 0 && !_members.Current.IsChanged && !_members.Voters.ToHashSet().SetEquals(named))
-            RequireOwn($"a cluster of {string.Join(", ", _members.Voters)}, but raft.members names {string.Join(", ", named)}");
-    }
-
-    private void RequireOwn(GroupId group, NodeId node) => RequireOwn(
-        group != _settings.Group ? $"Raft group {group}, but this is group {_settings.Group}"
-        : node != Id ? $"node {node}, but this is node {Id}"
-        : null);
-
-    private static void RequireOwn(string? foreign)
-    {
-        if (foreign is not null)
-            throw new NodeHaltedException(
-                $"the journal belongs to {foreign}. Give the node its own journal or its own settings; nothing was changed.");
+        _handlers.Signed?.Keep(saved.Head);
+        _state.CommittedOnDisk = LogIndex.Max(_state.CommittedOnDisk, saved.Last.Index);
     }
 
     private void OnRecovered()
@@ -193,85 +164,12 @@ internal sealed partial class RaftNode
             throw Damaged(
                 1, $"it is missing, as are all up to {_replay.DeletedTo}, and no complete snapshot replaces them");
 
-        if (_members.IsFormed) RequireOwnCluster();
-        else if (_negotiation is null && LastSequenceNr > 0)
+        if (_members.IsFormed) Ownership.RequireOwnCluster();
+        else if (!_handlers.Bootstrap.IsNegotiating && LastSequenceNr > 0)
             throw new NodeHaltedException("a restore into its journal was cut off. Empty the journal, and restore again.");
-        RequireGenuine(_witness?.OnRecovered(_replay.Snapshot, Cluster));
-        if (_settings.OnlyReports) Become(UnlessForged(OnlyReport));
+        _handlers.Signed?.OnRecovered(_replay.Snapshot);
+        if (_settings.OnlyReports) Become(OnlyReporting);
         else Start();
-    }
-
-    private void Start()
-    {
-        _machine.Start(Context);
-        _replacedTo = _replay.ReplacedTo;
-        _journal.OnRecovered(_log.LastIndex, _replay.DeletedTo);
-        RestoreRecovered();
-        _replay.Release();
-        if (!_members.IsFormed)
-        {
-            BeginNegotiation();
-            return;
-        }
-
-        RequireFirstMembers();
-        if (_settings.JournalLoss is { } loss) SeekReadmission(loss);
-        else if (IsReplaced) SeekReadmission("the log names a newer journal of this node");
-        if (DueRecovery is null) StartFollowing();
-        else BeginNewCluster();
-        _journal.Flush();
-    }
-
-    /// <summary>Restores the state machine from the snapshot; the entries that it replaces are committed.</summary>
-    private void RestoreRecovered()
-    {
-        if (_replay.Snapshot is not { } snapshot) return;
-        _commitIndex = snapshot.Last.Index;
-        _snapshots.OnRecovered(snapshot);
-        _machine.Restore(snapshot);
-    }
-
-    /// <summary>
-    /// Applies the entries after the snapshot that were committed when the node stopped, as far as its journal says so.
-    /// </summary>
-    private void ApplyRecovered()
-    {
-        ReapplyForgotten();
-
-        // The end of a journal can be lost, and with it entries that an event before them calls committed.
-        Commit(LogIndex.Min(_committedOnDisk, _log.LastIndex), []);
-    }
-
-    /// <summary>The log does not keep all committed entries in memory; the others are read from the journal again.</summary>
-    private void ReapplyForgotten()
-    {
-        if (_log.InMemoryAfter.Index is var last && last > _commitIndex)
-        {
-            _machine.Reapply(_commitIndex.Next(), last, _log.OlderTerms(), Verifying(_log.OlderHashes(), _snapshots.Count));
-            _commitIndex = last;
-        }
-    }
-
-    /// <summary>Starts as a follower of its cluster.</summary>
-    /// <returns>The follower's behaviour.</returns>
-    private UntypedReceive StartFollowing()
-    {
-        OnMembersChanged();
-        CheckReadmission();
-        ResetElectionTimer();
-        _election.OnLeaderHeard(Now);
-        var follower = BecomeFollower(leader: null, why: null);
-        ApplyRecovered();
-        Log.Info(
-            "{Node} term {Term}: started as {Role} in cluster {Cluster} with {Recovered}",
-            Id, _term.Value, Name(Role), Cluster, Recovered());
-        return follower;
-    }
-
-    private string Recovered()
-    {
-        var log = _log.LastIndex == LogIndex.Zero ? "an empty log" : $"a log up to entry {_log.LastIndex}";
-        return _snapshots.Newest is { } snapshot ? $"a snapshot up to entry {snapshot.Last.Index} and {log}" : log;
     }
 
     /// <inheritdoc/>

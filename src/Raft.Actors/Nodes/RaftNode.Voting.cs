@@ -33,7 +33,7 @@ internal sealed partial class RaftNode
     /// <returns>The follower's behaviour.</returns>
     private UntypedReceive AdoptTerm(RaftRpc rpc)
     {
-        StartTerm(rpc.Term, votedFor: null);
+        _state.StartTerm(rpc.Term, votedFor: null);
         if (Role != RaftRole.Follower) ResetElectionTimer();
         return BecomeFollower(leader: null, Role == RaftRole.Follower ? null : $"{rpc.From} is in term {rpc.Term}");
     }
@@ -45,37 +45,37 @@ internal sealed partial class RaftNode
     private void OnRequestVote(RequestVote request)
     {
         VoteDenial? denial =
-            request.Term < _term ? VoteDenial.StaleTerm
-            : request.Term > _term || (!request.IsTransfer && HearsLeader) ? VoteDenial.LeaderIsKnown
-            : _votedFor is { } other && other != request.From ? VoteDenial.AlreadyVoted
+            request.Term < Term ? VoteDenial.StaleTerm
+            : request.Term > Term || (!request.IsTransfer && HearsLeader) ? VoteDenial.LeaderIsKnown
+            : VotedFor is { } other && other != request.From ? VoteDenial.AlreadyVoted
             : _members.AwaitsReadmission ? VoteDenial.AwaitsReadmission
             : !_log.IsNoNewerThan(request.LastLogIndex, request.LastLogTerm) ? VoteDenial.LogNotUpToDate
             : null;
         if (denial is { } reason)
         {
-            SendWhenDurable(Sender, new VoteDenied(Cluster, Id, _term, reason));
+            _send.WhenDurable(Sender, new VoteDenied(Cluster, Id, Term, reason));
             return;
         }
 
-        if (_votedFor is null) StartTerm(_term, request.From);
+        if (VotedFor is null) _state.StartTerm(Term, request.From);
         ResetElectionTimer();
 
         // A node that voted for another ends its own pre-election.
-        if (Role == RaftRole.Follower) BecomeFollower(_leader, why: null);
-        SendWhenDurable(Sender, new VoteGranted(Cluster, Id, _term));
+        if (Role == RaftRole.Follower) BecomeFollower(Leader, why: null);
+        _send.WhenDurable(Sender, new VoteGranted(Cluster, Id, Term));
     }
 
     /// <summary>Whether this node would grant a vote. The answer does not bind the node, so nothing is written.</summary>
     private void OnRequestPreVote(RequestPreVote request)
     {
         VoteDenial? denial =
-            request.Term < _term ? VoteDenial.StaleTerm
+            request.Term < Term ? VoteDenial.StaleTerm
             : HearsLeader ? VoteDenial.LeaderIsKnown
             : _members.AwaitsReadmission ? VoteDenial.AwaitsReadmission
             : !_log.IsNoNewerThan(request.LastLogIndex, request.LastLogTerm) ? VoteDenial.LogNotUpToDate
             : null;
-        SendWhenTermDurable(Sender, denial is { } reason
-            ? new PreVoteDenied(Cluster, Id, _term, request.Attempt, reason)
-            : new PreVoteGranted(Cluster, Id, _term, request.Attempt));
+        _send.WhenTermDurable(Sender, denial is { } reason
+            ? new PreVoteDenied(Cluster, Id, Term, request.Attempt, reason)
+            : new PreVoteGranted(Cluster, Id, Term, request.Attempt));
     }
 }

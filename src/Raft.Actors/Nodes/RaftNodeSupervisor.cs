@@ -1,9 +1,11 @@
 using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Configuration;
+using Raft.Actors.Delivery;
 using Raft.Actors.Links;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
+using Raft.Actors.Runtime;
 
 namespace Raft.Actors.Nodes;
 
@@ -92,7 +94,7 @@ internal sealed class RaftNodeSupervisor(RaftSettings settings, Func<RaftSetting
     /// </summary>
     private void OnRoleChanged(RoleChanged changed)
     {
-        Context.Child(EffectDelivery.Name).Tell(changed);
+        Context.Child(EffectDelivery.Name).Tell(new NodeHasRole(changed.Role));
         foreach (var listener in _listeners) listener.Tell(changed);
     }
 

@@ -1,4 +1,7 @@
 using Akka.Actor;
+using Raft.Actors.Bootstrapping;
+using Raft.Actors.Proposals;
+using Raft.Actors.Snapshots;
 
 namespace Raft.Actors.Nodes;
 

@@ -34,3 +34,7 @@ internal sealed record EffectsEmitted
 {
     public static readonly EffectsEmitted Instance = new();
 }
+
+/// <summary>Asks the leader for effects that are due. Other nodes answer with none.</summary>
+/// <param name="Wanted">The effects that the sender has room for.</param>
+internal sealed record TakeEffects(WantedEffects Wanted);

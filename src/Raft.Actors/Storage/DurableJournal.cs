@@ -16,6 +16,12 @@ namespace Raft.Actors.Storage;
 /// <param name="limits">Limits and timeouts.</param>
 internal sealed class DurableJournal(IJournalOwner owner, JournalLimits limits)
 {
+    /// <summary>
+    /// The limit of one write, in multiples of <c>raft.max-append-bytes</c>. Without it, a slow disk would look stalled under
+    /// load.
+    /// </summary>
+    public const int MaxAppendsPerWrite = 4;
+
     private readonly JournalBuffer _unwritten = new(limits.MaxAppendEntries, limits.MaxAppendBytes);
     private readonly Queue<(long Change, Action Action)> _waiting = new();
     private readonly ReplacedEvents _replaced = new();
@@ -47,6 +53,9 @@ internal sealed class DurableJournal(IJournalOwner owner, JournalLimits limits)
 
     /// <summary>Sequence number of the newest event known to be on disk.</summary>
     public long DurableSequenceNr { get; private set; }
+
+    /// <inheritdoc cref="IJournalOwner.LastSequenceNr"/>
+    public long LastSequenceNr => owner.LastSequenceNr;
 
     /// <summary>The number of changes that are not on disk yet.</summary>
     public long Unwritten => _changesMade - _changesDurable;

@@ -94,7 +94,7 @@ internal sealed class ReceiptRoutes(IRaftGroup group, CertificateKeys? keys)
             {
                 var page = await group.GetLogAsync(head.Last.Index, 1, Patience, head.Signer, done).ConfigureAwait(false);
                 if (page.Receipt is { } signed)
-                    return signed.Head == head && LogWitness.ProblemOf(signed, keys!) is null ? signed : null;
+                    return signed.Head == head && LogAuthenticator.ProblemOf(signed, keys!) is null ? signed : null;
                 await Task.Delay(Pause, done).ConfigureAwait(false);
             }
         }

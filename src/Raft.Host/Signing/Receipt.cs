@@ -31,7 +31,8 @@ internal sealed record Receipt(
         foreach (var (node, certificate, signature) in Signatures)
         {
             var head = new Head(Claim.Committed, new(ClusterId), new(GroupId), new(node), entry.Term, entry.Point);
-            if (LogWitness.ProblemOf(new SignedHead(head, certificate, signature), keys) is { } problem) throw Fails(problem);
+            if (LogAuthenticator.ProblemOf(new SignedHead(head, certificate, signature), keys) is { } problem)
+                throw Fails(problem);
         }
 
         return entry;

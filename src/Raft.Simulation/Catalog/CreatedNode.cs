@@ -6,6 +6,7 @@ using Raft.Actors.Links;
 using Raft.Actors.Membership;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.Runtime;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Actors.Telemetry;
 using Raft.Actors.Watching;

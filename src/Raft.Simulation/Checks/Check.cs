@@ -1,7 +1,7 @@
 using Raft.Actors.Effects;
 using Raft.Actors.Events;
-using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.Reads;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Watching;
 using Raft.Simulation.Workloads;

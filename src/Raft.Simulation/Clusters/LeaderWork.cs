@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Raft.Actors.Nodes;
+using Raft.Actors.Reads;
 using Raft.Simulation.Engine;
 
 namespace Raft.Simulation.Clusters;

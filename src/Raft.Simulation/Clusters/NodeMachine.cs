@@ -4,6 +4,7 @@ using Raft.Actors.Links;
 using Raft.Actors.Membership;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.Runtime;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Telemetry;
 using Raft.Actors.Watching;

@@ -1,8 +1,9 @@
 using Akka.Event;
 using Raft.Actors.Effects;
 using Raft.Actors.Events;
-using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.Reads;
+using Raft.Actors.Runtime;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Watching;
 using Raft.Simulation.Checks;

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Raft.Actors.Clients;
+using Raft.Actors.Delivery;
 using Raft.Actors.Effects;
-using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Simulation.Engine;

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Raft.Actors.Nodes;
+using Raft.Actors.Bootstrapping;
 using Raft.Actors.Protocol;
 
 namespace Raft.Simulation.Scenarios;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.State;
 using Raft.Simulation.Checks;
 using Raft.Simulation.Checks.Elections;
 using Raft.Simulation.Clusters;

@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Raft.Actors.Links;
 using Raft.Actors.Membership;
-using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.Runtime;
 
 namespace Raft.Actors.Tests.Fixtures;
 

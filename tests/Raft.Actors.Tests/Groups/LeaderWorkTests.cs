@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Raft.Actors.Groups;
-using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.Reads;
 using Raft.Actors.Tests.Fixtures;
 using Xunit;
 

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Raft.Actors.Nodes;
+using Raft.Actors.Applying;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Tests.Log;

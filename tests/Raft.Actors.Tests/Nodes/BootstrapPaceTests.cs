@@ -1,4 +1,4 @@
-using Raft.Actors.Nodes;
+using Raft.Actors.Bootstrapping;
 using Raft.Actors.Protocol;
 using Xunit;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Raft.Actors.Configuration;
-using Raft.Actors.Nodes;
+using Raft.Actors.Delivery;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Tests.Fixtures;
 using Xunit;

@@ -1,5 +1,5 @@
-using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.Reads;
 using Xunit;
 
 namespace Raft.Actors.Tests.Nodes;

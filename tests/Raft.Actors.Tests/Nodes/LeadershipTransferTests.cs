@@ -1,7 +1,7 @@
 using Raft.Actors.Configuration;
-using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
 using Raft.Actors.Tests.Configuration;
+using Raft.Actors.Transfers;
 using Xunit;
 
 namespace Raft.Actors.Tests.Nodes;

@@ -1,8 +1,8 @@
 using Raft.Actors.Configuration;
 using Raft.Actors.Events;
 using Raft.Actors.Membership;
-using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.Snapshots;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Storage;
 using Raft.Actors.Telemetry;

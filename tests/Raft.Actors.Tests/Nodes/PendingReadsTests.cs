@@ -1,6 +1,6 @@
 using CsCheck;
-using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.Reads;
 using Xunit;
 
 namespace Raft.Actors.Tests.Nodes;

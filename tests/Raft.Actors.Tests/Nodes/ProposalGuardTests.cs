@@ -1,5 +1,5 @@
 using Raft.Actors.Configuration;
-using Raft.Actors.Nodes;
+using Raft.Actors.Proposals;
 using Raft.Actors.Protocol;
 using Raft.Actors.Tests.Configuration;
 using Xunit;

@@ -1,5 +1,5 @@
 using CsCheck;
-using Raft.Actors.Nodes;
+using Raft.Actors.Admission;
 using Raft.Actors.Protocol;
 using Raft.Actors.Tests.Log;
 using Xunit;

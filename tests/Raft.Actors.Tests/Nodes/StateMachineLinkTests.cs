@@ -1,7 +1,7 @@
 using Akka.Event;
+using Raft.Actors.Applying;
 using Raft.Actors.Events;
 using Raft.Actors.Membership;
-using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Storage;

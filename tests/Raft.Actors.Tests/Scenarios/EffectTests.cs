@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.TestKit;
+using Raft.Actors.Delivery;
 using Raft.Actors.Effects;
-using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
 using Raft.Actors.Tests.Fixtures;
 using Xunit;

@@ -1,7 +1,8 @@
 using Akka.TestKit;
-using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.State;
 using Raft.Actors.Tests.Fixtures;
+using Raft.Actors.Transfers;
 using Xunit;
 
 namespace Raft.Actors.Tests.Scenarios;

@@ -1,5 +1,6 @@
-using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.Reads;
+using Raft.Actors.State;
 using Raft.Actors.Tests.Fixtures;
 using Xunit;
 

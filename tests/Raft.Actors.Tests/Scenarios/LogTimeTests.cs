@@ -1,6 +1,6 @@
-using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
 using Raft.Actors.Tests.Fixtures;
+using Raft.Actors.Transfers;
 using Xunit;
 
 namespace Raft.Actors.Tests.Scenarios;

@@ -7,6 +7,10 @@ internal static class ActorsArrows
     public static readonly string[] Pure =
         ["Protocol", "Effects", "Events", "Log", "Quorums", "Replication", "Membership", "Sessions", "Storage", "Signing"];
 
+    /// <summary>What every handler of a node may use.</summary>
+    private static readonly string[] OfHandlers =
+        [.. Pure, "Configuration", "Telemetry", "StateMachines", "Links", "Runtime", "State"];
+
     public static readonly Arrows Table = Arrows.Of("src/Raft.Actors",
     [
         ("Protocol", []),
@@ -27,19 +31,38 @@ internal static class ActorsArrows
         ("Serialization", ["Protocol", "Events"]),
         ("Links", ["Protocol", "Membership", "Configuration"]),
         ("Reporting", ["Protocol", "Membership", "Configuration", "Links"]),
-        ("Nodes", [.. Pure, "Configuration", "Serialization", "Telemetry", "StateMachines", "Links", "Watching"]),
+        ("Runtime", ["Protocol", "Membership", "Configuration", "Telemetry", "Links"]),
+        ("State", [.. Pure, "Configuration", "Serialization", "Telemetry", "Runtime"]),
+        ("Applying", ["Protocol", "Events", "Storage", "Configuration", "Telemetry", "StateMachines", "Watching", "Runtime"]),
+        ("SignedLogs", OfHandlers),
+        ("Transfers", OfHandlers),
+        ("Readmission", [.. OfHandlers, "Transfers"]),
+        ("Snapshots", [.. OfHandlers, "Applying", "SignedLogs", "Readmission"]),
+        ("Reads", [.. OfHandlers, "Applying", "Transfers"]),
+        ("Proposals", [.. OfHandlers, "Applying", "Transfers", "Reads"]),
+        ("Hibernation", [.. OfHandlers, "Transfers", "Snapshots", "Reads"]),
+        ("Delivery", [.. OfHandlers, "Applying", "Transfers", "Hibernation"]),
+        ("Inspection", [.. OfHandlers, "Serialization", "Applying", "SignedLogs", "Transfers", "Snapshots"]),
+        ("Reconfiguration", [.. OfHandlers, "Serialization", "Transfers", "Inspection"]),
+        ("Bootstrapping", [.. OfHandlers, "Serialization", "Applying", "SignedLogs", "Readmission", "Snapshots"]),
+        ("Admission",
+            [.. OfHandlers, "Serialization", "SignedLogs", "Readmission", "Hibernation", "Reconfiguration", "Bootstrapping"]),
+        ("Nodes",
+        [
+            .. OfHandlers, "Watching", "Applying", "SignedLogs", "Transfers", "Readmission", "Snapshots", "Reads", "Proposals",
+            "Hibernation", "Delivery", "Inspection", "Reconfiguration", "Bootstrapping", "Admission",
+        ]),
         ("Clients", [.. Pure, "Configuration", "Serialization", "Telemetry", "StateMachines", "Nodes"]),
-        ("Inspection", ["Protocol", "Configuration", "Serialization"]),
         ("Monitoring", [.. Pure, "Configuration", "Serialization", "Telemetry", "Nodes"]),
-        ("Backups", [.. Pure, "Configuration", "Serialization", "Nodes"]),
+        ("Backups", [.. Pure, "Configuration", "Serialization", "Runtime", "Nodes"]),
         ("Groups",
         [
             .. Pure, "Backups", "Configuration", "Serialization", "Telemetry", "StateMachines", "Links", "Nodes", "Clients",
-            "Inspection", "Monitoring", "Watching",
+            "Inspection", "Monitoring", "Watching", "Runtime", "Transfers", "Reads", "Delivery",
         ]),
         ("Doctor", [.. Pure, "Formatting", "Monitoring", "Groups"]),
         ("Catalog",
-            [.. Pure, "Configuration", "StateMachines", "Nodes", "Clients", "Monitoring", "Watching", "Groups"]),
+            [.. Pure, "Configuration", "StateMachines", "Runtime", "Nodes", "Clients", "Monitoring", "Watching", "Groups"]),
         ("Hosting",
         [
             .. Pure, "Configuration", "Serialization", "Telemetry", "StateMachines", "Nodes", "Clients", "Monitoring", "Groups",

@@ -1,6 +1,6 @@
 using Npgsql;
-using Raft.Actors.Nodes;
 using Raft.Actors.Postgres;
+using Raft.Actors.Runtime;
 using Raft.Actors.Sql;
 using Xunit;
 

@@ -1,5 +1,5 @@
-using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.Reads;
 
 namespace Raft.Simulation.Checks.Leadership;
 

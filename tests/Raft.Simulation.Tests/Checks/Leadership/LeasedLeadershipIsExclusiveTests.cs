@@ -1,5 +1,5 @@
-using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.Reads;
 using Raft.Simulation.Checks.Leadership;
 using Xunit;
 

@@ -1,0 +1,207 @@
+using Akka.Actor;
+using Raft.Actors.Configuration;
+using Raft.Actors.Protocol;
+using Raft.Actors.Runtime;
+using Raft.Actors.StateMachines;
+using Raft.Actors.Storage;
+using Raft.Actors.Telemetry;
+using Raft.Actors.Watching;
+
+namespace Raft.Actors.Applying;
+
+/// <summary>The node's connection to its state machine's actor: what it was sent, and how far it is.</summary>
+/// <param name="settings">The node's settings.</param>
+/// <param name="telemetry">Measures the state machine's work.</param>
+/// <param name="journal">The node's journal, which contains its snapshots.</param>
+/// <param name="machine">Creates an empty state machine; called once, at the start.</param>
+/// <param name="recovery">Logs the progress of recovery.</param>
+/// <param name="changes">Receives what the state machine publishes.</param>
+internal sealed class StateMachineLink(
+    RaftSettings settings, NodeTelemetry telemetry, DurableJournal journal, Func<IStateMachine> machine, RecoveryLog recovery,
+    ChangeLog changes)
+{
+    private readonly ApplyQueue _queue = new(settings.MaxAppendEntries, settings.MaxAppendBytes, settings.MaxPendingBytes);
+    private IActorRef _actor = ActorRefs.Nobody;
+    private LogIndex _installedIndex = LogIndex.Zero;
+    private SnapshotRestoring? _restoring;
+    private StoredSnapshot? _toRestore;
+    private EntriesReapplying? _reapplying;
+    private Exception? _failure;
+
+    /// <summary>The newest entry that the state machine has applied.</summary>
+    public LogIndex LastApplied { get; private set; } = LogIndex.Zero;
+
+    /// <summary>Whether effects wait for a log time after that of this entry.</summary>
+    public bool HasTimers { get; private set; }
+
+    /// <summary>Whether there is space for more commands.</summary>
+    public SpaceQuota Quota { get; } = new(settings);
+
+    /// <summary>Queries that were sent and not answered yet.</summary>
+    public int Unanswered { get; private set; }
+
+    /// <summary>
+    /// Whether the state machine has yet to restore the leader's snapshot; until then the node acknowledges nothing.
+    /// </summary>
+    public bool IsRestoring => LastApplied < _installedIndex;
+
+    /// <summary>The state machine has yet to read events of the journal after this one.</summary>
+    public long NeedsEventsAfter => _reapplying?.Before ?? Unrestored?.Parts.Before ?? long.MaxValue;
+
+    /// <summary>Logs the progress of recovery.</summary>
+    public RecoveryLog Recovery => recovery;
+
+    /// <summary>
+    /// Whether committed entries of <c>raft.max-pending-bytes</c> are not applied. A leader then accepts no proposals.
+    /// </summary>
+    public bool IsLagging => _queue.IsLagging;
+
+    /// <summary>
+    /// The newest entry that a follower may acknowledge of those up to <paramref name="match"/>. If its state machine lags, it
+    /// acknowledges no later entries, so the leader's window stays closed and the follower's memory is bounded. A match that is
+    /// too low is always safe, and these entries need no acknowledgement to be applied: they are committed.
+    /// </summary>
+    public LogIndex Acknowledgeable(LogIndex match) =>
+        IsRestoring ? LogIndex.Zero
+        : IsLagging ? LogIndex.Min(match, _queue.LagsAt)
+        : match;
+
+    /// <summary>Returns the applied commands among some entries that are known to have published nothing.</summary>
+    public IReadOnlyList<LogIndex> WithoutChanges(IEnumerable<LogEntry> entries) =>
+        changes.WithoutChanges(entries.Where(e => e.Kind == EntryKind.Command && e.Index <= LastApplied).Select(e => e.Index));
+
+    /// <summary>Starts the state machine's actor as a child of the node.</summary>
+    public void Start(IActorContext context)
+    {
+        // A state machine writes a little more than it is asked for, and the journal would need a second event for the rest.
+        var partBytes = Math.Max(1, settings.SnapshotChunkBytes / 8 * 7);
+        var empty = machine();
+        Quota.Machine = empty as ISizedStateMachine;
+        var actor = StateMachineActor.Props(
+            empty, settings.Group, context.Parent, settings.MaxAppendBytes, partBytes, telemetry, changes);
+        _actor = context.ActorOf(actor.WithDispatcher(RaftDispatchers.StateMachines), "state-machine");
+        context.Watch(_actor);
+    }
+
+    /// <summary>Passes on committed entries, which the state machine applies in order (Raft §5.3).</summary>
+    public void Apply(IReadOnlyList<LogEntry> entries, IReadOnlyList<WaitingClient> waiting)
+    {
+        _queue.Add(new ApplyCommitted(entries, waiting) { CommittedAt = telemetry.ApplyBegins() });
+        HandOut();
+    }
+
+    /// <summary>Makes the state machine apply committed entries that are not in memory, after the snapshot before them.</summary>
+    /// <param name="from">The first one.</param>
+    /// <param name="to">The last one.</param>
+    /// <param name="termAt">The term of each of them.</param>
+    /// <param name="onRead">Receives them when they are read.</param>
+    public void Reapply(LogIndex from, LogIndex to, Func<LogIndex, Term?> termAt, Action<IReadOnlyList<LogEntry>> onRead)
+    {
+        _reapplying = new EntriesReapplying(from, to, Unrestored?.Parts.Before ?? 0, termAt, journal, entries =>
+        {
+            onRead(entries);
+            _actor.Tell(new ApplyCommitted(entries, []) { CommittedAt = telemetry.ApplyBegins() });
+        });
+        Send(_reapplying);
+    }
+
+    /// <summary>Whether the limit allows one more query.</summary>
+    public bool HasRoom(int waiting = 0) => Unanswered + waiting < settings.MaxPendingReads;
+
+    /// <summary>Makes the state machine answer a client's queries after all entries that were committed before.</summary>
+    public void Answer(IActorRef client, List<Query> queries)
+    {
+        Unanswered += queries.Count;
+        telemetry.ReadsAccepted(queries.Count);
+        Send(new AnswerQueries(client, queries));
+    }
+
+    /// <summary>Makes the state machine hand out effects, after it has applied all entries that were committed before.</summary>
+    public void TakeEffects(GetEffects get) => Send(get);
+
+    /// <summary>Makes the state machine write a snapshot of its state, after all entries that were committed before.</summary>
+    public void WriteSnapshot() => Send(StateMachines.WriteSnapshot.Instance);
+
+    /// <summary>
+    /// Makes the state machine write the next part of a snapshot, or drop it. That need not wait for the entries that were
+    /// committed before.
+    /// </summary>
+    public void ContinueSnapshot(long capture, bool isWanted) => _actor.Tell(new ContinueSnapshot(capture, isWanted));
+
+    /// <summary>Makes the state machine restore a snapshot of the node's own state.</summary>
+    public void Restore(StoredSnapshot snapshot)
+    {
+        _toRestore = snapshot;
+        Send(snapshot);
+    }
+
+    /// <summary>Makes the state machine restore the leader's snapshot, which is in the node's journal by now.</summary>
+    public void Install(StoredSnapshot snapshot)
+    {
+        _installedIndex = snapshot.Last.Index;
+        Restore(snapshot);
+    }
+
+    /// <summary>The state machine has read a part of a snapshot.</summary>
+    public void OnPartRestored()
+    {
+        if (_restoring is null) return;
+        recovery.OnPartRestored(_restoring.Snapshot, _restoring.Offset);
+        _restoring.OnPartRestored();
+    }
+
+    /// <summary>The state machine has applied entries or restored a snapshot, and can take more.</summary>
+    public void OnApplied(EntriesApplied applied)
+    {
+        LastApplied = applied.LastApplied;
+        Quota.StateBytes = applied.StateBytes;
+        HasTimers = applied.HasTimers;
+        _queue.OnApplied(LastApplied);
+        if (_restoring?.Snapshot is { } snapshot && snapshot.Last.Index <= LastApplied)
+        {
+            recovery.OnRestored(snapshot);
+            _restoring = null;
+        }
+
+        if (_reapplying?.OnApplied(LastApplied) == true) _reapplying = null;
+        HandOut();
+    }
+
+    /// <summary>The state machine has answered queries.</summary>
+    public void OnAnswered(QueriesAnswered answered) => Unanswered -= answered.Count;
+
+    /// <summary>The state machine threw an exception; its actor stops.</summary>
+    public void OnFailure(Exception failure) => _failure = failure;
+
+    /// <summary>The snapshot that the state machine is restoring, or else will restore next; null if there is none.</summary>
+    private StoredSnapshot? Unrestored => _restoring?.Snapshot ?? _toRestore;
+
+    private void Send(object message)
+    {
+        _queue.Add(message);
+        HandOut();
+    }
+
+    /// <summary>What follows a snapshot or entries in the journal waits until the state machine has them.</summary>
+    private void HandOut()
+    {
+        while (_restoring is null && _reapplying is not { HasBegun: true } && _queue.Next() is { } message)
+        {
+            switch (message)
+            {
+                case StoredSnapshot snapshot:
+                    if (_toRestore == snapshot) _toRestore = null;
+                    recovery.OnRestoreBegins();
+                    _restoring = new SnapshotRestoring(snapshot, journal, _actor);
+                    _restoring.Continue();
+                    break;
+                case EntriesReapplying entries: entries.Begin(); break;
+                default: _actor.Tell(message); break;
+            }
+        }
+    }
+
+    /// <summary>The reason to halt a node whose state machine has stopped.</summary>
+    public NodeHaltedException Failure() => new(
+        $"the state machine failed: {_failure?.Message ?? "it stopped"}. Fix the state machine and start the node again.");
+}

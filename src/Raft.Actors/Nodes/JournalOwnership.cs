@@ -1,0 +1,45 @@
+using Raft.Actors.Configuration;
+using Raft.Actors.Protocol;
+using Raft.Actors.Runtime;
+using Raft.Actors.State;
+
+namespace Raft.Actors.Nodes;
+
+/// <summary>Halts a node whose journal does not fit its settings: a journal belongs to one node of one cluster.</summary>
+internal sealed class JournalOwnership(RaftSettings settings, IRaftState state)
+{
+    public void RequireOwn(GroupId group, NodeId node) => RequireOwn(
+        group != settings.Group ? $"Raft group {group}, but this is group {settings.Group}"
+        : node != settings.NodeId ? $"node {node}, but this is node {settings.NodeId}"
+        : null);
+
+    /// <summary>Only the journal's last cluster counts: a recovery has changed the id, or is about to.</summary>
+    public void RequireOwnCluster() => RequireOwn(
+        settings.ConfiguredClusterId is { } configured && settings.Recovery is not { Former: null }
+            && (state.DueRecovery?.Cluster ?? state.Cluster) is var own && own != configured
+            ? $"cluster {own}, but raft.cluster-id is {configured}"
+            : null);
+
+    /// <summary>The settings name the first members. Once the log has changed them, only the log counts.</summary>
+    public void RequireFirstMembers()
+    {
+        var members = state.Members;
+        var named = settings.Members.Select(m => m.Id).ToArray();
+        if (named.Length > 0 && !members.Current.IsChanged && !members.Voters.ToHashSet().SetEquals(named))
+            RequireOwn($"a cluster of {string.Join(", ", members.Voters)}, but raft.members names {string.Join(", ", named)}");
+    }
+
+    /// <summary>Without keys, a node would continue a signed log with entries that nobody can verify.</summary>
+    public void RequireKeys(bool isSigned)
+    {
+        if (isSigned && settings.Keys is null && !settings.OnlyReports)
+            throw new NodeHaltedException("its journal is signed. Set RAFT_SIGN_LOG=1 and RAFT_CERTS; nothing was changed.");
+    }
+
+    private static void RequireOwn(string? foreign)
+    {
+        if (foreign is not null)
+            throw new NodeHaltedException(
+                $"the journal belongs to {foreign}. Give the node its own journal or its own settings; nothing was changed.");
+    }
+}

@@ -1,9 +1,0 @@
-using Raft.Actors.Protocol;
-using Raft.Actors.Storage;
-
-namespace Raft.Actors.Nodes;
-
-/// <summary>The snapshot that a leader sends to followers.</summary>
-/// <param name="Snapshot">The snapshot in the leader's journal.</param>
-/// <param name="Members">The members according to the replaced log.</param>
-internal sealed record OutgoingSnapshot(StoredSnapshot Snapshot, ClusterConfiguration Members);

@@ -1,0 +1,133 @@
+using Akka.Actor;
+using Akka.Event;
+using Raft.Actors.Bootstrapping;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+using Raft.Actors.Storage;
+
+namespace Raft.Actors.Nodes;
+
+/// <summary>
+/// A node that has read its journal starts as a follower (Raft §5.2), unless it has to bootstrap or to force a cluster first.
+/// </summary>
+internal sealed partial class RaftNode
+{
+    /// <inheritdoc/>
+    public UntypedReceive StartFollowing()
+    {
+        _context.LearnAddresses(_members.Current);
+        _handlers.Readmission.CheckReadmission();
+        ResetElectionTimer();
+        _election.OnLeaderHeard(Now);
+        var follower = BecomeFollower(leader: null, why: null);
+        ApplyRecovered();
+        Log.Info(
+            "{Node} term {Term}: started as {Role} in cluster {Cluster} with {Recovered}",
+            Id, Term.Value, Name(Role), Cluster, Recovered());
+        return follower;
+    }
+
+    private void Start()
+    {
+        _machine.Start(Context);
+        _handlers.Compaction.OnRecovered(_replay.ReplacedTo);
+        _journal.OnRecovered(_log.LastIndex, _replay.DeletedTo);
+        RestoreRecovered();
+        _replay.Release();
+        if (!_members.IsFormed)
+        {
+            BeginNegotiation();
+            return;
+        }
+
+        Ownership.RequireFirstMembers();
+        if (_settings.JournalLoss is { } loss) _handlers.Readmission.Seek(loss);
+        else if (_handlers.Readmission.IsReplaced) _handlers.Readmission.Seek("the log names a newer journal of this node");
+        if (_state.DueRecovery is null) StartFollowing();
+        else BeginNewCluster();
+        _journal.Flush();
+    }
+
+    /// <summary>Restores the state machine from the snapshot; the entries that it replaces are committed.</summary>
+    private void RestoreRecovered()
+    {
+        if (_replay.Snapshot is not { } snapshot) return;
+        _state.CommitIndex = snapshot.Last.Index;
+        _handlers.Snapshots.OnRecovered(snapshot);
+        _machine.Restore(snapshot);
+    }
+
+    /// <summary>
+    /// Applies the entries after the snapshot that were committed when the node stopped, as far as its journal says so.
+    /// </summary>
+    private void ApplyRecovered()
+    {
+        ReapplyForgotten();
+
+        // The end of a journal can be lost, and with it entries that an event before them calls committed.
+        Commit(LogIndex.Min(_state.CommittedOnDisk, _log.LastIndex), []);
+    }
+
+    /// <summary>The log does not keep all committed entries in memory; the others are read from the journal again.</summary>
+    private void ReapplyForgotten()
+    {
+        if (_log.InMemoryAfter.Index is var last && last > CommitIndex)
+        {
+            Action<IReadOnlyList<LogEntry>> count = _handlers.Snapshots.Count;
+            _machine.Reapply(
+                CommitIndex.Next(), last, _log.OlderTerms(), _handlers.Signed?.Verifying(_log.OlderHashes(), count) ?? count);
+            _state.CommitIndex = last;
+        }
+    }
+
+    private string Recovered()
+    {
+        var log = _log.LastIndex == LogIndex.Zero ? "an empty log" : $"a log up to entry {_log.LastIndex}";
+        return _handlers.Snapshots.Newest is { } snapshot ? $"a snapshot up to entry {snapshot.Last.Index} and {log}" : log;
+    }
+
+    private void BeginNegotiation()
+    {
+        _handlers.Bootstrap.BeginNegotiation();
+        Become(Negotiating);
+        _handlers.Bootstrap.Receive(BootstrapTick.Instance);
+        _journal.Flush();
+    }
+
+    private void Negotiating(object message)
+    {
+        if (_handlers.Admission.IsForged(message)) return;
+        if (message is Terminated) throw _machine.Failure();
+        if (message is JournalDeadline deadline) _journal.OnDeadline(deadline);
+        else _handlers.Bootstrap.Receive(message);
+        _journal.Flush();
+    }
+
+    private void BeginNewCluster()
+    {
+        Become(SavingState);
+        ReapplyForgotten();
+        _handlers.NewCluster.Begin();
+    }
+
+    /// <summary>Other messages than those of the journal and the state machine wait, as during the replay.</summary>
+    private void SavingState(object message)
+    {
+        if (message is SnapshotFailed) _handlers.NewCluster.ContinueOldLog(_state.DueRecovery!);
+        if (!FromStateMachine(message) && !FromJournal(message)) Stash.Stash();
+        _journal.Flush();
+    }
+
+    private void ServeNewCluster()
+    {
+        StartFollowing();
+        Stash.UnstashAll();
+    }
+
+    /// <summary>A node that only verifies its journal says what it has found there, and writes nothing.</summary>
+    private void OnlyReporting(object message)
+    {
+        if (!_handlers.Admission.IsForged(message) && message is GetStatus)
+            Sender.Tell(_handlers.Inspector.Verification(_replay.Snapshot));
+    }
+}

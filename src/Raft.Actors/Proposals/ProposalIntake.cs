@@ -1,0 +1,75 @@
+using Raft.Actors.Applying;
+using Raft.Actors.Protocol;
+using Raft.Actors.Reads;
+using Raft.Actors.Runtime;
+using Raft.Actors.State;
+using Raft.Actors.StateMachines;
+using Raft.Actors.Transfers;
+
+namespace Raft.Actors.Proposals;
+
+/// <summary>Accepts the proposals for which a leader has room, and refuses the others.</summary>
+internal sealed class ProposalIntake(
+    NodeContext node, IRaftState state, LeaderState leader, ProposalQueue queue, StateMachineLink machine, LeaderReads reads,
+    LeadershipTransfer transfer)
+{
+    public void OnPropose(Propose propose)
+    {
+        if (node.Settings.WhyReadOnly() is { } why && (!node.Settings.IsOnReserve() || HasSuccessor()))
+        {
+            RefuseWrites(propose, why);
+            return;
+        }
+
+        var noSpace = machine.Quota.Alarm;
+        ReplyBatches? refusals = null;
+        void Refuse(Proposal proposal, ClientReply reply, string reason)
+        {
+            if (!TryHoldRefusal(proposal, reply))
+                (refusals ??= new ReplyBatches(node.Parent, node.Settings.MaxAppendBytes)).Add(node.Sender, reply);
+            node.Telemetry.Refused(reason);
+        }
+
+        foreach (var proposal in propose.Proposals)
+        {
+            if (ProposalGuard.Problem(proposal, node.Settings) is { } problem)
+                Refuse(proposal, new RequestRefused(proposal.RequestId, problem), "invalid");
+            else if (noSpace is not null && machine.Quota.NeedsSpace(proposal))
+                Refuse(proposal, new ReadOnly(proposal.RequestId, noSpace) { LacksSpace = true }, "no-space");
+            else if (machine.IsLagging || !queue.TryEnqueue(proposal, node.Sender))
+                Refuse(proposal, new Overloaded(proposal.RequestId), "overloaded");
+        }
+
+        refusals?.Send();
+        if (reads.HoldsRefusals) reads.BeginReadRound();
+    }
+
+    private bool HasSuccessor() =>
+        leader.PreferredSuccessor(transfer.Preference, state.CommitIndex, node.Now) is not null;
+
+    /// <summary>
+    /// The disk takes no commands. While another node can take over, clients look for it; otherwise they learn the reason.
+    /// </summary>
+    private void RefuseWrites(Propose propose, string why)
+    {
+        foreach (var _ in propose.Proposals) node.Telemetry.Refused("read-only");
+        if (HasSuccessor())
+        {
+            node.Redirect(propose.Proposals.Select(p => p.RequestId));
+            return;
+        }
+
+        var replies = new ReplyBatches(node.Parent, node.Settings.MaxAppendBytes);
+        foreach (var proposal in propose.Proposals)
+        {
+            var refusal = new ReadOnly(proposal.RequestId, $"{node.Id} leads and accepts no writes: {why}.");
+            if (!TryHoldRefusal(proposal, refusal)) replies.Add(node.Sender, refusal);
+        }
+
+        replies.Send();
+        if (reads.HoldsRefusals) reads.BeginReadRound();
+    }
+
+    private bool TryHoldRefusal(Proposal proposal, ClientReply refusal) =>
+        reads.TryHoldRefusal(proposal, refusal, queue.UncommittedProposals);
+}

@@ -1,0 +1,180 @@
+using Akka.Actor;
+using Raft.Actors.Configuration;
+using Raft.Actors.Protocol;
+using Raft.Actors.Sessions;
+using Raft.Actors.State;
+using Raft.Actors.StateMachines;
+using Raft.Actors.Telemetry;
+
+namespace Raft.Actors.Proposals;
+
+/// <summary>
+/// The proposals that a leader has accepted, until they are applied: first pending, then in the log, then committed.
+/// </summary>
+internal sealed class ProposalQueue
+{
+    private readonly LeaderState _leader;
+    private readonly RaftSettings _settings;
+    private readonly PendingBytes _ofProcess;
+    private readonly ReadOnlyMemory<byte> _sessionLimits;
+    private readonly ReadOnlyMemory<byte> _saltedLimits;
+    private readonly Queue<PendingProposal> _pending = new();
+    private readonly Queue<WaitingClient> _uncommitted = new();
+    private readonly Queue<WaitingClient> _applying = new();
+    private bool _areLimitsInLog;
+    private int _unapplied;
+    private long _unappliedBytes;
+    private long _inheritedBytes;
+
+    /// <param name="leader">The leader.</param>
+    /// <param name="inheritedBytes">Bytes of the commands in the log that may not be committed.</param>
+    /// <param name="salt">Distinguishes the sessions of this term from those of a lost log: a random number.</param>
+    /// <param name="settings">The node's settings.</param>
+    /// <param name="ofProcess">The commands that all leaders of this process have accepted.</param>
+    public ProposalQueue(LeaderState leader, long inheritedBytes, int salt, RaftSettings settings, PendingBytes ofProcess)
+    {
+        _leader = leader;
+        _settings = settings;
+        _ofProcess = ofProcess;
+        _inheritedBytes = inheritedBytes;
+        _sessionLimits = new SessionLimits(settings.SessionTimeout, settings.MaxSessions, settings.MaxSessionReplies)
+        {
+            Retention = settings.IdempotencyRetention,
+            MaxResultBytes = settings.MaxSessionBytes,
+        }.Encode();
+        _saltedLimits = SessionOpening.Encode(salt, _sessionLimits);
+    }
+
+    /// <summary>Proposals that are not in the log yet.</summary>
+    public int PendingProposals => _pending.Count;
+
+    /// <summary>Accepted proposals that are not committed yet.</summary>
+    public int UncommittedProposals => _pending.Count + _uncommitted.Count;
+
+    /// <summary>Accepted proposals that are not applied yet.</summary>
+    public int UnappliedProposals => _unapplied;
+
+    /// <summary>Adds a proposal to the next batch.</summary>
+    /// <returns>False if a limit is reached; the caller must refuse the proposal.</returns>
+    public bool TryEnqueue(Proposal proposal, IActorRef client)
+    {
+        // A group has room for one command in any case; otherwise a few stalled groups would stop all others of the process.
+        var maxOfProcess = _unapplied == 0 ? long.MaxValue : _settings.MaxPendingBytesOfProcess;
+        if (_unapplied >= _settings.MaxPendingProposals
+            || _inheritedBytes + _unappliedBytes + proposal.Command.Length > _settings.MaxPendingBytes
+            || !_ofProcess.TryAdd(proposal.Command.Length, maxOfProcess))
+            return false;
+
+        _unapplied++;
+        _unappliedBytes += proposal.Command.Length;
+        _pending.Enqueue(new PendingProposal(client, proposal, _leader.Telemetry.Accepted(proposal)));
+        return true;
+    }
+
+    /// <summary>
+    /// Turns pending proposals into entries, as many as one append carries. Their clients wait from now on for the result. The
+    /// limits on idempotency keys are those in the log entry that opens a session; if no session was opened in this term before
+    /// the first key, the leader opens one, which no client uses.
+    /// </summary>
+    /// <param name="lastIndex">The log's last index.</param>
+    /// <param name="now">The current time.</param>
+    public EntryBatch DrainBatch(LogIndex lastIndex, TimeSpan now)
+    {
+        var time = _leader.Clock.At(now);
+        var entries = new List<LogEntry>(Math.Min(_pending.Count, _settings.MaxAppendEntries) + 1);
+        var bytes = 0L;
+        LogEntry Add(EntryKind kind, ReadOnlyMemory<byte> command, CommandOrigin? origin)
+        {
+            var index = lastIndex + entries.Count + 1;
+            entries.Add(new LogEntry(index, _leader.Term, kind, command) { Time = time, Origin = origin });
+            bytes += entries[^1].EncodedBytes;
+            return entries[^1];
+        }
+
+        LogEntry OpenSession() => _leader.FirstOutdated(now) is null
+            ? Add(EntryKind.OpenSaltedSession, _saltedLimits, origin: null)
+            : Add(EntryKind.OpenSession, _sessionLimits, origin: null);
+
+        while (_pending.TryPeek(out var pending) && HasRoomFor(pending.Proposal, entries.Count, bytes))
+        {
+            _pending.Dequeue();
+            var (client, proposal, accepted) = pending;
+            var opens = proposal.Kind == EntryKind.OpenSession;
+            if (proposal.Origin is KeyedCommand && !_areLimitsInLog) OpenSession();
+            _areLimitsInLog |= opens || proposal.Origin is KeyedCommand;
+            var entry = opens ? OpenSession() : Add(proposal.Kind, proposal.Command, proposal.Origin);
+            var waiting = new WaitingClient(entry.Index, client, proposal.RequestId, proposal.Command.Length);
+            _uncommitted.Enqueue(waiting with { Accepted = accepted });
+            _leader.Telemetry.Appended(accepted, waiting.Index, _leader.Term);
+        }
+
+        return new EntryBatch([.. entries]);
+    }
+
+    /// <summary>A proposal can become two entries, of which the first opens a session.</summary>
+    private bool HasRoomFor(Proposal proposal, int entries, long bytes) =>
+        entries == 0
+        || (entries + 2 <= _settings.MaxAppendEntries
+            && bytes + proposal.Command.Length + (proposal.Origin?.EncodedBytes ?? 0) + _saltedLimits.Length
+                + (2 * LogEntry.EncodedOverhead) <= _settings.MaxAppendBytes);
+
+    /// <summary>Removes and returns the clients whose commands are committed; the state machine answers them.</summary>
+    public IReadOnlyList<WaitingClient> DrainCommitted(LogIndex commitIndex)
+    {
+        if (commitIndex >= _leader.FirstIndexOfTerm) _inheritedBytes = 0;
+        var committed = new List<WaitingClient>();
+        while (_uncommitted.TryPeek(out var waiting) && waiting.Index <= commitIndex)
+        {
+            committed.Add(_uncommitted.Dequeue());
+            _leader.Telemetry.Committed(waiting.Accepted, waiting.Index);
+            _applying.Enqueue(waiting);
+        }
+
+        return committed;
+    }
+
+    /// <summary>Everything up to <paramref name="lastApplied"/> is applied, which makes room for new proposals.</summary>
+    public void OnApplied(LogIndex lastApplied)
+    {
+        while (_applying.TryPeek(out var waiting) && waiting.Index <= lastApplied)
+        {
+            _applying.Dequeue();
+            _unapplied--;
+            _unappliedBytes -= waiting.Bytes;
+            _ofProcess.Remove(waiting.Bytes);
+        }
+    }
+
+    /// <summary>
+    /// Answers the waiting clients when the leader steps down. Pending proposals and reads had no effect. A proposal in the log
+    /// may still be committed by the next leader, so its outcome is unknown. Committed commands are answered by the state
+    /// machine, unless the node stops.
+    /// </summary>
+    /// <param name="sender">The actor in whose name the clients are answered.</param>
+    /// <param name="leaving">Whether the node stops, too.</param>
+    /// <param name="reads">The reads that wait; their answers travel in the same messages.</param>
+    public void AnswerAll(IActorRef sender, Leaving leaving, IEnumerable<(IActorRef Client, long RequestId)> reads)
+    {
+        var replies = new ReplyBatches(sender, _settings.MaxAppendBytes);
+        foreach (var (client, proposal, _) in _pending) replies.Add(client, new NotLeader(proposal.RequestId));
+        foreach (var (client, requestId) in reads) replies.Add(client, new NotLeader(requestId));
+        foreach (var waiting in _uncommitted)
+        {
+            replies.Add(waiting.Client, new OutcomeUnknown(
+                waiting.RequestId,
+                $"The leader of term {_leader.Term} lost leadership before entry {waiting.Index} was committed."));
+        }
+
+        foreach (var waiting in leaving == Leaving.Node ? _applying : [])
+        {
+            replies.Add(waiting.Client, new OutcomeUnknown(
+                waiting.RequestId, $"The node stopped; entry {waiting.Index} is committed, but its result is unknown."));
+        }
+
+        replies.Send();
+        _ofProcess.Remove(_unappliedBytes);
+        _leader.Telemetry.Ends(_pending.Select(pending => pending.Accepted));
+    }
+
+    private readonly record struct PendingProposal(IActorRef Client, Proposal Proposal, AcceptedCommand Accepted);
+}

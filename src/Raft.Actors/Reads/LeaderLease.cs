@@ -1,0 +1,43 @@
+using Raft.Actors.Runtime;
+using Raft.Actors.State;
+using Raft.Actors.Transfers;
+
+namespace Raft.Actors.Reads;
+
+/// <summary>The leader's lease, for lease reads and for work that only the leader may do.</summary>
+internal sealed class LeaderLease(NodeContext node, IRaftState state, LeaderState leader, LeaderTransfer transfer)
+{
+    /// <summary>Whether anything needs the lease; otherwise the leader does not look for the followers' promises.</summary>
+    private bool _isUsed = node.Settings.AreLeaseReadsOn;
+
+    /// <summary>
+    /// Lease reads (dissertation §6.4.1): after a majority heard this leader, none of those nodes votes for another one before
+    /// its shortest election timeout has elapsed, so no other leader exists. Nodes with a shorter timeout than the leader, or
+    /// without pre-votes, don't count. A follower that gets TimeoutNow campaigns at once, whenever the message arrives; so there
+    /// is no lease in the rest of the term.
+    /// </summary>
+    public bool IsHeld =>
+        state.CommitIndex >= leader.FirstIndexOfTerm
+        && !transfer.HasSentTimeoutNow
+        && leader.Lease.ConfirmedAt is { } sentAt
+        && node.Now - sentAt < node.Settings.Lease;
+
+    /// <summary>A transfer that failed leaves no lease for the rest of the term.</summary>
+    public bool NeedsNewTerm =>
+        transfer.HasSentTimeoutNow && !transfer.IsUnderWay && leader.HasQuorum(state.Members.Current, node.Now);
+
+    /// <summary>Leases the leadership to work of this process. Before that has ended, the leader makes nobody campaign.</summary>
+    public LeadershipLease Grant()
+    {
+        _isUsed = true;
+        if (transfer.IsUnderWay || !IsHeld) return LeadershipLease.None;
+        leader.LeasedUntil = leader.Lease.ConfirmedAt!.Value + node.Settings.Lease;
+        return new LeadershipLease(state.Term, leader.LeasedUntil);
+    }
+
+    /// <summary>Extends the lease to the newest round that a quorum has answered with its promise.</summary>
+    public void Confirm()
+    {
+        if (_isUsed) leader.Lease.Confirm(leader.LeaseRound());
+    }
+}

@@ -1,0 +1,131 @@
+using Akka.Actor;
+using Raft.Actors.Applying;
+using Raft.Actors.Protocol;
+using Raft.Actors.Replication;
+using Raft.Actors.Runtime;
+using Raft.Actors.Sessions;
+using Raft.Actors.State;
+
+namespace Raft.Actors.Reads;
+
+/// <summary>How a leader answers reads without writing to the log (Raft §8, dissertation §6.4, docs/design/reads.md).</summary>
+internal sealed class LeaderReads(
+    NodeContext node, IRaftState state, LeaderState leader, IHeartbeats heartbeats, StateMachineLink machine, QueryIntake intake,
+    LeaderLease lease)
+{
+    private readonly PendingReads _reads = new(node.Settings.MaxPendingReads);
+    private readonly PendingRefusals _refusals = new();
+
+    /// <summary>The number of queries that wait for a round.</summary>
+    public int Count => _reads.Count;
+
+    public bool HoldsRefusals => _refusals.Count > 0;
+
+    /// <summary>The requests that are not answered yet.</summary>
+    public IEnumerable<(IActorRef Client, long RequestId)> Waiting => _reads.Queries
+        .Select(read => (read.Client, read.Query.RequestId))
+        .Concat(_refusals.All.Select(held => (held.Client, held.Command.RequestId)));
+
+    /// <summary>
+    /// Linearizable reads (Raft §8, dissertation §6.4): no read appends to the log. One heartbeat round for all waiting reads
+    /// confirms that this node still leads; then the state machine answers.
+    /// </summary>
+    public void OnClientQuery(ClientQuery query)
+    {
+        intake.Admit(query, _reads.TryAdd);
+        BeginReadRound();
+    }
+
+    public void OnLeaseQuery(ClientQuery query)
+    {
+        if (!node.Settings.AreLeaseReadsOn) RefuseLease(query);
+        else if (lease.IsHeld) intake.AnswerNow(query);
+        else OnClientQuery(query);
+    }
+
+    public void OnRequestReadIndex(RequestReadIndex request)
+    {
+        _reads.Add(request);
+        BeginReadRound();
+    }
+
+    /// <summary>
+    /// Turns the refusal of a possible repetition into a linearizable read of the sessions, so that a command that was applied
+    /// gets its first answer (dissertation §6.3). Only its client knows whether a command of a session was sent before; a key can
+    /// come from any client. Half of the room for reads remains for queries.
+    /// </summary>
+    /// <returns>False if the caller must send the refusal.</returns>
+    public bool TryHoldRefusal(Proposal proposal, ClientReply refusal, int uncommitted)
+    {
+        if (refusal is RequestRefused || proposal.Origin is not { } origin) return false;
+        if (origin is SessionCommand && !proposal.IsRepeated) return false;
+        if (2L * (_refusals.Count + _reads.Count + machine.Unanswered) >= node.Settings.MaxPendingReads) return false;
+        var command = new RefusedCommand(origin, CommandHash.Of(proposal.Command.Span), refusal);
+        _refusals.Add(node.Sender, command, uncommitted);
+        return true;
+    }
+
+    /// <summary>So many proposals are committed, for which refusals may have waited.</summary>
+    public void OnCommitted(int proposals) => _refusals.OnCommitted(proposals);
+
+    /// <summary>
+    /// A leader does not know the commit index before an entry of its own term is committed (Raft §8). A follower that is many
+    /// rounds behind gets only the regular heartbeats, so that messages to an unreachable node don't pile up. The heartbeat
+    /// under way doesn't count, or reads would wait for the next one.
+    /// </summary>
+    public void BeginReadRound()
+    {
+        ReadRefusals();
+        if (state.CommitIndex < leader.FirstIndexOfTerm || !_reads.IsRoundDue) return;
+        leader.BeginRound(node.Now);
+        _reads.BeginRound(leader.Rounds.Newest, state.CommitIndex);
+        foreach (var (id, progress) in leader.Followers)
+        {
+            var unanswered = leader.Rounds.Newest - progress.Round;
+            if (unanswered <= node.Settings.MaxInflightAppends + 1) heartbeats.SendHeartbeat(id, progress);
+        }
+
+        ConfirmRounds();
+    }
+
+    public void OnRound(Progress progress, long round)
+    {
+        progress.OnRound(round, node.Now);
+        ConfirmRounds();
+    }
+
+    public void ConfirmRounds()
+    {
+        var round = leader.MajorityRound();
+        leader.Rounds.Confirm(round);
+        lease.Confirm();
+        AnswerConfirmed(round);
+    }
+
+    /// <summary>
+    /// A majority answered after these reads arrived, so no newer leader had committed anything by then. The state machine has
+    /// already been sent all committed entries.
+    /// </summary>
+    private void AnswerConfirmed(long round)
+    {
+        if (_reads.DrainConfirmed(round) is not { } confirmed) return;
+        foreach (var reads in confirmed.Queries) machine.Answer(reads.Key, [.. reads]);
+        foreach (var (follower, readId) in confirmed.Requests)
+            node.Peers[follower].Tell(new ReadIndexGranted(state.Cluster, node.Id, state.Term, readId, confirmed.Index));
+        BeginReadRound();
+    }
+
+    private void ReadRefusals()
+    {
+        while (_refusals.Next() is var (client, command))
+        {
+            if (!_reads.TryAdd(client, command)) client.Tell(new ClientReplies([command.Refusal]), node.Parent);
+        }
+    }
+
+    private void RefuseLease(ClientQuery query)
+    {
+        const string Reason = "Lease reads are off. Use linearizable reads, or set raft.lease-reads = on.";
+        node.Answer(new ClientReplies([.. query.Queries.Select(q => new RequestRefused(q.RequestId, Reason))]));
+    }
+}

@@ -1,0 +1,42 @@
+using Akka.Actor;
+using Raft.Actors.Applying;
+using Raft.Actors.Protocol;
+using Raft.Actors.Runtime;
+
+namespace Raft.Actors.Reads;
+
+/// <summary>Accepts the queries for which a node has room, and refuses the others (<c>raft.max-pending-reads</c>).</summary>
+internal sealed class QueryIntake(NodeContext node, StateMachineLink machine)
+{
+    /// <summary>Handles a query that the node's role has not taken: only a stale read needs no leader.</summary>
+    public void OnClientQuery(ClientQuery query)
+    {
+        if (query.Consistency == ReadConsistency.Stale) AnswerNow(query);
+        else node.Redirect(query.Queries.Select(q => q.RequestId));
+    }
+
+    public void AnswerNow(ClientQuery query)
+    {
+        var admitted = new List<Query>();
+        Admit(query, (_, query) =>
+        {
+            if (!machine.HasRoom(admitted.Count)) return false;
+            admitted.Add(query);
+            return true;
+        });
+        if (admitted.Count > 0) machine.Answer(node.Sender, admitted);
+    }
+
+    /// <summary>Admits queries up to the limit and refuses the others.</summary>
+    public void Admit(ClientQuery request, Func<IActorRef, Query, bool> tryAdd)
+    {
+        List<ClientReply>? refusals = null;
+        foreach (var query in request.Queries)
+        {
+            if (!machine.HasRoom() || !tryAdd(node.Sender, query))
+                (refusals ??= []).Add(new Overloaded(query.RequestId));
+        }
+
+        if (refusals is not null) node.Answer(new ClientReplies(refusals));
+    }
+}

@@ -1,0 +1,53 @@
+using Akka.Actor;
+using Raft.Actors.Protocol;
+using Raft.Actors.Runtime;
+using Raft.Actors.State;
+
+namespace Raft.Actors.Reconfiguration;
+
+/// <summary>What a node that does not lead has to do with changes of the members, above all with its own removal.</summary>
+internal sealed class OwnMembership(NodeContext node, IRaftState state, DurableSender send, IRoleChanges roles)
+{
+    /// <summary>A node that does not lead forwards the request to the leader.</summary>
+    public void PassOn(ChangeMembers request)
+    {
+        if (state.Leader is { } leader && leader != node.Id && node.MayForward)
+            node.Peers[leader].Forward(request with { Cluster = state.Cluster });
+        else
+            node.Answer(new MembersRefused(MembersRefusal.NoLeader, "No leader is known; try again after an election."));
+    }
+
+    /// <summary>
+    /// A node without a vote that hears no leader may have been removed, and may be added again. It tells the others that it is
+    /// there, which binds nobody.
+    /// </summary>
+    public void AnnouncePresence()
+    {
+        if (state.Members.IsRemoved(state.CommitIndex))
+            node.WarnOnce($"{node.Id} was removed from cluster {state.Cluster}. It serves nothing until it is added again.");
+
+        // A node that was removed while it was running stays outside until an operator adds it.
+        var joins = node.Settings.IsJoinOn && state.Members.IsToldRemoved && !state.Members.SawItsRemoval;
+        var presence = new BootstrapPresence(state.Members.Self, Expect: 0) { Joins = joins };
+        foreach (var peer in node.Peers.Known)
+        {
+            if (peer != node.Id) send.WhenDurable(node.Peers[peer], presence);
+        }
+    }
+
+    /// <summary>A leader whose members lack this node has removed it.</summary>
+    public void OnClusterExists(ClusterExists exists)
+    {
+        if (exists is { IsFromLeader: true, Members: { } members } && exists.Cluster == state.Cluster
+            && state.Leader is null && !members.Contains(node.Id))
+            OnToldRemoved();
+    }
+
+    /// <summary>A member says that this node was removed. It believes that until a leader contacts it.</summary>
+    public void OnToldRemoved()
+    {
+        if (state.Role == RaftRole.Leader || state.Members.IsToldRemoved) return;
+        state.Members.IsToldRemoved = true;
+        roles.WaitForLeader(state.Role == RaftRole.Follower ? null : "it was removed from the members");
+    }
+}

@@ -1,0 +1,252 @@
+using Akka.Actor;
+using Raft.Actors.Configuration;
+using Raft.Actors.Events;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+using Raft.Actors.Storage;
+using Raft.Actors.Telemetry;
+
+namespace Raft.Actors.Snapshots;
+
+/// <summary>
+/// The snapshots of a node (Raft §7, dissertation §5.1): the newest one on disk, when the next one is due, which requests wait
+/// for it, and which one is being written: one of the node's own state or the leader's.
+/// </summary>
+/// <param name="settings">The node's settings.</param>
+/// <param name="telemetry">Measures snapshots.</param>
+/// <param name="write">Makes the state machine write a snapshot.</param>
+/// <param name="turn">When the node may take one.</param>
+/// <param name="replyAs">The sender of the answers.</param>
+internal sealed class NodeSnapshots(
+    RaftSettings settings, NodeTelemetry telemetry, Action write, SnapshotTurn turn, IActorRef replyAs)
+{
+    /// <summary>Maximum number of requests that may wait for one snapshot.</summary>
+    private const int MaxRequesters = 64;
+
+    private readonly List<IActorRef> _requesters = [];
+
+    /// <summary>Whether the state machine is about to capture its state for the journal.</summary>
+    private bool _isTaking;
+
+    /// <summary>Whether that snapshot still waits for the node's turn.</summary>
+    private bool _waitsForTurn;
+
+    /// <summary>The parts that were last passed to the journal, since the last one at offset 0.</summary>
+    private SnapshotParts _written = new(LogIndex.Zero);
+
+    /// <summary>Encoded bytes of the entries committed since the last snapshot was requested from the state machine.</summary>
+    private long _bytesSince;
+
+    private TimeSpan _pauseEnd;
+
+    /// <summary>The snapshots that are being read for backups.</summary>
+    public ReadBackups Backups { get; } = new();
+
+    /// <summary>Why the last attempt failed; null if it did not.</summary>
+    public string? Failure { get; private set; }
+
+    /// <summary>The newest complete snapshot on disk; null if there is none.</summary>
+    public StoredSnapshot? Newest { get; private set; }
+
+    /// <summary>Last index that this snapshot replaces.</summary>
+    public LogIndex Index => Newest?.Last.Index ?? LogIndex.Zero;
+
+    /// <summary>The snapshot of the node's own state that is being saved; null if there is none.</summary>
+    public SnapshotSaving? Saving { get; private set; }
+
+    /// <summary>The leader's snapshot that is arriving; null if there is none.</summary>
+    public SnapshotReception? Reception { get; private set; }
+
+    /// <summary>Whether a snapshot of the node's own state is being taken; its first part has yet to be written.</summary>
+    public bool IsTaking => _isTaking || Saving is { HasBegun: false };
+
+    /// <summary>
+    /// Whether a follower needs a snapshot whose next entries are no longer in memory. A newer snapshot could not keep them, so
+    /// it waits.
+    /// </summary>
+    public bool IsPostponed { get; set; }
+
+    private long BytesBetween => Math.Max(settings.SnapshotAfterBytes, Newest?.Length ?? 0);
+
+    /// <summary>
+    /// Whether the state machine failed recently. A failed attempt can cost as much as writing a snapshot, so the next one waits
+    /// for <c>raft.snapshot-retry-pause</c>.
+    /// </summary>
+    private bool IsPaused(TimeSpan now) => now < _pauseEnd;
+
+    /// <summary>Recovery found a complete snapshot.</summary>
+    public void OnRecovered(StoredSnapshot snapshot) => Newest = snapshot;
+
+    /// <summary>Events are passed to the journal.</summary>
+    /// <param name="events">The events.</param>
+    /// <param name="firstSequenceNr">Sequence number of the first one.</param>
+    public void OnWriteBegins(IReadOnlyList<RaftEvent> events, long firstSequenceNr)
+    {
+        for (var i = 0; i < events.Count; i++)
+        {
+            if (events[i] is not SnapshotPartSaved part) continue;
+            if (part.Offset == 0) _written = new SnapshotParts(part.Index, isSigned: settings.Keys is not null);
+            _written.Add(part, firstSequenceNr + i);
+        }
+    }
+
+    /// <summary>Handles a request for a snapshot. It is answered when the snapshot is on disk.</summary>
+    public void OnTakeSnapshot(IActorRef requester, LogIndex commitIndex, TimeSpan now)
+    {
+        if (commitIndex == LogIndex.Zero)
+            Refuse(requester, $"{settings.NodeId} knows of no committed entry yet; try again once it has heard from a leader.");
+        else if (commitIndex == Index)
+            requester.Tell(Taken(), replyAs);
+        else if (IsPaused(now))
+            Refuse(requester, $"{Failure} The next attempt is possible in {Math.Ceiling((_pauseEnd - now).TotalSeconds)} s.");
+        else if (IsPostponed)
+            Refuse(requester, $"{settings.NodeId} is sending its snapshot to a follower. Try again when that has finished.");
+        else if (_requesters.Count >= MaxRequesters)
+            Refuse(requester, $"{settings.NodeId} is taking a snapshot, and {MaxRequesters} requests are already waiting.");
+        else
+            Begin(requester);
+    }
+
+    /// <summary>Counts committed entries towards the next snapshot.</summary>
+    public void Count(IReadOnlyList<LogEntry> entries)
+    {
+        foreach (var entry in entries) _bytesSince += entry.EncodedBytes;
+    }
+
+    /// <summary>
+    /// Starts a snapshot when enough bytes were committed since the last one: at least as many as that one has (dissertation
+    /// §5.1.3).
+    /// </summary>
+    /// <param name="entries">The committed entries.</param>
+    /// <param name="isLeader">Whether the node leads; then it lets the followers go first.</param>
+    /// <param name="now">The current time.</param>
+    public void OnCommitted(IReadOnlyList<LogEntry> entries, bool isLeader, TimeSpan now)
+    {
+        Count(entries);
+
+        // The leader sends entries, so it no longer sends a snapshot.
+        GiveUpReception();
+        var isDue = !IsPostponed && settings.SnapshotAfterBytes > 0 && _bytesSince >= BytesBetween && !IsPaused(now);
+        if (isDue && _bytesSince >= turn.After(BytesBetween, isLeader)) Begin();
+    }
+
+    /// <summary>The state machine captured its state.</summary>
+    /// <param name="index">The last entry that the snapshot replaces.</param>
+    /// <returns>Whether the caller must save the snapshot.</returns>
+    public bool OnCaptured(LogIndex index)
+    {
+        _isTaking = false;
+        if (Reception is null && index > Index) return true;
+        EndTurn();
+        if (Reception is null) AnswerRequesters();
+        return false;
+    }
+
+    /// <summary>Starts saving a snapshot that the state machine is writing.</summary>
+    /// <param name="last">The last entry that it replaces.</param>
+    /// <param name="capture">The number of the capture.</param>
+    public void Save(LogPoint last, long capture) => Saving = new SnapshotSaving(last, capture, telemetry.SnapshotBegins());
+
+    /// <summary>The state machine could not write a snapshot.</summary>
+    public void OnFailed(SnapshotFailed failed, TimeSpan now)
+    {
+        Failure = $"The state machine of {settings.NodeId} could not write a snapshot: {failed.Reason}";
+        _pauseEnd = now + settings.SnapshotRetryPause;
+        telemetry.SnapshotFailed();
+        (_isTaking, Saving) = (false, null);
+        _bytesSince = BytesBetween;
+        EndTurn();
+        RefuseRequesters(Failure);
+    }
+
+    /// <summary>
+    /// The leader's snapshot to which a part belongs. If it is not the one that is arriving, it takes the place of that one and
+    /// of a snapshot of the node's own state.
+    /// </summary>
+    /// <param name="part">The part.</param>
+    /// <param name="lastSequenceNr">Sequence number of the journal's newest event.</param>
+    public SnapshotReception Receive(InstallSnapshot part, long lastSequenceNr)
+    {
+        Saving = null;
+        EndTurn();
+        if (Reception?.IsOf(part) != true) Reception = new SnapshotReception(part, lastSequenceNr, telemetry.SnapshotBegins());
+        return Reception;
+    }
+
+    /// <summary>All parts of a snapshot are on disk.</summary>
+    /// <returns>The snapshot. It is complete when <see cref="SnapshotSaved"/> is on disk, too.</returns>
+    public StoredSnapshot OnPartsSaved(LogPoint last) => new(last, _written);
+
+    /// <summary>A snapshot is on disk.</summary>
+    /// <param name="snapshot">The snapshot.</param>
+    /// <param name="began">When it began; null if nothing measures.</param>
+    public void OnSaved(StoredSnapshot snapshot, TimeSpan? began)
+    {
+        if (Saving?.Last == snapshot.Last) Saving = null;
+        if (Reception?.Last == snapshot.Last) Reception = null;
+        (Newest, Failure) = (snapshot, null);
+        EndTurn();
+        telemetry.SnapshotEnds("save", began);
+    }
+
+    /// <summary>Answers the waiting requests: the newest snapshot is on disk.</summary>
+    public void AnswerRequesters()
+    {
+        foreach (var requester in _requesters) requester.Tell(Taken(), replyAs);
+        _requesters.Clear();
+    }
+
+    /// <summary>The leader's snapshot replaces this node's state.</summary>
+    public void OnInstalled() => _bytesSince = 0;
+
+    /// <summary>Gives up the leader's snapshot, if one is arriving. If requests wait, the node takes one of its own.</summary>
+    public void GiveUpReception()
+    {
+        if (Reception is null) return;
+        Reception = null;
+        if (_requesters.Count > 0) Begin();
+    }
+
+    /// <summary>The node stops.</summary>
+    public void OnStopping()
+    {
+        EndTurn();
+        RefuseRequesters($"{settings.NodeId} stopped before its snapshot was on disk.");
+    }
+
+    private void RefuseRequesters(string reason)
+    {
+        foreach (var requester in _requesters) Refuse(requester, reason);
+        _requesters.Clear();
+    }
+
+    /// <summary>Starts a snapshot, unless one is under way.</summary>
+    /// <param name="requesters">Who waits for it.</param>
+    public void Begin(params ReadOnlySpan<IActorRef> requesters)
+    {
+        _requesters.AddRange(requesters);
+        if (_isTaking || Saving is not null || Reception is not null) return;
+        (_isTaking, _waitsForTurn) = (true, true);
+        if (turn.TryBegin()) OnTurn();
+    }
+
+    /// <summary>It is the node's turn to take the snapshot that is due, unless it has passed the turn on.</summary>
+    public void OnTurn()
+    {
+        if (!_waitsForTurn) return;
+        _waitsForTurn = false;
+        _bytesSince = 0;
+        write();
+    }
+
+    /// <summary>A node that leaves the queue gets no turn, so it gives up the snapshot that waits for one.</summary>
+    private void EndTurn()
+    {
+        turn.End();
+        if (_waitsForTurn) (_isTaking, _waitsForTurn) = (false, false);
+    }
+
+    private SnapshotTaken Taken() => new(settings.NodeId, Index, Newest?.Length ?? 0);
+
+    private void Refuse(IActorRef requester, string reason) => requester.Tell(new SnapshotRefused(reason), replyAs);
+}

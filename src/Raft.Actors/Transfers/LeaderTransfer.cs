@@ -1,0 +1,96 @@
+using Akka.Actor;
+using Raft.Actors.Protocol;
+using Raft.Actors.Runtime;
+using Raft.Actors.State;
+
+namespace Raft.Actors.Transfers;
+
+/// <summary>
+/// Leadership transfer (dissertation §3.10): the leader stops appending commands, brings the target up to date, and makes it
+/// campaign at once with <see cref="TimeoutNow"/>. If the target is not elected within an election timeout, the leader continues.
+/// <c>checkpoint</c> appends the log time, which the successor would not know otherwise.
+/// </summary>
+internal sealed class LeaderTransfer(
+    NodeContext node, IRaftState state, LeaderState leader, DurableSender send, LeadershipTransfer transfer, Action checkpoint)
+{
+    public bool IsUnderWay => transfer.IsUnderWay;
+
+    /// <summary>Whether this leader has sent <see cref="TimeoutNow"/> in its term.</summary>
+    public bool HasSentTimeoutNow { get; private set; }
+
+    public void OnTransferLeadership(TransferLeadership request)
+    {
+        if (transfer.TryJoin(request.Target, node.Sender)) return;
+        if (WhyNot(request.Target) is { } refusal)
+            node.Answer(new TransferRefused(refusal.Kind, refusal.Reason));
+        else
+            BeginTransfer(request.Target ?? leader.BestSuccessor(state.CommitIndex, node.Now)!.Value, node.Sender);
+    }
+
+    public void OnTransferOnShutdown()
+    {
+        transfer.OnLeaving();
+        if (leader.Followers.Count > 0)
+        {
+            OnTransferLeadership(new TransferLeadership(Target: null));
+            return;
+        }
+
+        // The process ends when it has the answer.
+        checkpoint();
+        send.WhenDurable(node.Sender, new TransferRefused(TransferRefusal.Conflict, $"{node.Id} is the only member."));
+    }
+
+    public void HandOver()
+    {
+        if (leader.BestSuccessor(state.CommitIndex, node.Now) is { } successor) BeginTransfer(successor);
+    }
+
+    /// <summary>
+    /// Transfers the leadership to a follower with a higher leadership preference, once it is up to date and reachable.
+    /// </summary>
+    public void TransferToPreferred()
+    {
+        if (!transfer.MayTransfer(node.Now) || state.CommitIndex < leader.FirstIndexOfTerm) return;
+        if (leader.PreferredSuccessor(transfer.Preference, state.CommitIndex, node.Now) is not { } preferred) return;
+        transfer.OnOwnTransfer(node.Now);
+        BeginTransfer(preferred);
+    }
+
+    /// <summary>
+    /// Sends TimeoutNow once the target has all entries and no work of this process has the leadership any more, and again with
+    /// every heartbeat until the target campaigns.
+    /// </summary>
+    public void PursueTransfer()
+    {
+        if (transfer.Target is not { } target || leader.Followers[target].Match < state.Log.LastIndex) return;
+        if (node.Now < leader.LeasedUntil) return;
+        HasSentTimeoutNow = true;
+        node.Peers[target].Tell(new TimeoutNow(state.Cluster, node.Id, state.Term));
+    }
+
+    private void BeginTransfer(NodeId target, params ReadOnlySpan<IActorRef> requesters)
+    {
+        checkpoint();
+        transfer.Begin(target, requesters);
+        node.Schedule(TransferDeadline.Instance, node.Settings.ElectionTimeoutMax);
+        PursueTransfer();
+    }
+
+    private (TransferRefusal Kind, string Reason)? WhyNot(NodeId? target) => target switch
+    {
+        { } stranger when !state.Members.Voters.Contains(stranger) => (
+            TransferRefusal.NoMember, $"{stranger} is not a member: the voters are {string.Join(", ", state.Members.Voters)}."),
+        _ when transfer.Target is { } other => (
+            TransferRefusal.Conflict, $"Leadership is being transferred to {other}; try again when that has finished."),
+        { } self when self == node.Id => (TransferRefusal.Conflict, $"{node.Id} is already the leader."),
+        { } silent when !leader.IsHeard(silent, node.Now) => (
+            TransferRefusal.Conflict, $"{silent} does not answer; {node.Id} remains the leader."),
+        { } waiting when !leader.Followers[waiting].Counts => (
+            TransferRefusal.Conflict,
+            $"{waiting} lost its journal and has not been readmitted yet; {node.Id} remains the leader."),
+        null when leader.BestSuccessor(state.CommitIndex, node.Now) is null => (
+            TransferRefusal.Conflict, $"No other member answers; {node.Id} remains the leader."),
+        _ => null,
+    };
+}
