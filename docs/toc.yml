@@ -41,6 +41,8 @@
       href: operate/certificates.md
     - name: Snapshots
       href: operate/snapshots.md
+    - name: A faulty state machine
+      href: operate/state-machine.md
     - name: Add a node
       href: operate/add-node.md
     - name: Remove a node

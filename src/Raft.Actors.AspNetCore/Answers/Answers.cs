@@ -69,6 +69,22 @@ internal sealed record StatusAnswer(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? TamperAlarm { get; init; }
 
+    [Description("Names the command or query from which the state machine does not return; absent if there is none.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ApplyAlarm { get; init; }
+
+    [Description("Names the members whose replicas differ, and at which index; absent if the node knows of none.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? DivergenceAlarm { get; init; }
+
+    [Description("Whether the node's replica differs from that of a majority, so that it serves no reads; absent if not.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Diverged { get; init; }
+
+    [Description("The indexes of the last 100 commands that an operator had skipped; absent if there are none.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<long>? SkippedCommands { get; init; }
+
     [Description("How many times in a row this follower has asked for pre-votes; absent if it does not ask.")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int PreVoteRounds { get; init; }
@@ -100,6 +116,10 @@ internal sealed record StatusAnswer(
     {
         SpaceAlarm = status.SpaceAlarm,
         TamperAlarm = status.TamperAlarm,
+        ApplyAlarm = status.ApplyAlarm,
+        DivergenceAlarm = status.DivergenceAlarm,
+        Diverged = status.HasDiverged,
+        SkippedCommands = status.SkippedCommands.Count == 0 ? null : [.. status.SkippedCommands.Select(index => index.Value)],
         PreVoteRounds = status.PreVoteRounds,
     };
 

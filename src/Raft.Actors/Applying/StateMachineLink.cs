@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Raft.Actors.Configuration;
+using Raft.Actors.Integrity;
 using Raft.Actors.Protocol;
 using Raft.Actors.Runtime;
 using Raft.Actors.StateMachines;
@@ -16,9 +17,10 @@ namespace Raft.Actors.Applying;
 /// <param name="machine">Creates an empty state machine; called once, at the start.</param>
 /// <param name="recovery">Logs the progress of recovery.</param>
 /// <param name="changes">Receives what the state machine publishes.</param>
+/// <param name="integrity">Guards the group against the state machine.</param>
 internal sealed class StateMachineLink(
     RaftSettings settings, NodeTelemetry telemetry, DurableJournal journal, Func<IStateMachine> machine, RecoveryLog recovery,
-    ChangeLog changes)
+    ChangeLog changes, NodeIntegrity integrity)
 {
     private readonly ApplyQueue _queue = new(settings.MaxAppendEntries, settings.MaxAppendBytes, settings.MaxPendingBytes);
     private IActorRef _actor = ActorRefs.Nobody;
@@ -47,6 +49,9 @@ internal sealed class StateMachineLink(
 
     /// <summary>The state machine has yet to read events of the journal after this one.</summary>
     public long NeedsEventsAfter => _reapplying?.Before ?? Unrestored?.Parts.Before ?? long.MaxValue;
+
+    /// <summary>Guards the group against the state machine.</summary>
+    public NodeIntegrity Integrity => integrity;
 
     /// <summary>Logs the progress of recovery.</summary>
     public RecoveryLog Recovery => recovery;
@@ -77,8 +82,9 @@ internal sealed class StateMachineLink(
         var partBytes = Math.Max(1, settings.SnapshotChunkBytes / 8 * 7);
         var empty = machine();
         Quota.Machine = empty as ISizedStateMachine;
+        telemetry.Gauges.Alarms = integrity;
         var actor = StateMachineActor.Props(
-            empty, settings.Group, context.Parent, settings.MaxAppendBytes, partBytes, telemetry, changes);
+            empty, settings.Group, context.Parent, settings.MaxAppendBytes, partBytes, telemetry, changes, integrity.Guards);
         _actor = context.ActorOf(actor.WithDispatcher(RaftDispatchers.StateMachines), "state-machine");
         context.Watch(_actor);
     }
@@ -113,7 +119,7 @@ internal sealed class StateMachineLink(
     {
         Unanswered += queries.Count;
         telemetry.ReadsAccepted(queries.Count);
-        Send(new AnswerQueries(client, queries));
+        Send(new AnswerQueries(client, queries, integrity.Comparison.HasDiverged));
     }
 
     /// <summary>Makes the state machine hand out effects, after it has applied all entries that were committed before.</summary>
@@ -203,5 +209,6 @@ internal sealed class StateMachineLink(
 
     /// <summary>The reason to halt a node whose state machine has stopped.</summary>
     public NodeHaltedException Failure() => new(
-        $"the state machine failed: {_failure?.Message ?? "it stopped"}. Fix the state machine and start the node again.");
+        $"the state machine failed: {_failure?.Message ?? "it stopped"}. Fix the state machine and start the node again."
+        + (integrity.Guards.Calls.FailedAt is { } command ? $" {command}" : ""));
 }

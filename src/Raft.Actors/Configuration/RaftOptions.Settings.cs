@@ -233,6 +233,35 @@ public sealed partial class RaftOptions
     /// <summary>Whether an in-memory journal is allowed, for experiments. Default off.</summary>
     public bool? AllowInMemoryJournal { get; set; }
 
+    /// <summary>
+    /// Time after which a command or query that has not returned makes the node not live; zero turns it off. Default 30 s.
+    /// </summary>
+    public TimeSpan? ApplyTimeout { get; set; }
+
+    /// <summary>
+    /// An existing folder in which the node notes the command that it is applying, to name one that ends the process. If it is
+    /// empty, nothing is noted; a journal with a folder sets it. No default.
+    /// </summary>
+    public string? ApplyMarkerFolder { get; set; }
+
+    /// <summary>
+    /// Commands that the state machine does not get, such as <c>1234-9f3a61c2</c>, separated by commas. Name only those that stop
+    /// every node, and the same on all nodes. No default.
+    /// </summary>
+    public string? SkipCommands { get; set; }
+
+    /// <summary>
+    /// Only nodes with the same number compare their results and states; 0 turns that off. Raise it with a program that writes
+    /// other bytes for the same commands. Default 1.
+    /// </summary>
+    public int? ComparisonVersion { get; set; }
+
+    /// <summary>
+    /// Log time between two comparisons of the whole state of an <c>ICanonicalStateMachine</c>; zero turns them off. The same on
+    /// all nodes. Default 600 s.
+    /// </summary>
+    public TimeSpan? StateCheckInterval { get; set; }
+
     internal IEnumerable<(string Key, object? Value)> Keys =>
     [
         ("node-id", NodeId),
@@ -289,5 +318,10 @@ public sealed partial class RaftOptions
         ("balance-interval", BalanceInterval),
         ("balance-tolerance", BalanceTolerance),
         ("allow-in-memory-journal", AllowInMemoryJournal),
+        ("apply-timeout", ApplyTimeout),
+        ("apply-marker-folder", ApplyMarkerFolder),
+        ("skip-commands", SkipCommands),
+        ("comparison-version", ComparisonVersion),
+        ("state-check-interval", StateCheckInterval),
     ];
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
 
 namespace Raft.Actors.Configuration;
 
@@ -80,6 +81,19 @@ internal sealed class ClusterNameAttribute(string key) : SettingAttribute(key)
 {
     public override object? Read(SettingsReader read) =>
         read.Text(Key).Length > 0 ? read.Parsed(Key, ClusterId.Parse) : null;
+}
+
+/// <summary>The path of a folder; empty for none.</summary>
+internal sealed class FolderAttribute(string key) : SettingAttribute(key)
+{
+    public override object Read(SettingsReader read) => read.Text(Key);
+}
+
+/// <summary>The ids of commands in one text, separated by commas; empty for none.</summary>
+internal sealed class CommandsAttribute(string key) : SettingAttribute(key)
+{
+    public override object Read(SettingsReader read) =>
+        read.Text(Key).Length > 0 ? string.Join(',', read.Parsed(Key, CommandId.ParseList)) : "";
 }
 
 /// <summary>A list of members, in any order.</summary>

@@ -15,6 +15,7 @@ internal static class AlarmRule
                 node.NodeId,
                 $"{node.NodeId} reports: {node.TamperAlarm}",
                 $"Keep all data folders and the log of {node.NodeId}, which holds the evidence. Then follow docs/signed-log.md.");
+        foreach (var finding in OfStateMachines(nodes)) yield return finding;
         foreach (var node in nodes.Where(node => node.SpaceAlarm is not null).DistinctBy(node => node.SpaceAlarm))
             yield return new Finding(
                 Severity.Problem,
@@ -22,5 +23,30 @@ internal static class AlarmRule
                 node.NodeId,
                 node.SpaceAlarm!,
                 "Reads and deletions still work. Other writes resume automatically when the leader has space.");
+    }
+
+    /// <summary>All nodes report the same difference, so each text appears once.</summary>
+    private static IEnumerable<Finding> OfStateMachines(NodeStatus[] nodes)
+    {
+        const string Subject = "state machine";
+        const string Page = "docs/operate/state-machine.md";
+        foreach (var node in nodes.Where(node => node.ApplyAlarm is not null))
+            yield return new Finding(
+                Severity.Problem, Subject, node.NodeId, node.ApplyAlarm!, $"Take the stack before a restart, and see {Page}.");
+        foreach (var same in nodes.Where(node => node.DivergenceAlarm is not null).GroupBy(node => node.DivergenceAlarm!))
+            yield return new Finding(
+                Severity.Problem,
+                Subject,
+                same.FirstOrDefault(node => node.HasDiverged)?.NodeId,
+                same.Key,
+                $"Keep the data of all nodes, and follow {Page}.");
+        var skipped = nodes.SelectMany(node => node.SkippedCommands).Distinct().Order().ToArray();
+        if (skipped.Length > 0)
+            yield return new Finding(
+                Severity.Note,
+                Subject,
+                null,
+                $"An operator had commands skipped. Their indexes: {string.Join(", ", skipped)}.",
+                "Keep raft.skip-commands on all nodes, new ones included.");
     }
 }

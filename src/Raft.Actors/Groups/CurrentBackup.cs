@@ -22,6 +22,7 @@ internal sealed class CurrentBackup(IRaftGroup group, TimeSpan answerTimeout, Ti
     {
         var source = await group.GetStatusAsync(answerTimeout, node, cancellationToken).ConfigureAwait(false);
         if (source.IsRemoved) throw Refused($"{source.NodeId} was removed from the members, so its state is old.");
+        if (source.HasDiverged) throw Refused($"The state of {source.NodeId} differs from that of the majority.");
         var needed = await ConfirmedIndexAsync(source, cancellationToken).ConfigureAwait(false);
         await TakeSnapshotAsync(source, needed, cancellationToken).ConfigureAwait(false);
         var backup = await group.OpenBackupAsync(dataTimeout, source.NodeId, cancellationToken).ConfigureAwait(false);

@@ -6,8 +6,9 @@ using Raft.Actors.Monitoring;
 namespace Raft.Actors.Hosting;
 
 /// <summary>
-/// The health of a process of a group. A node is live unless it has halted or its process is dead. It is ready if it can answer
-/// queries (<see cref="Readiness"/>). A gateway is live as long as Akka.Remote runs, and ready while the group has a leader.
+/// The health of a process of a group. A node is live unless it has halted, its state machine hangs, or its process is dead. It
+/// is ready if it can answer queries (<see cref="Readiness"/>). A gateway is live as long as Akka.Remote runs, and ready while
+/// the group has a leader.
 /// </summary>
 internal static class RaftHealth
 {
@@ -25,7 +26,8 @@ internal static class RaftHealth
             return HealthCheckResult.Unhealthy($"{why} The process must be restarted.");
         try
         {
-            await group.GetStatusAsync(Patience, cancellationToken: cancellationToken).ConfigureAwait(false);
+            var status = await group.GetStatusAsync(Patience, cancellationToken: cancellationToken).ConfigureAwait(false);
+            if (status.NodeId == group.Self && status.ApplyAlarm is { } stuck) return HealthCheckResult.Unhealthy(stuck);
         }
         catch (NodeDownException e) when (e.Down.IsHalted)
         {
@@ -48,6 +50,7 @@ internal static class RaftHealth
             if (Readiness.IsReady(status))
                 return status.WhyReadOnly is { } why
                     ? HealthCheckResult.Degraded($"{status.NodeId} serves reads and accepts no writes: {why}.")
+                    : status.DivergenceAlarm is { } divergence ? HealthCheckResult.Degraded(divergence)
                     : await FindStuckEffectAsync(group, cancellationToken).ConfigureAwait(false) is { } stuck
                     ? HealthCheckResult.Degraded(
                         $"{status.NodeId} could not deliver effect {stuck.Effect.Id} in {stuck.Attempts} attempts: "

@@ -23,7 +23,9 @@ internal sealed class NodeInspector(
 
     public bool IsHibernating => election.IsSuspended || state.Current.IsHibernating();
 
-    public NodeStatus Status() => new(
+    public NodeStatus Status() => machine.Integrity.AddTo(StatusOfRaft());
+
+    private NodeStatus StatusOfRaft() => new(
         node.Id,
         state.Cluster,
         node.Settings.Group,

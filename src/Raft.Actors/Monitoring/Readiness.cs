@@ -11,13 +11,14 @@ internal static class Readiness
     private const long MaxUnapplied = 10_000;
 
     /// <summary>
-    /// Whether the node can answer reads: it knows a leader, has applied nearly all committed entries, and does not wait for
-    /// readmission.
+    /// Whether the node can answer reads: it knows a leader, has applied nearly all committed entries, does not wait for
+    /// readmission, and its state machine neither hangs nor has diverged.
     /// </summary>
     /// <param name="status">The node's status.</param>
     public static bool IsReady(NodeStatus status) =>
         status.LeaderId is not null
         && !status.AwaitsReadmission
+        && status is { HasDiverged: false, ApplyAlarm: null }
         && status.LastApplied > LogIndex.Zero
         && Unapplied(status) <= MaxUnapplied;
 
@@ -30,6 +31,8 @@ internal static class Readiness
         if (status.IsRemoved)
             return [$"{status.NodeId} was removed from the members and gets no more entries until it is added again."];
         var reasons = new List<string>();
+        if (status.ApplyAlarm is { } stuck) reasons.Add(stuck);
+        if (status.DivergenceAlarm is { } divergence) reasons.Add(divergence);
         if (status.LeaderId is null)
         {
             reasons.Add($"{status.NodeId} knows no leader in term {status.Term}.");

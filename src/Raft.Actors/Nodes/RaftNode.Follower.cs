@@ -110,6 +110,7 @@ internal sealed partial class RaftNode
             _send.WhenTermDurable(Sender, Accepted(LogIndex.Min(verified, _journal.DurableIndex), append) with
             {
                 HibernationEpoch = _handlers.Hibernation.HibernateWith(append),
+                Report = _machine.Integrity.Comparison.Answer(append.Comparison, _members.Current),
             });
     }
 

@@ -109,7 +109,8 @@ internal sealed partial class RaftNode
         leader.Replicator.StartHeartbeatTimer();
         leader.BeforeHeartbeats();
         leader.State.BeginRound(Now);
-        leader.Replicator.SendHeartbeats(leader.Hibernation.Propose());
+        leader.Replicator.SendHeartbeats(
+            leader.Hibernation.Propose(), _machine.Integrity.Comparison.OnHeartbeat(_members.Current));
         leader.AfterHeartbeats();
     }
 
@@ -133,6 +134,7 @@ internal sealed partial class RaftNode
         progress.OnAccepted(reply.MatchIndex, leader.State.Rounds.Newest);
         if (transfer is not null && progress.Transfer is null) _context.Telemetry.SnapshotEnds("send", transfer.Began);
         leader.State.Telemetry.Accepted(reply);
+        _machine.Integrity.Comparison.OnAnswer(reply.From, reply.Report);
         (progress.Preference, progress.ReadsMembers) = (reply.Preference, reply.ReadsMembers);
         progress.IsHasty = reply.KeepsLeaderFor < _settings.ElectionTimeoutMin;
         if (!progress.IsHasty) progress.LeaseRound = Math.Max(progress.LeaseRound, reply.Round);

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Applying;
 using Raft.Actors.Configuration;
+using Raft.Actors.Integrity;
 using Raft.Actors.Log;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
@@ -74,7 +75,8 @@ internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers, IRoleCha
         _election = new ElectionTimer(settings.ElectionTimeoutMin, settings.ElectionTimeoutMax, random);
         _send = new DurableSender(_journal, _members);
         _machine = new StateMachineLink(
-            settings, telemetry, _journal, stateMachine, new RecoveryLog(settings.NodeId, Log, () => Now), changes);
+            settings, telemetry, _journal, stateMachine, new RecoveryLog(settings.NodeId, Log, () => Now), changes,
+            new NodeIntegrity(settings, Context.System.Scheduler.Advanced, Log));
         _handlers = new NodeHandlers(
             new NodeParts(_context, _state, _journal, _send, _election, _machine, shared),
             roles: this,

@@ -48,13 +48,14 @@ internal sealed class Replicator(
 
     /// <summary>Sends each follower entries that it lacks, or else a heartbeat.</summary>
     /// <param name="hibernation">The epoch of this process, to propose that the group hibernates; otherwise 0.</param>
-    public void SendHeartbeats(long hibernation)
+    /// <param name="comparison">What the replicas compare; null for nothing.</param>
+    public void SendHeartbeats(long hibernation, Comparison? comparison)
     {
         foreach (var (id, progress) in leader.Followers)
         {
             progress.Observe(state.CommitIndex, node.Now);
             if (progress.CanSend && progress.Next <= state.Log.LastIndex) Replicate(id, progress);
-            else Send(id, progress, entries: [], node.Peers.Heartbeats(id), hibernation);
+            else Send(id, progress, entries: [], node.Peers.Heartbeats(id), hibernation, comparison);
         }
     }
 
@@ -71,7 +72,9 @@ internal sealed class Replicator(
         progress.OnSent(entries[^1].Index, entries.Sum(e => e.EncodedBytes));
     }
 
-    private void Send(NodeId id, Progress progress, IReadOnlyList<LogEntry> entries, IActorRef to, long hibernation = 0)
+    private void Send(
+        NodeId id, Progress progress, IReadOnlyList<LogEntry> entries, IActorRef to, long hibernation = 0,
+        Comparison? comparison = null)
     {
         progress.OnCompacted(state.Log.FirstIndex);
         var previous = progress.Next.Previous();
@@ -83,6 +86,7 @@ internal sealed class Replicator(
         {
             HasChangedMembers = state.Members.Current.IsChanged,
             HibernationEpoch = hibernation,
+            Comparison = comparison,
             Head = signed?.HeadOf(entries, previous),
             Journal = send.Stamp,
         };

@@ -37,6 +37,9 @@ internal sealed record AppendEntries(
 
     /// <summary>In a signed log: the leader's signature of the last entry, or of the previous one in a heartbeat.</summary>
     public SignedHead? Head { get; init; }
+
+    /// <summary>In a regular heartbeat: what the replicas compare.</summary>
+    public Comparison? Comparison { get; init; }
 }
 
 /// <summary>The follower's log equals the leader's up to <paramref name="MatchIndex"/>, durably.</summary>
@@ -70,6 +73,9 @@ internal sealed record AppendAccepted(
     /// The epoch of the follower's process if the follower hibernates, as the leader proposed; otherwise 0.
     /// </summary>
     public long HibernationEpoch { get; init; }
+
+    /// <summary>The follower's answer to <see cref="AppendEntries.Comparison"/>; null if it has none.</summary>
+    public ReplicaReport? Report { get; init; }
 }
 
 /// <summary>The follower lacks the entry before the new ones (consistency check, Raft §5.3).</summary>

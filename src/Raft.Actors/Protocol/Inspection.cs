@@ -93,7 +93,7 @@ public sealed record NodeStatus(
 
     /// <summary>
     /// Whether the node wants to lead: <c>raft.leadership-preference</c>, or <see cref="LeadershipPreference.Avoid"/> while its
-    /// disk accepts no commands or its process stops.
+    /// disk accepts no commands, its state machine hangs or has diverged, or its process stops.
     /// </summary>
     public LeadershipPreference Preference { get; init; }
 
@@ -112,6 +112,21 @@ public sealed record NodeStatus(
 
     /// <summary>The tampering with a signed log that the node has found since its start, as sentences; null if nothing.</summary>
     public string? TamperAlarm { get; init; }
+
+    /// <summary>
+    /// Names the command or query from which the state machine has not returned within <c>raft.apply-timeout</c>; null if there
+    /// is none.
+    /// </summary>
+    public string? ApplyAlarm { get; init; }
+
+    /// <summary>Names the members whose replicas differ, and at which index; null if the node knows of none.</summary>
+    public string? DivergenceAlarm { get; init; }
+
+    /// <summary>Whether the node's own replica differs from that of a majority. It then answers no queries.</summary>
+    public bool HasDiverged { get; init; }
+
+    /// <summary>The indexes of the last 100 commands that its replica lacks because of <c>raft.skip-commands</c>.</summary>
+    public IReadOnlyList<LogIndex> SkippedCommands { get; init; } = [];
 
     /// <summary>The signatures of its journal, if the node only verifies that. They do not travel.</summary>
     internal IReadOnlyList<Head>? Verified { get; init; }

@@ -205,6 +205,10 @@ internal static partial class RaftCodec
         if (m.WhyReadOnly is { } why) proto.WhyReadOnly = why;
         if (m.SpaceAlarm is { } space) proto.SpaceAlarm = space;
         if (m.TamperAlarm is { } tampering) proto.TamperAlarm = tampering;
+        if (m.ApplyAlarm is { } stuck) proto.ApplyAlarm = stuck;
+        if (m.DivergenceAlarm is { } divergence) proto.DivergenceAlarm = divergence;
+        proto.HasDiverged = m.HasDiverged;
+        proto.SkippedCommands.Add(m.SkippedCommands.Select(index => index.Value));
         if (m.RoleReason is { } reason) proto.RoleReason = reason;
         if (m.Host is { } host) proto.Host = host;
         proto.PreVoteRounds = m.PreVoteRounds;
@@ -240,6 +244,10 @@ internal static partial class RaftCodec
         WhyReadOnly = p.HasWhyReadOnly ? p.WhyReadOnly : null,
         SpaceAlarm = p.HasSpaceAlarm ? p.SpaceAlarm : null,
         TamperAlarm = p.HasTamperAlarm ? p.TamperAlarm : null,
+        ApplyAlarm = p.HasApplyAlarm ? p.ApplyAlarm : null,
+        DivergenceAlarm = p.HasDivergenceAlarm ? p.DivergenceAlarm : null,
+        HasDiverged = p.HasDiverged,
+        SkippedCommands = [.. p.SkippedCommands.Select(index => new LogIndex(index))],
         RoleReason = p.HasRoleReason ? p.RoleReason : null,
         Host = p.HasHost ? p.Host : null,
         PreVoteRounds = p.PreVoteRounds,

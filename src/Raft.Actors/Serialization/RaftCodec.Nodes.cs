@@ -62,6 +62,7 @@ internal static partial class RaftCodec
         Traces = { m.Traces.Select(ToProto) },
         Head = ToProto(m.Head),
         HasChangedMembers = m.HasChangedMembers,
+        Comparison = ComparisonCodec.ToProto(m.Comparison),
         HibernationEpoch = m.HibernationEpoch,
     };
 
@@ -84,6 +85,7 @@ internal static partial class RaftCodec
             Traces = Map(p.Traces, trace => new EntryTrace(new LogIndex(trace.Index), new TraceParent(trace.Parent))),
             Head = FromProto(p.Head),
             HasChangedMembers = p.HasChangedMembers,
+            Comparison = ComparisonCodec.FromProto(p.Comparison),
             HibernationEpoch = p.HibernationEpoch,
         };
     }
@@ -96,6 +98,7 @@ internal static partial class RaftCodec
         Preference = (int)m.Preference,
         ReadsMembers = m.ReadsMembers,
         KeepsLeaderTicks = m.KeepsLeaderFor.Ticks,
+        Report = ComparisonCodec.ToProto(m.Report),
         HibernationEpoch = m.HibernationEpoch,
     };
 
@@ -107,6 +110,7 @@ internal static partial class RaftCodec
         {
             ReadsMembers = p.ReadsMembers,
             KeepsLeaderFor = new TimeSpan(p.KeepsLeaderTicks),
+            Report = ComparisonCodec.FromProto(p.Report),
             HibernationEpoch = p.HibernationEpoch,
         };
     }

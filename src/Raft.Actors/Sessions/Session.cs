@@ -31,7 +31,7 @@ internal sealed class Session
 
     public ClientReply? ReplyTo(long sequence) => _replies.TryGetValue(sequence, out var stored) ? stored.Reply : null;
 
-    public void Keep(long sequence, CommandApplied reply) => Add(sequence, new StoredReply(reply, IsDropped: false));
+    public void Keep(long sequence, StoredReply reply) => Add(sequence, reply);
 
     /// <summary>Drops the replies up to this sequence. A late, older acknowledgement has no effect.</summary>
     public void Acknowledge(long sequence)

@@ -22,6 +22,12 @@ internal sealed class SessionTable
         _keys = new(keyed => ResultBytes -= keyed.Reply.Bytes);
     }
 
+    /// <summary>
+    /// Returns whether a command is skipped instead of applied. Its session or key remembers that, because the log may also
+    /// contain its client's repetitions.
+    /// </summary>
+    public Func<LogEntry, bool> Skips { get; init; } = static _ => false;
+
     /// <summary>The log time of the newest entry.</summary>
     public TimeSpan Now => _now;
 
@@ -46,7 +52,7 @@ internal sealed class SessionTable
             {
                 SessionCommand origin => Apply(entry, origin),
                 KeyedCommand origin => Apply(entry, origin.Key),
-                _ => ApplyOnce(entry),
+                _ => ApplyOnce(entry).Reply,
             },
             EntryKind.EffectsDelivered => new CommandApplied(RequestId: 0, entry.Index, entry.Term, Result: default),
             _ => null,
@@ -147,8 +153,12 @@ internal sealed class SessionTable
         return isTaken ? new SessionExpired(RequestId: 0) : new SessionOpened(RequestId: 0, id);
     }
 
-    private CommandApplied ApplyOnce(LogEntry entry) =>
-        new(RequestId: 0, entry.Index, entry.Term, _apply(entry));
+    private StoredReply ApplyOnce(LogEntry entry)
+    {
+        var isSkipped = Skips(entry);
+        var applied = new CommandApplied(RequestId: 0, entry.Index, entry.Term, isSkipped ? default : _apply(entry));
+        return new StoredReply(applied, IsDropped: isSkipped, isSkipped);
+    }
 
     private ClientReply Apply(LogEntry entry, SessionCommand origin)
     {
@@ -167,8 +177,8 @@ internal sealed class SessionTable
 
         var reply = ApplyOnce(entry);
         session.Keep(origin.Sequence, reply);
-        ResultBytes += reply.Result.Length;
-        return reply;
+        ResultBytes += reply.Bytes;
+        return reply.Reply;
     }
 
     private ClientReply Apply(LogEntry entry, IdempotencyKey key)
@@ -180,9 +190,9 @@ internal sealed class SessionTable
         if (_keys.Count >= _limits.MaxSessions) return new Overloaded(RequestId: 0);
 
         var reply = ApplyOnce(entry);
-        _keys.Add(key, new KeyedReply(hash) { Reply = new StoredReply(reply, IsDropped: false) }, _now);
-        ResultBytes += reply.Result.Length;
-        return reply;
+        _keys.Add(key, new KeyedReply(hash) { Reply = reply }, _now);
+        ResultBytes += reply.Bytes;
+        return reply.Reply;
     }
 
     private ClientReply? ReplyTo(IdempotencyKey key, CommandHash command) =>

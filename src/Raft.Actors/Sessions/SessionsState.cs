@@ -19,7 +19,15 @@ internal sealed record SessionsState(
 
     /// <summary>Whether the snapshot has more of them.</summary>
     public bool HasMore { get; init; }
+
+    /// <summary>The hashes that replicas compare; null in later parts, and in a snapshot of an earlier release.</summary>
+    public HashesState? Hashes { get; init; }
 }
+
+/// <summary>The hashes of a replica.</summary>
+/// <param name="Fingerprint">The hashes after the snapshot's last entry.</param>
+/// <param name="Skipped">The last commands that were skipped.</param>
+internal sealed record HashesState(Fingerprint Fingerprint, IReadOnlyList<LogIndex> Skipped);
 
 /// <summary>An open session.</summary>
 /// <param name="Id">The session.</param>

@@ -122,6 +122,12 @@ public sealed class CommandContext(LogIndex index, Term term = default, TimeSpan
         init => _changes = value;
     }
 
+    /// <summary>The command's entry, for a message about a command that fails.</summary>
+    internal LogEntry? Entry { get; set; }
+
+    /// <summary>The command's type or its name, for the same messages; null if the state machine does not tell it.</summary>
+    internal object? CommandType { get; set; }
+
     /// <summary>The context of the same command, for another state machine.</summary>
     internal CommandContext Again() => new(index, term, time, group);
 

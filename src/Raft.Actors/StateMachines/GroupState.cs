@@ -16,15 +16,23 @@ internal sealed class GroupState
     private readonly ChangeLog _changes;
     private readonly SessionTable _sessions;
     private readonly Outbox _outbox = new();
+    private readonly StateMachineGuards _guards;
+    private HashesState? _restoredHashes;
 
-    public GroupState(IStateMachine machine, GroupId group, ChangeLog changes)
+    public GroupState(IStateMachine machine, GroupId group, ChangeLog changes, StateMachineGuards guards)
     {
-        (_machine, _group, _changes) = (machine, group, changes);
-        _sessions = new SessionTable(ApplyCommand);
+        (_machine, _group, _changes, _guards) = (machine, group, changes, guards);
+        _sessions = new SessionTable(ApplyCommand) { Skips = Skips };
     }
 
     /// <summary>Whether a command has emitted effects since this was last reset.</summary>
     public bool HasEmitted { get; set; }
+
+    /// <summary>Whether a command was skipped since this was last reset.</summary>
+    public bool HasSkipped { get; set; }
+
+    /// <inheritdoc cref="SessionTable.Now"/>
+    public TimeSpan Now => _sessions.Now;
 
     /// <summary>Whether effects wait for a log time after that of the newest entry.</summary>
     public bool HasTimers => _outbox.LastDue > _sessions.Now;
@@ -33,6 +41,8 @@ internal sealed class GroupState
     /// <returns>The reply to the waiting client, with request id 0; null for an entry that no client waits for.</returns>
     public ClientReply? Apply(LogEntry entry)
     {
+        if (ReplicaHashes.Passes(Now, entry.Time, ReplicaHashes.CheckpointInterval))
+            _guards.Hashes.AddCheckpoint(entry.Index.Previous());
         if (entry.Kind == EntryKind.EffectsDelivered)
         {
             foreach (var delivered in EffectIds.Decode(entry.Command)) _outbox.Remove(delivered);
@@ -57,7 +67,7 @@ internal sealed class GroupState
     }
 
     /// <summary>Everything except the state of the user's state machine, for a snapshot.</summary>
-    public SessionsState Besides() => _sessions.State() with { Effects = [.. _outbox.All] };
+    public SessionsState Besides() => _sessions.State() with { Effects = [.. _outbox.All], Hashes = _guards.Hashes.State() };
 
     /// <summary>Replaces everything except the state of the user's state machine by that of a snapshot.</summary>
     /// <param name="state">The next part of the snapshot.</param>
@@ -66,16 +76,42 @@ internal sealed class GroupState
     {
         _sessions.Restore(state, isFirst);
         _outbox.Restore(state.Effects, isFirst);
+        if (isFirst) _restoredHashes = state.Hashes;
+    }
+
+    /// <summary>The whole snapshot that replaces the entries up to this one is restored.</summary>
+    public void OnRestored(LogIndex index) => _guards.Hashes.Restore(index, _restoredHashes);
+
+    private bool Skips(LogEntry entry)
+    {
+        if (!_guards.Calls.Skips(entry)) return false;
+        _guards.Hashes.AddSkip(entry.Index);
+        if (_machine is ISkippingStateMachine skipping)
+        {
+            var context = ContextOf(entry);
+            skipping.Skip(context, entry.Command);
+            KeepEffects(context);
+        }
+
+        return HasSkipped = true;
     }
 
     private ReadOnlyMemory<byte> ApplyCommand(LogEntry entry)
     {
-        var context = new CommandContext(entry.Index, entry.Term, entry.Time, _group) { Changes = _changes.Published };
-        var result = _machine.Apply(context, entry.Command);
-        if (!context.HasEffects) return result;
+        var context = ContextOf(entry);
+        var result = _guards.Calls.Apply(_machine, context, entry);
+        _guards.Hashes.AddResult(entry.Index, result.Span);
+        if (context.HasEffects) KeepEffects(context);
+        return result;
+    }
+
+    private CommandContext ContextOf(LogEntry entry) =>
+        new(entry.Index, entry.Term, entry.Time, _group) { Changes = _changes.Published };
+
+    private void KeepEffects(CommandContext context)
+    {
         foreach (var effect in context.Emitted) _outbox.Add(effect);
         foreach (var withdrawn in context.Withdrawn) _outbox.Remove(withdrawn);
         HasEmitted |= context.Emitted.Count > 0;
-        return result;
     }
 }

@@ -71,6 +71,7 @@ public abstract class RaftStateMachine<TCommand, TResult, TQuery, TAnswer>(IRaft
             return codec.Write(Unreadable);
         }
 
+        context.CommandType = typed?.GetType();
         return codec.Write(typed is null ? Unreadable : Apply(context, typed));
     }
 

@@ -25,6 +25,7 @@ internal static class SnapshotFormat
         {
             Now = ToMilliseconds(sessions.Now),
             Limits = UnsafeByteOperations.UnsafeWrap(sessions.Limits.Encode()),
+            Hashes = sessions.Hashes is { } hashes ? ToProto(hashes) : null,
         };
         var left = (long)bytes;
         AddNext(proto.Sessions_, sessions.Sessions, ToProto, ref left);
@@ -35,6 +36,7 @@ internal static class SnapshotFormat
             Sessions = [.. sessions.Sessions.Skip(proto.Sessions_.Count)],
             Keys = [.. sessions.Keys.Skip(proto.Keys.Count)],
             Effects = [.. sessions.Effects.Skip(proto.Effects.Count)],
+            Hashes = null,
         };
         proto.HasMore = rest.Sessions.Count + rest.Keys.Count + rest.Effects.Count > 0;
         SnapshotRecords.Write(snapshot, proto);
@@ -54,6 +56,7 @@ internal static class SnapshotFormat
         {
             Effects = [.. proto.Effects.Select(FromProto)],
             HasMore = proto.HasMore,
+            Hashes = proto.Hashes is { } hashes ? FromProto(hashes) : null,
         };
     }
 
@@ -113,10 +116,28 @@ internal static class SnapshotFormat
         Term = reply.First.Term.Value,
         Result = UnsafeByteOperations.UnsafeWrap(reply.First.Result),
         IsDropped = reply.IsDropped,
+        IsSkipped = reply.IsSkipped,
     };
 
     private static StoredReply FromProto(FirstReply p) => new(
-        new CommandApplied(RequestId: 0, new LogIndex(p.Index), new Term(p.Term), p.Result.Memory), p.IsDropped);
+        new CommandApplied(RequestId: 0, new LogIndex(p.Index), new Term(p.Term), p.Result.Memory), p.IsDropped, p.IsSkipped);
+
+    private static Hashes ToProto(HashesState hashes) => new()
+    {
+        Index = hashes.Fingerprint.Index.Value,
+        Version = hashes.Fingerprint.Version,
+        Origin = hashes.Fingerprint.Origin.Value,
+        Results = hashes.Fingerprint.Results,
+        Skips = hashes.Fingerprint.Skips,
+        StateIndex = hashes.Fingerprint.StateIndex.Value,
+        State = hashes.Fingerprint.State,
+        Skipped = { hashes.Skipped.Select(index => index.Value) },
+    };
+
+    private static HashesState FromProto(Hashes p) => new(
+        new Fingerprint(
+            new LogIndex(p.Index), p.Version, new LogIndex(p.Origin), p.Results, p.Skips, new LogIndex(p.StateIndex), p.State),
+        [.. p.Skipped.Select(index => new LogIndex(index))]);
 
     private static long ToMilliseconds(TimeSpan time) => time.Ticks / TimeSpan.TicksPerMillisecond;
 

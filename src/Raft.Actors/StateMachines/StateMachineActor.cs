@@ -20,13 +20,15 @@ namespace Raft.Actors.StateMachines;
 /// <param name="partBytes">Size of a part of a snapshot in bytes. Between two parts, commands are applied.</param>
 /// <param name="telemetry">Measures the state machine.</param>
 /// <param name="changes">Receives what the state machine publishes.</param>
+/// <param name="guards">Observe the state machine.</param>
 internal sealed class StateMachineActor(
     IStateMachine machine, GroupId group, IActorRef replyAs, int maxReplyBytes, int partBytes, NodeTelemetry telemetry,
-    ChangeLog changes)
+    ChangeLog changes, StateMachineGuards guards)
     : UntypedActor
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly GroupState _state = new(machine, group, changes);
+    private readonly GroupState _state = new(machine, group, changes, guards);
+    private readonly StateChecks _checks = new(machine, guards, partBytes, Context.Self, Context.GetLogger());
     private LogIndex _lastApplied = LogIndex.Zero;
     private SnapshotWriting? _writing;
     private SnapshotReading? _reading;
@@ -37,8 +39,8 @@ internal sealed class StateMachineActor(
 
     public static Props Props(
         IStateMachine machine, GroupId group, IActorRef replyAs, int maxReplyBytes, int partBytes, NodeTelemetry telemetry,
-        ChangeLog changes) => Akka.Actor.Props.Create<StateMachineActor>(
-            machine, group, replyAs, maxReplyBytes, partBytes, telemetry, changes);
+        ChangeLog changes, StateMachineGuards guards) => Akka.Actor.Props.Create<StateMachineActor>(
+            machine, group, replyAs, maxReplyBytes, partBytes, telemetry, changes, guards);
 
     protected override void OnReceive(object message)
     {
@@ -50,11 +52,18 @@ internal sealed class StateMachineActor(
             case WriteSnapshot: OnWriteSnapshot(); break;
             case ContinueSnapshot answer: OnContinueSnapshot(answer); break;
             case RestorePart part: OnRestore(part); break;
+            case StateCheck check: _checks.Continue(check); break;
             default: Unhandled(message); break;
         }
     }
 
-    protected override void PostStop() => EndSnapshot();
+    protected override void PreStart() => guards.Calls.Start();
+
+    protected override void PostStop()
+    {
+        guards.Calls.Stop();
+        EndSnapshot();
+    }
 
     private void OnApply(ApplyCommitted apply)
     {
@@ -63,6 +72,7 @@ internal sealed class StateMachineActor(
         var isWaiting = waiting.MoveNext();
         foreach (var entry in apply.Entries)
         {
+            if (_writing is null && _checks.IsDue(_state.Now, entry, apply.Entries[^1])) _checks.Begin(_lastApplied);
             var isAwaited = isWaiting && waiting.Current.Index == entry.Index;
             var span = isAwaited ? telemetry.Span("raft.apply", ActivityKind.Internal, waiting.Current.Accepted.Parent) : null;
             var reply = Apply(entry);
@@ -76,14 +86,23 @@ internal sealed class StateMachineActor(
             throw new InvalidOperationException(
                 $"A client waits for index {waiting.Current.Index}, which is not among those applied up to {_lastApplied}.");
         telemetry.Applied(apply.CommittedAt);
+        guards.Hashes.OnApplied(_lastApplied);
 
         // First the leader makes room, so that a client that has its answer is not refused because of the same command.
         Context.Parent.Tell(Progress());
         replies.Send();
         changes.Announce();
+        KeepSkips();
         if (!_state.HasEmitted || _waitsForEffects is null) return;
         _waitsForEffects.Tell(EffectsEmitted.Instance);
         _waitsForEffects = null;
+    }
+
+    /// <summary>Requests a snapshot after a skip, so that a start without the setting does not apply the command.</summary>
+    private void KeepSkips()
+    {
+        if (_state.HasSkipped) Context.Parent.Tell(TakeSnapshot.Instance, ActorRefs.Nobody);
+        _state.HasSkipped = false;
     }
 
     private EntriesApplied Progress() => new(_lastApplied, (machine as ISizedStateMachine)?.StateBytes ?? 0, _state.HasTimers);
@@ -107,7 +126,8 @@ internal sealed class StateMachineActor(
     private void OnAnswer(AnswerQueries answer)
     {
         var replies = new ReplyBatches(replyAs, maxReplyBytes);
-        foreach (var query in answer.Queries) replies.Add(answer.Client, Answer(query));
+        foreach (var query in answer.Queries)
+            replies.Add(answer.Client, answer.HasDiverged && !query.IsBarrier ? new NotLeader(query.RequestId) : Answer(query));
         replies.Send();
         Context.Parent.Tell(new QueriesAnswered(answer.Queries.Count));
     }
@@ -162,8 +182,10 @@ internal sealed class StateMachineActor(
         }
     }
 
+    /// <summary>Ends the one capture that a state machine has at a time.</summary>
     private void EndSnapshot()
     {
+        _checks.End();
         _writing?.End();
         _writing = null;
     }
@@ -191,6 +213,7 @@ internal sealed class StateMachineActor(
         _reading = null;
         telemetry.SnapshotEnds("restore", _readingSince);
         _lastApplied = part.Index;
+        _state.OnRestored(part.Index);
         changes.OnRestored(part.Index);
         Context.Parent.Tell(Progress());
     }
@@ -201,7 +224,7 @@ internal sealed class StateMachineActor(
         if (query.IsBarrier) return new QueryAnswered(query.RequestId, _lastApplied, Result: default);
         try
         {
-            return new QueryAnswered(query.RequestId, _lastApplied, machine.Query(query.Payload));
+            return new QueryAnswered(query.RequestId, _lastApplied, guards.Calls.Query(machine, query));
         }
 #pragma warning disable CA1031 // The user's code may throw anything; only this query fails.
         catch (Exception e)
@@ -225,7 +248,8 @@ internal sealed record ApplyCommitted(IReadOnlyList<LogEntry> Entries, IReadOnly
 /// <summary>Answers queries from the state when the message arrives.</summary>
 /// <param name="Client">The client.</param>
 /// <param name="Queries">The queries.</param>
-internal sealed record AnswerQueries(IActorRef Client, IReadOnlyList<Query> Queries);
+/// <param name="HasDiverged">Whether the state is known to be wrong, so that the client has to ask another node.</param>
+internal sealed record AnswerQueries(IActorRef Client, IReadOnlyList<Query> Queries, bool HasDiverged = false);
 
 /// <summary>Queries were answered.</summary>
 /// <param name="Count">How many.</param>

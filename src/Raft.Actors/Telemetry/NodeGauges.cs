@@ -13,6 +13,7 @@ internal sealed class NodeGauges
     private NodeReading? _node;
     private readonly ObservableGauge<long> _role;
     private LeaderReading? _leader;
+    private IStateMachineAlarms? _alarms;
 
     /// <param name="meter">The node's Meter.</param>
     /// <param name="own">Tags of every measurement.</param>
@@ -27,6 +28,10 @@ internal sealed class NodeGauges
         Observe(meter, "raft.state.size", "By", "Size of the state; 0 if the state machine does not know it.", n => n.StateBytes);
         Observe(meter, "raft.alarm.space", null, "1 while the quota or the disk is full.", n => n.LacksSpace ? 1 : 0);
         Observe(meter, "raft.alarm.tampering", null, "1 once the node has found tampering.", n => n.FoundTampering ? 1 : 0);
+        Observe(meter, "raft.alarm.apply", null, "1 while the state machine hangs.", _ => Alarms?.IsStuck == true ? 1 : 0);
+        Observe(meter, "raft.alarm.divergence", null, "1 while replicas differ.", _ => Alarms?.Differing.Any() == true ? 1 : 0);
+        meter.CreateObservableGauge(
+            "raft.divergence.index", ReadDifferences, "{entry}", "Index at which the peer's replica was first seen to differ.");
         meter.CreateObservableGauge(
             "raft.queue.length", ReadQueues, "{item}", "Items waiting in the node, by queue, and appends in flight by peer.");
         meter.CreateObservableGauge(
@@ -49,6 +54,13 @@ internal sealed class NodeGauges
             Volatile.Write(ref _node, value);
             if (value is not { Role: RaftRole.Leader }) Leader = null;
         }
+    }
+
+    /// <summary>The alarms of the node's state machine; null before it has one.</summary>
+    public IStateMachineAlarms? Alarms
+    {
+        private get => Volatile.Read(ref _alarms);
+        set => Volatile.Write(ref _alarms, value);
     }
 
     /// <summary>The leader's newest state; null if the node does not lead.</summary>
@@ -83,6 +95,10 @@ internal sealed class NodeGauges
 
         return own;
     }
+
+    private IEnumerable<Measurement<long>> ReadDifferences() =>
+        from found in (Volatile.Read(ref _node) is null ? null : Alarms?.Differing) ?? []
+        select new Measurement<long>(found.Index.Value, [.. _own, new(RaftTelemetry.PeerTag, found.Node.Value)]);
 
     private Measurement<long> Queue(string name, long length) => new(length, [.. _own, new("raft.queue", name)]);
 

@@ -8,7 +8,8 @@ namespace Raft.Actors.Transfers;
 /// The state of a leadership transfer (dissertation §3.10). It outlasts the leader's role, until the next leader is known.
 /// </summary>
 /// <param name="settings">The node's name, timeouts and leadership preference.</param>
-internal sealed class LeadershipTransfer(RaftSettings settings)
+/// <param name="isUnfit">Returns whether the node's state machine hangs or has diverged.</param>
+internal sealed class LeadershipTransfer(RaftSettings settings, Func<bool> isUnfit)
 {
     /// <summary>Minimum pause between two transfers that a node starts by itself, in election timeouts.</summary>
     private const int TransferPause = 10;
@@ -36,7 +37,9 @@ internal sealed class LeadershipTransfer(RaftSettings settings)
 
     /// <summary>This node's leadership preference. A node that can't accept commands lets the others lead.</summary>
     public LeadershipPreference Preference =>
-        _isLeaving || settings.WhyReadOnly() is not null ? LeadershipPreference.Avoid : settings.LeadershipPreference;
+        _isLeaving || settings.WhyReadOnly() is not null || isUnfit()
+            ? LeadershipPreference.Avoid
+            : settings.LeadershipPreference;
 
     /// <summary>The node is about to be shut down.</summary>
     public void OnLeaving() => _isLeaving = true;

@@ -11,7 +11,7 @@ namespace Raft.Host.Access;
 /// The state machine of the program: the key-value store, and the tokens and the audit trail of its API. A snapshot has those
 /// before the keys.
 /// </summary>
-internal sealed class ProgramStore : ICapturingStateMachine, ISizedStateMachine
+internal sealed class ProgramStore : ICapturingStateMachine, ISizedStateMachine, ICanonicalStateMachine
 {
     private static readonly MessageParser<AccessQuery> QueryParser = AccessQuery.Parser.WithDiscardUnknownFields(true);
 

@@ -17,7 +17,7 @@ namespace Raft.ReplicatedActors.Machine;
 /// <param name="onFailure">Called when a handler fails, with the exception and the actor.</param>
 internal sealed class ActorStateMachine(
     ActorCatalog catalog, int maxActive, RecentCommands recent, Action<Exception, string> onFailure)
-    : ICapturingStateMachine
+    : ICapturingStateMachine, ISkippingStateMachine
 {
     private readonly StoredActors _actors = new();
 
@@ -49,8 +49,14 @@ internal sealed class ActorStateMachine(
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
         (LastApplied, Newest) = (context.Index, default);
-        return Apply(context, ParseCommand(command)).ToByteArray();
+        return Apply(context, ParseCommand(command), isSkipped: false).ToByteArray();
     }
+
+    /// <summary>
+    /// A skipped message counts as received and refused. Otherwise its sender would deliver it again, and get nothing back.
+    /// </summary>
+    public void Skip(CommandContext context, ReadOnlyMemory<byte> command) =>
+        Apply(context, ParseCommand(command), isSkipped: true);
 
     /// <inheritdoc/>
     /// <exception cref="FormatException">The bytes are no query of actors.</exception>
@@ -99,14 +105,14 @@ internal sealed class ActorStateMachine(
             throw new FormatException($"The snapshot of the actors ends within one: {snapshot.Length} bytes are left.");
     }
 
-    private Outcome Apply(CommandContext context, ActorCommand? command)
+    private Outcome Apply(CommandContext context, ActorCommand? command, bool isSkipped)
     {
         if (command is not { Groups: > 0, Version: > 0 }) return Outcomes.Refused("The command is not one of actors.");
         if (_version == 0) Begin(command.Groups, command.Version);
         if (command.Groups != _groups) return Outcomes.Refused(GroupCount.Refusal(_groups, command.Groups));
         switch (command.CommandCase)
         {
-            case ActorCommand.CommandOneofCase.Call: return Handle(context, command.Call);
+            case ActorCommand.CommandOneofCase.Call: return Handle(context, command.Call, isSkipped);
             case ActorCommand.CommandOneofCase.RaiseVersion:
                 Begin(_groups, Math.Max(_version, command.Version));
                 return Outcomes.Done(default);
@@ -127,7 +133,7 @@ internal sealed class ActorStateMachine(
                 $"the actors have version {version}, and this program has version {catalog.Version}; start the newer program");
     }
 
-    private Outcome Handle(CommandContext context, Call call)
+    private Outcome Handle(CommandContext context, Call call, bool isSkipped)
     {
         if (!_received.IsNew(call)) return Outcomes.Done(default);
 
@@ -144,8 +150,9 @@ internal sealed class ActorStateMachine(
         }
 
         var found = FindHandler(call, isCommand: true);
-        var outcome = found is not (var kind, var handler)
-            ? Unknown(call)
+        context.CommandType = found?.Handler.Name;
+        var outcome = isSkipped ? Outcomes.Refused("An operator had the command skipped.")
+            : found is not (var kind, var handler) ? Unknown(call)
             : Run(_forCommands, kind, key, exists, record, actor =>
             {
                 var work = new ActorWork(catalog, call, context, record, _version);

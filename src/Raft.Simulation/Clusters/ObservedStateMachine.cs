@@ -9,13 +9,23 @@ namespace Raft.Simulation.Clusters;
 /// Wraps the user's state machine and observes it. Its snapshots begin with the index of the last command, which tells what a
 /// restored state contains.
 /// </summary>
-internal sealed class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node) : ICapturingStateMachine, ISizedStateMachine
+internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, IStateMachine inner)
+    : ICapturingStateMachine, ISizedStateMachine
 {
-    private readonly IStateMachine _machine = group.Workload.CreateStateMachine();
+    private readonly IStateMachine _machine = inner;
     private LogIndex _lastCommand = LogIndex.Zero;
     private bool _isRestoring;
 
+    /// <summary>The user's state machine.</summary>
+    public IStateMachine Inner => _machine;
+
     public long StateBytes => (_machine as ISizedStateMachine)?.StateBytes ?? 0;
+
+    /// <summary>Wraps a new state machine of the group's workload. The wrapper is canonical if that one is.</summary>
+    public static ObservedStateMachine Create(SimulatedGroup group, SimulatedNode? node) =>
+        group.Workload.CreateStateMachine() is var inner && inner is ICanonicalStateMachine
+            ? new Canonical(group, node, inner)
+            : new ObservedStateMachine(group, node, inner);
 
     public bool NeedsSpace(ReadOnlyMemory<byte> command) => (_machine as ISizedStateMachine)?.NeedsSpace(command) ?? true;
 
@@ -54,6 +64,9 @@ internal sealed class ObservedStateMachine(SimulatedGroup group, SimulatedNode? 
     {
         if (node is not null) group.Observer.OnSnapshot(node.View, lastCommand, bytes, restored: null);
     }
+
+    private sealed class Canonical(SimulatedGroup group, SimulatedNode? node, IStateMachine inner)
+        : ObservedStateMachine(group, node, inner), ICanonicalStateMachine;
 
     private sealed class ObservedCapture(ObservedStateMachine machine, IStateCapture capture) : IStateCapture
     {

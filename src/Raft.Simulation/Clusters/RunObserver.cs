@@ -304,6 +304,9 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
     /// <summary>Raft promises nothing while a member lies, so no check observes what follows.</summary>
     public void EndChecks() => _checks = new CheckList([]);
 
+    /// <summary>Ends the checks whose assumption a scenario breaks on purpose.</summary>
+    public void EndChecks(Func<Check, bool> isEnded) => _checks = new CheckList([.. _checks.All.Where(check => !isEnded(check))]);
+
     /// <summary>The run is over.</summary>
     public void End()
     {

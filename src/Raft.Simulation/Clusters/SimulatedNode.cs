@@ -64,6 +64,9 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
             formed with { Participants = participants });
     }
 
+    /// <summary>Gives a node that is down other settings.</summary>
+    public void Reconfigure(RaftSettings settings) => Settings = settings.With(Settings.WhyReadOnly, Settings.Keys);
+
     /// <summary>Replaces the disk of a node that is down by a blank one.</summary>
     /// <param name="isNoticed">Whether its host notices that there was a journal.</param>
     public void LoseDisk(bool isNoticed) => Lose(left: 0, isNoticed ? "its journal is gone" : null);
@@ -141,7 +144,7 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
         Group.Observer.OnUpOrDown(this, isUp: false, "the node stopped");
     }
 
-    protected override IStateMachine NewStateMachine() => View.Machine = new ObservedStateMachine(Group, this);
+    protected override IStateMachine NewStateMachine() => View.Machine = ObservedStateMachine.Create(Group, this);
 
     private void Down()
     {

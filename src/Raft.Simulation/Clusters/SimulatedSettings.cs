@@ -86,6 +86,7 @@ internal static class SimulatedSettings
     private static readonly Config Base = ConfigurationFactory.ParseString("""
         akka.remote.dot-netty.tcp.maximum-frame-size = 1MiB
         raft { hibernate-after = 0s, effect-timeout = 2s, effect-backoff-max = 4s, timer-checkpoint-interval = 1s }
+        raft { apply-timeout = 0s, state-check-interval = 5s }
         """);
 
     private static readonly ConcurrentDictionary<(int Nodes, int Outsiders, string Hocon), RaftSettings[]> Cache = new();

@@ -45,6 +45,7 @@ internal static class StandardChecks
         new LeaderCompleteness(),
         new StateMachineSafety(),
         new AppliedPrefixes(),
+        new NoFalseAlarm(),
         new CommitAgreement(),
         new AppliedIsCommitted(),
         new TermsRise(),

@@ -21,6 +21,9 @@ internal sealed class StateReplay(Workload workload)
 
     public long Examined { get; private set; }
 
+    /// <summary>Whether a scenario lets state machines diverge on purpose.</summary>
+    public bool IsOff { get; set; }
+
     public void OnApplied(CommandContext context, ReadOnlyMemory<byte> command)
     {
         if (_commands.Count == 0 || context.Index > _commands[^1].Context.Index) _commands.Add((context.Again(), command));
@@ -31,6 +34,7 @@ internal sealed class StateReplay(Workload workload)
     /// <param name="snapshot">Its bytes.</param>
     public Violation? Compare(NodeView node, LogIndex lastCommand, ReadOnlySpan<byte> snapshot)
     {
+        if (IsOff) return null;
         Examined++;
         if (_replayed > 0 && _commands[_replayed - 1].Context.Index > lastCommand)
             (_machine, _replayed) = (workload.CreateStateMachine(), 0);

@@ -178,6 +178,12 @@ public sealed partial class SimulatedCluster : IDisposable
     /// <param name="title">The title of the diagram.</param>
     public Trace ToTrace(string title) => _recorder.ToTrace(title, command: "", _group, _group.Observer.Violation);
 
+    /// <summary>From now on, state machines may diverge, throw and skip commands.</summary>
+    internal FaultyStateMachines AllowFaultyStateMachines() => new(this, _group, _client);
+
+    /// <summary>Why a node last halted; null if it never did.</summary>
+    internal string? HaltReason(string node) => _halted.GetValueOrDefault(node);
+
     private void TellNodes(string nodes, object message)
     {
         foreach (var node in Nodes(nodes))

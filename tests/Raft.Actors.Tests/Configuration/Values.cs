@@ -17,6 +17,7 @@ internal static class Values
     public static object OtherThan(object? value) => value switch
     {
         null => new ClusterId("other"),
+        "" => "12-0a1b2c3d",
         GroupId => new GroupId("other"),
         bool flag => !flag,
         int and > 1 and < 10 and var number => number - 1,

@@ -71,12 +71,13 @@ public sealed class DiagnosticsActorTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Each_process_tells_every_key_but_its_name_so_that_differences_show()
+    public async Task Each_process_tells_every_key_but_its_name_and_folder_so_that_differences_show()
     {
         var found = await _nodes.DiagnoseAllAsync(Timeout, CancellationToken.None);
 
         Assert.All(found, node => Assert.Equal(
-            ReferenceTests.Leaves.Except(["raft.node-id"]).Order(), node.Settings.Select(s => s.Name).Order()));
+            ReferenceTests.Leaves.Except(["raft.node-id", "raft.apply-marker-folder"]).Order(),
+            node.Settings.Select(s => s.Name).Order()));
         Assert.Equal(
             [new NamedText("raft.client.request-timeout", "8000 ms"), new NamedText("raft.client.request-timeout", "9000 ms")],
             found.SelectMany(node => node.Settings).Where(s => s.Name == "raft.client.request-timeout"));

@@ -15,7 +15,7 @@ public sealed class LeadershipTransferTests
 
     private readonly RecordingRef _ann = new("ann");
     private readonly RecordingRef _bob = new("bob");
-    private readonly LeadershipTransfer _transfer = new(Settings);
+    private readonly LeadershipTransfer _transfer = new(Settings, isUnfit: () => false);
 
     [Fact]
     public void A_request_for_the_transfer_under_way_or_for_any_gets_its_outcome()

@@ -30,7 +30,8 @@ public sealed class StateMachineLinkTests
             new NodeScope(new GroupId("default"), RaftMember.Parse("n1=127.0.0.1:4053")), new StandingClock());
         var recovery = new RecoveryLog(new NodeId("n1"), NoLogger.Instance, () => TimeSpan.Zero);
         var link = new StateMachineLink(
-            TestSettings.With(""), telemetry, journal, () => new TextMachine(), recovery, new ChangeLog(maxBytes: 1));
+            TestSettings.With(""), telemetry, journal, () => new TextMachine(), recovery, new ChangeLog(maxBytes: 1),
+            new TestGuards().Integrity);
 
         link.Reapply(new LogIndex(1), new LogIndex(3), _ => new Term(1), _ => { });
         link.OnApplied(new EntriesApplied(new LogIndex(2)));

@@ -37,6 +37,7 @@ public sealed class StateMachineFailureTests : RaftScenario
     private void StaysDown(string reason)
     {
         Assert.Contains("the state machine failed: The command went boom.", reason);
+        Assert.Matches(@"It failed at command (\d-[0-9a-f]{8}) \(index \d, 4 bytes\)\..* set raft.skip-commands to \1 ", reason);
         AdvanceUnwatched(TimeSpan.FromHours(1));
         Assert.Equal(reason, Down().Reason);
         Assert.Equal(1, Disk.Recoveries);

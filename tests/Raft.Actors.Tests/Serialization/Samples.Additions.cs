@@ -6,6 +6,32 @@ namespace Raft.Actors.Tests.Serialization;
 /// <summary>Samples with the fields that later versions added.</summary>
 internal static partial class Samples
 {
+    /// <summary>What compares the replicas, and the status of a node with a faulty state machine.</summary>
+    private static IEnumerable<object> WithComparisons()
+    {
+        var hashes = new Fingerprint(new LogIndex(298), Version: 2, new LogIndex(100), 3, 4, new LogIndex(200), ulong.MaxValue);
+        var report = new ReplicaReport(N2, hashes, HasAlarm: true);
+        return
+        [
+            WithSignatures().OfType<AppendEntries>().First() with
+            {
+                Journal = Journal,
+                Comparison = new Comparison(new LogIndex(299), [report], new LogIndex(297)),
+            },
+            WithHibernation().OfType<AppendAccepted>().First() with { Journal = Journal, Report = report },
+            WithSignatures().OfType<NodeStatus>().First() with
+            {
+                RoleReason = "n2 leads",
+                PreVoteRounds = 2,
+                Host = "3f2a9c1b7d0e",
+                ApplyAlarm = "It hangs.",
+                DivergenceAlarm = "Replicas have diverged.",
+                HasDiverged = true,
+                SkippedCommands = [new LogIndex(17)],
+            },
+        ];
+    }
+
     /// <summary>Members that remember whom an operator removed, and the refusal of a cluster of one.</summary>
     private static IEnumerable<object> WithRemovals()
     {

@@ -120,7 +120,8 @@ public sealed class StateMachineActorTests : PatientTestKit
 
         private static Props Machine(IStateMachine machine, IActorRef test, NodeTelemetry telemetry) =>
             StateMachineActor.Props(
-                machine, new GroupId("letters"), test, 1000, partBytes: 1, telemetry, new ChangeLog(maxBytes: 1));
+                machine, new GroupId("letters"), test, 1000, partBytes: 1, telemetry, new ChangeLog(maxBytes: 1),
+                new TestGuards().Integrity.Guards);
 
         protected override void OnReceive(object message) =>
             (message is WriteSnapshot or ContinueSnapshot or ApplyCommitted or RestorePart ? _machine : _test).Tell(message);

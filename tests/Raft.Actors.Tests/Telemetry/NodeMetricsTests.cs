@@ -15,6 +15,25 @@ public sealed class NodeMetricsTests : RaftScenario
     public NodeMetricsTests() => _told = new Measurements(Meter);
 
     [Fact]
+    public void A_replica_that_differs_raises_the_alarm_with_its_name_and_index()
+    {
+        Node(log: [Entry(1, 1)]);
+        Assert.Equal(["0"], _told.Now("raft.alarm.divergence"));
+        var hashes = new Fingerprint(new LogIndex(1), Version: 1, LogIndex.Zero, Results: 1, Skips: 0, LogIndex.Zero, State: 0);
+        ReplicaReport[] reports = [new(new("n2"), hashes, false), new(new("n3"), hashes with { Results = 2 }, false)];
+
+        N2.Sends(new AppendEntries(Cluster, new("n2"), new Term(1), hashes.Index, new Term(1), [], LogIndex.Zero, Round: 0)
+        {
+            Comparison = new Comparison(hashes.Index, reports, LogIndex.Zero),
+        });
+        Settle();
+
+        Assert.Equal(["1"], _told.Now("raft.alarm.divergence"));
+        Assert.Equal(["1 raft.peer=n2", "1 raft.peer=n3"], _told.Now("raft.divergence.index"));
+        Assert.Equal(["0"], _told.Now("raft.alarm.apply"));
+    }
+
+    [Fact]
     public void An_election_that_is_won_counts_once()
     {
         Leader();

@@ -66,6 +66,9 @@ internal sealed class Bank : IRaftClient
     /// <summary>The size above which the group refuses a command.</summary>
     public int MaxCommandBytes { get; set; } = int.MaxValue;
 
+    /// <summary>Whether an operator has the next command skipped.</summary>
+    public bool SkipsNext { get; set; }
+
     public ActorHandle<Account> this[string name] => Actors.Get<Account>(name);
 
     public Task<decimal> BalanceOfAsync(string name) => this[name].AskAsync(new GetBalance());
@@ -114,7 +117,9 @@ internal sealed class Bank : IRaftClient
     {
         if (command.Length > MaxCommandBytes) throw new RequestRefusedException($"The command has {command.Length} bytes.");
         var context = new CommandContext(new LogIndex(++_index), new Term(1), Now);
-        var result = Machine.Apply(context, command);
+        if (SkipsNext) Machine.Skip(context, command);
+        var result = SkipsNext ? default : Machine.Apply(context, command);
+        SkipsNext = false;
         _effects.RemoveAll(effect => context.Withdrawn.Contains(effect.Id));
         _effects.AddRange(context.Emitted);
         return Task.FromResult(new Applied<ReadOnlyMemory<byte>>(context.Index, context.Term, result));

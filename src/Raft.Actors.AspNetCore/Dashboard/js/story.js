@@ -26,6 +26,8 @@ export function storyOf(cluster) {
 /** What an operator must see at once. All nodes report the same quota, so each text appears once. */
 export const alarmsOf = cluster => [...new Set(cluster.upNodes.flatMap(({ status }) => [
   status.tamperAlarm && `${status.nodeId} reports tampering: ${status.tamperAlarm}`,
+  status.applyAlarm,
+  status.divergenceAlarm,
   status.spaceAlarm,
 ]))].filter(Boolean);
 

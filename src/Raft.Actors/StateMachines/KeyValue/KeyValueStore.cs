@@ -9,7 +9,7 @@ namespace Raft.Actors.StateMachines.KeyValue;
 /// index of the write that set its value. Revisions are never reused, so compare-and-set is safe against a key that was deleted
 /// and created again. It publishes each change with the key as the topic, and the new value, or null for a deletion.
 /// </summary>
-public sealed partial class KeyValueStore : ICapturingStateMachine, ISizedStateMachine
+public sealed partial class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, ICanonicalStateMachine
 {
     /// <summary>Maximum length of a key in bytes of UTF-8.</summary>
     public const int MaxKeyBytes = 1024;

@@ -38,7 +38,8 @@ internal static class KeyTable
         BytesAttribute or ManyBytesAttribute => "bytes",
         FractionAttribute => "fraction",
         FlagAttribute => "on or off",
-        MembersAttribute => "list",
+        MembersAttribute or CommandsAttribute => "list",
+        FolderAttribute => "path",
         GroupNameAttribute or NodeNameAttribute or ClusterNameAttribute or ChoiceAttribute<LeadershipPreference> => "name",
         var unknown => throw new NotSupportedException($"{key} is a {unknown.GetType().Name}: say here what its unit is."),
     };

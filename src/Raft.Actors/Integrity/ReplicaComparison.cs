@@ -1,0 +1,127 @@
+using Akka.Event;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+
+namespace Raft.Actors.Integrity;
+
+/// <summary>
+/// A node's part in comparing the replicas, like etcd's corruption check (docs/design/node.md). The leader names an index in its
+/// heartbeats, the followers report their hashes at that index in their answers, and later heartbeats bring all reports to all
+/// nodes. It sends no message of its own, and nodes of earlier releases ignore it.
+/// </summary>
+/// <param name="self">The node.</param>
+/// <param name="hashes">The hashes of its replica.</param>
+/// <param name="log">Its log.</param>
+internal sealed class ReplicaComparison(NodeId self, ReplicaHashes hashes, ILoggingAdapter log)
+{
+    /// <summary>So long a round waits for members that are down, behind, or of an earlier release.</summary>
+    public const int HeartbeatsPerRound = 10;
+
+    private readonly Verdicts _verdicts = new();
+    private readonly List<ReplicaReport> _reports = [];
+    private volatile Difference[] _differences = [];
+    private LogIndex _appliedBefore;
+    private LogIndex _judged;
+    private int _heartbeats;
+    private Comparison _round = new(LogIndex.Zero, [], LogIndex.Zero);
+
+    /// <summary>Names the members that differ, and where; null if none does.</summary>
+    public string? Alarm { get; private set; }
+
+    /// <summary>Whether this node's replica differs from that of a majority.</summary>
+    public bool HasDiverged { get; private set; }
+
+    /// <summary>The members that differ, for any thread.</summary>
+    public IReadOnlyList<Difference> Differences => _differences;
+
+    /// <summary>The leader sends heartbeats: ends the round if it is complete or overdue, and begins the next.</summary>
+    /// <returns>What the heartbeats carry; null while nothing is applied.</returns>
+    public Comparison? OnHeartbeat(ClusterConfiguration members)
+    {
+        var (applied, checkpoint) = hashes.Newest;
+        var isIdle = applied == _appliedBefore;
+        _appliedBefore = applied;
+        if (_round.Index == LogIndex.Zero || _reports.Count >= members.All.Count || ++_heartbeats >= HeartbeatsPerRound)
+        {
+            _round = EndRound(members) with { Index = isIdle ? applied : checkpoint };
+            if (Report(_round.Index) is { } own) _reports.Add(own);
+        }
+
+        return _round.Index == LogIndex.Zero ? null : _round;
+    }
+
+    /// <summary>A follower has answered a heartbeat.</summary>
+    public void OnAnswer(NodeId follower, ReplicaReport? report)
+    {
+        if (report is null || report.Fingerprint.Index != _round.Index) return;
+        _reports.RemoveAll(earlier => earlier.Node == follower);
+        _reports.Add(report with { Node = follower });
+    }
+
+    /// <summary>A follower has got a heartbeat.</summary>
+    /// <returns>Its report for the answer; null if it was not asked, or has no hashes of that index.</returns>
+    public ReplicaReport? Answer(Comparison? comparison, ClusterConfiguration members)
+    {
+        if (comparison is null) return null;
+
+        // What it has collected as a leader is outdated when it leads again.
+        if (_round.Index > LogIndex.Zero) _round = new Comparison(LogIndex.Zero, [], LogIndex.Zero);
+        _reports.Clear();
+        if (comparison.Reports.Count > 0) Judge(comparison.Reports, comparison.AgreedAt, members);
+        return Report(comparison.Index);
+    }
+
+    private ReplicaReport? Report(LogIndex index) =>
+        index > LogIndex.Zero && hashes.At(index) is { } own ? new ReplicaReport(self, own, Alarm is not null) : null;
+
+    private Comparison EndRound(ClusterConfiguration members)
+    {
+        ReplicaReport[] reports = [.. _reports];
+        _reports.Clear();
+        _heartbeats = 0;
+        var isUnanimous = Array.TrueForAll(reports, report => report.Fingerprint == reports[0].Fingerprint);
+        var isCalm = isUnanimous && Alarm is null && !Array.Exists(reports, report => report.HasAlarm);
+        if (!isCalm) Judge(reports, _round.AgreedAt, members);
+        var agreedAt = isUnanimous && reports.Length >= members.All.Count ? _round.Index : _round.AgreedAt;
+        return new Comparison(_round.Index, isCalm ? [] : reports, agreedAt);
+    }
+
+    private void Judge(IReadOnlyList<ReplicaReport> all, LogIndex agreedAt, ClusterConfiguration members)
+    {
+        // A heartbeat may be late, and a report in this node's name may be that of a state which it no longer has.
+        if (all is not [{ Fingerprint.Index: var index }, ..] || index < _judged) return;
+        ReplicaReport[] reports =
+        [
+            .. all.Where(report => report.Fingerprint.Index == index && members.Contains(report.Node))
+                .Where(report => report.Node != self || report.Fingerprint == hashes.At(index))
+                .DistinctBy(report => report.Node),
+        ];
+        if (index <= hashes.Newest.Applied) _judged = index;
+        _verdicts.Judge(reports, agreedAt, members);
+        AdoptOldest(reports, members);
+        Announce();
+    }
+
+    /// <summary>
+    /// After an upgrade, each hash of results begins at its node's snapshot. All continue the oldest one, but only when every
+    /// voter has reported and none contradicts it; otherwise its copies could outvote a voter that is right.
+    /// </summary>
+    private void AdoptOldest(ReplicaReport[] reports, ClusterConfiguration members)
+    {
+        var all = reports.Select(report => report.Fingerprint).ToArray();
+        if (!reports.Any(report => report.Node == self) || all.Any(other => other.Version != all[0].Version)) return;
+        if (!members.VoterIds.All(voter => reports.Any(report => report.Node == voter))) return;
+        var oldest = all.MinBy(other => other.Origin.Value)!;
+        if (all.All(other => other.Origin != oldest.Origin || other.Results == oldest.Results)) hashes.Adopt(oldest);
+    }
+
+    private void Announce()
+    {
+        var alarm = _verdicts.Alarm;
+        if (alarm == Alarm) return;
+        (Alarm, HasDiverged) = (alarm, _verdicts.IsOutvoted(self));
+        _differences = [.. _verdicts.Differences];
+        if (alarm is null) log.Info("{Node} finds that the replicas agree again.", self);
+        else log.Error("{Alarm} Keep all data, and see docs/operate/state-machine.md.", alarm);
+    }
+}

@@ -1,0 +1,86 @@
+using System.IO.MemoryMappedFiles;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.StateMachines;
+
+/// <summary>
+/// A small mapped file that names the command being applied. A store to it costs no system call and no sync, and the operating
+/// system keeps it when the process aborts, as after a stack overflow. A power cut may leave an older value, so it is only a
+/// hint.
+/// </summary>
+internal sealed class ApplyMarker : IDisposable
+{
+    // Offsets of the command being applied, of the one within which a process last ended, and of how many did.
+    private const int Applying = 0;
+    private const int Suspected = 16;
+    private const int Endings = 32;
+    private const int Bytes = 48;
+
+    private readonly string _path;
+    private readonly MemoryMappedViewAccessor _view;
+    private CommandId _suspect;
+    private bool _isDisposed;
+
+    /// <exception cref="IOException">The file can't be used.</exception>
+    /// <exception cref="UnauthorizedAccessException">The file can't be used.</exception>
+    public ApplyMarker(string path)
+    {
+        (_path, _view) = (path, Map(path));
+        _suspect = Read(Suspected);
+        if (Read(Applying) is not { Index.Value: > 0 } interrupted) return;
+        var endings = interrupted == _suspect ? Math.Clamp(_view.ReadInt32(Endings), 0, int.MaxValue - 1) + 1 : 1;
+        Interrupted = (_suspect = interrupted, endings);
+        Write(Suspected, interrupted);
+        _view.Write(Endings, endings);
+        _view.Write(Applying, 0L);
+    }
+
+    /// <summary>The command within which the previous process ended, and how many in a row did; null if none.</summary>
+    public (CommandId Command, int Times)? Interrupted { get; }
+
+    public void Enter(CommandId command) => Write(Applying, command);
+
+    /// <summary>The state machine has returned from the command.</summary>
+    public void Leave(LogIndex index)
+    {
+        _view.Write(Applying, 0L);
+        if (index != _suspect.Index) return;
+        Write(Suspected, _suspect = default);
+    }
+
+    /// <summary>The process outlives the state machine. The file remains only to count the endings of a suspect.</summary>
+    public void Dispose()
+    {
+        if (_isDisposed) return;
+        _isDisposed = true;
+        _view.Write(Applying, 0L);
+        _view.Dispose();
+        try
+        {
+            if (_suspect == default) File.Delete(_path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // A file that names no command does no harm.
+        }
+    }
+
+    private static MemoryMappedViewAccessor Map(string path)
+    {
+        using var file = new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite, bufferSize: 0);
+
+        // A store to a hole in the file would abort the process on a full disk; a write only fails.
+        if (file.Length < Bytes) file.Write(new byte[Bytes]);
+        using var map = MemoryMappedFile.CreateFromFile(
+            file, mapName: null, capacity: 0, MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: true);
+        return map.CreateViewAccessor(0, Bytes);
+    }
+
+    private CommandId Read(int offset) => new(new LogIndex(_view.ReadInt64(offset)), _view.ReadUInt32(offset + sizeof(long)));
+
+    private void Write(int offset, CommandId command)
+    {
+        _view.Write(offset + sizeof(long), command.Checksum);
+        _view.Write(offset, command.Index.Value);
+    }
+}

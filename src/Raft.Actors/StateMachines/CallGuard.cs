@@ -1,0 +1,141 @@
+using Akka.Actor;
+using Akka.Event;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.StateMachines;
+
+/// <summary>
+/// Names the command at which a state machine hangs, throws or ends its process, and keeps from it those that an operator skips.
+/// The state machine's actor calls it; <see cref="Alarm"/> and <see cref="FailedAt"/> are for the node's thread.
+/// </summary>
+internal sealed class CallGuard
+{
+    /// <summary>Once can be chance: a process that is killed under load often is in some command.</summary>
+    private const int EndingsBeforeHalt = 2;
+
+    private readonly CallLimits _limits;
+    private readonly ILoggingAdapter _log;
+    private readonly CallWatchdog _watchdog;
+    private readonly long _seed;
+    private ApplyMarker? _marker;
+    private CommandId _fatal;
+
+    public CallGuard(CallLimits limits, IActionScheduler scheduler, ILoggingAdapter log)
+    {
+        (_limits, _log, _seed) = (limits, log, CommandId.SeedOf(limits.Group));
+        _watchdog = new CallWatchdog(
+            scheduler,
+            limits.Timeout,
+            call => log.Error("{Alarm}", AlarmOf(call)),
+            () => log.Info("The state machine of {Node} has returned.", limits.Node));
+    }
+
+    /// <summary>Says which call does not return, and how to see its stack; null if there is none.</summary>
+    public string? Alarm => _watchdog.Stuck is { } call ? AlarmOf(call) : null;
+
+    /// <summary>Says at which command the state machine threw, and how to skip it; null if it failed elsewhere.</summary>
+    public string? FailedAt { get; private set; }
+
+    /// <summary>The state machine's actor starts: finds out how the previous process ended.</summary>
+    public void Start()
+    {
+        if (_limits.MarkerFolder.Length == 0) return;
+        var path = Path.Combine(_limits.MarkerFolder, $"{_limits.Group}.{_limits.Node}.applying");
+        try
+        {
+            _marker = new ApplyMarker(path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
+        {
+            _log.Warning("{Node} can't use {Path}, so it can't name a command that ends its process: {Reason}",
+                _limits.Node, path, e.Message);
+        }
+
+        if (_marker?.Interrupted is not var (command, times)) return;
+        _log.Warning("The previous process of {Node} ended while group {Group} applied command {Command}.",
+            _limits.Node, _limits.Group, command.ToString());
+        if (times >= EndingsBeforeHalt) _fatal = command;
+    }
+
+    /// <summary>The state machine's actor has stopped.</summary>
+    public void Stop()
+    {
+        if (_watchdog.Current is CommandContext { Entry: { } entry } context)
+            FailedAt = $"It failed at {Describe(context)}. If that stops every node, all can skip it: set raft.skip-commands "
+                + $"to {CommandId.Of(entry, _seed)} on each (docs/operate/state-machine.md).";
+        _watchdog.Leave();
+        _marker?.Dispose();
+    }
+
+    /// <summary>Returns whether the operator has the state machine skip a command.</summary>
+    public bool Skips(LogEntry entry)
+    {
+        foreach (var named in _limits.Skipped)
+        {
+            if (named.Index != entry.Index || named != CommandId.Of(entry, _seed)) continue;
+            _log.Warning("{Node} skips command {Command} of group {Group}, as raft.skip-commands says.",
+                _limits.Node, named.ToString(), _limits.Group);
+            return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>Makes the state machine apply a command.</summary>
+    /// <exception cref="InvalidOperationException">
+    /// The command has ended the previous processes. The node halts with its name, and the next start tries it again.
+    /// </exception>
+    public ReadOnlyMemory<byte> Apply(IStateMachine machine, CommandContext context, LogEntry entry)
+    {
+        context.Entry = entry;
+        _watchdog.Enter(context);
+        if (_marker is not null)
+        {
+            var command = CommandId.Of(entry, _seed);
+            if (command == _fatal) throw new InvalidOperationException("the last processes all ended within the same command");
+            _marker.Enter(command);
+        }
+
+        var result = machine.Apply(context, entry.Command);
+        _marker?.Leave(entry.Index);
+        _watchdog.Leave();
+        return result;
+    }
+
+    /// <summary>Makes the state machine answer a query.</summary>
+    public ReadOnlyMemory<byte> Query(IStateMachine machine, Query query)
+    {
+        _watchdog.Enter(query);
+        try
+        {
+            return machine.Query(query.Payload);
+        }
+        finally
+        {
+            _watchdog.Leave();
+        }
+    }
+
+    /// <summary>
+    /// .NET gives a thread's stack only to that thread, to a debugger, or by aborting the thread, which may damage the process.
+    /// </summary>
+    private string AlarmOf(object call) =>
+        $"The state machine of {_limits.Node} in group {_limits.Group} has not returned from {Describe(call)} within "
+        + $"raft.apply-timeout. For its stack, run dotnet-stack report --process-id {Environment.ProcessId} and look for "
+        + $"{nameof(CallGuard)}.";
+
+    private string Describe(object call)
+    {
+        if (call is not CommandContext { Entry: { } entry } context) return $"a query of {((Query)call).Payload.Length} bytes";
+        var type = context.CommandType switch { Type known => $"{known.Name}, ", string name => $"{name}, ", _ => "" };
+        return $"command {CommandId.Of(entry, _seed)} (index {entry.Index}, {type}{entry.Command.Length} bytes)";
+    }
+}
+
+/// <summary>The settings of a <see cref="CallGuard"/>.</summary>
+/// <param name="Node">The node.</param>
+/// <param name="Group">Its group.</param>
+/// <param name="Timeout"><c>raft.apply-timeout</c>.</param>
+/// <param name="MarkerFolder"><c>raft.apply-marker-folder</c>.</param>
+/// <param name="Skipped"><c>raft.skip-commands</c>.</param>
+internal sealed record CallLimits(NodeId Node, GroupId Group, TimeSpan Timeout, string MarkerFolder, CommandId[] Skipped);

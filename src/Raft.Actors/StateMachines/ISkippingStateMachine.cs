@@ -1,0 +1,10 @@
+namespace Raft.Actors.StateMachines;
+
+/// <summary>
+/// A state machine that recognises repetitions by itself, and so must learn of a command that an operator has had skipped.
+/// </summary>
+internal interface ISkippingStateMachine : IStateMachine
+{
+    /// <summary>Takes note of a command without running the user's code for it.</summary>
+    void Skip(CommandContext context, ReadOnlyMemory<byte> command);
+}

@@ -1,0 +1,70 @@
+using Akka.Actor;
+using Akka.Event;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.StateMachines;
+
+/// <summary>Runs one <see cref="StateCheck"/> at a time in the state machine's actor, between its other messages.</summary>
+/// <param name="machine">The state machine.</param>
+/// <param name="guards">The interval, and the receiver of the hashes.</param>
+/// <param name="partBytes">Size of a part in bytes.</param>
+/// <param name="actor">The state machine's actor.</param>
+/// <param name="log">Its log.</param>
+internal sealed class StateChecks(
+    IStateMachine machine, StateMachineGuards guards, int partBytes, IActorRef actor, ILoggingAdapter log)
+{
+    private readonly TimeSpan _interval = machine is ICanonicalStateMachine ? guards.StateCheckInterval : TimeSpan.Zero;
+    private StateCheck? _current;
+
+    /// <summary>
+    /// Whether the state is hashed before an entry. The log time decides, so all replicas choose the same entries. Of several in
+    /// one batch only the last counts, because a replay passes many.
+    /// </summary>
+    /// <param name="before">The log time of the previous entry.</param>
+    /// <param name="entry">The entry.</param>
+    /// <param name="last">The last entry of its batch.</param>
+    public bool IsDue(TimeSpan before, LogEntry entry, LogEntry last) =>
+        ReplicaHashes.Passes(before, entry.Time, _interval) && !ReplicaHashes.Passes(entry.Time, last.Time, _interval);
+
+    public void Begin(LogIndex lastApplied)
+    {
+        End();
+        Attempt(() => actor.Tell(_current = new StateCheck(lastApplied, WholeState.CaptureOf(machine), partBytes)));
+    }
+
+    public void Continue(StateCheck check) => Attempt(() =>
+    {
+        if (check != _current) return;
+        if (check.HashNext() is not { } hash)
+        {
+            actor.Tell(check);
+            return;
+        }
+
+        guards.Hashes.OnStateHashed(check.Index, hash);
+        End();
+    });
+
+    /// <summary>Gives up the check that is under way; the replica then has no part in that comparison.</summary>
+    public void End()
+    {
+        var check = _current;
+        _current = null;
+        check?.End();
+    }
+
+    private void Attempt(Action hash)
+    {
+        try
+        {
+            hash();
+        }
+#pragma warning disable CA1031 // The user's code may throw anything; it has not changed its state.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            log.Warning(e, "The state machine could not write its state for the comparison with other nodes.");
+            End();
+        }
+    }
+}

@@ -1,0 +1,177 @@
+using System.Buffers;
+using Raft.Actors.Configuration;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+using Raft.Actors.Tests.Configuration;
+using Raft.Actors.Tests.Fixtures;
+using Xunit;
+
+namespace Raft.Actors.Tests.Integrity;
+
+/// <summary>A command that hangs, throws or ends the process is named.</summary>
+public sealed class CallGuardTests : IDisposable
+{
+    private static readonly LogEntry Entry = new(new LogIndex(7), new Term(1), EntryKind.Command, TextMachine.Bytes("42"));
+    private static readonly CommandId Id = CommandId.Of(Entry, CommandId.SeedOf(new GroupId("default")));
+
+    private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("raft-marker-");
+    private DirectoryInfo _folder;
+
+    public CallGuardTests() => _folder = _root.CreateSubdirectory("first");
+
+    public void Dispose() => _root.Delete(recursive: true);
+
+    [Fact]
+    public void A_command_that_does_not_return_is_named_once_with_its_type_until_it_returns()
+    {
+        var test = new TestGuards();
+        var calls = test.Integrity.Guards.Calls;
+
+        Apply(test, () =>
+        {
+            test.RunScheduled(4);
+            Assert.Null(calls.Alarm);
+            test.RunScheduled(20);
+            Assert.Equal(
+                $"The state machine of n1 in group default has not returned from command {Id} (index 7, Int32, 2 bytes) within "
+                + $"raft.apply-timeout. For its stack, run dotnet-stack report --process-id {Environment.ProcessId} and look for "
+                + "CallGuard.",
+                calls.Alarm);
+            Assert.Equal([$"ErrorLevel: {calls.Alarm}"], test.Lines);
+            Assert.True(test.Integrity.IsUnfit);
+        });
+
+        Assert.Null(calls.Alarm);
+        test.RunScheduled(1);
+        Assert.Equal("InfoLevel: The state machine of n1 has returned.", test.Lines[^1]);
+        Assert.True(test.IsIdle);
+    }
+
+    [Fact]
+    public void A_query_that_does_not_return_is_named_too()
+    {
+        var test = new TestGuards();
+        var calls = test.Integrity.Guards.Calls;
+
+        calls.Query(new Calling(() => test.RunScheduled(5)), new Query(1, TextMachine.Bytes("42")));
+
+        Assert.Contains("has not returned from a query of 2 bytes", Assert.Single(test.Lines));
+    }
+
+    [Fact]
+    public void A_state_machine_that_is_always_busy_with_another_command_raises_no_alarm()
+    {
+        var test = new TestGuards();
+
+        for (var i = 0; i < 10; i++) Apply(test, () => test.RunScheduled(3));
+
+        Assert.Empty(test.Lines);
+    }
+
+    [Fact]
+    public void The_next_start_names_the_command_within_which_the_process_ended_and_tries_it_again()
+    {
+        Abort(Start());
+
+        var next = Start();
+        Assert.Equal([$"WarningLevel: The previous process of n1 ended while group default applied command {Id}."], next.Lines);
+        Apply(next, () => { });
+        next.Integrity.Guards.Calls.Stop();
+
+        Assert.Empty(_folder.GetFiles());
+    }
+
+    [Fact]
+    public void A_command_that_ends_two_processes_halts_the_third_with_its_name_and_the_fourth_tries_it_again()
+    {
+        Abort(Start());
+        Abort(Start());
+
+        var third = Start();
+        Assert.Throws<InvalidOperationException>(() => Apply(third, () => Assert.Fail("It was applied.")));
+        third.Integrity.Guards.Calls.Stop();
+        Assert.Contains($"set raft.skip-commands to {Id} on each", third.Integrity.Guards.Calls.FailedAt);
+
+        Abort(Start());
+        Assert.Throws<InvalidOperationException>(() => Apply(Start(), () => { }));
+    }
+
+    [Fact]
+    public void A_process_that_ends_between_two_commands_names_none()
+    {
+        var first = Start();
+        Apply(first, () => { });
+        KeepFiles();
+
+        Assert.Empty(Start().Lines);
+    }
+
+    [Fact]
+    public void A_folder_that_is_missing_costs_only_a_warning()
+    {
+        _folder.Delete();
+
+        var test = Start();
+        Apply(test, () => { });
+
+        Assert.Contains("can't name a command that ends its process", Assert.Single(test.Lines));
+    }
+
+    [Fact]
+    public void An_id_skips_its_command_in_its_group_only()
+    {
+        Assert.True(new TestGuards($"raft.skip-commands = \"3-00000000, {Id}\"").Integrity.Guards.Calls.Skips(Entry));
+        Assert.False(new TestGuards($"raft.group = other\nraft.skip-commands = \"{Id}\"").Integrity.Guards.Calls.Skips(Entry));
+    }
+
+    [Theory]
+    [InlineData("1234")]
+    [InlineData("0-9f3a61c2")]
+    [InlineData("1234-9f3a")]
+    [InlineData("1234-9f3a61cz")]
+    public void What_is_not_an_id_is_refused_at_the_start(string text) => Assert.StartsWith(
+        $"raft.skip-commands: '{text}' is not a command's id",
+        Assert.Throws<RaftConfigurationException>(() => TestSettings.With($"raft.skip-commands = \"{text}\"")).Message);
+
+    private static void Apply(TestGuards test, Action within) =>
+        test.Integrity.Guards.Calls.Apply(new Calling(within), new CommandContext(Entry.Index), Entry);
+
+    private TestGuards Start()
+    {
+        var test = new TestGuards($"raft.apply-marker-folder = {HoconText.Quoted(_folder.FullName)}");
+        test.Integrity.Guards.Calls.Start();
+        return test;
+    }
+
+    /// <summary>The next start finds the files as they were within the command.</summary>
+    private void Abort(TestGuards test)
+    {
+        Apply(test, KeepFiles);
+        test.Integrity.Guards.Calls.Stop();
+    }
+
+    private void KeepFiles()
+    {
+        var files = _folder.GetFiles();
+        _folder = _root.CreateSubdirectory($"{_folder.Name}+");
+        foreach (var file in files) file.CopyTo(Path.Combine(_folder.FullName, file.Name));
+    }
+
+    private sealed class Calling(Action within)
+        : RaftStateMachine<int, int, int, int>(new JsonRaftCodec(System.Text.Json.JsonSerializerOptions.Default))
+    {
+        protected override int Unreadable => 0;
+
+        public override void TakeSnapshot(IBufferWriter<byte> snapshot) => throw new NotSupportedException();
+
+        public override void Restore(ReadOnlySequence<byte> snapshot) => throw new NotSupportedException();
+
+        protected override int Apply(CommandContext context, int command) => Query(command);
+
+        protected override int Query(int query)
+        {
+            within();
+            return query;
+        }
+    }
+}
