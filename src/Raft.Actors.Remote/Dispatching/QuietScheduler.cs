@@ -14,11 +14,15 @@ internal class QuietScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, I
     /// <summary>A timer takes no longer times. It rings early for what is due later, which does no harm.</summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromDays(1);
 
+    /// <summary>With fewer appointments, those that are cancelled may stay until they are due.</summary>
+    private const int MinSweep = 1024;
+
     private readonly Lock _lock = new();
     private readonly PriorityQueue<Appointment, TimeSpan> _appointments = new();
     private readonly TimeProvider _time;
     private readonly ITimer _timer;
     private TimeSpan _ringsAt = TimeSpan.MaxValue;
+    private int _sweepAt = MinSweep;
     private bool _isDisposed;
 
     /// <summary>Called by Akka.NET.</summary>
@@ -97,9 +101,19 @@ internal class QuietScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, I
         {
             if (_isDisposed) throw new SchedulerException("The scheduler has stopped.");
             var now = MonotonicClock;
+            if (_appointments.Count >= _sweepAt) Sweep();
             _appointments.Enqueue(appointment, now + delay);
             if (now + delay < _ringsAt) RingAt(now + delay, now);
         }
+    }
+
+    /// <summary>An application may start a timeout of an hour again with each message.</summary>
+    private void Sweep()
+    {
+        var live = _appointments.UnorderedItems.Where(item => !item.Element.IsCancelled).ToArray();
+        _appointments.Clear();
+        _appointments.EnqueueRange(live);
+        _sweepAt = Math.Max(MinSweep, 2 * live.Length);
     }
 
     private void OnRing(object? state) => RunBatch.Run(static scheduler => scheduler.RunDue(), this);

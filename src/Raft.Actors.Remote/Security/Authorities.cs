@@ -87,7 +87,7 @@ internal sealed class Authorities
         {
             null => throw new AuthenticationException($"The certificate needs one name such as raft://{_cluster}/node/n1."),
             var name when name.Cluster == _cluster => name,
-            var name => throw new AuthenticationException($"The certificate names {name}, but RAFT_CLUSTER is {_cluster}."),
+            var name => throw new AuthenticationException($"The certificate names {name}, but the cluster is {_cluster}."),
         };
     }
 

@@ -75,6 +75,23 @@ internal sealed class CertificateFolder(string path)
     public void Issue(PeerName name, DateTimeOffset now, int days = Certificates.DefaultDays, params string[] hosts) =>
         Replace(FileOf(name), Certificates.Issue(File.ReadAllText(Authority), name, now, days, hosts), Private);
 
+    /// <summary>Gives another folder the trusted CAs and new certificates, but not the key of the CA.</summary>
+    public void IssueTo(CertificateFolder target, IEnumerable<PeerName> names, DateTimeOffset now, params string[] hosts)
+    {
+        // A rotation writes the bundle first, so the bundle that is read second contains this CA.
+        var authority = File.ReadAllText(Authority);
+        CopyBundleTo(target);
+        foreach (var name in names)
+            Replace(target.FileOf(name), Certificates.Issue(authority, name, now, hosts: hosts), Private);
+    }
+
+    /// <summary>Gives another folder the trusted CAs, and creates it if necessary.</summary>
+    public void CopyBundleTo(CertificateFolder target)
+    {
+        Directory.CreateDirectory(target.PathOf(""));
+        Replace(target.Bundle, PemFile.Read(Bundle), Public);
+    }
+
     /// <summary>Writes a file at once.</summary>
     public static void Replace(string file, string content, UnixFileMode mode)
     {

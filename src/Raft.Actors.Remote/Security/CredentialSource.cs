@@ -1,14 +1,12 @@
 using System.Security.Authentication;
-using Akka.Actor.Setup;
 using Raft.Actors.Configuration;
 
 namespace Raft.Actors.Remote.Security;
 
 /// <summary>
-/// Reads the credentials of this process for each handshake, so that new ones need no restart. The transport finds it in the
-/// setup of its ActorSystem. Thread-safe.
+/// Reads the credentials of this process for each handshake, so that new ones need no restart. Thread-safe.
 /// </summary>
-internal sealed class CredentialSource : Setup
+internal sealed class CredentialSource
 {
     /// <summary>A process that issues its own certificate does so again after this time.</summary>
     private static readonly TimeSpan RenewAfter = TimeSpan.FromDays(30);
@@ -56,7 +54,7 @@ internal sealed class CredentialSource : Setup
     public PeerName Name { get; }
 
     /// <summary>Logs that the files are wrong, or that the certificate expires soon.</summary>
-    public Action<string> Warn { get; set; } = _ => { };
+    public Action<string> Warn { get; init; } = _ => { };
 
     /// <summary>What the files had at the last handshake or check of a connection.</summary>
     public Credentials Recent => _credentials!;
@@ -100,7 +98,7 @@ internal sealed class CredentialSource : Setup
         var own = _issuesOwn ? Certificates.Issue(text, Name, now, hosts: _hosts) : text;
         var credentials = new Credentials(Name, own, authorities);
         if (_signsLog && authorities.SignerOf(credentials.Own.TargetCertificate, out _) is null)
-            throw new AuthenticationException("Signatures carry no intermediate CA, so with RAFT_SIGN_LOG add it to ca.pem.");
+            throw new AuthenticationException("Signatures carry no intermediate CA, so for a signed log add it to ca.pem.");
         (_credentials, _files, _readAt, _warnedAt) = (credentials, files, now, default);
     }
 

@@ -14,7 +14,7 @@ internal enum PeerKind
 }
 
 /// <summary>The name in a certificate, such as <c>raft://shop/node/n1</c>.</summary>
-/// <param name="Cluster">The name of the cluster, <c>RAFT_CLUSTER</c>.</param>
+/// <param name="Cluster">The name of the cluster, which is that of its ActorSystems.</param>
 /// <param name="Kind">What the process is.</param>
 /// <param name="Name">The name of a node or a client; empty for gateways and lighthouses, which are all alike.</param>
 internal sealed partial record PeerName(string Cluster, PeerKind Kind, string Name = "")
@@ -32,7 +32,13 @@ internal sealed partial record PeerName(string Cluster, PeerKind Kind, string Na
     public string FileName => Name.Length > 0 ? $"{TextOf(Kind)}-{Name}.pem" : $"{TextOf(Kind)}.pem";
 
     /// <summary>The command that creates this file.</summary>
-    public string Command => $"raft cert {TextOf(Kind)} {Name}".TrimEnd();
+    public string Command =>
+        $"{(Cluster == "raft" ? "" : $"RAFT_CLUSTER={Cluster} ")}raft cert {TextOf(Kind)} {Name}".TrimEnd();
+
+    /// <summary>Why no certificate can have this name; null if one can.</summary>
+    public string? Problem => Parse(ToString()) == this
+        ? null
+        : $"No certificate can name {this}. Names have 1 to 64 letters, digits, dashes and underscores; a node's also dots.";
 
     /// <summary>Returns a kind as names, commands and settings spell it.</summary>
     public static string TextOf(PeerKind kind) => kind.ToString().ToLowerInvariant();

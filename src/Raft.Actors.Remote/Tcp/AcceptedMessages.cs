@@ -5,7 +5,7 @@ using Raft.Actors.Remote.Security;
 
 namespace Raft.Actors.Remote.Tcp;
 
-/// <summary>The messages that a kind of process may send: <c>accepted-messages</c> in <c>common.conf</c>.</summary>
+/// <summary>The messages that a kind of process may send: <c>accepted-messages</c> in <c>remote.conf</c>.</summary>
 /// <param name="config">The section of the transport.</param>
 /// <param name="kind">The kind of process.</param>
 internal sealed class AcceptedMessages(Config config, PeerKind kind)

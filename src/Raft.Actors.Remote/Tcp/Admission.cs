@@ -36,7 +36,8 @@ internal sealed class Admission(TcpSettings settings, Dialer dialer, Refusals re
         }
         catch (Exception e) when (e is AuthenticationException or FormatException)
         {
-            return Refuse(wire, $"{e.GetBaseException().Message.TrimEnd('.')}. Check RAFT_CERTS if it is one of your processes.");
+            var why = e.GetBaseException().Message.TrimEnd('.');
+            return Refuse(wire, $"{why}. Check {dialer.Setup.Names.Certificates} if it is one of your processes.");
         }
         catch (Exception e) when (Wire.IsBroken(e) || e is OperationCanceledException)
         {

@@ -20,10 +20,14 @@ internal sealed class Dialer : IExtension
 
     private Dialer(ActorSystem system)
     {
-        _settings = new TcpSettings(system.Settings.Config.GetConfig("akka.remote.dot-netty.tcp"));
+        _settings = new TcpSettings(system.Settings.Config.GetConfig(TcpSettings.Section));
         _refusals = Refusals.Of(system);
-        Credentials = system.Settings.Setup.Get<CredentialSource>().Value;
+        Setup = TransportSetup.Of(system);
+        Credentials = Setup.CredentialsOf(system);
     }
+
+    /// <summary>The setup of the transport.</summary>
+    public TransportSetup Setup { get; }
 
     /// <summary>The credentials of this process; null without TLS.</summary>
     public CredentialSource? Credentials { get; }
@@ -67,7 +71,7 @@ internal sealed class Dialer : IExtension
             var greeting = await wire.ReadHandshakeAsync(timeout.Token).ConfigureAwait(false);
             if (!greeting.SequenceEqual(Greeting(address)))
                 throw new AuthenticationException(
-                    $"{wire.Name} answers there, but has a different address. Check its RAFT_REMOTE, and RAFT_SEED_NODES here.");
+                    $"{wire.Name} answers there, but has a different address. Check {Setup.Names.Addresses}.");
             _names.Add(address, wire.Name!);
             return wire;
         }

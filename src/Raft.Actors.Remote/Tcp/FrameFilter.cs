@@ -11,7 +11,8 @@ namespace Raft.Actors.Remote.Tcp;
 /// </summary>
 /// <param name="accepted">The messages that the peer may send.</param>
 /// <param name="origin">The proven address of the peer, which all senders must have; null without TLS.</param>
-internal sealed partial class FrameFilter(AcceptedMessages accepted, Address? origin)
+/// <param name="acceptsOthers">Whether the peer may also send what it likes to actors that are not Raft's.</param>
+internal sealed partial class FrameFilter(AcceptedMessages accepted, Address? origin, bool acceptsOthers = false)
 {
     private const int FramePayload = 1, FrameInstruction = 2;
     private const int InstructionCommand = 1, InstructionHandshake = 2, HandshakeOrigin = 1;
@@ -19,8 +20,9 @@ internal sealed partial class FrameFilter(AcceptedMessages accepted, Address? or
     private const int ContainerEnvelope = 2, RefPath = 1;
     private const int EnvelopeRecipient = 1, EnvelopeMessage = 2, EnvelopeSender = 4, EnvelopeSequence = 5;
     private const int MessageBytes = 1, MessageSerializer = 2, MessageManifest = 3, SelectionMessage = 1;
+    private const int SelectionSteps = 2, StepKind = 1, StepText = 2;
     private const ulong Associate = 1, Quarantined = 5;
-    private const ulong SelectionSerializer = 6;
+    private const ulong SelectionSerializer = 6, MiscSerializer = 16, SystemSerializer = 22, RaftSerializer = 1414550;
 
     /// <summary>Akka.Remote and the nodes keep the paths of many senders in memory.</summary>
     private const int MaxPathBytes = 2048;
@@ -52,7 +54,47 @@ internal sealed partial class FrameFilter(AcceptedMessages accepted, Address? or
             return "a notice of quarantine";
         var envelope = new ProtoFields(frame).Message(FramePayload).Message(ContainerEnvelope);
         if (envelope.IsEmpty) return null;
+        return ObjectionOfRaft(envelope) is { } what && !(acceptsOthers && IsOfApplication(envelope)) ? what : null;
+    }
 
+    /// <summary>
+    /// Such a message may have any sender, because Akka.Cluster's tools forward messages. A system message that is dropped holds
+    /// up all later ones, so those pass that an application causes without harm to Raft's actors.
+    /// </summary>
+    private static bool IsOfApplication(ProtoFields envelope)
+    {
+        var recipient = new Recipient(Encoding.UTF8.GetString(envelope.Message(EnvelopeRecipient).Bytes(RefPath)));
+        var message = envelope.Message(EnvelopeMessage);
+        if (IsSelection(message))
+        {
+            var selection = message.Message(MessageBytes);
+            foreach (var step in selection.Repeated(SelectionSteps))
+            {
+                var fields = new ProtoFields(step);
+                recipient.Select(fields.Number(StepKind), Encoding.UTF8.GetString(fields.Bytes(StepText)));
+            }
+
+            message = selection.Message(SelectionMessage);
+        }
+
+        return (message.Number(MessageSerializer), Encoding.UTF8.GetString(message.Bytes(MessageManifest))) switch
+        {
+            (RaftSerializer or SelectionSerializer, _) => false,
+            (MiscSerializer, "ID") => true,
+            (SystemSerializer, "Akka.Dispatch.SysMsg.Watch, Akka" or "Akka.Dispatch.SysMsg.Unwatch, Akka") => true,
+
+            // From an actor that the application has deployed to the peer.
+            (SystemSerializer, "Akka.Dispatch.SysMsg.DeathWatchNotification, Akka" or "Akka.Dispatch.SysMsg.Failed, Akka"
+                or "Akka.Dispatch.SysMsg.Supervise, Akka") when recipient.IsGuardian => true,
+            _ => !recipient.IsProtected,
+        };
+    }
+
+    private static bool IsSelection(ProtoFields message) =>
+        message.Number(MessageSerializer) == SelectionSerializer && message.Bytes(MessageManifest).IsEmpty;
+
+    private string? ObjectionOfRaft(ProtoFields envelope)
+    {
         // Only system messages have a sequence number. For all others each of its bits is set.
         var sequence = envelope.Fixed64(EnvelopeSequence);
         if (sequence.IsEmpty || sequence.ContainsAnyExcept(byte.MaxValue)) return "a system message";
@@ -60,8 +102,7 @@ internal sealed partial class FrameFilter(AcceptedMessages accepted, Address? or
         if (sender.Length + envelope.Message(EnvelopeRecipient).Bytes(RefPath).Length > MaxPathBytes) return "a very long path";
         if (!sender.IsEmpty && !sender.StartsWith(_senders)) return "a message on behalf of another process";
         var message = envelope.Message(EnvelopeMessage);
-        if (message.Number(MessageSerializer) == SelectionSerializer && message.Bytes(MessageManifest).IsEmpty)
-            message = message.Message(MessageBytes).Message(SelectionMessage);
+        if (IsSelection(message)) message = message.Message(MessageBytes).Message(SelectionMessage);
         return accepted.Contains(message.Number(MessageSerializer), message.Bytes(MessageManifest))
             ? null
             : "a kind of message that it may not send";

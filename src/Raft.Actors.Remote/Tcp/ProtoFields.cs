@@ -29,6 +29,40 @@ internal readonly ref struct ProtoFields(ReadOnlySpan<byte> message)
     /// <summary>Returns a number; 0 if it is missing.</summary>
     public ulong Number(int field) => Find(field, WireFormat.WireType.Varint) is [_, ..] bytes ? Varint(bytes).Value : 0;
 
+    /// <summary>Returns each occurrence of a repeated field of bytes or messages.</summary>
+    public List<byte[]> Repeated(int field)
+    {
+        List<byte[]> all = [];
+        for (var rest = _message; !rest.IsEmpty;)
+        {
+            var value = Next(rest, out var tag, out rest);
+            if (WireFormat.GetTagFieldNumber(tag) != field) continue;
+            all.Add(WireFormat.GetTagWireType(tag) == WireFormat.WireType.LengthDelimited ? value.ToArray() : throw Ambiguous());
+        }
+
+        return all;
+    }
+
+    private static FormatException Ambiguous() => new("A field is ambiguous.");
+
+    /// <summary>Returns the value of the first field.</summary>
+    private static ReadOnlySpan<byte> Next(ReadOnlySpan<byte> fields, out byte tag, out ReadOnlySpan<byte> rest)
+    {
+        tag = fields[0];
+        var value = fields[1..];
+        var (length, start) = WireFormat.GetTagWireType(tag) switch
+        {
+            _ when tag >= Continues => throw new FormatException("A field has a number that Akka.Remote does not use."),
+            WireFormat.WireType.LengthDelimited => Varint(value),
+            WireFormat.WireType.Varint => ((ulong)Varint(value).Length, 0),
+            WireFormat.WireType.Fixed64 => ((ulong)sizeof(long), 0),
+            _ => throw new FormatException("A field has a type that Akka.Remote does not use."),
+        };
+        if (length > (ulong)(value.Length - start)) throw new FormatException("A field is longer than its message.");
+        rest = value[(start + (int)length)..];
+        return value.Slice(start, (int)length);
+    }
+
     private static (ulong Value, int Length) Varint(ReadOnlySpan<byte> bytes)
     {
         var value = 0UL;
@@ -45,21 +79,12 @@ internal readonly ref struct ProtoFields(ReadOnlySpan<byte> message)
     {
         var isFound = false;
         ReadOnlySpan<byte> found = [];
-        for (var rest = _message; rest is [var tag, .. var value];)
+        for (var rest = _message; !rest.IsEmpty;)
         {
-            var (length, start) = WireFormat.GetTagWireType(tag) switch
-            {
-                _ when tag >= Continues => throw new FormatException("A field has a number that Akka.Remote does not use."),
-                WireFormat.WireType.LengthDelimited => Varint(value),
-                WireFormat.WireType.Varint => ((ulong)Varint(value).Length, 0),
-                WireFormat.WireType.Fixed64 => ((ulong)sizeof(long), 0),
-                _ => throw new FormatException("A field has a type that Akka.Remote does not use."),
-            };
-            if (length > (ulong)(value.Length - start)) throw new FormatException("A field is longer than its message.");
-            rest = value[(start + (int)length)..];
+            var value = Next(rest, out var tag, out rest);
             if (WireFormat.GetTagFieldNumber(tag) != field) continue;
-            if (isFound || WireFormat.GetTagWireType(tag) != type) throw new FormatException("A field is ambiguous.");
-            found = value.Slice(start, (int)length);
+            if (isFound || WireFormat.GetTagWireType(tag) != type) throw Ambiguous();
+            found = value;
             isFound = true;
         }
 

@@ -1,30 +1,35 @@
 using System.Diagnostics.Metrics;
 using Akka.Actor;
+using Raft.Actors.Configuration;
 using Raft.Actors.Links;
 using Raft.Actors.Protocol;
 using Raft.Actors.Remote.Security;
-using Raft.Actors.Telemetry;
+using Raft.Actors.Remote.Signing;
 
 namespace Raft.Actors.Remote.Tcp;
 
 /// <summary>Tells the library what the transport knows.</summary>
-internal sealed class ProvingTransport(Dialer dialer, Refusals refusals, bool isExposed) : IProvingTransport
+internal sealed class ProvingTransport(Dialer dialer, Refusals refusals) : IProvingTransport
 {
+    private int _isMeasured;
+
     /// <inheritdoc/>
     public bool HasTls => dialer.Credentials is not null;
 
-    /// <summary>Gives the groups of an ActorSystem the proofs of its transport.</summary>
-    /// <param name="system">The ActorSystem, in which no group runs yet.</param>
-    /// <param name="isExposed">Whether strangers can reach the process.</param>
-    public static void AddTo(ActorSystem system, bool isExposed) =>
-        PeerProofs.Of(system).Transport = new ProvingTransport(Dialer.Of(system), Refusals.Of(system), isExposed);
-
-    /// <summary>Adds the figures of an ActorSystem's transport to the metrics of its node.</summary>
-    public static void Measure(ActorSystem system, NodeScope scope, Meter meter)
+    /// <summary>Gives the groups of an ActorSystem the proofs and the keys of its transport, before any of them runs.</summary>
+    public static void AddTo(ActorSystem system)
     {
-        KeyValuePair<string, object?>[] tags =
-            [new(RaftTelemetry.GroupTag, scope.Group.Value), new(RaftTelemetry.NodeTag, scope.Node.Id.Value)];
-        var refusals = Refusals.Of(system);
+        var dialer = Dialer.Of(system);
+        PeerProofs.Of(system).Transport = new ProvingTransport(dialer, Refusals.Of(system));
+        LogKeys.Of(system).Use(
+            dialer is { Setup.SignsLog: true, Credentials: { } own } ? new CertificateKeys(own) : null,
+            dialer.Setup.Names.SignLog);
+    }
+
+    /// <inheritdoc/>
+    public void Measure(Meter meter, KeyValuePair<string, object?>[] tags)
+    {
+        if (Interlocked.Exchange(ref _isMeasured, 1) == 1) return;
         meter.CreateObservableCounter(
             "raft.transport.refused_connections",
             () => new Measurement<long>(refusals.Connections, tags),
@@ -33,7 +38,7 @@ internal sealed class ProvingTransport(Dialer dialer, Refusals refusals, bool is
             "raft.transport.dropped_messages",
             () => new Measurement<long>(refusals.Messages, tags),
             description: "Messages that their senders may not send");
-        if (Dialer.Of(system).Credentials is not { } credentials) return;
+        if (dialer.Credentials is not { } credentials) return;
         meter.CreateObservableGauge(
             "raft.transport.certificate_remaining",
             () => new Measurement<long>(SecondsLeft(credentials.Recent), tags),
@@ -51,7 +56,8 @@ internal sealed class ProvingTransport(Dialer dialer, Refusals refusals, bool is
     public TransportDiagnostics Diagnose()
     {
         var credentials = dialer.Credentials?.Current();
-        return new(credentials is null ? null : SecondsLeft(credentials), isExposed, refusals.Connections, refusals.Messages)
+        long? secondsLeft = credentials is null ? null : SecondsLeft(credentials);
+        return new(secondsLeft, dialer.Setup.IsExposed, refusals.Connections, refusals.Messages)
         {
             ExpiringAuthority = credentials?.ExpiringAuthority,
         };

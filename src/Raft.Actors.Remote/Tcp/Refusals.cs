@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
 
@@ -6,6 +7,10 @@ namespace Raft.Actors.Remote.Tcp;
 /// <summary>Counts and logs what the transport of an ActorSystem refuses. Thread-safe.</summary>
 internal sealed class Refusals(ILoggingAdapter log) : IExtension
 {
+    private const int MaxRemembered = 100;
+    private static readonly TimeSpan Silence = TimeSpan.FromMinutes(10);
+
+    private readonly Dictionary<string, long> _warnedAt = [];
     private long _connections;
     private long _messages;
 
@@ -33,8 +38,18 @@ internal sealed class Refusals(ILoggingAdapter log) : IExtension
         if (warning is not null) Warn(warning);
     }
 
-    /// <summary>The logger writes a warning with this cause only once in a while.</summary>
-    private void Warn(string warning) => log.Warning(new InvalidDataException(), "{Warning}", warning);
+    /// <summary>A peer that is refused tries again several times a second.</summary>
+    private void Warn(string warning)
+    {
+        lock (_warnedAt)
+        {
+            if (_warnedAt.TryGetValue(warning, out var at) && Stopwatch.GetElapsedTime(at) < Silence) return;
+            if (_warnedAt.Count >= MaxRemembered) _warnedAt.Clear();
+            _warnedAt[warning] = Stopwatch.GetTimestamp();
+        }
+
+        log.Warning("{Warning}", warning);
+    }
 
     private sealed class Provider : ExtensionIdProvider<Refusals>
     {

@@ -38,10 +38,13 @@ internal sealed class TcpConnection : AssociationHandle
     {
         _wire = wire;
         _frames = new FrameReader((int)transport.MaximumPayloadBytes);
-        _filter = new FrameFilter(
-            new AcceptedMessages(transport.Config, wire.Name?.Kind ?? PeerKind.Node), wire.Name is null ? null : remote);
-        _writer = new FrameWriter(wire.Stream, Close);
         _dialer = Dialer.Of(transport.System);
+        var kind = wire.Name?.Kind ?? PeerKind.Node;
+        _filter = new FrameFilter(
+            new AcceptedMessages(transport.Config, kind),
+            wire.Name is null ? null : remote,
+            _dialer.Setup.AcceptsOtherMessages && kind is PeerKind.Node or PeerKind.Gateway);
+        _writer = new FrameWriter(wire.Stream, Close);
         _refusals = Refusals.Of(transport.System);
         _onClosed = onClosed;
         ReadHandlerSource.Task.ContinueWith(

@@ -8,6 +8,9 @@ namespace Raft.Actors.Remote.Tcp;
 /// <param name="config">That section.</param>
 internal sealed class TcpSettings(Config config)
 {
+    /// <summary>The path of the section.</summary>
+    public const string Section = "akka.remote.dot-netty.tcp";
+
     private readonly int _sendBufferBytes = (int)(config.GetByteSize("send-buffer-size") ?? 0);
     private readonly int _receiveBufferBytes = (int)(config.GetByteSize("receive-buffer-size") ?? 0);
 
@@ -47,6 +50,10 @@ internal sealed class TcpSettings(Config config)
 
     /// <summary>How often the certificates of open connections are checked again.</summary>
     public TimeSpan RecheckInterval { get; } = config.GetTimeSpan("tls.recheck-interval");
+
+    /// <summary>Returns whether the configuration of an ActorSystem selects <see cref="TcpTransport"/>.</summary>
+    public static bool NamesOwnTransport(Config system) =>
+        typeof(TcpTransport).IsAssignableFrom(Type.GetType(system.GetString($"{Section}.transport-class", "")));
 
     /// <summary>Sets the options of a connection.</summary>
     public void Apply(Socket socket)

@@ -42,6 +42,7 @@ internal class TcpTransport : Transport
         Config = config;
         _settings = new TcpSettings(config);
         _dialer = Dialer.Of(system);
+        ProvingTransport.AddTo(system);
         _admission = new Admission(_settings, _dialer, Refusals.Of(system));
         _log = Akka.Event.Logging.GetLogger(system, this);
         SchemeIdentifier = "tcp";

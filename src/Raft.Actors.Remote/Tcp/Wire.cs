@@ -19,6 +19,10 @@ internal sealed class Wire(Socket socket) : IDisposable
     /// <summary>The certificate of the peer, then its intermediate CAs, in DER.</summary>
     private byte[][] _shown = [];
 
+    /// <summary>.NET uses the TLS of the system; Windows has version 1.3 since Server 2022, which is build 20348.</summary>
+    public static bool HasTls13 =>
+        OperatingSystem.IsWindows() ? OperatingSystem.IsWindowsVersionAtLeast(10, 0, 20348) : !OperatingSystem.IsMacOS();
+
     /// <summary>The other end of the socket.</summary>
     public IPEndPoint Remote { get; } = (IPEndPoint)socket.RemoteEndPoint!;
 

@@ -101,6 +101,7 @@ public sealed class RaftBackup
         ArgumentNullException.ThrowIfNull(system);
         ArgumentNullException.ThrowIfNull(settings);
         ArgumentNullException.ThrowIfNull(backup);
+        settings = LogKeys.Of(system).AddTo(settings);
         var header = await BackupFormat.ReadHeaderAsync(backup, cancellationToken).ConfigureAwait(false);
 #pragma warning disable RS0030 // The ids must differ from all others, so they can't be repeatable.
         var numbers = new UnusedNumbers(new Random());

@@ -20,6 +20,8 @@ namespace Raft.Actors.Clients;
 /// </example>
 public sealed class RaftClient : IRaftClient
 {
+    private static long _count;
+
     private readonly ActorSystem _system;
     private readonly IActorRef _actor;
     private volatile bool _isDisposed;
@@ -61,7 +63,9 @@ public sealed class RaftClient : IRaftClient
         Func<string, IActorRef> resolve = ((ExtendedActorSystem)system).Provider.ResolveActorRef;
         var actor = ActorProps.Create(() => new RaftClientActor(contacts, resolve, settings, kind, cluster))
             .WithDispatcher(RaftDispatchers.Nodes);
-        return new RaftClient(system, system.ActorOf(actor));
+
+        // By this prefix a transport knows the actor as one of Raft's.
+        return new RaftClient(system, system.ActorOf(actor, $"raft.client-{Interlocked.Increment(ref _count)}"));
     }
 
     /// <inheritdoc/>

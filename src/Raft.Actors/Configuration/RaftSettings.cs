@@ -15,6 +15,9 @@ public sealed partial class RaftSettings
 {
     private const int FrameOverhead = 16 * 1024;
     private const int EntryOverhead = 4 * 1024;
+    /// <summary>What makes a service sign its logs.</summary>
+    internal const string SignLogOption = "the option SignLog of WithRaftTls";
+
     private const int MaxMembers = 9;
     private const double DriftLimit = 0.5;
     private string? _journalLoss;
@@ -119,6 +122,9 @@ public sealed partial class RaftSettings
     /// <summary>Signs and verifies the log; null if it is not signed (docs/design/security.md).</summary>
     internal INodeKeys? Keys { get => _keys; init => _keys = value; }
 
+    /// <summary>The setting that gives a node its <see cref="Keys"/>, as the reader of its log knows it.</summary>
+    internal string HowToSign { get; private set; } = SignLogOption;
+
     /// <summary>Whether the node only reads its journal and reports its status. It starts no state machine.</summary>
     internal bool OnlyReports { get => field || Keys is { CanSign: false }; init; }
 
@@ -150,6 +156,14 @@ public sealed partial class RaftSettings
     {
         var copy = (RaftSettings)MemberwiseClone();
         copy._journalLoss = journalLoss;
+        return copy;
+    }
+
+    /// <summary>Returns the same settings with other <see cref="Keys"/> and <see cref="HowToSign"/>.</summary>
+    internal RaftSettings SignedWith(INodeKeys? keys, string howToSign)
+    {
+        var copy = (RaftSettings)MemberwiseClone();
+        (copy._keys, copy.HowToSign) = (keys, howToSign);
         return copy;
     }
 

@@ -91,6 +91,7 @@ public sealed class RaftGroup : IRaftGroup
     {
         RequireDurableJournal(system, settings);
         SettingWarnings.Log(system, settings.Warnings);
+        settings = LogKeys.Of(system).AddTo(settings);
         directory ??= new NodeDirectory(settings.Members);
         var links = SharedLinks.Of(system);
         links.Start(settings);
@@ -102,6 +103,9 @@ public sealed class RaftGroup : IRaftGroup
         var scope = new NodeScope(settings.Group, new RaftMember(settings.NodeId, address.Host ?? "", address.Port ?? 0));
         var telemetry = new NodeTelemetry(scope, system.Scheduler);
         telemetry.ObserveLinks(() => links.Peers.Counts.Where(c => directory.Find(c.Key) is not null));
+        PeerProofs.Of(system).Transport?.Measure(
+            telemetry.Meter,
+            [new(RaftTelemetry.GroupTag, settings.Group.Value), new(RaftTelemetry.NodeTag, settings.NodeId.Value)]);
         var changes = new ChangeLog(settings.WatchBufferBytes);
         telemetry.ObserveWatches(() => changes.Watches.Count, () => changes.GoneCount);
         var shared = SharedByNodesOfSystem.Instance.Apply(system);

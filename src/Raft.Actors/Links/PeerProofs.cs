@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Raft.Actors.Protocol;
 
@@ -9,7 +10,7 @@ namespace Raft.Actors.Links;
 /// </summary>
 internal sealed class PeerProofs : IExtension
 {
-    /// <summary>The transport; null if it is one of Akka.NET. The program sets it before it starts a group.</summary>
+    /// <summary>The transport; null if it is one of Akka.NET. It is set before a group starts.</summary>
     public IProvingTransport? Transport { get; set; }
 
     /// <summary>Whether processes must prove their names.</summary>
@@ -41,4 +42,7 @@ internal interface IProvingTransport
 
     /// <summary>Describes the transport for operators.</summary>
     TransportDiagnostics Diagnose();
+
+    /// <summary>Adds its figures to the metrics of a node, unless an earlier node of the process has them.</summary>
+    void Measure(Meter meter, KeyValuePair<string, object?>[] tags);
 }

@@ -7,8 +7,6 @@ using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
-using Raft.Actors.Remote.Signing;
-using Raft.Actors.Remote.Tcp;
 using Raft.Actors.Sql;
 using Raft.Host.Access;
 using Raft.Host.Hooks;
@@ -116,7 +114,6 @@ internal sealed class NodeHost : IAsyncDisposable
         await _hosted.StartAsync().ConfigureAwait(false);
         var health = JournalHealth.Of(_system);
         _metrics = JournalMetrics.Measure(_group.Scope!, _data.Journal, health);
-        ProvingTransport.Measure(_system, _group.Scope!, _metrics);
     }
 
     /// <summary>The options of the node.</summary>
@@ -160,7 +157,6 @@ internal sealed class NodeHost : IAsyncDisposable
                 JournalLoss = _data.JournalLoss,
                 WhyReadOnly = () => health.WhyReadOnly,
                 IsOnReserve = () => health.IsOnReserve,
-                Keys = _options.Security.SignsLog ? new CertificateKeys(Dialer.Of(system).Credentials!) : null,
             };
         },
     };

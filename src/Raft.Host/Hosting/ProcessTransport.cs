@@ -21,11 +21,8 @@ internal static class ProcessTransport
         HostedSystem? hosted = null)
     {
         var self = node is { } id ? new PeerName(cluster, PeerKind.Node, id.Value) : new PeerName(cluster, PeerKind.Gateway);
-        var system = ActorSystems.Start(
-            cluster, remote, config, security with { Hosts = api.Hosts }, self, hosted is null ? null : hosted.Create);
-        var isExposed = (security.Warning(remote) ?? api.Security.Warning) is not null;
-        ProvingTransport.AddTo(system, isExposed);
-        return system;
+        security = security with { Hosts = api.Hosts, IsExposedElsewhere = api.Security.Warning is not null };
+        return ActorSystems.Start(cluster, remote, config, security, self, hosted is null ? null : hosted.Create);
     }
 
     /// <summary>Gives the options of an API the certificate of its process, and the gravest warning.</summary>

@@ -35,11 +35,14 @@ internal static class ActorSystems
         Listening.RequireRemote(remote);
         RequireTransportWithTls(config, security);
         foreach (var warning in Hocon.Strays(config)) ProgramLog.Warn(warning);
-        List<Setup> setups = [BootstrapSetup.Create().WithConfig(config)];
-        if (security.Open(self, remote) is { } credentials) setups.Add(credentials);
+        List<Setup> setups = [BootstrapSetup.Create().WithConfig(config), security.SetupOf(self, remote)];
         try
         {
-            return create?.Invoke(setups) ?? ActorSystem.Create(name, ActorSystemSetup.Create([.. setups]));
+            var system = create?.Invoke(setups) ?? ActorSystem.Create(name, ActorSystemSetup.Create([.. setups]));
+
+            // The doctor must also know of an exposed process whose operator has kept Akka.NET's transport.
+            if (!TcpSettings.NamesOwnTransport(config)) ProvingTransport.AddTo(system);
+            return system;
         }
         catch (Exception e)
         {
@@ -52,8 +55,8 @@ internal static class ActorSystems
     /// <summary>Each transport would ignore the TLS settings of the other, and send everything in the clear.</summary>
     private static void RequireTransportWithTls(Config config, PeerSecurity security)
     {
-        const string Tcp = "akka.remote.dot-netty.tcp";
-        var isOwn = typeof(TcpTransport).IsAssignableFrom(Type.GetType(config.GetString($"{Tcp}.transport-class", "")));
+        const string Tcp = TcpSettings.Section;
+        var isOwn = TcpSettings.NamesOwnTransport(config);
         if (isOwn && config.GetBoolean($"{Tcp}.enable-ssl"))
             throw new BadVariableException(
                 $"{Tcp}.enable-ssl is on, but this program's transport does not read it. Turn it off, and set RAFT_CERTS.");

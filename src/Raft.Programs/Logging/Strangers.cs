@@ -28,7 +28,6 @@ internal sealed partial class Strangers
     private static string? Explain(LogEvent log)
     {
         var text = log.Message?.ToString() ?? "";
-        if (log.Cause is InvalidDataException) return text;
         if (log.Cause?.GetType().Name is "AkkaProtocolException")
             return "An unknown process sent data that is not an Akka message and was disconnected.";
         return NonLocal().Match(text) is { Success: true } wrong

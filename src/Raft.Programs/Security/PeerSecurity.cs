@@ -1,5 +1,6 @@
 using Raft.Actors.Configuration;
 using Raft.Actors.Remote.Security;
+using Raft.Actors.Remote.Tcp;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
 using Raft.Programs.Logging;
@@ -9,6 +10,12 @@ namespace Raft.Programs.Security;
 /// <summary>How a process protects its connections to the others. By default it has no TLS, and only loopback.</summary>
 internal sealed record PeerSecurity
 {
+    /// <summary>The variables that the warnings of the transport and of the nodes name.</summary>
+    public static SettingNames Names { get; } = new(
+        Certificates: "RAFT_CERTS",
+        Addresses: "its RAFT_REMOTE, and RAFT_SEED_NODES here",
+        SignLog: "RAFT_SIGN_LOG=1 and RAFT_CERTS");
+
     /// <summary>The folder of the certificates; null for no TLS.</summary>
     public string? Folder { get; init; }
 
@@ -24,9 +31,8 @@ internal sealed record PeerSecurity
     /// <summary>Whether the process may listen on a network without TLS.</summary>
     public bool AllowsInsecure { get; init; }
 
-    /// <summary>.NET uses the TLS of the system; Windows has version 1.3 since Server 2022, which is build 20348.</summary>
-    private static bool HasTls13 =>
-        OperatingSystem.IsWindows() ? OperatingSystem.IsWindowsVersionAtLeast(10, 0, 20348) : !OperatingSystem.IsMacOS();
+    /// <summary>Whether strangers can reach the process in another way, such as by its API.</summary>
+    public bool IsExposedElsewhere { get; init; }
 
     /// <summary>Reads <c>RAFT_CERTS</c>, <c>RAFT_CERTS_AUTO</c>, <c>RAFT_SIGN_LOG</c> and <c>RAFT_INSECURE</c>.</summary>
     /// <exception cref="BadVariableException">A value is invalid, or the values contradict each other.</exception>
@@ -57,7 +63,7 @@ internal sealed record PeerSecurity
     /// <exception cref="BadVariableException">They can't be used, or the address needs some.</exception>
     public CredentialSource? Open(PeerName name, OwnAddress address)
     {
-        if (PlatformWarning(HasTls13) is { } lack) ProgramLog.Warn(lack);
+        if (PlatformWarning(Wire.HasTls13) is { } lack) ProgramLog.Warn(lack);
         if (Folder is not null) return CredentialsOf(name);
         if (Warning(address) is not { } warning) return null;
         if (!AllowsInsecure)
@@ -66,6 +72,19 @@ internal sealed record PeerSecurity
                 + $"'{name.Command}', and set RAFT_CERTS to their folder; or set RAFT_INSECURE=1 if you trust the network.");
         ProgramLog.Warn(warning);
         return null;
+    }
+
+    /// <summary>Returns the setup of the transport of a process that is about to listen.</summary>
+    /// <exception cref="BadVariableException">The credentials can't be used, or the address needs some.</exception>
+    public TransportSetup SetupOf(PeerName name, OwnAddress address)
+    {
+        var credentials = Open(name, address);
+        return new TransportSetup(_ => credentials)
+        {
+            SignsLog = SignsLog,
+            IsExposed = IsExposedElsewhere || Warning(address) is not null,
+            Names = Names,
+        };
     }
 
     /// <summary>Returns the credentials of a process that has a <see cref="Folder"/>.</summary>

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Raft.Actors.Links;
 using Raft.Actors.Protocol;
@@ -14,4 +15,9 @@ internal sealed class FixedProofs(Func<Address, string?> nodeAt) : IProvingTrans
     public Task ProveAsync(Address process) => Task.CompletedTask;
 
     public TransportDiagnostics Diagnose() => new(null, IsExposed: false, 0, 0);
+
+    public void Measure(Meter meter, KeyValuePair<string, object?>[] tags)
+    {
+        // It counts nothing.
+    }
 }

@@ -8,6 +8,7 @@ internal static class RemoteArrows
         ("Dispatching", []),
         ("Security", []),
         ("Signing", ["Security"]),
-        ("Tcp", ["Dispatching", "Security"]),
+        ("Tcp", ["Dispatching", "Security", "Signing"]),
+        (Arrows.Root, ["Security", "Tcp"]),
     ]);
 }

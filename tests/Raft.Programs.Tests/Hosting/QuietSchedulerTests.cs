@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
@@ -75,6 +76,20 @@ public sealed class QuietSchedulerTests : IDisposable
     }
 
     [Fact]
+    public void Timeouts_that_are_cancelled_long_before_they_are_due_do_not_fill_the_memory()
+    {
+        After(100, "heartbeat");
+        var first = CancelledTimeout();
+
+        for (var i = 0; i < 2000; i++) CancelledTimeout();
+        GC.Collect();
+
+        Assert.False(first.IsAlive);
+        _clock.Advance(100);
+        Assert.Equal(["heartbeat"], _done);
+    }
+
+    [Fact]
     public void An_action_that_fails_stops_no_other()
     {
         Actions.ScheduleOnce(Ms(10), () => throw new InvalidOperationException("expected"));
@@ -97,6 +112,15 @@ public sealed class QuietSchedulerTests : IDisposable
     }
 
     private static TimeSpan Ms(double milliseconds) => TimeSpan.FromMilliseconds(milliseconds);
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private WeakReference CancelledTimeout()
+    {
+        using var cancel = new Cancelable(Actions);
+        Actions.ScheduleOnce(TimeSpan.FromHours(1), () => _done.Add("timeout"), cancel);
+        cancel.Cancel();
+        return new WeakReference(cancel);
+    }
 
     private void After(int milliseconds, string what) => Actions.ScheduleOnce(Ms(milliseconds), () => _done.Add(what));
 

@@ -11,6 +11,7 @@ public sealed class FrameFilterTests
     private static readonly byte[] Append = Message(RaftSerializer, "AE");
 
     private readonly FrameFilter _ofNode = new(Accepted(PeerKind.Node), Origin);
+    private readonly FrameFilter _ofService = new(Accepted(PeerKind.Node), Origin, acceptsOthers: true);
 
     [Theory]
     [InlineData(RaftSerializer, "AE", "node")]
@@ -30,6 +31,47 @@ public sealed class FrameFilterTests
 
         Assert.Equal(kinds, Passing(Message(serializer, manifest)));
         Assert.Equal(kinds, Passing(Selection(Message(serializer, manifest))));
+    }
+
+    [Theory]
+    [InlineData("/user/orders", true)]
+    [InlineData("/user/rafting/raft-a", true)]
+    [InlineData("/user/raft-a/../orders", true)]
+    [InlineData("/system/sharding/orders", true)]
+    [InlineData("/temp/a", true)]
+    [InlineData("/remote", true)]
+    [InlineData("/", false)]
+    [InlineData("/user", false)]
+    [InlineData("/user#1/raft-a", false)]
+    [InlineData("/user/./raft-a", false)]
+    [InlineData("/user/raft-a/node", false)]
+    [InlineData("/user/raft.client-1", false)]
+    [InlineData("/user/orders/../raft.links", false)]
+    [InlineData("/system/akka.persistence.journal.sql", false)]
+    public void A_message_of_the_service_reaches_all_actors_but_those_that_Raft_needs(string path, bool passes)
+    {
+        var json = Message(1, "");
+
+        Assert.Equal(passes, _ofService.Objection(Forwarded(path, json)) is null);
+        Assert.Equal(passes, _ofService.Objection(Forwarded("/", Selection(path, json))) is null);
+        Assert.NotNull(_ofNode.Objection(Forwarded(path, json)));
+    }
+
+    [Theory]
+    [InlineData("/user/order*", true)]
+    [InlineData("/user/orders/*", true)]
+    [InlineData("/user/*", false)]
+    [InlineData("/user/r?ft-a", false)]
+    [InlineData("/*/raft-a", false)]
+    [InlineData("/user/orders/**/../raft-a", false)]
+    public void A_wildcard_passes_only_if_it_can_match_none_of_them(string pattern, bool passes) =>
+        Assert.Equal(passes, _ofService.Objection(Forwarded("/", Selection(pattern, Message(1, "")))) is null);
+
+    [Fact]
+    public void A_message_of_Raft_does_not_pass_as_one_of_the_service()
+    {
+        Assert.NotNull(_ofService.Objection(Forwarded("/user/orders", Append)));
+        Assert.NotNull(_ofService.Objection(Forwarded("/", Selection("/user/orders", Selection("../raft-a", Append)))));
     }
 
     [Fact]

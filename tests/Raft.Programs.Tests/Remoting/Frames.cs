@@ -34,6 +34,20 @@ internal static class Frames
     public static byte[] Frame(byte[] message, string sender = OwnSender, long sequence = -1) => Field(1, Field(
         2, [.. Field(2, message), .. Field(4, Field(1, sender)), 0x29, .. BitConverter.GetBytes(sequence)]));
 
+    /// <summary>A frame that is forwarded in the name of a third process.</summary>
+    public static byte[] Forwarded(string path, byte[] message) => Field(1, Field(2,
+    [
+        .. Field(1, Field(1, $"akka.tcp://raft@10.0.0.1:4053{path}")), .. Field(2, message),
+        .. Field(4, Field(1, "akka.tcp://raft@10.0.0.3:4053/user/a")), 0x29, .. BitConverter.GetBytes(-1L),
+    ]));
+
+    public static byte[] Selection(string path, byte[] message) => Message(6, "",
+    [
+        .. Field(1, message),
+        .. path.Split('/', StringSplitOptions.RemoveEmptyEntries).SelectMany(step =>
+            Field(2, [.. Number(1, step == ".." ? 1 : step.AsSpan().ContainsAny('*', '?') ? 3 : 2), .. Field(2, step)])),
+    ]);
+
     private static byte[] Field(int field, string text) => Field(field, Encoding.UTF8.GetBytes(text));
 
     private static byte[] Field(int field, byte[] bytes) => [(byte)((field << 3) | 2), .. Varint(bytes.Length), .. bytes];

@@ -1,0 +1,27 @@
+using Akka.Actor;
+using Raft.Actors.Signing;
+
+namespace Raft.Actors.Configuration;
+
+/// <summary>The keys with which all nodes of an ActorSystem sign their logs. Its transport has them, if any.</summary>
+internal sealed class LogKeys : IExtension
+{
+    private (INodeKeys? Keys, string HowToSign)? _given;
+
+    /// <summary>The keys of an ActorSystem.</summary>
+    public static LogKeys Of(ActorSystem system) => system.WithExtension<LogKeys, Provider>();
+
+    /// <summary>Sets the keys, before any node starts.</summary>
+    /// <param name="keys">The keys; null if the logs are not signed.</param>
+    /// <param name="howToSign">See <see cref="RaftSettings.HowToSign"/>.</param>
+    public void Use(INodeKeys? keys, string howToSign) => _given = (keys, howToSign);
+
+    /// <summary>Returns the settings of a node with the keys, unless they have their own.</summary>
+    public RaftSettings AddTo(RaftSettings settings) =>
+        _given is var (keys, howToSign) ? settings.SignedWith(settings.Keys ?? keys, howToSign) : settings;
+
+    private sealed class Provider : ExtensionIdProvider<LogKeys>
+    {
+        public override LogKeys CreateExtension(ExtendedActorSystem system) => new();
+    }
+}
