@@ -6,6 +6,7 @@ using Examples.Shared;
 using Raft.Actors.AspNetCore;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
+using Raft.Actors.Remote;
 using Raft.Actors.Sqlite;
 using Raft.ReplicatedActors.Hosting;
 
@@ -24,6 +25,7 @@ builder.WebHost.UseUrls(self.Http);
 builder.Services.AddAkka("bank", akka => akka
     .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
     .WithSqliteJournal(Path.Combine(data, self.Id))
+    .WithRaftTls(Path.Combine(data, "certs"), tls => tls.CreateCertificates = true)
     .WithReplicatedActors("bank", actors =>
     {
         actors.Version = 2;

@@ -1,18 +1,21 @@
 using Akka.Hosting;
+using Raft.Actors.Remote;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Hosting;
 
 var builder = WebApplication.CreateBuilder(args);
-builder.Services.AddAkka("counters", akka => akka.WithReplicatedActors("counters", actors =>
-{
-    actors.Add<Counter>();
-    actors.Raft = raft =>
+builder.Services.AddAkka("counters", akka => akka
+    .WithRaftTls("data/certs", tls => tls.CreateCertificates = true)
+    .WithReplicatedActors("counters", actors =>
     {
-        raft.NodeId = "n1";
-        raft.Members = ["n1=127.0.0.1:4053"];
-        raft.AllowInMemoryJournal = true;
-    };
-}));
+        actors.Add<Counter>();
+        actors.Raft = raft =>
+        {
+            raft.NodeId = "n1";
+            raft.Members = ["n1=127.0.0.1:4053"];
+            raft.AllowInMemoryJournal = true;
+        };
+    }));
 builder.Services.AddReplicatedActors();
 
 var app = builder.Build();

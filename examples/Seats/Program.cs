@@ -3,6 +3,7 @@ using Examples.Shared;
 using Raft.Actors.AspNetCore;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
+using Raft.Actors.Remote;
 using Raft.Actors.Sqlite;
 using Seats.Domain;
 using Seats.Http;
@@ -19,10 +20,12 @@ if (self is null)
     return 2;
 }
 
+var data = builder.Configuration["Data"]!;
 builder.WebHost.UseUrls(self.Http);
 builder.Services.AddAkka("seats", akka => akka
     .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
-    .WithSqliteJournal(Path.Combine(builder.Configuration["Data"]!, self.Id))
+    .WithSqliteJournal(Path.Combine(data, self.Id))
+    .WithRaftTls(Path.Combine(data, "certs"), tls => tls.CreateCertificates = true)
     .WithRaft<SeatPlan>("seats", options =>
     {
         options.NodeId = self.Id;

@@ -145,7 +145,7 @@ internal sealed class RpcAdmission(
     private bool IsUnsigned(NodeId leader, bool isSigned)
     {
         if (isSigned)
-            node.WarnOnce($"{node.Id} can't follow {leader}, which signs its log. Start {node.Id} with RAFT_SIGN_LOG=1.");
+            node.WarnOnce($"{node.Id} can't follow {leader}, which signs its log. Set {node.Settings.HowToSign}.");
         return !isSigned;
     }
 

@@ -9,7 +9,7 @@ namespace Raft.Actors.Signing;
 /// </summary>
 internal sealed partial class LogAuthenticator
 {
-    private const string NoSignatures = "it has no signatures: it was written without RAFT_SIGN_LOG, or somebody removed them";
+    private const string NoSignatures = "it has no signatures: its node did not sign its log, or somebody removed them";
 
     /// <summary>The last entry that the newest snapshot replaces. The log that the snapshot keeps must lead to it.</summary>
     private LogPoint _snapshot;

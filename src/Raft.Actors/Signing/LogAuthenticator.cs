@@ -105,7 +105,7 @@ internal sealed partial class LogAuthenticator(NodeId self, GroupId group, INode
         new(sender, $"{sender} sent a snapshot that differs from the signed one of entry {signed.Head.Last.Index}.", signed);
 
     private static Tampering Unsigned(NodeId sender) =>
-        Mistake($"{sender} sends its log without signatures. RAFT_SIGN_LOG must be the same on all nodes.");
+        Mistake($"{sender} sends its log without signatures. Either all nodes sign their logs, or none.");
 
     private static Tampering Mistake(string text, params SignedHead[] evidence) =>
         new(null, text, evidence) { MayBeMistake = true };

@@ -67,12 +67,8 @@ internal sealed class OfflineNode : IAsyncDisposable
         var (data, system) = Open(folder, wanted: null, variables);
         try
         {
-            var settings = new RaftSettings(system.Settings.Config)
-            {
-                JournalLoss = data.JournalLoss,
-                Recovery = recovery,
-                Keys = verifier ?? KeysOf(data.Node, variables),
-            };
+            LogKeys.Of(system).Use(verifier ?? KeysOf(data.Node, variables), PeerSecurity.Names.SignLog);
+            var settings = new RaftSettings(system.Settings.Config) { JournalLoss = data.JournalLoss, Recovery = recovery };
             return new OfflineNode(data, system, RaftGroup.Start(system, settings, () => new ProgramStore()));
         }
         catch
@@ -113,7 +109,8 @@ internal sealed class OfflineNode : IAsyncDisposable
         var (data, system) = Open(folder, node, variables);
         try
         {
-            var settings = new RaftSettings(system.Settings.Config) { Keys = KeysOf(node, variables) };
+            LogKeys.Of(system).Use(KeysOf(node, variables), PeerSecurity.Names.SignLog);
+            var settings = new RaftSettings(system.Settings.Config);
             await RaftBackup.ImportAsync(system, settings, backup, isTrusted, cancellationToken).ConfigureAwait(false);
         }
         finally

@@ -1,6 +1,7 @@
 using Akka.Hosting;
 using Raft.Actors.AspNetCore;
 using Raft.Actors.Hosting;
+using Raft.Actors.Remote;
 using Raft.Actors.Sqlite;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Hosting;
@@ -13,9 +14,10 @@ internal static class Node
     public static WebApplication Build(WebApplicationBuilder builder, NodeSettings node)
     {
         builder.WebHost.UseUrls(node.Http);
-        builder.Services.AddAkka("service", akka => akka
+        builder.Services.AddAkka(NodeSettings.SystemName, akka => akka
             .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
             .WithSqliteJournal(node.Folder)
+            .WithRaftTls(node.Certs, tls => tls.CreateCertificates = node.CreatesCerts)
             .WithReplicatedActors("stock", actors =>
             {
                 actors.Add<Stock>();

@@ -2,6 +2,7 @@ using Akka.Hosting;
 using Raft.Actors.AspNetCore;
 using Raft.Actors.Clients;
 using Raft.Actors.Hosting;
+using Raft.Actors.Remote;
 using Raft.Actors.Sqlite;
 using Raft.Actors.StateMachines;
 
@@ -15,9 +16,10 @@ internal static class Node
     public static WebApplication Build(WebApplicationBuilder builder, NodeSettings node)
     {
         builder.WebHost.UseUrls(node.Http);
-        builder.Services.AddAkka("service", akka => akka
+        builder.Services.AddAkka(NodeSettings.SystemName, akka => akka
             .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
             .WithSqliteJournal(node.Folder)
+            .WithRaftTls(node.Certs, tls => tls.CreateCertificates = node.CreatesCerts)
             .WithRaft<Stock>("stock", options =>
             {
                 options.NodeId = node.Id;

@@ -3,14 +3,21 @@ using Raft.Actors.Configuration;
 namespace RaftApp;
 
 /// <summary>What appsettings.json, the environment and the command line say about one node.</summary>
-internal sealed record NodeSettings(string Id, string Http, string Folder, string[] Members)
+internal sealed record NodeSettings(string Id, string Http, string Folder, string[] Members, string Certs, bool CreatesCerts)
 {
+    /// <summary>The name of the ActorSystem, which the certificates contain.</summary>
+    public const string SystemName = "service";
+
     public static NodeSettings[] OfThisProcess(IConfiguration configuration)
     {
         var nodes = configuration.GetSection("Nodes").GetChildren().ToArray();
         var members = nodes.Select(node => $"{node.Key}={node["Raft"]}").ToArray();
         var data = configuration["Data"]!;
-        var all = nodes.Select(node => new NodeSettings(node.Key, node["Http"]!, Path.Combine(data, node.Key), members));
+
+        // Without the setting Certs, the nodes share a folder and create their certificates in it. That is for development.
+        var certs = configuration["Certs"];
+        var all = nodes.Select(node => new NodeSettings(
+            node.Key, node["Http"]!, Path.Combine(data, node.Key), members, certs ?? Path.Combine(data, "certs"), certs is null));
         if (configuration["NodeId"] is not { } id) return [.. all];
 
         var own = all.FirstOrDefault(node => node.Id == id) ?? throw new RaftConfigurationException(

@@ -55,7 +55,7 @@ public sealed class SignedLogTests : IDisposable
         await SaysAsync("verify @receipt --signers 4", 1, "asks for 4 nodes");
         await SaysAsync("verify @backup", 0, "A signature is from a retired CA.");
         await SaysAsync("verify @n1", 0, "The journal of n1 matches its signatures.");
-        await SaysAsync("recover --data @n1", 1, "its journal is signed", signs: false);
+        await SaysAsync("recover --data @n1", 1, "its journal is signed. Set RAFT_SIGN_LOG=1", signs: false);
 
         Forge(receipt.Entry, "pay-bob"u8);
         await File.WriteAllTextAsync(_data.File("receipt"), JsonSerializer.Serialize(receipt, NodeApi.Json));

@@ -1,8 +1,10 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Hosting;
+using Akka.Event;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
+using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
 using Raft.Actors.Remote;
@@ -42,7 +44,8 @@ public sealed class ServiceTlsTests : IAsyncLifetime
 
             await Eventually.TrueAsync(() => refused.Zip(nodes).All(node => Refusals.Of(node.Second).Connections > node.First));
             await Task.WhenAll(nodes[..2].Select(node => WriteAsync(node)));
-            Assert.Equal(LogIndex.Zero, (await GroupOf(nodes[2]).GetStatusAsync(Patience)).LastLogIndex);
+            var alone = await Assert.ThrowsAsync<NodeDownException>(() => GroupOf(nodes[2]).GetStatusAsync(Patience));
+            Assert.Contains("has no cluster yet", alone.Message, StringComparison.Ordinal);
         }
     }
 
@@ -110,6 +113,29 @@ public sealed class ServiceTlsTests : IAsyncLifetime
         }
 
         Assert.All(nodes, node => Assert.Equal(0, Refusals.Of(node).Messages));
+    }
+
+    [Fact]
+    public async Task A_node_that_does_not_sign_like_its_leader_names_the_option()
+    {
+        const string Follower = """
+            akka { loglevel = WARNING, loggers = [] }
+            raft { election-timeout-min = 10m, election-timeout-max = 20m }
+            """;
+        Inbox warnings = null!;
+
+        await _services.StartThreeAsync((akka, n) =>
+        {
+            if (n == 3)
+                akka.AddHocon(Follower, HoconAddMode.Prepend).StartActors((system, _) =>
+                    system.EventStream.Subscribe((warnings = Inbox.Create(system)).Receiver, typeof(Warning)));
+            akka.WithRaftTls(Certs, tls => (tls.CreateCertificates, tls.SignLog) = (true, n < 3))
+                .WithRaft<KeyValueStore>("a", _services.Node(n));
+        });
+
+        await Eventually.GetAsync(
+            async () => $"{await warnings.ReceiveAsync(Patience)}",
+            text => text.Contains("which signs its log. Set the option SignLog of WithRaftTls.", StringComparison.Ordinal));
     }
 
     [Fact]

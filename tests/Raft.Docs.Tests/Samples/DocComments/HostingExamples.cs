@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.AspNetCore;
 using Raft.Actors.Clients;
 using Raft.Actors.Hosting;
+using Raft.Actors.Remote;
 using Orders = Seats.Domain.SeatPlan;
 
 namespace Raft.Docs.Tests.Samples.DocComments;
@@ -19,6 +20,11 @@ internal static class HostingExamples
             options.NodeId = "n1";
             options.Members = ["n1=10.0.0.1:4053", "n2=10.0.0.2:4053", "n3=10.0.0.3:4053"];
         });
+    }
+
+    public static void Tls(AkkaConfigurationBuilder akka)
+    {
+        akka.WithRaftTls("/etc/shop/certs").WithRaft<Orders>("orders");
     }
 
     public static void OneGroup(WebApplicationBuilder builder)
