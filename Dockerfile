@@ -52,7 +52,7 @@ RUN publish() { dotnet publish "src/$1" -c Release -o "$2" --no-restore --use-cu
       -p:DebugType=none -p:PublishDocumentationFiles=false -p:PublishReferencesDocumentationFiles=false; } \
  && publish Raft.Host /out/node \
  && publish Raft.Lighthouse /out/lighthouse \
- && mkdir /out/data
+ && mkdir -p /out/data /out/issued/node /out/issued/gateway /out/issued/lighthouse
 
 
 FROM $ASPNET AS node
@@ -67,6 +67,7 @@ COPY --from=build /out/node /app
 # A named volume takes its first content and its owner from here.
 COPY --from=build --chown=$APP_UID:$APP_UID /out/data /data
 COPY --from=build --chown=$APP_UID:$APP_UID /out/data /certs
+COPY --from=build --chown=$APP_UID:$APP_UID /out/issued /issued
 COPY docker/health /usr/local/bin/
 RUN ln -s /app/raft /usr/local/bin/raft
 ENV RAFT_DATA=/data RAFT_HTTP=0.0.0.0:8080 RAFT_HTTP_MONITORING=127.0.0.1:8079

@@ -13,11 +13,11 @@ services:
     build:
       context: .
       target: lighthouse
-    # The first process creates a CA on this volume, and each issues its own certificate: docs/security.md.
+    depends_on:
+      ca: {condition: service_healthy}
     environment: &tls
       RAFT_CERTS: /certs
-      RAFT_CERTS_AUTO: 1
-    volumes: ["certs:/certs"]
+    volumes: ["lighthouse-certs:/certs:ro"]
     restart: unless-stopped
     stop_grace_period: 15s
 
@@ -26,7 +26,9 @@ services:
     build: &raft
       context: .
       target: node
-    depends_on: [lighthouse]
+    depends_on: &first
+      ca: {condition: service_healthy}
+      lighthouse: {condition: service_started}
     environment:
       <<: *tls
       RAFT_BOOTSTRAP_EXPECT: 3
@@ -40,7 +42,7 @@ services:
       RAFT_HTTP_HOSTS: &hosts node,gateway,${RAFT_HTTP_HOSTS:-}
       # For `docker-compose exec -T node raft status`.
       RAFT_NODE: &own https://localhost:8080
-    volumes: ["data:/data", "certs:/certs"]
+    volumes: ["data:/data", "node-certs:/certs:ro"]
     deploy:
       replicas: 3
     restart: unless-stopped
@@ -49,7 +51,7 @@ services:
   gateway:
     build: *raft
     command: gateway
-    depends_on: [lighthouse]
+    depends_on: *first
     environment:
       <<: *tls
       RAFT_SEED_NODES: *seeds
@@ -59,7 +61,7 @@ services:
       RAFT_STATUS_VIEW: ${RAFT_STATUS_VIEW:-1}
       # For the addresses that the gateway prints.
       RAFT_HTTP_PUBLISHED: ${RAFT_PORT:-8000}
-    volumes: ["certs:/certs"]
+    volumes: ["gateway-certs:/certs:ro"]
     ports: ["${RAFT_PORT:-8000}:8080"]
     # Here, healthy means that the cluster is serving.
     healthcheck:
@@ -67,6 +69,29 @@ services:
     restart: unless-stopped
     stop_grace_period: 15s
 
+  # Only this container has the key of the CA, and it has no network. It issues and renews the certificates of the others, for
+  # the nodes n1 to n64: docs/operate/certificates.md.
+  ca:
+    build: *raft
+    command: cert distribute /issued --nodes 64 --watch
+    network_mode: none
+    environment:
+      <<: *tls
+      RAFT_HTTP_HOSTS: *hosts
+    volumes:
+      - certs:/certs
+      - node-certs:/issued/node
+      - gateway-certs:/issued/gateway
+      - lighthouse-certs:/issued/lighthouse
+    healthcheck:
+      test: ["CMD", "test", "-e", "/issued/lighthouse/lighthouse.pem"]
+      interval: 2s
+      retries: 60
+    restart: unless-stopped
+
 volumes:
   certs:
+  node-certs:
+  gateway-certs:
+  lighthouse-certs:
   data:

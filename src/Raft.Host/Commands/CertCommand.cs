@@ -12,6 +12,9 @@ namespace Raft.Host.Commands;
 /// <summary><c>raft cert</c>: creates the CA of a cluster and the certificates of its processes.</summary>
 internal sealed class CertCommand(Variables variables)
 {
+    private const int MaxNodes = 1000;
+    private static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(5);
+
     private readonly Option<string> _folder = new("--certs")
     {
         Description = "The folder of the CA and the certificates. Overrides RAFT_CERTS.",
@@ -81,7 +84,34 @@ internal sealed class CertCommand(Variables variables)
         Does(new Command("root-token", "Create or replace the token that has all rights."), (folder, _) => NewRootToken(folder)),
         Does(new Command("rotate-ca", "Create a new CA, and trust it alongside the old one."), (folder, _) => Rotate(folder)),
         Does(new Command("retire-ca", "Stop trusting all CAs but the newest."), (folder, _) => Retire(folder)),
+        Distributing(),
     };
+
+    private Command Distributing()
+    {
+        var target = new Argument<string>("FOLDER") { Description = "It gets the folders node, gateway and lighthouse." };
+        var nodes = NumberOption.Create("--nodes", "Number of nodes, named n1, n2 and so on.", standard: 3, 1, MaxNodes);
+        var watch = new Option<bool>("--watch") { Description = "Keep running, to renew them and to pass on changes of the CA." };
+        var command = new Command("distribute", "Write all files that the processes need, without the key of the CA.")
+        {
+            target, nodes, watch,
+        };
+        return Does(command, async (folder, parsed, cancellationToken) =>
+        {
+            var root = parsed.GetRequiredValue(target) is { Length: > 0 } named
+                ? named
+                : throw new CommandFailedException("FOLDER is empty. Name a folder.", ExitCode.BadUsage);
+            var distributor = new CertificateDistributor(
+                folder, root, variables.Cluster(), parsed.GetValue(nodes), [.. ApiEnvironment.Read(variables).Hosts]);
+            while (!cancellationToken.IsCancellationRequested)
+            {
+                if (distributor.Update(DateTimeOffset.UtcNow))
+                    await parsed.InvocationConfiguration.Output.WriteLineAsync($"All processes have new certificates in {root}.");
+                if (!parsed.GetValue(watch)) return;
+                await Task.Delay(WatchInterval, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        });
+    }
 
     private Command Issuing(PeerKind kind, string whose)
     {
@@ -100,14 +130,17 @@ internal sealed class CertCommand(Variables variables)
     }
 
     /// <summary>Gives a command its action, which returns what to print.</summary>
-    private Command Does(Command command, Func<CertificateFolder, ParseResult, string> action)
+    private Command Does(Command command, Func<CertificateFolder, ParseResult, string> action) =>
+        Does(command, (folder, parsed, _) => parsed.InvocationConfiguration.Output.WriteLineAsync(action(folder, parsed)));
+
+    private Command Does(Command command, Func<CertificateFolder, ParseResult, CancellationToken, Task> action)
     {
-        async Task<int> RunAsync(ParseResult parsed)
+        async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
         {
             var folder = parsed.GetRequiredValue(_folder);
             try
             {
-                await parsed.InvocationConfiguration.Output.WriteLineAsync(action(new CertificateFolder(folder), parsed));
+                await action(new CertificateFolder(folder), parsed, cancellationToken);
                 return ExitCode.Done;
             }
             catch (Exception e) when (CertificateFolder.IsProblem(e))
@@ -116,8 +149,8 @@ internal sealed class CertCommand(Variables variables)
             }
         }
 
-        command.SetAction((parsed, cancellationToken) =>
-            ClientCommand.ReportAsync(parsed.InvocationConfiguration, () => RunAsync(parsed), cancellationToken));
+        command.SetAction((parsed, cancellationToken) => ClientCommand.ReportAsync(
+            parsed.InvocationConfiguration, () => RunAsync(parsed, cancellationToken), cancellationToken));
         return command;
     }
 }
