@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Npgsql;
-using Raft.Actors.Inspection;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Postgres;
@@ -8,15 +7,12 @@ namespace Raft.Actors.Postgres;
 /// <summary>
 /// Measures the database of a journal with a few small commits. They write to the server's write-ahead log and to no table.
 /// </summary>
-internal sealed class DatabaseProbe(PostgresDatabase database) : IDiskProbe
+internal sealed class DatabaseProbe(PostgresDatabase database)
 {
     private const int Commits = 5;
 
-    /// <inheritdoc/>
-    public Task<DiskDiagnostics> MeasureAsync(CancellationToken cancellationToken) =>
-        Task.Run(() => Measure(cancellationToken), cancellationToken);
-
-    private DiskDiagnostics Measure(CancellationToken cancellationToken)
+    /// <summary>Measures, on this thread.</summary>
+    public DiskDiagnostics Measure()
     {
         var found = new DiskDiagnostics(database.Name, 0, 0, 0, "", [], Problem: null);
         try
@@ -24,7 +20,7 @@ internal sealed class DatabaseProbe(PostgresDatabase database) : IDiskProbe
             using var connection = database.OpenForReading();
             found = found with { JournalMode = Durability.Read(connection).ToString() };
             found = found with { JournalBytes = SizeOfJournals(connection) };
-            return found with { SyncMicroseconds = Commit(connection, cancellationToken) };
+            return found with { SyncMicroseconds = Commit(connection) };
         }
         catch (NpgsqlException e)
         {
@@ -38,12 +34,11 @@ internal sealed class DatabaseProbe(PostgresDatabase database) : IDiskProbe
         return (long)size.ExecuteScalar()!;
     }
 
-    private static long[] Commit(NpgsqlConnection connection, CancellationToken cancellationToken)
+    private static long[] Commit(NpgsqlConnection connection)
     {
         using var commit = new NpgsqlCommand("SELECT pg_logical_emit_message(true, 'raft doctor', '')", connection);
         return [.. Enumerable.Range(0, Commits).Select(_ =>
         {
-            cancellationToken.ThrowIfCancellationRequested();
             var began = Stopwatch.GetTimestamp();
             commit.ExecuteNonQuery();
             return (long)Stopwatch.GetElapsedTime(began).TotalMicroseconds;

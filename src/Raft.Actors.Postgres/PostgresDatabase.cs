@@ -121,6 +121,29 @@ internal sealed class PostgresDatabase
         return Opened(connection, Prepare);
     }
 
+    /// <summary>Verifies that the database can keep journals, and creates their table.</summary>
+    /// <exception cref="UnusableJournalException">It can't.</exception>
+    public void Require(JournalHost host) => Try(host, () =>
+    {
+        RequireOwnSessions();
+        return OpenForWriting();
+    }).Dispose();
+
+    /// <summary>Uses the database before a node starts.</summary>
+    /// <exception cref="UnusableJournalException">It can't be used.</exception>
+    public T Try<T>(JournalHost host, Func<T> use)
+    {
+        try
+        {
+            return use();
+        }
+        catch (NpgsqlException e)
+        {
+            throw new UnusableJournalException(
+                $"{Name} can't be used for the journal: {e.Message}. Check the server and {host.ConnectionSetting}.", e);
+        }
+    }
+
     /// <summary>Verifies that a connection keeps its session, and with it its locks and settings.</summary>
     /// <exception cref="UnusableJournalException">A pooler shares sessions between connections.</exception>
     /// <exception cref="NpgsqlException">The server can't be reached or refuses the connection.</exception>

@@ -3,14 +3,17 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Persistence;
 using Akka.Persistence.Sql.Journal;
+using Raft.Actors.Events;
+using Raft.Actors.Inspection;
 using Raft.Actors.Sql;
 
 namespace Raft.Actors.Postgres;
 
 /// <summary>
-/// The journal of a node in PostgreSQL. It reads as Akka.Persistence.Sql does, and writes the same rows through one session,
-/// which holds the lock of the journal. When that session is lost, another process may run the node. So the persistent actors
-/// stop, even idle ones (<see cref="SessionUsers"/>), and can only recover under the lock.
+/// The journals of a process in PostgreSQL. It reads as Akka.Persistence.Sql does, and writes the same rows through one session,
+/// which holds the lock of each node's journal. When that session is lost, another process may run the nodes. So they stop, even
+/// idle ones (<see cref="SessionUsers"/>), and can only recover under the lock. A service's own persistent actors may move
+/// between processes, so they take no lock, and Akka.Persistence.Sql writes for them.
 /// </summary>
 #pragma warning disable CA1001 // An actor ends with PostStop, which closes the session.
 internal sealed class PostgresJournal : SqlWriteJournal
@@ -22,26 +25,20 @@ internal sealed class PostgresJournal : SqlWriteJournal
     /// <summary>How long a recovery waits for the session of a process that has just ended.</summary>
     private static readonly TimeSpan LockPatience = TimeSpan.FromSeconds(5);
 
-    private readonly PostgresDatabase _database;
-    private readonly string _writer;
+    private readonly PostgresKeeper _keeper;
     private readonly GatheredWrites _writes;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ICancelable _looks;
 
     private readonly SessionUsers _users = new(TimeProvider.System);
-    private readonly ReachedEvents _reached;
     private PostgresSession? _session;
 
-    /// <param name="journalConfig">
-    /// The section of the plugin: <c>connection-string</c> names the database, <c>writer</c> the data folder that writes, and
-    /// <c>marks</c> the folder of its marks.
-    /// </param>
+    /// <param name="journalConfig">The section of the plugin.</param>
     public PostgresJournal(Config journalConfig)
         : base(journalConfig)
     {
-        _database = PostgresDatabase.Of(journalConfig.GetString("connection-string"));
-        _writer = journalConfig.GetString("writer");
-        _reached = new ReachedEvents(journalConfig.GetString("marks"));
+        _keeper = JournalSetup.JournalOf(Context.System) as PostgresKeeper
+            ?? throw new InvalidOperationException("This plugin needs the database that WithPostgresJournal opens.");
         _writes = new GatheredWrites(Self, (ExtendedActorSystem)Context.System, journalConfig);
         _looks = Context.System.Scheduler.ScheduleTellRepeatedlyCancelable(Interval, Interval, Self, Look.Instance, Self);
     }
@@ -53,13 +50,18 @@ internal sealed class PostgresJournal : SqlWriteJournal
     public override Task<long> ReadHighestSequenceNrAsync(
         string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
     {
+        if (!_keeper.IsNode(persistenceId))
+            return base.ReadHighestSequenceNrAsync(persistenceId, fromSequenceNr, cancellationToken);
         CommitPending();
+        var pause = TimeSpan.Zero;
         try
         {
             Use(session =>
             {
                 Lock(session, persistenceId);
-                _reached.Check(persistenceId, session.Newest(persistenceId).SequenceNr);
+                var newest = session.Newest(persistenceId);
+                _keeper.Check(persistenceId, newest.SequenceNr);
+                pause = _keeper.Takeover.PauseFor(persistenceId, newest);
             });
         }
 #pragma warning disable CA1031 // The persistent actor must learn of any failure.
@@ -69,13 +71,13 @@ internal sealed class PostgresJournal : SqlWriteJournal
             return Task.FromException<long>(e);
         }
 
-        return base.ReadHighestSequenceNrAsync(persistenceId, fromSequenceNr, cancellationToken);
+        return AfterAsync(pause, base.ReadHighestSequenceNrAsync(persistenceId, fromSequenceNr, cancellationToken));
     }
 
     /// <summary>Takes writes from Akka.Persistence's own path, as the SQLite journal does.</summary>
     protected override bool AroundReceive(Receive receive, object message)
     {
-        if (message is WriteMessages request)
+        if (message is WriteMessages request && IsOfNode(request))
         {
             _writes.Add(request, PreparePersistentBatch(request.Messages));
             return true;
@@ -84,13 +86,15 @@ internal sealed class PostgresJournal : SqlWriteJournal
         var isHandled = base.AroundReceive(receive, message);
 
         // Not before: an actor that can't recover has to learn the reason. Who reads with a limit does not recover.
-        if (message is ReplayMessages { Max: long.MaxValue } recovery) _users.Add(recovery.PersistentActor);
+        if (message is ReplayMessages { Max: long.MaxValue } recovery && _keeper.IsNode(recovery.PersistenceId))
+            _users.Add(recovery.PersistentActor);
         return isHandled;
     }
 
     protected override Task DeleteMessagesToAsync(
         string persistenceId, long toSequenceNr, CancellationToken cancellationToken)
     {
+        if (!_keeper.IsNode(persistenceId)) return base.DeleteMessagesToAsync(persistenceId, toSequenceNr, cancellationToken);
         Use(session =>
         {
             Lock(session, persistenceId);
@@ -120,12 +124,28 @@ internal sealed class PostgresJournal : SqlWriteJournal
 
     private void CommitPending() => _writes.Write(Insert, mayWait: _ => false);
 
-    private void Insert(IReadOnlyList<JournalRow> rows) => Use(session =>
+    private static async Task<long> AfterAsync(TimeSpan pause, Task<long> highest)
     {
-        foreach (var persistenceId in rows.Select(r => r.PersistenceId).Distinct()) Lock(session, persistenceId);
-        session.Insert(rows, _writer);
-        foreach (var row in rows) _reached.Add(row.PersistenceId, row.SequenceNr);
-    });
+        if (pause > TimeSpan.Zero) await Task.Delay(pause).ConfigureAwait(false);
+        return await highest.ConfigureAwait(false);
+    }
+
+    /// <summary>A restore, and the deletion of a dropped group, write the events of a node that does not run.</summary>
+    private bool IsOfNode(WriteMessages request) => request.Messages.FirstOrDefault() is AtomicWrite write
+        && (_keeper.IsNode(write.PersistenceId)
+            || write.Payload is IReadOnlyList<IPersistentRepresentation> and [{ Payload: RaftEvent }, ..]);
+
+    private void Insert(IReadOnlyList<JournalRow> rows)
+    {
+        string[] journals = [.. rows.Select(row => row.PersistenceId).Distinct()];
+        foreach (var persistenceId in journals.Where(id => !_keeper.IsNode(id))) _keeper.Join(persistenceId);
+        Use(session =>
+        {
+            foreach (var persistenceId in journals) Lock(session, persistenceId);
+            session.Insert(rows, _keeper.Writer);
+        });
+        foreach (var row in rows) _keeper.OnWritten(row.PersistenceId, row.SequenceNr);
+    }
 
     private void CheckIdleSession()
     {
@@ -155,7 +175,7 @@ internal sealed class PostgresJournal : SqlWriteJournal
         var began = _users.Now;
         try
         {
-            action(_session ??= Open());
+            action(_session ?? Open());
             _users.OnAnswer(began);
         }
         catch (Exception e)
@@ -165,10 +185,13 @@ internal sealed class PostgresJournal : SqlWriteJournal
         }
     }
 
+    /// <summary>The session has the locks of all nodes or of none: see <see cref="JournalTakeover"/>.</summary>
     private PostgresSession Open()
     {
-        _database.ClearPool();
-        return new PostgresSession(_database.OpenForWriting());
+        _keeper.Database.ClearPool();
+        _session = new PostgresSession(_keeper.Database.OpenForWriting());
+        foreach (var persistenceId in _keeper.Nodes.Order(StringComparer.Ordinal)) Lock(_session, persistenceId);
+        return _session;
     }
 
     /// <summary>
@@ -176,9 +199,10 @@ internal sealed class PostgresJournal : SqlWriteJournal
     /// </summary>
     private void Lose(Exception cause)
     {
-        _log.Warning("The session in {0} ended: {1}", _database.Name, cause.Message);
+        _log.Warning("The session in {0} ended: {1}", _keeper.Database.Name, cause.Message);
         _session!.Dispose();
         _session = null;
+        _keeper.Takeover.OnSessionLost();
         _users.Stop();
     }
 

@@ -1,6 +1,3 @@
-using Npgsql;
-using Raft.Actors.Configuration;
-using Raft.Actors.Inspection;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sql;
 
@@ -12,28 +9,18 @@ namespace Raft.Actors.Postgres;
 /// <param name="host">The process.</param>
 internal sealed class PostgresJournals(PostgresDatabase database, Func<NodeId, string> nameOf, JournalHost host) : INodeJournals
 {
-    /// <summary>The file in <c>hocon/</c>.</summary>
-    public const string ConfigFile = "persistence-postgres.conf";
-
     /// <summary>How long the session of a node that has just been stopped may take to end.</summary>
     private static readonly TimeSpan LockPatience = TimeSpan.FromSeconds(2);
 
     /// <inheritdoc/>
-    public void Require() => Try(() =>
-    {
-        database.RequireOwnSessions();
-        return database.OpenForWriting();
-    }).Dispose();
+    public void Require() => database.Require(host);
 
     /// <inheritdoc/>
-    public INodeJournal Open(string folder, NodeId node, bool wasThere)
-    {
-        var hadFile = File.Exists(Path.Combine(folder, "journal.db"));
-        return new Journal(database, Try(() => PostgresKeeper.Begin(database, nameOf(node), folder, hadFile, host)));
-    }
+    public INodeJournal Open(string folder, NodeId node, bool wasThere) =>
+        PostgresKeeper.Begin(database, nameOf(node), folder, host);
 
     /// <inheritdoc/>
-    public IReadOnlyList<NodeId> SetAside(NodeId? kept, ClusterId successor) => Try<IReadOnlyList<NodeId>>(() =>
+    public IReadOnlyList<NodeId> SetAside(NodeId? kept, ClusterId successor) => database.Try<NodeId[]>(host, () =>
     {
         // The name of a journal ends with that of its node.
         var prefix = nameOf(new NodeId(""));
@@ -53,45 +40,4 @@ internal sealed class PostgresJournals(PostgresDatabase database, Func<NodeId, s
         + $"WHERE persistence_id IN ({string.Join(", ", nodes.Select(node => $"'{nameOf(node)}'"))});";
 
     private static string Before(ClusterId successor) => $"before-{successor}/";
-
-    private T Try<T>(Func<T> open)
-    {
-        try
-        {
-            return open();
-        }
-        catch (NpgsqlException e)
-        {
-            throw new UnusableJournalException(
-                $"{database.Name} can't be used for the journal: {e.Message}. Check the server and RAFT_JOURNAL_CONNECTION.", e);
-        }
-    }
-
-    private sealed class Journal(PostgresDatabase database, PostgresKeeper keeper) : INodeJournal
-    {
-        public string? Loss => keeper.Loss;
-
-        /// <summary>The database checks its own pages.</summary>
-        public string? Damage => null;
-
-        public string ConfigFile => PostgresJournals.ConfigFile;
-
-        public string Config => $$"""
-            akka.persistence.journal.sql {
-              class = "Raft.Actors.Postgres.PostgresJournal, Raft.Actors.Postgres"
-              connection-string = {{HoconText.Quoted(database.ConnectionString)}}
-              writer = "{{keeper.Writer}}"
-              marks = {{HoconText.Quoted(keeper.MarksFolder)}}
-              auto-initialize = off
-
-              # Writes block until they are durable, so the journal has a thread of its own.
-              plugin-dispatcher = "akka.persistence.journal.sql.dispatcher"
-              dispatcher { type = Dispatcher, executor = "Raft.Host.Storage.JournalThread, raft" }
-            }
-            """;
-
-        public IDiskProbe NewProbe(JournalHealth health) => new DatabaseProbe(database);
-
-        public void Dispose() => keeper.Dispose();
-    }
 }

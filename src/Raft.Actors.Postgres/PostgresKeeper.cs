@@ -1,103 +1,161 @@
-using System.Globalization;
+using System.Collections.Concurrent;
 using Npgsql;
+using Raft.Actors.Configuration;
+using Raft.Actors.Inspection;
+using Raft.Actors.Nodes;
 using Raft.Actors.Sql;
 
 namespace Raft.Actors.Postgres;
 
 /// <summary>
-/// Guards the journal of a node in PostgreSQL while the node has its data folder: refuses a journal that another process uses,
-/// detects what the database lost, and maintains the marks for the next start. These are in a folder of their own, since the data
-/// folder may also have a SQLite journal from before.
+/// Guards the journals of a process in PostgreSQL: refuses them if another process uses them, detects what the database lost, and
+/// maintains the marks for the next start. Thread-safe.
 /// </summary>
-internal sealed class PostgresKeeper : IDisposable
+internal sealed class PostgresKeeper : INodeJournal
 {
-    private const string Folder = "postgres";
-    private const string WriterFile = "writer";
-
-    /// <summary>Longer than the server keeps the session of a machine that is gone.</summary>
-    private static readonly TimeSpan LockPatience = TimeSpan.FromSeconds(20);
-
-    /// <summary>A live process uses its session every second.</summary>
-    private static readonly TimeSpan SignOfLife = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private readonly Lock _once = new();
-    private readonly PostgresDatabase _database;
-    private readonly string _persistenceId;
-    private readonly JournalMarks _marks;
-    private readonly long _highestAtStart;
+    private readonly JournalHost _host;
+    private readonly PostgresMarks? _marks;
+    private readonly ReachedEvents _reached = new();
+    private readonly ConcurrentDictionary<string, bool> _nodes = new();
     private readonly Timer _timer;
 
-    /// <summary>Whether the state on disk is that of a journal with events and without a loss.</summary>
-    private bool _isMarked;
+    /// <summary>The losses that a process without a folder has noted in the database; null before the first node.</summary>
+    private volatile Dictionary<string, string>? _noted;
     private bool _isOver;
 
-    private PostgresKeeper(PostgresDatabase database, string persistenceId, JournalMarks marks, long highest)
+    /// <param name="database">The database.</param>
+    /// <param name="dataFolder">The data folder, which this process holds; null for none.</param>
+    /// <param name="host">The process.</param>
+    /// <exception cref="IOException">The marks can't be read or written.</exception>
+    public PostgresKeeper(PostgresDatabase database, string? dataFolder, JournalHost host)
     {
-        _database = database;
-        _persistenceId = persistenceId;
-        _marks = marks;
-        _highestAtStart = highest;
+        Database = database;
+        _host = host;
+        _marks = dataFolder is null ? null : new PostgresMarks(dataFolder);
+        Writer = _marks?.Writer ?? Guid.NewGuid().ToString("N");
+        Takeover = new JournalTakeover(database, Writer, host);
+        Disk = new SharedProbe(new DatabaseProbe(database).Measure);
         _timer = new Timer(_ => Look(), state: null, Interval, Interval);
     }
 
-    /// <summary>What the journal lost, as a clause; null if nothing is known to be missing.</summary>
-    public string? Loss { get; private init; }
+    /// <summary>The database.</summary>
+    public PostgresDatabase Database { get; }
 
-    /// <summary>The name of the data folder in the events that its node writes.</summary>
-    public required string Writer { get; init; }
+    /// <summary>The name in the events that the nodes write: that of the data folder, or else of this process.</summary>
+    public string Writer { get; }
 
-    /// <summary>The folder of the marks.</summary>
-    public required string MarksFolder { get; init; }
+    /// <summary>Waits for the process that wrote before.</summary>
+    public JournalTakeover Takeover { get; }
 
-    /// <summary>Checks the journal of a node. A detected loss is recorded on disk before the node can write.</summary>
-    /// <param name="database">The database.</param>
-    /// <param name="persistenceId">The name of the journal.</param>
-    /// <param name="dataFolder">The data folder of the node, which this process holds.</param>
-    /// <param name="hadFile">Whether the folder has a SQLite journal.</param>
-    /// <param name="host">Logs; null for silence.</param>
-    /// <exception cref="UnusableJournalException">Another process uses the journal, or a commit would not be durable.</exception>
-    /// <exception cref="NpgsqlException">The database can't be used.</exception>
+    /// <summary>The journals of the nodes that have started.</summary>
+    public string[] Nodes => [.. _nodes.Keys];
+
+    public string? Loss => _marks?.Loss;
+
+    public string Config => ConfigOf(Database);
+
+    public IDiskProbe Disk { get; }
+
+    /// <summary>The server checks its own pages and its own disk, and fails a write that it can't store.</summary>
+    string? IReportingJournal.Damage => null;
+
+    string? IReportingJournal.WhyReadOnly => null;
+
+    bool IReportingJournal.IsOnReserve => false;
+
+    string? IReportingJournal.Failure => null;
+
+    /// <summary>Returns HOCON for the plugin. Writes block until they are durable, so it has a thread of its own.</summary>
+    public static string ConfigOf(PostgresDatabase database) => $$"""
+        akka.persistence.journal.sql {
+          class = "Raft.Actors.Postgres.PostgresJournal, Raft.Actors.Postgres"
+          connection-string = {{HoconText.Quoted(database.ConnectionString)}}
+          auto-initialize = off
+          plugin-dispatcher = "akka.persistence.journal.sql.dispatcher"
+          dispatcher { type = Dispatcher, executor = "Raft.Actors.Sql.JournalThread, Raft.Actors.Sql" }
+        }
+        """;
+
+    /// <summary>Checks the journal of a process that has only one node, before its ActorSystem starts.</summary>
+    /// <exception cref="UnusableJournalException">The database can't be used, or another process uses the journal.</exception>
     /// <exception cref="IOException">The marks can't be written.</exception>
-    public static PostgresKeeper Begin(
-        PostgresDatabase database, string persistenceId, string dataFolder, bool hadFile, JournalHost? host = null)
+    public static PostgresKeeper Begin(PostgresDatabase database, string persistenceId, string dataFolder, JournalHost host)
     {
-        var folder = Directory.CreateDirectory(Path.Combine(dataFolder, Folder)).FullName;
-        var writer = WriterOf(folder);
-        var marks = JournalMarks.Read(folder);
+        var keeper = new PostgresKeeper(database, dataFolder, host);
         try
         {
-            var highest = TakeOver(database, persistenceId, writer, host ?? new JournalHost());
-            var loss = marks.Loss ?? Missing(highest, marks, persistenceId, hadFile);
-
-            // Only a journal that had an event can lose one.
-            if (loss is not null || highest > 0) marks.WriteRunning(loss);
-            return new PostgresKeeper(database, persistenceId, marks, highest)
-            {
-                Loss = loss,
-                Writer = writer,
-                MarksFolder = folder,
-                _isMarked = loss is null && highest > 0,
-            };
+            keeper.Begin(persistenceId, known: [persistenceId]);
+            return keeper;
         }
         catch
         {
-            marks.Dispose();
+            keeper.Dispose();
             throw;
         }
     }
 
-    /// <summary>Records how far the journal is.</summary>
-    public void Look()
+    /// <summary>Only the first node needs the database, so that a group can be created while the server is down.</summary>
+    public string? Join(string persistenceId)
     {
-        if (!_once.TryEnter()) return;
         try
         {
-            if (!_isOver) Mark();
+            if (_noted is null) Begin(persistenceId, _marks is { Groups.Count: > 0 } ? [.. _marks.Groups] : [persistenceId]);
         }
-        catch (Exception e) when (e is NpgsqlException or IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is UnusableJournalException or IOException or UnauthorizedAccessException)
         {
-            // The mark stays too low. The writes of the node itself report what is wrong.
+            throw new RaftConfigurationException(e.Message, e);
+        }
+
+        _nodes[persistenceId] = true;
+        return _marks?.Losses.Join(persistenceId) ?? _noted!.GetValueOrDefault(persistenceId);
+    }
+
+    /// <summary>Returns whether a persistent actor is the node of a group, and not one of the service's own.</summary>
+    public bool IsNode(string persistenceId) => _nodes.ContainsKey(persistenceId);
+
+    /// <summary>An event of a node is durable.</summary>
+    public void OnWritten(string persistenceId, long sequenceNr)
+    {
+        _reached.Add(persistenceId, sequenceNr);
+        _marks?.Losses.OnWritten(persistenceId);
+    }
+
+    /// <summary>Checks a journal before its node recovers from it.</summary>
+    /// <param name="persistenceId">The journal.</param>
+    /// <param name="highest">The newest event that the database has.</param>
+    /// <exception cref="NodeHaltedException">
+    /// The database has lost events. That is recorded, so the node rejoins like one that lost its disk when it starts again.
+    /// </exception>
+    /// <exception cref="IOException">The loss can't be written to the folder.</exception>
+    /// <exception cref="NpgsqlException">The loss can't be written to the database.</exception>
+    public void Check(string persistenceId, long highest)
+    {
+        if (_reached.Check(persistenceId, highest) is not { } loss) return;
+        if (_marks is not null)
+        {
+            _marks.Losses.RecordFor(persistenceId, loss);
+        }
+        else
+        {
+            using var connection = Database.OpenForWriting();
+            NodeRows.NoteLoss(connection, persistenceId, highest, loss);
+        }
+
+        throw new NodeHaltedException(
+            $"{loss}: the database was replaced by an older one. Start the node again. It then rejoins like a node that lost its "
+            + "disk.");
+    }
+
+    /// <summary>Records how far the journals are.</summary>
+    public void Look()
+    {
+        if (_marks is null || _noted is null || !_once.TryEnter()) return;
+        try
+        {
+            if (!_isOver) Try(() => Mark(_marks));
         }
         finally
         {
@@ -105,89 +163,61 @@ internal sealed class PostgresKeeper : IDisposable
         }
     }
 
-    /// <summary>Records how far the journal is, for the last time.</summary>
+    /// <summary>Records how far the journals are, for the last time. The nodes have stopped.</summary>
     public void Dispose()
     {
         _timer.Dispose();
-        Look();
         lock (_once)
         {
-            if (!_isOver) _marks.Dispose();
+            if (_isOver) return;
             _isOver = true;
+            if (_noted is not null) Try(_marks is null ? MarkEnded : () => Mark(_marks));
+            _marks?.Dispose();
+            Database.ClearPool();
         }
     }
 
-    /// <summary>
-    /// The mark only rises: a database that was replaced by an older one while the node runs must not lower it. After a loss it
-    /// begins anew, once the journal has an event that was written after the loss and so knows of the loss itself.
-    /// </summary>
-    private void Mark()
+    private static void Try(Action mark)
     {
-        using var connection = _database.OpenForReading();
-        var highest = PostgresSession.Newest(connection, _persistenceId).SequenceNr;
-        if (highest <= (_marks.Loss is null ? _marks.Reached : _highestAtStart)) return;
-        _marks.WriteReached(highest);
-        if (!_isMarked) _marks.WriteRunning(loss: null);
-        _isMarked = true;
-    }
-
-    /// <summary>
-    /// Locks the journal and releases it again, for the plugin. If another data folder wrote last, its process may still run and
-    /// not know that it has lost the lock; then this waits until it knows.
-    /// </summary>
-    /// <returns>The number of the newest event.</returns>
-    private static long TakeOver(PostgresDatabase database, string persistenceId, string writer, JournalHost host)
-    {
-        using var session = new PostgresSession(database.OpenForWriting());
-        Lock(session, persistenceId, database, writer);
-        var (highest, last) = session.Newest(persistenceId);
-        if (highest == 0 || last == writer) return highest;
-        host.Warn(
-            $"The journal {persistenceId} was last written from another data folder. Waiting for "
-            + $"{database.TakeoverPause.TotalSeconds} s, so that a process that still runs there stops first.");
-        session.Wait(database.TakeoverPause);
-        return highest;
-    }
-
-    /// <summary>
-    /// A pooler keeps the session of a machine that lost its power, for hours. If that session wrote from this data folder, which
-    /// this process holds now, its process is gone.
-    /// </summary>
-    private static void Lock(PostgresSession session, string persistenceId, PostgresDatabase database, string writer)
-    {
-        LockHolder? before = null;
-        for (var waited = TimeSpan.Zero; waited < LockPatience; waited += SignOfLife)
+        try
         {
-            if (session.TryLock(persistenceId, SignOfLife)) return;
-            var holder = session.HolderOf(persistenceId);
-            if (before is not null && holder?.Pid == before.Pid && holder.LastSeen > before.LastSeen)
-                throw new UnusableJournalException(
-                    $"Another process at {holder.Address} uses the journal {persistenceId} in {database.Name}. If it is another "
-                    + "cluster, give this one a name of its own in RAFT_CLUSTER.");
-            if (holder is not null && holder == before && session.Newest(persistenceId).Writer == writer)
-                session.EndIfIdle(holder);
-            before = holder;
+            mark();
         }
-
-        var end = before is null ? "" : $" with SELECT pg_terminate_backend({before.Pid})";
-        throw new UnusableJournalException(
-            $"A session that shows no sign of life holds the journal {persistenceId} in {database.Name}. If its process is gone "
-            + $"and a pooler has kept it, end it{end}.");
+        catch (Exception e) when (e is NpgsqlException or IOException or UnauthorizedAccessException)
+        {
+            // The mark stays too low, or the next process waits. The writes of the nodes report what is wrong.
+        }
     }
 
-    private static string? Missing(long highest, JournalMarks marks, string persistenceId, bool hadFile) =>
-        highest == 0 && marks.Exist ? $"the database has no journal {persistenceId} any more"
-        : highest < marks.Reached ? string.Create(
-            CultureInfo.InvariantCulture, $"the journal ends with event {highest}, but it once had event {marks.Reached}")
-        : highest == 0 && hadFile ? $"the database has no journal {persistenceId}, and the data folder has one in SQLite"
-        : null;
-
-    private static string WriterOf(string folder)
+    /// <summary>Locks the first journal and releases it again, for the plugin.</summary>
+    private void Begin(string first, string[] known)
     {
-        var file = Path.Combine(folder, WriterFile);
-        if (File.Exists(file) && File.ReadAllText(file).Trim() is { Length: > 0 } known) return known;
-        var created = Guid.NewGuid().ToString("N");
-        FileSync.Replace(file, created + "\n");
-        return created;
+        lock (_once)
+        {
+            _noted ??= Database.Try(_host, () =>
+            {
+                var connection = Database.OpenForWriting();
+                using var session = new PostgresSession(connection);
+                Takeover.Begin(session, first);
+                var highest = NodeRows.Highest(connection, known);
+                foreach (var (persistenceId, sequenceNr) in highest) _reached.Add(persistenceId, sequenceNr);
+                _marks?.Begin(first, known, highest.Values.Sum());
+                return NodeRows.NotedLosses(connection);
+            });
+        }
+    }
+
+    private void Mark(PostgresMarks marks)
+    {
+        marks.Losses.Save();
+        using var connection = Database.OpenForReading();
+        marks.Raise(NodeRows.Highest(connection, [.. marks.Groups]).Values.Sum());
+    }
+
+    /// <summary>Without a folder, the next process has another name, and would wait for this one.</summary>
+    private void MarkEnded()
+    {
+        using var connection = Database.OpenForReading();
+        NodeRows.MarkEnded(connection, Nodes, Writer);
     }
 }

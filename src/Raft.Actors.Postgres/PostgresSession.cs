@@ -74,11 +74,7 @@ internal sealed class PostgresSession(NpgsqlConnection connection) : IDisposable
 
     /// <summary>Returns the number and the writer of the newest event of a persistent actor; 0 if it has none.</summary>
     /// <exception cref="NpgsqlException">The connection is lost.</exception>
-    public (long SequenceNr, string? Writer) Newest(string persistenceId) => Newest(connection, persistenceId);
-
-    /// <summary>The same on any connection.</summary>
-    /// <exception cref="NpgsqlException">The connection is lost.</exception>
-    public static (long SequenceNr, string? Writer) Newest(NpgsqlConnection connection, string persistenceId)
+    public (long SequenceNr, string? Writer) Newest(string persistenceId)
     {
         using var command = new NpgsqlCommand(
             $"SELECT sequence_number, writer_uuid FROM {Table} WHERE persistence_id = $1 ORDER BY sequence_number DESC LIMIT 1",

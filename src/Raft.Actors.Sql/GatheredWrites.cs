@@ -46,6 +46,10 @@ internal sealed class GatheredWrites(IActorRef journal, ExtendedActorSystem syst
     /// <summary>Whether writes wait.</summary>
     public bool AreWaiting => _pending.Count > 0;
 
+    /// <summary>Returns whether a write of a persistent actor waits.</summary>
+    public bool IsWaiting(string persistenceId) =>
+        _pending.Any(write => write.Rows is [var first, ..] && first.PersistenceId == persistenceId);
+
     /// <summary>Writes all rows in one transaction, and answers the persistent actors.</summary>
     /// <param name="insert">Makes rows durable, or throws.</param>
     /// <param name="mayWait">Whether the writes go on waiting after a failure, because they can succeed later.</param>

@@ -3,27 +3,17 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Sql;
 
-/// <summary>The journal of a node while the node has its data folder.</summary>
-internal interface INodeJournal : IDisposable
+/// <summary>The journal of a process, with the events of all its groups, while the process has its data folder.</summary>
+internal interface INodeJournal : IReportingJournal, IDisposable
 {
     /// <summary>
-    /// Why the journal may lack entries or votes that the node has acknowledged, as a clause; null if nothing is known to be
-    /// missing. The node starts anyway with what is left.
+    /// Why the journal may lack entries or votes that a node has acknowledged, as a clause; null if nothing is known to be
+    /// missing, or every group has recorded that. The nodes start anyway with what is left.
     /// </summary>
     string? Loss { get; }
 
-    /// <summary>Damage that was found while the node runs, as a clause; null for none.</summary>
-    string? Damage { get; }
-
-    /// <summary>The file in <c>hocon/</c> that configures the journal's plugin.</summary>
-    string ConfigFile { get; }
-
-    /// <summary>HOCON with what the plugin needs besides that file.</summary>
+    /// <summary>HOCON that tells the plugin where the journal is.</summary>
     string Config { get; }
-
-    /// <summary>Returns what measures the journal for <c>raft doctor</c>.</summary>
-    /// <param name="health">What the journal says about its disk.</param>
-    IDiskProbe NewProbe(JournalHealth health);
 }
 
 /// <summary>Opens the journals of nodes: in SQLite files or in PostgreSQL.</summary>

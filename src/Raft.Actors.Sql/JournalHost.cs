@@ -1,6 +1,6 @@
 namespace Raft.Actors.Sql;
 
-/// <summary>What a journal needs of the process that opens it.</summary>
+/// <summary>What a journal needs of the process that opens it. The defaults are those of a service.</summary>
 internal sealed record JournalHost
 {
     /// <summary>Logs what the journal does.</summary>
@@ -8,4 +8,13 @@ internal sealed record JournalHost
 
     /// <summary>Logs a warning.</summary>
     public Action<string> Warn { get; init; } = static _ => { };
+
+    /// <summary>Whether a failed sync ends the process; see <see cref="JournalHealth.OnFailedSync"/>.</summary>
+    public bool EndsAfterFailedSync { get; init; }
+
+    /// <summary>Where the user names the database, for advice.</summary>
+    public string ConnectionSetting { get; init; } = "the connection string of WithPostgresJournal";
+
+    /// <summary>Where the user names the cluster in the database, for advice.</summary>
+    public string ClusterSetting { get; init; } = "RaftOptions.JournalCluster";
 }

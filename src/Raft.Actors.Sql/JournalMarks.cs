@@ -2,21 +2,26 @@ namespace Raft.Actors.Sql;
 
 /// <summary>
 /// The records of a data folder about its journal. The file <c>journal-state</c> is durable before anything depends on it:
-/// whether the node runs or was shut down cleanly, and what the journal lost. The other one is the <see cref="ReachedMark"/>.
+/// whether the node runs or was shut down cleanly, what the journal lost, and which groups have not recorded that yet. The file
+/// <c>journal-groups</c> lists the groups that a loss would concern. The third one is the <see cref="ReachedMark"/>.
 /// </summary>
 internal sealed class JournalMarks : IDisposable
 {
     private const string StateFile = "journal-state";
+    private const string GroupsFile = "journal-groups";
     private const string Running = "running";
     private const string Ended = "ended in order";
     private const string Lost = "lost: ";
+    private const string Untold = "untold: ";
 
     private readonly string _stateFile;
+    private readonly string _groupsFile;
     private readonly ReachedMark _reached;
 
     private JournalMarks(string folder)
     {
         _stateFile = Path.Combine(folder, StateFile);
+        _groupsFile = Path.Combine(folder, GroupsFile);
         _reached = new ReachedMark(folder);
     }
 
@@ -26,10 +31,16 @@ internal sealed class JournalMarks : IDisposable
     /// <summary>Whether the node was not shut down cleanly: it was killed, or the power failed.</summary>
     public bool EndedAbruptly { get; private set; }
 
-    /// <summary>What the journal lost, until it has an event that was written after the loss; null for nothing.</summary>
+    /// <summary>What the journal lost, until every group has written an event after the loss; null for nothing.</summary>
     public string? Loss { get; private set; }
 
-    /// <summary>The number of an event that the journal had on disk; 0 if none is known.</summary>
+    /// <summary>The persistence ids that have not done that. If there is a loss and none is named, it concerns all.</summary>
+    public IReadOnlySet<string> UntoldGroups { get; private set; } = new HashSet<string>();
+
+    /// <summary>The persistence ids of the nodes that use the journal. The journal may have lost every trace of one.</summary>
+    public IReadOnlySet<string> Groups { get; private set; } = new HashSet<string>();
+
+    /// <summary>The number of events that the journal has stored; 0 if none is known.</summary>
     public long Reached => _reached.Read();
 
     /// <summary>Reads the marks of a folder.</summary>
@@ -38,14 +49,33 @@ internal sealed class JournalMarks : IDisposable
     public static JournalMarks Read(string folder)
     {
         var marks = new JournalMarks(folder);
-        marks.ReadState();
-        return marks;
+        try
+        {
+            marks.ReadState();
+            return marks;
+        }
+        catch
+        {
+            marks.Dispose();
+            throw;
+        }
     }
 
     /// <summary>Records that the node runs. The record is durable when the method returns.</summary>
     /// <param name="loss">What the journal lost; null for nothing.</param>
+    /// <param name="untold">See <see cref="UntoldGroups"/>.</param>
     /// <exception cref="IOException">The file can't be written.</exception>
-    public void WriteRunning(string? loss) => Write(Running, loss);
+    public void WriteRunning(string? loss, IEnumerable<string> untold) => Write(Running, loss, [.. untold]);
+
+    /// <summary>Records the <see cref="Groups"/>. The record is durable when the method returns.</summary>
+    /// <exception cref="IOException">The file can't be written.</exception>
+    public void WriteGroups(IEnumerable<string> groups)
+    {
+        HashSet<string> all = [.. groups];
+        if (all.SetEquals(Groups)) return;
+        FileSync.Replace(_groupsFile, string.Concat(all.Select(group => group + "\n")));
+        Groups = all;
+    }
 
     /// <summary>
     /// Records that the node was shut down cleanly and the database file is complete. Durable when the method returns.
@@ -54,18 +84,19 @@ internal sealed class JournalMarks : IDisposable
     public void WriteEnded()
     {
         _reached.Sync();
-        Write(Ended, Loss);
+        Write(Ended, Loss, [.. UntoldGroups]);
     }
 
-    /// <summary>Records up to which event the journal is durable.</summary>
-    public void WriteReached(long sequenceNr) => _reached.Write(sequenceNr);
+    /// <summary>Records how many events the journal has stored.</summary>
+    public void WriteReached(long events) => _reached.Write(events);
 
     public void Dispose() => _reached.Dispose();
 
-    private void Write(string state, string? loss)
+    private void Write(string state, string? loss, HashSet<string> untold)
     {
-        FileSync.Replace(_stateFile, state + "\n" + (loss is null ? "" : Lost + loss + "\n"));
-        Loss = loss;
+        string[] lines = loss is null ? [state] : [state, Lost + loss, .. untold.Select(group => Untold + group)];
+        FileSync.Replace(_stateFile, string.Concat(lines.Select(line => line + "\n")));
+        (Exist, Loss, UntoldGroups) = (true, loss, untold);
     }
 
     /// <summary>A damaged file does not prove a clean shutdown.</summary>
@@ -74,7 +105,12 @@ internal sealed class JournalMarks : IDisposable
         var lines = Lines(_stateFile);
         Exist = lines is not null;
         EndedAbruptly = lines is not (null or [Ended, ..]);
-        Loss = lines?.FirstOrDefault(l => l.StartsWith(Lost, StringComparison.Ordinal))?[Lost.Length..];
+        Loss = After(Lost).FirstOrDefault();
+        UntoldGroups = After(Untold).ToHashSet();
+        Groups = (Lines(_groupsFile) ?? []).Where(line => line.Length > 0 && !line.Any(char.IsControl)).ToHashSet();
+
+        IEnumerable<string> After(string prefix) =>
+            (lines ?? []).Where(line => line.StartsWith(prefix, StringComparison.Ordinal)).Select(line => line[prefix.Length..]);
     }
 
     private static string[]? Lines(string file) => File.Exists(file) ? File.ReadAllLines(file) : null;

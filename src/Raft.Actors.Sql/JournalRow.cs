@@ -9,4 +9,8 @@ namespace Raft.Actors.Sql;
 /// <param name="Manifest">What the serializer needs besides its identifier to read the event.</param>
 /// <param name="SerializerId">The identifier of the serializer.</param>
 internal readonly record struct JournalRow(
-    string PersistenceId, long SequenceNr, long Created, byte[] Message, string Tags, string Manifest, int SerializerId);
+    string PersistenceId, long SequenceNr, long Created, byte[] Message, string Tags, string Manifest, int SerializerId)
+{
+    /// <summary>The tags one by one; null if the event has none.</summary>
+    public IReadOnlyCollection<string>? TagSet { get; init; }
+}

@@ -37,7 +37,10 @@ internal sealed class JournalRowMaker(ExtendedActorSystem system, Config journal
             serializer.ToBinary(payload),
             tags,
             Manifest(serializer, payload),
-            serializer.Identifier);
+            serializer.Identifier)
+        {
+            TagSet = e.Payload is Tagged { Tags: var set } ? set : null,
+        };
     }
 
     private static string Manifest(Serializer serializer, object payload) => serializer switch

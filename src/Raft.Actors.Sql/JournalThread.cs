@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Configuration;
 using Akka.Dispatch;
+using Raft.Actors.Dispatching;
 
 namespace Raft.Actors.Sql;
 
@@ -15,10 +16,7 @@ internal class JournalThread(Config config, IDispatcherPrerequisites prerequisit
 {
     /// <summary>Starts the thread.</summary>
     /// <param name="id">The name of the dispatcher, and of the thread.</param>
-    public override ExecutorService Produce(string id) => new Executor(id, Run);
-
-    /// <summary>Runs a mailbox on the thread.</summary>
-    protected virtual void Run(IRunnable mailbox) => mailbox.Run();
+    public override ExecutorService Produce(string id) => new Executor(id);
 
 #pragma warning disable CA1001 // Work may still arrive after the shutdown, and would need the event.
     private sealed class Executor : ExecutorService
@@ -26,16 +24,11 @@ internal class JournalThread(Config config, IDispatcherPrerequisites prerequisit
     {
         private readonly ConcurrentQueue<IRunnable> _waiting = new();
         private readonly AutoResetEvent _awake = new(initialState: false);
-        private readonly Action<IRunnable> _run;
         private volatile bool _isShutDown;
         private int _sleeps;
 
-        public Executor(string id, Action<IRunnable> run)
-            : base(id)
-        {
-            _run = run;
-            new Thread(Run) { Name = id, IsBackground = true }.Start();
-        }
+        public Executor(string id)
+            : base(id) => new Thread(Run) { Name = id, IsBackground = true }.Start();
 
         public override void Execute(IRunnable run)
         {
@@ -58,7 +51,7 @@ internal class JournalThread(Config config, IDispatcherPrerequisites prerequisit
         {
             while (true)
             {
-                while (_waiting.TryDequeue(out var next)) _run(next);
+                while (_waiting.TryDequeue(out var next)) RunBatch.Run(static run => run.Run(), next);
                 if (_isShutDown) return;
 
                 // Whoever adds work now wakes the thread, so it looks once more before it sleeps.

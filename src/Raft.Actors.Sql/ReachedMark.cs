@@ -5,8 +5,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Raft.Actors.Sql;
 
 /// <summary>
-/// The number of an event that the journal had on disk, in the file <c>journal-reached</c> beside it. The journal writes it after
-/// every commit. The file is not synced: after a power failure the number may be too low, but never too high.
+/// The number of events that the journal has stored, for all groups together, in the file <c>journal-reached</c> beside it. The
+/// journal writes it after every commit. It is not synced: after a power failure the number may be too low, but never too high.
 /// </summary>
 internal sealed class ReachedMark : IDisposable
 {
@@ -37,9 +37,9 @@ internal sealed class ReachedMark : IDisposable
     /// Writes the number, in place and with a fixed length, so that a reader never sees half of it. If that fails, the number is
     /// too low.
     /// </summary>
-    public void Write(long sequenceNr)
+    public void Write(long events)
     {
-        var text = sequenceNr.ToString($"D{NumberLength}", CultureInfo.InvariantCulture) + "\n";
+        var text = events.ToString($"D{NumberLength}", CultureInfo.InvariantCulture) + "\n";
         try
         {
             RandomAccess.Write(_file, Encoding.ASCII.GetBytes(text), fileOffset: 0);

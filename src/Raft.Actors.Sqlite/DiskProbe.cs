@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Microsoft.Data.Sqlite;
-using Raft.Actors.Inspection;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sql;
 
@@ -11,19 +10,15 @@ namespace Raft.Actors.Sqlite;
 /// </summary>
 /// <param name="folder">The folder of the journal.</param>
 /// <param name="journal">The journal's file.</param>
-/// <param name="keeper">Looks for damage.</param>
-/// <param name="health">What the journal says about the disk.</param>
-internal sealed class DiskProbe(string folder, JournalFile journal, JournalKeeper keeper, JournalHealth health) : IDiskProbe
+/// <param name="keeper">Knows of damage and of the disk.</param>
+internal sealed class DiskProbe(string folder, JournalFile journal, JournalKeeper keeper)
 {
     private const int Writes = 5;
     private const int WriteBytes = 4096;
     private const string FileName = "disk-probe";
 
-    /// <inheritdoc/>
-    public Task<DiskDiagnostics> MeasureAsync(CancellationToken cancellationToken) =>
-        Task.Run(() => Measure(cancellationToken), cancellationToken);
-
-    private DiskDiagnostics Measure(CancellationToken cancellationToken)
+    /// <summary>Measures, on this thread.</summary>
+    public DiskDiagnostics Measure()
     {
         var found = new DiskDiagnostics(folder, 0, 0, 0, "", [], Problem: null);
         try
@@ -32,9 +27,9 @@ internal sealed class DiskProbe(string folder, JournalFile journal, JournalKeepe
             found = found with { FreeBytes = drive.AvailableFreeSpace, TotalBytes = drive.TotalSize };
             found = found with { JournalBytes = journal.DatabaseBytes + journal.LogBytes };
             found = found with { JournalLogBytes = journal.LogBytes, JournalDamage = keeper.Damage };
-            if (health.WhyReadOnly is { } why) return found with { Problem = $"accepts no writes: {why}." };
+            if (keeper.Health.WhyReadOnly is { } why) return found with { Problem = $"accepts no writes: {why}." };
             found = found with { JournalMode = journal.Mode() };
-            return found with { SyncMicroseconds = Sync(Path.Combine(folder, FileName), cancellationToken) };
+            return found with { SyncMicroseconds = Sync(Path.Combine(folder, FileName)) };
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or SqliteException)
         {
@@ -42,14 +37,13 @@ internal sealed class DiskProbe(string folder, JournalFile journal, JournalKeepe
         }
     }
 
-    private static long[] Sync(string file, CancellationToken cancellationToken)
+    private static long[] Sync(string file)
     {
         using var stream = new FileStream(
             file, FileMode.Create, FileAccess.Write, FileShare.Delete, bufferSize: 0, FileOptions.DeleteOnClose);
         var block = new byte[WriteBytes];
         return [.. Enumerable.Range(0, Writes).Select(_ =>
         {
-            cancellationToken.ThrowIfCancellationRequested();
             var began = Stopwatch.GetTimestamp();
             stream.Write(block);
             FileSync.Flush(stream.SafeFileHandle, file);

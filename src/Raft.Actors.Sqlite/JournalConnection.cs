@@ -8,17 +8,24 @@ namespace Raft.Actors.Sqlite;
 /// close it rolls back a transaction that has not ended. Not thread-safe.
 /// </summary>
 /// <param name="open">Opens a connection that changes the journal.</param>
-internal sealed class JournalConnection(Func<SqliteConnection> open) : IDisposable
+/// <param name="hasTagTable">Whether tags also go into the <see cref="TagTable"/>.</param>
+internal sealed class JournalConnection(Func<SqliteConnection> open, bool hasTagTable = false) : IDisposable
 {
     private readonly string _writer = Guid.NewGuid().ToString("N");
     private JournalStatements? _statements;
 
     /// <summary>Inserts rows in one transaction. They are durable when the method returns.</summary>
+    /// <returns>The <see cref="JournalFile.EventCount"/> after them.</returns>
     /// <exception cref="SqliteException">
     /// The disk is full or failed, another process held the lock for too long, or the journal has an event with the same number.
     /// No row is written, unless the disk failed: then it is unknown whether all or none are.
     /// </exception>
-    public void Insert(IReadOnlyList<JournalRow> rows) => Execute(statements => statements.Insert(rows));
+    public long Insert(IReadOnlyList<JournalRow> rows)
+    {
+        var count = 0L;
+        Execute(statements => count = statements.Insert(rows));
+        return count;
+    }
 
     /// <summary>
     /// Deletes the events of a persistent actor up to a number in one transaction. The number of the newest event remains
@@ -48,11 +55,25 @@ internal sealed class JournalConnection(Func<SqliteConnection> open) : IDisposab
     {
         try
         {
-            change(_statements ??= new JournalStatements(open(), _writer));
+            change(_statements ??= Open());
         }
         catch
         {
             Dispose();
+            throw;
+        }
+    }
+
+    private JournalStatements Open()
+    {
+        var connection = open();
+        try
+        {
+            return new JournalStatements(connection, _writer, hasTagTable);
+        }
+        catch
+        {
+            connection.Dispose();
             throw;
         }
     }

@@ -25,13 +25,14 @@ internal sealed class JournalDisk(JournalFile journal, long reserve, JournalHeal
 
     /// <summary>Whether a change failed because of the disk, so that it can succeed later. Nothing of it is stored.</summary>
     public bool IsCause(SqliteException failure) =>
-        failure.SqliteErrorCode is ReadOnly or InputOutput || SqliteErrors.IsDiskFull(failure, _folder);
+        !FailedSync.IsCause(failure)
+        && (failure.SqliteErrorCode is ReadOnly or InputOutput || SqliteErrors.IsDiskFull(failure, _folder));
 
-    /// <summary>A change of the journal failed. If it was its sync, the process ends.</summary>
+    /// <summary>A change of the journal failed.</summary>
     /// <returns>Whether the journal has room now, from the reserve.</returns>
     public bool OnFailed(SqliteException failure)
     {
-        if (FailedSync.IsCause(failure)) FailedSync.EndProcess(journal.Path, failure);
+        if (FailedSync.IsCause(failure)) health.OnFailedSync(journal.Path, failure);
         if (!IsCause(failure)) return false;
         var isFull = SqliteErrors.IsDiskFull(failure, _folder);
         var hasRoom = isFull && _room.TryRelease();

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.Data.Sqlite;
+using Raft.Actors.Serialization;
 using Raft.Actors.Sql;
 using Raft.Actors.Storage;
 
@@ -72,16 +73,26 @@ internal sealed class JournalFile(string path)
     /// <summary>Returns the journal that a connection string names.</summary>
     public static JournalFile Of(string connectionString) => new(new SqliteConnectionStringBuilder(connectionString).DataSource);
 
-    /// <summary>Returns the sequence number of the newest durable event; 0 if there is none.</summary>
+    /// <summary>
+    /// Returns the number of events that were ever stored, by all persistent actors: the newest row of each is never deleted.
+    /// </summary>
     /// <exception cref="SqliteException">The journal can't be read.</exception>
-    public static long HighestSequenceNr(SqliteConnection connection) =>
+    public static long EventCount(SqliteConnection connection) =>
         long.TryParse(
-            Query(connection, "SELECT sequence_number FROM journal ORDER BY ordering DESC LIMIT 1"),
-            NumberStyles.None,
-            CultureInfo.InvariantCulture,
-            out var number)
-            ? number
+            Query(connection, "SELECT MAX(ordering) FROM journal"), NumberStyles.None, CultureInfo.InvariantCulture, out var last)
+            ? last
             : 0;
+
+    /// <summary>Returns the persistence ids of the nodes that have events.</summary>
+    /// <exception cref="SqliteException">The journal can't be read.</exception>
+    public static string[] Groups(SqliteConnection connection) => Query(
+            connection,
+            $"""
+            SELECT group_concat(persistence_id, ' ') FROM journal
+            WHERE ordering IN (SELECT MAX(ordering) FROM journal GROUP BY persistence_id)
+              AND deleted = 0 AND identifier = {RaftSerializer.Id}
+            """)
+        .Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
     /// <summary>
     /// Moves the contents of the write-ahead log into the database file and syncs both, as far as readers permit.
@@ -190,13 +201,15 @@ internal sealed class JournalFile(string path)
     }
 
     /// <summary>On macOS an ordinary sync leaves the data in the cache of the drive. Other systems ignore the pragma.</summary>
+    public static void UseFullSync(SqliteConnection connection) => Pragma(connection, "fullfsync = ON");
+
     private static SqliteConnection Connect(string connectionString)
     {
         var connection = new SqliteConnection(connectionString);
         try
         {
             connection.Open();
-            Pragma(connection, "fullfsync = ON");
+            UseFullSync(connection);
             return connection;
         }
         catch

@@ -28,26 +28,37 @@ internal sealed class JournalKeeper : IDisposable
     private readonly JournalScrub _scrub = new();
     private readonly JournalHost _host;
     private readonly Action<string>? _onDamage;
-    private readonly long _highestAtStart;
     private readonly Timer _timer;
-    private long _highest;
+    private long _count;
     private volatile bool _isEnding;
     private bool _isOver;
 
     private JournalKeeper(
-        JournalFile file, SqliteConnection connection, JournalMarks marks, JournalHost host, Action<string>? onDamage)
+        JournalFile file, SqliteConnection connection, JournalMarks marks, GroupLosses losses, JournalHost host,
+        Action<string>? onDamage)
     {
         _host = host;
         _onDamage = onDamage;
         _file = file;
         _connection = connection;
         _marks = marks;
-        _highest = _highestAtStart = JournalFile.HighestSequenceNr(connection);
+        _count = JournalFile.EventCount(connection);
+        Losses = losses;
+        Health = new JournalHealth(host.EndsAfterFailedSync);
+
+        // After a loss the mark begins anew. The loss itself is on disk by now.
+        marks.WriteReached(_count);
         _timer = new Timer(_ => Look(), state: null, Interval, Interval);
     }
 
-    /// <summary>What the journal lost, as a clause; null if nothing is known to be missing.</summary>
-    public string? Loss { get; private init; }
+    /// <summary>What the journal lost, as a clause; null if nothing is known to be missing, or all groups know.</summary>
+    public string? Loss => _marks.Loss;
+
+    /// <summary>Tells the groups of the loss.</summary>
+    public GroupLosses Losses { get; }
+
+    /// <summary>What the journal says about its disk.</summary>
+    public JournalHealth Health { get; }
 
     /// <summary>Damage that was found while the node runs, as a clause; null for none.</summary>
     public string? Damage => _scrub.Damage;
@@ -70,19 +81,22 @@ internal sealed class JournalKeeper : IDisposable
         JournalFile file, JournalMarks marks, bool wasThere, JournalHost? host = null, Action<string>? onDamage = null)
     {
         host ??= new JournalHost();
-        var loss = marks.Loss ?? Missing(file, marks, wasThere || marks.Exist);
-        if (loss is not null) marks.WriteRunning(loss);
+        var losses = new GroupLosses(marks);
+        if (Missing(file, marks, wasThere || marks.Exist) is { } missing) losses.RecordForAll(missing);
         else if (WriteAheadLog.FindDamage(file.LogPath) is { } damage) throw new JournalDamagedException(damage);
         var connection = file.Open();
         try
         {
             JournalOrder.Require(connection);
-            loss ??= Short(JournalFile.HighestSequenceNr(connection), marks.Reached);
+            if (Short(JournalFile.EventCount(connection), marks.Reached) is { } shortened) losses.RecordForAll(shortened);
             file.Sync();
             BeginLog(connection);
-            marks.WriteRunning(loss);
+
+            // Without a loss, the journal knows all its groups, and the list can forget those that were dropped.
+            var stored = JournalFile.Groups(connection);
+            losses.Begin(marks.Loss is null ? stored : [.. stored.Union(marks.Groups)]);
             JournalSpace.Convert(connection, file, host);
-            return new JournalKeeper(file, connection, marks, host, onDamage) { Loss = loss };
+            return new JournalKeeper(file, connection, marks, losses, host, onDamage);
         }
         catch
         {
@@ -100,7 +114,7 @@ internal sealed class JournalKeeper : IDisposable
         if (!_once.TryEnter()) return;
         try
         {
-            if (_isOver) return;
+            if (_isOver || Health.Failure is not null) return;
             var isIdle = !Mark();
             if (_file.LogBytes > MaxLogBytes) EmptyLog();
             if (JournalSpace.Shrink(_connection) && isIdle) _timer.Change(ShrinkingInterval, Interval);
@@ -108,7 +122,7 @@ internal sealed class JournalKeeper : IDisposable
         }
         catch (Exception e) when (FailedSync.IsCause(e))
         {
-            FailedSync.EndProcess(_file.Path, e);
+            Health.OnFailedSync(_file.Path, e);
         }
         catch (Exception e) when (e is SqliteException or IOException or UnauthorizedAccessException)
         {
@@ -122,7 +136,7 @@ internal sealed class JournalKeeper : IDisposable
 
     /// <summary>
     /// Closes the journal cleanly: moves everything into the database file and records that. Only then closes the connection,
-    /// upon which SQLite deletes the write-ahead log.
+    /// upon which SQLite deletes the write-ahead log. After a failed sync it leaves the files as a killed process would.
     /// </summary>
     public void Dispose()
     {
@@ -131,29 +145,23 @@ internal sealed class JournalKeeper : IDisposable
         Look();
         lock (_once)
         {
-            if (!_isOver && IsEnded())
-            {
-                _connection.Dispose();
-                _marks.Dispose();
-            }
-
+            if (_isOver) return;
             _isOver = true;
+            Losses.Close();
+            if (Health.Failure is null && IsEnded()) _connection.Dispose();
+            else KeptOpen.Add(_connection);
+            _marks.Dispose();
         }
     }
 
-    /// <summary>
-    /// Resets the marks once the journal has an event that was written after a loss and so knows of the loss itself. The order
-    /// matters: to learn of a loss twice is harmless.
-    /// </summary>
-    /// <returns>Whether the node has written since the last look.</returns>
+    /// <returns>Whether a node has written since the last look.</returns>
     private bool Mark()
     {
-        var before = _highest;
-        _highest = JournalFile.HighestSequenceNr(_connection);
-        if (_marks.Loss is not null && _highest <= _highestAtStart) return false;
-        if (_highest != _marks.Reached) _marks.WriteReached(_highest);
-        if (_marks.Loss is not null) _marks.WriteRunning(loss: null);
-        return _highest != before;
+        var before = _count;
+        _count = JournalFile.EventCount(_connection);
+        if (_count > _marks.Reached) _marks.WriteReached(_count);
+        Losses.Save();
+        return _count != before;
     }
 
     /// <summary>
@@ -191,7 +199,7 @@ internal sealed class JournalKeeper : IDisposable
         }
         catch (Exception e) when (FailedSync.IsCause(e))
         {
-            FailedSync.EndProcess(_file.Path, e);
+            Health.OnFailedSync(_file.Path, e);
             return false;
         }
         catch (Exception e) when (e is SqliteException or IOException or UnauthorizedAccessException)
@@ -207,7 +215,7 @@ internal sealed class JournalKeeper : IDisposable
         : marks.EndedAbruptly && !file.HasLog ? $"{file.LogPath} is missing, and the node was not shut down cleanly"
         : null;
 
-    private static string? Short(long highest, long reached) => highest >= reached
+    private static string? Short(long count, long reached) => count >= reached
         ? null
-        : string.Create(CultureInfo.InvariantCulture, $"the journal ends with event {highest}, but it once had event {reached}");
+        : string.Create(CultureInfo.InvariantCulture, $"the journal ends with event {count}, but it once had event {reached}");
 }

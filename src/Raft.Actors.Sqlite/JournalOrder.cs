@@ -15,6 +15,10 @@ internal static class JournalOrder
         FROM journal
         """;
 
+    /// <summary>The second name is that in a table that Akka.Persistence.Sql created.</summary>
+    private const string IndexName =
+        "SELECT name FROM pragma_index_list('journal') WHERE name IN ('sqlite_autoindex_journal_1', 'journal_uq')";
+
     /// <summary>Throws if the index does not list the events that the table has.</summary>
     /// <param name="connection">A connection to the journal.</param>
     /// <exception cref="JournalDamagedException">They differ.</exception>
@@ -22,8 +26,8 @@ internal static class JournalOrder
     public static void Require(SqliteConnection connection)
     {
         var table = JournalFile.Query(connection, $"{Totals} NOT INDEXED");
-        var index = JournalFile.Query(connection, $"{Totals} INDEXED BY sqlite_autoindex_journal_1");
-        if (table != index)
+        var name = JournalFile.Query(connection, IndexName);
+        if (name.Length == 0 || table != JournalFile.Query(connection, $"{Totals} INDEXED BY {name}"))
             throw new JournalDamagedException(
                 $"{connection.DataSource} is damaged: its index does not list the events in its table");
     }

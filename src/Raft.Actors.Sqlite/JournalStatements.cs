@@ -13,19 +13,34 @@ internal sealed class JournalStatements : IDisposable
     private readonly SqliteCommand _delete;
     private readonly SqliteCommand _mark;
     private readonly SqliteCommand _free;
+    private readonly SqliteCommand? _tag;
+    private readonly SqliteCommand? _untag;
 
     /// <param name="connection">An open connection. This object owns it from now on.</param>
     /// <param name="writer">The name of this journal in the rows that it writes.</param>
-    public JournalStatements(SqliteConnection connection, string writer)
+    /// <param name="hasTagTable">Whether tags also go into the <see cref="TagTable"/>.</param>
+    public JournalStatements(SqliteConnection connection, string writer, bool hasTagTable)
     {
         _connection = connection;
         _begin = Prepare("BEGIN IMMEDIATE");
         _commit = Prepare("COMMIT");
+        if (hasTagTable)
+        {
+            TagTable.Create(connection);
+            _tag = Prepare(
+                "INSERT INTO tags (ordering_id, tag, sequence_nr, persistence_id) VALUES ($ordering, $tag, $number, $id)",
+                "$ordering", "$tag", "$number", "$id");
+            _untag = Prepare("DELETE FROM tags WHERE persistence_id = $id AND sequence_nr <= $to", "$id", "$to");
+        }
+
+        // A table that Akka.Persistence.Sql created together with that of the tags has no column for them.
+        var hasColumn = JournalFile.Query(connection, "SELECT 1 FROM pragma_table_info('journal') WHERE name = 'tags'") == "1";
+        var (column, value) = hasColumn ? ("tags,", "$tags,") : ("", "");
         _insert = Prepare(
-            """
+            $"""
             INSERT INTO journal
-              (created, deleted, persistence_id, sequence_number, message, tags, manifest, identifier, writer_uuid)
-            VALUES ($created, 0, $persistence_id, $sequence_number, $message, $tags, $manifest, $identifier, $writer)
+              (created, deleted, persistence_id, sequence_number, message, {column} manifest, identifier, writer_uuid)
+            VALUES ($created, 0, $persistence_id, $sequence_number, $message, {value} $manifest, $identifier, $writer)
             """,
             "$created", "$persistence_id", "$sequence_number", "$message", "$tags", "$manifest", "$identifier", "$writer");
         _insert.Parameters["$writer"].Value = writer;
@@ -43,11 +58,15 @@ internal sealed class JournalStatements : IDisposable
     }
 
     /// <summary>Inserts rows in one transaction, and syncs the write-ahead log. One row needs no explicit transaction.</summary>
-    public void Insert(IReadOnlyList<JournalRow> rows)
+    /// <returns>The <see cref="JournalFile.EventCount"/> after them.</returns>
+    public long Insert(IReadOnlyList<JournalRow> rows)
     {
-        if (rows.Count > 1) _begin.ExecuteNonQuery();
-        foreach (var row in rows) Insert(row);
-        if (rows.Count > 1) _commit.ExecuteNonQuery();
+        if (rows is [{ TagSet: null } only]) return Insert(only);
+        _begin.ExecuteNonQuery();
+        var ordering = 0L;
+        foreach (var row in rows) ordering = Insert(row);
+        _commit.ExecuteNonQuery();
+        return ordering;
     }
 
     /// <summary>
@@ -56,7 +75,7 @@ internal sealed class JournalStatements : IDisposable
     public void Delete(string persistenceId, long toSequenceNr)
     {
         _begin.ExecuteNonQuery();
-        foreach (var statement in new[] { _delete, _mark })
+        foreach (var statement in new[] { _delete, _mark, _untag }.OfType<SqliteCommand>())
         {
             statement.Parameters[0].Value = persistenceId;
             statement.Parameters[1].Value = toSequenceNr;
@@ -72,11 +91,11 @@ internal sealed class JournalStatements : IDisposable
     /// <summary>Closes the connection; a transaction that has not ended is rolled back.</summary>
     public void Dispose()
     {
-        foreach (var statement in new[] { _begin, _commit, _insert, _delete, _mark, _free }) statement.Dispose();
+        foreach (var statement in new[] { _begin, _commit, _insert, _delete, _mark, _free, _tag, _untag }) statement?.Dispose();
         _connection.Dispose();
     }
 
-    private void Insert(in JournalRow row)
+    private long Insert(in JournalRow row)
     {
         _insert.Parameters[0].Value = row.Created;
         _insert.Parameters[1].Value = row.PersistenceId;
@@ -86,6 +105,18 @@ internal sealed class JournalStatements : IDisposable
         _insert.Parameters[5].Value = row.Manifest;
         _insert.Parameters[6].Value = row.SerializerId;
         _insert.ExecuteNonQuery();
+        var ordering = SQLitePCL.raw.sqlite3_last_insert_rowid(_connection.Handle);
+        if (_tag is null || row.TagSet is null) return ordering;
+        foreach (var tag in row.TagSet)
+        {
+            _tag.Parameters[0].Value = ordering;
+            _tag.Parameters[1].Value = tag;
+            _tag.Parameters[2].Value = row.SequenceNr;
+            _tag.Parameters[3].Value = row.PersistenceId;
+            _tag.ExecuteNonQuery();
+        }
+
+        return ordering;
     }
 
     private SqliteCommand Prepare(string sql, params string[] parameters)

@@ -19,6 +19,7 @@ internal class SqliteJournal : SyncedJournal, IWithTimers
 {
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
 
+    private readonly bool _isDirect;
     private readonly JournalDisk _disk;
     private readonly JournalConnection _connection;
     private readonly ReachedMark _reached;
@@ -30,11 +31,12 @@ internal class SqliteJournal : SyncedJournal, IWithTimers
 
     /// <param name="journalConfig">The section of the plugin; <c>connection-string</c> names the file.</param>
     public SqliteJournal(Config journalConfig)
-        : base(journalConfig)
+        : base(TableMapping.ForPlugin(journalConfig))
     {
+        _isDirect = !TableMapping.IsCustom(journalConfig);
         var reserve = journalConfig.GetByteSize("disk-reserve") ?? 0;
-        _disk = new JournalDisk(File, reserve, JournalHealth.Of(Context.System), Context.GetLogger());
-        _connection = new JournalConnection(File.OpenForWriting);
+        _disk = new JournalDisk(File, reserve, Opened.Health, Context.GetLogger());
+        _connection = new JournalConnection(File.OpenForWriting, _isDirect && TagTable.IsWanted(journalConfig));
         _reached = new ReachedMark(Path.GetDirectoryName(File.Path)!);
         var system = (ExtendedActorSystem)Context.System;
         _writes = new GatheredWrites(Self, system, journalConfig);
@@ -55,8 +57,9 @@ internal class SqliteJournal : SyncedJournal, IWithTimers
     /// wait for all others, and the writes with them.
     /// </summary>
     protected override Task<long> HighestSequenceNrAsync(
-        string persistenceId, long fromSequenceNr, CancellationToken cancellationToken) =>
-        Task.FromResult(_reader.HighestSequenceNr(persistenceId));
+        string persistenceId, long fromSequenceNr, CancellationToken cancellationToken) => _isDirect
+        ? Task.FromResult(_reader.HighestSequenceNr(persistenceId))
+        : base.HighestSequenceNrAsync(persistenceId, fromSequenceNr, cancellationToken);
 
     /// <inheritdoc/>
     protected override Task ReadAsync(
@@ -65,8 +68,9 @@ internal class SqliteJournal : SyncedJournal, IWithTimers
         long fromSequenceNr,
         long toSequenceNr,
         long max,
-        Action<IPersistentRepresentation> recoveryCallback) =>
-        Task.Run(() => _reader.Read(persistenceId, fromSequenceNr, toSequenceNr, max, recoveryCallback));
+        Action<IPersistentRepresentation> recoveryCallback) => _isDirect
+        ? Task.Run(() => _reader.Read(persistenceId, fromSequenceNr, toSequenceNr, max, recoveryCallback))
+        : base.ReadAsync(context, persistenceId, fromSequenceNr, toSequenceNr, max, recoveryCallback);
 
     /// <summary>
     /// Takes writes from Akka.Persistence's own path. That one is made for a journal that answers later, on other threads: it
@@ -74,11 +78,12 @@ internal class SqliteJournal : SyncedJournal, IWithTimers
     /// </summary>
     protected override bool AroundReceive(Receive receive, object message)
     {
+        if (!_isDirect) return base.AroundReceive(receive, message);
         switch (message)
         {
             case WriteMessages request: _writes.Add(request, PreparePersistentBatch(request.Messages)); return true;
             case ReplayMessages replay when !IsRecovery(replay): _reader.Read(replay); return true;
-            case ReplayMessages: CommitPending(mayWait: false); break;
+            case ReplayMessages replay when _writes.IsWaiting(replay.PersistenceId): CommitPending(mayWait: false); break;
         }
 
         return base.AroundReceive(receive, message);
@@ -93,6 +98,7 @@ internal class SqliteJournal : SyncedJournal, IWithTimers
     protected override Task DeleteMessagesToAsync(
         string persistenceId, long toSequenceNr, CancellationToken cancellationToken)
     {
+        if (!_isDirect) return base.DeleteMessagesToAsync(persistenceId, toSequenceNr, cancellationToken);
         Change(connection => connection.Delete(persistenceId, toSequenceNr));
         return Task.CompletedTask;
     }
@@ -117,9 +123,10 @@ internal class SqliteJournal : SyncedJournal, IWithTimers
 
     /// <summary>
     /// A recovery that did not see the pending writes would use their numbers again. A node that reads a few events back has a
-    /// limit, and they are on disk already.
+    /// limit and an end, and they are on disk already. Other actors may recover with a limit, too.
     /// </summary>
-    private static bool IsRecovery(ReplayMessages replay) => replay.Max == long.MaxValue;
+    private bool IsRecovery(ReplayMessages replay) =>
+        replay.Max == long.MaxValue || replay.ToSequenceNr == long.MaxValue || !Opened.IsNode(replay.PersistenceId);
 
     /// <summary>Writes what waits.</summary>
     /// <param name="mayWait">Whether the writes go on waiting if the disk is full or fails. Otherwise they fail.</param>
@@ -131,8 +138,8 @@ internal class SqliteJournal : SyncedJournal, IWithTimers
 
     private void Insert(IReadOnlyList<JournalRow> rows)
     {
-        Change(connection => connection.Insert(rows));
-        _reached.Write(rows[^1].SequenceNr);
+        Change(connection => _reached.Write(connection.Insert(rows)));
+        foreach (var row in rows) Opened.OnWritten(row.PersistenceId);
     }
 
     /// <summary>Changes the journal. If the disk is full, the change uses the reserve.</summary>
@@ -140,9 +147,13 @@ internal class SqliteJournal : SyncedJournal, IWithTimers
     {
         while (true)
         {
+            Opened.Health.RequireNoFailedSync();
             try
             {
                 change(_connection);
+
+                // A sync on another thread may have failed meanwhile.
+                Opened.Health.RequireNoFailedSync();
                 return;
             }
             catch (SqliteException e)
@@ -158,6 +169,7 @@ internal class SqliteJournal : SyncedJournal, IWithTimers
     private void Look()
     {
         CommitPending(mayWait: true);
+        if (Opened.Failure is not null) return;
         _disk.Look(FreeBytes(), isWorking: !_writes.AreWaiting);
         LookLater();
     }
@@ -174,8 +186,10 @@ internal class SqliteJournal : SyncedJournal, IWithTimers
         {
             return _connection.FreeBytes();
         }
-        catch (SqliteException)
+        catch (SqliteException e)
         {
+            if (FailedSync.IsCause(e)) Opened.Health.OnFailedSync(File.Path, e);
+
             // The disk fails, or has not even the room to open the file.
             return 0;
         }

@@ -1,6 +1,4 @@
 using Microsoft.Data.Sqlite;
-using Raft.Actors.Configuration;
-using Raft.Actors.Inspection;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sql;
 using Raft.Actors.Storage;
@@ -34,7 +32,7 @@ internal sealed class SqliteJournals(JournalHost host) : INodeJournals
         {
             // A process whose last sync failed has left pages in memory that are not on the disk.
             if (file.HasLog) FileSync.ForgetMemory(file.LogPath);
-            return new Journal(folder, file, Begin(file, JournalMarks.Read(folder), node, wasThere));
+            return new SqliteNodeJournal(file, Begin(file, JournalMarks.Read(folder), node, wasThere));
         }
         catch (Exception e) when (SqliteErrors.IsDiskFull(e, folder))
         {
@@ -70,25 +68,5 @@ internal sealed class SqliteJournals(JournalHost host) : INodeJournals
             ? ""
             : " Check first who may write to the file, and whether the disk works.";
         return new UnusableJournalException($"{problem}{otherCauses} {DamagedJournal.Remedy(node)}", cause);
-    }
-
-    private sealed class Journal(string folder, JournalFile file, JournalKeeper keeper) : INodeJournal
-    {
-        public string? Loss => keeper.Loss;
-
-        public string? Damage => keeper.Damage;
-
-        public string ConfigFile => "persistence-sqlite.conf";
-
-        public string Config => $"akka.persistence.journal.sql.connection-string = {HoconText.Quoted(file.ConnectionString)}";
-
-        public IDiskProbe NewProbe(JournalHealth health) => new DiskProbe(folder, file, keeper, health);
-
-        /// <summary>Closes the journal cleanly.</summary>
-        public void Dispose()
-        {
-            keeper.Dispose();
-            SqliteConnection.ClearPool(new SqliteConnection(file.ConnectionString));
-        }
     }
 }

@@ -1,8 +1,10 @@
+using System.Collections.Immutable;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
 using Akka.Persistence.Sql.Journal;
+using Raft.Actors.Inspection;
 
 namespace Raft.Actors.Sqlite;
 
@@ -20,17 +22,23 @@ internal class SyncedJournal : SqlWriteJournal
         : base(journalConfig)
     {
         File = JournalFile.Of(journalConfig.GetString("connection-string"));
+        Opened = JournalSetup.JournalOf(Context.System) as SqliteNodeJournal
+            ?? throw new InvalidOperationException("This plugin needs the folder that WithSqliteJournal opens.");
         _sync = new SharedSync(Sync);
     }
 
     /// <summary>The database of the journal.</summary>
     protected JournalFile File { get; }
 
+    /// <summary>What the journal shares with the groups.</summary>
+    protected SqliteNodeJournal Opened { get; }
+
     public override async Task<long> ReadHighestSequenceNrAsync(
         string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
     {
         try
         {
+            Opened.Health.RequireNoFailedSync();
             return await HighestSequenceNrAsync(persistenceId, fromSequenceNr, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (JournalDamagedException.IsUnreadable(e))
@@ -61,6 +69,24 @@ internal class SyncedJournal : SqlWriteJournal
         }
     }
 
+    protected override async Task<IImmutableList<Exception>> WriteMessagesAsync(
+        IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken)
+    {
+        AtomicWrite[] writes = [.. messages];
+        IImmutableList<Exception>? rejections = null;
+        await ChangeAsync(async () => rejections = await base.WriteMessagesAsync(writes, cancellationToken).ConfigureAwait(false))
+            .ConfigureAwait(false);
+        if (rejections?.All(rejection => rejection is null) != false)
+        {
+            foreach (var write in writes) Opened.OnWritten(write.PersistenceId);
+        }
+
+        return rejections!;
+    }
+
+    protected override Task DeleteMessagesToAsync(string persistenceId, long toSequenceNr, CancellationToken cancellationToken) =>
+        ChangeAsync(() => base.DeleteMessagesToAsync(persistenceId, toSequenceNr, cancellationToken));
+
     /// <summary>Reads the number of the newest event of a persistent actor.</summary>
     protected virtual Task<long> HighestSequenceNrAsync(
         string persistenceId, long fromSequenceNr, CancellationToken cancellationToken) =>
@@ -79,15 +105,34 @@ internal class SyncedJournal : SqlWriteJournal
     /// <summary>Returns the exception upon which a node halts. After any other one it would try again, forever.</summary>
     protected static SerializationException Damaged(Exception cause) => new(cause.GetBaseException().Message.TrimEnd('.'), cause);
 
+    private async Task ChangeAsync(Func<Task> change)
+    {
+        Opened.Health.RequireNoFailedSync();
+        try
+        {
+            await change().ConfigureAwait(false);
+        }
+        catch (Exception e) when (FailedSync.IsCause(e.GetBaseException()))
+        {
+            Opened.Health.OnFailedSync(File.Path, e.GetBaseException());
+            throw;
+        }
+
+        Opened.Health.RequireNoFailedSync();
+    }
+
     private void Sync()
     {
+        Opened.Health.RequireNoFailedSync();
         try
         {
             File.Sync();
         }
         catch (Exception e) when (FailedSync.IsCause(e))
         {
-            FailedSync.EndProcess(File.Path, e);
+            Opened.Health.OnFailedSync(File.Path, e);
         }
+
+        Opened.Health.RequireNoFailedSync();
     }
 }

@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Akka.Dispatch;
+using Raft.Actors.Dispatching;
 
 namespace Raft.Actors.Remote.Dispatching;
 

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Event;
+using Raft.Actors.Dispatching;
 
 namespace Raft.Actors.Remote.Dispatching;
 

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Remote.Transport;
 using Google.Protobuf;
-using Raft.Actors.Remote.Dispatching;
+using Raft.Actors.Dispatching;
 using Raft.Actors.Remote.Security;
 
 namespace Raft.Actors.Remote.Tcp;

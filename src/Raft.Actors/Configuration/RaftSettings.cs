@@ -98,20 +98,20 @@ public sealed partial class RaftSettings
 
     /// <summary>
     /// Why the node's journal may lack something that the node promised, as a clause; null if nothing is known to be missing. The
-    /// host determines this before the node starts. The node then votes again only after an entry of the log readmits it
-    /// (docs/design/lost-journals.md).
+    /// journals of the packages set this; with another one the host does. The node then votes again only after an entry of the
+    /// log readmits it (docs/design/lost-journals.md).
     /// </summary>
     public string? JournalLoss { get => _journalLoss; init => _journalLoss = value; }
 
     /// <summary>
     /// Returns why the node's disk accepts nothing but what the group itself needs, as a clause such as "its disk is full"; null
-    /// while the disk works. The host determines this. The node then accepts no commands as a leader, lets another node lead if
-    /// it can, and keeps serving reads (docs/design/journal.md).
+    /// while the disk works. It is set like <see cref="JournalLoss"/>. The node then accepts no commands as a leader, lets
+    /// another node lead if it can, and keeps serving reads (docs/design/journal.md).
     /// </summary>
     public Func<string?> WhyReadOnly { get => _whyReadOnly; init => _whyReadOnly = value; }
 
     /// <summary>Returns whether the disk is full but has a reserve, from which it still takes deletions.</summary>
-    internal Func<bool> IsOnReserve { get; init; } = static () => false;
+    internal Func<bool> IsOnReserve { get; set; } = static () => false;
 
     /// <summary>Returns why a node without a cluster must not plan one now, as a clause; null if it may.</summary>
     internal Func<string?> WhyNoBootstrap { get; set; } = static () => null;
@@ -164,6 +164,14 @@ public sealed partial class RaftSettings
     {
         var copy = (RaftSettings)MemberwiseClone();
         (copy._keys, copy.HowToSign) = (keys, howToSign);
+        return copy;
+    }
+
+    /// <summary>Returns the same settings with what a journal reports. What the host has set comes first.</summary>
+    internal RaftSettings WithJournal(string? loss, Func<string?> whyReadOnly, Func<bool> isOnReserve)
+    {
+        var copy = With(JournalLoss ?? loss);
+        (copy._whyReadOnly, copy.IsOnReserve) = (() => WhyReadOnly() ?? whyReadOnly(), isOnReserve);
         return copy;
     }
 

@@ -33,14 +33,16 @@ public sealed class GroupInspection
 
     /// <summary>
     /// Checks whether only a new process helps: the ActorSystem has ended, or Akka.Remote or the process's node has stopped or
-    /// has answered none of several pings for 30 seconds. A node that reads a long journal is not dead. A check takes up to a
-    /// second.
+    /// has answered none of several pings for 30 seconds, or a sync of the journal has failed. A node that reads a long journal
+    /// is not dead. A check takes up to a second.
     /// </summary>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>Why this process is dead, as a sentence; null if it is not, or if that is not certain yet.</returns>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task<string?> FindFatalProblemAsync(CancellationToken cancellationToken = default) =>
-        _vitals.WhyDeadAsync(cancellationToken);
+        JournalSetup.JournalOf(_system)?.Failure is { } failure
+            ? Task.FromResult<string?>(failure)
+            : _vitals.WhyDeadAsync(cancellationToken);
 
     /// <summary>Gets the actors of a process, as a tree.</summary>
     /// <param name="query">The actors to get.</param>

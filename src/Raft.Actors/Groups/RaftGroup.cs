@@ -78,7 +78,7 @@ public sealed class RaftGroup : IRaftGroup
     /// The addresses of the other nodes; null for those in <c>raft.members</c>. <c>WithRaft</c> fills a directory from
     /// Akka.Cluster.
     /// </param>
-    /// <param name="disk">Measures the disk of the journal for diagnostics; null to skip it.</param>
+    /// <param name="disk">Measures the disk of the journal for diagnostics; null for the journal's own probe, if any.</param>
     /// <exception cref="RaftConfigurationException">
     /// The journal is in memory, and <c>raft.allow-in-memory-journal</c> is off.
     /// </exception>
@@ -90,6 +90,13 @@ public sealed class RaftGroup : IRaftGroup
         IDiskProbe? disk = null)
     {
         RequireDurableJournal(system, settings);
+        var journal = JournalSetup.JournalOf(system);
+        if (journal is not null)
+        {
+            var loss = journal.Join(settings.PersistenceId);
+            settings = settings.WithJournal(loss, () => journal.WhyReadOnly, () => journal.IsOnReserve);
+        }
+
         SettingWarnings.Log(system, settings.Warnings);
         settings = LogKeys.Of(system).AddTo(settings);
         directory ??= new NodeDirectory(settings.Members);
@@ -106,6 +113,7 @@ public sealed class RaftGroup : IRaftGroup
         PeerProofs.Of(system).Transport?.Measure(
             telemetry.Meter,
             [new(RaftTelemetry.GroupTag, settings.Group.Value), new(RaftTelemetry.NodeTag, settings.NodeId.Value)]);
+        if (journal is not null) telemetry.ObserveJournal(() => journal.Damage, () => journal.WhyReadOnly);
         var changes = new ChangeLog(settings.WatchBufferBytes);
         telemetry.ObserveWatches(() => changes.Watches.Count, () => changes.GoneCount);
         var shared = SharedByNodesOfSystem.Instance.Apply(system);
@@ -116,7 +124,7 @@ public sealed class RaftGroup : IRaftGroup
         var cluster = new OwnCluster(settings.ConfiguredClusterId);
         var nodes = new GroupNodes((ExtendedActorSystem)system, settings.Group, directory, cluster);
         var group = new RaftGroup(system, settings, nodes, node, changes, scope, telemetry);
-        group.StartHelpers(links.Peers, disk);
+        group.StartHelpers(links.Peers, disk ?? journal?.Disk);
         links.Add(settings.Group, node, directory);
         RunningGroups.Of(system).Add(group);
         return group;

@@ -190,20 +190,18 @@ public sealed class RaftGroups : IExtension
     private IServiceProvider Services =>
         ((ServiceProviderDependencyResolver)DependencyResolver.For(_system).Resolver).ServiceProvider;
 
-    private NodeParts? Parts => _system.Settings.Setup.Get<NodeParts>().GetOrElse(null!);
-
     private HostedGroup Start(NamedGroup named)
     {
         try
         {
             var services = Services;
             var config = RaftConfig.ForGroup(_system.Settings.Config, named.Id);
-            var settings = Parts?.ReadSettings(_system, config) ?? new RaftSettings(config) { Recovery = named.Options.Recovery };
+            var settings = new RaftSettings(config) { Recovery = named.Options.Recovery };
             if (named.Options.WhyNoBootstrap is { } whyNoBootstrap) settings.WhyNoBootstrap = whyNoBootstrap;
             var directory = _context.Value.DirectoryFor(settings, named.Options);
             IStateMachine NewMachine() => named.StateMachine(services);
             var machine = StateMachineTrial.Run(NewMachine);
-            var group = RaftGroup.Start(_system, settings, NewMachine, directory, Parts?.Disk(_system));
+            var group = RaftGroup.Start(_system, settings, NewMachine, directory);
             return new HostedGroup(group, group.CreateClient(), machine, directory);
         }
         catch (RaftConfigurationException e)

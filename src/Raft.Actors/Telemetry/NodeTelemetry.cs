@@ -96,6 +96,16 @@ internal sealed class NodeTelemetry : IDisposable
             "Watches that ended because the node no longer had the next change: they were too slow, or began too early.");
     }
 
+    /// <summary>Reports what is wrong with the journal, which the groups of a process share.</summary>
+    public void ObserveJournal(Func<string?> damage, Func<string?> whyReadOnly)
+    {
+        Measurement<int> Is(string? problem) => new(problem is null ? 0 : 1, _group, _node);
+        Meter.CreateObservableGauge(
+            "raft.journal.damaged", () => Is(damage()), description: "1 while the journal is known to be damaged");
+        Meter.CreateObservableGauge(
+            "raft.journal.read_only", () => Is(whyReadOnly()), description: "1 while the disk accepts no commands");
+    }
+
     public void WriteBegins(IReadOnlyList<RaftEvent> events)
     {
         Journal.WriteBegins();

@@ -1,6 +1,5 @@
 using Akka.Configuration;
 using Akka.Dispatch;
-using Raft.Actors.Remote.Dispatching;
 
 // The classes that operators' copies of hocon/persistence-sqlite.conf name.
 namespace Raft.Host.Storage;
@@ -10,7 +9,4 @@ internal sealed class SqliteJournal(Config journalConfig) : Actors.Sqlite.Sqlite
 internal sealed class SyncedJournal(Config journalConfig) : Actors.Sqlite.SyncedJournal(journalConfig);
 
 internal sealed class JournalThread(Config config, IDispatcherPrerequisites prerequisites)
-    : Actors.Sql.JournalThread(config, prerequisites)
-{
-    protected override void Run(IRunnable mailbox) => RunBatch.Run(static run => run.Run(), mailbox);
-}
+    : Actors.Sql.JournalThread(config, prerequisites);

@@ -24,8 +24,7 @@ internal static class NodeConfig
         akka.cluster.roles = ["raft", "raft-monitor"]
         {{data.Journal.Config}}
         {{Hocon.Remote(options.Remote)}}
-        """,
-        data.Journal.ConfigFile);
+        """);
 
     /// <summary>Returns where the nodes keep their journals.</summary>
     /// <exception cref="StartupException">A file in <c>hocon/</c> is missing or does not parse.</exception>
@@ -33,7 +32,7 @@ internal static class NodeConfig
     public static INodeJournals Journals(NodeOptions options)
     {
         if (options.Postgres is not { } database) return ProgramJournals.Sqlite;
-        var settings = new SettingsReader(Layers(options, own: "", PostgresJournals.ConfigFile));
+        var settings = new SettingsReader(Layers(options, own: ""));
         var cluster = settings.Parsed("raft.journal-cluster", ClusterId.Parse);
         var group = settings.Parsed("raft.group", GroupId.Parse);
         return new PostgresJournals(database, node => RaftSettings.PersistenceIdOf(cluster, group, node), ProgramJournals.Host);
@@ -42,10 +41,11 @@ internal static class NodeConfig
     /// <summary>
     /// In a database that clusters share, the journals have the name of the Akka cluster, unless a file names another.
     /// </summary>
-    private static Config Layers(NodeOptions options, string own, string journalFile) =>
+    private static Config Layers(NodeOptions options, string own) =>
         Hocon.Parse("the options", options.Overrides)
             .WithFallback(Hocon.Parse("the options", own))
-            .WithFallback(Hocon.Load("node.conf", journalFile, "common.conf"))
+            .WithFallback(Hocon.Load(
+                "node.conf", options.Postgres is null ? "persistence-sqlite.conf" : "persistence-postgres.conf", "common.conf"))
             .WithFallback(Hocon.Parse(
                 "the options", options.Postgres is null ? "" : $"raft.journal-cluster = {HoconText.Quoted(options.Cluster)}"))
             .WithFallback(SqlPersistence.DefaultConfiguration)

@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Akka.Hosting;
 using Raft.Actors.Clients;
@@ -29,7 +28,6 @@ internal sealed class NodeHost : IAsyncDisposable
     private readonly ActorSystem _system;
     private RaftGroup? _group;
     private IRaftClient? _client;
-    private Meter? _metrics;
 
     private NodeHost(NodeOptions options, INodeJournals journals, DataFolder data)
     {
@@ -39,7 +37,7 @@ internal sealed class NodeHost : IAsyncDisposable
         KnownMembers = KnownMembers.Read(Path.Combine(data.Folder, "known-members"));
         var config = NodeConfig.Build(options, data);
         _groupId = new SettingsReader(config).Parsed("raft.group", GroupId.Parse);
-        _hosted = new HostedSystem(options.Cluster, akka => akka.AddSetup(Parts()).WithRaft(_groupId.Value, Configure));
+        _hosted = new HostedSystem(options.Cluster, akka => akka.WithJournal(data.Journal).WithRaft(_groupId.Value, Configure));
         _system = ProcessTransport.StartSystem(
             options.Cluster, options.Remote, config, options.Security, options.Api, data.Node, _hosted);
     }
@@ -112,8 +110,6 @@ internal sealed class NodeHost : IAsyncDisposable
         }
 
         await _hosted.StartAsync().ConfigureAwait(false);
-        var health = JournalHealth.Of(_system);
-        _metrics = JournalMetrics.Measure(_group.Scope!, _data.Journal, health);
     }
 
     /// <summary>The options of the node.</summary>
@@ -122,7 +118,6 @@ internal sealed class NodeHost : IAsyncDisposable
     /// <summary>Stops the ActorSystem without leaving or transferring leadership, and releases the data folder.</summary>
     public async Task KillAsync()
     {
-        _metrics?.Dispose();
         await _system.Terminate().ConfigureAwait(false);
         _data.Dispose();
     }
@@ -130,7 +125,6 @@ internal sealed class NodeHost : IAsyncDisposable
     /// <summary>Leaves the Akka cluster, stops the ActorSystem, and releases the data folder.</summary>
     public async ValueTask DisposeAsync()
     {
-        _metrics?.Dispose();
         await ActorSystems.StopAsync(_system).ConfigureAwait(false);
         _data.Dispose();
     }
@@ -145,19 +139,4 @@ internal sealed class NodeHost : IAsyncDisposable
         raft.IgnoresOtherSections = true;
         if (_options.IsDataShared) raft.WhyNoBootstrap = () => new VotersFile(_options.DataFolder).WhyNoBootstrap(_data.Node);
     }
-
-    private NodeParts Parts() => new()
-    {
-        Disk = system => _data.Journal.NewProbe(JournalHealth.Of(system)),
-        ReadSettings = (system, config) =>
-        {
-            var health = JournalHealth.Of(system);
-            return new RaftSettings(config)
-            {
-                JournalLoss = _data.JournalLoss,
-                WhyReadOnly = () => health.WhyReadOnly,
-                IsOnReserve = () => health.IsOnReserve,
-            };
-        },
-    };
 }

@@ -49,7 +49,7 @@ internal sealed class OfflineNode : IAsyncDisposable
     }
 
     /// <summary>Why the journal may lack its newest events, as a clause; null if nothing says so.</summary>
-    public string? JournalLoss => _data.JournalLoss;
+    public string? JournalLoss => _group.Settings.JournalLoss;
 
     /// <summary>Starts the node.</summary>
     /// <param name="folder">The data folder. Its node must be stopped.</param>
@@ -68,7 +68,7 @@ internal sealed class OfflineNode : IAsyncDisposable
         try
         {
             LogKeys.Of(system).Use(verifier ?? KeysOf(data.Node, variables), PeerSecurity.Names.SignLog);
-            var settings = new RaftSettings(system.Settings.Config) { JournalLoss = data.JournalLoss, Recovery = recovery };
+            var settings = new RaftSettings(system.Settings.Config) { Recovery = recovery };
             return new OfflineNode(data, system, RaftGroup.Start(system, settings, () => new ProgramStore()));
         }
         catch
@@ -184,7 +184,8 @@ internal sealed class OfflineNode : IAsyncDisposable
         {
             var config = NodeConfig.Build(options, data);
             var self = new PeerName(options.Cluster, PeerKind.Node, data.Node.Value);
-            return (data, ActorSystems.Start(options.Cluster, options.Remote, config, options.Security, self));
+            var hosted = new HostedSystem(options.Cluster, akka => akka.WithJournal(data.Journal));
+            return (data, ActorSystems.Start(options.Cluster, options.Remote, config, options.Security, self, hosted.Create));
         }
         catch
         {

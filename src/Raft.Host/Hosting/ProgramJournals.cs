@@ -9,7 +9,14 @@ namespace Raft.Host.Hosting;
 internal static class ProgramJournals
 {
     /// <summary>What the journals need of the program.</summary>
-    public static JournalHost Host { get; } = new() { Info = ProgramLog.Info, Warn = ProgramLog.Warn };
+    public static JournalHost Host { get; } = new()
+    {
+        Info = ProgramLog.Info,
+        Warn = ProgramLog.Warn,
+        EndsAfterFailedSync = true,
+        ConnectionSetting = "RAFT_JOURNAL_CONNECTION",
+        ClusterSetting = "RAFT_CLUSTER",
+    };
 
     /// <summary>The journals in the data folders.</summary>
     public static INodeJournals Sqlite { get; } = new SqliteJournals(Host);

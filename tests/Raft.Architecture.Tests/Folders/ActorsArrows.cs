@@ -14,6 +14,7 @@ internal static class ActorsArrows
     public static readonly Arrows Table = Arrows.Of("src/Raft.Actors",
     [
         ("Protocol", []),
+        ("Dispatching", []),
         ("Formatting", []),
         ("Effects", ["Protocol"]),
         ("Events", ["Protocol"]),

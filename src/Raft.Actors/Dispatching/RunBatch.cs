@@ -1,6 +1,6 @@
 using Akka.Dispatch;
 
-namespace Raft.Actors.Remote.Dispatching;
+namespace Raft.Actors.Dispatching;
 
 /// <summary>
 /// The work that a thread has caused and runs itself, after the step that caused it. Waking another thread for each message would
@@ -48,6 +48,8 @@ internal sealed class RunBatch
     }
 
     /// <summary>Runs work on a thread of the pool, with a batch of its own.</summary>
+#pragma warning disable RS0030 // Only the dispatchers of a real process call this.
     public static void Queue(IRunnable run) =>
         ThreadPool.UnsafeQueueUserWorkItem(static run => Run(static run => run.Run(), run), run, preferLocal: false);
+#pragma warning restore RS0030
 }

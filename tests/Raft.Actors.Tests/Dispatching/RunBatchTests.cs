@@ -1,8 +1,8 @@
 using Akka.Dispatch;
-using Raft.Actors.Remote.Dispatching;
+using Raft.Actors.Dispatching;
 using Xunit;
 
-namespace Raft.Programs.Tests.Dispatching;
+namespace Raft.Actors.Tests.Dispatching;
 
 /// <summary>Work runs on the thread that caused it, after the step that caused it.</summary>
 public sealed class RunBatchTests

@@ -1,0 +1,89 @@
+using System.Text;
+using Npgsql;
+
+namespace Raft.Actors.Postgres;
+
+/// <summary>What the table says about the journals of a process as a whole.</summary>
+internal static class NodeRows
+{
+    private const string Table = PostgresDatabase.Table;
+    private const string Ended = "ended-";
+
+    /// <summary>How the name of a note begins. No name of a node's journal has a colon.</summary>
+    private const string Lost = "raft-lost:";
+
+    /// <summary>Returns the number of the newest event of each journal; 0 for one that has none.</summary>
+    /// <exception cref="NpgsqlException">The connection is lost.</exception>
+    public static Dictionary<string, long> Highest(NpgsqlConnection connection, string[] persistenceIds)
+    {
+        using var command = Command(connection, $"SELECT id, {HighestOf("id")} FROM unnest($1) AS id", [persistenceIds]);
+        return Read(command, reader => reader.GetInt64(1));
+    }
+
+    /// <summary>
+    /// Notes a loss in the database, for a process without a folder. The note counts until the journal has another event. It is
+    /// a deleted row, so that no query finds it.
+    /// </summary>
+    /// <exception cref="NpgsqlException">The connection is lost.</exception>
+    public static void NoteLoss(NpgsqlConnection connection, string persistenceId, long highest, string loss)
+    {
+        using var command = Command(
+            connection,
+            $"""
+            INSERT INTO {Table} (created, deleted, persistence_id, sequence_number, message) VALUES (0, true, $1, $2, $3)
+            ON CONFLICT DO NOTHING
+            """,
+            [Lost + persistenceId, highest, Encoding.UTF8.GetBytes(loss)]);
+        command.ExecuteNonQuery();
+    }
+
+    /// <summary>Returns the noted losses that still count, by journal.</summary>
+    /// <exception cref="NpgsqlException">The connection is lost.</exception>
+    public static Dictionary<string, string> NotedLosses(NpgsqlConnection connection)
+    {
+        var name = $"substr(note.persistence_id, {Lost.Length + 1})";
+        using var command = Command(
+            connection,
+            $"""
+            SELECT {name}, message FROM {Table} note
+            WHERE note.persistence_id LIKE '{Lost}%' AND note.sequence_number = {HighestOf(name)}
+            """,
+            []);
+        return Read(command, reader => Encoding.UTF8.GetString(reader.GetFieldValue<byte[]>(1)));
+    }
+
+    /// <summary>Says in the newest events of a writer that its process has stopped all nodes, so that nobody waits.</summary>
+    /// <exception cref="NpgsqlException">The connection is lost.</exception>
+    public static void MarkEnded(NpgsqlConnection connection, string[] persistenceIds, string writer)
+    {
+        using var command = Command(
+            connection,
+            $"""
+            UPDATE {Table} newest SET writer_uuid = '{Ended}' || $2 FROM unnest($1) AS id
+            WHERE newest.persistence_id = id AND newest.sequence_number = {HighestOf("id")} AND newest.writer_uuid = $2
+            """,
+            [persistenceIds, writer]);
+        command.ExecuteNonQuery();
+    }
+
+    /// <summary>Returns whether the writer of an event has done that.</summary>
+    public static bool HasEnded(string writer) => writer.StartsWith(Ended, StringComparison.Ordinal);
+
+    private static string HighestOf(string name) =>
+        $"(SELECT COALESCE(MAX(own.sequence_number), 0) FROM {Table} own WHERE own.persistence_id = {name})";
+
+    private static NpgsqlCommand Command(NpgsqlConnection connection, string sql, object[] values)
+    {
+        var command = new NpgsqlCommand(sql, connection);
+        foreach (var value in values) command.Parameters.Add(new NpgsqlParameter { Value = value });
+        return command;
+    }
+
+    private static Dictionary<string, T> Read<T>(NpgsqlCommand command, Func<NpgsqlDataReader, T> value)
+    {
+        using var reader = command.ExecuteReader();
+        var found = new Dictionary<string, T>();
+        while (reader.Read()) found[reader.GetString(0)] = value(reader);
+        return found;
+    }
+}

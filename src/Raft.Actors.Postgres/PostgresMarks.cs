@@ -1,0 +1,87 @@
+using Raft.Actors.Sql;
+
+namespace Raft.Actors.Postgres;
+
+/// <summary>
+/// The marks that show what a database lost while the process was down. They are in a folder of their own inside the data
+/// folder, which may also have a SQLite journal from before.
+/// </summary>
+internal sealed class PostgresMarks : IDisposable
+{
+    private readonly string _dataFolder;
+    private readonly JournalMarks _marks;
+
+    /// <param name="dataFolder">The data folder, which this process holds.</param>
+    /// <exception cref="IOException">The marks can't be read or written.</exception>
+    public PostgresMarks(string dataFolder)
+    {
+        _dataFolder = dataFolder;
+        var folder = Directory.CreateDirectory(Path.Combine(dataFolder, "postgres")).FullName;
+        Writer = WriterOf(folder);
+        _marks = JournalMarks.Read(folder);
+        Losses = new GroupLosses(_marks);
+    }
+
+    /// <summary>The name of the data folder in the events that its nodes write.</summary>
+    public string Writer { get; }
+
+    /// <summary>Tells the groups of a loss.</summary>
+    public GroupLosses Losses { get; }
+
+    /// <inheritdoc cref="JournalMarks.Loss"/>
+    public string? Loss => _marks.Loss;
+
+    /// <inheritdoc cref="JournalMarks.Groups"/>
+    public IReadOnlySet<string> Groups => _marks.Groups;
+
+    /// <summary>Compares the database with the marks. A loss is on disk before a node can write.</summary>
+    /// <param name="first">The journal of the first node that starts.</param>
+    /// <param name="known">The journals that the folder's nodes have used.</param>
+    /// <param name="events">The number of events that they have stored together.</param>
+    /// <exception cref="IOException">The marks can't be written.</exception>
+    public void Begin(string first, IReadOnlyCollection<string> known, long events)
+    {
+        var hadFile = events == 0 && File.Exists(Path.Combine(_dataFolder, "journal.db"));
+        var loss = events == 0 && _marks.Exist ? $"the database has no journal {first} any more"
+            : hadFile ? $"the database has no journal {first}, and the data folder has one in SQLite"
+            : ReachedEvents.Short(events, _marks.Reached);
+        if (loss is not null) Losses.RecordForAll(loss);
+
+        // Only a journal that had an event can lose one.
+        if (_marks.Loss is null && events == 0) return;
+        Losses.Begin(hadFile ? [.. known.Union(GroupsInSqlite(first))] : known);
+        _marks.WriteReached(events);
+    }
+
+    /// <summary>The mark only rises: a database that was replaced by an older one meanwhile must not lower it.</summary>
+    /// <param name="events">The number of events that the <see cref="Groups"/> have stored together.</param>
+    /// <exception cref="IOException">The marks can't be written.</exception>
+    public void Raise(long events)
+    {
+        if (events <= _marks.Reached) return;
+        _marks.WriteReached(events);
+        if (!_marks.Exist) Losses.RecordRunning();
+    }
+
+    public void Dispose()
+    {
+        Losses.Close();
+        _marks.Dispose();
+    }
+
+    /// <summary>If the first journal has another name there, all have.</summary>
+    private string[] GroupsInSqlite(string first)
+    {
+        using var marks = JournalMarks.Read(_dataFolder);
+        return marks.Groups.Contains(first) ? [.. marks.Groups] : [];
+    }
+
+    private static string WriterOf(string folder)
+    {
+        var file = Path.Combine(folder, "writer");
+        if (File.Exists(file) && File.ReadAllText(file).Trim() is { Length: > 0 } known) return known;
+        var created = Guid.NewGuid().ToString("N");
+        FileSync.Replace(file, created + "\n");
+        return created;
+    }
+}

@@ -1,0 +1,67 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Hosting;
+using Raft.Actors.Configuration;
+using Raft.Actors.Inspection;
+
+namespace Raft.Actors.Sql;
+
+/// <summary>Gives an ActorSystem of Akka.Hosting its journal.</summary>
+internal static class JournalHosting
+{
+    /// <summary>Adds a journal that is open already, because the caller chose its folder. The caller closes it.</summary>
+    public static AkkaConfigurationBuilder WithJournal(this AkkaConfigurationBuilder builder, INodeJournal journal) =>
+        builder.With(new JournalSetup(_ => journal));
+
+    /// <summary>Adds a journal that is opened when the ActorSystem starts, and closed when it ends.</summary>
+    /// <param name="builder">The ActorSystem's builder.</param>
+    /// <param name="folder">The full path of the folder to lock; null for none.</param>
+    /// <param name="open">Opens the journal.</param>
+    public static AkkaConfigurationBuilder WithJournal(
+        this AkkaConfigurationBuilder builder, string? folder, Func<ActorSystem, JournalHost, INodeJournal> open) =>
+        builder.With(new JournalSetup(system => Open(system, folder, open)));
+
+    /// <summary>The last call counts, as it does in the configuration.</summary>
+    private static AkkaConfigurationBuilder With(this AkkaConfigurationBuilder builder, JournalSetup setup)
+    {
+        builder.Setups.RemoveWhere(other => other is JournalSetup);
+        return builder.AddSetup(setup).StartActors((system, _) => { JournalSetup.JournalOf(system); });
+    }
+
+    private static INodeJournal Open(ActorSystem system, string? folder, Func<ActorSystem, JournalHost, INodeJournal> open)
+    {
+        var log = Logging.GetLogger(system, "Journal");
+        var host = new JournalHost { Info = text => log.Info("{0}", text), Warn = text => log.Warning("{0}", text) };
+        FileStream? locked = null;
+        INodeJournal? journal = null;
+        try
+        {
+            locked = folder is null ? null : Lock(folder);
+            journal = open(system, host);
+            system.RegisterOnTermination(() => Close(journal, locked));
+            return journal;
+        }
+        catch (Exception e)
+        {
+            Close(journal, locked);
+            if (e is UnusableJournalException) throw new RaftConfigurationException(e.Message, e);
+            if (e is IOException or UnauthorizedAccessException)
+                throw new RaftConfigurationException(
+                    $"The journal in {folder} can't be used ({e.Message.TrimEnd('.')}): check that this process may write to the "
+                    + "folder, and that its disk is local and works.",
+                    e);
+            throw;
+        }
+    }
+
+    private static FileStream Lock(string folder) => FolderLock.Take(folder) ?? throw new UnusableJournalException(
+        $"The journal in {folder} is locked: check that no other process uses the folder.");
+
+    /// <summary>After a failed sync, another ActorSystem of this process would read the same memory.</summary>
+    private static void Close(INodeJournal? journal, FileStream? locked)
+    {
+        journal?.Dispose();
+        if (journal?.Failure is null) locked?.Dispose();
+        else KeptOpen.Add(locked);
+    }
+}

@@ -1,0 +1,26 @@
+namespace Raft.Actors.Inspection;
+
+/// <summary>What a journal knows beyond Akka.Persistence, and tells every group of its ActorSystem. Thread-safe.</summary>
+internal interface IReportingJournal
+{
+    /// <summary>Why the disk takes no commands, as a clause; null while it works.</summary>
+    string? WhyReadOnly { get; }
+
+    /// <summary>Whether the disk is full, and the journal writes to its reserve.</summary>
+    bool IsOnReserve { get; }
+
+    /// <summary>Damage that was found while the process runs, as a clause; null for none.</summary>
+    string? Damage { get; }
+
+    /// <summary>Why only a new process can use the journal again, as a sentence; null if this one can.</summary>
+    string? Failure { get; }
+
+    /// <summary>Measures the disk for diagnostics.</summary>
+    IDiskProbe Disk { get; }
+
+    /// <summary>The node of a group is about to start.</summary>
+    /// <param name="persistenceId">The name of its events.</param>
+    /// <returns>What they may lack, as a clause, until the node has written; null if nothing is known to be missing.</returns>
+    /// <exception cref="Configuration.RaftConfigurationException">The node can't use the journal.</exception>
+    string? Join(string persistenceId);
+}

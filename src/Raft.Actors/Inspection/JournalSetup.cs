@@ -1,0 +1,27 @@
+using Akka.Actor;
+using Akka.Actor.Setup;
+using Raft.Actors.Configuration;
+
+namespace Raft.Actors.Inspection;
+
+/// <summary>
+/// Passes a journal into an ActorSystem. It is opened at its first use, so a start that fails before has nothing to release.
+/// </summary>
+/// <param name="open">Opens the journal, once.</param>
+internal sealed class JournalSetup(Func<ActorSystem, IReportingJournal> open) : Setup
+{
+    /// <summary>Returns the journal of a system; null if it has one that reports nothing.</summary>
+    /// <exception cref="RaftConfigurationException">The journal can't be opened.</exception>
+    public static IReportingJournal? JournalOf(ActorSystem system) =>
+        system.Settings.Setup.Get<JournalSetup>().HasValue ? system.WithExtension<Opened, Provider>().Journal.Value : null;
+
+    private IReportingJournal Open(ActorSystem system) => open(system);
+
+    private sealed record Opened(Lazy<IReportingJournal> Journal) : IExtension;
+
+    private sealed class Provider : ExtensionIdProvider<Opened>
+    {
+        public override Opened CreateExtension(ExtendedActorSystem system) =>
+            new(new Lazy<IReportingJournal>(() => system.Settings.Setup.Get<JournalSetup>().Value.Open(system)));
+    }
+}
