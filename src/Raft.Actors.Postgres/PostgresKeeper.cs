@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Npgsql;
 using Raft.Actors.Configuration;
 using Raft.Actors.Inspection;
-using Raft.Actors.Nodes;
+using Raft.Actors.Runtime;
 using Raft.Actors.Sql;
 
 namespace Raft.Actors.Postgres;

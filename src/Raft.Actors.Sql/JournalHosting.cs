@@ -1,3 +1,4 @@
+using Akka;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Hosting;
@@ -38,7 +39,7 @@ internal static class JournalHosting
         {
             locked = folder is null ? null : Lock(folder);
             journal = open(system, host);
-            system.RegisterOnTermination(() => Close(journal, locked));
+            CloseAtEnd(system, () => Close(journal, locked));
             return journal;
         }
         catch (Exception e)
@@ -52,6 +53,20 @@ internal static class JournalHosting
                     e);
             throw;
         }
+    }
+
+    /// <summary>
+    /// Akka.NET waits only for the callback that was registered last. So a shutdown registers this one again, and the host stops
+    /// only when the folder is free.
+    /// </summary>
+    private static void CloseAtEnd(ActorSystem system, Action close)
+    {
+        system.RegisterOnTermination(close);
+        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "close-journal", () =>
+        {
+            system.RegisterOnTermination(close);
+            return Task.FromResult(Done.Instance);
+        });
     }
 
     private static FileStream Lock(string folder) => FolderLock.Take(folder) ?? throw new UnusableJournalException(

@@ -1,18 +1,17 @@
 using System.Text;
 using Akka.Cluster.Hosting;
-using Akka.Configuration;
 using Akka.Hosting;
-using Akka.Persistence.Sql;
 using Akka.Remote.Hosting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
+using Orders = Seats.Domain.SeatPlan;
 using Raft.Actors.AspNetCore;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
+using Raft.Actors.Postgres;
 using Raft.Actors.StateMachines.KeyValue;
 using Seats.Domain;
-using Orders = Seats.Domain.SeatPlan;
 using Stock = Raft.Actors.StateMachines.KeyValue.KeyValueStore;
 
 namespace Raft.Docs.Tests.Samples;
@@ -23,7 +22,7 @@ internal static class Hosting
     public static void OneGroup(WebApplicationBuilder builder, Config journal)
     {
         builder.Services.AddAkka("shop", akka => akka
-            .AddHocon(journal, HoconAddMode.Prepend)            // any durable Akka.Persistence journal
+            .WithPostgresJournal(connectionString, journal => journal.Folder = "data/n1")            // any durable Akka.Persistence journal
             .WithRaft<Orders>("orders", options =>
             {
                 options.NodeId = "n1";
@@ -49,12 +48,8 @@ internal static class Hosting
 
     public static void InPostgreSql(WebApplicationBuilder builder, string connectionString)
     {
-        var journal = ConfigurationFactory
-            .ParseString($"akka.persistence.journal.sql.connection-string = \"{connectionString}\"")
-            .WithFallback(ConfigurationFactory.ParseString(File.ReadAllText("persistence-postgres.conf")))
-            .WithFallback(SqlPersistence.DefaultConfiguration);
         builder.Services.AddAkka("seats", akka => akka
-            .AddHocon(journal, HoconAddMode.Prepend)
+            .WithPostgresJournal(connectionString, journal => journal.Folder = "data/n1")
             .WithRaft<SeatPlan>("seats", options => options.JournalCluster = "seats"));
     }
 

@@ -4,6 +4,7 @@ using Akka.Event;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
+using Raft.Actors.Inspection;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue;
@@ -69,13 +70,14 @@ internal sealed class LoneNode : IAsyncDisposable
     /// <summary>Starts the node on an open folder, which it closes at its end.</summary>
     public static LoneNode Start(DataFolder data)
     {
-        var system = ActorSystem.Create("lone", NodeConfig.Build(Options, data));
+        var system = ActorSystem.Create(
+            "lone", BootstrapSetup.Create().WithConfig(NodeConfig.Build(Options, data)).And(new JournalSetup(_ => data.Journal)));
         var outcome = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
         var warnings = new ConcurrentQueue<string>();
         var listener = system.ActorOf(Props.Create(() => new Listener(outcome, warnings)));
         foreach (var type in new[] { typeof(NodeHalted), typeof(RoleChanged), typeof(LogEvent) })
             system.EventStream.Subscribe(listener, type);
-        var settings = new RaftSettings(system.Settings.Config) { JournalLoss = data.JournalLoss };
+        var settings = new RaftSettings(system.Settings.Config);
         var group = RaftGroup.Start(system, settings, () => new KeyValueStore());
         return new LoneNode(data, system, group, outcome, warnings);
     }

@@ -11,7 +11,7 @@ using Xunit;
 
 namespace Raft.Host.Tests.Postgres;
 
-/// <summary><c>hocon/persistence-postgres.conf</c> in a service that embeds groups, as docs/embed.md describes it.</summary>
+/// <summary><c>hocon/persistence-postgres.conf</c> with the plain plugin, as services of release db5aba17 use it.</summary>
 [Trait(Lane.Name, Lane.CI)]
 public sealed class EmbeddedGroupsTests
 {

@@ -77,12 +77,11 @@ public sealed class PostgresLossTests : IDisposable
         Run("n1", database, appends: 5);
         using (var keeper = Begin("n1", database))
         {
-            var reached = new ReachedEvents(keeper.MarksFolder);
-            reached.Check(Id, 5);
-            reached.Add(Id, 6);
-            reached.Check(Id, 7);
+            keeper.Check(Id, 5);
+            keeper.OnWritten(Id, 6);
+            keeper.Check(Id, 7);
 
-            var halted = Assert.Throws<NodeHaltedException>(() => reached.Check(Id, 6));
+            var halted = Assert.Throws<NodeHaltedException>(() => keeper.Check(Id, 6));
 
             Assert.StartsWith("the journal ends with event 6, but it once had event 7", halted.Message, StringComparison.Ordinal);
         }
@@ -91,11 +90,34 @@ public sealed class PostgresLossTests : IDisposable
     }
 
     [PostgresFact]
+    public async Task Without_a_folder_the_database_remembers_such_a_loss_until_the_node_has_written()
+    {
+        var database = await DatabaseAsync();
+        Run("n1", database, appends: 5);
+        string? LossWithoutFolder()
+        {
+            using var next = new PostgresKeeper(database, dataFolder: null, new JournalHost());
+            return next.Join(Id);
+        }
+
+        using (var keeper = new PostgresKeeper(database, dataFolder: null, new JournalHost()))
+        {
+            Assert.Null(keeper.Join(Id));
+            Execute(database, "DELETE FROM raft_journal WHERE sequence_number > 3");
+            Assert.Throws<NodeHaltedException>(() => keeper.Check(Id, 3));
+        }
+
+        Assert.Equal("the journal ends with event 3, but it once had event 5", LossWithoutFolder());
+        Run("other", database, appends: 1);
+        Assert.Null(LossWithoutFolder());
+    }
+
+    [PostgresFact]
     public async Task A_node_that_had_its_journal_in_SQLite_begins_a_new_one_as_after_a_loss()
     {
         Directory.CreateDirectory(_root.File("n1"));
         await File.WriteAllTextAsync(_root.File("n1/journal.db"), "");
-        using var keeper = PostgresKeeper.Begin(await DatabaseAsync(), Id, _root.File("n1"), hadFile: true);
+        using var keeper = Begin("n1", await DatabaseAsync());
 
         Assert.Equal($"the database has no journal {Id}, and the data folder has one in SQLite", keeper.Loss);
     }
@@ -183,11 +205,13 @@ public sealed class PostgresLossTests : IDisposable
     {
         using var keeper = Begin(folder, database);
         using var session = new PostgresSession(database.OpenForWriting());
+        keeper.Join(Id);
         var highest = session.Newest(Id).SequenceNr;
         for (var i = 1; i <= appends; i++)
         {
             var row = new JournalRow(Id, highest + i, Created: 1, [1], Tags: "", Manifest: "", SerializerId: 4);
             session.Insert([row], keeper.Writer);
+            keeper.OnWritten(Id, row.SequenceNr);
         }
     }
 
@@ -198,5 +222,5 @@ public sealed class PostgresLossTests : IDisposable
     }
 
     private PostgresKeeper Begin(string folder, PostgresDatabase database) =>
-        PostgresKeeper.Begin(database, Id, _root.File(folder), hadFile: false);
+        PostgresKeeper.Begin(database, Id, _root.File(folder), new JournalHost());
 }

@@ -2,6 +2,8 @@ using System.Data.Common;
 using Microsoft.Data.Sqlite;
 using Raft.Actors.Configuration;
 using Raft.Actors.Postgres;
+using Raft.Actors.Protocol;
+using Raft.Actors.Sql;
 using Raft.Actors.Sqlite;
 using Raft.Host.Tests.Postgres;
 
@@ -12,9 +14,6 @@ internal abstract class DatabaseUnderTest : IDisposable
 {
     /// <summary>The file in <c>hocon/</c>.</summary>
     public abstract string ConfigFile { get; }
-
-    /// <summary>HOCON that names the database.</summary>
-    protected abstract string Connection { get; }
 
     /// <summary>The plugin with the direct path for writes.</summary>
     protected abstract Type Direct { get; }
@@ -33,10 +32,11 @@ internal abstract class DatabaseUnderTest : IDisposable
     public static DatabaseUnderTest InFolder(string folder) => new SqliteUnderTest(folder);
 
     /// <summary>Returns HOCON for a plugin.</summary>
-    public string Config(JournalPlugin plugin) => $"""
-        akka.persistence.journal.sql.class = "{(plugin == JournalPlugin.Direct ? Direct : Plain).AssemblyQualifiedName}"
-        {Connection}
-        """;
+    public string Config(JournalPlugin plugin) =>
+        $"akka.persistence.journal.sql.class = \"{(plugin == JournalPlugin.Direct ? Direct : Plain).AssemblyQualifiedName}\"";
+
+    /// <summary>Opens the journal for an ActorSystem.</summary>
+    public abstract INodeJournal OpenJournal();
 
     /// <summary>The rows of a persistent actor, without what differs each time: time and writer.</summary>
     public IReadOnlyList<string> Rows(string persistenceId)
@@ -72,8 +72,8 @@ internal abstract class DatabaseUnderTest : IDisposable
 
         public override string ConfigFile => "persistence-sqlite.conf";
 
-        protected override string Connection =>
-            $"akka.persistence.journal.sql.connection-string = {HoconText.Quoted(_file.ConnectionString)}";
+        public override INodeJournal OpenJournal() =>
+            new SqliteJournals(new JournalHost()).Open(Path.GetDirectoryName(_file.Path)!, new NodeId("n1"), wasThere: false);
 
         protected override Type Direct => typeof(SqliteJournal);
 
@@ -101,20 +101,13 @@ internal abstract class DatabaseUnderTest : IDisposable
 
         public PostgresUnderTest(string connectionString)
         {
-            _database = new PostgresDatabase(connectionString);
+            _database = new PostgresDatabase(connectionString) { TakeoverPause = TimeSpan.Zero };
             Open().Dispose();
         }
 
         public override string ConfigFile => "persistence-postgres.conf";
 
-        protected override string Connection => $$"""
-            akka.persistence.journal.sql {
-              connection-string = {{HoconText.Quoted(_database.ConnectionString)}}
-              auto-initialize = off
-              writer = {{Guid.NewGuid():N}}
-              marks = {{HoconText.Quoted(_marks.Path)}}
-            }
-            """;
+        public override INodeJournal OpenJournal() => new PostgresKeeper(_database, _marks.Path, new JournalHost());
 
         protected override Type Direct => typeof(PostgresJournal);
 

@@ -94,6 +94,6 @@ public sealed class JournalConnectionTests : IDisposable
     private long Highest()
     {
         using var connection = _file.OpenForWriting();
-        return JournalFile.HighestSequenceNr(connection);
+        return JournalFile.EventCount(connection);
     }
 }

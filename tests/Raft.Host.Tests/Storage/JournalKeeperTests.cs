@@ -26,7 +26,7 @@ public sealed class JournalKeeperTests : IDisposable
         {
             reader.Open();
             using var transaction = reader.BeginTransaction(deferred: true);
-            Assert.Equal(0, JournalFile.HighestSequenceNr(reader));
+            Assert.Equal(0, JournalFile.EventCount(reader));
             Journals.Append(_journal.Path, events: 40, bytes: 1 << 20);
             keeper.Look();
             Assert.True(_journal.LogBytes > JournalKeeper.MaxLogBytes);

@@ -114,8 +114,8 @@ public sealed class JournalLossTests : IDisposable
         for (var start = 0; start < 3; start++)
         {
             using var keeper = Begin("n1");
+            Assert.Equal($"{Journal("n1")} is missing", keeper.Losses.Join("n1"));
             keeper.Look();
-            Assert.Equal($"{Journal("n1")} is missing", keeper.Loss);
             if (isKilled) KillIn("n1");
         }
     }
@@ -158,13 +158,44 @@ public sealed class JournalLossTests : IDisposable
         Assert.Equal("the journal ends with event 2, but it once had event 4", LossIn("n1"));
     }
 
+    [Fact]
+    public void A_loss_that_an_older_version_recorded_is_told_to_its_one_group()
+    {
+        Run("n1", appends: 3);
+        File.Delete(_root.File("n1/journal-groups"));
+        File.WriteAllText(_root.File("n1/journal-state"), "ended in order\nlost: it is old\n");
+
+        using var keeper = Begin("n1");
+
+        Assert.Equal("it is old", keeper.Losses.Join("n1"));
+    }
+
+    [Fact]
+    public void A_second_loss_concerns_a_group_again_that_has_recorded_the_first()
+    {
+        using (var keeper = JournalKeeper.Begin(new JournalFile(Journal(".")), JournalMarks.Read(_root.Path), wasThere: false))
+        {
+            Assert.Null(keeper.Losses.Join("a") ?? keeper.Losses.Join("b"));
+        }
+
+        for (var loss = 0; loss < 2; loss++)
+        {
+            File.Delete(Journal("."));
+            using var keeper = Begin(".");
+            Assert.NotNull(keeper.Losses.Join("a"));
+            keeper.Losses.OnWritten("a");
+        }
+    }
+
     private string Journal(string node) => _root.File($"{node}/journal.db");
 
     /// <summary>Runs the node and shuts it down cleanly.</summary>
     private void Run(string node, int appends)
     {
         using var folder = DataFolder.Open(_root.File(node), new NodeId("n1"));
+        folder.Journal.Join("n1");
         Journals.Append(Journal(node), appends);
+        ((SqliteNodeJournal)folder.Journal).OnWritten("n1");
     }
 
     /// <summary>Runs the node up to a SIGKILL, in the folder <c>killed</c>. Its marks were written just before.</summary>

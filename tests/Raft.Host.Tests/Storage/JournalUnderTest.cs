@@ -2,19 +2,21 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
 using Akka.Persistence.Sql;
+using Raft.Actors.Inspection;
 using Raft.Actors.Sql;
 using Raft.Host.Tests.Postgres;
 using Raft.Programs.Hosting;
 
 namespace Raft.Host.Tests.Storage;
 
-/// <summary>A journal plugin on a database of its own, which tests talk to as persistent actors do.</summary>
+/// <summary>A journal plugin on a database of its own, which tests talk to as nodes do.</summary>
 internal sealed class JournalUnderTest : IAsyncDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private readonly DatabaseUnderTest _database;
     private ActorSystem? _system;
+    private INodeJournal? _opened;
 
     private JournalUnderTest(DatabaseUnderTest database) => _database = database;
 
@@ -35,7 +37,7 @@ internal sealed class JournalUnderTest : IAsyncDisposable
     }
 
     /// <summary>What the journal says about its disk.</summary>
-    public JournalHealth Health => JournalHealth.Of(_system!);
+    public INodeJournal Health => _opened!;
 
     /// <summary>Starts a system with this plugin in place of the one before.</summary>
     public async Task StartAsync(JournalPlugin plugin)
@@ -46,9 +48,11 @@ internal sealed class JournalUnderTest : IAsyncDisposable
             akka.stdout-loglevel = OFF
             {_database.Config(plugin)}
             """);
+        var opened = _opened = _database.OpenJournal();
+        config = config.WithFallback(opened.Config).WithFallback(Hocon.Load([_database.ConfigFile]))
+            .WithFallback(SqlPersistence.DefaultConfiguration);
         _system = ActorSystem.Create(
-            "journal-under-test",
-            config.WithFallback(Hocon.Load([_database.ConfigFile])).WithFallback(SqlPersistence.DefaultConfiguration));
+            "journal-under-test", BootstrapSetup.Create().WithConfig(config).And(new JournalSetup(_ => opened)));
     }
 
     /// <summary>Persists events in one atomic write.</summary>
@@ -60,7 +64,7 @@ internal sealed class JournalUnderTest : IAsyncDisposable
             .Select((p, i) => (IPersistentRepresentation)new Persistent(p, from + i, persistenceId, sender: inbox.Receiver))
             .ToList();
         var write = new AtomicWrite([.. events]);
-        Journal.Tell(new WriteMessages([write], inbox.Receiver, actorInstanceId: 1), inbox.Receiver);
+        JournalFor(persistenceId).Tell(new WriteMessages([write], inbox.Receiver, actorInstanceId: 1), inbox.Receiver);
         for (var answered = 0; answered < payloads.Length;)
         {
             switch (await inbox.ReceiveAsync(Patience))
@@ -82,7 +86,8 @@ internal sealed class JournalUnderTest : IAsyncDisposable
         using var inbox = Inbox.Create(_system!);
         var writes = payloads.Select((p, i) =>
             (IPersistentEnvelope)new AtomicWrite([new Persistent(p, from + i, persistenceId, sender: inbox.Receiver)]));
-        Journal.Tell(new WriteMessages([.. writes, new NotToBeStored(inbox.Receiver)], inbox.Receiver, actorInstanceId: 1));
+        JournalFor(persistenceId).Tell(
+            new WriteMessages([.. writes, new NotToBeStored(inbox.Receiver)], inbox.Receiver, actorInstanceId: 1));
         var answers = new List<string>();
         while (answers.Count < payloads.Length + 2) answers.Add((await inbox.ReceiveAsync(Patience)).GetType().Name);
         return answers;
@@ -91,7 +96,7 @@ internal sealed class JournalUnderTest : IAsyncDisposable
     public async Task DeleteAsync(string persistenceId, long to)
     {
         using var inbox = Inbox.Create(_system!);
-        Journal.Tell(new DeleteMessagesTo(persistenceId, to, inbox.Receiver));
+        JournalFor(persistenceId).Tell(new DeleteMessagesTo(persistenceId, to, inbox.Receiver));
         if (await inbox.ReceiveAsync(Patience) is not DeleteMessagesSuccess)
             throw new InvalidOperationException("The journal deleted nothing.");
     }
@@ -114,7 +119,7 @@ internal sealed class JournalUnderTest : IAsyncDisposable
         string persistenceId, long from, long to, long max)
     {
         using var inbox = Inbox.Create(_system!);
-        Journal.Tell(new ReplayMessages(from, to, max, persistenceId, inbox.Receiver), inbox.Receiver);
+        JournalFor(persistenceId).Tell(new ReplayMessages(from, to, max, persistenceId, inbox.Receiver), inbox.Receiver);
         var events = new List<IPersistentRepresentation>();
         while (true)
         {
@@ -138,9 +143,16 @@ internal sealed class JournalUnderTest : IAsyncDisposable
 
     private IActorRef Journal => Persistence.Instance.Apply(_system!).JournalFor(null);
 
+    private IActorRef JournalFor(string persistenceId)
+    {
+        _opened!.Join(persistenceId);
+        return Journal;
+    }
+
     private async Task StopAsync()
     {
         if (_system is not null) await _system.Terminate();
+        _opened?.Dispose();
     }
 
     private sealed class NotToBeStored(IActorRef sender) : IPersistentEnvelope

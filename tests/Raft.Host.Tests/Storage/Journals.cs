@@ -38,7 +38,7 @@ internal static class Journals
             UPDATE journal SET message = zeroblob(length(message)) WHERE ordering = (SELECT MAX(ordering) FROM journal)
             """;
         command.ExecuteNonQuery();
-        return JournalFile.HighestSequenceNr(connection);
+        return JournalFile.EventCount(connection);
     }
 
     /// <summary>Creates a journal as versions did whose files could not shrink.</summary>
@@ -63,7 +63,7 @@ internal static class Journals
         var copy = folder.File("alone.db");
         File.Copy(journal, copy);
         using var connection = Open(copy);
-        return JournalFile.HighestSequenceNr(connection);
+        return JournalFile.EventCount(connection);
     }
 
     /// <summary>Copies the files as a SIGKILL at this moment leaves them.</summary>

@@ -1,0 +1,192 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using Akka.Actor;
+using Akka.Hosting;
+using Akka.Persistence;
+using Raft.Actors.Configuration;
+using Raft.Actors.Groups;
+using Raft.Actors.Hosting;
+using Xunit;
+
+namespace Raft.Host.Tests.Storage.Services;
+
+/// <summary>What every journal of the packages does for a service that makes its one call.</summary>
+public abstract class JournalSuite : IAsyncLifetime
+{
+    private const string Catalog = RaftGroups.SystemGroup;
+
+    private readonly Dictionary<string, JournalService> _running = [];
+    private string[] _members = JournalService.Members(1);
+
+    private protected TempFolder Root { get; } = new();
+
+    public virtual Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        await StopAsync([.. _running.Keys]);
+        Root.Dispose();
+    }
+
+    [JournalFact]
+    public async Task Groups_keep_their_data_over_a_restart_and_a_dropped_one_is_deleted()
+    {
+        var service = await StartAsync("n1", "a", Catalog);
+        await service.Groups.CreateAsync("tenant", JournalService.Kind);
+        var dropped = (await service.Groups.CreateAsync("dropped", JournalService.Kind)).Settings.Group;
+        foreach (var group in new[] { "a", "tenant", "dropped" }) await service.PutAsync(group, "key");
+        await service.Groups.DropAsync("dropped");
+        await Eventually.TrueAsync(() => EventsOf("n1", $"raft-{dropped}-n1") == 0);
+        await StopAsync("n1");
+
+        service = await StartAsync("n1", "a", Catalog);
+
+        Assert.True(await service.HasAsync("a", "key"));
+        Assert.True(await service.HasAsync("tenant", "key"));
+    }
+
+    [JournalFact]
+    public async Task A_failed_start_releases_the_journal()
+    {
+        ActorSystem? failed = null;
+        async Task FailAsync(ActorSystem system, IActorRegistry registry)
+        {
+            failed = system;
+            await RaftGroups.Get(system).GetClient("a").ProposeAsync("any"u8.ToArray());
+            throw new InvalidDataException("The service itself fails.");
+        }
+
+        await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync("n1", "a", "not a name"));
+        await Assert.ThrowsAsync<InvalidDataException>(() => StartAsync("n1", ["a"], akka => akka.AddStartup(FailAsync)));
+
+        // Akka.Hosting waits only three seconds for the end of the ActorSystem.
+        await failed!.WhenTerminated.WaitAsync(JournalService.Patience);
+        var service = await StartAsync("n1", "a");
+
+        await service.PutAsync("a", "key");
+        Assert.True(await service.HasAsync("a", "key"));
+    }
+
+    [JournalFact]
+    public async Task No_acknowledged_command_is_lost_with_the_newest_events_of_one_node()
+    {
+        _members = JournalService.Members(3);
+        string[] configured = ["a", "b", Catalog], stores = ["a", "b", "tenant"];
+        foreach (var node in new[] { "n1", "n2", "n3" }) await StartAsync(node, configured);
+        await _running["n1"].Groups.CreateAsync("tenant", JournalService.Kind);
+        foreach (var group in stores.Append(Catalog))
+            await Task.WhenAll(_running.Values.Select(service => service.UntilAsync(group, s => s.CommitIndex.Value > 0)));
+        await StopAsync("n2", "n3");
+        BeginNewestEvents();
+        await StartAsync("n2", configured);
+        var commands = stores.SelectMany(group => Enumerable.Range(0, 20).Select(i => (group, key: $"key-{i}"))).ToArray();
+        await Task.WhenAll(commands.Select(command => _running["n1"].PutAsync(command.group, command.key)));
+        await KillAsync("n1", "n2");
+
+        LoseNewestEvents("n2");
+        var n2 = await StartAsync("n2", configured);
+        var n3 = await StartAsync("n3", configured);
+
+        // With its vote, n2 and n3 would elect a leader that lacks the commands.
+        foreach (var group in configured) Assert.NotNull(n2.Groups.GetGroup(group).Settings.JournalLoss);
+        foreach (var group in configured) await n2.UntilAsync(group, status => status.AwaitsReadmission);
+        await StartAsync("n1", configured);
+        Assert.NotNull((await n2.GroupAsync("tenant")).Settings.JournalLoss);
+        Assert.All(await Task.WhenAll(commands.Select(command => n3.HasAsync(command.group, command.key))), Assert.True);
+        foreach (var group in stores) await n2.UntilAsync(group, status => !status.AwaitsReadmission);
+    }
+
+    [JournalFact]
+    public async Task A_loss_waits_for_a_group_that_starts_later_and_does_not_concern_a_new_one()
+    {
+        await (await StartAsync("n1", "a")).PutAsync("a", "key");
+        await StopAsync("n1");
+        BeginNewestEvents();
+        await (await StartAsync("n1", "a", "later")).PutAsync("later", "key");
+        await KillAsync("n1");
+        LoseNewestEvents("n1");
+        var events = EventsOf("n1", "raft-a-n1");
+        Assert.NotNull((await StartAsync("n1", "a")).Groups.GetGroup("a").Settings.JournalLoss);
+        await Eventually.TrueAsync(() => EventsOf("n1", "raft-a-n1") > events);
+        await StopAsync("n1");
+
+        var service = await StartAsync("n1", "a", "later", "new");
+
+        Assert.Equal(
+            ["later"], service.Groups.Names.Where(name => service.Groups.GetGroup(name).Settings.JournalLoss is not null));
+        await service.PutAsync("new", "key");
+    }
+
+    [JournalFact]
+    public async Task Every_group_measures_the_disk_and_has_the_metrics_of_the_journal()
+    {
+        var service = await StartAsync("n1", "a", Catalog);
+        RaftGroup[] groups = [service.Groups.GetGroup("a"), await service.Groups.CreateAsync("tenant", JournalService.Kind)];
+        var instruments = new ConcurrentQueue<Instrument>();
+        using var listener = new MeterListener { InstrumentPublished = (instrument, _) => instruments.Enqueue(instrument) };
+        listener.Start();
+
+        var diagnoses = await Task.WhenAll(groups.Select(group => Eventually.GetAsync(
+            async () => (await group.Inspection.DiagnoseAllAsync(JournalService.Patience)).Single().Disk,
+            disk => disk is not { Problem: not null })));
+
+        Assert.All(diagnoses, disk => Assert.NotEmpty(disk!.SyncMicroseconds));
+        Assert.All(groups, group => Assert.Contains(
+            instruments, found => ReferenceEquals(found.Meter.Scope, group.Scope) && found.Name == "raft.journal.read_only"));
+    }
+
+    [JournalFact]
+    public async Task A_services_own_actor_writes_tags_deletes_and_recovers()
+    {
+        var service = await StartAsync("n1", ["a"], Diary.AddQueries);
+        await Diary.RunAsync(service.System, Recovery.Default, "one", "two", "three", 1);
+        await StopAsync("n1");
+
+        service = await StartAsync("n1", ["a"], Diary.AddQueries);
+
+        Assert.Equal("two three four (4)", await Diary.RunAsync(service.System, Recovery.Default, "four"));
+        Assert.Equal("two (4)", await Diary.RunAsync(service.System, new(SnapshotSelectionCriteria.None, long.MaxValue, 1)));
+        Assert.Equal("two three four", await Diary.TaggedAsync(service.System));
+    }
+
+    /// <summary>Makes the one call.</summary>
+    private protected abstract void AddJournal(AkkaConfigurationBuilder akka, string node);
+
+    /// <summary>Returns the number of events of a persistent actor that are not deleted.</summary>
+    private protected abstract long EventsOf(string node, string persistenceId);
+
+    /// <summary>What a stopped node writes from now on is what it will lose.</summary>
+    private protected abstract void BeginNewestEvents();
+
+    /// <summary>Loses those events of a killed node.</summary>
+    private protected abstract void LoseNewestEvents(string node);
+
+    private protected Task<JournalService> StartAsync(string node, params string[] groups) => StartAsync(node, groups, _ => { });
+
+    private protected async Task<JournalService> StartAsync(
+        string node, string[] groups, Action<AkkaConfigurationBuilder> more) => _running[node] =
+        await JournalService.StartAsync(akka =>
+        {
+            AddJournal(akka, node);
+            JournalService.AddGroups(akka, node, _members, groups);
+            more(akka);
+        });
+
+    private protected async Task StopAsync(params string[] nodes)
+    {
+        await Task.WhenAll(nodes.Select(node => _running[node].DisposeAsync().AsTask()));
+        foreach (var node in nodes) _running.Remove(node);
+    }
+
+    /// <summary>Stops nodes, and leaves their folders as a SIGKILL would.</summary>
+    private protected virtual async Task KillAsync(params string[] nodes)
+    {
+        foreach (var node in nodes) Journals.CopyAsKilled(Root.File(node), Root.File($"killed-{node}"));
+        await StopAsync(nodes);
+        foreach (var node in nodes)
+        {
+            Directory.Delete(Root.File(node), recursive: true);
+            Directory.Move(Root.File($"killed-{node}"), Root.File(node));
+        }
+    }
+}

@@ -1,0 +1,94 @@
+using Akka.Hosting;
+using Akka.Persistence;
+using Npgsql;
+using Raft.Actors.Configuration;
+using Raft.Actors.Postgres;
+using Raft.Actors.Sql;
+using Raft.Host.Tests.Postgres;
+using Xunit;
+
+namespace Raft.Host.Tests.Storage.Services;
+
+/// <summary><c>WithPostgresJournal</c>. All nodes share a database.</summary>
+[Trait(Lane.Name, Lane.CI)]
+public sealed class PostgresJournalTests : JournalSuite
+{
+    private string _database = "";
+    private long _olderRows;
+
+    public override async Task InitializeAsync() => _database = await PostgresServer.NewDatabaseAsync();
+
+    [PostgresFact]
+    public async Task Without_a_folder_a_second_process_of_a_node_is_refused_and_one_that_follows_the_first_does_not_wait()
+    {
+        await using (var first = await StartWithoutFolderAsync("n1"))
+        {
+            await first.PutAsync("a", "key");
+
+            var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => StartWithoutFolderAsync("n1"));
+
+            Assert.Contains("uses the journal raft-a-n1", refused.Message, StringComparison.Ordinal);
+            Assert.Contains("RaftOptions.JournalCluster", refused.Message, StringComparison.Ordinal);
+        }
+
+        var database = new PostgresDatabase(_database);
+        using (var session = new PostgresSession(database.OpenForWriting()))
+        {
+            var takeover = new JournalTakeover(database, "another process", new JournalHost());
+            Assert.Equal(TimeSpan.Zero, takeover.PauseFor("raft-a-n1", session.Newest("raft-a-n1")));
+            Assert.Equal(database.TakeoverPause, takeover.PauseFor("raft-a-n1", (1, "a killed process")));
+        }
+
+        await using var next = await StartWithoutFolderAsync("n1");
+        Assert.True(await next.HasAsync("a", "key"));
+    }
+
+    [PostgresFact]
+    public async Task A_services_own_actor_moves_between_running_processes()
+    {
+        await using var first = await StartWithoutFolderAsync("n1");
+        await using var second = await StartWithoutFolderAsync("n2");
+        await Diary.RunAsync(first.System, Recovery.Default, "one");
+
+        Assert.Equal("one two (2)", await Diary.RunAsync(second.System, Recovery.Default, "two"));
+    }
+
+    [PostgresFact]
+    public async Task A_connection_string_that_can_not_be_used_is_refused_without_its_password()
+    {
+        foreach (var wrong in new[] { "postgres://raft:hunter@127.0.0.1/raft", $"{_database};Database=missing;Password=hunter" })
+        {
+            var refused = await Assert.ThrowsAsync<RaftConfigurationException>(
+                () => JournalService.StartAsync(akka => akka.WithPostgresJournal(wrong)));
+
+            Assert.Contains("connection string of WithPostgresJournal", refused.Message, StringComparison.Ordinal);
+            Assert.DoesNotContain("hunter", refused.Message, StringComparison.Ordinal);
+        }
+    }
+
+    private protected override void AddJournal(AkkaConfigurationBuilder akka, string node) =>
+        akka.WithPostgresJournal(_database, journal => journal.Folder = Root.File(node));
+
+    private protected override long EventsOf(string node, string persistenceId) =>
+        (long)Execute($"SELECT COUNT(*) FROM raft_journal WHERE persistence_id = '{persistenceId}' AND NOT deleted")!;
+
+    private protected override void BeginNewestEvents() => _olderRows = (long)Execute("SELECT MAX(ordering) FROM raft_journal")!;
+
+    private protected override void LoseNewestEvents(string node) =>
+        Execute($"DELETE FROM raft_journal WHERE ordering > {_olderRows} AND persistence_id LIKE '%-{node}'");
+
+    /// <summary>The marks of a process that was killed a second after its last write are those of one that stopped.</summary>
+    private protected override Task KillAsync(params string[] nodes) => StopAsync(nodes);
+
+    private Task<JournalService> StartWithoutFolderAsync(string node) =>
+        JournalService.StartAsync(akka => JournalService.AddGroups(
+            akka.WithPostgresJournal(_database), node, [$"{node}=127.0.0.1:{RaftProcess.FreePorts(1)}"], "a"));
+
+    private object? Execute(string sql)
+    {
+        using var connection = new NpgsqlConnection($"{_database};Pooling=False");
+        connection.Open();
+        using var command = new NpgsqlCommand(sql, connection);
+        return command.ExecuteScalar();
+    }
+}

@@ -1,0 +1,103 @@
+using System.Globalization;
+using Akka.Hosting;
+using Akka.Persistence;
+using Akka.Persistence.Sql;
+using Microsoft.Data.Sqlite;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Raft.Actors.Configuration;
+using Raft.Actors.Hosting;
+using Raft.Actors.Inspection;
+using Raft.Actors.Sqlite;
+using Xunit;
+
+namespace Raft.Host.Tests.Storage.Services;
+
+/// <summary><c>WithSqliteJournal</c>.</summary>
+public sealed class SqliteJournalTests : JournalSuite
+{
+    [Theory]
+    [InlineData("")]
+    [InlineData("tag-write-mode = Csv")]
+    [InlineData("default.journal.table-name = events")]
+    public async Task A_services_own_actor_and_its_queries_go_on_in_the_tables_of_the_plain_plugin(string setting)
+    {
+        void Own(AkkaConfigurationBuilder akka) =>
+            Diary.AddQueries(akka.AddHocon($"akka.persistence.journal.sql {{ {setting} }}", HoconAddMode.Prepend));
+        await using (var former = await JournalService.StartAsync(akka => Own(AsInRelease(akka))))
+        {
+            await Diary.RunAsync(former.System, Recovery.Default, "one", "two");
+        }
+
+        var service = await StartAsync("n1", ["a"], Own);
+
+        Assert.Equal("one two three (3)", await Diary.RunAsync(service.System, Recovery.Default, "three", 1));
+        Assert.Equal("two three", await Diary.TaggedAsync(service.System));
+        await service.PutAsync("a", "key");
+    }
+
+    [Fact]
+    public async Task After_a_failed_sync_nothing_is_written_no_group_is_live_and_the_folder_stays_locked()
+    {
+        var service = await StartAsync("n1", "a", "b");
+        await service.PutAsync("a", "key");
+        await service.PutAsync("b", "key");
+        var events = EventsOf("n1", "raft-a-n1");
+        var journal = (SqliteNodeJournal)JournalSetup.JournalOf(service.System)!;
+        using var inbox = Akka.Actor.Inbox.Create(service.System);
+
+        journal.Health.OnFailedSync("journal.db", new IOException("Input/output error"));
+
+        var write = new AtomicWrite(new Persistent("more", events + 1, "raft-a-n1", sender: inbox.Receiver));
+        Persistence.Instance.Apply(service.System).JournalFor(null).Tell(new WriteMessages([write], inbox.Receiver, 1), null);
+        Assert.IsType<WriteMessagesFailed>(await inbox.ReceiveAsync(JournalService.Patience));
+        foreach (var group in service.Groups.Names)
+        {
+            var live = await RaftHealth.LiveAsync(service.Groups.GetGroup(group), CancellationToken.None);
+            Assert.Equal(HealthStatus.Unhealthy, live.Status);
+            Assert.StartsWith("The disk failed to store what was written", live.Description, StringComparison.Ordinal);
+        }
+
+        await StopAsync("n1");
+        Assert.True(File.Exists(Root.File("n1/journal.db-wal")));
+        Assert.StartsWith("running", await File.ReadAllTextAsync(Root.File("n1/journal-state")), StringComparison.Ordinal);
+        await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync("n1", "a"));
+    }
+
+    private protected override void AddJournal(AkkaConfigurationBuilder akka, string node) =>
+        akka.WithSqliteJournal(Root.File(node));
+
+    /// <summary>An ordinary connection would create the write-ahead log that a killed node has lost.</summary>
+    private protected override long EventsOf(string node, string persistenceId)
+    {
+        var file = Root.File($"{node}/journal.db");
+        var source = File.Exists(file + "-wal") ? file : $"\"file:{file}?immutable=1\"";
+        using var connection = new SqliteConnection($"Data Source={source};Pooling=False");
+        connection.Open();
+        var sql = $"SELECT COUNT(*) FROM journal WHERE persistence_id = '{persistenceId}' AND deleted = 0";
+        return long.Parse(JournalFile.Query(connection, sql), CultureInfo.InvariantCulture);
+    }
+
+    private protected override void BeginNewestEvents()
+    {
+        // A stopped node has no write-ahead log.
+    }
+
+    private protected override void LoseNewestEvents(string node) => File.Delete(Root.File($"{node}/journal.db-wal"));
+
+    /// <summary>What the call configured in release db5aba17.</summary>
+    private AkkaConfigurationBuilder AsInRelease(AkkaConfigurationBuilder akka)
+    {
+        var file = Path.Combine(Directory.CreateDirectory(Root.File("n1")).FullName, "journal.db");
+        return akka
+            .AddHocon(
+                $$"""
+                akka.persistence.journal.plugin = "akka.persistence.journal.sql"
+                akka.persistence.journal.sql {
+                  provider-name = "SQLite.MS"
+                  connection-string = {{HoconText.Quoted($"Data Source={file};Pooling=False")}}
+                }
+                """,
+                HoconAddMode.Prepend)
+            .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append);
+    }
+}
