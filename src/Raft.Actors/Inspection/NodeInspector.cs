@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Raft.Actors.Applying;
 using Raft.Actors.Protocol;
 using Raft.Actors.Quorums;

@@ -4,7 +4,6 @@ using Akka.Event;
 using Akka.Pattern;
 using Akka.Persistence;
 using Raft.Actors.Events;
-using Raft.Actors.Links;
 using Raft.Actors.Protocol;
 using Raft.Actors.Runtime;
 using Raft.Actors.Storage;

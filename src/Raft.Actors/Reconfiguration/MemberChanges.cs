@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Inspection;
 using Raft.Actors.Membership;

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Raft.Actors.Protocol;
 using Raft.Actors.Runtime;
 using Raft.Actors.State;
