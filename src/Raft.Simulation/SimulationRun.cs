@@ -55,7 +55,7 @@ internal sealed class SimulationRun
             ? [hocon]
             : Enumerable.Range(1, options.Groups).Select(g => $"{hocon}\nraft.group = g{g}");
         return new SimulatedWorld(_plan.ScheduleSeed, new WorldOptions(
-            [.. groups.Select(group => SimulatedSettings.Of(options.Nodes, group, RunPlan.OutsidersOf(options)))],
+            [.. groups.Select(group => SimulatedSettings.Of(options.Nodes, group, RunPlan.NonMembersOf(options)))],
             options.Clients,
             options.Workload,
             options.ThinkTime,
@@ -67,7 +67,7 @@ internal sealed class SimulationRun
             IsWithoutFaults: _plan.Faults.Count == 0,
             MembersChange: _plan.Faults.Any(f => f.Kind == FaultKind.MemberChange),
             SignsLog: options.HasAdversary,
-            HasTwin: _plan.Faults.Any(f => f.Kind == FaultKind.ClonedNode)));
+            HasClone: _plan.Faults.Any(f => f.Kind == FaultKind.ClonedNode)));
     }
 
     private RunResult Run(out Func<string, string, Trace> toTrace)
@@ -184,7 +184,7 @@ internal sealed record RunPlan(
     /// The number of nodes that wait outside of the cluster, so that its members can change. In a cluster that is bootstrapped in
     /// the run, those that come too late wait.
     /// </summary>
-    public static int OutsidersOf(SimulationOptions options)
+    public static int NonMembersOf(SimulationOptions options)
     {
         const int Most = 2;
         return options.Faults.MemberChange == 0 || options.BootstrapExpect > 0
@@ -205,7 +205,7 @@ internal sealed record RunPlan(
             .. options.BootstrapExpect == 0 ? [] : FaultSchedule.DrawBootstrap(
                 options.Faults, new SeededRandom(seed, "founding"), options.Nodes, options.Duration),
             .. FaultSchedule.DrawMemberChanges(
-                options.Faults, new SeededRandom(seed, "members"), options.Nodes, OutsidersOf(options), options.Duration),
+                options.Faults, new SeededRandom(seed, "members"), options.Nodes, NonMembersOf(options), options.Duration),
             .. Apart(FaultKind.ClonedNode, "clones"),
             .. Apart(FaultKind.FullDisk, "full disks"),
             .. Apart(FaultKind.SlowStateMachine, "slow state machines"),

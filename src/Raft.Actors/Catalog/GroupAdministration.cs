@@ -16,7 +16,7 @@ internal sealed class GroupAdministration
     private readonly RaftGroup _group;
     private readonly NodeDirectory _directory;
     private readonly GroupProcess _process;
-    private readonly GroupKeeper<LocalGroup> _keeper;
+    private readonly GroupReconciler<LocalGroup> _reconciler;
 
     /// <param name="system">The ActorSystem.</param>
     /// <param name="group">This process's node of the system group.</param>
@@ -32,15 +32,15 @@ internal sealed class GroupAdministration
     {
         (_system, _group, _directory) = (system, group, directory);
         _process = new GroupProcess(system, group, directory, kinds);
-        _keeper = new GroupKeeper<LocalGroup>(_process, group.Settings, client, _process.Log);
-        _ = _keeper.RunAsync();
+        _reconciler = new GroupReconciler<LocalGroup>(_process, group.Settings, client, _process.Log);
+        _ = _reconciler.RunAsync();
     }
 
     /// <summary>The groups that this process knows, in the order of their creation.</summary>
-    public IEnumerable<LocalGroup> Groups => _keeper.Groups;
+    public IEnumerable<LocalGroup> Groups => _reconciler.Groups;
 
     /// <summary>Returns the group that has a name now; null if this process knows none.</summary>
-    public LocalGroup? Find(string name) => _keeper.Find(name);
+    public LocalGroup? Find(string name) => _reconciler.Find(name);
 
     /// <summary>Creates a group, unless it exists, and waits until it has a leader.</summary>
     /// <exception cref="GroupRefusedException">The group was not created.</exception>
@@ -67,7 +67,7 @@ internal sealed class GroupAdministration
                 $"The group {name} was created but has no leader yet; it will start serving automatically. {e.Message}");
         }
 
-        if (!entry.IsFormed) await _keeper.Formation.RecordAsync(entry, cancellationToken).ConfigureAwait(false);
+        if (!entry.IsFormed) await _reconciler.Formation.RecordAsync(entry, cancellationToken).ConfigureAwait(false);
         return await LocalAsync(entry, cancellationToken).ConfigureAwait(false);
     }
 
@@ -88,22 +88,22 @@ internal sealed class GroupAdministration
     {
         if (await SendAsync(new CatalogCommand { Drop = name }, cancellationToken).ConfigureAwait(false) is not { } entry)
             return false;
-        await _keeper.WhenAsync(() => _keeper.Find(name)?.Entry.Created != entry.Created, cancellationToken)
+        await _reconciler.WhenAsync(() => _reconciler.Find(name)?.Entry.Created != entry.Created, cancellationToken)
             .ConfigureAwait(false);
         return true;
     }
 
     private async Task<LocalGroup> LocalAsync(CatalogEntry entry, CancellationToken cancellationToken)
     {
-        await _keeper.WhenSettledAsync(entry, cancellationToken).ConfigureAwait(false);
-        return _keeper.Find(entry.Name) is { } local && local.Entry.Created == entry.Created
+        await _reconciler.WhenSettledAsync(entry, cancellationToken).ConfigureAwait(false);
+        return _reconciler.Find(entry.Name) is { } local && local.Entry.Created == entry.Created
             ? local
             : throw new GroupRefusedException($"The group {entry.Name} has since been dropped.");
     }
 
     private async Task<CatalogEntry?> SendAsync(CatalogCommand command, CancellationToken cancellationToken)
     {
-        var applied = await _keeper.Catalog.ProposeAsync(command, cancellationToken).ConfigureAwait(false);
+        var applied = await _reconciler.Catalog.ProposeAsync(command, cancellationToken).ConfigureAwait(false);
         return applied.Result.Refused is { } why ? throw new GroupRefusedException(why) : applied.Result.Entry;
     }
 
@@ -112,14 +112,14 @@ internal sealed class GroupAdministration
         Func<TimeSpan, CancellationToken, Task<NodeStatus>> find, CancellationToken cancellationToken)
     {
         // A query can get lost while processes connect. So there are several within that time.
-        var patience = _group.Settings.ElectionTimeoutMax;
+        var timeout = _group.Settings.ElectionTimeoutMax;
         var deadline = _system.Scheduler.MonotonicClock + _group.Settings.Client.RequestTimeout
             + _group.Settings.BootstrapDelay;
         while (true)
         {
             try
             {
-                return await find(patience, cancellationToken).ConfigureAwait(false);
+                return await find(timeout, cancellationToken).ConfigureAwait(false);
             }
             catch (NoAnswerException) when (_system.Scheduler.MonotonicClock < deadline)
             {

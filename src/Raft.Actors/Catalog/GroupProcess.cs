@@ -19,7 +19,7 @@ internal sealed class GroupProcess(
     ActorSystem system, RaftGroup systemGroup, NodeDirectory directory, IReadOnlyDictionary<string, Func<IStateMachine>> kinds)
     : IGroupProcess<LocalGroup>
 {
-    public ILoggingAdapter Log { get; } = Logging.GetLogger(system, "GroupKeeper");
+    public ILoggingAdapter Log { get; } = Logging.GetLogger(system, "GroupReconciler");
 
     public bool HasEnded => system.WhenTerminated.IsCompleted;
 

@@ -4,7 +4,7 @@ using Raft.Actors.Watching;
 
 namespace Raft.Actors.Catalog;
 
-/// <summary>What the keeper of groups needs of its process, which is real or simulated.</summary>
+/// <summary>What the reconciler of groups needs of its process, which is real or simulated.</summary>
 /// <typeparam name="TGroup">The process's part of a group.</typeparam>
 internal interface IGroupProcess<TGroup>
 {
@@ -16,7 +16,7 @@ internal interface IGroupProcess<TGroup>
 
     /// <summary>Starts the process's node of a group, or something that says why there is none.</summary>
     /// <param name="entry">The group.</param>
-    /// <param name="guarded">Adds to the node's settings what it has to ask the keeper.</param>
+    /// <param name="guarded">Adds to the node's settings what it has to ask the reconciler.</param>
     TGroup Start(CatalogEntry entry, Func<RaftSettings, RaftSettings> guarded);
 
     /// <summary>Stops what <see cref="Start"/> has started. If it fails, call it again.</summary>

@@ -23,7 +23,7 @@ internal sealed class LeaderBalancer(IBalancedGroups groups, RaftSettings settin
     private TimeSpan Interval => settings.BalanceInterval;
 
     /// <summary>How long to wait for a node, and for a transfer.</summary>
-    private TimeSpan Patience => 2 * settings.ElectionTimeoutMax;
+    private TimeSpan AskTimeout => 2 * settings.ElectionTimeoutMax;
 
     /// <summary>Works until the token is cancelled, because the process leads the system group no more.</summary>
     public async Task KeepBalancingAsync(CancellationToken leads)
@@ -50,7 +50,7 @@ internal sealed class LeaderBalancer(IBalancedGroups groups, RaftSettings settin
         while (true)
         {
             await groups.PauseAsync(Interval, leads).ConfigureAwait(false);
-            var nodes = (await groups.AskSystemGroupAsync(Patience, leads).ConfigureAwait(false))
+            var nodes = (await groups.AskSystemGroupAsync(AskTimeout, leads).ConfigureAwait(false))
                 .OfType<NodeStatus>().DistinctBy(node => node.NodeId)
                 .ToDictionary(node => node.NodeId, node => node.Preference);
             var led = await LookAsync(rates, leads).ConfigureAwait(false);
@@ -66,7 +66,7 @@ internal sealed class LeaderBalancer(IBalancedGroups groups, RaftSettings settin
 
     private async Task<LedGroup[]> LookAsync(WriteRates rates, CancellationToken leads)
     {
-        var statuses = await groups.AskOwnNodesAsync(Patience, leads).ConfigureAwait(false);
+        var statuses = await groups.AskOwnNodesAsync(AskTimeout, leads).ConfigureAwait(false);
         return rates.Measure(statuses, clock.MonotonicClock);
     }
 
@@ -74,7 +74,7 @@ internal sealed class LeaderBalancer(IBalancedGroups groups, RaftSettings settin
     {
         try
         {
-            if (!await groups.TransferAsync(move, Patience, leads).ConfigureAwait(false)) return false;
+            if (!await groups.TransferAsync(move, AskTimeout, leads).ConfigureAwait(false)) return false;
             log.Info(
                 "The leadership of group {Group} moved from {From} to {To} to spread the load.", move.Group, move.From, move.To);
             return true;

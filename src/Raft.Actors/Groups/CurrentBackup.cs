@@ -33,7 +33,7 @@ internal sealed class CurrentBackup(IRaftGroup group, TimeSpan answerTimeout, Ti
 
     private async Task<LogIndex> ConfirmedIndexAsync(NodeStatus source, CancellationToken cancellationToken)
     {
-        using var patience = new CancellationTokenSource(answerTimeout);
+        using var timeout = new CancellationTokenSource(answerTimeout);
         while (true)
         {
             try
@@ -46,7 +46,7 @@ internal sealed class CurrentBackup(IRaftGroup group, TimeSpan answerTimeout, Ti
             catch (RaftGroupException e) when (e is NoAnswerException or NodeDownException)
             {
                 // An election may be under way.
-                if (patience.IsCancellationRequested)
+                if (timeout.IsCancellationRequested)
                     throw Refused($"No leader confirms that the state of {source.NodeId} is current. {e.Message}");
             }
 

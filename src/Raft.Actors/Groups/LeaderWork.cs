@@ -8,8 +8,8 @@ namespace Raft.Actors.Groups;
 /// <param name="node">The node.</param>
 /// <param name="clock">The ActorSystem's scheduler.</param>
 /// <param name="interval">The time between two renewals of the lease; leases are several times as long.</param>
-/// <param name="patience">How long a busy node may take to answer.</param>
-internal sealed class LeaderWork(IActorRef node, ITimeProvider clock, TimeSpan interval, TimeSpan patience)
+/// <param name="timeout">How long a busy node may take to answer.</param>
+internal sealed class LeaderWork(IActorRef node, ITimeProvider clock, TimeSpan interval, TimeSpan timeout)
 {
     /// <summary>Runs the work each time the node begins to lead, until it ends by itself.</summary>
     /// <param name="work">The work. It gets the term, and a token that is cancelled when the lease ends.</param>
@@ -60,7 +60,7 @@ internal sealed class LeaderWork(IActorRef node, ITimeProvider clock, TimeSpan i
     {
         try
         {
-            var answer = await node.Ask<object>(LeaseLeadership.Instance, patience, cancellationToken).ConfigureAwait(false);
+            var answer = await node.Ask<object>(LeaseLeadership.Instance, timeout, cancellationToken).ConfigureAwait(false);
             return answer as LeadershipLease ?? LeadershipLease.None;
         }
         catch (AskTimeoutException)

@@ -68,7 +68,7 @@ internal sealed class LeaderHibernation(
         (leader.IsHibernating, _proposal) = (true, null);
         heartbeats.StopHeartbeatTimer();
         foreach (var (peer, epoch) in others)
-            node.Peers.Signals.Keeper.Tell(new HibernatesWith(node.Parent, peer, epoch, node.Settings.ElectionTimeoutMin));
+            node.Peers.Signals.Monitor.Tell(new HibernatesWith(node.Parent, peer, epoch, node.Settings.ElectionTimeoutMin));
         node.Logger.Debug("{Node} term {Term}: its group hibernates", node.Id, state.Term.Value);
     }
 

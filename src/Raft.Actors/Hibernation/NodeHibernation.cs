@@ -33,7 +33,7 @@ internal sealed class NodeHibernation(
         if (signals.HeardAt(append.From, append.HibernationEpoch) is null) return 0;
         node.Timers.Cancel(ElectionTimeout.Instance);
         election.Suspend();
-        signals.Keeper.Tell(
+        signals.Monitor.Tell(
             new HibernatesWith(node.Parent, append.From, append.HibernationEpoch, node.Settings.ElectionTimeoutMin));
         return signals.Epoch;
     }

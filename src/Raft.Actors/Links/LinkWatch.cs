@@ -28,10 +28,10 @@ internal enum LinkVerdict
 internal sealed class LinkWatch
 {
     /// <summary>Consecutive checks that must find a connection useless before it is renewed.</summary>
-    public const int Patience = 5;
+    public const int MaxMisses = 5;
 
     /// <summary>The longest pause between two renewals, in checks.</summary>
-    public const int LongestRest = 32 * Patience;
+    public const int LongestRest = 32 * MaxMisses;
 
     private long? _link;
     private long _received;
@@ -43,7 +43,7 @@ internal sealed class LinkWatch
     /// <summary>
     /// How many checks to wait after the next renewal before another one. It doubles until the connection works again.
     /// </summary>
-    public int Rest { get; private set; } = Patience;
+    public int Rest { get; private set; } = MaxMisses;
 
     /// <summary>Evaluates one check.</summary>
     public LinkVerdict Look(LinkView seen)
@@ -52,11 +52,11 @@ internal sealed class LinkWatch
         _silent = seen.IsHeard ? 0 : isAlive ? _silent + 1 : _silent;
         _unheard = seen.PeerHearsNothing == false ? 0 : isAlive && seen.PeerHearsNothing == true ? _unheard + 1 : _unheard;
         _well = seen.IsHeard && seen.PeerHearsNothing != true ? _well + 1 : 0;
-        if (_well >= Patience) Rest = Patience;
+        if (_well >= MaxMisses) Rest = MaxMisses;
         if (_restLeft > 0) _restLeft--;
-        if (_restLeft > 0 || !isAlive || (_silent < Patience && _unheard < Patience)) return LinkVerdict.Keep;
+        if (_restLeft > 0 || !isAlive || (_silent < MaxMisses && _unheard < MaxMisses)) return LinkVerdict.Keep;
 
-        var verdict = _silent >= Patience ? LinkVerdict.RenewSilent : LinkVerdict.RenewUnheard;
+        var verdict = _silent >= MaxMisses ? LinkVerdict.RenewSilent : LinkVerdict.RenewUnheard;
         (_silent, _unheard) = (0, 0);
         _restLeft = Rest;
         Rest = Math.Min(2 * Rest, LongestRest);
@@ -64,7 +64,7 @@ internal sealed class LinkWatch
     }
 
     /// <summary>
-    /// Whether the connection of the last check has received something since. A new connection gets full patience.
+    /// Whether the connection of the last check has received something since. A new connection gets all its checks.
     /// </summary>
     private bool IsAlive(LinkView seen)
     {

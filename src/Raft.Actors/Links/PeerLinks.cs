@@ -5,7 +5,7 @@ namespace Raft.Actors.Links;
 
 /// <summary>
 /// Shared state of the actors of all groups in this process about the connections to the other nodes. The nodes, the
-/// <see cref="LinkKeeper"/> and the diagnostics actors use it. It contains only nodes of these groups. Thread-safe.
+/// <see cref="LinkMonitor"/> and the diagnostics actors use it. It contains only nodes of these groups. Thread-safe.
 /// </summary>
 internal sealed class PeerLinks
 {

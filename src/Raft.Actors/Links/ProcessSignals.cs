@@ -16,8 +16,8 @@ internal sealed class ProcessSignals(long epoch)
     /// <summary>The current epoch of this process.</summary>
     public long Epoch => Volatile.Read(ref _epoch);
 
-    /// <summary>The <see cref="SignalKeeper"/>, which wakes the nodes that hibernate; nobody if there is none.</summary>
-    public IActorRef Keeper { get; set; } = ActorRefs.Nobody;
+    /// <summary>The <see cref="SignalMonitor"/>, which wakes the nodes that hibernate; nobody if there is none.</summary>
+    public IActorRef Monitor { get; set; } = ActorRefs.Nobody;
 
     /// <summary>
     /// A node of this process that led has stopped, so the signals no longer stand for its heartbeats. Nodes that
@@ -35,9 +35,9 @@ internal sealed class ProcessSignals(long epoch)
     /// <summary>When the newest signal of a node's process arrived; null if there is none.</summary>
     public TimeSpan? HeardAt(NodeId node) => _heard.TryGetValue(node, out var heard) ? heard.At : null;
 
-    /// <summary>Whether a signal of a node's process arrived within the last <paramref name="patience"/>.</summary>
-    public bool Hears(NodeId node, TimeSpan patience, TimeSpan now) =>
-        _heard.TryGetValue(node, out var heard) && now - heard.At < patience;
+    /// <summary>Whether a signal of a node's process arrived within the last <paramref name="timeout"/>.</summary>
+    public bool Hears(NodeId node, TimeSpan timeout, TimeSpan now) =>
+        _heard.TryGetValue(node, out var heard) && now - heard.At < timeout;
 
     private readonly record struct Heard(long Epoch, TimeSpan At);
 }

@@ -7,8 +7,8 @@ namespace Raft.Actors.Links;
 /// Sends the RPCs of all groups to another process in batches, in their order. Heartbeats and their answers wait a moment for
 /// those of other groups. All other RPCs wait only for the actors that are ready to run. Thread-safe.
 /// </summary>
-/// <param name="own">This process's <see cref="LinkKeeper"/>, which calls <see cref="Send"/> when it is told to.</param>
-/// <param name="other">The other process's <see cref="LinkKeeper"/>, which receives the batches.</param>
+/// <param name="own">This process's <see cref="LinkMonitor"/>, which calls <see cref="Send"/> when it is told to.</param>
+/// <param name="other">The other process's <see cref="LinkMonitor"/>, which receives the batches.</param>
 /// <param name="maxBytes">So many bytes fit into a frame of Akka.Remote.</param>
 /// <param name="scheduler">Ends the wait of heartbeats.</param>
 internal sealed class RpcBatcher(IActorRef own, IActorRef other, int maxBytes, IScheduler scheduler)
@@ -17,7 +17,7 @@ internal sealed class RpcBatcher(IActorRef own, IActorRef other, int maxBytes, I
     private const int HeaderBytes = 512;
 
     /// <summary>The nodes of a process handle a tick of their timers within this time, unless they are very many.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromMilliseconds(2);
 
     private readonly Lock _lock = new();
     private List<GroupMessage> _waiting = [];
@@ -31,7 +31,7 @@ internal sealed class RpcBatcher(IActorRef own, IActorRef other, int maxBytes, I
     /// </summary>
     public bool IsOpen { get; private set; }
 
-    /// <summary>The link keeper checks the connection. One lost probe does not count.</summary>
+    /// <summary>The link monitor checks the connection. One lost probe does not count.</summary>
     /// <param name="isProbed">Whether a probe has arrived since the last check.</param>
     /// <param name="hasSeveralGroups">Whether this process has several groups.</param>
     public void Check(bool isProbed, bool hasSeveralGroups) =>
@@ -49,7 +49,7 @@ internal sealed class RpcBatcher(IActorRef own, IActorRef other, int maxBytes, I
             if (_isUrgent) return;
             _isUrgent = isUrgent;
             if (isUrgent) own.Tell(new BatchDue(this), ActorRefs.NoSender);
-            else if (_waiting.Count == 1) scheduler.Advanced.ScheduleOnce(Patience, Send);
+            else if (_waiting.Count == 1) scheduler.Advanced.ScheduleOnce(MaxDelay, Send);
         }
     }
 
@@ -74,6 +74,6 @@ internal sealed class RpcBatcher(IActorRef own, IActorRef other, int maxBytes, I
     };
 }
 
-/// <summary>Tells the <see cref="LinkKeeper"/> that an urgent message waits.</summary>
+/// <summary>Tells the <see cref="LinkMonitor"/> that an urgent message waits.</summary>
 /// <param name="Batcher">Where it waits.</param>
 internal sealed record BatchDue(RpcBatcher Batcher) : INoSerializationVerificationNeeded;

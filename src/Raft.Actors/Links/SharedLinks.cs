@@ -8,13 +8,13 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Links;
 
 /// <summary>
-/// What all groups of an ActorSystem share on the way to the other processes: one <see cref="LinkKeeper"/>, and one message for
+/// What all groups of an ActorSystem share on the way to the other processes: one <see cref="LinkMonitor"/>, and one message for
 /// the RPCs of all groups (docs/design/groups.md). Thread-safe.
 /// </summary>
 internal sealed class SharedLinks : IExtension
 {
-    /// <summary>The name of the link keeper. No group's actor has it, since those begin with <c>raft-</c>.</summary>
-    private const string KeeperName = "raft.links";
+    /// <summary>The name of the link monitor. No group's actor has it, since those begin with <c>raft-</c>.</summary>
+    private const string MonitorName = "raft.links";
     private const string SignalsName = "raft.signals";
     private const int EpochBits = 32;
 
@@ -24,8 +24,8 @@ internal sealed class SharedLinks : IExtension
     private readonly ConcurrentDictionary<(string Host, int Port), RpcBatcher> _processes = new();
     private readonly ConcurrentDictionary<(GroupId Group, NodeId Node), RemoteNode> _remote = new();
 
-    private volatile IActorRef[] _signalKeepers = [];
-    private (IActorRef Actor, int MaxBatchBytes)? _keeper;
+    private volatile IActorRef[] _signalMonitors = [];
+    private (IActorRef Actor, int MaxBatchBytes)? _monitor;
 
     private SharedLinks(ExtendedActorSystem system)
     {
@@ -54,50 +54,50 @@ internal sealed class SharedLinks : IExtension
     /// <summary>The links of an ActorSystem.</summary>
     public static SharedLinks Of(ActorSystem system) => system.WithExtension<SharedLinks, Provider>();
 
-    /// <summary>Starts the link keeper and the signal keeper, unless they run. Call it before a node starts.</summary>
+    /// <summary>Starts the link monitor and the signal monitor, unless they run. Call it before a node starts.</summary>
     /// <param name="settings">The node's settings; those of the first group count.</param>
     public void Start(RaftSettings settings)
     {
         lock (_starting)
         {
-            if (_keeper is not null) return;
-            var keeper = ActorProps.Create(() => new LinkKeeper(settings, this));
-            _keeper = (_system.ActorOf(keeper.WithDispatcher(RaftDispatchers.Nodes), KeeperName), settings.MaxAppendBytes);
+            if (_monitor is not null) return;
+            var monitor = ActorProps.Create(() => new LinkMonitor(settings, this));
+            _monitor = (_system.ActorOf(monitor.WithDispatcher(RaftDispatchers.Nodes), MonitorName), settings.MaxAppendBytes);
             var signals = ActorProps.Create(
-                () => new SignalKeeper(settings.NodeId, settings.HeartbeatInterval, Signals, () => _signalKeepers));
+                () => new SignalMonitor(settings.NodeId, settings.HeartbeatInterval, Signals, () => _signalMonitors));
             _system.ActorOf(signals.WithDispatcher(RaftDispatchers.Nodes), SignalsName);
         }
     }
 
-    /// <summary>Adds this process's node of a group. With the first, the link keeper has connections to check.</summary>
+    /// <summary>Adds this process's node of a group. With the first, the link monitor has connections to check.</summary>
     /// <param name="group">The group.</param>
     /// <param name="node">The node's supervisor.</param>
     /// <param name="directory">Addresses of the other nodes.</param>
     public void Add(GroupId group, IActorRef node, NodeDirectory directory)
     {
         _nodes[group] = new LocalNode(node, directory);
-        if (!HasSeveralGroups) _keeper?.Actor.Tell(LinkKeeper.LookNow.Instance, ActorRefs.NoSender);
+        if (!HasSeveralGroups) _monitor?.Actor.Tell(LinkMonitor.LookNow.Instance, ActorRefs.NoSender);
     }
 
-    /// <summary>Removes this process's node of a group that was dropped. The link keeper goes on.</summary>
+    /// <summary>Removes this process's node of a group that was dropped. The link monitor goes on.</summary>
     public void Remove(GroupId group)
     {
         _nodes.TryRemove(group, out _);
         foreach (var node in _remote.Keys.Where(node => node.Group == group)) _remote.TryRemove(node, out _);
     }
 
-    /// <summary>Returns the link keeper of a node's process.</summary>
-    public IActorRef KeeperOf(RaftMember member) => Resolve(KeeperName, member);
+    /// <summary>Returns the link monitor of a node's process.</summary>
+    public IActorRef MonitorOf(RaftMember member) => Resolve(MonitorName, member);
 
     /// <summary>Sets the processes that get this one's signals.</summary>
     public void SignalTo(IEnumerable<RaftMember> others) =>
-        _signalKeepers = HasSeveralGroups ? [.. others.Select(member => Resolve(SignalsName, member))] : [];
+        _signalMonitors = HasSeveralGroups ? [.. others.Select(member => Resolve(SignalsName, member))] : [];
 
     /// <summary>Returns the way of RPCs to a node's process.</summary>
     public RpcBatcher To(RaftMember member) => _processes.GetOrAdd((member.Host, member.Port), _ =>
     {
         lock (_starting)
-            return new RpcBatcher(_keeper!.Value.Actor, KeeperOf(member), _keeper.Value.MaxBatchBytes, _system.Scheduler);
+            return new RpcBatcher(_monitor!.Value.Actor, MonitorOf(member), _monitor.Value.MaxBatchBytes, _system.Scheduler);
     });
 
     /// <summary>Returns the references of a node of another process.</summary>

@@ -14,10 +14,10 @@ internal static class MembersPlan
     /// <summary>The first step of a change.</summary>
     /// <param name="current">The current members.</param>
     /// <param name="change">The change.</param>
-    /// <param name="outsider">The node to add, if it has contacted the leader.</param>
+    /// <param name="nonMember">The node to add, if it has contacted the leader.</param>
     /// <returns>The next members, or why there are none.</returns>
     public static (ClusterConfiguration? Next, MembersRefused? Refused) Begin(
-        ClusterConfiguration current, MembersChange change, ConfiguredMember? outsider)
+        ClusterConfiguration current, MembersChange change, ConfiguredMember? nonMember)
     {
         var node = change.Node;
         if (WhatGoesFirst(current, change) is { } first) return Refuse(MembersRefusal.Conflict, first);
@@ -32,7 +32,7 @@ internal static class MembersPlan
             _ when current.VoterIds.Contains(node) => Refuse(MembersRefusal.Invalid, $"{node} already has a vote."),
             MembersChangeKind.Add or MembersChangeKind.AddLearner when current.Contains(node) => Refuse(
                 MembersRefusal.Invalid, $"{node} is already a learner; promote it to give it a vote."),
-            _ => Learn(current, change, current.Find(node) ?? outsider),
+            _ => Learn(current, change, current.Find(node) ?? nonMember),
         };
         return next is null
             ? (null, refused)

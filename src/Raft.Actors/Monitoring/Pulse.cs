@@ -12,7 +12,7 @@ namespace Raft.Actors.Monitoring;
 internal sealed class Pulse(string name, ICanTell actor, bool mayBeAbsent)
 {
     /// <summary>An actor that is silent for this long counts as dead.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     /// <summary>How long a call waits for an answer, and the shortest pause between two pings.</summary>
     private static readonly TimeSpan Wait = TimeSpan.FromSeconds(1);
@@ -32,7 +32,7 @@ internal sealed class Pulse(string name, ICanTell actor, bool mayBeAbsent)
         lock (_changes)
         {
             if (_hasStopped) return $"{name} has stopped.";
-            return _silentSince is { } since && now - since >= Patience
+            return _silentSince is { } since && now - since >= Timeout
                 ? $"{name} has not answered for {(now - since).TotalSeconds:F0} s."
                 : null;
         }
@@ -65,7 +65,7 @@ internal sealed class Pulse(string name, ICanTell actor, bool mayBeAbsent)
     {
         try
         {
-            var identity = await actor.Ask<ActorIdentity>(new Identify(null), 2 * Patience).ConfigureAwait(false);
+            var identity = await actor.Ask<ActorIdentity>(new Identify(null), 2 * Timeout).ConfigureAwait(false);
             lock (_changes) (_silentSince, _hasStopped) = (null, identity.Subject is null && !mayBeAbsent);
         }
         catch (AskTimeoutException)

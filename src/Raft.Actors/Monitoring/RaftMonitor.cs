@@ -22,7 +22,7 @@ namespace Raft.Actors.Monitoring;
 public sealed class RaftMonitor
 {
     /// <summary>How long the first reader waits for a new poll, which a silent node delays.</summary>
-    private static readonly TimeSpan PollPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollTimeout = TimeSpan.FromSeconds(1);
 
     private readonly Lock _changes = new();
     private readonly MonitoringState _state = new();
@@ -126,7 +126,7 @@ public sealed class RaftMonitor
         if (_hub.IsNobody()) return;
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _hub.Tell(new MonitoringHub.PollWanted(done));
-        await done.Task.WaitAsync(PollPatience, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await done.Task.WaitAsync(PollTimeout, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private void Join(MonitoringReader reader)

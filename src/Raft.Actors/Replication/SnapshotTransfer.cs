@@ -16,7 +16,7 @@ internal sealed class SnapshotTransfer(LogIndex index, long length, long window,
     /// Rounds of heartbeats that the follower may answer before it answers a part. Its disk may be slower than the network, so
     /// fewer would send parts twice.
     /// </summary>
-    public const int Patience = 10;
+    public const int TimeoutRounds = 10;
 
     /// <summary>The parts under way, and the first byte after each.</summary>
     private readonly Queue<(long Part, long End)> _sent = new();
@@ -87,7 +87,7 @@ internal sealed class SnapshotTransfer(LogIndex index, long length, long window,
     /// </summary>
     public void OnRound(long round)
     {
-        if (_isProbing ? round > _round : _sent.Count > 0 && round > _round + Patience) Probe(Offset, isSent: false);
+        if (_isProbing ? round > _round : _sent.Count > 0 && round > _round + TimeoutRounds) Probe(Offset, isSent: false);
     }
 
     private void Probe(long offset, bool isSent)

@@ -13,7 +13,7 @@ namespace Raft.Actors.Reporting;
 internal sealed class PeerReporter : ReceiveActor
 {
     /// <summary>Longer than a restart takes.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Reminder = TimeSpan.FromMinutes(10);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -40,7 +40,7 @@ internal sealed class PeerReporter : ReceiveActor
     private void OnFailure(NodeId self, RaftMember peer, string reason)
     {
         var now = Context.System.Scheduler.MonotonicClock;
-        if (_absent.TryAdd(peer.Id, (now, now + Patience)))
+        if (_absent.TryAdd(peer.Id, (now, now + GracePeriod)))
             _log.Info("{Node} waits for {Peer} at {Address} ({Reason})", self, peer.Id, peer.Address, reason);
         var (since, warnAt) = _absent[peer.Id];
         if (now < warnAt) return;

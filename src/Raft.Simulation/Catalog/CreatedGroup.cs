@@ -12,7 +12,7 @@ internal sealed class CreatedGroup
     private readonly Action<Violation> _found;
     private (CreatedNode Node, ClusterId Cluster)? _first;
 
-    public CreatedGroup(CatalogEntry entry, IEnumerable<KeeperMachine> machines, Action<Violation> found)
+    public CreatedGroup(CatalogEntry entry, IEnumerable<CatalogMachine> machines, Action<Violation> found)
     {
         (Entry, _found) = (entry, found);
         Nodes = [.. machines.Select(machine => new CreatedNode(this, machine))];
@@ -23,7 +23,7 @@ internal sealed class CreatedGroup
     /// <summary>The place for a node on each host.</summary>
     public IReadOnlyList<CreatedNode> Nodes { get; }
 
-    /// <summary>Whether a keeper knows that it was dropped.</summary>
+    /// <summary>Whether a reconciler knows that it was dropped.</summary>
     public bool IsDropped { get; set; }
 
     /// <summary>The number of times that a node has written to which cluster it belongs.</summary>

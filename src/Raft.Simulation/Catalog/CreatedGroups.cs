@@ -25,7 +25,7 @@ internal sealed class CreatedGroups : IDisposable
         nodes { n1.raft.leadership-preference = neutral, n2.raft.leadership-preference = neutral }
         """;
 
-    /// <summary>Without a delay, only the keeper holds a blank node back from bootstrapping a group again.</summary>
+    /// <summary>Without a delay, only the reconciler holds a blank node back from bootstrapping a group again.</summary>
     public const string SettingsOfCreated = "raft { join = on, max-voters = 9, bootstrap-delay = 0s }";
 
     private const int QuietIntervals = 3;
@@ -34,7 +34,7 @@ internal sealed class CreatedGroups : IDisposable
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(200);
 
     private readonly SimulatedWorld _world;
-    private readonly KeeperMachine[] _machines;
+    private readonly CatalogMachine[] _machines;
     private readonly SortedDictionary<long, CreatedGroup> _groups = [];
     private readonly List<LeaderMove> _transfers = [];
     private bool _isFollowed;
@@ -43,7 +43,7 @@ internal sealed class CreatedGroups : IDisposable
     {
         _world = world;
         ((CatalogWorkload)SystemGroup.Workload).Members = [.. SystemGroup.Settings.Members.Select(member => member.ToString())];
-        _machines = [.. SystemGroup.Nodes.Select(node => new KeeperMachine(this, node))];
+        _machines = [.. SystemGroup.Nodes.Select(node => new CatalogMachine(this, node))];
         foreach (var machine in _machines) machine.SystemNode.Host.Created = machine;
     }
 
@@ -135,7 +135,7 @@ internal sealed class CreatedGroups : IDisposable
             foreach (var (machine, node) in _machines.Zip(group.Nodes))
             {
                 if (!node.IsRunning) return $"{machine} does not run group {entry.Id}";
-                if (machine.Keeper!.Find(entry.Name) != node) return $"{machine} does not find group {entry.Id} by its name";
+                if (machine.Catalog!.Find(entry.Name) != node) return $"{machine} does not find group {entry.Id} by its name";
             }
 
             if (group.Leader is null) return $"group {entry.Id} has no leader that all nodes follow as voters";

@@ -17,17 +17,17 @@ using Raft.Simulation.Network;
 
 namespace Raft.Simulation.Catalog;
 
-/// <summary>A host's part of a created group: an address, a journal, and the real node if the keeper runs it.</summary>
+/// <summary>A host's part of a created group: an address, a journal, and the real node if the reconciler runs it.</summary>
 internal sealed class CreatedNode : IDiskObserver, IDisposable
 {
-    private readonly KeeperMachine _machine;
+    private readonly CatalogMachine _machine;
     private readonly RaftMember _self;
     private readonly SeededRandom _elections;
     private readonly NodeTelemetry _telemetry;
     private IActorRef? _supervisor;
     private RaftNode? _node;
 
-    public CreatedNode(CreatedGroup group, KeeperMachine machine)
+    public CreatedNode(CreatedGroup group, CatalogMachine machine)
     {
         (Group, _machine) = (group, machine);
         var (system, id) = (machine.SystemNode.Group, group.Entry.Id);

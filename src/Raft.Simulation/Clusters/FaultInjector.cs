@@ -114,19 +114,19 @@ internal sealed class FaultInjector(SimulatedWorld world)
     /// <summary>Clones a member's machine, and starts the clone as soon as the cluster has left it behind.</summary>
     private Action Clone(SimulatedNode member, bool isBlank)
     {
-        if (member.Group.Twin is not { IsFree: true } twin || member.IsDamaged || member.View.Disk.Cluster is null
+        if (member.Group.Clone is not { IsFree: true } clone || member.IsDamaged || member.View.Disk.Cluster is null
             || !new MemberChanges(member.Group).MayLoseData(member))
             return () => { };
 
-        twin.Clone(member, isBlank);
+        clone.Clone(member, isBlank);
         void Start()
         {
-            twin.StartIfOutdated();
-            if (!twin.IsFree && twin.Process is null) world.Loop.Schedule(ClonePause, Start);
+            clone.StartIfOutdated();
+            if (!clone.IsFree && clone.Process is null) world.Loop.Schedule(ClonePause, Start);
         }
 
         Start();
-        return twin.Stop;
+        return clone.Stop;
     }
 
     private static Action Jump(SimulatedNode node, TimeSpan error)

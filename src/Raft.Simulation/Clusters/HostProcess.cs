@@ -39,7 +39,7 @@ internal sealed class HostProcess(SimulatedHost host, SimulatedWorld world)
         return Companions[^1];
     }
 
-    public void StartKeepers()
+    public void StartMonitors()
     {
         var settings = host.Nodes[0].Settings;
         if (host.Nodes.Count > 1) Links = new SimulatedLinks(world, host, this);
@@ -48,7 +48,7 @@ internal sealed class HostProcess(SimulatedHost host, SimulatedWorld world)
         IActorRef[] others = [.. world.Hosts.Where(other => other != host).Select(other => RefTo(other.SignalsEndpoint))];
         Func<IEnumerable<IActorRef>> all = () => others;
         var (self, interval, signals) = (settings.NodeId, settings.HeartbeatInterval, Signals);
-        StartCompanion(Props.Create(() => new SignalKeeper(self, interval, signals, all)), "signals");
+        StartCompanion(Props.Create(() => new SignalMonitor(self, interval, signals, all)), "signals");
     }
 
     /// <summary>Returns the node whose supervisor is in the path of an actor; else the first node.</summary>

@@ -72,7 +72,7 @@ internal sealed class MemberChanges(SimulatedGroup group)
     /// Whether the others still count the node. A clone can write more to its journal than the node has, which then counts for
     /// nothing until it is readmitted.
     /// </summary>
-    private bool Remembers(SimulatedNode node) => !node.View.HasLostData && group.Twin?.WasCloned(node) != true;
+    private bool Remembers(SimulatedNode node) => !node.View.HasLostData && group.Clone?.WasCloned(node) != true;
 
     private bool CanLose(NodeId[] voters, SimulatedNode node)
     {

@@ -100,7 +100,7 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
     {
         var cluster = Cluster;
         var from = packet.From.Machine;
-        if (from is SimulatedTwin) return;
+        if (from is ClonedMachine) return;
         foreach (var check in _checks.OnEncoded)
             check.OnEncoded(from.Name, packet.To.Machine.Name, packet.Message, packet.Encoded.Bytes.Length);
         if (from is not SimulatedNode node) return;
@@ -295,7 +295,7 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
         var node = machine as SimulatedNode;
         if (node?.Findings is [var finding, ..])
             Found(new Violation(Innocence, "docs/design/security.md", "all nodes are honest", $"{node} says: {finding.Text}"));
-        if (IsExplained(node, error.Cause) || (machine is SimulatedTwin && error.Cause is null or NodeHaltedException)) return;
+        if (IsExplained(node, error.Cause) || (machine is ClonedMachine && error.Cause is null or NodeHaltedException)) return;
         var cluster = Cluster;
         foreach (var check in _checks.OnUnexplainedFailure)
             check.OnUnexplainedFailure(cluster, node?.Name ?? error.LogSource, error.Cause, error.Message.ToString() ?? "");

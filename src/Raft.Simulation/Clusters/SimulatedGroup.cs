@@ -25,9 +25,9 @@ internal sealed class SimulatedGroup
         if (Settings.BootstrapExpect > 0) _discoveries = Discoveries(options.LatestDiscovery);
         if (Settings.BootstrapExpect == 1 && Nodes.Count > 1) Growth = new GrowthFromOne(this);
         Clients = [.. Enumerable.Range(0, options.Clients).Select(i => new SimulatedClient(this, i, Nodes.Count + i))];
-        if (options.HasTwin) Twin = new SimulatedTwin(this, Nodes.Count + Clients.Count);
-        if (Workload.HasEffects) Effects = new SimulatedEffects(this, Nodes.Count + Clients.Count + (Twin is null ? 0 : 1));
-        Machines = [.. Nodes, .. Clients, .. new Machine?[] { Twin, Effects }.OfType<Machine>()];
+        if (options.HasClone) Clone = new ClonedMachine(this, Nodes.Count + Clients.Count);
+        if (Workload.HasEffects) Effects = new SimulatedEffects(this, Nodes.Count + Clients.Count + (Clone is null ? 0 : 1));
+        Machines = [.. Nodes, .. Clients, .. new Machine?[] { Clone, Effects }.OfType<Machine>()];
         Observer.Begin();
     }
 
@@ -47,7 +47,7 @@ internal sealed class SimulatedGroup
     public IReadOnlyList<SimulatedClient> Clients { get; }
 
     /// <summary>A machine that can become a member's clone; null if nobody clones machines in this run.</summary>
-    public SimulatedTwin? Twin { get; }
+    public ClonedMachine? Clone { get; }
 
     /// <summary>Null unless the cluster begins with one node, which the others join.</summary>
     public GrowthFromOne? Growth { get; }
@@ -79,7 +79,7 @@ internal sealed class SimulatedGroup
     /// Whether a node has learned another's address; members of a fixed group know all addresses from the start.
     /// </summary>
     public bool Knows(NodeMachine node, SimulatedNode other) =>
-        _discoveries is null || node == other || node == Twin || Loop.Now >= _discoveries[node.Number, other.Number];
+        _discoveries is null || node == other || node == Clone || Loop.Now >= _discoveries[node.Number, other.Number];
 
     /// <summary>
     /// Whether clients know a node: operators tell them the members. While a cluster is bootstrapped, they know all nodes.

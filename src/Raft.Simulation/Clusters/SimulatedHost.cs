@@ -41,7 +41,7 @@ internal sealed class SimulatedHost(SimulatedWorld world)
     {
         _nodes.Add(node);
         if (_nodes.Count > 1) return;
-        SignalsEndpoint = world.Network.Add(node, $"signals-{node.GroupNumber}", () => Process!.Signals.Keeper);
+        SignalsEndpoint = world.Network.Add(node, $"signals-{node.GroupNumber}", () => Process!.Signals.Monitor);
         LinksEndpoint = world.Network.Add(node, $"links-{node.GroupNumber}", () => Process!.Links!);
     }
 
@@ -52,7 +52,7 @@ internal sealed class SimulatedHost(SimulatedWorld world)
         world.Loop.Add(Process);
         Process.SetClockRate(ClockRate, world.Loop.Now);
         foreach (var node in _nodes) node.StartIn(Process, why);
-        Process.StartKeepers();
+        Process.StartMonitors();
         Created?.StartIn(Process);
     }
 

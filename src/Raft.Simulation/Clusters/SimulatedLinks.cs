@@ -19,10 +19,10 @@ internal sealed class SimulatedLinks : MinimalActorRef
     public SimulatedLinks(SimulatedWorld world, SimulatedHost host, HostProcess process)
     {
         (_world, _host, _process) = (world, host, process);
-        var keeper = process.StartCompanion(Props.Create<Keeper>(), "links");
+        var monitor = process.StartCompanion(Props.Create<LinkActor>(), "links");
         var maxBytes = host.Nodes[0].Settings.MaxAppendBytes;
         var scheduler = world.System.Scheduler;
-        _batchers = [.. world.Hosts.Select(to => new RpcBatcher(keeper, process.RefTo(to.LinksEndpoint), maxBytes, scheduler))];
+        _batchers = [.. world.Hosts.Select(to => new RpcBatcher(monitor, process.RefTo(to.LinksEndpoint), maxBytes, scheduler))];
     }
 
     public override ActorPath Path => _host.LinksEndpoint.Path;
@@ -56,7 +56,7 @@ internal sealed class SimulatedLinks : MinimalActorRef
         }
     }
 
-    private sealed class Keeper : UntypedActor
+    private sealed class LinkActor : UntypedActor
     {
         protected override void OnReceive(object message) => ((BatchDue)message).Batcher.Send();
     }

@@ -31,7 +31,7 @@ internal static class SimulatedSettings
         "raft.max-command-bytes = 1KiB\nraft.max-append-bytes = 6KiB\nraft.client.max-batch-bytes = 6KiB";
 
     /// <summary>Three nodes elect a new leader sooner than the first one, which mostly leads, expects.</summary>
-    private static readonly string Impatient = string.Join('\n',
+    private static readonly string ShortTimeouts = string.Join('\n',
     [
         "raft { election-timeout-min = 1500ms, election-timeout-max = 2s }",
         "nodes.n1.raft.leadership-preference = prefer",
@@ -46,7 +46,7 @@ internal static class SimulatedSettings
     [
         "",
         "raft.lease-reads = on\nraft.max-clock-drift = 0.1",
-        $"raft.lease-reads = on\nraft.max-clock-drift = 0.1\n{Impatient}",
+        $"raft.lease-reads = on\nraft.max-clock-drift = 0.1\n{ShortTimeouts}",
         "raft.pre-vote = off",
         "raft.check-quorum = off",
         "raft.pre-vote = off\nraft.check-quorum = off",
@@ -89,7 +89,7 @@ internal static class SimulatedSettings
         raft { apply-timeout = 0s, state-check-interval = 5s }
         """);
 
-    private static readonly ConcurrentDictionary<(int Nodes, int Outsiders, string Hocon), RaftSettings[]> Cache = new();
+    private static readonly ConcurrentDictionary<(int Nodes, int NonMembers, string Hocon), RaftSettings[]> Cache = new();
 
     private static readonly ConcurrentDictionary<string, RaftSettings> Created = new();
 
@@ -113,10 +113,10 @@ internal static class SimulatedSettings
     /// <summary>Returns the settings of each node: n1, n2 …</summary>
     /// <param name="nodes">The number of members.</param>
     /// <param name="hocon">The settings that they share.</param>
-    /// <param name="outsiders">The number of further nodes, which know the members and are none.</param>
+    /// <param name="nonMembers">The number of further nodes, which know the members and are none.</param>
     /// <exception cref="RaftConfigurationException">A value is invalid. The message names the key.</exception>
-    public static IReadOnlyList<RaftSettings> Of(int nodes, string hocon, int outsiders = 0) =>
-        Cache.GetOrAdd((nodes, outsiders, hocon), key => Read(key.Nodes, key.Outsiders, key.Hocon));
+    public static IReadOnlyList<RaftSettings> Of(int nodes, string hocon, int nonMembers = 0) =>
+        Cache.GetOrAdd((nodes, nonMembers, hocon), key => Read(key.Nodes, key.NonMembers, key.Hocon));
 
     /// <summary>Returns the settings of a node of a group that is created in the run.</summary>
     public static RaftSettings OfCreated(NodeId node, GroupId group, IEnumerable<RaftMember> members, string hocon)
@@ -134,17 +134,17 @@ internal static class SimulatedSettings
         return LeadershipKeys.Any(config.HasPath);
     }
 
-    private static RaftSettings[] Read(int nodes, int outsiders, string hocon)
+    private static RaftSettings[] Read(int nodes, int nonMembers, string hocon)
     {
         var shared = ConfigurationFactory.ParseString(hocon);
         Config Knowing(int members) => shared.HasPath("raft.bootstrap-expect")
             ? shared
             : ConfigurationFactory.ParseString($"raft.members = [{Members(members)}]").WithFallback(shared);
-        var (inside, outside) = (Knowing(nodes), Knowing(nodes + outsiders));
+        var (inside, outside) = (Knowing(nodes), Knowing(nodes + nonMembers));
         return
         [
             .. Enumerable.Range(1, nodes).Select(i => Read(i, inside)),
-            .. Enumerable.Range(nodes + 1, outsiders).Select(i => Read(i, outside)),
+            .. Enumerable.Range(nodes + 1, nonMembers).Select(i => Read(i, outside)),
         ];
     }
 

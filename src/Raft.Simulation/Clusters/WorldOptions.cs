@@ -19,7 +19,7 @@ namespace Raft.Simulation.Clusters;
 /// <param name="IsWithoutFaults">Whether the run has no faults of nodes, disks, clocks and network.</param>
 /// <param name="MembersChange">Whether operators change the members in this run.</param>
 /// <param name="HasOldJournals">Whether an earlier version formed the cluster, whose journals have no numbers.</param>
-/// <param name="HasTwin">Whether members' machines are cloned in this run.</param>
+/// <param name="HasClone">Whether members' machines are cloned in this run.</param>
 /// <param name="SignsLog">Whether the nodes sign their logs.</param>
 internal sealed record WorldOptions(
     IReadOnlyList<IReadOnlyList<RaftSettings>> Settings,
@@ -35,5 +35,5 @@ internal sealed record WorldOptions(
     bool IsWithoutFaults = false,
     bool MembersChange = false,
     bool HasOldJournals = false,
-    bool HasTwin = false,
+    bool HasClone = false,
     bool SignsLog = false);

@@ -21,16 +21,16 @@ internal static class FaultSchedule
     /// <param name="options">The kinds and probabilities of faults.</param>
     /// <param name="random">The source of randomness.</param>
     /// <param name="nodes">The number of nodes without those outside.</param>
-    /// <param name="outsiders">The number of nodes that wait outside.</param>
+    /// <param name="nonMembers">The number of nodes that wait outside.</param>
     /// <param name="duration">The duration of the run.</param>
     public static IEnumerable<Fault> DrawMemberChanges(
-        FaultOptions options, SeededRandom random, int nodes, int outsiders, TimeSpan duration)
+        FaultOptions options, SeededRandom random, int nodes, int nonMembers, TimeSpan duration)
     {
         const int Needed = 3;
-        if (options.MemberChange == 0 || nodes + outsiders < Needed) return [];
-        var changes = DrawEach(options, [FaultKind.MemberChange], random, nodes + outsiders, duration);
+        if (options.MemberChange == 0 || nodes + nonMembers < Needed) return [];
+        var changes = DrawEach(options, [FaultKind.MemberChange], random, nodes + nonMembers, duration);
         FaultKind[] own = [FaultKind.Crash, FaultKind.Pause, FaultKind.StalledDisk, FaultKind.BlankDisk];
-        var outside = outsiders == 0 ? [] : DrawEach(options, own, random, outsiders, duration);
+        var outside = nonMembers == 0 ? [] : DrawEach(options, own, random, nonMembers, duration);
         return [.. changes, .. outside.Select(fault => fault with { Nodes = [.. fault.Nodes.Select(n => n + nodes)] })];
     }
 

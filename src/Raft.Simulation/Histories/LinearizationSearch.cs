@@ -176,7 +176,7 @@ internal sealed class LinearizationSearch<TState, TInput, TOutput>(SequentialMod
                 {
                     var operation = OperationOf(frame.Step);
                     frame.Step = _unknown.After(frame.Step);
-                    if (IsFirstTwin(operation) && TryStep(frame.State, operation, out next)) return frame.Placed = operation;
+                    if (IsFirstDuplicate(operation) && TryStep(frame.State, operation, out next)) return frame.Placed = operation;
                 }
 
                 frame.Stage = Stage.Exhausted;
@@ -250,8 +250,8 @@ internal sealed class LinearizationSearch<TState, TInput, TOutput>(SequentialMod
 
     private bool IsKnown(int operation) => operation < _history.Known;
 
-    private bool IsFirstTwin(int operation) =>
-        _history.TwinOf(operation) is var twin && (twin < 0 || IsSet(_unknownPlaced, twin - _history.Known));
+    private bool IsFirstDuplicate(int operation) =>
+        _history.DuplicateOf(operation) is var same && (same < 0 || IsSet(_unknownPlaced, same - _history.Known));
 
     /// <summary>
     /// Whether a step of an operation of known outcome is its invocation; step 0, the end of the list, is not.

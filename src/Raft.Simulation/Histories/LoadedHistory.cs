@@ -8,12 +8,12 @@ internal sealed class LoadedHistory<TState, TInput, TOutput>(SequentialModel<TSt
     where TState : notnull
     where TInput : notnull
 {
-    private readonly Dictionary<TInput, int> _lastTwin = [];
+    private readonly Dictionary<TInput, int> _lastSame = [];
     private Operation<TInput, TOutput>[] _operations = [];
     private int[] _positions = [];
     private bool[] _isReadOnly = [];
     private bool[] _isIgnored = [];
-    private int[] _twins = [];
+    private int[] _duplicates = [];
     private long[] _keys = [];
     private int[] _steps = [];
 
@@ -40,7 +40,7 @@ internal sealed class LoadedHistory<TState, TInput, TOutput>(SequentialModel<TSt
     /// <summary>
     /// Returns the last operation of unknown outcome before this one with an equal input; -1 if there is none.
     /// </summary>
-    public int TwinOf(int number) => _twins[number];
+    public int DuplicateOf(int number) => _duplicates[number];
 
     /// <summary>Loads a history.</summary>
     /// <param name="history">The operations, in any order.</param>
@@ -110,12 +110,12 @@ internal sealed class LoadedHistory<TState, TInput, TOutput>(SequentialModel<TSt
 
     private void LinkUnknown(LinkedSteps unknown)
     {
-        _lastTwin.Clear();
+        _lastSame.Clear();
         for (var n = Known; n < Count; n++)
         {
             unknown.Append((2 * n) + 1);
-            _twins[n] = _lastTwin.TryGetValue(_operations[n].Input, out var twin) ? twin : -1;
-            _lastTwin[_operations[n].Input] = n;
+            _duplicates[n] = _lastSame.TryGetValue(_operations[n].Input, out var same) ? same : -1;
+            _lastSame[_operations[n].Input] = n;
         }
     }
 
@@ -127,7 +127,7 @@ internal sealed class LoadedHistory<TState, TInput, TOutput>(SequentialModel<TSt
         _positions = new int[size];
         _isReadOnly = new bool[size];
         _isIgnored = new bool[size];
-        _twins = new int[size];
+        _duplicates = new int[size];
         _keys = new long[size];
         _steps = new int[size];
     }

@@ -43,7 +43,7 @@ namespace Raft.Simulation.Scenarios;
 public sealed partial class SimulatedCluster : IDisposable
 {
     /// <summary>The maximum virtual time of a verb. If it is exceeded, the cluster does not settle at all.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(60);
 
     private const int MaxAttempts = 10;
 
@@ -123,8 +123,8 @@ public sealed partial class SimulatedCluster : IDisposable
     /// <exception cref="ScenarioException">The cluster does not settle.</exception>
     public void Settle()
     {
-        if (!_group.World.RunUntil(_group.Loop.Now + Patience, IsAtRest))
-            throw Failed("the cluster is expected to settle", $"it has not within {Patience.TotalSeconds} s");
+        if (!_group.World.RunUntil(_group.Loop.Now + SettleTimeout, IsAtRest))
+            throw Failed("the cluster is expected to settle", $"it has not within {SettleTimeout.TotalSeconds} s");
     }
 
     /// <summary>

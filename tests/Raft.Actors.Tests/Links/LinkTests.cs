@@ -50,7 +50,7 @@ public sealed class LinkTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_link_keepers_renew_a_connection_of_which_nothing_is_read()
+    public async Task The_link_monitors_renew_a_connection_of_which_nothing_is_read()
     {
         await DeafenAsync(Passive);
         var links = SharedLinks.Of(_one).Peers;
@@ -174,7 +174,7 @@ public sealed class LinkTests : IAsyncLifetime
         var seen = Channel.CreateUnbounded<string>();
         Listen<Warning>(system, w =>
         {
-            if (w.LogClass != typeof(LinkKeeper)) return;
+            if (w.LogClass != typeof(LinkMonitor)) return;
             var text = w.ToString();
             seen.Writer.TryWrite(text[text.IndexOf("n1 renews", StringComparison.Ordinal)..]);
         });

@@ -11,13 +11,13 @@ public sealed class LinkWatchTests
     private long _received;
 
     [Fact]
-    public void A_connection_that_receives_only_heartbeats_is_renewed_when_patience_runs_out()
+    public void A_connection_that_receives_only_heartbeats_is_renewed_after_a_timeout()
     {
         Look(isHeard: true);
 
         Assert.Equal(
-            [.. Enumerable.Repeat(LinkVerdict.Keep, LinkWatch.Patience - 1), LinkVerdict.RenewSilent],
-            Enumerable.Range(0, LinkWatch.Patience).Select(_ => Look(isHeard: false)));
+            [.. Enumerable.Repeat(LinkVerdict.Keep, LinkWatch.MaxMisses - 1), LinkVerdict.RenewSilent],
+            Enumerable.Range(0, LinkWatch.MaxMisses).Select(_ => Look(isHeard: false)));
     }
 
     [Fact]
@@ -25,7 +25,7 @@ public sealed class LinkWatchTests
     {
         Look(isHeard: false);
 
-        Assert.Contains(LinkVerdict.RenewSilent, Enumerable.Range(0, LinkWatch.Patience).Select(_ => Look(isHeard: false)));
+        Assert.Contains(LinkVerdict.RenewSilent, Enumerable.Range(0, LinkWatch.MaxMisses).Select(_ => Look(isHeard: false)));
     }
 
     [Fact]
@@ -34,8 +34,8 @@ public sealed class LinkWatchTests
         Look(isHeard: true);
 
         Assert.Equal(
-            [.. Enumerable.Repeat(LinkVerdict.Keep, LinkWatch.Patience - 1), LinkVerdict.RenewUnheard],
-            Enumerable.Range(0, LinkWatch.Patience).Select(_ => Look(isHeard: true, hearsNothing: true)));
+            [.. Enumerable.Repeat(LinkVerdict.Keep, LinkWatch.MaxMisses - 1), LinkVerdict.RenewUnheard],
+            Enumerable.Range(0, LinkWatch.MaxMisses).Select(_ => Look(isHeard: true, hearsNothing: true)));
     }
 
     [Fact]
@@ -43,8 +43,9 @@ public sealed class LinkWatchTests
     {
         Look(isHeard: true);
 
-        for (var i = 0; i < 10 * LinkWatch.Patience; i++)
-            Assert.Equal(LinkVerdict.Keep, Look(isHeard: i % LinkWatch.Patience == 0, hearsNothing: i % LinkWatch.Patience != 0));
+        for (var i = 0; i < 10 * LinkWatch.MaxMisses; i++)
+            Assert.Equal(
+                LinkVerdict.Keep, Look(isHeard: i % LinkWatch.MaxMisses == 0, hearsNothing: i % LinkWatch.MaxMisses != 0));
     }
 
     /// <summary>
@@ -69,7 +70,7 @@ public sealed class LinkWatchTests
     public void A_connection_that_Akka_renewed_itself_gets_full_patience()
     {
         Look(isHeard: true);
-        for (var i = 1; i < LinkWatch.Patience; i++) Look(isHeard: false);
+        for (var i = 1; i < LinkWatch.MaxMisses; i++) Look(isHeard: false);
         _link++;
         Look(isHeard: false);
 
@@ -97,11 +98,11 @@ public sealed class LinkWatchTests
     public void After_a_recovery_the_next_renewal_comes_as_soon_as_the_first()
     {
         for (var i = 0; i < LinkWatch.LongestRest; i++) Look(isHeard: false);
-        Assert.NotEqual(LinkWatch.Patience, _watch.Rest);
+        Assert.NotEqual(LinkWatch.MaxMisses, _watch.Rest);
 
-        for (var i = 0; i < LinkWatch.Patience; i++) Look(isHeard: true);
+        for (var i = 0; i < LinkWatch.MaxMisses; i++) Look(isHeard: true);
 
-        Assert.Equal(LinkWatch.Patience, _watch.Rest);
+        Assert.Equal(LinkWatch.MaxMisses, _watch.Rest);
     }
 
     private LinkVerdict Look(bool isHeard, bool? hearsNothing = false, bool isAlive = true)

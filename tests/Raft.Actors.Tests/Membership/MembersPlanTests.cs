@@ -86,13 +86,13 @@ public sealed class MembersPlanTests
     }
 
     private static ClusterConfiguration Next(
-        ClusterConfiguration current, MembersChange change, ConfiguredMember? outsider = null)
+        ClusterConfiguration current, MembersChange change, ConfiguredMember? nonMember = null)
     {
-        var (next, refused) = MembersPlan.Begin(current, change, outsider);
+        var (next, refused) = MembersPlan.Begin(current, change, nonMember);
         Assert.Null(refused);
         return next!;
     }
 
     private static MembersRefusal? Refusal(ClusterConfiguration current, MembersChange change) =>
-        MembersPlan.Begin(current, change, outsider: null).Refused?.Refusal;
+        MembersPlan.Begin(current, change, nonMember: null).Refused?.Refusal;
 }

@@ -16,7 +16,7 @@ public sealed class PulseTests : PatientTestKit
         var pulse = new Pulse("It", Sys.ActorOf(Props.Create(() => new Stuck(_mayGoOn))), mayBeAbsent: false);
 
         Assert.Null(await pulse.WhyDeadAsync(TimeSpan.Zero));
-        Assert.Null(await pulse.WhyDeadAsync(2 * Pulse.Patience));
+        Assert.Null(await pulse.WhyDeadAsync(2 * Pulse.Timeout));
     }
 
     [Theory]
@@ -40,12 +40,12 @@ public sealed class PulseTests : PatientTestKit
         var pulse = new Pulse("It", actor, mayBeAbsent: false);
 
         Assert.Null(await pulse.WhyDeadAsync(TimeSpan.Zero));
-        Assert.Null(await pulse.WhyDeadAsync(Pulse.Patience - TimeSpan.FromSeconds(1)));
-        Assert.Equal("It has not answered for 30 s.", await pulse.WhyDeadAsync(Pulse.Patience));
+        Assert.Null(await pulse.WhyDeadAsync(Pulse.Timeout - TimeSpan.FromSeconds(1)));
+        Assert.Equal("It has not answered for 30 s.", await pulse.WhyDeadAsync(Pulse.Timeout));
 
         _mayGoOn.Set();
         await actor.Ask<ActorIdentity>(new Identify(1));
-        Assert.Null(await pulse.WhyDeadAsync(2 * Pulse.Patience));
+        Assert.Null(await pulse.WhyDeadAsync(2 * Pulse.Timeout));
     }
 
     protected override void Dispose(bool disposing)

@@ -107,9 +107,9 @@ public sealed class SnapshotTransferTests
         Begin(at: 0);
         _transfer.OnSent(10, round: 7);
 
-        _transfer.OnRound(7 + SnapshotTransfer.Patience);
+        _transfer.OnRound(7 + SnapshotTransfer.TimeoutRounds);
         Assert.Equal(10, _transfer.Next);
-        _transfer.OnRound(8 + SnapshotTransfer.Patience);
+        _transfer.OnRound(8 + SnapshotTransfer.TimeoutRounds);
         Assert.Equal(0, _transfer.Next);
     }
 

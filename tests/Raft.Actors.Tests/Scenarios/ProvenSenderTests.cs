@@ -28,11 +28,11 @@ public sealed class ProvenSenderTests : RaftScenario
     {
         var signals = new ProcessSignals(epoch: 1);
         Func<IEnumerable<IActorRef>> nobody = () => [];
-        var keeper = ActorOfAsTestActorRef<SignalKeeper>(
-            Props.Create(() => new SignalKeeper(new NodeId("n1"), TimeSpan.FromSeconds(1), signals, nobody)));
+        var monitor = ActorOfAsTestActorRef<SignalMonitor>(
+            Props.Create(() => new SignalMonitor(new NodeId("n1"), TimeSpan.FromSeconds(1), signals, nobody)));
 
-        keeper.Receive(new ProcessSignal(new NodeId("n3"), 1), TestActor);
-        keeper.Receive(new ProcessSignal(new NodeId("n2"), 1), TestActor);
+        monitor.Receive(new ProcessSignal(new NodeId("n3"), 1), TestActor);
+        monitor.Receive(new ProcessSignal(new NodeId("n2"), 1), TestActor);
 
         Assert.Null(signals.HeardAt(new NodeId("n3")));
         Assert.NotNull(signals.HeardAt(new NodeId("n2")));

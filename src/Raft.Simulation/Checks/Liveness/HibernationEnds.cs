@@ -53,8 +53,8 @@ internal sealed class HibernationEnds : Check
 
         Examine();
         var perInterval = cluster.Nodes.Count - 1;
-        var patience = node.ElectionTimeoutMin ?? cluster.Settings.ElectionTimeoutMin;
-        var most = (patience / cluster.Settings.HeartbeatInterval) + Tolerance;
+        var timeout = node.ElectionTimeoutMin ?? cluster.Settings.ElectionTimeoutMin;
+        var most = (timeout / cluster.Settings.HeartbeatInterval) + Tolerance;
         if (++sleep.SignalsWithoutLeader > most * perInterval)
             throw Violated(
                 $"{node} hibernates, and its leader {leader} is down",

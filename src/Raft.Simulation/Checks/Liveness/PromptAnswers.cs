@@ -19,7 +19,7 @@ internal sealed class PromptAnswers : Check
 
     private IReadOnlyList<NodeView> _nodes = [];
     private bool _hasLeader;
-    private bool _clientsKnowOutsiders;
+    private bool _clientsKnowNonMembers;
     private int _underWay;
     private TimeSpan _calmSince;
 
@@ -35,7 +35,7 @@ internal sealed class PromptAnswers : Check
         if (!cluster.IsWithoutFaults) return;
         _nodes = cluster.Nodes;
         _hasLeader = cluster.Nodes.Any(node => node.State.Role == RaftRole.Leader);
-        _clientsKnowOutsiders = cluster.Settings.BootstrapExpect > 0 && cluster.Nodes.Count > cluster.Settings.BootstrapExpect;
+        _clientsKnowNonMembers = cluster.Settings.BootstrapExpect > 0 && cluster.Nodes.Count > cluster.Settings.BootstrapExpect;
         if (change.Before.Role != change.After.Role || !change.IsSameIncarnation) _calmSince = cluster.Now;
     }
 
@@ -51,7 +51,7 @@ internal sealed class PromptAnswers : Check
     {
         if (_underWay > FewRequests) _calmSince = operation.ReturnedAt!.Value;
         _underWay--;
-        if (!_hasLeader || (_clientsKnowOutsiders && MayWaitForOutsider(operation))) return;
+        if (!_hasLeader || (_clientsKnowNonMembers && MayWaitForNonMember(operation))) return;
         Examine();
         var since = operation.InvokedAt > _calmSince ? operation.InvokedAt : _calmSince;
         if (operation.ReturnedAt - since > Longest)
@@ -62,6 +62,6 @@ internal sealed class PromptAnswers : Check
     }
 
     /// <summary>The nearest node of a client is the one with its number.</summary>
-    private bool MayWaitForOutsider(Operation operation) => operation.Request.Kind == RequestType.FollowerQuery
+    private bool MayWaitForNonMember(Operation operation) => operation.Request.Kind == RequestType.FollowerQuery
         || (operation.Request.Kind == RequestType.StaleQuery && !_nodes[operation.Client % _nodes.Count].State.IsRunning);
 }

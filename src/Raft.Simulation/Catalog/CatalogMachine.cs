@@ -11,7 +11,7 @@ namespace Raft.Simulation.Catalog;
 /// </summary>
 /// <param name="groups">The created groups.</param>
 /// <param name="systemNode">The host's node of the system group.</param>
-internal sealed class KeeperMachine(CreatedGroups groups, SimulatedNode systemNode)
+internal sealed class CatalogMachine(CreatedGroups groups, SimulatedNode systemNode)
     : Machine(systemNode.Name, systemNode.Number, systemNode.GroupNumber), ICreatedNodes
 {
     private readonly Dictionary<string, (Endpoint Endpoint, SimulatedDisk? Disk)> _actors = [];
@@ -20,7 +20,7 @@ internal sealed class KeeperMachine(CreatedGroups groups, SimulatedNode systemNo
     public SimulatedNode SystemNode => systemNode;
 
     /// <summary>What runs in the host's process; null while it is down.</summary>
-    public KeeperProcess? Keeper { get; private set; }
+    public CatalogProcess? Catalog { get; private set; }
 
     public override bool IsObserved => false;
 
@@ -56,14 +56,14 @@ internal sealed class KeeperMachine(CreatedGroups groups, SimulatedNode systemNo
     public void StartIn(HostProcess process)
     {
         Process = process;
-        Keeper = new KeeperProcess(groups, this, process);
+        Catalog = new CatalogProcess(groups, this, process);
     }
 
-    public void Observe() => Keeper?.Observe();
+    public void Observe() => Catalog?.Observe();
 
     public void OnKilled()
     {
-        (Process, Keeper) = (null, null);
+        (Process, Catalog) = (null, null);
         _actors.Clear();
         foreach (var node in Nodes) node.OnKilled();
     }

@@ -12,27 +12,28 @@ using Raft.Simulation.Network;
 
 namespace Raft.Simulation.Catalog;
 
-/// <summary>Runs the real keeper in a simulated process, and the real balancer while it leads the system group.</summary>
+/// <summary>Runs the real reconciler in a simulated process, and the real balancer while it leads the system group.</summary>
 #pragma warning disable CA1001 // A source of cancellation without a timer holds nothing.
-internal sealed class KeeperProcess : IGroupProcess<CreatedNode>, IBalancedGroups
+internal sealed class CatalogProcess : IGroupProcess<CreatedNode>, IBalancedGroups
 #pragma warning restore CA1001
 {
     private readonly CreatedGroups _groups;
-    private readonly KeeperMachine _machine;
+    private readonly CatalogMachine _machine;
     private readonly HostProcess _process;
     private readonly ProcessTasks _tasks;
-    private readonly GroupKeeper<CreatedNode> _keeper;
+    private readonly GroupReconciler<CreatedNode> _reconciler;
     private readonly LeaderBalancer _balancer;
     private CancellationTokenSource? _leads;
 
-    public KeeperProcess(CreatedGroups groups, KeeperMachine machine, HostProcess process)
+    public CatalogProcess(CreatedGroups groups, CatalogMachine machine, HostProcess process)
     {
         (_groups, _machine, _process) = (groups, machine, process);
         var (settings, scheduler) = (machine.SystemNode.Settings, SystemGroup.System.Scheduler);
         _tasks = new ProcessTasks(process, scheduler);
-        _keeper = new GroupKeeper<CreatedNode>(this, settings, new CatalogClient(StartClient(), _tasks), NoLogger.Instance);
+        _reconciler = new GroupReconciler<CreatedNode>(
+            this, settings, new CatalogClient(StartClient(), _tasks), NoLogger.Instance);
         _balancer = new LeaderBalancer(this, settings, scheduler, NoLogger.Instance);
-        _tasks.Post(() => _ = _keeper.RunAsync());
+        _tasks.Post(() => _ = _reconciler.RunAsync());
     }
 
     public bool HasEnded => _process.IsDead;
@@ -40,7 +41,7 @@ internal sealed class KeeperProcess : IGroupProcess<CreatedNode>, IBalancedGroup
     private SimulatedGroup SystemGroup => _machine.SystemNode.Group;
 
     /// <summary>Returns the node that the process finds under a group's name; null if there is none.</summary>
-    public CreatedNode? Find(string name) => _keeper.Find(name);
+    public CreatedNode? Find(string name) => _reconciler.Find(name);
 
     /// <summary>The process has made a step.</summary>
     public void Observe()
@@ -117,12 +118,12 @@ internal sealed class KeeperProcess : IGroupProcess<CreatedNode>, IBalancedGroup
         AskAllAsync(SystemGroup.Nodes.Select(node => node.SupervisorEndpoint), timeout, cancellationToken);
 
     public Task<NodeStatus?[]> AskOwnNodesAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
-        AskAllAsync(_keeper.Groups.Select(node => node.Endpoint), timeout, cancellationToken);
+        AskAllAsync(_reconciler.Groups.Select(node => node.Endpoint), timeout, cancellationToken);
 
     public async Task<bool> TransferAsync(LeaderMove move, TimeSpan timeout, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        if (_keeper.Groups.FirstOrDefault(node => node.Group.Entry.Id == move.Group) is not { } own) return false;
+        if (_reconciler.Groups.FirstOrDefault(node => node.Group.Entry.Id == move.Group) is not { } own) return false;
         _groups.OnTransfer(move);
         var answer = await AskAsync(own.Endpoint, new TransferLeadership(move.To), timeout).ConfigureAwait(false);
         return answer is LeadershipTransferred ? true : throw new NoAnswerException($"{move.Group} was not transferred.");

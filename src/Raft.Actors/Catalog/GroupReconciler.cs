@@ -14,7 +14,7 @@ namespace Raft.Actors.Catalog;
 /// says so, or if the catalogue has had the group and has it no longer.
 /// </summary>
 /// <typeparam name="TGroup">A process's part of a group.</typeparam>
-internal sealed class GroupKeeper<TGroup>
+internal sealed class GroupReconciler<TGroup>
     where TGroup : class
 {
     /// <summary>The pause before work is tried again that failed.</summary>
@@ -38,7 +38,7 @@ internal sealed class GroupKeeper<TGroup>
     /// <param name="settings">The settings of this process's node of the system group.</param>
     /// <param name="client">Its client.</param>
     /// <param name="log">The log.</param>
-    public GroupKeeper(IGroupProcess<TGroup> process, RaftSettings settings, IRaftClient client, ILoggingAdapter log)
+    public GroupReconciler(IGroupProcess<TGroup> process, RaftSettings settings, IRaftClient client, ILoggingAdapter log)
     {
         (_process, _settings, _log) = (process, settings, log);
         Catalog = CatalogCodec.Typed(client);

@@ -5,7 +5,7 @@ using Xunit;
 namespace Raft.Actors.Tests.Scenarios;
 
 /// <summary>Two processes run with the name of one node, as after a machine was cloned (docs/design/lost-journals.md).</summary>
-public sealed class TwinTests : RaftScenario
+public sealed class NameConflictTests : RaftScenario
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 

@@ -8,12 +8,12 @@ namespace Raft.Actors.Links;
 
 /// <summary>
 /// Renews connections that are open but useless. Akka.Remote can go on exchanging its own heartbeats over a connection from which
-/// it no longer reads messages (docs/design/bootstrap.md). The keepers of all processes send each other probes; a probe also
-/// says whether its sender hears the receiver. A keeper that detects silence in either direction closes the connection that its
+/// it no longer reads messages (docs/design/bootstrap.md). The monitors of all processes send each other probes; a probe also
+/// says whether its sender hears the receiver. A monitor that detects silence in either direction closes the connection that its
 /// own process opened. Each connection was opened by one of the two processes, so one of them closes it. An ActorSystem has one
-/// keeper for all its groups, which also sends and receives the batches of their RPCs.
+/// monitor for all its groups, which also sends and receives the batches of their RPCs.
 /// </summary>
-internal sealed class LinkKeeper : ReceiveActor, IWithTimers
+internal sealed class LinkMonitor : ReceiveActor, IWithTimers
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly RaftSettings _settings;
@@ -25,7 +25,7 @@ internal sealed class LinkKeeper : ReceiveActor, IWithTimers
 
     /// <param name="settings">The node's name and <c>raft.silent-link-timeout</c>.</param>
     /// <param name="links">The nodes of all groups, and the state of the connections to them.</param>
-    public LinkKeeper(RaftSettings settings, SharedLinks links)
+    public LinkMonitor(RaftSettings settings, SharedLinks links)
     {
         _settings = settings;
         _links = links;
@@ -38,7 +38,7 @@ internal sealed class LinkKeeper : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    private TimeSpan Interval => _settings.SilentLinkTimeout / LinkWatch.Patience;
+    private TimeSpan Interval => _settings.SilentLinkTimeout / LinkWatch.MaxMisses;
 
     protected override void PreStart()
     {
@@ -89,7 +89,7 @@ internal sealed class LinkKeeper : ReceiveActor, IWithTimers
         }
 
         _links.To(member).Check(isProbed: hearsNothing is not null, _links.HasSeveralGroups);
-        _links.KeeperOf(member).Tell(new LinkProbe(_settings.NodeId, !isHeard));
+        _links.MonitorOf(member).Tell(new LinkProbe(_settings.NodeId, !isHeard));
     }
 
     private void Renew(NodeId peer, Link link, string why, int rest)

@@ -9,9 +9,9 @@ namespace Raft.Simulation.Clusters;
 
 /// <summary>
 /// A machine whose node calls itself like a member: a clone of the member's machine, or a stranger with a blank disk. The member
-/// runs as well, and others send to the member, not to its twin. Checks do not observe the twin, but what it does to the others.
+/// runs as well, and others send to the member, not to its clone. Checks do not observe it, but what it does to the others.
 /// </summary>
-internal sealed class SimulatedTwin(SimulatedGroup group, int number)
+internal sealed class ClonedMachine(SimulatedGroup group, int number)
     : NodeMachine(group, new SimulatedHost(group.World), "twin", number, group.Settings), IDiskObserver
 {
     private readonly HashSet<SimulatedNode> _originals = [];

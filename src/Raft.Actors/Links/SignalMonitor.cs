@@ -7,7 +7,7 @@ namespace Raft.Actors.Links;
 /// Sends the signals of this process to the others at each heartbeat interval, and receives theirs. It wakes nodes that hibernate
 /// when the signals of the process with which they do so end, or are of another epoch (docs/design/groups.md).
 /// </summary>
-internal sealed class SignalKeeper : ReceiveActor, IWithTimers
+internal sealed class SignalMonitor : ReceiveActor, IWithTimers
 {
     private readonly NodeId _self;
     private readonly TimeSpan _interval;
@@ -16,16 +16,16 @@ internal sealed class SignalKeeper : ReceiveActor, IWithTimers
     private readonly Func<IEnumerable<IActorRef>> _others;
 
     /// <summary>The nodes by the signals that they rely on, so that a check costs the same however many there are.</summary>
-    private readonly Dictionary<(NodeId With, long Epoch, TimeSpan Patience), HashSet<IActorRef>> _hibernating = [];
+    private readonly Dictionary<(NodeId With, long Epoch, TimeSpan Timeout), HashSet<IActorRef>> _hibernating = [];
 
     /// <param name="self">The name of this process's nodes.</param>
     /// <param name="interval">The interval between two signals.</param>
     /// <param name="signals">Knows which signals have arrived.</param>
-    /// <param name="others">Returns the keepers of the other processes; none if no group can hibernate.</param>
-    public SignalKeeper(NodeId self, TimeSpan interval, ProcessSignals signals, Func<IEnumerable<IActorRef>> others)
+    /// <param name="others">Returns the monitors of the other processes; none if no group can hibernate.</param>
+    public SignalMonitor(NodeId self, TimeSpan interval, ProcessSignals signals, Func<IEnumerable<IActorRef>> others)
     {
         (_self, _interval, _signals, _others) = (self, interval, signals, others);
-        signals.Keeper = Self;
+        signals.Monitor = Self;
         Receive<ProcessSignal>(OnSignal);
         Receive<HibernatesWith>(OnHibernates);
         Receive<SignalDue>(_ => OnSignalDue());
@@ -44,7 +44,7 @@ internal sealed class SignalKeeper : ReceiveActor, IWithTimers
 
     private void OnHibernates(HibernatesWith node)
     {
-        var signals = (node.With, node.Epoch, node.Patience);
+        var signals = (node.With, node.Epoch, node.Timeout);
         if (!_hibernating.TryGetValue(signals, out var nodes)) _hibernating[signals] = nodes = [];
         nodes.Add(node.Node);
     }
@@ -55,7 +55,7 @@ internal sealed class SignalKeeper : ReceiveActor, IWithTimers
         foreach (var other in _others()) other.Tell(signal);
         foreach (var (key, nodes) in _hibernating.ToArray())
         {
-            if (_signals.HeardAt(key.With, key.Epoch) is { } at && Now - at < key.Patience) continue;
+            if (_signals.HeardAt(key.With, key.Epoch) is { } at && Now - at < key.Timeout) continue;
             _hibernating.Remove(key);
             foreach (var node in nodes) node.Tell(WakeUp.Instance);
         }
@@ -69,12 +69,12 @@ internal sealed class SignalKeeper : ReceiveActor, IWithTimers
     }
 }
 
-/// <summary>Tells the <see cref="SignalKeeper"/> that a node hibernates while signals of another process arrive.</summary>
+/// <summary>Tells the <see cref="SignalMonitor"/> that a node hibernates while signals of another process arrive.</summary>
 /// <param name="Node">The node, which gets <see cref="WakeUp"/>.</param>
 /// <param name="With">The node of the other process.</param>
 /// <param name="Epoch">The epoch of the other process.</param>
-/// <param name="Patience">How long the other process may be silent.</param>
-internal sealed record HibernatesWith(IActorRef Node, NodeId With, long Epoch, TimeSpan Patience);
+/// <param name="Timeout">How long the other process may be silent.</param>
+internal sealed record HibernatesWith(IActorRef Node, NodeId With, long Epoch, TimeSpan Timeout);
 
 /// <summary>The signals for which a node hibernates have ended. A node that does not hibernate ignores it.</summary>
 internal sealed record WakeUp
