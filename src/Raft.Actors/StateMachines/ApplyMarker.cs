@@ -44,8 +44,9 @@ internal sealed class ApplyMarker : IDisposable
     public void Leave(LogIndex index)
     {
         _view.Write(Applying, 0L);
-        if (index != _suspect.Index) return;
-        Write(Suspected, _suspect = default);
+
+        // A later command clears a suspect that was skipped.
+        if (_suspect != default && index >= _suspect.Index) Write(Suspected, _suspect = default);
     }
 
     /// <summary>The process outlives the state machine. The file remains only to count the endings of a suspect.</summary>

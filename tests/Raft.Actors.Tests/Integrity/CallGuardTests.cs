@@ -97,6 +97,18 @@ public sealed class CallGuardTests : IDisposable
     }
 
     [Fact]
+    public void A_command_after_the_suspect_clears_it()
+    {
+        Abort(Start());
+
+        var calls = Start().Integrity.Guards.Calls;
+        calls.Apply(new TextMachine(), new CommandContext(Entry.Index.Next()), Entry with { Index = Entry.Index.Next() });
+        calls.Stop();
+
+        Assert.Empty(_folder.GetFiles());
+    }
+
+    [Fact]
     public void A_process_that_ends_between_two_commands_names_none()
     {
         var first = Start();
