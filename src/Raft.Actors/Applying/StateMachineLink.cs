@@ -92,7 +92,11 @@ internal sealed class StateMachineLink(
     /// <summary>Passes on committed entries, which the state machine applies in order (Raft §5.3).</summary>
     public void Apply(IReadOnlyList<LogEntry> entries, IReadOnlyList<WaitingClient> waiting)
     {
-        _queue.Add(new ApplyCommitted(entries, waiting) { CommittedAt = telemetry.ApplyBegins() });
+        _queue.Add(new ApplyCommitted(entries, waiting)
+        {
+            CommittedAt = telemetry.ApplyBegins(),
+            HasDiverged = integrity.Comparison.HasDiverged,
+        });
         HandOut();
     }
 

@@ -75,7 +75,7 @@ internal sealed class StateMachineActor(
             if (_writing is null && _checks.IsDue(_state.Now, entry, apply.Entries[^1])) _checks.Begin(_lastApplied);
             var isAwaited = isWaiting && waiting.Current.Index == entry.Index;
             var span = isAwaited ? telemetry.Span("raft.apply", ActivityKind.Internal, waiting.Current.Accepted.Parent) : null;
-            var reply = Apply(entry);
+            var reply = Apply(entry, apply.HasDiverged);
             Spans.End(span);
             if (!isAwaited || reply is null) continue;
             replies.Add(waiting.Current.Client, reply with { RequestId = waiting.Current.RequestId });
@@ -107,13 +107,14 @@ internal sealed class StateMachineActor(
 
     private EntriesApplied Progress() => new(_lastApplied, (machine as ISizedStateMachine)?.StateBytes ?? 0, _state.HasTimers);
 
-    private ClientReply? Apply(LogEntry entry)
+    private ClientReply? Apply(LogEntry entry, bool hasDiverged)
     {
         if (entry.Index != _lastApplied.Next())
             throw new InvalidOperationException($"Entry {entry.Index} can't be applied after entry {_lastApplied}.");
         _lastApplied = entry.Index;
         var reply = _state.Apply(entry);
-        changes.AddPublished(entry.Index);
+        if (hasDiverged) changes.Withhold(entry.Index);
+        else changes.AddPublished(entry.Index);
         return reply;
     }
 
@@ -243,6 +244,9 @@ internal sealed record ApplyCommitted(IReadOnlyList<LogEntry> Entries, IReadOnly
 {
     /// <summary>When they were committed here; null if nothing measures.</summary>
     public TimeSpan? CommittedAt { get; init; }
+
+    /// <summary>Whether the state is known to be wrong, so that watches must not get its changes.</summary>
+    public bool HasDiverged { get; init; }
 }
 
 /// <summary>Answers queries from the state when the message arrives.</summary>

@@ -78,6 +78,15 @@ public sealed class ChangeLog
         Published.Clear();
     }
 
+    /// <summary>
+    /// A replica that is known to be wrong has applied an entry. Watches learn that changes are gone, instead of wrong ones.
+    /// </summary>
+    internal void Withhold(LogIndex index)
+    {
+        Published.Clear();
+        OnRestored(index);
+    }
+
     /// <summary>The state machine has restored a snapshot, which does not tell what changed before it.</summary>
     internal void OnRestored(LogIndex index)
     {

@@ -15,6 +15,7 @@ namespace Raft.Actors.Tests.StateMachines;
 public sealed class StateMachineActorTests : PatientTestKit
 {
     private readonly Letters _letters = new();
+    private readonly ChangeLog _changes = new(maxBytes: 1000);
     private readonly NodeTelemetry _telemetry;
 
     public StateMachineActorTests() => _telemetry = new NodeTelemetry(
@@ -71,6 +72,21 @@ public sealed class StateMachineActorTests : PatientTestKit
         Assert.Equal("abc", _letters.Text);
     }
 
+    [Fact]
+    public void A_replica_that_has_diverged_tells_watches_that_changes_are_gone()
+    {
+        var machine = Start();
+        var start = new ChangePosition(LogIndex.Zero);
+        Apply(machine, index: 1, "x");
+        Assert.NotNull(_changes.WatchPrefix("", start));
+
+        var entry = new LogEntry(new LogIndex(2), new Term(1), EntryKind.Command, default);
+        machine.Tell(new ApplyCommitted([entry], []) { HasDiverged = true });
+        ExpectMsg<EntriesApplied>();
+
+        Assert.Throws<ChangesGoneException>(() => _changes.WatchPrefix("", start));
+    }
+
     /// <summary>Lets the state machine write a snapshot to its end.</summary>
     private byte[] Whole(IActorRef machine, SnapshotPart part, LogIndex index)
     {
@@ -101,7 +117,7 @@ public sealed class StateMachineActorTests : PatientTestKit
         Assert.Equal(entry.Index, ExpectMsg<EntriesApplied>().LastApplied);
     }
 
-    private IActorRef Start() => Sys.ActorOf(Props.Create(() => new Parent(_letters, TestActor, _telemetry)));
+    private IActorRef Start() => Sys.ActorOf(Props.Create(() => new Parent(_letters, TestActor, _telemetry, _changes)));
 
     protected override void AfterAll()
     {
@@ -115,13 +131,12 @@ public sealed class StateMachineActorTests : PatientTestKit
         private readonly IActorRef _machine;
         private readonly IActorRef _test;
 
-        public Parent(IStateMachine machine, IActorRef test, NodeTelemetry telemetry) =>
-            (_machine, _test) = (Context.ActorOf(Machine(machine, test, telemetry)), test);
+        public Parent(IStateMachine machine, IActorRef test, NodeTelemetry telemetry, ChangeLog changes) =>
+            (_machine, _test) = (Context.ActorOf(Machine(machine, test, telemetry, changes)), test);
 
-        private static Props Machine(IStateMachine machine, IActorRef test, NodeTelemetry telemetry) =>
+        private static Props Machine(IStateMachine machine, IActorRef test, NodeTelemetry telemetry, ChangeLog changes) =>
             StateMachineActor.Props(
-                machine, new GroupId("letters"), test, 1000, partBytes: 1, telemetry, new ChangeLog(maxBytes: 1),
-                new TestGuards().Integrity.Guards);
+                machine, new GroupId("letters"), test, 1000, partBytes: 1, telemetry, changes, new TestGuards().Integrity.Guards);
 
         protected override void OnReceive(object message) =>
             (message is WriteSnapshot or ContinueSnapshot or ApplyCommitted or RestorePart ? _machine : _test).Tell(message);
