@@ -10,7 +10,6 @@ using Raft.Actors.Remote;
 using Raft.Actors.Sqlite;
 using Raft.ReplicatedActors.Hosting;
 
-const int Groups = 4;
 var builder = WebApplication.CreateBuilder(new WebApplicationOptions { Args = args, ContentRootPath = AppContext.BaseDirectory });
 var nodes = ServiceNode.All(builder.Configuration);
 var self = nodes.FirstOrDefault(node => node.Id == builder.Configuration["node"]);
@@ -29,7 +28,7 @@ builder.Services.AddAkka("bank", akka => akka
     .WithReplicatedActors("bank", actors =>
     {
         actors.Version = 2;
-        actors.Groups = Groups;
+        actors.Groups = 4;
         actors.Add<Account>().Add<Register>().Deliver<Receipt>(new Receipts(Path.Combine(data, "receipts")).SaveAsync);
         actors.Raft = raft =>
         {
@@ -56,12 +55,7 @@ app.UsePage(self, nodes);
 app.MapOpenApi();
 app.MapAccounts();
 app.MapRaftHealthChecks();
-for (var i = 0; i < Groups; i++)
-{
-    var group = $"bank-{i}";
-    app.MapRaft($"/raft/{group}", options => (options.Group, options.Actors) = (group, "bank"));
-}
-
+app.MapRaft("/raft", options => (options.AllGroups, options.Diagnostics, options.Actors) = (true, true, "bank"));
 app.EndWithParent();
 try
 {

@@ -47,7 +47,7 @@ var app = builder.Build();
 app.UseExceptionHandler();
 app.MapOpenApi();
 app.MapSeats();
-app.MapRaft();
+app.MapRaft("/raft", options => (options.AllGroups, options.Diagnostics) = (true, true));
 app.MapRaftHealthChecks();
 app.EndWithParent();
 try

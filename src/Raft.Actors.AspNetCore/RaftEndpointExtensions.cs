@@ -5,8 +5,11 @@ using Raft.Actors.AspNetCore.Dashboard;
 using Raft.Actors.AspNetCore.Health;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Actors.Clients;
+using Raft.Actors.Configuration;
+using Raft.Actors.Doctor;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
+using Raft.Actors.Signing;
 using Raft.ReplicatedActors.Inspection;
 
 namespace Raft.Actors.AspNetCore;
@@ -30,7 +33,7 @@ public static class RaftEndpointExtensions
     /// </code>
     /// </example>
     /// <param name="endpoints">The application.</param>
-    /// <param name="pattern">The path of the dashboard and the API. Each group needs its own.</param>
+    /// <param name="pattern">The path of the dashboard and the API. Each call needs its own.</param>
     /// <param name="configure">Sets the options; null for the defaults.</param>
     /// <returns>A builder that adds conventions, such as authorization, to all endpoints.</returns>
     /// <exception cref="InvalidOperationException">
@@ -43,7 +46,7 @@ public static class RaftEndpointExtensions
         configure?.Invoke(options);
         var services = endpoints.ServiceProvider;
         var known = services.GetService<IServiceProviderIsService>();
-        if (known?.IsService(typeof(IRaftGroup)) == false)
+        if (known?.IsService(options.AllGroups ? typeof(RaftGroups) : typeof(IRaftGroup)) == false)
             throw new InvalidOperationException(
                 "MapRaft finds no Raft group: call builder.Services.AddRaftGroups() before builder.Build().");
         if (options.Actors is not null && known?.IsService(typeof(ActorInspector)) == false)
@@ -53,16 +56,21 @@ public static class RaftEndpointExtensions
         var group = endpoints.MapGroup(pattern)
             .WithOriginGuard(new OriginGuard([.. options.Hosts], HowToList))
             .WithKnownProblems();
-        new RaftRoutes
+        var api = group.MapGroup(DashboardPage.StandardApi);
+        var routes = new RaftRoutes
         {
-            Group = () => Find<IRaftGroup>(services, options.Group),
-            Store = options.IsKeyValueStore ? () => new KeyValueClient(Find<IRaftClient>(services, options.Group)) : null,
+            Group = () => Find<IRaftGroup>(services, NameOf(services, options)),
+            Store = options.IsKeyValueStore ? () => new(Find<IRaftClient>(services, NameOf(services, options))) : null,
             Groups = known?.IsService(typeof(RaftGroups)) == true ? services.GetRequiredService<RaftGroups> : null,
             Actors = options.Actors is { } actors ? () => services.GetRequiredKeyedService<ActorInspector>(actors) : null,
+            AllGroups = options.AllGroups,
             HasEffects = true,
             AllowChanges = options.AllowChanges,
             MaxWatches = (options.MaxWatches, $"{nameof(RaftEndpointOptions)}.{nameof(options.MaxWatches)}"),
-        }.Map(group.MapGroup(DashboardPage.StandardApi));
+        };
+        routes.Map(api);
+        if (options.Diagnostics) new OperatorRoutes(routes.Choice, SettingNames.OfService).Map(api);
+        if (options.AllowChanges) new ReceiptRoutes(routes.Choice, KeysOf, RaftSettings.SignLogOption).Map(api);
         if (options.Dashboard) DashboardRoutes.Map(group, new DashboardPage());
         return group;
     }
@@ -80,6 +88,13 @@ public static class RaftEndpointExtensions
         HealthRoutes.Map(group);
         return group;
     }
+
+    private static INodeKeys? KeysOf(IRaftGroup group) => (group as RaftGroup)?.Settings.Keys;
+
+    /// <summary>An API with all groups needs no name: it begins with the first one that is the service's own.</summary>
+    private static string? NameOf(IServiceProvider services, RaftEndpointOptions options) => options.Group ?? (options.AllGroups
+        ? services.GetRequiredService<RaftGroups>().Names.MinBy(name => name == RaftGroups.SystemGroup)
+        : null);
 
     private static T Find<T>(IServiceProvider services, string? name)
         where T : notnull =>

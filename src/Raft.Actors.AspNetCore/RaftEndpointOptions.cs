@@ -11,6 +11,19 @@ public sealed class RaftEndpointOptions
     public string? Group { get; set; }
 
     /// <summary>
+    /// Whether the endpoints serve all groups of the service, also those that are created at run time. <c>?group=</c> then
+    /// selects one instead of <see cref="Group"/> or the first one, and a backup and the doctor cover all. Off by default,
+    /// because everyone who reaches the endpoints could read the logs of all groups.
+    /// </summary>
+    public bool AllGroups { get; set; }
+
+    /// <summary>
+    /// Whether <c>/api/doctor</c> and <c>/api/actors</c> are mapped, for <c>raft doctor</c> and <c>raft actors</c>. Off by
+    /// default, because they show the settings, folders, versions and all actors of the processes.
+    /// </summary>
+    public bool Diagnostics { get; set; }
+
+    /// <summary>
     /// Whether the dashboard is mapped at the pattern itself. On by default; if it is off, only the API below <c>/api</c> is
     /// mapped.
     /// </summary>
@@ -18,8 +31,8 @@ public sealed class RaftEndpointOptions
 
     /// <summary>
     /// Whether endpoints that change something are mapped: leadership transfers, snapshots, changes of the members, drops of
-    /// effects, and writes of keys. Off by default, because everyone who reaches the endpoints could use them. Require
-    /// authorization before you turn it on.
+    /// effects, and writes of keys; also backups and receipts. Off by default, because everyone who reaches the endpoints could
+    /// use them. Require authorization before you turn it on.
     /// </summary>
     public bool AllowChanges { get; set; }
 

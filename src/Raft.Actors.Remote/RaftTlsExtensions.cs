@@ -2,6 +2,7 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Hosting;
 using Raft.Actors.Configuration;
+using Raft.Actors.Links;
 using Raft.Actors.Remote.Tcp;
 using Raft.Actors.Serialization;
 
@@ -59,6 +60,8 @@ public static class RaftTlsExtensions
             .OpenBeforeListening(setup)
             .StartActors((system, _) =>
             {
+                // An offline node starts no transport, but needs the keys.
+                if (PeerProofs.Of(system).Transport is null) ProvingTransport.AddTo(system);
                 if (setup.CredentialsOf(system) is null)
                     system.Log.Warning(".NET lacks TLS 1.3 on this system, so this process runs without TLS, on loopback.");
             });

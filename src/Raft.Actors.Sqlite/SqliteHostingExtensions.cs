@@ -57,6 +57,7 @@ public static class SqliteHostingExtensions
         configure(options);
         var path = Path.GetFullPath(folder);
         var file = new JournalFile(Path.Combine(path, SqliteJournals.FileName));
+        ServiceFolder.AddTo(builder, path);
         AddOptions(builder, file.ConnectionString);
         return builder
             .AddHocon($"{Plugin}\n{SqliteNodeJournal.ConfigOf(file)}", HoconAddMode.Prepend)

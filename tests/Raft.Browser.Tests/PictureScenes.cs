@@ -73,7 +73,7 @@ public sealed class PictureScenes(Dashboard dashboard)
                 (await http.PostAsJsonAsync($"{name}/deposits", new { amount = 25 * (n + 1) })).EnsureSuccessStatusCode();
         }
 
-        await using var actors = await dashboard.OpenAsync(new Uri($"{bank.Urls[0]}/raft/bank-0/"));
+        await using var actors = await dashboard.OpenAsync(new Uri($"{bank.Urls[0]}/raft/"));
         actors.Expected = "Failed to load resource";
         await actors.Page.Locator("#actor-list button", new() { HasText = "carl" }).ClickAsync();
         await actors.Page.Locator("#actor tbody tr").First.WaitForAsync();

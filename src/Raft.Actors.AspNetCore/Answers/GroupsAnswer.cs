@@ -6,7 +6,9 @@ namespace Raft.Actors.AspNetCore.Answers;
 /// <summary>The Raft groups of a service.</summary>
 internal sealed record GroupsAnswer(
     [property: Description("First the groups of the program, then those that were created at run time.")]
-    IReadOnlyList<GroupAnswer> Groups);
+    IReadOnlyList<GroupAnswer> Groups,
+    [property: Description("The group that the other routes mean by default.")] string? DefaultGroup = null,
+    [property: Description("Whether `?group=` selects any group on the other routes.")] bool AllGroups = false);
 
 /// <summary>A Raft group.</summary>
 internal sealed record GroupAnswer(

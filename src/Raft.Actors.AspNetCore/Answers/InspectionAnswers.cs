@@ -31,7 +31,10 @@ internal sealed record DoctorAnswer(
     public static DoctorAnswer Of(ClusterFacts facts, IReadOnlyList<Finding> findings) => new(
         facts.SeenFrom?.Value,
         Name(findings.Max(f => f.Severity)),
-        [.. findings.Select(f => new FindingAnswer(Name(f.Severity), f.Subject, f.Node?.Value, f.What, f.Advice))],
+        [.. findings.Select(f => new FindingAnswer(Name(f.Severity), f.Subject, f.Node?.Value, f.What, f.Advice)
+        {
+            Groups = f.Groups,
+        })],
         [.. facts.Diagnostics.Select(DiagnosticsAnswer.Of)]);
 
     private static string Name(Severity severity) => severity.ToString().ToLowerInvariant();
@@ -43,7 +46,11 @@ internal sealed record FindingAnswer(
     [property: Description("What was checked, such as `disk`.")] string Subject,
     [property: Description("The node that it is about; null if it is about the whole cluster.")] string? NodeId,
     [property: Description("The observation, as a sentence.")] string What,
-    [property: Description("What to do; null if there is nothing to do.")] string? Advice);
+    [property: Description("What to do; null if there is nothing to do.")] string? Advice)
+{
+    [Description("The groups that it is about; empty if it is about the processes, or if one group was diagnosed.")]
+    public IReadOnlyList<string> Groups { get; init; } = [];
+}
 
 /// <summary>The diagnostics of a node's process.</summary>
 internal sealed record DiagnosticsAnswer(

@@ -50,7 +50,7 @@ internal static class DashboardRoutes
         {
             // The links of the page are relative to its path only if the URL ends with a slash.
             var path = context.Request.PathBase + context.Request.Path;
-            if (!path.Value!.EndsWith('/')) return TypedResults.LocalRedirect($"{path}/");
+            if (!path.Value!.EndsWith('/')) return TypedResults.LocalRedirect($"{path}/{context.Request.QueryString}");
             return File(context.Response, page.Render(template, OperationsAt(context, page.Api)), Types[".html"]);
         }).ExcludeFromDescription();
 

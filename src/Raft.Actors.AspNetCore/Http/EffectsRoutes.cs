@@ -58,7 +58,7 @@ internal sealed class EffectsRoutes(Func<IRaftGroup> group, Func<RaftGroups>? gr
     /// <summary>Returns the group of a request if this process leads it. Another one's empty list would mislead.</summary>
     private async Task<RaftGroup> LeadingAsync(HttpRequest request, CancellationToken cancellationToken)
     {
-        var meant = QueryParameters.Text(request, "group") is { Length: > 0 } name ? Named(name) : group();
+        var meant = QueryParameters.Text(request, "group") is { Length: > 0 } name ? GroupChoice.Named(groups, name) : group();
         var status = await meant.GetStatusAsync(ApiLimits.NodeTimeout, node: null, cancellationToken).ConfigureAwait(false);
         if (meant is RaftGroup own && status.Role == RaftRole.Leader) return own;
         throw status.LeaderId is { } leader
@@ -68,19 +68,4 @@ internal sealed class EffectsRoutes(Func<IRaftGroup> group, Func<RaftGroups>? gr
                 $"Only the leader of group {status.GroupId} knows its failed effects. Ask the process of {leader}.")
             : new NoAnswerException($"{status.NodeId} knows no leader of group {status.GroupId}. Try again.");
     }
-
-    private RaftGroup Named(string name)
-    {
-        try
-        {
-            return groups?.Invoke().GetGroup(name) ?? throw NoSuchGroup("This service has a single group. Omit the name.");
-        }
-        catch (InvalidOperationException e)
-        {
-            throw NoSuchGroup(e.Message);
-        }
-    }
-
-    private static RequestProblemException NoSuchGroup(string detail) =>
-        new(StatusCodes.Status404NotFound, "No such group", detail);
 }

@@ -11,9 +11,9 @@ using Raft.Actors.Monitoring;
 namespace Raft.Actors.AspNetCore.Http;
 
 /// <summary>Serves <c>/api/events</c>: live events of the group, as server-sent events.</summary>
-/// <param name="group">The group.</param>
+/// <param name="group">Chooses the group.</param>
 /// <param name="streams">The event streams.</param>
-internal sealed class EventRoutes(Func<IRaftGroup> group, EventStreams streams)
+internal sealed class EventRoutes(GroupChoice group, EventStreams streams)
 {
     /// <summary>Returns the part of an event's data that the clients may see; by default all of it.</summary>
     public Func<object, object> Reduce { get; init; } = data => data;
@@ -22,14 +22,18 @@ internal sealed class EventRoutes(Func<IRaftGroup> group, EventStreams streams)
         .Produces<string>(StatusCodes.Status200OK, "text/event-stream")
         .Documented(EventDocument.Events);
 
-    public IResult Follow() => streams.Answer(() => EventsAsync());
+    public IResult Follow(HttpRequest request)
+    {
+        var meant = group.Of(request);
+        return streams.Answer(() => EventsAsync(meant));
+    }
 
     private async IAsyncEnumerable<SseItem<string>> EventsAsync(
-        [EnumeratorCancellation] CancellationToken cancellationToken = default)
+        IRaftGroup meant, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, streams.Stopping);
-        await using var changes = group().Monitor.WatchAsync(ended.Token).GetAsyncEnumerator(CancellationToken.None);
-        while (await MoveAsync(changes).ConfigureAwait(false)) yield return Describe(changes.Current);
+        await using var changes = meant.Monitor.WatchAsync(ended.Token).GetAsyncEnumerator(CancellationToken.None);
+        while (await MoveAsync(changes).ConfigureAwait(false)) yield return Describe(meant, changes.Current);
     }
 
     private static async Task<bool> MoveAsync(IAsyncEnumerator<MonitoringEvent> changes)
@@ -44,9 +48,9 @@ internal sealed class EventRoutes(Func<IRaftGroup> group, EventStreams streams)
         }
     }
 
-    private SseItem<string> Describe(MonitoringEvent change) => change switch
+    private SseItem<string> Describe(IRaftGroup meant, MonitoringEvent change) => change switch
     {
-        GroupView seen => new(Text(ClusterEventAnswer.Of(group().Self?.Value, seen)), "cluster")
+        GroupView seen => new(Text(ClusterEventAnswer.Of(meant.Self?.Value, seen)), "cluster")
         {
             // Nothing resumes after it. Only a browser that has seen an id shows that it reconnects.
             EventId = "0",

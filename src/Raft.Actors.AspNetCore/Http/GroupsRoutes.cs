@@ -7,7 +7,7 @@ using Raft.Actors.Hosting;
 namespace Raft.Actors.AspNetCore.Http;
 
 /// <summary>Serves <c>/api/groups</c>: lists, creates and drops the Raft groups of a service.</summary>
-internal sealed class GroupsRoutes(Func<RaftGroups> groups)
+internal sealed class GroupsRoutes(Func<RaftGroups> groups, GroupChoice choice)
 {
     /// <param name="routes">The route group at the prefix of the API.</param>
     /// <param name="allowChanges">Whether groups can be created and dropped.</param>
@@ -23,7 +23,8 @@ internal sealed class GroupsRoutes(Func<RaftGroups> groups)
     private async Task<IResult> ListAsync(CancellationToken cancellationToken)
     {
         var listed = await groups().ListAsync(cancellationToken).ConfigureAwait(false);
-        return RaftJson.Answer(new GroupsAnswer([.. listed.Select(GroupAnswer.Of)]));
+        var standard = groups().All.FirstOrDefault(served => choice.IsStandard(served.Group));
+        return RaftJson.Answer(new GroupsAnswer([.. listed.Select(GroupAnswer.Of)], standard?.Name, choice.ServesAll));
     }
 
     private async Task<IResult> CreateAsync(HttpRequest request, CancellationToken cancellationToken)

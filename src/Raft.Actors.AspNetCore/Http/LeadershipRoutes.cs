@@ -8,7 +8,7 @@ using Raft.Actors.Groups;
 namespace Raft.Actors.AspNetCore.Http;
 
 /// <summary>Serves <c>/api/leadership/transfer</c>, which transfers leadership to another node.</summary>
-internal sealed class LeadershipRoutes(Func<IRaftGroup> group)
+internal sealed class LeadershipRoutes(GroupChoice group)
 {
     private static readonly NodeBody To = new("to");
 
@@ -22,7 +22,7 @@ internal sealed class LeadershipRoutes(Func<IRaftGroup> group)
         var target = To.ReadIfAny(body);
         try
         {
-            var done = await group().TransferLeadershipAsync(target, ApiLimits.TransferTimeout, cancellationToken)
+            var done = await group.Of(request).TransferLeadershipAsync(target, ApiLimits.TransferTimeout, cancellationToken)
                 .ConfigureAwait(false);
             return RaftJson.Answer(TransferAnswer.Of(done), StatusCodes.Status202Accepted);
         }

@@ -13,7 +13,7 @@ namespace Raft.Actors.AspNetCore.Http;
 /// Serves the routes below <c>/api/members</c> that change the members (Raft §6). They respond when the change has begun; it
 /// then continues by itself.
 /// </summary>
-internal sealed class MembersRoutes(Func<IRaftGroup> group)
+internal sealed class MembersRoutes(GroupChoice group)
 {
     private static readonly NodeBody Node = new("node");
     private static readonly NodeBody By = new("by");
@@ -57,7 +57,7 @@ internal sealed class MembersRoutes(Func<IRaftGroup> group)
             && QueryParameters.Flag(request, "wait");
         try
         {
-            var leader = await BeginAsync(change, waits, cancellationToken).ConfigureAwait(false);
+            var leader = await BeginAsync(group.Of(request), change, waits, cancellationToken).ConfigureAwait(false);
             return RaftJson.Answer(StatusAnswer.Of(leader), StatusCodes.Status202Accepted);
         }
         catch (NoAnswerException)
@@ -70,15 +70,15 @@ internal sealed class MembersRoutes(Func<IRaftGroup> group)
     }
 
     /// <summary>A client that repeated its request instead would add a record to the audit trail each time.</summary>
-    private async Task<NodeStatus> BeginAsync(MembersChange change, bool waits, CancellationToken cancellationToken)
+    private static async Task<NodeStatus> BeginAsync(
+        IRaftGroup meant, MembersChange change, bool waits, CancellationToken cancellationToken)
     {
         var began = Stopwatch.GetTimestamp();
         while (true)
         {
             try
             {
-                return await group().ChangeMembersAsync(change, ApiLimits.MembersTimeout, cancellationToken)
-                    .ConfigureAwait(false);
+                return await meant.ChangeMembersAsync(change, ApiLimits.MembersTimeout, cancellationToken).ConfigureAwait(false);
             }
             catch (MembersRefusedException e) when (
                 waits && e.Refusal == MembersRefusal.NoSuchNode && Stopwatch.GetElapsedTime(began) < ApiLimits.ArrivalTimeout)

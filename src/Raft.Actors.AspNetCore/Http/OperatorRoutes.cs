@@ -4,17 +4,15 @@ using Microsoft.AspNetCore.Routing;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Doctor;
-using Raft.Actors.Groups;
 using Raft.Actors.Inspection;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.AspNetCore.Http;
 
-/// <summary>
-/// Serves <c>/api/actors</c> and <c>/api/doctor</c>, for operators of the program. A service that embeds a group has neither:
-/// the actor tree exposes all of its actors, and the advice of the doctor names variables of this program.
-/// </summary>
-internal sealed class OperatorRoutes(IRaftGroup group)
+/// <summary>Serves <c>/api/actors</c> and <c>/api/doctor</c>. They show whole processes.</summary>
+/// <param name="group">Chooses the group.</param>
+/// <param name="names">What the advice calls the settings.</param>
+internal sealed class OperatorRoutes(GroupChoice group, SettingNames names)
 {
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -38,15 +36,22 @@ internal sealed class OperatorRoutes(IRaftGroup group)
             under,
             (int)QueryParameters.Number(request, "depth", ActorTreeReader.MaxDepth, min: 0, ActorTreeReader.MaxDepth),
             (int)QueryParameters.Number(request, "limit", ApiLimits.DefaultActors, min: 1, ActorTreeReader.MaxActors));
-        var node = QueryParameters.Node(request) ?? group.Self;
-        var tree = await group.Inspection.GetActorsAsync(query, ApiLimits.NodeTimeout, node, cancellationToken)
+        var meant = group.Of(request);
+        var node = QueryParameters.Node(request) ?? meant.Self;
+        var tree = await meant.Inspection.GetActorsAsync(query, ApiLimits.NodeTimeout, node, cancellationToken)
             .ConfigureAwait(false);
         return RaftJson.Answer(ActorsAnswer.Of(Found(tree, under)));
     }
 
-    private async Task<IResult> DoctorAsync(CancellationToken cancellationToken)
+    private async Task<IResult> DoctorAsync(HttpRequest request, CancellationToken cancellationToken)
     {
-        var facts = await Diagnosis.GatherAsync(group, cancellationToken).ConfigureAwait(false);
-        return RaftJson.Answer(DoctorAnswer.Of(facts, Diagnosis.Of(facts)));
+        if (group.AllOf(request) is { } groups)
+        {
+            var (first, findings) = await ServiceDiagnosis.RunAsync(groups.All, cancellationToken).ConfigureAwait(false);
+            return RaftJson.Answer(DoctorAnswer.Of(first, findings));
+        }
+
+        var facts = await Diagnosis.GatherAsync(group.Of(request), cancellationToken).ConfigureAwait(false);
+        return RaftJson.Answer(DoctorAnswer.Of(facts, Diagnosis.Of(facts with { Names = names })));
     }
 }

@@ -1,3 +1,5 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -9,10 +11,13 @@ using Raft.ReplicatedActors.Inspection;
 
 namespace Raft.Actors.AspNetCore.Http;
 
-/// <summary>Maps the routes of the API for one group.</summary>
+/// <summary>Maps the routes of the API for one group, or for all groups of a service.</summary>
 internal sealed class RaftRoutes
 {
     private static readonly TimeSpan GroupLookInterval = TimeSpan.FromSeconds(5);
+
+    /// <summary>The number of groups that are monitored before anybody asks.</summary>
+    private const int MaxMonitored = 16;
 
     /// <summary>Returns the group. It is first called when the application has started.</summary>
     public required Func<IRaftGroup> Group { get; init; }
@@ -28,6 +33,12 @@ internal sealed class RaftRoutes
 
     /// <summary>Returns the groups of the service; null if the process has only the one.</summary>
     public Func<RaftGroups>? Groups { get; init; }
+
+    /// <summary>Whether requests may name any of <see cref="Groups"/>.</summary>
+    public bool AllGroups { get; init; }
+
+    /// <summary>Chooses the group of a request.</summary>
+    public GroupChoice Choice => new(Group, Groups, AllGroups);
 
     /// <summary>Returns the inspector of the service's replicated actors; null to show none.</summary>
     public Func<ActorInspector>? Actors { get; init; }
@@ -50,21 +61,27 @@ internal sealed class RaftRoutes
         lifetime.ApplicationStarted.Register(() => _ = StartMonitorAsync(stopping));
         if (Store is not null)
         {
-            new KeyValueRoutes(Store).Map(routes, AllowChanges);
+            var store = AllGroups ? routes.MapGroup("").AddEndpointFilter(RequireStore) : routes;
+            new KeyValueRoutes(Store).Map(store, AllowChanges);
             var watches = new EventStreams(stopping) { Limit = MaxWatches.Limit, Kind = "watches", Setting = MaxWatches.Setting };
-            new ChangeRoutes(Group, Store, watches).Map(routes);
+            new ChangeRoutes(Group, Store, watches).Map(store);
         }
 
-        new InspectionRoutes(Group, isKeyValue: Store is not null, Describe).Map(routes);
-        new EventRoutes(Group, new EventStreams(stopping)).Map(routes);
-        if (Groups is not null) new GroupsRoutes(Groups).Map(routes, AllowChanges);
+        new InspectionRoutes(Choice, isKeyValue: Store is not null, Describe).Map(routes);
+        new EventRoutes(Choice, new EventStreams(stopping)).Map(routes);
+        if (Groups is not null) new GroupsRoutes(Groups, Choice).Map(routes, AllowChanges);
         if (HasEffects) new EffectsRoutes(Group, Groups).Map(routes, AllowChanges);
         if (Actors is not null) new ReplicatedActorRoutes(Actors).Map(routes);
         if (!AllowChanges) return;
-        new LeadershipRoutes(Group).Map(routes);
-        new MembersRoutes(Group).Map(routes);
-        new SnapshotRoutes(Group).Map(routes);
+        new LeadershipRoutes(Choice).Map(routes);
+        new MembersRoutes(Choice).Map(routes);
+        new SnapshotRoutes(Choice).Map(routes);
     }
+
+    private ValueTask<object?> RequireStore(EndpointFilterInvocationContext context, EndpointFilterDelegate next) =>
+        Choice.IsStandard(context.HttpContext.Request)
+            ? next(context)
+            : throw GroupChoice.NoSuchGroup("This API has only the keys of its default group. Omit the name.");
 
     /// <summary>People look after an incident, so its history must be recorded before the first request.</summary>
     private async Task StartMonitorAsync(CancellationToken stopping)
@@ -77,6 +94,7 @@ internal sealed class RaftRoutes
     {
         try
         {
+            foreach (var name in AllGroups ? Groups!().Names.Take(MaxMonitored) : []) _ = Groups!().GetGroup(name).Monitor;
             _ = Group().Monitor;
             return true;
         }

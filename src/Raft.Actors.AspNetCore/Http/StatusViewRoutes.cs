@@ -16,7 +16,7 @@ namespace Raft.Actors.AspNetCore.Http;
 /// </summary>
 internal sealed class StatusViewRoutes(IRaftGroup group) : IDisposable
 {
-    private readonly InspectionRoutes _inspection = new(() => group, isKeyValue: false);
+    private readonly InspectionRoutes _inspection = new(new GroupChoice(() => group), isKeyValue: false);
 
     private readonly ConcurrencyLimiter _requests = new(new()
     {
@@ -33,12 +33,13 @@ internal sealed class StatusViewRoutes(IRaftGroup group) : IDisposable
     {
         var stopping = routes.ServiceProvider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         var streams = new EventStreams(stopping) { Limit = ApiLimits.MaxStatusViewStreams };
-        routes.MapGet("/events", new EventRoutes(() => group, streams) { Reduce = StatusViewAnswers.OfEvent }.Follow);
+        var events = new EventRoutes(new GroupChoice(() => group), streams) { Reduce = StatusViewAnswers.OfEvent };
+        routes.MapGet("/events", events.Follow);
         routes.MapGet("/status", (HttpRequest request) => AnswerAsync(request, _inspection.GetStatusAsync, StatusViewAnswers.Of));
         routes.MapGet("/log", (HttpRequest request) => AnswerAsync(request, _inspection.GetLogAsync, StatusViewAnswers.Of));
         routes.MapGet("/cluster", (HttpRequest request) => AnswerAsync(
             request,
-            (_, cancellationToken) => _inspection.GetClusterAsync(cancellationToken),
+            _inspection.GetClusterAsync,
             all => new(all.SeenFrom, [.. all.Nodes.Select(StatusViewAnswers.Of)])));
     }
 

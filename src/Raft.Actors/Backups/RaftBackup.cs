@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using Akka.Actor;
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
-using Raft.Actors.Runtime;
 using Raft.Actors.Signing;
 
 namespace Raft.Actors.Backups;
@@ -103,41 +102,32 @@ public sealed class RaftBackup
         ArgumentNullException.ThrowIfNull(backup);
         settings = LogKeys.Of(system).AddTo(settings);
         var header = await BackupFormat.ReadHeaderAsync(backup, cancellationToken).ConfigureAwait(false);
-#pragma warning disable RS0030 // The ids must differ from all others, so they can't be repeatable.
-        var numbers = new UnusedNumbers(new Random());
-#pragma warning restore RS0030
-        var import = system.ActorOf(ActorProps.Create(() => new SnapshotImport(settings, header, numbers)));
-        Task WriteAsync(ReadOnlyMemory<byte> bytes) => AskAsync(import, bytes, cancellationToken);
-        try
+        var import = new JournalImport(system, settings, header);
+        await using (import.ConfigureAwait(false))
         {
-            var state = await ReadBytesAsync(backup, header, WriteAsync, cancellationToken).ConfigureAwait(false);
+            var state = await import.WriteAsync(backup, cancellationToken).ConfigureAwait(false);
             if (settings.Keys is { } keys && !isTrusted) RequireSignature(header, state, keys);
-            await AskAsync(import, new SnapshotImport.Complete(state), cancellationToken).ConfigureAwait(false);
-        }
-        finally
-        {
-            await import.GracefulStop(Timeout.InfiniteTimeSpan).ConfigureAwait(false);
+            await import.CompleteAsync(state, recovery: null, cancellationToken).ConfigureAwait(false);
         }
     }
+
+    /// <summary>Makes the node keep the snapshot for a while longer, unless all of it is here already.</summary>
+    internal Task KeepAsync(CancellationToken cancellationToken) => _first.Bytes.Length == _first.Length
+        ? Task.CompletedTask
+        : _read(new ReadSnapshot(Index, _first.Length - 1), cancellationToken);
 
     /// <summary>Begins to read the newest snapshot of a node.</summary>
     internal static async Task<RaftBackup> OpenAsync(
         Func<ReadSnapshot, CancellationToken, Task<SnapshotBytes>> read, CancellationToken cancellationToken) =>
         new(await read(new ReadSnapshot(LogIndex.Zero, Offset: 0), cancellationToken).ConfigureAwait(false), read);
 
-    private static async Task AskAsync(IActorRef import, object message, CancellationToken cancellationToken)
-    {
-        var answer = await import.Ask<object>(message, Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false);
-        if (answer is Status.Failure { Cause: var cause }) throw new IOException(cause.Message, cause);
-    }
-
-    private static void RequireSignature(SnapshotBytes header, Digest state, INodeKeys keys)
+    internal static void RequireSignature(SnapshotBytes header, Digest state, INodeKeys keys)
     {
         if (LogAuthenticator.ProblemOf(header.Signature, header.Last, state, keys) is { } problem)
             throw new InvalidDataException($"The backup fails verification: {problem}. See docs/signed-log.md.");
     }
 
-    private static async Task<Digest> ReadBytesAsync(
+    internal static async Task<Digest> ReadBytesAsync(
         Stream backup, SnapshotBytes header, Func<ReadOnlyMemory<byte>, Task> handle, CancellationToken cancellationToken)
     {
         var hash = new XxHash128();

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Persistence;
 using Raft.Actors.Configuration;
 using Raft.Actors.Events;
+using Raft.Actors.Membership;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
 using Raft.Actors.Runtime;
@@ -18,7 +19,11 @@ namespace Raft.Actors.Backups;
 internal sealed class SnapshotImport(RaftSettings settings, SnapshotBytes snapshot, UnusedNumbers numbers)
     : JournalOnlyActor
 {
+    private LogPoint _last = snapshot.Last;
     private long _offset;
+
+    /// <summary>The cluster, if the newest event completes an import of this backup.</summary>
+    private ClusterId? _imported;
 
     /// <summary>Whether a node has used the journal. Parts without a snapshot are those of an import that was cut off.</summary>
     private bool _isUsed;
@@ -27,26 +32,42 @@ internal sealed class SnapshotImport(RaftSettings settings, SnapshotBytes snapsh
     public override string PersistenceId { get; } = settings.PersistenceId;
 
     /// <inheritdoc/>
-    protected override void OnRecover(object message) =>
-        _isUsed |= message is not (SnapshotPartSaved or RecoveryCompleted);
+    protected override void OnRecover(object message)
+    {
+        if (message is RecoveryCompleted) return;
+        _isUsed |= message is not SnapshotPartSaved;
+        _imported = message is SnapshotSaved saved && saved.Hash == snapshot.Hash && saved.Last == StartOf(saved.Formed.Cluster)
+            ? saved.Formed.Cluster
+            : null;
+    }
 
     /// <inheritdoc/>
     protected override void OnCommand(object message)
     {
-        if (_isUsed)
+        if (message is Find && (_imported is not null || !_isUsed))
+        {
+            Sender.Tell((object?)_imported ?? Akka.Done.Instance);
+        }
+        else if (_isUsed)
         {
             var problem = new IOException($"The journal of {settings.NodeId} is not empty. Nothing was changed.");
             Sender.Tell(new Status.Failure(problem));
         }
+        else if (message is Renumber renumber)
+        {
+            // A node halts on parts without a snapshot, instead of taking the journal for a blank one.
+            _last = StartOf(renumber.Cluster);
+            Persist<RaftEvent>(new SnapshotPartSaved(_last.Index, Offset: 0, new byte[1]), _ => Sender.Tell(Akka.Done.Instance));
+        }
         else if (message is ReadOnlyMemory<byte> bytes)
         {
-            var part = new SnapshotPartSaved(snapshot.Last.Index, _offset, bytes);
+            var part = new SnapshotPartSaved(_last.Index, _offset, bytes);
             _offset += bytes.Length;
             Persist<RaftEvent>(part, _ => Sender.Tell(Akka.Done.Instance));
         }
         else if (message is Complete complete)
         {
-            Persist<RaftEvent>(Saved(complete.State), _ => Sender.Tell(Akka.Done.Instance));
+            Persist<RaftEvent>(Saved(complete), _ => Sender.Tell(Akka.Done.Instance));
         }
         else
         {
@@ -63,27 +84,36 @@ internal sealed class SnapshotImport(RaftSettings settings, SnapshotBytes snapsh
         Sender.Tell(new Status.Failure(cause));
 
     /// <summary>The node is the only voter of a new cluster.</summary>
-    private SnapshotSaved Saved(Digest state)
+    private SnapshotSaved Saved(Complete complete)
     {
         var self = new Incarnation(settings.NodeId, numbers.Next() + 1);
-        var (cluster, last) = (numbers.NextClusterId(), snapshot.Last);
+        var cluster = complete.Recovery?.Cluster ?? numbers.NextClusterId();
+        var members = complete.Recovery is { } recovery ? MembersPlan.Recover(self, recovery.Others) : null;
+        var formed = new ClusterFormed(cluster, settings.Group, self.Node, members is null ? [self.Node] : []);
+        var head = new Head(Claim.Snapshot, cluster, settings.Group, self.Node, _last.Term, _last, complete.State);
         return new SnapshotSaved(
-            new ClusterFormed(cluster, settings.Group, settings.NodeId, [settings.NodeId]),
-            self,
-            snapshot.Last.Term,
-            VotedFor: null,
-            snapshot.Last,
-            snapshot.Length,
-            snapshot.Last,
-            Entries: [])
+            formed with { Members = members }, self, _last.Term, VotedFor: null, _last, snapshot.Length, _last, Entries: [])
         {
             Hash = snapshot.Hash,
             Incarnations = [self],
-            Signature = settings.Keys?.Sign(new(Claim.Snapshot, cluster, settings.Group, self.Node, last.Term, last, state)),
+            Signature = settings.Keys?.Sign(head),
         };
     }
 
+    private LogPoint StartOf(ClusterId cluster) => NewHistory.StartOf(snapshot.Last, snapshot.Last.Term, cluster);
+
+    /// <summary>The bytes that follow begin the history of this cluster; without it they keep their old index.</summary>
+    /// <param name="Cluster">The new cluster.</param>
+    public sealed record Renumber(ClusterId Cluster);
+
     /// <summary>All bytes were sent.</summary>
     /// <param name="State">Their hash.</param>
-    public sealed record Complete(Digest State);
+    /// <param name="Recovery">The new cluster and its other members; null to leave both to a later recovery.</param>
+    public sealed record Complete(Digest State, ClusterRecovery? Recovery);
+
+    /// <summary>Asks for the cluster as which the journal has this backup already; the answer is <c>Done</c> for none.</summary>
+    public sealed record Find
+    {
+        public static readonly Find Instance = new();
+    }
 }

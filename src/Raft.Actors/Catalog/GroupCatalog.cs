@@ -16,6 +16,9 @@ internal sealed class GroupCatalog()
     /// <summary>The entries by the log index of their creation.</summary>
     private readonly SortedDictionary<long, CatalogEntry> _entries = [];
 
+    /// <summary>The entries in the order of their creation.</summary>
+    public IReadOnlyList<CatalogEntry> Entries => [.. _entries.Values];
+
     /// <inheritdoc/>
     protected override CatalogResult Unreadable => new(
         Entry: null, "A node has an earlier version, which does not know this command. Update all nodes first.");

@@ -11,6 +11,9 @@ internal sealed class LogKeys : IExtension
     /// <summary>The keys of an ActorSystem.</summary>
     public static LogKeys Of(ActorSystem system) => system.WithExtension<LogKeys, Provider>();
 
+    /// <summary>The keys; null if the logs are not signed.</summary>
+    public INodeKeys? Keys => _given?.Keys;
+
     /// <summary>Sets the keys, before any node starts.</summary>
     /// <param name="keys">The keys; null if the logs are not signed.</param>
     /// <param name="howToSign">See <see cref="RaftSettings.HowToSign"/>.</param>

@@ -18,12 +18,16 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
 {
     public const string Name = "effects";
 
+    private const int MaxHolds = 16;
+    private const long MaxHoldMilliseconds = 60_000;
+
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly RaftSettings _settings;
     private readonly Func<Effect, CancellationToken, Task> _deliver;
     private readonly EffectRetries _retries;
     private readonly Dictionary<Guid, Attempt> _inProgress = [];
     private readonly List<Guid> _delivered = [];
+    private readonly HashSet<string> _holders = [];
     private IReadOnlyList<Guid> _removing = [];
 
     /// <summary>The effects that are in progress, have failed, or are about to be removed.</summary>
@@ -46,6 +50,8 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
         Receive<ClientReplies>(replies => OnRemoved(replies.Replies[0]));
         Receive<GetFailedEffects>(get => Sender.Tell(_retries.All.OrderByDescending(e => e.Attempts).Take(get.Max).ToArray()));
         Receive<DropEffect>(OnDrop);
+        Receive<HoldEffects>(OnHold);
+        Receive<HoldEnded>(ended => EndHold(ended.Holder));
         Receive<Alarm>(OnAlarm);
         ReceiveAny(_ => { });
     }
@@ -61,6 +67,8 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
+
+    private bool IsHeld => _holders.Count > 0;
 
     private int Room => _settings.MaxEffectsInProgress - _inProgress.Count;
 
@@ -92,12 +100,13 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
         _inProgress.Clear();
         _delivered.Clear();
         _retries.Clear();
+        _holders.Clear();
         Timers.CancelAll();
     }
 
     private void Ask()
     {
-        if (!_leads || Room <= 0) return;
+        if (!_leads || IsHeld || Room <= 0) return;
 
         // The answer to the former question may lack what this one is about.
         _mustAskAgain = _isAsking;
@@ -111,7 +120,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
     private void OnDue(DueEffects due)
     {
         _isAsking = false;
-        if (!_leads) return;
+        if (!_leads || IsHeld) return;
         var again = new List<Effect>();
         foreach (var (id, effect) in due.Again.Where(one => _retries.Contains(one.Id) && !_inProgress.ContainsKey(one.Id)))
         {
@@ -232,6 +241,29 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
         Sender.Tell(hasFailed);
     }
 
+    private void OnHold(HoldEffects hold)
+    {
+        Sender.Tell(new EffectsHeld(_holders.Contains(hold.Holder)));
+        var ended = new HoldEnded(hold.Holder);
+        if (hold.Milliseconds <= 0)
+        {
+            Timers.Cancel(ended);
+            EndHold(hold.Holder);
+        }
+        else if (_holders.Count < MaxHolds || _holders.Contains(hold.Holder))
+        {
+            _holders.Add(hold.Holder);
+            Timers.StartSingleTimer(ended, ended, TimeSpan.FromMilliseconds(Math.Min(hold.Milliseconds, MaxHoldMilliseconds)));
+        }
+    }
+
+    private void EndHold(string holder)
+    {
+        if (!_holders.Remove(holder)) return;
+        RemoveDelivered();
+        Ask();
+    }
+
     private void Remove(Guid effect)
     {
         if (_inProgress.Remove(effect, out var attempt)) Cancel(attempt);
@@ -243,7 +275,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
     /// <summary>Has the delivered effects removed; what is delivered meanwhile shares the next entry.</summary>
     private void RemoveDelivered()
     {
-        if (_removing.Count > 0 || _delivered.Count == 0) return;
+        if (IsHeld || _removing.Count > 0 || _delivered.Count == 0) return;
         _removing = [.. _delivered.Take(EffectIds.Fitting(_settings.MaxCommandBytes))];
         _delivered.RemoveRange(0, _removing.Count);
         Context.Parent.Tell(new Propose([
@@ -286,6 +318,8 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
 
         public CancellationTokenSource Cancellation => cancellation;
     }
+
+    private sealed record HoldEnded(string Holder);
 
     /// <summary>A delivery has ended.</summary>
     /// <param name="Attempt">The delivery.</param>

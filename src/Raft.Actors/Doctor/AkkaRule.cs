@@ -22,7 +22,8 @@ internal static class AkkaRule
                 Subject,
                 ghost.NodeId,
                 $"{ghost.NodeId} at {ghost.Address} is in the Akka cluster but is not a member of the Raft group.",
-                "If it was started by mistake, for example with the wrong RAFT_NODE_ID or RAFT_DATA, stop it."));
+                $"If it was started by mistake, for example with the wrong {facts.Names.NodeId} or {facts.Names.Data}, "
+                + "stop it."));
         var names = facts.Akka.Where(a => a.NodeId is not null).GroupBy(a => a.NodeId!.Value);
         foreach (var twice in names.Where(g => g.Count(a => a.IsReachable) > 1))
             findings.Add(new Finding(
@@ -31,7 +32,7 @@ internal static class AkkaRule
                 twice.Key,
                 $"Several processes run as {twice.Key}: {Sentence.List(twice.Select(a => a.Address))}.",
                 "Two processes with one node id can lose acknowledged writes. Stop all of them except the one with the right "
-                + "RAFT_DATA."));
+                + $"{facts.Names.Data}."));
         foreach (var absent in facts.Akka.Where(a => !a.IsReachable && !IsBack(facts, a)))
             findings.Add(new Finding(
                 Severity.Note,

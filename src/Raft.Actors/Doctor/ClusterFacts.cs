@@ -20,6 +20,9 @@ internal sealed record ClusterFacts(
     IReadOnlyList<NodeTransition> Transitions,
     DateTimeOffset At)
 {
+    /// <summary>What the reader of the advice calls the settings.</summary>
+    public SettingNames Names { get; init; } = SettingNames.OfService;
+
     /// <summary>The status of the leader; null if it is not certain who leads.</summary>
     public NodeStatus? Leader => ClusterView.FindLeader(Nodes, Cluster);
 

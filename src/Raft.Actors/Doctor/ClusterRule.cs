@@ -15,26 +15,27 @@ internal static class ClusterRule
         if (facts.Cluster is not { } cluster) return [];
         var answers = facts.Nodes.Where(n => n.Status is not null).ToLookup(n => n.Status!.ClusterId == cluster);
         NodeStatus[] own = [.. answers[true].Select(n => n.Status!)];
-        var findings = answers[false].Select(n => IsForeign(n.Status!, n.Node.Address, cluster, own))
-            .Concat(Members(own)).Concat(Addresses(own)).ToList();
+        var findings = answers[false].Select(n => IsForeign(n.Status!, n.Node.Address, cluster, own, facts.Names))
+            .Concat(Members(own, facts.Names)).Concat(Addresses(own, facts.Names)).ToList();
         if (findings.Count == 0)
             findings.Add(new Finding(
                 Severity.Ok, Subject, null, $"All responding nodes belong to cluster {cluster} and name the same members."));
         return findings;
     }
 
-    private static Finding IsForeign(NodeStatus node, string address, ClusterId cluster, NodeStatus[] own) => new(
+    private static Finding IsForeign(
+        NodeStatus node, string address, ClusterId cluster, NodeStatus[] own, SettingNames names) => new(
         Severity.Problem,
         Subject,
         node.NodeId,
         $"{node.NodeId} at {address} belongs to cluster {node.ClusterId}, but {Names(own)} "
         + $"{(own.Length > 1 ? "belong" : "belongs")} to cluster {cluster}.",
         $"The two clusters reject each other's requests. Find out which process listens at {address}, and correct the address "
-        + $"of {node.NodeId} in RAFT_MEMBERS or RAFT_SEED_NODES: on these nodes if the process belongs to another cluster, on "
-        + $"{node.NodeId} if it was started with the wrong addresses. Keep its data: it holds writes that the other cluster "
-        + "has acknowledged.");
+        + $"of {node.NodeId} in {names.Members} or {names.Seeds}: on these nodes if the process belongs to another "
+        + $"cluster, on {node.NodeId} if it was started with the wrong addresses. Keep its data: it holds writes that the other "
+        + "cluster has acknowledged.");
 
-    private static IEnumerable<Finding> Members(NodeStatus[] own)
+    private static IEnumerable<Finding> Members(NodeStatus[] own, SettingNames names)
     {
         // A node that was removed, or that lags behind a change, names the members before it.
         var newest = own.Max(s => s.CommitIndex);
@@ -45,11 +46,11 @@ internal static class ClusterRule
             Subject,
             null,
             $"The nodes name different members: {string.Join("; ", lists.Select(list => $"{list.Key} on {Names(list)}"))}.",
-            "Compare RAFT_MEMBERS on all nodes, and restart the node that differs with the list of the others.");
+            $"Compare {names.Members} on all nodes, and restart the node that differs with the list of the others.");
     }
 
     /// <summary>Compares addresses. An address that a node does not know yet is not a difference.</summary>
-    private static IEnumerable<Finding> Addresses(NodeStatus[] own) =>
+    private static IEnumerable<Finding> Addresses(NodeStatus[] own, SettingNames names) =>
         from entry in own.SelectMany(s => s.Members.Select(m => (At: s, m.NodeId, m.Address)))
         where entry.Address.Length > 0
         group entry by entry.NodeId into member
@@ -61,8 +62,8 @@ internal static class ClusterRule
             member.Key,
             $"The nodes reach {member.Key} at different addresses: "
                 + $"{string.Join("; ", places.Select(p => $"{p.Key} on {Names(p)}"))}.",
-            $"Unless {member.Key} has just moved, one address is wrong. Compare RAFT_MEMBERS on all nodes with {member.Key}'s "
-            + "RAFT_REMOTE, and restart the node that differs with the right address.");
+            $"Unless {member.Key} has just moved, one address is wrong. Compare {names.Members} on all nodes with "
+            + $"{member.Key}'s {names.Remote}, and restart the node that differs with the right address.");
 
     private static string MembersOf(NodeStatus node) =>
         Sentence.List(node.Members.Select(m => m.NodeId.Value).Order(StringComparer.Ordinal));

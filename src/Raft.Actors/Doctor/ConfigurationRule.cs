@@ -32,7 +32,7 @@ internal static class ConfigurationRule
 
     public static IEnumerable<Finding> Check(ClusterFacts facts)
     {
-        var findings = Differences(facts).Concat(facts.Diagnostics.SelectMany(Risks)).ToList();
+        var findings = Differences(facts).Concat(facts.Diagnostics.SelectMany(node => Risks(node, facts.Names))).ToList();
         if (findings.Count == 0 && facts.Diagnostics.Count > 0)
             findings.Add(new Finding(Severity.Ok, Subject, null, "All responding nodes have the same configuration."));
         return findings;
@@ -68,7 +68,7 @@ internal static class ConfigurationRule
         }
     }
 
-    private static IEnumerable<Finding> Risks(NodeDiagnostics node)
+    private static IEnumerable<Finding> Risks(NodeDiagnostics node, SettingNames names)
     {
         if (node.Setting("raft.allow-in-memory-journal") == "on" || node.Setting(Former.VolatileKey) == "on")
             yield return Risk(
@@ -95,14 +95,14 @@ internal static class ConfigurationRule
                 Severity.Warning,
                 node,
                 "has an election timeout of less than three heartbeat intervals: one or two late heartbeats cause an election",
-                "Raise RAFT_ELECTION_TIMEOUT_MIN, or lower RAFT_HEARTBEAT_INTERVAL, on all nodes.");
+                $"Raise {names.ElectionTimeoutMin}, or lower {names.HeartbeatInterval}, on all nodes.");
         if (node.Time("raft.election-timeout-min") is { } shortest && node.Time("raft.election-timeout-max") is { } longest
             && longest < 1.5 * shortest)
             yield return Risk(
                 Severity.Note,
                 node,
                 "has a narrow range of election timeouts: nodes campaign at the same time and split the vote (Raft §5.2)",
-                "Set RAFT_ELECTION_TIMEOUT_MAX to twice RAFT_ELECTION_TIMEOUT_MIN, on all nodes.");
+                $"Set {names.ElectionTimeoutMax} to twice {names.ElectionTimeoutMin}, on all nodes.");
     }
 
     private static Finding Risk(Severity severity, NodeDiagnostics node, string what, string advice) =>

@@ -59,7 +59,7 @@ internal static class ConnectivityRule
                 Subject,
                 null,
                 $"{a} and {b} can't reach each other.",
-                "Check the network between them, and that each can reach the other's RAFT_REMOTE.");
+                $"Check the network between them, and that each can reach the other's {facts.Names.Remote}.");
     }
 
     private static Finding OneWay(ClusterFacts facts, NodeId from, NodeId to) => new(
@@ -67,8 +67,9 @@ internal static class ConnectivityRule
         Subject,
         from,
         $"{from} can't reach {to}, but {to} reaches {from}.",
-        $"Allow connections from {from} to {to}'s RAFT_REMOTE: check firewall rules, and how {from} resolves the address. If "
-        + $"the network is fine, their connection is stuck: {Restarting.Advice(facts, Restarting.OneOf(facts, deaf: to, from))}");
+        $"Allow connections from {from} to {to}'s {facts.Names.Remote}: check firewall rules, and how {from} resolves the "
+        + "address. If the network is fine, their connection is stuck: "
+        + Restarting.Advice(facts, Restarting.OneOf(facts, deaf: to, from)));
 
     /// <summary>Finds followers that respond here but that the leader can't reach.</summary>
     private static IEnumerable<Finding> Unheard(ClusterFacts facts) => facts.Leader is not { } leader ? [] :
@@ -103,7 +104,8 @@ internal static class ConnectivityRule
                 Subject,
                 silent,
                 $"No node that responds to {from} can reach {silent}: it is down or disconnected.",
-                "Check that its process is running. If it is, check the network, and that the others can reach its RAFT_REMOTE.");
+                "Check that its process is running. If it is, check the network, and that the others can reach its "
+                + $"{facts.Names.Remote}.");
         return OneWayTo(facts, silent) ?? new Finding(
             Severity.Problem,
             Subject,
@@ -131,7 +133,7 @@ internal static class ConnectivityRule
         Subject,
         null,
         $"{facts.Nodes.Count} nodes are known here, but {facts.Expected} are expected (raft.bootstrap-expect).",
-        "Start the missing nodes, and check that their RAFT_SEED_NODES name the same lighthouse or node.");
+        $"Start the missing nodes, and check that their {facts.Names.Seeds} name the same lighthouse or node.");
 
     private static PeerView? PeerViewOf(ClusterFacts facts, NodeId at, NodeId of) =>
         facts.DiagnosticsOf(at)?.Peers.FirstOrDefault(p => p.NodeId == of);

@@ -13,7 +13,7 @@ internal static class DatabaseRule
     public static IEnumerable<Finding> Check(ClusterFacts facts)
     {
         var nodes = facts.Diagnostics.Where(e => e.Disk is { } disk && IsDatabase(disk)).ToArray();
-        var findings = nodes.SelectMany(e => Look(e, e.Disk!)).ToList();
+        var findings = nodes.SelectMany(e => Look(e, e.Disk!, facts.Names)).ToList();
         var commits = nodes.SelectMany(e => e.Disk!.SyncMicroseconds).ToArray();
         if (findings.Count == 0 && commits.Length > 0)
             findings.Add(new Finding(
@@ -28,7 +28,7 @@ internal static class DatabaseRule
     public static bool IsDatabase(DiskDiagnostics disk) =>
         disk.Folder.StartsWith(Product, StringComparison.Ordinal);
 
-    private static IEnumerable<Finding> Look(NodeDiagnostics node, DiskDiagnostics disk)
+    private static IEnumerable<Finding> Look(NodeDiagnostics node, DiskDiagnostics disk, SettingNames names)
     {
         if (disk.Problem is { } problem)
             yield return Of(
@@ -41,7 +41,7 @@ internal static class DatabaseRule
                 $"{disk.Folder}, which holds the journal of {node.NodeId}, has {disk.JournalMode}: a power failure can lose "
                 + "acknowledged writes.",
                 "Set fsync = on and synchronous_commit = on, and reload the server's configuration.");
-        if (SyncSpeed.Check(Subject, node, disk, "Give PostgreSQL a faster disk") is { } speed) yield return speed;
+        if (SyncSpeed.Check(Subject, node, disk, "Give PostgreSQL a faster disk", names) is { } speed) yield return speed;
     }
 
     private static Finding Of(NodeDiagnostics node, string what, string advice) =>

@@ -1,5 +1,6 @@
 using Raft.Actors.Groups;
 using Raft.Actors.Monitoring;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Doctor;
 
@@ -27,6 +28,13 @@ internal static class Diagnosis
         AkkaRule.Check,
     ];
 
+    /// <summary>The rules whose findings are the same for all groups of the processes.</summary>
+    private static readonly Func<ClusterFacts, IEnumerable<Finding>>[] OfProcesses =
+    [
+        ConnectivityRule.Check, LinksRule.Check, TlsRule.Check, DiskRule.Check, DatabaseRule.Check, ConfigurationRule.Check,
+        TimingRule.Check, ClockRule.Check, VersionRule.Check, AkkaRule.Check,
+    ];
+
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1.5);
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1);
 
@@ -34,18 +42,28 @@ internal static class Diagnosis
     private static readonly TimeSpan DiagnosticsTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Collects the facts that are available within a few seconds, whichever nodes are down. Changes nothing.</summary>
-    public static async Task<ClusterFacts> GatherAsync(IRaftGroup group, CancellationToken cancellationToken)
+    public static Task<ClusterFacts> GatherAsync(IRaftGroup group, CancellationToken cancellationToken) =>
+        GatherAsync(group, MeasureAsync(group, cancellationToken), group.Monitor.Current.Transitions, cancellationToken);
+
+    /// <summary>Collects the diagnostics of the processes of a group's nodes.</summary>
+    public static Task<IReadOnlyList<NodeDiagnostics>> MeasureAsync(IRaftGroup group, CancellationToken cancellationToken) =>
+        group.Inspection.DiagnoseAllAsync(DiagnosticsTimeout, cancellationToken);
+
+    /// <summary>Collects the facts about a group whose processes are being measured.</summary>
+    public static async Task<ClusterFacts> GatherAsync(
+        IRaftGroup group,
+        Task<IReadOnlyList<NodeDiagnostics>> diagnostics,
+        IReadOnlyList<NodeTransition> transitions,
+        CancellationToken cancellationToken)
     {
-        var seen = group.GetClusterAsync(StatusTimeout, cancellationToken);
-        var diagnostics = group.Inspection.DiagnoseAllAsync(DiagnosticsTimeout, cancellationToken);
-        var first = await seen.ConfigureAwait(false);
+        var first = await group.GetClusterAsync(StatusTimeout, cancellationToken).ConfigureAwait(false);
         var later = IsAnybodyBehind(first) ? LookAgainAsync(group, cancellationToken) : null;
         return new ClusterFacts(
             group.Self,
             later is null ? first : await later.ConfigureAwait(false),
             await diagnostics.ConfigureAwait(false),
             AkkaView.Of(group.Inspection.System),
-            group.Monitor.Current.Transitions,
+            transitions,
             group.Inspection.System.Scheduler.Now)
         {
             Earlier = later is null ? [] : first,
@@ -66,4 +84,10 @@ internal static class Diagnosis
     /// <summary>Returns the findings of all rules, worst first.</summary>
     public static IReadOnlyList<Finding> Of(ClusterFacts facts) =>
         [.. Rules.SelectMany(rule => rule(facts)).OrderByDescending(f => f.Severity)];
+
+    /// <summary>Returns the findings that are about the processes, whatever groups they have.</summary>
+    public static IEnumerable<Finding> OfProcessesIn(ClusterFacts facts) => OfProcesses.SelectMany(rule => rule(facts));
+
+    /// <summary>Returns all other findings.</summary>
+    public static IEnumerable<Finding> OfGroupIn(ClusterFacts facts) => Rules.Except(OfProcesses).SelectMany(rule => rule(facts));
 }

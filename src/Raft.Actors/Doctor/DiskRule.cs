@@ -21,7 +21,7 @@ internal static class DiskRule
     public static IEnumerable<Finding> Check(ClusterFacts facts)
     {
         var disks = facts.Diagnostics.Where(e => e.Disk is { } disk && !DatabaseRule.IsDatabase(disk)).ToArray();
-        var findings = disks.SelectMany(e => Look(e, e.Disk!)).ToList();
+        var findings = disks.SelectMany(e => Look(e, e.Disk!, facts.Names)).ToList();
         var syncs = disks.SelectMany(e => e.Disk!.SyncMicroseconds).ToArray();
         if (findings.Count == 0 && syncs.Length > 0)
             findings.Add(new Finding(
@@ -32,7 +32,7 @@ internal static class DiskRule
         return findings;
     }
 
-    private static IEnumerable<Finding> Look(NodeDiagnostics node, DiskDiagnostics disk)
+    private static IEnumerable<Finding> Look(NodeDiagnostics node, DiskDiagnostics disk, SettingNames names)
     {
         if (disk.Problem is { } problem)
             yield return Of(
@@ -51,8 +51,8 @@ internal static class DiskRule
                 Severity.Problem,
                 node,
                 $"{node.NodeId} writes its journal in mode '{mode}': a power failure can lose acknowledged writes.",
-                $"The mode must be '{SafeMode}'. If {disk.Folder} is on a network drive, stop the node and move RAFT_DATA to a "
-                + "local disk.");
+                $"The mode must be '{SafeMode}'. If {disk.Folder} is on a network drive, stop the node and move its "
+                + $"{names.Data} to a local disk.");
         if (disk.JournalLogBytes > LongLog)
             yield return Of(
                 Severity.Warning,
@@ -61,7 +61,8 @@ internal static class DiskRule
                 + "program keeps the journal open for reading.",
                 $"Stop that program; `lsof {disk.Folder}/journal.db` names it. Do not delete the file: the node then shrinks "
                 + "it.");
-        if (SyncSpeed.Check(Subject, node, disk, "Move RAFT_DATA to a faster disk") is { } speed) yield return speed;
+        if (SyncSpeed.Check(Subject, node, disk, $"Move its {names.Data} to a faster disk", names) is { } speed)
+            yield return speed;
     }
 
     private static Finding? Room(NodeDiagnostics node, DiskDiagnostics disk)

@@ -76,7 +76,7 @@ internal static class LeaderRule
 
     private static string Advice(ClusterFacts facts, int answering) =>
         facts.Members.Count == 0
-            ? "No node reports the members. Start the nodes, and check RAFT_SEED_NODES and RAFT_MEMBERS."
+            ? $"No node reports the members. Start the nodes, and check {facts.Names.Seeds} and {facts.Names.Members}."
             : answering < facts.Majority
                 ? $"{answering} of {facts.Members.Count} members respond, but {facts.Majority} are needed. Start the others, "
                     + "or find out why they are unreachable. Writes wait until then; acknowledged writes are safe as long as no "

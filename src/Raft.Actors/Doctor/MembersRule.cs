@@ -30,7 +30,7 @@ internal static class MembersRule
             Subject,
             member,
             $"The address of member {member} is unknown.",
-            "It has not joined the Akka cluster since this process started. Start it, and check its RAFT_SEED_NODES."),
+            $"It has not joined the Akka cluster since this process started. Start it, and check its {facts.Names.Seeds}."),
         { Down: { } down } => IsDown(down),
         { Status.AwaitsReadmission: true } => new Finding(
             Severity.Warning,

@@ -11,7 +11,8 @@ internal static class SyncSpeed
     /// <param name="node">The node.</param>
     /// <param name="disk">Its measurements.</param>
     /// <param name="remedy">What makes it faster, as the beginning of a sentence.</param>
-    public static Finding? Check(string subject, NodeDiagnostics node, DiskDiagnostics disk, string remedy)
+    /// <param name="names">The names of the settings.</param>
+    public static Finding? Check(string subject, NodeDiagnostics node, DiskDiagnostics disk, string remedy, SettingNames names)
     {
         if (disk.SyncMicroseconds.Count == 0) return null;
         if (node.Time("raft.heartbeat-interval") is not { } heartbeat
@@ -26,7 +27,7 @@ internal static class SyncSpeed
                 node.NodeId,
                 $"A synced write on {node.NodeId} takes {Readable.Duration(median)}, more than half of the shortest election "
                 + $"timeout ({Readable.Duration(election)}): votes arrive too late, and leaders step down.",
-                $"{remedy}, or raise RAFT_ELECTION_TIMEOUT_MIN and _MAX on all nodes.");
+                $"{remedy}, or raise {names.ElectionTimeoutMin} and {names.ElectionTimeoutMax} on all nodes.");
         return slowest <= heartbeat ? null : new Finding(
             Severity.Warning,
             subject,

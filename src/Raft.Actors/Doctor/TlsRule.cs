@@ -13,7 +13,7 @@ internal static class TlsRule
     public static IEnumerable<Finding> Check(ClusterFacts facts)
     {
         var nodes = facts.Diagnostics.Where(node => node.Transport is not null).ToArray();
-        var findings = nodes.SelectMany(node => Check(node.NodeId, node.Transport!)).ToList();
+        var findings = nodes.SelectMany(node => Check(node.NodeId, node.Transport!, facts.Names)).ToList();
         if (findings.Count == 0 && nodes.Length > 0)
             findings.Add(new Finding(
                 Severity.Ok,
@@ -25,15 +25,15 @@ internal static class TlsRule
         return findings;
     }
 
-    private static IEnumerable<Finding> Check(NodeId node, TransportDiagnostics transport)
+    private static IEnumerable<Finding> Check(NodeId node, TransportDiagnostics transport, SettingNames names)
     {
         if (transport.IsExposed)
             yield return new Finding(
                 Severity.Warning,
                 Subject,
                 node,
-                $"{node} runs with RAFT_INSECURE: it listens on a network without TLS or without tokens.",
-                "Create certificates with raft cert, and start all processes with RAFT_CERTS alone (docs/security.md).");
+                $"{node} {names.Insecure}.",
+                $"Create certificates with raft cert, and start all processes with {names.Secure} (docs/security.md).");
         if (transport.CertificateSecondsLeft is { } left and < WarningDays * TimeSpan.SecondsPerDay)
             yield return new Finding(
                 left > 0 ? Severity.Warning : Severity.Problem,
@@ -42,7 +42,7 @@ internal static class TlsRule
                 $"{FirstToExpire(node, transport)} {(left > 0 ? $"expires in {Days(left)}" : "has expired")}.",
                 transport.ExpiringAuthority is not null
                     ? "Renew or replace the CA in the ca.pem of all processes (docs/security.md). They need no restart."
-                    : $"Run raft cert node {node}, and copy the file to the node's RAFT_CERTS. It needs no restart.");
+                    : $"Run raft cert node {node}, and copy the file to the node's {names.Certificates}. It needs no restart.");
         if (transport is not { RefusedConnections: 0, DroppedMessages: 0 })
             yield return new Finding(
                 Severity.Note,

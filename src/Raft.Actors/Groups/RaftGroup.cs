@@ -268,6 +268,14 @@ public sealed class RaftGroup : IRaftGroup
                 AskAsync<SnapshotBytes>(node, read with { Cluster = _nodes.Cluster.Id }, timeout, cancelled),
             cancellationToken);
 
+    /// <summary>Whether something has asked for <see cref="Monitor"/>, which then watches for good.</summary>
+    internal bool IsMonitored => _monitor.IsValueCreated;
+
+    /// <inheritdoc cref="HoldEffects"/>
+    internal Task<EffectsHeld> HoldEffectsAsync(
+        NodeId leader, HoldEffects hold, TimeSpan timeout, CancellationToken cancellationToken) =>
+        AskAsync<EffectsHeld>(leader, hold, timeout, cancellationToken);
+
     /// <summary>Transfers the leadership, if this process's node leads, because the ActorSystem is about to end.</summary>
     internal async Task TransferOnShutdownAsync()
     {

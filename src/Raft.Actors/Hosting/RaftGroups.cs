@@ -137,6 +137,16 @@ public sealed class RaftGroups : IExtension
         return await Task.WhenAll([.. configured, .. created]).ConfigureAwait(false);
     }
 
+    /// <summary>All groups that this process knows, first those of <c>WithRaft</c>.</summary>
+    internal IReadOnlyList<ServedGroup> All =>
+    [
+        .. _groups.Select(group => new ServedGroup(group.Key, new GroupId(group.Key), group.Value.Value.Group)),
+        .. (_created?.Value.Groups ?? []).Select(g => new ServedGroup(g.Entry.Name, g.Entry.Id, g.Group, g.Problem)),
+    ];
+
+    /// <summary>This process's node of the system group; null without <c>WithRaftGroups</c>.</summary>
+    internal RaftGroup? Catalog => _created is null ? null : _groups[SystemGroup].Value.Group;
+
     private GroupAdministration Created => _created?.Value ?? throw new InvalidOperationException(
         "Groups can't be created at run time: call WithRaftGroups to add a system group.");
 
@@ -196,7 +206,7 @@ public sealed class RaftGroups : IExtension
         {
             var services = Services;
             var config = RaftConfig.ForGroup(_system.Settings.Config, named.Id);
-            var settings = new RaftSettings(config) { Recovery = named.Options.Recovery };
+            var settings = new RaftSettings(config) { Recovery = RecoveryOf(named) };
             if (named.Options.WhyNoBootstrap is { } whyNoBootstrap) settings.WhyNoBootstrap = whyNoBootstrap;
             var directory = _context.Value.DirectoryFor(settings, named.Options);
             IStateMachine NewMachine() => named.StateMachine(services);
@@ -209,6 +219,9 @@ public sealed class RaftGroups : IExtension
             throw new RaftConfigurationException($"Raft group {named.Id}: {e.Message}", e);
         }
     }
+
+    private ClusterRecovery? RecoveryOf(NamedGroup named) =>
+        _system.Settings.Setup.Get<RecoverySetup>().GetOrElse(null!)?.OrLater(named.Options.Recovery) ?? named.Options.Recovery;
 
     private sealed record HostedGroup(RaftGroup Group, IRaftClient Client, Type StateMachine, NodeDirectory Directory);
 

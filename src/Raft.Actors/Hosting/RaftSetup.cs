@@ -23,3 +23,12 @@ internal sealed class RaftSetup : Setup
 /// <param name="StateMachine">Creates an empty state machine, with services of the application if it needs some.</param>
 /// <param name="Options">The options; those that have a key are in the configuration, too.</param>
 internal sealed record NamedGroup(GroupId Id, Func<IServiceProvider, IStateMachine> StateMachine, RaftOptions Options);
+
+/// <summary>A recovery that <c>raft recover</c> has left with the journal, for all groups.</summary>
+/// <param name="recovery">The recovery.</param>
+internal sealed class RecoverySetup(ClusterRecovery recovery) : Setup
+{
+    /// <summary>Returns the later one of this recovery and that of a group's options; both may have been left in place.</summary>
+    public ClusterRecovery OrLater(ClusterRecovery? option) =>
+        option?.Former?.Contains(recovery.Cluster) == true ? option : recovery;
+}

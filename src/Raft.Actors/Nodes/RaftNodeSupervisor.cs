@@ -60,6 +60,8 @@ internal sealed class RaftNodeSupervisor(RaftSettings settings, Func<RaftSetting
             case Terminated: OnTerminated(); break;
             case StartAgain: StartNode(); break;
             case DeliverEffects effects: OnDeliverEffects(effects); break;
+            case HoldEffects when Context.Child(EffectDelivery.Name).IsNobody(): Sender.Tell(new EffectsHeld(true)); break;
+            case HoldEffects: Context.Child(EffectDelivery.Name).Forward(message); break;
             case ListenToRole: _listeners.Add(Sender); break;
             case RoleChanged changed: OnRoleChanged(changed); break;
             default: PassOn(message); break;

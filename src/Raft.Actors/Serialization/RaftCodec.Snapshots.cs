@@ -126,6 +126,14 @@ internal static partial class RaftCodec
         Signature = FromProto(p.Signature),
     };
 
+    private static HoldEffectsMessage ToProto(HoldEffects m) => new() { Holder = m.Holder, Milliseconds = m.Milliseconds };
+
+    private static HoldEffects FromProto(HoldEffectsMessage p) => new(p.Holder, p.Milliseconds);
+
+    private static EffectsHeldMessage ToProto(EffectsHeld m) => new() { WasHeld = m.WasHeld };
+
+    private static EffectsHeld FromProto(EffectsHeldMessage p) => new(p.WasHeld);
+
     private static SnapshotPartSavedEvent ToProto(SnapshotPartSaved e) =>
         new() { Index = e.Index.Value, Offset = e.Offset, Bytes = UnsafeByteOperations.UnsafeWrap(e.Bytes) };
 

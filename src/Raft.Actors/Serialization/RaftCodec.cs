@@ -52,6 +52,8 @@ internal static partial class RaftCodec
         Format.Of<SnapshotRefused, SnapshotRefusedMessage>("SR", ToProto, SnapshotRefusedMessage.Parser, FromProto),
         Format.Of<ReadSnapshot, ReadSnapshotMessage>("SG", ToProto, ReadSnapshotMessage.Parser, FromProto),
         Format.Of<SnapshotBytes, SnapshotBytesMessage>("SB", ToProto, SnapshotBytesMessage.Parser, FromProto),
+        Format.Of<HoldEffects, HoldEffectsMessage>("SH", ToProto, HoldEffectsMessage.Parser, FromProto),
+        Format.Of<EffectsHeld, EffectsHeldMessage>("SE", ToProto, EffectsHeldMessage.Parser, FromProto),
         Format.Of<GetStatus, GetStatusMessage>("GS", _ => new(), GetStatusMessage.Parser, _ => GetStatus.Instance),
         Format.Of<NodeStatus, NodeStatusMessage>("NS", ToProto, NodeStatusMessage.Parser, FromProto),
         Format.Of<NodeDown, NodeDownMessage>("ND", ToProto, NodeDownMessage.Parser, FromProto),

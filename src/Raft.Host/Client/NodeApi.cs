@@ -50,6 +50,9 @@ internal sealed class NodeApi : IDisposable
     /// <summary>Receives the reason when a node fails and the next one is tried.</summary>
     public Action<string>? OnFailover { get; init; }
 
+    /// <summary>The group of a service that the following requests mean; null for the default one, or for all.</summary>
+    public string? Group { get; set; }
+
     /// <summary>The JSON format of the API.</summary>
     public static JsonSerializerOptions Json { get; } = new(JsonSerializerDefaults.Web)
     {
@@ -172,6 +175,8 @@ internal sealed class NodeApi : IDisposable
     {
         const string Usual = $"{ApiOptions.DefaultPrefix}/";
         var own = path.StartsWith(Usual, StringComparison.Ordinal) ? $"{_prefix}/{path[Usual.Length..]}" : path;
+        if (Group is not null)
+            own += $"{(own.Contains('?', StringComparison.Ordinal) ? '&' : '?')}group={Uri.EscapeDataString(Group)}";
         return new Uri(own.TrimStart('/'), UriKind.Relative);
     }
 

@@ -35,7 +35,7 @@ internal static class BackupCommand
             file,
             stale,
         };
-        command.Does((call, cancellationToken) =>
+        command.WithGroupOption("all").Does((call, cancellationToken) =>
             RunAsync(call, call.Parsed.GetRequiredValue(file), call.Parsed.GetValue(stale), cancellationToken));
         return command;
     }
@@ -69,18 +69,24 @@ internal static class BackupCommand
     private static async Task RunAsync(ClientCall call, string path, bool isStale, CancellationToken cancellationToken)
     {
         if (File.Exists(path)) throw new CommandFailedException($"{path} already exists. Name a new file.", ExitCode.BadUsage);
+        var service = await ServiceGroups.FindAsync(call.Api, cancellationToken).ConfigureAwait(false);
         var part = $"{path}.part";
         try
         {
             await WriteAsync(call, part, isStale, cancellationToken).ConfigureAwait(false);
-            var (index, bytes) = await VerifyAsync(part, cancellationToken).ConfigureAwait(false);
+            var (index, bytes, groups) = await VerifyAsync(part, cancellationToken).ConfigureAwait(false);
             File.Move(part, path);
             FileSync.Folder(Path.GetDirectoryName(Path.GetFullPath(path))!);
-            var text = JsonSerializer.Serialize(new { file = path, index, bytes }, NodeApi.Json);
+            var text = JsonSerializer.Serialize(new { file = path, index, bytes, groups }, NodeApi.Json);
+            var what = groups is null ? $"the state up to index {Readable.Number(index)}" : $"all groups ({groups.Length})";
+            ServiceGroups.WarnIfPartial(call, service);
             await call.PrintAsync(index, text, (output, _) => Terminal.WriteLine(
-                output,
-                $"{path} holds the state up to index {Readable.Number(index)}, {Readable.Number(bytes)} bytes. It was read back.",
-                Tone.Good)).ConfigureAwait(false);
+                output, $"{path} holds {what}, {Readable.Number(bytes)} bytes. It was read back.", Tone.Good))
+                .ConfigureAwait(false);
+        }
+        catch (CommandFailedException e) when (e.IsUnknownPath && service is not null)
+        {
+            throw new CommandFailedException("this service has no backup here: it must set AllowChanges in MapRaft.");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or HttpRequestException)
         {
@@ -110,11 +116,19 @@ internal static class BackupCommand
         FileSync.Flush(file.SafeFileHandle, path);
     }
 
-    private static async Task<(long Index, long Bytes)> VerifyAsync(string path, CancellationToken cancellationToken)
+    /// <returns>For the backup of a service, its groups and the index of the first one.</returns>
+    private static async Task<(long Index, long Bytes, string[]? Groups)> VerifyAsync(
+        string path, CancellationToken cancellationToken)
     {
         await using var file = File.OpenRead(path);
+        if (BackupFormat.IsOfService(file))
+        {
+            var all = await RaftServiceBackup.ReadAsync(file, only: null, keys: null, cancellationToken).ConfigureAwait(false);
+            return (all[0].Header.Last.Index.Value, file.Length, [.. all.Select(group => group.Journal.Group.Value)]);
+        }
+
         var index = await RaftBackup.VerifyAsync(file, cancellationToken).ConfigureAwait(false);
-        return (index.Value, file.Length);
+        return (index.Value, file.Length, null);
     }
 
     /// <summary>Prints how far a long download is, on standard error, so that it can be piped.</summary>

@@ -14,6 +14,7 @@ internal sealed class ClientCommand : Command
 {
     private readonly Option<Uri[]> _node;
     private readonly Option<bool> _json;
+    private Option<string>? _group;
 
     /// <param name="name">The command's name.</param>
     /// <param name="description">The help text.</param>
@@ -28,7 +29,15 @@ internal sealed class ClientCommand : Command
     }
 
     private ClientCommand(ClientCommand parent, string name, string description)
-        : base(name, description) => (_node, _json) = (parent._node, parent._json);
+        : base(name, description) => (_node, _json, _group) = (parent._node, parent._json, parent._group);
+
+    /// <summary>Adds <c>--group</c>, which selects a group of a service, also to the subcommands that are added later.</summary>
+    /// <param name="otherwise">What the command means without it.</param>
+    public ClientCommand WithGroupOption(string otherwise = "that of the URL")
+    {
+        Options.Add(_group = new("--group") { Description = $"The group of a service. Default: {otherwise}.", Recursive = true });
+        return this;
+    }
 
     /// <summary>Adds a subcommand. It has the same options, which may precede or follow its name.</summary>
     public ClientCommand AddSubcommand(string name, string description)
@@ -56,7 +65,12 @@ internal sealed class ClientCommand : Command
         };
         return await ReportAsync(
             parsed.InvocationConfiguration,
-            () => action(new ClientCall(parsed, api, parsed.GetValue(_json)), cancellationToken),
+            async () =>
+            {
+                if (_group is not null && parsed.GetValue(_group) is { } group)
+                    await ServiceGroups.SelectAsync(api, group, cancellationToken).ConfigureAwait(false);
+                return await action(new ClientCall(parsed, api, parsed.GetValue(_json)), cancellationToken).ConfigureAwait(false);
+            },
             cancellationToken).ConfigureAwait(false);
     });
 

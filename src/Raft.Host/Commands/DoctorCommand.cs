@@ -17,10 +17,9 @@ internal static class DoctorCommand
             + $"and what to do. Exit codes: 0 if nothing is wrong, {ExitCode.Warnings} for warnings, {ExitCode.Problems} for "
             + "problems.",
             "the response of /api/doctor");
-        command.Does(async (call, cancellationToken) =>
+        command.WithGroupOption("all").Does(async (call, cancellationToken) =>
         {
-            var doctor = await call.ShowAsync<DoctorAnswer>("/api/doctor", DoctorText.Write, cancellationToken)
-                .ConfigureAwait(false);
+            var doctor = await ShowAsync(call, cancellationToken).ConfigureAwait(false);
             return doctor.Severity switch
             {
                 "problem" => ExitCode.Problems,
@@ -29,5 +28,21 @@ internal static class DoctorCommand
             };
         });
         return command;
+    }
+
+    private static async Task<DoctorAnswer> ShowAsync(ClientCall call, CancellationToken cancellationToken)
+    {
+        var groups = await ServiceGroups.FindAsync(call.Api, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            var doctor = await call.ShowAsync<DoctorAnswer>("/api/doctor", DoctorText.Write, cancellationToken)
+                .ConfigureAwait(false);
+            ServiceGroups.WarnIfPartial(call, groups);
+            return doctor;
+        }
+        catch (CommandFailedException e) when (e.IsUnknownPath && groups is not null)
+        {
+            throw new CommandFailedException("this service has no doctor at this address: it must set Diagnostics in MapRaft.");
+        }
     }
 }

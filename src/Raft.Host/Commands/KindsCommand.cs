@@ -26,7 +26,7 @@ internal static class KindsCommand
         var command = new ClientCommand(
             "kinds",
             "Show the replicated actors of a service: all kinds with their calls and the busiest actors, the actors of one kind, "
-            + "or one actor. --node is the dashboard URL of one of their groups, such as http://localhost:5101/raft/bank-0.",
+            + "or one actor. --node is the URL of the service's dashboard, such as http://localhost:5101/raft.",
             "the response of /api/kinds")
         {
             kind, name, prefix, after, limit, consistency,
@@ -74,7 +74,7 @@ internal static class KindsCommand
         {
             throw new CommandFailedException(
                 "there are no replicated actors at this URL. Name the dashboard of one of their groups, such as "
-                + "--node http://localhost:5101/raft/bank-0; the service shows them if MapRaft has options.Actors.");
+                + "--node http://localhost:5101/raft; the service shows them if MapRaft has options.Actors.");
         }
     }
 

@@ -18,7 +18,7 @@ internal static class LogCommand
         var limit = NumberOption.Create(
             "--limit", "Maximum number of entries to show.", DefaultLimit, min: 1, ApiLimits.MaxLogPage);
         var command = new ClientCommand("log", "Show entries of a node's log.", "the response of /api/log") { from, limit };
-        command.Does((call, cancellationToken) =>
+        command.WithGroupOption().Does((call, cancellationToken) =>
             RunAsync(call, call.Parsed.GetValue(from), call.Parsed.GetValue(limit), cancellationToken));
         return command;
     }

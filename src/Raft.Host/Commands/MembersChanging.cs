@@ -48,6 +48,22 @@ internal sealed class MembersChanging(ClientCall call, MembersRequest request)
     /// <summary>How long the change may make no progress before the command stops waiting.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromMinutes(1);
 
+    /// <summary>Makes the change in one of several groups, unless it is made already, and joins it if it is under way.</summary>
+    /// <returns>Whether the group needed it.</returns>
+    /// <exception cref="CommandFailedException">The change was refused or cancelled, or makes no progress.</exception>
+    public async Task<bool> EnsureAsync(bool waits, CancellationToken cancellationToken)
+    {
+        var (members, _) = await call.Api.GetAsync<MembersAnswer>(Path, cancellationToken).ConfigureAwait(false);
+        if (members.Changing is false && IsDone(members) && !members.Nodes.Any(IsReplaced)) return false;
+        var node = members.Nodes.FirstOrDefault(n => n.NodeId == request.Node);
+        var isUnderWay = request.Goal == MembershipName.None
+            ? node?.Membership == MembershipName.Leaving
+            : node is { Membership: MembershipName.Joining } or { Learner.WillVote: true };
+        if (!isUnderWay) await RequestAsync(waits, cancellationToken).ConfigureAwait(false);
+        if (waits) await FollowAsync(cancellationToken).ConfigureAwait(false);
+        return true;
+    }
+
     /// <summary>Runs the command.</summary>
     /// <param name="waits">Whether to wait until the change is done.</param>
     /// <param name="cancellationToken">Stops waiting, not the change.</param>
@@ -131,6 +147,8 @@ internal sealed class MembersChanging(ClientCall call, MembersRequest request)
             return (null, "");
         }
     }
+
+    private bool IsReplaced(MemberViewAnswer node) => node.NodeId == request.Replaced && node.Membership == MembershipName.Voter;
 
     private bool IsDone(MembersAnswer members)
     {

@@ -17,7 +17,7 @@ internal static class MembersCommand
             "members",
             "Show or change the members of the group. Without a subcommand, raft members lists them.",
             "the response of /api/members");
-        command.Does(ListAsync);
+        command.WithGroupOption("all for a change, else that of the URL").Does(ListAsync);
         var list = command.AddSubcommand(
             "list",
             "List the members: role, replication lag, last contact, and the member's process in the Akka cluster.");
@@ -97,7 +97,7 @@ internal static class MembersCommand
         command.Does((call, cancellationToken) =>
         {
             var request = change(call.Parsed) with { IsForced = call.Parsed.GetValue(force) };
-            return new MembersChanging(call, request).RunAsync(!call.Parsed.GetValue(noWait), cancellationToken);
+            return new ServiceMembersChanging(call, request).RunAsync(!call.Parsed.GetValue(noWait), cancellationToken);
         });
     }
 

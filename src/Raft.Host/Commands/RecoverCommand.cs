@@ -55,6 +55,12 @@ internal static class RecoverCommand
     private static async Task<int> RunAsync(
         RecoverRequest request, Variables variables, InvocationConfiguration console, CancellationToken cancellationToken)
     {
+        if (DataFolder.IsOfService(request.Folder))
+        {
+            await ServiceFolderCommands.RecoverAsync(request, console.Output, cancellationToken).ConfigureAwait(false);
+            return ExitCode.Done;
+        }
+
         var before = await ReadAsync(request.Folder, variables, cancellationToken).ConfigureAwait(false);
         RecoverText.WriteState(console.Output, before);
         if (request.Members.Count == 0)
@@ -63,12 +69,7 @@ internal static class RecoverCommand
             return ExitCode.Done;
         }
 
-        Require(request, before);
-        var others = request.Members.Where(m => m != before.NodeId).ToArray();
-        RecoverText.WriteConsequences(console.Output, before, others);
-        if (!request.IsConfirmed
-            && !await Confirmation.IsGivenAsync(before.NodeId.Value, console.Output, cancellationToken).ConfigureAwait(false))
-            throw new CommandFailedException("nothing was changed.");
+        var others = await request.ConfirmAsync([before], console.Output, cancellationToken).ConfigureAwait(false);
         var cluster = new NewCluster(request.Folder, others, variables);
         cluster.SetOldJournalsAside(kept: before.NodeId, console.Output);
         var node = await cluster.BeginAsync(cancellationToken).ConfigureAwait(false);
@@ -88,18 +89,29 @@ internal static class RecoverCommand
             throw new CommandFailedException($"nothing was changed: {e.Message}");
         }
     }
+}
 
-    private static void Require(RecoverRequest request, NodeStatus before)
+/// <summary>The arguments of <c>raft recover</c>.</summary>
+/// <param name="Folder">The data folder.</param>
+/// <param name="Members">The members from now on; none to change nothing.</param>
+/// <param name="IsConfirmed">Whether the operator has confirmed already.</param>
+internal sealed record RecoverRequest(string Folder, IReadOnlyList<NodeId> Members, bool IsConfirmed)
+{
+    /// <summary>Checks the request against what the folder has of each group, and asks the operator.</summary>
+    /// <returns>The other members.</returns>
+    /// <exception cref="CommandFailedException">The request is wrong or needless, or the operator declined.</exception>
+    public async Task<NodeId[]> ConfirmAsync(NodeStatus[] groups, TextWriter output, CancellationToken cancellationToken)
     {
-        if (!request.Members.Contains(before.NodeId))
+        var node = groups[0].NodeId;
+        if (!Members.Contains(node))
             throw new CommandFailedException(
-                $"--members does not name {before.NodeId}, whose data continues the cluster.", ExitCode.BadUsage);
-        if (before.Members is [var only] && only.NodeId == before.NodeId && !before.AwaitsReadmission)
-            throw new CommandFailedException($"{before.NodeId} is already the only voter, so it needs no other node: start it.");
+                $"--members does not name {node}, whose data continues the cluster.", ExitCode.BadUsage);
+        if (groups.All(group => group.Members is [var only] && only.NodeId == node && !group.AwaitsReadmission))
+            throw new CommandFailedException($"{node} is already the only voter, so it needs no other node: start it.");
+        var others = Members.Where(m => m != node).ToArray();
+        RecoverText.WriteConsequences(output, groups[0], others);
+        return IsConfirmed || await Confirmation.IsGivenAsync(node.Value, output, cancellationToken).ConfigureAwait(false)
+            ? others
+            : throw new CommandFailedException("nothing was changed.");
     }
-
-    /// <param name="Folder">The data folder.</param>
-    /// <param name="Members">The members from now on; none to change nothing.</param>
-    /// <param name="IsConfirmed">Whether the operator has confirmed already.</param>
-    private sealed record RecoverRequest(string Folder, IReadOnlyList<NodeId> Members, bool IsConfirmed);
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Raft.Actors.Backups;
 using Raft.Actors.Protocol;
 using Raft.Host.Client;
 using Raft.Host.Hosting;
@@ -26,6 +27,7 @@ internal static class RestoreCommand
             + "folders.");
         members.Required = true;
         var trust = new Option<bool>("--trust") { Description = "With RAFT_SIGN_LOG: accept a backup with no valid signature." };
+        var group = new Option<string>("--group") { Description = "For a backup of one group of a service: the group's name." };
         var command = new Command(
             "restore",
             "Start a new cluster from a backup. Don't use it for a single node of a running cluster: raft members replace does "
@@ -35,6 +37,7 @@ internal static class RestoreCommand
             data,
             members,
             trust,
+            group,
         };
         command.SetAction((parsed, cancellationToken) =>
         {
@@ -43,9 +46,11 @@ internal static class RestoreCommand
                 console,
                 () => RunAsync(
                     parsed.GetRequiredValue(file),
-                    parsed.GetRequiredValue(data),
-                    parsed.GetRequiredValue(members),
-                    parsed.GetValue(trust),
+                    new RestoreRequest(
+                        parsed.GetRequiredValue(data),
+                        parsed.GetRequiredValue(members),
+                        parsed.GetValue(trust),
+                        parsed.GetValue(group)),
                     variables,
                     console,
                     cancellationToken),
@@ -55,9 +60,10 @@ internal static class RestoreCommand
     }
 
     private static async Task<int> RunAsync(
-        string file, string folder, NodeId[] members, bool isTrusted, Variables variables, InvocationConfiguration console,
+        string file, RestoreRequest request, Variables variables, InvocationConfiguration console,
         CancellationToken cancellationToken)
     {
+        var (folder, members, isTrusted, group) = request;
         if (!RestoreFolder.IsEmpty(folder))
             throw new CommandFailedException(
                 $"{folder} is not empty, and nothing was changed. Name a folder for the new cluster.", ExitCode.BadUsage);
@@ -65,6 +71,14 @@ internal static class RestoreCommand
         try
         {
             await using var backup = File.OpenRead(file);
+            if (group is not null || (backup.CanSeek && BackupFormat.IsOfService(backup)))
+            {
+                var keys = OfflineNode.KeysOf(members[0], variables);
+                await ServiceFolderCommands.RestoreAsync(backup, request, keys, console.Output, cancellationToken)
+                    .ConfigureAwait(false);
+                return ExitCode.Done;
+            }
+
             using var target = new RestoreFolder(folder);
             var cluster = new NewCluster(target.Unfinished, members[1..], variables);
             await OfflineNode.VerifyAsync(members[0], variables, backup, isTrusted, cancellationToken).ConfigureAwait(false);
@@ -82,3 +96,10 @@ internal static class RestoreCommand
         }
     }
 }
+
+/// <summary>The arguments of <c>raft restore</c>.</summary>
+/// <param name="Folder">The data folder of the first member.</param>
+/// <param name="Members">All members.</param>
+/// <param name="IsTrusted">Whether a node that signs its log takes the backup without a valid signature.</param>
+/// <param name="Group">The group, if the backup is that of one group of a service; otherwise null.</param>
+internal sealed record RestoreRequest(string Folder, NodeId[] Members, bool IsTrusted, string? Group);

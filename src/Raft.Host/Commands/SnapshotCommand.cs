@@ -14,7 +14,7 @@ internal static class SnapshotCommand
             "snapshot",
             "Make a node take a snapshot of its state and drop the log entries that the snapshot replaces.",
             "the response of /api/snapshot");
-        command.Does(RunAsync);
+        command.WithGroupOption().Does(RunAsync);
         return command;
     }
 

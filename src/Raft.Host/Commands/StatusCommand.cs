@@ -16,7 +16,7 @@ internal static class StatusCommand
             "status",
             "Show a node and its view of the cluster: roles, terms and log positions.",
             "the response of /api/status, with that of /api/cluster as the property 'cluster',");
-        command.Does(RunAsync);
+        command.WithGroupOption().Does(RunAsync);
         return command;
     }
 

@@ -23,7 +23,8 @@ internal static class TransferCommand
         {
             target,
         };
-        command.Does((call, cancellationToken) => RunAsync(call, call.Parsed.GetValue(target), cancellationToken));
+        command.WithGroupOption()
+            .Does((call, cancellationToken) => RunAsync(call, call.Parsed.GetValue(target), cancellationToken));
         return command;
     }
 

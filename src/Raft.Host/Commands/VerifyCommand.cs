@@ -1,17 +1,19 @@
 using System.CommandLine;
 using System.Security.Cryptography;
 using System.Text.Json;
+using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.Backups;
+using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 using Raft.Actors.Remote.Security;
 using Raft.Actors.Remote.Signing;
+using Raft.Actors.Sqlite;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Access;
 using Raft.Host.Client;
 using Raft.Host.Hosting;
 using Raft.Host.Rendering;
-using Raft.Host.Signing;
 using Raft.Programs.Configuration;
 using Raft.Programs.Security;
 
@@ -59,7 +61,7 @@ internal static class VerifyCommand
     {
         var index = new Argument<long>("INDEX") { Description = "The index that the write printed." };
         var command = new ClientCommand("receipt", "Print a receipt that a write is committed, for raft verify.", "it") { index };
-        command.Does(async (call, cancellationToken) => await call.Out.WriteLineAsync(
+        command.WithGroupOption().Does(async (call, cancellationToken) => await call.Out.WriteLineAsync(
             await call.Api.GetTextAsync($"/api/receipts/{call.Parsed.GetValue(index)}", cancellationToken)));
         return command;
     }
@@ -69,8 +71,15 @@ internal static class VerifyCommand
     {
         try
         {
+            if (DataFolder.IsOfService(path)) return await VerifyServiceAsync(path, keys, cancellationToken);
             if (Directory.Exists(path)) return await VerifyJournalAsync(path, keys, variables, cancellationToken);
             await using var file = File.OpenRead(path);
+            if (BackupFormat.IsOfService(file))
+            {
+                var groups = await RaftServiceBackup.ReadAsync(file, only: null, keys, cancellationToken);
+                return ["The backup matches its signatures.", .. groups.Select(g => DescribeWithGroup(g.Header.Signature!.Head))];
+            }
+
             return ReceiptIn(file) is { } receipt
                 ? VerifyReceipt(receipt, keys, signers)
                 : ["The backup matches its signatures.", Describe(await RaftBackup.VerifyAsync(file, keys, cancellationToken))];
@@ -83,7 +92,8 @@ internal static class VerifyCommand
         {
             throw new CommandFailedException($"{path} is not a receipt. Save what raft receipt prints, unchanged.");
         }
-        catch (Exception e) when (e is InvalidDataException or NotSupportedException || CertificateFolder.IsProblem(e))
+        catch (Exception e) when (
+            e is InvalidDataException or NotSupportedException or RaftConfigurationException || CertificateFolder.IsProblem(e))
         {
             throw new CommandFailedException($"{path}: {e.Message}");
         }
@@ -109,6 +119,18 @@ internal static class VerifyCommand
             : throw new CommandFailedException($"the log of {status.NodeId} is empty, so nothing in it is signed.");
     }
 
+    private static async Task<string[]> VerifyServiceAsync(string path, CertificateKeys keys, CancellationToken cancellation)
+    {
+        await using var folder = await ServiceFolder.OpenAsync(path, cancellation);
+        var groups = await folder.ReadAsync(keys, cancellation);
+        if (groups.FirstOrDefault(group => group.Status is null) is { } failed)
+            throw new CommandFailedException($"group {failed.Name}: {failed.Problem}.");
+        string[] signed = [.. groups.SelectMany(group => group.Status!.Verified is { Count: > 0 } heads
+            ? heads.Select(DescribeWithGroup)
+            : throw new CommandFailedException($"the log of group {group.Name} is empty, so nothing in it is signed."))];
+        return [$"The journals of {folder.Node} match their signatures.", .. signed, MayBeOld];
+    }
+
     private static string[] VerifyReceipt(Receipt receipt, CertificateKeys keys, int needed)
     {
         var entry = receipt.Verify(keys);
@@ -124,6 +146,8 @@ internal static class VerifyCommand
                 : Array.Empty<string>(),
         ];
     }
+
+    private static string DescribeWithGroup(Head head) => $"  {head.Group}: {Describe(head).TrimStart()}";
 
     private static string Describe(Head head) =>
         $"  {head.Signer} of cluster {head.Cluster} signed the {(head.Claim == Claim.Snapshot ? "snapshot" : "log")} up to entry "

@@ -1,5 +1,6 @@
 using Raft.Actors.Protocol;
 using Raft.Actors.Sql;
+using Raft.Actors.Sqlite;
 using Raft.Programs.Configuration;
 
 namespace Raft.Host.Hosting;
@@ -11,7 +12,7 @@ namespace Raft.Host.Hosting;
 internal sealed class DataFolder : IDisposable
 {
     /// <summary>The folder inside it in which a restore writes.</summary>
-    public const string UnfinishedRestore = "restore.unfinished";
+    public const string UnfinishedRestore = ServiceFolder.UnfinishedRestore;
 
     private const string NameFile = "node-id";
 
@@ -29,6 +30,9 @@ internal sealed class DataFolder : IDisposable
     /// Returns whether a folder belongs to a single node; a folder that replicas share contains one folder per node.
     /// </summary>
     public static bool IsOfOneNode(string path) => File.Exists(Path.Combine(path, NameFile));
+
+    /// <summary>Returns whether a folder is that of a service with <c>WithSqliteJournal</c>, and not of this program.</summary>
+    public static bool IsOfService(string path) => !IsOfOneNode(path) && ServiceFolder.Exists(path);
 
     /// <summary>Returns the names of the nodes whose data are in a folder, or in the folders of replicas inside it.</summary>
     /// <exception cref="StartupException">The folder can't be read.</exception>

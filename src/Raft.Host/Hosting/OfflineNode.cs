@@ -3,7 +3,6 @@ using Raft.Actors.Backups;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
-using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
 using Raft.Actors.Remote.Security;
 using Raft.Actors.Remote.Signing;
@@ -29,13 +28,6 @@ internal sealed class OfflineNode : IAsyncDisposable
         akka { actor.provider = local, loglevel = ERROR }
         raft { bootstrap-expect = 9, transfer-at-shutdown = off }
         """;
-
-    /// <summary>A journal of gigabytes takes minutes to read.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromHours(1);
-    private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(500);
-
-    /// <summary>How often a restarting node is asked again; a journal that keeps failing ends the command.</summary>
-    private const int MaxRestartAsks = 10;
 
     private readonly DataFolder _data;
     private readonly ActorSystem _system;
@@ -126,26 +118,7 @@ internal sealed class OfflineNode : IAsyncDisposable
 
     /// <summary>Reads the journal and returns the node's status.</summary>
     /// <exception cref="NodeDownException">The journal belongs to no cluster, or is damaged.</exception>
-    public async Task<NodeStatus> ReadAsync(CancellationToken cancellationToken)
-    {
-        var restarts = 0;
-        for (var waited = TimeSpan.Zero; ; waited += AskInterval)
-        {
-            try
-            {
-                return await _group.GetStatusAsync(AskInterval, cancellationToken: cancellationToken).ConfigureAwait(false);
-            }
-            catch (NoAnswerException) when (waited < Patience)
-            {
-                // A node that halts while it reads its journal never answers. Its supervisor answers the next request.
-            }
-            catch (NodeDownException e) when (e.Down.Reason == RaftNodeSupervisor.Restarting && ++restarts <= MaxRestartAsks)
-            {
-                // On a busy machine the journal can lose its session in PostgreSQL, and the node reads it again.
-                await Task.Delay(AskInterval, cancellationToken).ConfigureAwait(false);
-            }
-        }
-    }
+    public Task<NodeStatus> ReadAsync(CancellationToken cancellationToken) => JournalStatus.ReadAsync(_group, cancellationToken);
 
     /// <summary>Waits until the node leads and has committed an entry of its term.</summary>
     /// <exception cref="NodeDownException">The node has halted.</exception>
@@ -157,7 +130,8 @@ internal sealed class OfflineNode : IAsyncDisposable
         return await ReadAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    private static CertificateKeys? KeysOf(NodeId node, Variables variables) =>
+    /// <summary>Returns the keys of a node that signs its log; null for one that does not.</summary>
+    public static CertificateKeys? KeysOf(NodeId node, Variables variables) =>
         PeerSecurity.Read(variables) is { SignsLog: true } security
             ? new(security.CredentialsOf(new(variables.Cluster(), PeerKind.Node, node.Value)))
             : null;

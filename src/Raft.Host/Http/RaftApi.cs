@@ -70,8 +70,7 @@ internal static class RaftApi
             AllowChanges = true,
             MaxWatches = (options.MaxWatches, ApiEnvironment.MaxWatchesVariable),
         }.Map(routes);
-        new OperatorRoutes(group).Map(routes);
-        new ReceiptRoutes(group, options.Credentials is { } credentials ? new(credentials) : null).Map(routes);
+        ProgramRoutes.Map(routes, group, options);
         if (tokens is not null) new AccessRoutes(access, tokens, options.Time).Map(routes);
         if (tokens?.Logins is { } logins) new LoginRoutes(logins, tokens, audit, options).Map(routes);
         more(routes);

@@ -7,6 +7,7 @@ internal static class DoctorText
 {
     private const int SeverityWidth = 9;
     private const int SubjectWidth = 15;
+    private const int MaxGroups = 8;
 
     /// <summary>Writes the findings, within the width of the terminal.</summary>
     public static void Write(TextWriter output, DoctorAnswer doctor) => Write(output, doctor, Terminal.For(output).Profile.Width);
@@ -18,7 +19,7 @@ internal static class DoctorText
         foreach (var finding in doctor.Findings)
         {
             var label = finding.Severity.PadRight(SeverityWidth) + finding.Subject.PadRight(SubjectWidth);
-            Terminal.WriteHanging(output, label, finding.What, width, ToneOf(finding.Severity));
+            Terminal.WriteHanging(output, label, GroupsOf(finding) + finding.What, width, ToneOf(finding.Severity));
             if (finding.Severity != "ok" && finding.Advice is { } advice)
                 Terminal.WriteHanging(output, $"{new string(' ', SeverityWidth + SubjectWidth)}→ ", advice, width);
         }
@@ -26,6 +27,13 @@ internal static class DoctorText
         output.WriteLine();
         Terminal.WriteLine(output, Summary(doctor.Findings), ToneOf(doctor.Severity));
     }
+
+    private static string GroupsOf(FindingAnswer finding) => finding.Groups switch
+    {
+        null or [] => "",
+        { Count: <= MaxGroups } groups => $"{string.Join(", ", groups)}: ",
+        var groups => $"{string.Join(", ", groups.Take(MaxGroups))} and {groups.Count - MaxGroups} more: ",
+    };
 
     private static string Summary(IReadOnlyList<FindingAnswer> findings)
     {

@@ -1,11 +1,14 @@
 using Raft.Actors.Formatting;
 using Raft.Actors.Protocol;
+using Raft.Actors.Sqlite;
 
 namespace Raft.Host.Rendering;
 
 /// <summary>Formats the output of <c>raft recover</c>.</summary>
 internal static class RecoverText
 {
+    private const string NoOldNode = "Make sure that no node of the old cluster is running, or starts again with its data.";
+
     /// <summary>Writes what the node's journal has.</summary>
     public static void WriteState(TextWriter output, NodeStatus node) => output.WriteLine(
         $"""
@@ -13,6 +16,27 @@ internal static class RecoverText
         Its log ends with entry {Readable.Number(node.LastLogIndex.Value)} of term {Readable.Number(node.LastLogTerm.Value)}.
 
         """);
+
+    /// <summary>Writes what the folder of a service has.</summary>
+    public static void WriteGroups(TextWriter output, NodeId node, IReadOnlyList<StoredGroup> groups)
+    {
+        output.WriteLine($"{node} has these groups:");
+        foreach (var (name, status, problem) in groups)
+            output.WriteLine(Terminal.Printable(status is null
+                ? $"  {name} can't continue from here, and its state would be lost: {problem}."
+                : $"  {name}: cluster {status.ClusterId}, voters {Names(status.Members.Select(m => m.NodeId))}; its log "
+                    + $"ends with entry {Readable.Number(status.LastLogIndex.Value)} of term {status.LastLogTerm}."));
+        output.WriteLine();
+    }
+
+    /// <summary>Writes the result for a service, and what to do next.</summary>
+    public static void WriteServiceDone(TextWriter output, string result, NodeId node, IReadOnlyList<NodeId> others)
+    {
+        Terminal.WriteLine(output, result, Tone.Good);
+        output.WriteLine(NoOldNode);
+        output.WriteLine(HowToStart(node, others));
+        output.WriteLine("If RaftOptions.ClusterId is set, change it to the new id first.");
+    }
 
     /// <summary>Writes how to decide, for an operator who has changed nothing yet.</summary>
     public static void WriteSteps(TextWriter output, NodeStatus node, string folder) => output.WriteLine(
@@ -60,7 +84,7 @@ internal static class RecoverText
             $"{node.NodeId} is the only voter of cluster {node.ClusterId}, which has all entries up to "
             + $"{Readable.Number(node.CommitIndex.Value)}.",
             Tone.Good);
-        output.WriteLine("Make sure that no node of the old cluster is running, or starts again with its data.");
+        output.WriteLine(NoOldNode);
         if (setAside is not null)
             output.WriteLine(
                 $"""
@@ -69,12 +93,13 @@ internal static class RecoverText
                 cluster would serve again, even with empty data folders. It deletes nothing:
                   {setAside}
                 """);
-        output.WriteLine(
-            others.Count == 0
-                ? $"Start {node.NodeId} as before."
-                : $"Start {node.NodeId} as before, and then {Names(others)} with empty data folders.");
+        output.WriteLine(HowToStart(node.NodeId, others));
         output.WriteLine("If RAFT_CLUSTER_ID is set anywhere, change it to the new id first.");
     }
+
+    private static string HowToStart(NodeId node, IReadOnlyList<NodeId> others) => others.Count == 0
+        ? $"Start {node} as before."
+        : $"Start {node} as before, and then {Names(others)} with empty data folders.";
 
     private static string Names(IEnumerable<NodeId> nodes) => string.Join(", ", nodes);
 }

@@ -33,7 +33,7 @@ internal static class Node
 
         var app = builder.Build();
         app.UseExceptionHandler();
-        app.MapRaft();
+        app.MapRaft("/raft", options => (options.AllGroups, options.Diagnostics) = (true, true));
         app.MapRaftHealthChecks();
         app.MapGet("/stock/{item}", async (string item, StockClient stock) =>
             (await stock.QueryAsync(new GetCount(item))).Answer);

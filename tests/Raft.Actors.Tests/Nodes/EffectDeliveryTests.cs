@@ -2,6 +2,8 @@ using Akka.Actor;
 using Akka.Configuration;
 using Raft.Actors.Configuration;
 using Raft.Actors.Delivery;
+using Raft.Actors.Effects;
+using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Tests.Fixtures;
 using Xunit;
@@ -25,5 +27,53 @@ public sealed class EffectDeliveryTests() : PatientTestKit(ConfigurationFactory.
         delivery.Tell(new DueEffects([], NextIn: null));
 
         ExpectMsg<TakeEffects>();
+    }
+
+    [Fact]
+    public void A_hold_begins_no_delivery_and_removes_no_effect_until_it_ends()
+    {
+        var (first, second) = (new Effect(Guid.NewGuid(), default, default), new Effect(Guid.NewGuid(), default, default));
+        var receiver = new TaskCompletionSource();
+        var delivery = Delivery(effect => effect == first ? receiver.Task : throw new InvalidOperationException("It began."));
+        delivery.Tell(new DueEffects([first], NextIn: null));
+        delivery.Tell(EffectsEmitted.Instance);
+        ExpectMsg<TakeEffects>();
+        Assert.False(Hold(delivery, 60_000));
+
+        receiver.SetResult();
+        delivery.Tell(new DueEffects([second], NextIn: null));
+
+        Assert.True(Hold(delivery, 60_000));
+        delivery.Tell(new GetFailedEffects(1));
+        Assert.Empty(ExpectMsg<FailedEffect[]>());
+        Assert.True(Hold(delivery, 0));
+        Assert.Equal([first.Id], EffectIds.Decode(ExpectMsg<Propose>().Proposals[0].Command));
+        ExpectMsg<TakeEffects>();
+    }
+
+    [Fact]
+    public void A_hold_that_is_not_renewed_ends_by_itself_and_its_holder_learns_that()
+    {
+        var delivery = Delivery(_ => Task.CompletedTask);
+        delivery.Tell(new DueEffects([], NextIn: null));
+
+        Hold(delivery, 1);
+
+        ExpectMsg<TakeEffects>();
+        Assert.False(Hold(delivery, 0));
+    }
+
+    private IActorRef Delivery(Func<Effect, Task> deliver)
+    {
+        var settings = new RaftSettings(Sys.Settings.Config);
+        var delivery = ChildActorOf(ActorProps.Create(() => new EffectDelivery(settings, (effect, _) => deliver(effect))));
+        ExpectMsg<TakeEffects>();
+        return delivery;
+    }
+
+    private bool Hold(IActorRef delivery, long milliseconds)
+    {
+        delivery.Tell(new HoldEffects("n1", milliseconds), TestActor);
+        return ExpectMsg<EffectsHeld>().WasHeld;
     }
 }

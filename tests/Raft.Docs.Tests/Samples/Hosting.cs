@@ -4,7 +4,6 @@ using Akka.Hosting;
 using Akka.Remote.Hosting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
-using Orders = Seats.Domain.SeatPlan;
 using Raft.Actors.AspNetCore;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
@@ -12,6 +11,7 @@ using Raft.Actors.Hosting;
 using Raft.Actors.Postgres;
 using Raft.Actors.StateMachines.KeyValue;
 using Seats.Domain;
+using Orders = Seats.Domain.SeatPlan;
 using Stock = Raft.Actors.StateMachines.KeyValue.KeyValueStore;
 
 namespace Raft.Docs.Tests.Samples;
@@ -91,8 +91,9 @@ internal static class Hosting
 
         app.MapRaft("/ops/seats", options =>
         {
-            options.Group = "seats";                       // if there are several groups
-            options.AllowChanges = true;                   // transfer the leadership, take snapshots, change members
+            options.AllGroups = true;                      // or options.Group = "seats", for only that one
+            options.Diagnostics = true;                    // raft doctor, raft actors
+            options.AllowChanges = true;                   // transfers, snapshots, members, backups, receipts
             options.Hosts.Add("*.example.com");            // host names that browsers use
         }).RequireAuthorization("operators");
     }

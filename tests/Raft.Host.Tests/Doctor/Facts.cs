@@ -2,6 +2,7 @@ using Raft.Actors.Doctor;
 using Raft.Actors.Groups;
 using Raft.Actors.Monitoring;
 using Raft.Actors.Protocol;
+using Raft.Host.Api;
 using Xunit;
 
 namespace Raft.Host.Tests.Doctor;
@@ -23,7 +24,10 @@ internal static class Facts
         [.. Names.Select(DiagnosticsOf)],
         [.. Names.Select(n => new AkkaMember(Address(n).Address, n, "up", ["raft"], IsReachable: true))],
         [Elected(N1, term: 7, minutesAgo: 5)],
-        Now);
+        Now)
+    {
+        Names = VariableNames.All,
+    };
 
     /// <summary>A node became leader.</summary>
     public static NodeTransition Elected(NodeId node, long term, int minutesAgo) => new(

@@ -77,7 +77,7 @@ public sealed class RulesTests
     [Fact]
     public void Without_anybody_who_answers_the_rules_still_speak()
     {
-        var findings = Diagnosis.Of(new ClusterFacts(null, [], [], [], [], Healthy.At));
+        var findings = Diagnosis.Of(new ClusterFacts(null, [], [], [], [], Healthy.At) { Names = Healthy.Names });
 
         var leader = Assert.Single(findings);
         Assert.Equal(Severity.Problem, leader.Severity);

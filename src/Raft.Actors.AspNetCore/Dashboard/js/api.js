@@ -4,8 +4,12 @@ import { nodeClock } from "./time.js";
 const patience = 15_000;
 const prefix = document.querySelector('meta[name="raft-api"]').content;
 
+/** The group of a service that the page's address selects; null for the default one. */
+export const selectedGroup = new URLSearchParams(location.search).get("group") || null;
+
 /** Returns the URL of a path of the API. */
-const addressOf = path => `${prefix}/${path}`;
+const addressOf = path =>
+  `${prefix}/${path}${selectedGroup ? `${path.includes("?") ? "&" : "?"}group=${encodeURIComponent(selectedGroup)}` : ""}`;
 
 /** The token or the session that every request carries; null for none. */
 let secret = null;

@@ -1,7 +1,7 @@
 // Connects the parts of the page.
 import { actions } from "./actions.js";
 import { Actors } from "./actors.js";
-import { isStatusView, operations } from "./api.js";
+import { isStatusView, operations, selectedGroup } from "./api.js";
 import { watchAudit } from "./audit.js";
 import { Cluster } from "./cluster.js";
 import { byId, mark, onNextFrame, refill, make, say } from "./dom.js";
@@ -33,7 +33,7 @@ const nodes = new Nodes(cluster, role === "admin" ? [...actions, ...memberAction
 const log = new LogView(cluster);
 const history = new History();
 const events = new Events();
-const store = operations.has("PUT kv/{**key}") ? startStore() : null;
+const store = operations.has("PUT kv/{**key}") && !selectedGroup ? startStore() : null;
 const faults = operations.has("GET dev/faults") ? new Faults(cluster, () => draw()) : null;
 const stream = new EventStream("events");
 if (operations.has("GET kinds")) new Actors().start();

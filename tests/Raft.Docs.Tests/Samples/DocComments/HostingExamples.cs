@@ -6,6 +6,7 @@ using Raft.Actors.AspNetCore;
 using Raft.Actors.Clients;
 using Raft.Actors.Hosting;
 using Raft.Actors.Remote;
+using Raft.Actors.Sqlite;
 using Orders = Seats.Domain.SeatPlan;
 
 namespace Raft.Docs.Tests.Samples.DocComments;
@@ -20,6 +21,13 @@ internal static class HostingExamples
             options.NodeId = "n1";
             options.Members = ["n1=10.0.0.1:4053", "n2=10.0.0.2:4053", "n3=10.0.0.3:4053"];
         });
+    }
+
+    public static async Task RestoreAsync()
+    {
+        await using var node = await RaftOfflineNode.OpenAsync("shop", "n1", akka => akka.WithSqliteJournal("data/n1"));
+        await using var backup = File.OpenRead("shop.backup");
+        await node.RestoreAsync(backup, ["n1", "n2", "n3"]);
     }
 
     public static void Tls(AkkaConfigurationBuilder akka)

@@ -1,31 +1,37 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Api;
-using Raft.Actors.AspNetCore.Http;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 using Raft.Actors.Quorums;
-using Raft.Actors.Remote.Signing;
 using Raft.Actors.Signing;
-using Raft.Actors.StateMachines.KeyValue;
-using Raft.Host.Access;
-using Raft.Host.Signing;
 
-namespace Raft.Host.Http;
+namespace Raft.Actors.AspNetCore.Http;
 
 /// <summary>Serves <c>/api/receipts</c>: collects the signatures of a majority that an entry is committed.</summary>
-/// <param name="group">The group.</param>
-/// <param name="keys">Verifies the signatures; null in a process without certificates.</param>
-internal sealed class ReceiptRoutes(IRaftGroup group, CertificateKeys? keys)
+/// <param name="group">Chooses the group.</param>
+/// <param name="keysOf">Returns what verifies a group's signatures; null in a process without keys.</param>
+/// <param name="howToSign">The setting that makes nodes sign their logs, as the reader knows it.</param>
+internal sealed class ReceiptRoutes(GroupChoice group, Func<IRaftGroup, INodeKeys?> keysOf, string howToSign)
 {
     /// <summary>Followers learn with the next heartbeat that an entry is committed.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(25);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
-    private static readonly ProblemExample Unsigned =
-        new("Not signed", "The cluster does not sign its log. See RAFT_SIGN_LOG in docs/signed-log.md.");
 
-    private static RouteDocument Document => new("getReceipt", "Inspection", "Get a receipt that a write is committed")
+    /// <summary>Throws a <see cref="RequestProblemException"/> if the sender of a request may not read an entry.</summary>
+    public Action<HttpContext, LogEntry> Authorize { get; init; } = (_, _) => { };
+
+    /// <summary>Says who may, as a sentence for the documentation.</summary>
+    public string Rule { get; init; } = "";
+
+    private ProblemExample Unsigned =>
+        new("Not signed", $"The cluster does not sign its log. See {howToSign} in docs/signed-log.md.");
+
+    private RouteDocument Document => new("getReceipt", "Inspection", "Get a receipt that a write is committed")
     {
-        Description = "Needs `RAFT_SIGN_LOG`. `raft verify` checks the receipt without the cluster. An entry "
-            + "that writes no key needs the role `admin`.",
+        Description = $"Needs {howToSign}. `raft verify` checks the receipt without the cluster. {Rule}".TrimEnd(),
         Parameters = [ApiDocument.Path("index", "The `index` in the response to the write.", "1")],
         Answer = "The entry, and the signatures of a majority of the voters.",
         Example = new Receipt("81677e08", "default", 12, [8, 12], [new ReceiptSignature("n1", [48, 130], [48, 69])]),
@@ -51,26 +57,27 @@ internal sealed class ReceiptRoutes(IRaftGroup group, CertificateKeys? keys)
         var index = long.TryParse($"{request.RouteValues["index"]}", out var number) && number > 0
             ? new LogIndex(number)
             : throw RequestProblemException.BadRequest("Invalid index", "The index must be a whole number, 1 or greater.");
-        var leader = await group.GetMembersAsync(ApiLimits.NodeTimeout, cancellationToken).ConfigureAwait(false);
-        var page = await group.GetLogAsync(index, 1, Patience, leader.NodeId, cancellationToken).ConfigureAwait(false);
+        var meant = group.Of(request);
+        var leader = await meant.GetMembersAsync(ApiLimits.NodeTimeout, cancellationToken).ConfigureAwait(false);
+        var page = await meant.GetLogAsync(index, 1, Patience, leader.NodeId, cancellationToken).ConfigureAwait(false);
         if (page.Entries is not [var entry] || entry.Index != index || index > page.CommitIndex)
             throw new RequestProblemException(
                 StatusCodes.Status404NotFound,
                 "No such entry",
                 $"The leader has the committed entries {page.FirstIndex} to {page.CommitIndex}.");
-        if (request.HttpContext.Features.Get<Caller>() is { Role: < Role.Admin } && !KeyValueDescription.IsWrite(entry.Command))
-            throw new RequestProblemException(
-                StatusCodes.Status403Forbidden, "Forbidden", $"Entry {index} writes no key, so it needs the role admin.");
-        if (page.Receipt is not { Head: var head } || keys is null)
+        Authorize(request.HttpContext, entry);
+        if (page.Receipt is not { Head: var head } || keysOf(meant) is not { } keys)
             throw new RequestProblemException(StatusCodes.Status409Conflict, Unsigned.Title, Unsigned.Detail);
-        return RaftJson.Answer(Receipt.Of(entry, await CollectAsync(head, leader.Members).ConfigureAwait(false)));
+        return RaftJson.Answer(Receipt.Of(entry, await CollectAsync(meant, keys, head, leader.Members).ConfigureAwait(false)));
     }
 
-    private async Task<IReadOnlyList<SignedHead>> CollectAsync(Head head, IReadOnlyList<MemberStatus> voters)
+    private static async Task<IReadOnlyList<SignedHead>> CollectAsync(
+        IRaftGroup meant, INodeKeys keys, Head head, IReadOnlyList<MemberStatus> voters)
     {
         using var done = new CancellationTokenSource(Patience);
         var signatures = new List<SignedHead>();
-        await foreach (var asked in Task.WhenEach(voters.Select(v => AskAsync(head with { Signer = v.NodeId }, done.Token))))
+        var answers = voters.Select(voter => AskAsync(meant, keys, head with { Signer = voter.NodeId }, done.Token));
+        await foreach (var asked in Task.WhenEach(answers).ConfigureAwait(false))
         {
             if (await asked.ConfigureAwait(false) is { } signed) signatures.Add(signed);
             if (signatures.Count >= Majority.Of(voters.Count)) await done.CancelAsync().ConfigureAwait(false);
@@ -86,15 +93,15 @@ internal sealed class ReceiptRoutes(IRaftGroup group, CertificateKeys? keys)
     }
 
     /// <returns>Null if the node does not sign this statement in time.</returns>
-    private async Task<SignedHead?> AskAsync(Head head, CancellationToken done)
+    private static async Task<SignedHead?> AskAsync(IRaftGroup meant, INodeKeys keys, Head head, CancellationToken done)
     {
         try
         {
             while (true)
             {
-                var page = await group.GetLogAsync(head.Last.Index, 1, Patience, head.Signer, done).ConfigureAwait(false);
+                var page = await meant.GetLogAsync(head.Last.Index, 1, Patience, head.Signer, done).ConfigureAwait(false);
                 if (page.Receipt is { } signed)
-                    return signed.Head == head && LogAuthenticator.ProblemOf(signed, keys!) is null ? signed : null;
+                    return signed.Head == head && LogAuthenticator.ProblemOf(signed, keys) is null ? signed : null;
                 await Task.Delay(Pause, done).ConfigureAwait(false);
             }
         }

@@ -4,7 +4,7 @@ using Raft.Actors.Protocol;
 using Raft.Actors.Serialization;
 using Raft.Actors.Signing;
 
-namespace Raft.Host.Signing;
+namespace Raft.Actors.AspNetCore.Answers;
 
 /// <summary>Proves to whoever has the CA that nodes call an entry committed. The signatures cover all of its fields.</summary>
 internal sealed record Receipt(

@@ -1,0 +1,66 @@
+using Akka.Actor;
+using Raft.Actors.Configuration;
+using Raft.Actors.Protocol;
+using Raft.Actors.Runtime;
+
+namespace Raft.Actors.Backups;
+
+/// <summary>
+/// Writes the backup of one group to a node's journal. Each step returns when it is on disk, and throws an
+/// <see cref="IOException"/> if the journal is in use or fails.
+/// </summary>
+internal sealed class JournalImport : IAsyncDisposable
+{
+    private readonly SnapshotBytes _header;
+    private readonly IActorRef _import;
+    private readonly Task _stopped;
+
+    /// <param name="system">An ActorSystem whose journal is the node's.</param>
+    /// <param name="settings">The settings of the node.</param>
+    /// <param name="header">The header of the backup.</param>
+    public JournalImport(ActorSystem system, RaftSettings settings, SnapshotBytes header)
+    {
+        var numbers = NewNumbers();
+        _header = header;
+        _import = system.ActorOf(ActorProps.Create(() => new SnapshotImport(settings, header, numbers)));
+        _stopped = _import.WatchAsync();
+    }
+
+#pragma warning disable RS0030 // The ids must differ from all others, so they can't be repeatable.
+    /// <summary>Returns a source of ids for a new cluster and its journals.</summary>
+    public static UnusedNumbers NewNumbers() => new(new Random());
+#pragma warning restore RS0030
+
+    /// <summary>Returns the cluster if the journal has just this backup, and no node has used it; null if it is empty.</summary>
+    public async Task<ClusterId?> FindAsync(CancellationToken cancellationToken) =>
+        await AskAsync(SnapshotImport.Find.Instance, cancellationToken).ConfigureAwait(false) as ClusterId?;
+
+    /// <summary>Begins the history of a new cluster. A node that starts on the journal halts until that is complete.</summary>
+    public Task BeginAsync(ClusterId cluster, CancellationToken cancellationToken) =>
+        AskAsync(new SnapshotImport.Renumber(cluster), cancellationToken);
+
+    /// <summary>Writes the bytes of the snapshot.</summary>
+    /// <returns>Their hash.</returns>
+    /// <exception cref="InvalidDataException">They are damaged or incomplete.</exception>
+    public Task<Digest> WriteAsync(Stream backup, CancellationToken cancellationToken) =>
+        RaftBackup.ReadBytesAsync(backup, _header, bytes => AskAsync(bytes, cancellationToken), cancellationToken);
+
+    /// <inheritdoc cref="SnapshotImport.Complete"/>
+    public Task CompleteAsync(Digest state, ClusterRecovery? recovery, CancellationToken cancellationToken) =>
+        AskAsync(new SnapshotImport.Complete(state, recovery), cancellationToken);
+
+    public async ValueTask DisposeAsync()
+    {
+        _import.Tell(PoisonPill.Instance);
+        await _stopped.ConfigureAwait(false);
+    }
+
+    private async Task<object> AskAsync(object message, CancellationToken cancellationToken)
+    {
+        var asked = _import.Ask<object>(message, Timeout.InfiniteTimeSpan, cancellationToken);
+        await Task.WhenAny(asked, _stopped).ConfigureAwait(false);
+        if (!asked.IsCompleted) throw new IOException("The journal can't be read or written. See the log.");
+        var answer = await asked.ConfigureAwait(false);
+        return answer is Status.Failure { Cause: var cause } ? throw new IOException(cause.Message, cause) : answer;
+    }
+}

@@ -1,0 +1,49 @@
+using Akka.Actor;
+using Raft.Actors.Configuration;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Backups;
+
+/// <summary>
+/// Writes the groups of a backup to a node's journal, without their state machines. No group is complete before all have their
+/// bytes, so a service can't serve a part of a restore that was cut off; the same restore then continues it.
+/// </summary>
+/// <param name="system">An ActorSystem whose journal is the node's.</param>
+/// <param name="settingsOf">Returns the settings of the node in a group.</param>
+internal sealed class ServiceRestore(ActorSystem system, Func<GroupJournal, RaftSettings> settingsOf)
+{
+    /// <param name="backup">The backup, which can seek.</param>
+    /// <param name="groups">Its groups.</param>
+    /// <param name="others">The nodes that get a vote when they have caught up.</param>
+    /// <param name="cancellationToken">Stops writing.</param>
+    /// <returns>The id of the new cluster, which all groups have.</returns>
+    /// <exception cref="IOException">A node has used the journal of a group, or the journal failed.</exception>
+    public async Task<ClusterId> RunAsync(
+        Stream backup, IReadOnlyList<VerifiedGroup> groups, IReadOnlyList<NodeId> others, CancellationToken cancellationToken)
+    {
+        var all = new List<(VerifiedGroup Group, JournalImport Import)>();
+        try
+        {
+            all.AddRange(groups.Select(group => (group, new JournalImport(system, settingsOf(group.Journal), group.Header))));
+            var found = await Task.WhenAll(all.Select(one => one.Import.FindAsync(cancellationToken))).ConfigureAwait(false);
+            var cluster = found.FirstOrDefault(id => id is not null) ?? JournalImport.NewNumbers().NextClusterId();
+            var left = all.Where((_, i) => found[i] is null).ToArray();
+            await Task.WhenAll(left.Select(one => one.Import.BeginAsync(cluster, cancellationToken))).ConfigureAwait(false);
+            var states = new List<Digest>();
+            foreach (var (group, import) in left)
+            {
+                backup.Position = group.Position;
+                states.Add(await import.WriteAsync(backup, cancellationToken).ConfigureAwait(false));
+            }
+
+            var recovery = new ClusterRecovery(cluster, others);
+            await Task.WhenAll(left.Select((one, i) => one.Import.CompleteAsync(states[i], recovery, cancellationToken)))
+                .ConfigureAwait(false);
+            return cluster;
+        }
+        finally
+        {
+            foreach (var (_, import) in all) await import.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+}

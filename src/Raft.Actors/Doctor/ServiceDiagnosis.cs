@@ -1,0 +1,54 @@
+using Raft.Actors.Groups;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Doctor;
+
+/// <summary>
+/// Diagnoses all groups of a service. The processes are measured once, through the first group, and a finding that several groups
+/// share is reported once.
+/// </summary>
+internal static class ServiceDiagnosis
+{
+    private const string Subject = "groups";
+
+    /// <returns>The facts about the first group, and the findings, worst first.</returns>
+    public static async Task<(ClusterFacts Facts, IReadOnlyList<Finding> Findings)> RunAsync(
+        IReadOnlyList<ServedGroup> groups, CancellationToken cancellationToken)
+    {
+        var measured = Diagnosis.MeasureAsync(groups[0].Require(), cancellationToken);
+        var facts = await Task.WhenAll(groups.Select(group => GatherAsync(group.Group, measured, cancellationToken)))
+            .ConfigureAwait(false);
+        var first = facts[0]!;
+        if (groups.Count == 1) return (first, Diagnosis.Of(first));
+        var ofGroups = groups.Zip(facts, (group, seen) => (group.Name, seen is null ? [Absent(group, first)] : Wrong(seen)));
+        return (first, [.. Merge([.. ofGroups]).Concat(Diagnosis.OfProcessesIn(first)).OrderByDescending(f => f.Severity)]);
+    }
+
+    /// <summary>A monitor for each of a thousand groups would cost more than its history is worth.</summary>
+    private static async Task<ClusterFacts?> GatherAsync(
+        RaftGroup? group, Task<IReadOnlyList<NodeDiagnostics>> measured, CancellationToken cancellationToken)
+    {
+        if (group is null) return null;
+        var transitions = group.IsMonitored ? group.Monitor.Current.Transitions : [];
+        return await Diagnosis.GatherAsync(group, measured, transitions, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static Finding[] Wrong(ClusterFacts facts) => [.. Diagnosis.OfGroupIn(facts).Where(f => f.Severity != Severity.Ok)];
+
+    private static Finding Absent(ServedGroup group, ClusterFacts first) => new(
+        Severity.Warning,
+        Subject,
+        first.SeenFrom,
+        $"{first.SeenFrom} can't run the group: {group.Problem}.",
+        "Remove the cause and restart it. Until then, ask another process about this group.");
+
+    private static IEnumerable<Finding> Merge((string Name, Finding[] Findings)[] groups)
+    {
+        var merged = groups.SelectMany(group => group.Findings, (group, finding) => (group.Name, finding))
+            .GroupBy(one => one.finding, one => one.Name)
+            .Select(same => same.Key with { Groups = [.. same] });
+        var well = groups.Count(group => group.Findings.All(finding => finding.Severity < Severity.Warning));
+        var what = $"{well} of {groups.Length} groups have a leader and all their members, and are up to date.";
+        return well == 0 ? merged : merged.Append(new Finding(Severity.Ok, Subject, null, what));
+    }
+}

@@ -1,0 +1,187 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Raft.Actors.Backups;
+using Raft.Actors.Configuration;
+using Raft.Actors.Groups;
+using Raft.Actors.Protocol;
+using Raft.Actors.Signing;
+
+namespace Raft.Actors.Hosting;
+
+/// <summary>
+/// The journal of a service's node while the service is stopped. It needs no state machine, and reaches no other node. Use it
+/// from a maintenance command, never at each start: a node that has lost its disk would restore a second cluster.
+/// </summary>
+/// <example>
+/// <code>
+/// await using var node = await RaftOfflineNode.OpenAsync("shop", "n1", akka =&gt; akka.WithSqliteJournal("data/n1"));
+/// await using var backup = File.OpenRead("shop.backup");
+/// await node.RestoreAsync(backup, ["n1", "n2", "n3"]);
+/// </code>
+/// </example>
+public sealed class RaftOfflineNode : IAsyncDisposable
+{
+    private readonly ServiceProvider _services;
+    private readonly ActorSystem _system;
+    private readonly NodeId _node;
+    private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private RaftOfflineNode(ServiceProvider services, NodeId node)
+    {
+        (_services, _system, _node) = (services, services.GetRequiredService<ActorSystem>(), node);
+
+        // These actions run in reverse order, and WhenTerminated waits only for the first. A later one closes the journal.
+        _system.RegisterOnTermination(_closed.SetResult);
+    }
+
+    /// <summary>The keys with which the node signs its log; null for those of <c>WithRaftTls</c>, if any.</summary>
+    internal INodeKeys? Keys { get; set; }
+
+    /// <summary>Whether a node that signs its log takes a backup without valid signatures.</summary>
+    internal bool TrustsBackup { get; set; }
+
+    /// <summary>Opens the journal.</summary>
+    /// <param name="systemName">The name of the service's ActorSystem.</param>
+    /// <param name="nodeId">The node's id.</param>
+    /// <param name="journal">Configures the journal as the service does, and a signed log, but no groups.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="ArgumentException">The node's id is invalid.</exception>
+    /// <exception cref="RaftConfigurationException">The journal can't be used, or the configuration has groups.</exception>
+    public static async Task<RaftOfflineNode> OpenAsync(
+        string systemName, string nodeId, Action<AkkaConfigurationBuilder> journal, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(journal);
+        var self = new NodeId(Checked(nodeId, nameof(nodeId)));
+        var services = new ServiceCollection().AddLogging().AddSingleton<IHostApplicationLifetime, NoHost>()
+            .AddAkka(systemName, akka => Configure(akka, self, journal))
+            .BuildServiceProvider();
+        RaftOfflineNode? node = null;
+        try
+        {
+            node = new RaftOfflineNode(services, self);
+            foreach (var hosted in services.GetServices<IHostedService>())
+                await hosted.StartAsync(cancellationToken).ConfigureAwait(false);
+            return node;
+        }
+        catch
+        {
+            await ((IAsyncDisposable?)node ?? services).DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// Writes a backup to the empty journal. The node becomes the only voter of a new cluster in all groups; start the other
+    /// members with empty journals. A damaged backup changes nothing. If it is cut off, repeat it before the service starts.
+    /// </summary>
+    /// <param name="backup">The backup, in a stream that can seek.</param>
+    /// <param name="members">All members of the new cluster. This node is one of them.</param>
+    /// <param name="group">The group's name if this is the backup of one group; null for that of a service.</param>
+    /// <param name="cancellationToken">Stops writing.</param>
+    /// <returns>The id of the new cluster.</returns>
+    /// <exception cref="ArgumentException">The stream can't seek, or the names are wrong.</exception>
+    /// <exception cref="InvalidDataException">The stream is not a backup, or it is damaged or incomplete.</exception>
+    /// <exception cref="IOException">A node has used the journal, or it failed.</exception>
+    public async Task<ClusterId> RestoreAsync(
+        Stream backup, IReadOnlyList<string> members, string? group = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(backup);
+        ArgumentNullException.ThrowIfNull(members);
+        if (!backup.CanSeek) throw new ArgumentException("The backup is read twice: save it to a file.", nameof(backup));
+        NodeId[] others = [.. members.Select(name => new NodeId(Checked(name, nameof(members)))).Except([_node])];
+        if (others.Length != members.Count - 1 || members.Count > ClusterConfiguration.MaxMembers
+            || !members.Contains(_node.Value))
+            throw new ArgumentException(
+                $"Name up to {ClusterConfiguration.MaxMembers} members, each once, and {_node} among them.", nameof(members));
+        var only = group is null ? null : new GroupJournal(new GroupId(Checked(group, nameof(group))), JournalCluster: null);
+        var keys = Keys ?? LogKeys.Of(_system).Keys;
+        var groups = await RaftServiceBackup.ReadAsync(backup, only, TrustsBackup ? null : keys, cancellationToken)
+            .ConfigureAwait(false);
+        var restore = new ServiceRestore(_system, journal => new RaftSettings(ConfigOf(journal, _node)) { Keys = keys });
+        return await restore.RunAsync(backup, groups, others, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Reads the journal of a group, and changes nothing. The status has the cluster and the end of the log.</summary>
+    /// <param name="group">The group's id, which is its name unless it was created at run time.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    /// <exception cref="ArgumentException">The name is invalid.</exception>
+    /// <exception cref="NodeDownException">The journal belongs to no cluster, or is damaged.</exception>
+    public Task<NodeStatus> GetStatusAsync(string group, CancellationToken cancellationToken = default) => ReadAsync(
+        _node, new(new GroupId(Checked(group, nameof(group))), JournalCluster: null), verifier: null, cancellationToken);
+
+    /// <summary>Closes the journal.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _system.Terminate().ConfigureAwait(false);
+        await _closed.Task.ConfigureAwait(false);
+        await _services.DisposeAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Reads the journal of a group, and compares it with its signatures if there are keys.</summary>
+    internal async Task<NodeStatus> ReadAsync(
+        NodeId node, GroupJournal journal, INodeKeys? verifier, CancellationToken cancellationToken)
+    {
+        var settings = new RaftSettings(ConfigOf(journal, node)) { OnlyReports = true, Keys = verifier };
+        var group = RaftGroup.Start(_system, settings, () => throw new InvalidOperationException("The node only reports."));
+        try
+        {
+            var status = await JournalStatus.ReadAsync(group, cancellationToken).ConfigureAwait(false);
+            return group.Settings.JournalLoss is not { } loss ? status
+                : verifier is null ? status with { AwaitsReadmission = true }
+                : throw new NodeDownException(new NodeDown(node, $"{node} has lost data: {loss}", IsHalted: true));
+        }
+        finally
+        {
+            await group.StopAsync().ConfigureAwait(false);
+        }
+    }
+
+    private static string Checked(string name, string parameter) => NameRule.IsValid(name)
+        ? name
+        : throw new ArgumentException(
+            $"'{name}' is not a name: use 1 to 64 letters, digits, dots, dashes and underscores.", parameter);
+
+    private static void Configure(AkkaConfigurationBuilder akka, NodeId node, Action<AkkaConfigurationBuilder> journal)
+    {
+        journal(akka.AddHocon($"raft.node-id = {HoconText.Quoted(node.Value)}", HoconAddMode.Prepend));
+        if (akka.Setups.OfType<RaftSetup>().Any(setup => setup.Groups.Count > 0))
+            throw new RaftConfigurationException("An offline node runs no groups: configure only the journal, without WithRaft.");
+        akka.AddHocon("akka.actor.provider = local", HoconAddMode.Prepend)
+            .AddHocon("akka.loglevel = ERROR", HoconAddMode.Append)
+            .AddHocon(RaftConfig.Hosting, HoconAddMode.Append)
+            .AddHocon(RaftConfig.Reference, HoconAddMode.Append);
+    }
+
+    /// <summary>The configuration's <c>raft.journal-cluster</c> goes first: the old journals may have the former name.</summary>
+    private Config ConfigOf(GroupJournal journal, NodeId node)
+    {
+        var config = RaftConfig.ForGroup(_system.Settings.Config, journal.Group);
+        var cluster = config.GetString("raft.journal-cluster") is { Length: > 0 } own ? own : $"{journal.JournalCluster}";
+        return ConfigurationFactory.ParseString(
+            $"""
+            raft.node-id = {HoconText.Quoted(node.Value)}
+            raft.journal-cluster = {HoconText.Quoted(cluster)}
+            raft.cluster-id = ""
+            raft.members = []
+            raft.bootstrap-expect = 9
+            raft.transfer-at-shutdown = off
+            """).WithFallback(config);
+    }
+
+    /// <summary>Akka.Hosting needs a host, which it stops when the ActorSystem has ended.</summary>
+    private sealed class NoHost : IHostApplicationLifetime
+    {
+        public CancellationToken ApplicationStarted => default;
+
+        public CancellationToken ApplicationStopping => default;
+
+        public CancellationToken ApplicationStopped => default;
+
+        public void StopApplication()
+        {
+        }
+    }
+}
