@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Raft.Actors.Configuration;
 using Raft.Actors.Remote;
 using RaftApp;
@@ -17,6 +18,9 @@ try
     }
 
     var apps = nodes.Select(node => Node.Build(WebApplication.CreateBuilder(options), node)).ToArray();
+
+    // If a folder can't be used, this throws one sentence; StartAsync would log it with its stack first.
+    foreach (var app in apps) app.Services.GetRequiredService<ActorSystem>();
     await Task.WhenAll(apps.Select(app => app.StartAsync()));
     foreach (var node in nodes) Console.WriteLine($"{node.Id} listens on {node.Http}, its dashboard is at /raft/");
     await Task.WhenAll(apps.Select(app => app.WaitForShutdownAsync()));
