@@ -1,5 +1,6 @@
 using System.Text;
 using Akka.Cluster.Hosting;
+using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
 using Microsoft.AspNetCore.Builder;
@@ -22,7 +23,7 @@ internal static class Hosting
     public static void OneGroup(WebApplicationBuilder builder, Config journal)
     {
         builder.Services.AddAkka("shop", akka => akka
-            .WithPostgresJournal(connectionString, journal => journal.Folder = "data/n1")            // any durable Akka.Persistence journal
+            .AddHocon(journal, HoconAddMode.Prepend)            // any durable Akka.Persistence journal
             .WithRaft<Orders>("orders", options =>
             {
                 options.NodeId = "n1";
