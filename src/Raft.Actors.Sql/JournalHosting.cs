@@ -11,8 +11,9 @@ namespace Raft.Actors.Sql;
 internal static class JournalHosting
 {
     /// <summary>Adds a journal that is open already, because the caller chose its folder. The caller closes it.</summary>
-    public static AkkaConfigurationBuilder WithJournal(this AkkaConfigurationBuilder builder, INodeJournal journal) =>
-        builder.With(new JournalSetup(_ => journal));
+    public static AkkaConfigurationBuilder WithJournal(
+        this AkkaConfigurationBuilder builder, INodeJournal journal, string? folder = null) =>
+        builder.With(new JournalSetup(_ => journal, folder));
 
     /// <summary>Adds a journal that is opened when the ActorSystem starts, and closed when it ends.</summary>
     /// <param name="builder">The ActorSystem's builder.</param>
@@ -20,7 +21,7 @@ internal static class JournalHosting
     /// <param name="open">Opens the journal.</param>
     public static AkkaConfigurationBuilder WithJournal(
         this AkkaConfigurationBuilder builder, string? folder, Func<ActorSystem, JournalHost, INodeJournal> open) =>
-        builder.With(new JournalSetup(system => Open(system, folder, open)));
+        builder.With(new JournalSetup(system => Open(system, folder, open), folder));
 
     /// <summary>The last call counts, as it does in the configuration.</summary>
     private static AkkaConfigurationBuilder With(this AkkaConfigurationBuilder builder, JournalSetup setup)

@@ -240,7 +240,7 @@ public sealed partial class RaftOptions
 
     /// <summary>
     /// An existing folder in which the node notes the command that it is applying, to name one that ends the process. If it is
-    /// empty, nothing is noted; a journal with a folder sets it. No default.
+    /// empty, that is the folder of <c>WithSqliteJournal</c> or <c>WithPostgresJournal</c>; other journals have none. No default.
     /// </summary>
     public string? ApplyMarkerFolder { get; set; }
 

@@ -11,10 +11,10 @@ public sealed partial class RaftSettings
 
     /// <summary>
     /// An existing folder in which the node notes the command that it is applying, to name one that ends the process. If it is
-    /// empty, nothing is noted; a journal with a folder sets it.
+    /// empty, that is the folder of <c>WithSqliteJournal</c> or <c>WithPostgresJournal</c>; other journals have none.
     /// </summary>
     [Folder("raft.apply-marker-folder")]
-    public string ApplyMarkerFolder { get; private init; } = "";
+    public string ApplyMarkerFolder { get; private set; } = "";
 
     /// <summary>
     /// Commands that the state machine does not get, such as <c>1234-9f3a61c2</c>, separated by commas. Name only those that stop
@@ -36,4 +36,12 @@ public sealed partial class RaftSettings
     /// </summary>
     [Duration("raft.state-check-interval", CanBeOff = true)]
     public TimeSpan StateCheckInterval { get; private init; }
+
+    /// <summary>Returns the same settings with the folder of the journal, if it has one and no other is set.</summary>
+    internal RaftSettings WithMarkerIn(string? folder)
+    {
+        var copy = (RaftSettings)MemberwiseClone();
+        if (ApplyMarkerFolder.Length == 0) copy.ApplyMarkerFolder = folder ?? "";
+        return copy;
+    }
 }

@@ -94,7 +94,8 @@ public sealed class RaftGroup : IRaftGroup
         if (journal is not null)
         {
             var loss = journal.Join(settings.PersistenceId);
-            settings = settings.WithJournal(loss, () => journal.WhyReadOnly, () => journal.IsOnReserve);
+            settings = settings.WithJournal(loss, () => journal.WhyReadOnly, () => journal.IsOnReserve)
+                .WithMarkerIn(JournalSetup.FolderOf(system));
         }
 
         SettingWarnings.Log(system, settings.Warnings);

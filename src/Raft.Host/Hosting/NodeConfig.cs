@@ -20,7 +20,6 @@ internal static class NodeConfig
         options,
         $$"""
         raft.node-id = {{HoconText.Quoted(data.Node.Value)}}
-        raft.apply-marker-folder = {{HoconText.Quoted(data.Folder)}}
         akka.cluster.roles = ["raft", "raft-monitor"]
         {{data.Journal.Config}}
         {{Hocon.Remote(options.Remote)}}

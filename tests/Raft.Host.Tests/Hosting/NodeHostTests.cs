@@ -22,6 +22,7 @@ public sealed class NodeHostTests : IDisposable
 
         Assert.Same(node.Group, RaftGroups.Get(node.System).GetGroup("a.b"));
         Assert.Equal([node.Self], node.Group.Settings.Members);
+        Assert.Equal(node.Data.Folder, node.Group.Settings.ApplyMarkerFolder);
     }
 
     [Fact]

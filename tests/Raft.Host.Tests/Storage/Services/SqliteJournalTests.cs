@@ -36,6 +36,19 @@ public sealed class SqliteJournalTests : JournalSuite
     }
 
     [Fact]
+    public async Task Each_group_notes_its_current_command_in_the_folder_until_it_stops()
+    {
+        var service = await StartAsync("n1", "a", "b");
+        await service.PutAsync("a", "key");
+        await service.PutAsync("b", "key");
+        string[] Markers() => Directory.GetFiles(Root.File("n1"), "*.applying");
+
+        Assert.Equal(["a.n1.applying", "b.n1.applying"], Markers().Select(Path.GetFileName).Order(StringComparer.Ordinal));
+        await StopAsync("n1");
+        Assert.Empty(Markers());
+    }
+
+    [Fact]
     public async Task After_a_failed_sync_nothing_is_written_no_group_is_live_and_the_folder_stays_locked()
     {
         var service = await StartAsync("n1", "a", "b");
