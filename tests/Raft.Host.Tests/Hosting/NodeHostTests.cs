@@ -1,5 +1,8 @@
+using Akka.Actor;
 using Raft.Actors.Configuration;
+using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
+using Raft.Actors.Membership;
 using Raft.Host.Commands;
 using Raft.Host.Hosting;
 using Xunit;
@@ -33,6 +36,22 @@ public sealed class NodeHostTests : IDisposable
         var refusal = await Assert.ThrowsAsync<RaftConfigurationException>(() => node.StartAsync());
 
         Assert.StartsWith("raft.members is empty", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_node_waits_for_seeds_that_are_joined_in_code_and_prefers_configured_addresses_to_known_ones()
+    {
+        await using var node = Prepare("raft.members = [\"n1=a.invalid:1\", \"n2=b.invalid:2\"]");
+        var system = (ExtendedActorSystem)node.System;
+        var (context, own) = (new GroupContext(system), system.Provider.DefaultAddress);
+        NodeDirectory DirectoryFor(RaftOptions options) => context.DirectoryFor(new(system.Settings.Config), options);
+
+        Assert.Equal(Discovery.None, DirectoryFor(new()).Discovery);
+        Assert.Equal(Discovery.Open, DirectoryFor(new() { JoinedSeedNodes = [own] }).Discovery);
+        Assert.Equal(Discovery.AskingSeeds, DirectoryFor(new() { JoinedSeedNodes = [own, own.WithPort(1)] }).Discovery);
+        Assert.Equal(
+            RaftMember.ParseList($"{node.Self},n2=b.invalid:2,n3=c.invalid:3"),
+            DirectoryFor(new() { KnownAddresses = RaftMember.ParseList("n2=old.invalid:2,n3=c.invalid:3") }).Known);
     }
 
     private NodeHost Prepare(string hocon)
