@@ -40,6 +40,7 @@ internal sealed class Diary(Recovery recovery) : UntypedPersistentActor
             {{SqlReadJournal.Identifier}} {
               connection-string = {{HoconText.Quoted(journal.GetString("connection-string"))}}
               provider-name = "{{journal.GetString("provider-name")}}"
+              journal-sequence-retrieval.query-delay = 10ms # It waits ten times for an event that was deleted.
               tag-read-mode = {{journal.GetString("tag-write-mode")}}
               default.journal.table-name = {{journal.GetString("default.journal.table-name")}}
             }
