@@ -34,6 +34,21 @@ public sealed class ActorTests(Dashboard dashboard, ActorService service) : ICla
     }
 
     [BrowserFact]
+    public async Task The_page_says_which_group_it_shows_and_opens_the_others()
+    {
+        await using var page = await dashboard.OpenAsync(Page);
+        await Expect(page.Page.Locator("#shown-group")).ToHaveTextAsync("Group bank-0");
+        await Expect(page.Page.Locator("#seen-from")).ToContainTextAsync("cluster");
+        var first = await page.Page.Locator("#seen-from").TextContentAsync();
+
+        await page.Page.Locator("#group-rows a", new() { HasText = "bank-1" }).ClickAsync();
+
+        await Expect(page.Page.Locator("#shown-group")).ToHaveTextAsync("Group bank-1");
+        await Expect(page.Page.Locator("#seen-from")).ToContainTextAsync("cluster");
+        await Expect(page.Page.Locator("#seen-from")).Not.ToHaveTextAsync(first!);
+    }
+
+    [BrowserFact]
     public async Task A_name_is_text_whatever_it_contains()
     {
         await service.Actors.Get<Account>(Hostile).AskAsync(new Deposit(5));

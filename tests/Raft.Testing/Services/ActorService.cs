@@ -53,7 +53,7 @@ public sealed class ActorService : IAsyncLifetime
             }));
         _app = builder.Build();
         _app.MapOpenApi();
-        _app.MapRaft("/raft", options => (options.Group, options.Actors) = ("bank-0", "bank"));
+        _app.MapRaft("/raft", options => (options.AllGroups, options.Actors) = (true, "bank"));
         _app.MapRaft("/group", options => options.Group = "bank-0");
         await _app.StartAsync();
         Url = new Uri(_app.Urls.Single());
