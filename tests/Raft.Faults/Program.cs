@@ -11,6 +11,7 @@ var only = new Option<string?>("--only") { Description = "Faults to try, separat
 var json = new Option<string?>("--json") { Description = "A file for the figures, as JSON." };
 var longer = new Option<bool>("--long") { Description = "Also a partition of a minute." };
 var actors = new Option<bool>("--actors") { Description = "Strike a bank of replicated actors instead of raft nodes." };
+var service = new Option<string?>("--service") { Description = "The program of a service to strike instead of raft nodes." };
 var seed = NumberOption.Create("--seed", "What the choices are made from.", Random.Shared.Next(1_000_000), 0, 1_000_000);
 var network = new Option<string>("--network") { Description = "What the names of the namespaces begin with.", Required = true };
 var data = new Option<string>("--data") { Description = "Folder for journals and logs.", Required = true };
@@ -28,7 +29,7 @@ only.Validators.Add(result =>
 
 var command = new RootCommand("Strikes a cluster of real processes with faults, and checks what its clients saw.")
 {
-    rounds, only, json, longer, actors, seed, network, data,
+    rounds, only, json, longer, actors, service, seed, network, data,
 };
 command.SetAction(async (parsed, cancellationToken) =>
 {
@@ -41,7 +42,8 @@ command.SetAction(async (parsed, cancellationToken) =>
             .RunAsync(parsed.GetValue(rounds), cancellationToken) ? 0 : 1;
     await Console.Error.WriteLineAsync($"seed {parsed.GetValue(seed)}, data in {parsed.GetValue(data)}");
     var run = new RowRun(
-        new FaultNetwork(parsed.GetValue(network)!), http, parsed.GetValue(data)!, parsed.GetValue(seed));
+        new FaultNetwork(parsed.GetValue(network)!), http, parsed.GetValue(data)!, parsed.GetValue(seed),
+        parsed.GetValue(service));
     var rows = new List<Row>();
     foreach (var fault in FaultList.Choose(parsed.GetValue(only), parsed.GetValue(longer)))
     {

@@ -63,7 +63,8 @@ public sealed class RaftProcess : IAsyncDisposable
         var raft = Begin(readyLine, args, environment, launcher ?? [], program);
         began?.Invoke(raft.Id);
         var exited = raft._process.WaitForExitAsync();
-        if (await Task.WhenAny(raft._isReady.Task, exited, Task.Delay(StartTimeout)) != raft._isReady.Task)
+        await Task.WhenAny(raft._isReady.Task, exited, Task.Delay(StartTimeout));
+        if (!raft._isReady.Task.IsCompleted)
         {
             await raft.KillAsync();
             throw new InvalidOperationException($"{program} {string.Join(' ', args)} did not get ready:\n{raft.Output}");

@@ -5,7 +5,7 @@ using Raft.Faults.Network;
 
 namespace Raft.Faults.Cluster;
 
-/// <summary><c>raft node</c> processes, each in its own network namespace and with its own data folder.</summary>
+/// <summary>Processes of <c>raft node</c> or of a service, each in its own network namespace and with its own folder.</summary>
 /// <param name="network">The network of the nodes.</param>
 /// <param name="http">Sends requests to the nodes.</param>
 /// <param name="folder">Folder of the journals and of what the nodes print.</param>
@@ -41,31 +41,25 @@ internal sealed class FaultCluster(FaultNetwork network, HttpClient http, string
     /// <summary>The disk of all nodes; null if their data folders are in <see cref="Folder"/>.</summary>
     public PowerDisk? Disk { get; init; }
 
+    /// <summary>The program that <c>tests/service/build</c> has built; null for <c>raft node</c>.</summary>
+    public string? ServiceProgram { get; init; }
+
     /// <summary>Returns the data folder of a node.</summary>
     public string DataOf(int node) => Path.Combine(Disk?.Folder ?? folder, NameOf(node));
 
     /// <summary>Starts all members.</summary>
     public async Task StartAsync()
     {
-        await Discovery.StartAsync();
+        if (ServiceProgram is null) await Discovery.StartAsync();
         await Task.WhenAll(Members.Nodes.Select(StartAsync));
     }
 
     /// <summary>Starts a node, which may have been stopped before.</summary>
-    public async Task StartAsync(int node) => _nodes[node] = await RaftProcess.StartAsync(
-        "listens on",
-        ["node"],
-        new(Discovery.Variables)
-        {
-            ["RAFT_NODE_ID"] = NameOf(node),
-            ["RAFT_DATA"] = DataOf(node),
-            ["RAFT_HTTP"] = $"{FaultNetwork.AddressOf(node)}:8080",
-            ["RAFT_HTTPS"] = "0",
-            ["RAFT_REQUIRE_TOKENS"] = "0",
-            ["RAFT_INSECURE"] = "1",
-            ["RAFT_REMOTE"] = $"{FaultNetwork.AddressOf(node)}:4053",
-        },
-        network.EnterNode(node));
+    public Task StartAsync(int node) => StartAsync(node, "listens on");
+
+    /// <summary>Starts a node, and waits until it has printed a part of a line.</summary>
+    public async Task StartAsync(int node, string line) =>
+        _nodes[node] = await (ServiceProgram is null ? StartRaftAsync(node, line) : StartServiceAsync(node, line));
 
     /// <summary>Kills a node with SIGKILL, and returns when its process has ended.</summary>
     public async Task KillAsync(int node)
@@ -145,6 +139,33 @@ internal sealed class FaultCluster(FaultNetwork network, HttpClient http, string
     {
         await Task.WhenAll(Enumerable.Range(0, Places).Select(KillAsync));
         await Discovery.DisposeAsync();
+    }
+
+    private Task<RaftProcess> StartRaftAsync(int node, string line) => RaftProcess.StartAsync(
+        line,
+        ["node"],
+        new(Discovery.Variables)
+        {
+            ["RAFT_NODE_ID"] = NameOf(node),
+            ["RAFT_DATA"] = DataOf(node),
+            ["RAFT_HTTP"] = $"{FaultNetwork.AddressOf(node)}:8080",
+            ["RAFT_HTTPS"] = "0",
+            ["RAFT_REQUIRE_TOKENS"] = "0",
+            ["RAFT_INSECURE"] = "1",
+            ["RAFT_REMOTE"] = $"{FaultNetwork.AddressOf(node)}:4053",
+        },
+        network.EnterNode(node));
+
+    /// <summary>A service has no lighthouse: its settings list the members, and a new node lists itself beside them.</summary>
+    private Task<RaftProcess> StartServiceAsync(int node, string line)
+    {
+        var members = Members.Nodes.Union([node]).Order().Select(n => $"{NameOf(n)}={FaultNetwork.AddressOf(n)}:4053");
+        string[] args =
+        [
+            "--node", NameOf(node), "--members", string.Join(',', members), "--data", DataOf(node),
+            "--certs", Path.Combine(folder, "certs"), "--http", UrlOf(node),
+        ];
+        return RaftProcess.StartAsync(line, args, environment: null, network.EnterNode(node), ServiceProgram!);
     }
 
     private Task LogAsync(int node, RaftProcess process) =>

@@ -23,10 +23,12 @@ internal static class FaultList
         new("connection-reset", 0, NetworkFaults.ResetAsync),
         new("cpu-quota", 0, ResourceFaults.CpuQuotaAsync),
         new("slow-disk", 0, ResourceFaults.SlowDiskAsync) { WhyNot = () => DiskTrouble.WhyNot },
-        new("lighthouse-gone", 0, ProcessFaults.LighthouseGoneAsync),
+        new("lighthouse-gone", 0, ProcessFaults.LighthouseGoneAsync) { NeedsLighthouse = true },
         new("rolling-restart", 1, ProcessFaults.RollingRestartAsync),
         new("wiped-disk", 0, DiskFaults.WipedDiskAsync),
         new("restored-backup", 0, DiskFaults.RestoredBackupAsync),
+        new("lost-wal", 1, DiskFaults.LostWriteAheadLogAsync) { Members = 3 },
+        new("damaged-journal", 0, DiskFaults.DamagedJournalAsync),
         new("power-cut", 1, PowerFaults.CutAsync) { Members = 3, NeedsPowerDisk = true, WhyNot = () => PowerDisk.WhyNot },
         new("power-cut-unsynced", 1, PowerFaults.CutUnsyncedAsync)
         {

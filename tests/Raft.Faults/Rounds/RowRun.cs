@@ -13,7 +13,8 @@ namespace Raft.Faults.Rounds;
 /// <param name="http">Sends requests to the nodes.</param>
 /// <param name="folder">The folder of the clusters.</param>
 /// <param name="seed">The seed of the random choices.</param>
-internal sealed class RowRun(FaultNetwork network, HttpClient http, string folder, int seed)
+/// <param name="service">The program of a service; null for <c>raft node</c>.</param>
+internal sealed class RowRun(FaultNetwork network, HttpClient http, string folder, int seed, string? service)
 {
     private readonly FinalLook _look = new(http);
 
@@ -24,6 +25,7 @@ internal sealed class RowRun(FaultNetwork network, HttpClient http, string folde
     public async Task<Row> RunAsync(Fault fault, int rounds, CancellationToken cancellationToken)
     {
         if (fault.WhyNot() is { } reason) return new Row(fault, reason);
+        if (fault.NeedsLighthouse && service is not null) return new Row(fault, "the service has no lighthouse");
         var row = new Row(fault);
         for (var done = 0; done < rounds && !cancellationToken.IsCancellationRequested;)
             done += await RunOnOneClusterAsync(row, done, rounds, cancellationToken);
@@ -36,7 +38,8 @@ internal sealed class RowRun(FaultNetwork network, HttpClient http, string folde
     {
         var place = Directory.CreateDirectory(Path.Combine(folder, $"{row.Fault.Name}-{done + 1}")).FullName;
         await using var disk = row.Fault.NeedsPowerDisk ? await PowerDisk.MountAsync(Path.Combine(place, "disk")) : null;
-        await using var cluster = new FaultCluster(network, http, place, row.Fault.Members) { Disk = disk };
+        await using var cluster =
+            new FaultCluster(network, http, place, row.Fault.Members) { Disk = disk, ServiceProgram = service };
         var here = new List<Round>();
         try
         {
