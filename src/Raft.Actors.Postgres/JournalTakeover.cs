@@ -16,7 +16,7 @@ namespace Raft.Actors.Postgres;
 internal sealed class JournalTakeover(PostgresDatabase database, string writer, JournalHost host)
 {
     /// <summary>Longer than the server keeps the session of a machine that is gone.</summary>
-    private static readonly TimeSpan LockPatience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan LockTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>A live process uses its session every second.</summary>
     private static readonly TimeSpan SignOfLife = TimeSpan.FromSeconds(2);
@@ -59,7 +59,7 @@ internal sealed class JournalTakeover(PostgresDatabase database, string writer, 
     private void Lock(PostgresSession session, string persistenceId)
     {
         LockHolder? before = null;
-        for (var waited = TimeSpan.Zero; waited < LockPatience; waited += SignOfLife)
+        for (var waited = TimeSpan.Zero; waited < LockTimeout; waited += SignOfLife)
         {
             if (session.TryLock(persistenceId, SignOfLife)) return;
             var holder = session.HolderOf(persistenceId);

@@ -32,12 +32,12 @@ public static class PostgresHostingExtensions
         var database = Parse(connectionString);
         return builder
             .AddHocon(Plugin(), HoconAddMode.Prepend)
-            .AddHocon(PostgresKeeper.ConfigOf(database), HoconAddMode.Prepend)
+            .AddHocon(PostgresMonitor.ConfigOf(database), HoconAddMode.Prepend)
             .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
             .WithJournal(folder, (_, host) =>
             {
                 database.Require(host);
-                return new PostgresKeeper(database, folder, host);
+                return new PostgresMonitor(database, folder, host);
             });
     }
 

@@ -23,9 +23,9 @@ internal sealed class PostgresJournal : SqlWriteJournal
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a recovery waits for the session of a process that has just ended.</summary>
-    private static readonly TimeSpan LockPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LockTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly PostgresKeeper _keeper;
+    private readonly PostgresMonitor _monitor;
     private readonly GatheredWrites _writes;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ICancelable _looks;
@@ -37,7 +37,7 @@ internal sealed class PostgresJournal : SqlWriteJournal
     public PostgresJournal(Config journalConfig)
         : base(journalConfig)
     {
-        _keeper = JournalSetup.JournalOf(Context.System) as PostgresKeeper
+        _monitor = JournalSetup.JournalOf(Context.System) as PostgresMonitor
             ?? throw new InvalidOperationException("This plugin needs the database that WithPostgresJournal opens.");
         _writes = new GatheredWrites(Self, (ExtendedActorSystem)Context.System, journalConfig);
         _looks = Context.System.Scheduler.ScheduleTellRepeatedlyCancelable(Interval, Interval, Self, Look.Instance, Self);
@@ -50,7 +50,7 @@ internal sealed class PostgresJournal : SqlWriteJournal
     public override Task<long> ReadHighestSequenceNrAsync(
         string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
     {
-        if (!_keeper.IsNode(persistenceId))
+        if (!_monitor.IsNode(persistenceId))
             return base.ReadHighestSequenceNrAsync(persistenceId, fromSequenceNr, cancellationToken);
         CommitPending();
         var pause = TimeSpan.Zero;
@@ -60,8 +60,8 @@ internal sealed class PostgresJournal : SqlWriteJournal
             {
                 Lock(session, persistenceId);
                 var newest = session.Newest(persistenceId);
-                _keeper.Check(persistenceId, newest.SequenceNr);
-                pause = _keeper.Takeover.PauseFor(persistenceId, newest);
+                _monitor.Check(persistenceId, newest.SequenceNr);
+                pause = _monitor.Takeover.PauseFor(persistenceId, newest);
             });
         }
 #pragma warning disable CA1031 // The persistent actor must learn of any failure.
@@ -86,7 +86,7 @@ internal sealed class PostgresJournal : SqlWriteJournal
         var isHandled = base.AroundReceive(receive, message);
 
         // Not before: an actor that can't recover has to learn the reason. Who reads with a limit does not recover.
-        if (message is ReplayMessages { Max: long.MaxValue } recovery && _keeper.IsNode(recovery.PersistenceId))
+        if (message is ReplayMessages { Max: long.MaxValue } recovery && _monitor.IsNode(recovery.PersistenceId))
             _users.Add(recovery.PersistentActor);
         return isHandled;
     }
@@ -94,7 +94,7 @@ internal sealed class PostgresJournal : SqlWriteJournal
     protected override Task DeleteMessagesToAsync(
         string persistenceId, long toSequenceNr, CancellationToken cancellationToken)
     {
-        if (!_keeper.IsNode(persistenceId)) return base.DeleteMessagesToAsync(persistenceId, toSequenceNr, cancellationToken);
+        if (!_monitor.IsNode(persistenceId)) return base.DeleteMessagesToAsync(persistenceId, toSequenceNr, cancellationToken);
         Use(session =>
         {
             Lock(session, persistenceId);
@@ -132,19 +132,19 @@ internal sealed class PostgresJournal : SqlWriteJournal
 
     /// <summary>A restore, and the deletion of a dropped group, write the events of a node that does not run.</summary>
     private bool IsOfNode(WriteMessages request) => request.Messages.FirstOrDefault() is AtomicWrite write
-        && (_keeper.IsNode(write.PersistenceId)
+        && (_monitor.IsNode(write.PersistenceId)
             || write.Payload is IReadOnlyList<IPersistentRepresentation> and [{ Payload: RaftEvent }, ..]);
 
     private void Insert(IReadOnlyList<JournalRow> rows)
     {
         string[] journals = [.. rows.Select(row => row.PersistenceId).Distinct()];
-        foreach (var persistenceId in journals.Where(id => !_keeper.IsNode(id))) _keeper.Join(persistenceId);
+        foreach (var persistenceId in journals.Where(id => !_monitor.IsNode(id))) _monitor.Join(persistenceId);
         Use(session =>
         {
             foreach (var persistenceId in journals) Lock(session, persistenceId);
-            session.Insert(rows, _keeper.Writer);
+            session.Insert(rows, _monitor.Writer);
         });
-        foreach (var row in rows) _keeper.OnWritten(row.PersistenceId, row.SequenceNr);
+        foreach (var row in rows) _monitor.OnWritten(row.PersistenceId, row.SequenceNr);
     }
 
     private void CheckIdleSession()
@@ -163,7 +163,7 @@ internal sealed class PostgresJournal : SqlWriteJournal
 
     private static void Lock(PostgresSession session, string persistenceId)
     {
-        if (!session.TryLock(persistenceId, LockPatience))
+        if (!session.TryLock(persistenceId, LockTimeout))
             throw new InvalidOperationException(
                 $"The journal {persistenceId} is in use by another process, at "
                 + $"{session.HolderOf(persistenceId)?.Address ?? "an unknown address"}.");
@@ -188,9 +188,9 @@ internal sealed class PostgresJournal : SqlWriteJournal
     /// <summary>The session has the locks of all nodes or of none: see <see cref="JournalTakeover"/>.</summary>
     private PostgresSession Open()
     {
-        _keeper.Database.ClearPool();
-        _session = new PostgresSession(_keeper.Database.OpenForWriting());
-        foreach (var persistenceId in _keeper.Nodes.Order(StringComparer.Ordinal)) Lock(_session, persistenceId);
+        _monitor.Database.ClearPool();
+        _session = new PostgresSession(_monitor.Database.OpenForWriting());
+        foreach (var persistenceId in _monitor.Nodes.Order(StringComparer.Ordinal)) Lock(_session, persistenceId);
         return _session;
     }
 
@@ -199,10 +199,10 @@ internal sealed class PostgresJournal : SqlWriteJournal
     /// </summary>
     private void Lose(Exception cause)
     {
-        _log.Warning("The session in {0} ended: {1}", _keeper.Database.Name, cause.Message);
+        _log.Warning("The session in {0} ended: {1}", _monitor.Database.Name, cause.Message);
         _session!.Dispose();
         _session = null;
-        _keeper.Takeover.OnSessionLost();
+        _monitor.Takeover.OnSessionLost();
         _users.Stop();
     }
 

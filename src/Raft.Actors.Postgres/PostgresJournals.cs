@@ -10,14 +10,14 @@ namespace Raft.Actors.Postgres;
 internal sealed class PostgresJournals(PostgresDatabase database, Func<NodeId, string> nameOf, JournalHost host) : INodeJournals
 {
     /// <summary>How long the session of a node that has just been stopped may take to end.</summary>
-    private static readonly TimeSpan LockPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LockTimeout = TimeSpan.FromSeconds(2);
 
     /// <inheritdoc/>
     public void Require() => database.Require(host);
 
     /// <inheritdoc/>
     public INodeJournal Open(string folder, NodeId node, bool wasThere) =>
-        PostgresKeeper.Begin(database, nameOf(node), folder, host);
+        PostgresMonitor.Begin(database, nameOf(node), folder, host);
 
     /// <inheritdoc/>
     public IReadOnlyList<NodeId> SetAside(NodeId? kept, ClusterId successor) => database.Try<NodeId[]>(host, () =>
@@ -26,7 +26,7 @@ internal sealed class PostgresJournals(PostgresDatabase database, Func<NodeId, s
         var prefix = nameOf(new NodeId(""));
         using var session = new PostgresSession(database.OpenForWriting());
         var journals = session.NamesWith(prefix).Where(name => name != prefix + kept).ToArray();
-        if (journals.FirstOrDefault(name => !session.TryLock(name, LockPatience)) is { } used)
+        if (journals.FirstOrDefault(name => !session.TryLock(name, LockTimeout)) is { } used)
             throw new UnusableJournalException(
                 $"A process at {session.HolderOf(used)?.Address ?? "an unknown address"} uses the journal {used} in "
                 + $"{database.Name}. Stop all nodes of the old cluster first; nothing was changed.");

@@ -27,15 +27,15 @@ internal sealed class PostgresSession(NpgsqlConnection connection) : IDisposable
 
     /// <summary>Locks the journal of a persistent actor, if this session does not hold its lock yet.</summary>
     /// <param name="persistenceId">The persistent actor.</param>
-    /// <param name="patience">How long to wait for another session to end; less than a command may take.</param>
+    /// <param name="timeout">How long to wait for another session to end; less than a command may take.</param>
     /// <returns>Whether this session holds the lock.</returns>
     /// <exception cref="NpgsqlException">The connection is lost.</exception>
-    public bool TryLock(string persistenceId, TimeSpan patience)
+    public bool TryLock(string persistenceId, TimeSpan timeout)
     {
         if (_locked.Contains(persistenceId)) return true;
         try
         {
-            Execute($"SET lock_timeout = {(int)patience.TotalMilliseconds}");
+            Execute($"SET lock_timeout = {(int)timeout.TotalMilliseconds}");
             Execute($"SELECT pg_advisory_lock({Key})", Text(persistenceId));
             Execute("SET lock_timeout = 0");
             return _locked.Add(persistenceId);

@@ -69,7 +69,7 @@ internal sealed class GroupLosses(JournalMarks marks)
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
-                // A group on a full disk still serves reads, and the keeper saves again.
+                // A group on a full disk still serves reads, and the monitor saves again.
             }
 
             return loss;
@@ -99,7 +99,7 @@ internal sealed class GroupLosses(JournalMarks marks)
         }
     }
 
-    /// <summary>Leaves the marks to the keeper, which closes the journal.</summary>
+    /// <summary>Leaves the marks to the monitor, which closes the journal.</summary>
     public void Close()
     {
         lock (_lock) _isClosed = true;

@@ -10,8 +10,8 @@ namespace Raft.Actors.Sqlite;
 /// </summary>
 /// <param name="folder">The folder of the journal.</param>
 /// <param name="journal">The journal's file.</param>
-/// <param name="keeper">Knows of damage and of the disk.</param>
-internal sealed class DiskProbe(string folder, JournalFile journal, JournalKeeper keeper)
+/// <param name="monitor">Knows of damage and of the disk.</param>
+internal sealed class DiskProbe(string folder, JournalFile journal, SqliteMonitor monitor)
 {
     private const int Writes = 5;
     private const int WriteBytes = 4096;
@@ -26,8 +26,8 @@ internal sealed class DiskProbe(string folder, JournalFile journal, JournalKeepe
             var drive = new DriveInfo(folder);
             found = found with { FreeBytes = drive.AvailableFreeSpace, TotalBytes = drive.TotalSize };
             found = found with { JournalBytes = journal.DatabaseBytes + journal.LogBytes };
-            found = found with { JournalLogBytes = journal.LogBytes, JournalDamage = keeper.Damage };
-            if (keeper.Health.WhyReadOnly is { } why) return found with { Problem = $"accepts no writes: {why}." };
+            found = found with { JournalLogBytes = journal.LogBytes, JournalDamage = monitor.Damage };
+            if (monitor.Health.WhyReadOnly is { } why) return found with { Problem = $"accepts no writes: {why}." };
             found = found with { JournalMode = journal.Mode() };
             return found with { SyncMicroseconds = Sync(Path.Combine(folder, FileName)) };
         }

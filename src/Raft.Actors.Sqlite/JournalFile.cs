@@ -16,7 +16,7 @@ internal sealed class JournalFile(string path)
     /// <summary>SQLite's error code of a full disk.</summary>
     public const int DiskIsFull = 13;
 
-    /// <summary>How long a write waits for another one, such as a checkpoint of the journal's keeper.</summary>
+    /// <summary>How long a write waits for another one, such as a checkpoint of the journal's monitor.</summary>
     private const int LockTimeoutSeconds = 5;
 
     /// <summary>

@@ -44,11 +44,11 @@ internal sealed class SqliteJournals(JournalHost host) : INodeJournals
         }
     }
 
-    private JournalKeeper Begin(JournalFile file, JournalMarks marks, NodeId node, bool wasThere)
+    private SqliteMonitor Begin(JournalFile file, JournalMarks marks, NodeId node, bool wasThere)
     {
         try
         {
-            return JournalKeeper.Begin(file, marks, wasThere, host, damage => host.Warn(
+            return SqliteMonitor.Begin(file, marks, wasThere, host, damage => host.Warn(
                 $"The journal of {node} is damaged: {damage}. {DamagedJournal.WhileRunning(node)}"));
         }
         catch

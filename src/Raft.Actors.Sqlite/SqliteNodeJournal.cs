@@ -8,17 +8,17 @@ namespace Raft.Actors.Sqlite;
 
 /// <summary>An open journal in a SQLite file, as the groups and the plugin of its ActorSystem see it.</summary>
 /// <param name="file">The file.</param>
-/// <param name="keeper">Its keeper, which this object owns.</param>
-internal sealed class SqliteNodeJournal(JournalFile file, JournalKeeper keeper) : INodeJournal
+/// <param name="monitor">Its monitor, which this object owns.</param>
+internal sealed class SqliteNodeJournal(JournalFile file, SqliteMonitor monitor) : INodeJournal
 {
     private readonly ConcurrentDictionary<string, bool> _nodes = new();
 
     /// <summary>What the journal says about its disk.</summary>
-    public JournalHealth Health => keeper.Health;
+    public JournalHealth Health => monitor.Health;
 
-    public string? Loss => keeper.Loss;
+    public string? Loss => monitor.Loss;
 
-    public string? Damage => keeper.Damage;
+    public string? Damage => monitor.Damage;
 
     public string? WhyReadOnly => Health.WhyReadOnly;
 
@@ -26,7 +26,7 @@ internal sealed class SqliteNodeJournal(JournalFile file, JournalKeeper keeper) 
 
     public string? Failure => Health.Failure;
 
-    public IDiskProbe Disk { get; } = new SharedProbe(new DiskProbe(Path.GetDirectoryName(file.Path)!, file, keeper).Measure);
+    public IDiskProbe Disk { get; } = new SharedProbe(new DiskProbe(Path.GetDirectoryName(file.Path)!, file, monitor).Measure);
 
     public string Config => ConfigOf(file);
 
@@ -37,19 +37,19 @@ internal sealed class SqliteNodeJournal(JournalFile file, JournalKeeper keeper) 
     public string? Join(string persistenceId)
     {
         _nodes[persistenceId] = true;
-        return keeper.Losses.Join(persistenceId);
+        return monitor.Losses.Join(persistenceId);
     }
 
     /// <summary>Returns whether a persistent actor is the node of a group, and not one of the service's own.</summary>
     public bool IsNode(string persistenceId) => _nodes.ContainsKey(persistenceId);
 
     /// <summary>An event is durable.</summary>
-    public void OnWritten(string persistenceId) => keeper.Losses.OnWritten(persistenceId);
+    public void OnWritten(string persistenceId) => monitor.Losses.OnWritten(persistenceId);
 
     /// <summary>Closes the journal cleanly.</summary>
     public void Dispose()
     {
-        keeper.Dispose();
+        monitor.Dispose();
         SqliteConnection.ClearPool(new SqliteConnection(file.ConnectionString));
     }
 }

@@ -24,7 +24,7 @@ internal sealed class SeedNode : IRunningSystem
     /// <param name="options">The configuration.</param>
     /// <param name="former">The state that earlier ActorSystems of this process left.</param>
     /// <exception cref="StartupException">The address or the configuration can't be used.</exception>
-    public static SeedNode Start(SeedNodeOptions options, FormerLives former)
+    public static SeedNode Start(SeedNodeOptions options, RestartInfo former)
     {
         var config = Hocon.Parse("the options", options.Overrides + Hocon.Remote(options.Remote))
             .WithFallback(Hocon.Load("lighthouse.conf", "common.conf"));

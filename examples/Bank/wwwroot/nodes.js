@@ -1,7 +1,7 @@
 /** The nodes: { id, url, isUp }. */
 export let nodes = [];
 
-const Patience = 5000;
+const TimeoutMs = 5000;
 let next = 0;
 
 /** Asks the node that served the page for the others. */
@@ -28,7 +28,7 @@ export async function ask(method, path, body) {
     const node = nodes[(next + i) % nodes.length];
     try {
       const answer = await fetch(
-        node.url + path, { method, headers, body: JSON.stringify(body), signal: AbortSignal.timeout(Patience) });
+        node.url + path, { method, headers, body: JSON.stringify(body), signal: AbortSignal.timeout(TimeoutMs) });
       node.isUp = true;
       if (answer.ok) return { node: answer.headers.get('Bank-Node'), body: answer.status === 204 ? null : await answer.json() };
       failure = new Error((await answer.json()).detail);

@@ -18,7 +18,7 @@ internal sealed class ReceiptRoutes(GroupChoice group, Func<IRaftGroup, INodeKey
 {
     /// <summary>Followers learn with the next heartbeat that an entry is committed.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(25);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Throws a <see cref="RequestProblemException"/> if the sender of a request may not read an entry.</summary>
     public Action<HttpContext, LogEntry> Authorize { get; init; } = (_, _) => { };
@@ -59,7 +59,7 @@ internal sealed class ReceiptRoutes(GroupChoice group, Func<IRaftGroup, INodeKey
             : throw RequestProblemException.BadRequest("Invalid index", "The index must be a whole number, 1 or greater.");
         var meant = group.Of(request);
         var leader = await meant.GetMembersAsync(ApiLimits.NodeTimeout, cancellationToken).ConfigureAwait(false);
-        var page = await meant.GetLogAsync(index, 1, Patience, leader.NodeId, cancellationToken).ConfigureAwait(false);
+        var page = await meant.GetLogAsync(index, 1, Timeout, leader.NodeId, cancellationToken).ConfigureAwait(false);
         if (page.Entries is not [var entry] || entry.Index != index || index > page.CommitIndex)
             throw new RequestProblemException(
                 StatusCodes.Status404NotFound,
@@ -74,7 +74,7 @@ internal sealed class ReceiptRoutes(GroupChoice group, Func<IRaftGroup, INodeKey
     private static async Task<IReadOnlyList<SignedHead>> CollectAsync(
         IRaftGroup meant, INodeKeys keys, Head head, IReadOnlyList<MemberStatus> voters)
     {
-        using var done = new CancellationTokenSource(Patience);
+        using var done = new CancellationTokenSource(Timeout);
         var signatures = new List<SignedHead>();
         var answers = voters.Select(voter => AskAsync(meant, keys, head with { Signer = voter.NodeId }, done.Token));
         await foreach (var asked in Task.WhenEach(answers).ConfigureAwait(false))
@@ -99,7 +99,7 @@ internal sealed class ReceiptRoutes(GroupChoice group, Func<IRaftGroup, INodeKey
         {
             while (true)
             {
-                var page = await meant.GetLogAsync(head.Last.Index, 1, Patience, head.Signer, done).ConfigureAwait(false);
+                var page = await meant.GetLogAsync(head.Last.Index, 1, Timeout, head.Signer, done).ConfigureAwait(false);
                 if (page.Receipt is { } signed)
                     return signed.Head == head && LogAuthenticator.ProblemOf(signed, keys) is null ? signed : null;
                 await Task.Delay(Pause, done).ConfigureAwait(false);

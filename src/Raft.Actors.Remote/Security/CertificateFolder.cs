@@ -14,7 +14,7 @@ internal sealed class CertificateFolder(string path)
     public const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     private const UnixFileMode Public = Private | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
-    private static readonly TimeSpan LockPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LockTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The file with the CAs that are trusted. Every process needs it.</summary>
     public string Bundle => PathOf("ca.pem");
@@ -125,7 +125,7 @@ internal sealed class CertificateFolder(string path)
                     return false;
                 }
             },
-            LockPatience);
+            LockTimeout);
         return held ?? Open();
     }
 

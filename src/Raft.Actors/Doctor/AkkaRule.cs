@@ -48,7 +48,7 @@ internal static class AkkaRule
         return findings;
     }
 
-    /// <summary>Whether the node is a member, or <see cref="OutsidersRule"/> reports it.</summary>
+    /// <summary>Whether the node is a member, or <see cref="NonMembersRule"/> reports it.</summary>
     private static bool IsKnown(ClusterFacts facts, NodeId node) =>
         facts.Members.Contains(node) || facts.Newest!.Learners.Any(l => l.NodeId == node)
         || facts.ViewOf(node) is { Down: not null } or { Status.IsRemoved: true };

@@ -10,11 +10,11 @@ internal static class MembersRule
     public static IEnumerable<Finding> Check(ClusterFacts facts)
     {
         var findings = facts.Members.Select(m => Look(facts, m)).OfType<Finding>().ToList();
-        findings.AddRange(OutsidersRule.Check(facts));
+        findings.AddRange(NonMembersRule.Check(facts));
         if (facts.Members.Count == 0) return findings;
 
         var well = facts.TakingPart.Count;
-        if (OutsidersRule.Joint(facts) is { } joint) findings.Add(joint);
+        if (NonMembersRule.Joint(facts) is { } joint) findings.Add(joint);
         else if (well >= facts.Majority && facts.Members.Count > 1) findings.Add(Tolerance(facts, well));
         if (facts.Members.Count == 1)
             findings.Add(new Finding(

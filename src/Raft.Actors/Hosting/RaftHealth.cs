@@ -14,7 +14,7 @@ internal static class RaftHealth
 {
     private const int StuckAfterAttempts = 3;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     /// <summary>
     /// Checks whether the process must be restarted. A silent node may be reading a long journal, and a group may have no leader.
@@ -26,7 +26,7 @@ internal static class RaftHealth
             return HealthCheckResult.Unhealthy($"{why} The process must be restarted.");
         try
         {
-            var status = await group.GetStatusAsync(Patience, cancellationToken: cancellationToken).ConfigureAwait(false);
+            var status = await group.GetStatusAsync(Timeout, cancellationToken: cancellationToken).ConfigureAwait(false);
             if (status.NodeId == group.Self && status.ApplyAlarm is { } stuck) return HealthCheckResult.Unhealthy(stuck);
         }
         catch (NodeDownException e) when (e.Down.IsHalted)
@@ -46,7 +46,7 @@ internal static class RaftHealth
     {
         try
         {
-            var status = await group.GetStatusAsync(Patience, cancellationToken: cancellationToken).ConfigureAwait(false);
+            var status = await group.GetStatusAsync(Timeout, cancellationToken: cancellationToken).ConfigureAwait(false);
             if (Readiness.IsReady(status))
                 return status.WhyReadOnly is { } why
                     ? HealthCheckResult.Degraded($"{status.NodeId} serves reads and accepts no writes: {why}.")
@@ -56,7 +56,7 @@ internal static class RaftHealth
                         $"{status.NodeId} could not deliver effect {stuck.Effect.Id} in {stuck.Attempts} attempts: "
                         + stuck.Reason)
                     : HealthCheckResult.Healthy($"{status.NodeId} is {status.Role} in term {status.Term}.");
-            var seen = await group.GetClusterAsync(Patience, cancellationToken).ConfigureAwait(false);
+            var seen = await group.GetClusterAsync(Timeout, cancellationToken).ConfigureAwait(false);
             return HealthCheckResult.Unhealthy(string.Join(' ', Readiness.Reasons(status, seen)));
         }
         catch (RaftGroupException e)
@@ -70,7 +70,7 @@ internal static class RaftHealth
         if (group is not RaftGroup own) return null;
         try
         {
-            var failed = await own.GetFailedEffectsAsync(Patience, cancellationToken).ConfigureAwait(false);
+            var failed = await own.GetFailedEffectsAsync(Timeout, cancellationToken).ConfigureAwait(false);
             return failed is [{ Attempts: >= StuckAfterAttempts } worst, ..] ? worst : null;
         }
         catch (NoAnswerException)

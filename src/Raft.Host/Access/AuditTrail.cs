@@ -11,7 +11,7 @@ namespace Raft.Host.Access;
 internal sealed class AuditTrail(AccessClient access)
 {
     private const int MaxPartChars = 400;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Records the write of a key.</summary>
     /// <exception cref="RaftClientException">The record may be missing, so the write must not run.</exception>
@@ -26,7 +26,7 @@ internal sealed class AuditTrail(AccessClient access)
     {
         var record = RecordOf(context, caller, Plain(body), isWrite: false);
         var line = $"Audit: {record.Who} from {record.From}: {record.What}";
-        using var late = new CancellationTokenSource(Patience);
+        using var late = new CancellationTokenSource(Timeout);
         try
         {
             await access.WriteAsync(new StoreCommand { Audit = record }, late.Token).ConfigureAwait(false);

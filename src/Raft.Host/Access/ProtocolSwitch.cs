@@ -6,8 +6,8 @@ namespace Raft.Host.Access;
 /// <summary>Lets one port answer HTTPS and plain HTTP: the first byte of a connection tells which it is.</summary>
 /// <param name="tls">Serves a connection that begins with a TLS handshake.</param>
 /// <param name="plain">Serves any other connection.</param>
-/// <param name="patience">How long to wait for the first byte. Then the connection is closed.</param>
-internal sealed class ProtocolSwitch(ConnectionDelegate tls, ConnectionDelegate plain, TimeSpan patience)
+/// <param name="timeout">How long to wait for the first byte. Then the connection is closed.</param>
+internal sealed class ProtocolSwitch(ConnectionDelegate tls, ConnectionDelegate plain, TimeSpan timeout)
 {
     /// <summary>The type of the first TLS record (RFC 8446 §5.1). No HTTP method begins with this byte.</summary>
     private const byte Handshake = 22;
@@ -27,7 +27,7 @@ internal sealed class ProtocolSwitch(ConnectionDelegate tls, ConnectionDelegate 
     {
         var stopping = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
         using var late = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        late.CancelAfter(patience);
+        late.CancelAfter(timeout);
         try
         {
             var bytes = (await connection.Transport.Input.ReadAsync(late.Token).ConfigureAwait(false)).Buffer;

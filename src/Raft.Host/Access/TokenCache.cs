@@ -22,7 +22,7 @@ internal sealed class TokenCache(AccessClient access, CertificateFolder? folder,
     public static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(1);
 
     /// <summary>How long one read may take, and so how long a reader waits while there is no leader.</summary>
-    private static readonly TimeSpan ReadPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>So many reads outlast an election.</summary>
     private const int AttemptsOfWriters = 5;
@@ -94,7 +94,7 @@ internal sealed class TokenCache(AccessClient access, CertificateFolder? folder,
     private async Task<Known?> ReadAsync(ReadConsistency consistency)
     {
         var askedAt = time.GetTimestamp();
-        using var late = new CancellationTokenSource(ReadPatience);
+        using var late = new CancellationTokenSource(ReadTimeout);
         try
         {
             var read = await access.QueryAsync(new AccessQuery { Tokens = true }, consistency, late.Token).ConfigureAwait(false);

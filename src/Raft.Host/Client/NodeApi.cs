@@ -101,14 +101,14 @@ internal sealed class NodeApi : IDisposable
     /// <summary>Sends a GET request for a streamed body.</summary>
     /// <param name="path">The path.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
-    /// <param name="patience">How long the node may take to begin its response; null for the usual time.</param>
+    /// <param name="timeout">How long the node may take to begin its response; null for the usual time.</param>
     /// <returns>A successful response whose body is still arriving.</returns>
     /// <exception cref="CommandFailedException">The request failed.</exception>
     public async Task<HttpResponseMessage> OpenAsync(
-        string path, CancellationToken cancellationToken, TimeSpan? patience = null)
+        string path, CancellationToken cancellationToken, TimeSpan? timeout = null)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, path);
-        return await SendAsync(request, HttpCompletionOption.ResponseHeadersRead, patience ?? Timeout, cancellationToken)
+        return await SendAsync(request, HttpCompletionOption.ResponseHeadersRead, timeout ?? Timeout, cancellationToken)
             .ConfigureAwait(false);
     }
 
@@ -116,13 +116,13 @@ internal sealed class NodeApi : IDisposable
     /// <returns>A successful response with its complete body.</returns>
     /// <exception cref="CommandFailedException">The request failed.</exception>
     public Task<HttpResponseMessage> SendAsync(
-        HttpRequestMessage request, CancellationToken cancellationToken, TimeSpan? patience = null) =>
-        SendAsync(request, HttpCompletionOption.ResponseContentRead, patience ?? Timeout, cancellationToken);
+        HttpRequestMessage request, CancellationToken cancellationToken, TimeSpan? timeout = null) =>
+        SendAsync(request, HttpCompletionOption.ResponseContentRead, timeout ?? Timeout, cancellationToken);
 
     private async Task<HttpResponseMessage> SendAsync(
-        HttpRequestMessage request, HttpCompletionOption completion, TimeSpan patience, CancellationToken cancellationToken)
+        HttpRequestMessage request, HttpCompletionOption completion, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var outcome = await _nodes.SendAsync(new Attempts(this, request, completion, patience), cancellationToken)
+        var outcome = await _nodes.SendAsync(new Attempts(this, request, completion, timeout), cancellationToken)
             .ConfigureAwait(false);
         if (outcome.Failure is { } failure) throw failure;
         _untried = 0;

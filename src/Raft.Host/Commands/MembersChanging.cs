@@ -46,7 +46,7 @@ internal sealed class MembersChanging(ClientCall call, MembersRequest request)
     private static readonly TimeSpan WaitingRequest = ApiLimits.ArrivalTimeout + (2 * ApiLimits.MembersTimeout);
 
     /// <summary>How long the change may make no progress before the command stops waiting.</summary>
-    public TimeSpan Patience { get; init; } = TimeSpan.FromMinutes(1);
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>Makes the change in one of several groups, unless it is made already, and joins it if it is under way.</summary>
     /// <returns>Whether the group needed it.</returns>
@@ -92,8 +92,8 @@ internal sealed class MembersChanging(ClientCall call, MembersRequest request)
             try
             {
                 using var message = request.ToMessage(awaitsNode: !isFirst);
-                var patience = isFirst ? (TimeSpan?)null : WaitingRequest;
-                (await call.Api.SendAsync(message, cancellationToken, patience).ConfigureAwait(false)).Dispose();
+                var timeout = isFirst ? (TimeSpan?)null : WaitingRequest;
+                (await call.Api.SendAsync(message, cancellationToken, timeout).ConfigureAwait(false)).Dispose();
                 return;
             }
             catch (CommandFailedException e) when (
@@ -130,7 +130,7 @@ internal sealed class MembersChanging(ClientCall call, MembersRequest request)
                 (told, since) = (progress, TimeProvider.System.GetTimestamp());
             }
 
-            if (TimeProvider.System.GetElapsedTime(since) >= Patience) throw Stuck();
+            if (TimeProvider.System.GetElapsedTime(since) >= Timeout) throw Stuck();
             await Task.Delay(Interval, cancellationToken).ConfigureAwait(false);
         }
     }
@@ -163,7 +163,7 @@ internal sealed class MembersChanging(ClientCall call, MembersRequest request)
         + "change. See raft members.");
 
     private CommandFailedException Stuck() => new(
-        $"the change has begun, but made no progress for {Readable.Duration(Patience)}. It continues as soon as the nodes can: "
+        $"the change has begun, but made no progress for {Readable.Duration(Timeout)}. It continues as soon as the nodes can: "
         + "see raft members and raft doctor.",
         ExitCode.OutcomeUnknown);
 }

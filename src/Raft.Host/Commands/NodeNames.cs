@@ -10,7 +10,7 @@ namespace Raft.Host.Commands;
 internal static class NodeNames
 {
     /// <summary>Short, because someone is waiting at the keyboard.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns the node names; none if no node responds.</summary>
     public static IEnumerable<CompletionItem> Complete(CompletionContext context)
@@ -19,8 +19,8 @@ internal static class NodeNames
         {
             if (context.ParseResult.GetValue<Uri[]>("--node") is not { Length: > 0 } nodes) return [];
             using var api = new NodeApi(nodes, ApiEnvironment.Prefix(new Variables(Environment.GetEnvironmentVariable)));
-            using var patience = new CancellationTokenSource(Patience);
-            var (cluster, _) = api.GetAsync<ClusterAnswer>("/api/cluster", patience.Token).GetAwaiter().GetResult();
+            using var timeout = new CancellationTokenSource(Timeout);
+            var (cluster, _) = api.GetAsync<ClusterAnswer>("/api/cluster", timeout.Token).GetAwaiter().GetResult();
             return cluster.Nodes.Select(n => new CompletionItem(n.NodeId));
         }
         catch (Exception e) when (

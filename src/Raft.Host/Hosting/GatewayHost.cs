@@ -55,7 +55,7 @@ internal sealed class GatewayHost : IRunningSystem
     /// <param name="former">The state that earlier ActorSystems of this process left.</param>
     /// <param name="tools">Tools to start with it; null for none.</param>
     /// <exception cref="StartupException">An address or the configuration can't be used.</exception>
-    public static async Task<GatewayHost> StartAsync(GatewayOptions options, FormerLives former, OperatorTools? tools = null)
+    public static async Task<GatewayHost> StartAsync(GatewayOptions options, RestartInfo former, OperatorTools? tools = null)
     {
         options.Api.Security.RequireListeners(options.Http, options.Security);
         var learned = options.Learned is { } cluster ? $"raft.cluster-id = {HoconText.Quoted($"{cluster}")}\n" : "";

@@ -14,7 +14,7 @@ internal sealed class RunningNode : IRunningSystem
     /// <summary>
     /// How long a status query waits. A node responds only after it has read its journal, so the query is repeated.
     /// </summary>
-    private static readonly TimeSpan RecoveryPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RecoveryTimeout = TimeSpan.FromSeconds(10);
 
     private readonly NodeHost _node;
     private readonly NodeServer _server;
@@ -27,7 +27,7 @@ internal sealed class RunningNode : IRunningSystem
         _server = server;
         _life = life;
         Ended = node.Options.IsDataShared
-            ? Task.WhenAny(ended, new OutsiderWatch(node).RunAsync(_watches.Token)).Unwrap()
+            ? Task.WhenAny(ended, new TakeoverWatch(node).RunAsync(_watches.Token)).Unwrap()
             : ended;
     }
 
@@ -42,7 +42,7 @@ internal sealed class RunningNode : IRunningSystem
     /// <param name="former">The state that earlier ActorSystems of this process left.</param>
     /// <param name="tools">Tools to start with it; null for none.</param>
     /// <exception cref="StartupException">The folder, an address or the configuration can't be used.</exception>
-    public static async Task<RunningNode> StartAsync(NodeOptions options, FormerLives former, OperatorTools? tools = null)
+    public static async Task<RunningNode> StartAsync(NodeOptions options, RestartInfo former, OperatorTools? tools = null)
     {
         options.Api.Security.RequireListeners(options.Http, options.Security);
         var node = NodeHost.Prepare(options);
@@ -75,9 +75,9 @@ internal sealed class RunningNode : IRunningSystem
         _watches.Dispose();
     }
 
-    private static JoiningOptions Joining(NodeHost node, FormerLives former)
+    private static JoiningOptions Joining(NodeHost node, RestartInfo former)
     {
-        node.System.ActorOf(Props.Create(() => new KnownMembersKeeper(node.KnownMembers)), "known-members");
+        node.System.ActorOf(Props.Create(() => new KnownMembersWriter(node.KnownMembers)), "known-members");
         node.System.ActorOf(Props.Create(() => new DepartedMembers()), "departed-members");
         return new JoiningOptions
         {
@@ -94,7 +94,7 @@ internal sealed class RunningNode : IRunningSystem
     {
         try
         {
-            return (await node.Group.GetStatusAsync(RecoveryPatience).ConfigureAwait(false)).ClusterId.Value;
+            return (await node.Group.GetStatusAsync(RecoveryTimeout).ConfigureAwait(false)).ClusterId.Value;
         }
         catch (NodeDownException)
         {

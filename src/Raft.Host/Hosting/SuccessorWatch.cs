@@ -19,7 +19,7 @@ internal sealed class SuccessorWatch(IRaftGroup gateway, Func<ClusterId?> own)
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
     /// <summary>How long no node may answer for the old cluster, and a majority must answer for the new one.</summary>
-    internal static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    internal static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
     private Dictionary<NodeId, string> _members = [];
     private TimeSpan? _goneSince;
@@ -55,7 +55,7 @@ internal sealed class SuccessorWatch(IRaftGroup gateway, Func<ClusterId?> own)
             .FirstOrDefault(g => g.Count() >= Majority.Of(_members.Count)) is { } successors)
         {
             _goneSince ??= now;
-            return now - _goneSince >= Patience ? successors.Key : null;
+            return now - _goneSince >= Timeout ? successors.Key : null;
         }
 
         _goneSince = null;

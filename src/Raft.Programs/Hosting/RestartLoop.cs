@@ -13,10 +13,10 @@ internal sealed record Ending(string Reason, IReadOnlyList<HostPort> Through);
 /// <summary>The state that a new ActorSystem takes over from earlier ones of its process.</summary>
 /// <param name="Through">Processes to join through first; none at the first start.</param>
 /// <param name="Moves">The moves of the process to other Akka clusters.</param>
-internal sealed record FormerLives(IReadOnlyList<HostPort> Through, Moves Moves)
+internal sealed record RestartInfo(IReadOnlyList<HostPort> Through, Moves Moves)
 {
     /// <summary>The state of a process that has just started.</summary>
-    public static FormerLives None => new([], new Moves(TimeProvider.System));
+    public static RestartInfo None => new([], new Moves(TimeProvider.System));
 }
 
 /// <summary>An ActorSystem with everything that belongs to it. Disposing it stops all of it.</summary>
@@ -44,10 +44,10 @@ internal static class RestartLoop
     /// <exception cref="StartupException">
     /// The first start failed, and a later one would, too; or the process must end.
     /// </exception>
-    public static async Task RunAsync(Func<FormerLives, Task<IRunningSystem>> start, CancellationToken cancellationToken)
+    public static async Task RunAsync(Func<RestartInfo, Task<IRunningSystem>> start, CancellationToken cancellationToken)
     {
         var pause = FirstPause;
-        var former = FormerLives.None;
+        var former = RestartInfo.None;
         var hasStarted = false;
         while (true)
         {
@@ -72,7 +72,7 @@ internal static class RestartLoop
     private static TimeSpan Longer(TimeSpan pause) => 2 * pause < LongestPause ? 2 * pause : LongestPause;
 
     private static async Task<Ending?> RunOnceAsync(
-        Func<FormerLives, Task<IRunningSystem>> start, FormerLives former, CancellationToken cancellationToken)
+        Func<RestartInfo, Task<IRunningSystem>> start, RestartInfo former, CancellationToken cancellationToken)
     {
         await using var running = await start(former).ConfigureAwait(false);
         var stopped = WaitAsync(Timeout.InfiniteTimeSpan, cancellationToken);

@@ -20,7 +20,7 @@ internal sealed class DepartedMembers : ReceiveActor, IWithTimers
     private readonly PeerProofs _proofs = PeerProofs.Of(Context.System);
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Dictionary<Member, DateTimeOffset> _unreachableSince = [];
-    private readonly HashSet<NodeId> _twins = [];
+    private readonly HashSet<NodeId> _duplicates = [];
 
     public DepartedMembers() => Receive<Tick>(_ => Look());
 
@@ -43,9 +43,9 @@ internal sealed class DepartedMembers : ReceiveActor, IWithTimers
             _cluster.Down(gone.Address);
         }
 
-        var twins = Departures.Twins(members).ToArray();
-        _twins.IntersectWith(twins.Select(t => t.Node));
-        foreach (var (node, older, younger) in twins.Where(t => _twins.Add(t.Node)))
+        var duplicates = Departures.Duplicates(members).ToArray();
+        _duplicates.IntersectWith(duplicates.Select(t => t.Node));
+        foreach (var (node, older, younger) in duplicates.Where(t => _duplicates.Add(t.Node)))
             _log.Warning(
                 "Two processes run as node {Node}: {Older} and {Younger}. Stop the one with the wrong data folder",
                 node, HostPort.Of(older), HostPort.Of(younger));

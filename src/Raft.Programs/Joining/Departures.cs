@@ -21,7 +21,7 @@ internal static class Departures
     /// <summary>
     /// How long a process without a Raft node may be unreachable. If it is alive after all, it rejoins by itself.
     /// </summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     /// <summary>
     /// Returns the processes that are gone: they left, have a successor of the same name, or run no Raft node and were silent for
@@ -35,12 +35,12 @@ internal static class Departures
             MemberStatus.Leaving or MemberStatus.Exiting => true,
             _ when member.Node is { } node =>
                 members.Skip(age + 1).Any(younger => younger.Node == node) || members.Any(other => KeepsOut(other, node)),
-            _ => silence >= Patience,
+            _ => silence >= Timeout,
         });
 
     /// <summary>Returns the Raft nodes that are reachable at two addresses, which are two processes with one node id.</summary>
     /// <param name="members">All processes, oldest first.</param>
-    public static IEnumerable<(NodeId Node, Address Older, Address Younger)> Twins(IEnumerable<AkkaMember> members) =>
+    public static IEnumerable<(NodeId Node, Address Older, Address Younger)> Duplicates(IEnumerable<AkkaMember> members) =>
         from member in members
         where member.Silence is null && member.Node is not null
         group member.Address by member.Node!.Value into addresses

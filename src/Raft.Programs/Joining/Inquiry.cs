@@ -8,7 +8,7 @@ namespace Raft.Programs.Joining;
 /// </summary>
 internal sealed class Inquiry : ReceiveActor
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
 
     private readonly ActorSelection _asked;
     private readonly IReadOnlyList<string> _texts;
@@ -28,7 +28,7 @@ internal sealed class Inquiry : ReceiveActor
 
     protected override void PreStart()
     {
-        Context.SetReceiveTimeout(Patience);
+        Context.SetReceiveTimeout(Timeout);
         foreach (var text in _texts) _asked.Tell(text, Self);
     }
 

@@ -40,7 +40,7 @@ internal sealed class Joiner : ReceiveActor, IWithTimers
 
     private readonly Cluster _cluster = Cluster.Get(Context.System);
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly Islands _islands = new();
+    private readonly SplitClusters _split = new();
     private readonly RaftClusters _clusters = new();
     private readonly HashSet<string> _warnedOf = [];
     private readonly JoiningOptions _options;
@@ -206,7 +206,7 @@ internal sealed class Joiner : ReceiveActor, IWithTimers
         var mine = Mine(isRequest: false);
         if (IsForeign(theirs, mine)) return;
         if (!mine.IsMember && theirs.Members.Count > 0) OnTold(theirs);
-        if (_islands.HasToYield(mine, theirs))
+        if (_split.HasToYield(mine, theirs))
             Move(
                 $"This process is in an Akka cluster of {mine.Members.Count} processes and found one of "
                 + $"{theirs.Members.Count}. It moves there.",

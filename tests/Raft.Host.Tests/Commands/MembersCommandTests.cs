@@ -141,7 +141,7 @@ public sealed class MembersCommandTests
         var parsed = RaftCommandLine.Parse(RaftCommandLine.Create(), "members remove n3");
         parsed.InvocationConfiguration.Error = TextWriter.Null;
         var request = new MembersRequest("n3", "none", HttpMethod.Delete, "/api/members/n3");
-        var changing = new MembersChanging(new ClientCall(parsed, api, IsJson: false), request) { Patience = TimeSpan.Zero };
+        var changing = new MembersChanging(new ClientCall(parsed, api, IsJson: false), request) { Timeout = TimeSpan.Zero };
 
         var stuck = await Assert.ThrowsAsync<CommandFailedException>(
             () => changing.RunAsync(waits: true, CancellationToken.None));

@@ -10,7 +10,7 @@ public sealed class SuccessorWatchTests
 {
     private static readonly ClusterId Old = new("old");
     private static readonly ClusterId New = new("new");
-    private static readonly TimeSpan Later = SuccessorWatch.Patience;
+    private static readonly TimeSpan Later = SuccessorWatch.Timeout;
 
     private readonly SuccessorWatch _watch = new(gateway: null!, own: () => Old);
 

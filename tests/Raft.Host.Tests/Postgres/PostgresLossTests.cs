@@ -96,11 +96,11 @@ public sealed class PostgresLossTests : IDisposable
         Run("n1", database, appends: 5);
         string? LossWithoutFolder()
         {
-            using var next = new PostgresKeeper(database, dataFolder: null, new JournalHost());
+            using var next = new PostgresMonitor(database, dataFolder: null, new JournalHost());
             return next.Join(Id);
         }
 
-        using (var keeper = new PostgresKeeper(database, dataFolder: null, new JournalHost()))
+        using (var keeper = new PostgresMonitor(database, dataFolder: null, new JournalHost()))
         {
             Assert.Null(keeper.Join(Id));
             Execute(database, "DELETE FROM raft_journal WHERE sequence_number > 3");
@@ -221,6 +221,6 @@ public sealed class PostgresLossTests : IDisposable
         return keeper.Loss;
     }
 
-    private PostgresKeeper Begin(string folder, PostgresDatabase database) =>
-        PostgresKeeper.Begin(database, Id, _root.File(folder), new JournalHost());
+    private PostgresMonitor Begin(string folder, PostgresDatabase database) =>
+        PostgresMonitor.Begin(database, Id, _root.File(folder), new JournalHost());
 }

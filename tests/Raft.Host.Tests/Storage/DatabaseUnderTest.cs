@@ -107,7 +107,7 @@ internal abstract class DatabaseUnderTest : IDisposable
 
         public override string ConfigFile => "persistence-postgres.conf";
 
-        public override INodeJournal OpenJournal() => new PostgresKeeper(_database, _marks.Path, new JournalHost());
+        public override INodeJournal OpenJournal() => new PostgresMonitor(_database, _marks.Path, new JournalHost());
 
         protected override Type Direct => typeof(PostgresJournal);
 

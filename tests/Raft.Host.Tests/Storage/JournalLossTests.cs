@@ -173,7 +173,7 @@ public sealed class JournalLossTests : IDisposable
     [Fact]
     public void A_second_loss_concerns_a_group_again_that_has_recorded_the_first()
     {
-        using (var keeper = JournalKeeper.Begin(new JournalFile(Journal(".")), JournalMarks.Read(_root.Path), wasThere: false))
+        using (var keeper = SqliteMonitor.Begin(new JournalFile(Journal(".")), JournalMarks.Read(_root.Path), wasThere: false))
         {
             Assert.Null(keeper.Losses.Join("a") ?? keeper.Losses.Join("b"));
         }
@@ -203,7 +203,7 @@ public sealed class JournalLossTests : IDisposable
     {
         Directory.CreateDirectory(_root.File(node));
         File.WriteAllText(_root.File($"{node}/node-id"), "n1\n");
-        using var keeper = JournalKeeper.Begin(
+        using var keeper = SqliteMonitor.Begin(
             new JournalFile(Journal(node)), JournalMarks.Read(_root.File(node)), wasThere: false);
         Journals.Append(Journal(node), appends);
         keeper.Look();
@@ -218,8 +218,8 @@ public sealed class JournalLossTests : IDisposable
         Directory.Move(_root.File("at-kill"), _root.File(node));
     }
 
-    private JournalKeeper Begin(string node) =>
-        JournalKeeper.Begin(new JournalFile(Journal(node)), JournalMarks.Read(_root.File(node)), wasThere: true);
+    private SqliteMonitor Begin(string node) =>
+        SqliteMonitor.Begin(new JournalFile(Journal(node)), JournalMarks.Read(_root.File(node)), wasThere: true);
 
     private string? LossIn(string node)
     {

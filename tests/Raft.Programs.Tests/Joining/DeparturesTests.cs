@@ -58,14 +58,14 @@ public sealed class DeparturesTests
     [Fact]
     public void Two_reachable_processes_of_one_name_are_found()
     {
-        var twins = Departures.Twins([Node("n2", 1), Node("n1", 2), Lighthouse(3), Lighthouse(4), Node("n1", 5)]);
+        var twins = Departures.Duplicates([Node("n2", 1), Node("n1", 2), Lighthouse(3), Lighthouse(4), Node("n1", 5)]);
 
         Assert.Equal((new NodeId("n1"), AddressOf(2), AddressOf(5)), Assert.Single(twins));
     }
 
     [Fact]
     public void A_successor_of_a_silent_process_is_no_second_one() =>
-        Assert.Empty(Departures.Twins([Node("n1", 1, Long), Node("n1", 2)]));
+        Assert.Empty(Departures.Duplicates([Node("n1", 1, Long), Node("n1", 2)]));
 
     private static void Stay(params AkkaMember[] members) => Assert.Empty(Departures.Find(members));
 

@@ -1,7 +1,7 @@
 // Requests to the API. All URLs are relative, so that the page works behind any reverse proxy path.
 import { nodeClock } from "./time.js";
 
-const patience = 15_000;
+const timeoutMs = 15_000;
 const prefix = document.querySelector('meta[name="raft-api"]').content;
 
 /** The group of a service that the page's address selects; null for the default one. */
@@ -28,7 +28,7 @@ export class Problem extends Error {
 function deadline() {
   const controller = new AbortController();
   const check = () => nodeClock.isSlow || controller.abort(new DOMException("No response", "TimeoutError"));
-  setTimeout(check, patience);
+  setTimeout(check, timeoutMs);
   return controller.signal;
 }
 
@@ -52,7 +52,7 @@ async function request(method, path, { body, headers, signal = deadline() } = {}
     answer = await fetch(addressOf(path), { method, body, headers, cache: "no-store", signal });
   } catch (e) {
     throw new Problem(e.name === "TimeoutError"
-      ? `${location.host} did not respond within ${patience / 1000} seconds.`
+      ? `${location.host} did not respond within ${timeoutMs / 1000} seconds.`
       : `The connection to ${location.host} failed.`);
   }
   if (answer.ok) return answer;

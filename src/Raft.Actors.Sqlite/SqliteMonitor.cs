@@ -8,7 +8,7 @@ namespace Raft.Actors.Sqlite;
 /// Guards a journal while it is open: detects what it lost, maintains the marks for the next start, and holds an open connection,
 /// without which SQLite would delete the write-ahead log of a node that has not written for minutes.
 /// </summary>
-internal sealed class JournalKeeper : IDisposable
+internal sealed class SqliteMonitor : IDisposable
 {
     /// <summary>
     /// The size in bytes above which the write-ahead log is truncated. SQLite moves 4 MB at a time and then overwrites the log
@@ -33,7 +33,7 @@ internal sealed class JournalKeeper : IDisposable
     private volatile bool _isEnding;
     private bool _isOver;
 
-    private JournalKeeper(
+    private SqliteMonitor(
         JournalFile file, SqliteConnection connection, JournalMarks marks, GroupLosses losses, JournalHost host,
         Action<string>? onDamage)
     {
@@ -69,7 +69,7 @@ internal sealed class JournalKeeper : IDisposable
     /// same.
     /// </summary>
     /// <param name="file">The journal.</param>
-    /// <param name="marks">The marks of the data folder. The keeper disposes them.</param>
+    /// <param name="marks">The marks of the data folder. The monitor disposes them.</param>
     /// <param name="wasThere">Whether the data folder records that it had a journal.</param>
     /// <param name="host">Logs; null for silence.</param>
     /// <param name="onDamage">Called with damage that is found later, while the node runs.</param>
@@ -77,7 +77,7 @@ internal sealed class JournalKeeper : IDisposable
     /// <exception cref="JournalDamagedException">The journal is damaged.</exception>
     /// <exception cref="SqliteException">The journal can't be used.</exception>
     /// <exception cref="IOException">The marks can't be written.</exception>
-    public static JournalKeeper Begin(
+    public static SqliteMonitor Begin(
         JournalFile file, JournalMarks marks, bool wasThere, JournalHost? host = null, Action<string>? onDamage = null)
     {
         host ??= new JournalHost();
@@ -96,7 +96,7 @@ internal sealed class JournalKeeper : IDisposable
             var stored = JournalFile.Groups(connection);
             losses.Begin(marks.Loss is null ? stored : [.. stored.Union(marks.Groups)]);
             JournalSpace.Convert(connection, file, host);
-            return new JournalKeeper(file, connection, marks, losses, host, onDamage);
+            return new SqliteMonitor(file, connection, marks, losses, host, onDamage);
         }
         catch
         {

@@ -8,7 +8,7 @@ using static Raft.Host.Tests.Doctor.Facts;
 namespace Raft.Host.Tests.Doctor;
 
 /// <summary>Nodes without a vote are named, with what to do about them.</summary>
-public sealed class OutsidersRuleTests
+public sealed class NonMembersRuleTests
 {
     private static readonly NodeId N4 = new("n4");
     private static readonly LearnerStatus Learner = new(N4, "10.0.0.4:4053")

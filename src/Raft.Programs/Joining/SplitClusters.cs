@@ -4,7 +4,7 @@ namespace Raft.Programs.Joining;
 /// Decides when a process must leave its Akka cluster for another one. Gossip takes a moment to reach all processes, so a single
 /// view proves nothing; several in a row of the same process do.
 /// </summary>
-internal sealed class Islands
+internal sealed class SplitClusters
 {
     /// <summary>The maximum number of processes whose views are counted. Beyond it, counting starts again.</summary>
     public const int MaxCounted = 64;

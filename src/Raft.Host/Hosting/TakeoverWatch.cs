@@ -12,7 +12,7 @@ namespace Raft.Host.Hosting;
 /// process of a node without a vote takes over the folder of that voter. Without this, new replicas could not go on when the old
 /// ones end before all new ones have a vote.
 /// </summary>
-internal sealed class OutsiderWatch(NodeHost node)
+internal sealed class TakeoverWatch(NodeHost node)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 

@@ -6,7 +6,7 @@ namespace Raft.Host.Tests.Processes;
 
 /// <summary>More replicas on a shared folder than the cluster has voters.</summary>
 [Trait(Lane.Name, Lane.Soak)]
-public sealed class OutsiderTests : IAsyncLifetime, IDisposable
+public sealed class TakeoverTests : IAsyncLifetime, IDisposable
 {
     private const int Members = 3;
     private const int Most = 6;

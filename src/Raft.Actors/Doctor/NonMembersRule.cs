@@ -5,7 +5,7 @@ namespace Raft.Actors.Doctor;
 /// <summary>
 /// Reports the nodes without a vote – learners, removed nodes, and nodes that wait outside – and a change of the voters.
 /// </summary>
-internal static class OutsidersRule
+internal static class NonMembersRule
 {
     private const string Subject = "members";
 

@@ -4,7 +4,7 @@ using Xunit;
 namespace Raft.Programs.Tests.Joining;
 
 /// <summary>Two Akka clusters that meet merge: the smaller yields, and both sides agree which one that is.</summary>
-public sealed class IslandsTests
+public sealed class SplitClustersTests
 {
     private const string A = "10.0.0.1:4053#1";
     private const string B = "10.0.0.2:4053#2";
@@ -36,7 +36,7 @@ public sealed class IslandsTests
     [Fact]
     public void It_takes_three_sightings_in_a_row()
     {
-        var islands = new Islands();
+        var islands = new SplitClusters();
         AkkaClusterView mine = Of(A, [A]), other = Of(B, [B, C]), same = Of(B, [A, B, C]);
 
         Assert.False(islands.HasToYield(mine, other));
@@ -50,18 +50,18 @@ public sealed class IslandsTests
     [Fact]
     public void Views_of_different_processes_do_not_add_up()
     {
-        var islands = new Islands();
+        var islands = new SplitClusters();
         Assert.All([B, C, D], other => Assert.False(islands.HasToYield(Of(A, [A]), Of(other, [B, C, D]))));
     }
 
     [Fact]
     public void However_many_processes_tell_something_only_so_many_are_counted()
     {
-        var islands = new Islands();
+        var islands = new SplitClusters();
 
         for (var i = 1; i < 1000; i++) islands.HasToYield(Of(A, [A]), Of($"{B}{i}", [$"{B}{i}", C]));
 
-        Assert.InRange(islands.Counted, 1, Islands.MaxCounted);
+        Assert.InRange(islands.Counted, 1, SplitClusters.MaxCounted);
     }
 
     [Theory]

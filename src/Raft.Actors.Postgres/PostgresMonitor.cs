@@ -11,7 +11,7 @@ namespace Raft.Actors.Postgres;
 /// Guards the journals of a process in PostgreSQL: refuses them if another process uses them, detects what the database lost, and
 /// maintains the marks for the next start. Thread-safe.
 /// </summary>
-internal sealed class PostgresKeeper : INodeJournal
+internal sealed class PostgresMonitor : INodeJournal
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -30,7 +30,7 @@ internal sealed class PostgresKeeper : INodeJournal
     /// <param name="dataFolder">The data folder, which this process holds; null for none.</param>
     /// <param name="host">The process.</param>
     /// <exception cref="IOException">The marks can't be read or written.</exception>
-    public PostgresKeeper(PostgresDatabase database, string? dataFolder, JournalHost host)
+    public PostgresMonitor(PostgresDatabase database, string? dataFolder, JournalHost host)
     {
         Database = database;
         _host = host;
@@ -82,17 +82,17 @@ internal sealed class PostgresKeeper : INodeJournal
     /// <summary>Checks the journal of a process that has only one node, before its ActorSystem starts.</summary>
     /// <exception cref="UnusableJournalException">The database can't be used, or another process uses the journal.</exception>
     /// <exception cref="IOException">The marks can't be written.</exception>
-    public static PostgresKeeper Begin(PostgresDatabase database, string persistenceId, string dataFolder, JournalHost host)
+    public static PostgresMonitor Begin(PostgresDatabase database, string persistenceId, string dataFolder, JournalHost host)
     {
-        var keeper = new PostgresKeeper(database, dataFolder, host);
+        var monitor = new PostgresMonitor(database, dataFolder, host);
         try
         {
-            keeper.Begin(persistenceId, known: [persistenceId]);
-            return keeper;
+            monitor.Begin(persistenceId, known: [persistenceId]);
+            return monitor;
         }
         catch
         {
-            keeper.Dispose();
+            monitor.Dispose();
             throw;
         }
     }

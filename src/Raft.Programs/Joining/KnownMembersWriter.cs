@@ -9,14 +9,14 @@ using Member = Akka.Cluster.Member;
 namespace Raft.Programs.Joining;
 
 /// <summary>Keeps <see cref="KnownMembers"/> in step with the Akka cluster.</summary>
-internal sealed class KnownMembersKeeper : ReceiveActor
+internal sealed class KnownMembersWriter : ReceiveActor
 {
     private readonly Cluster _cluster = Cluster.Get(Context.System);
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly KnownMembers _known;
     private bool _hasFailed;
 
-    public KnownMembersKeeper(KnownMembers known)
+    public KnownMembersWriter(KnownMembers known)
     {
         _known = known;
         Receive<ClusterEvent.IClusterDomainEvent>(_ => Put());
