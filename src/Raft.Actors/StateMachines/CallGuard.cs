@@ -8,7 +8,9 @@ namespace Raft.Actors.StateMachines;
 /// Names the command at which a state machine hangs, throws or ends its process, and keeps from it those that an operator skips.
 /// The state machine's actor calls it; <see cref="Alarm"/> and <see cref="FailedAt"/> are for the node's thread.
 /// </summary>
+#pragma warning disable CA1001 // The state machine's actor stops it, and starts it again after a restart.
 internal sealed class CallGuard
+#pragma warning restore CA1001
 {
     /// <summary>Once can be chance: a process that is killed under load often is in some command.</summary>
     private const int EndingsBeforeHalt = 2;

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Hosting;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;

@@ -4,7 +4,6 @@ using Raft.Actors.Events;
 using Raft.Actors.Links;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
-using Raft.Actors.State;
 using Raft.Actors.Storage;
 using Raft.Actors.Watching;
 using Xunit;

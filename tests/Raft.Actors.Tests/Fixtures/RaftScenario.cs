@@ -9,7 +9,6 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Membership;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
-using Raft.Actors.State;
 using Raft.Actors.Telemetry;
 
 namespace Raft.Actors.Tests.Fixtures;

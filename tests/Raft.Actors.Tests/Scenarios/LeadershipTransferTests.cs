@@ -1,6 +1,5 @@
 using Akka.TestKit;
 using Raft.Actors.Protocol;
-using Raft.Actors.State;
 using Raft.Actors.Tests.Fixtures;
 using Raft.Actors.Transfers;
 using Xunit;

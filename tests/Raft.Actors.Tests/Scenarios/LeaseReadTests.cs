@@ -1,6 +1,5 @@
 using Raft.Actors.Protocol;
 using Raft.Actors.Reads;
-using Raft.Actors.State;
 using Raft.Actors.Tests.Fixtures;
 using Xunit;
 

@@ -49,7 +49,7 @@ public sealed class ProgramStoreTests
     [Fact]
     public void A_service_finds_the_keys_in_a_log_and_in_a_snapshot_of_the_program()
     {
-        IStateMachine replayed = new KeyValueStore(), restored = new KeyValueStore();
+        KeyValueStore replayed = new(), restored = new();
 
         var outcomes = Apply(replayed);
         restored.Restore(new ReadOnlySequence<byte>(Convert.FromHexString(Snapshot)));

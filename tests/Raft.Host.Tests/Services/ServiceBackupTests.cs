@@ -13,7 +13,9 @@ using Xunit;
 namespace Raft.Host.Tests.Services;
 
 /// <summary>Backup, restore and recovery of all groups of a service.</summary>
+#pragma warning disable CA1001 // xunit calls DisposeAsync.
 public sealed class ServiceBackupTests : IAsyncLifetime
+#pragma warning restore CA1001
 {
     private const int Coins = 20;
 

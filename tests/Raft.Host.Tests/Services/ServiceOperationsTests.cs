@@ -12,7 +12,9 @@ using Xunit;
 namespace Raft.Host.Tests.Services;
 
 /// <summary>The doctor, the members and the API, for all groups of a service.</summary>
+#pragma warning disable CA1001 // xunit calls DisposeAsync.
 public sealed class ServiceOperationsTests : IAsyncLifetime
+#pragma warning restore CA1001
 {
     private readonly Shop _shop = new();
 

@@ -9,7 +9,9 @@ using Xunit;
 namespace Raft.Host.Tests.Services;
 
 /// <summary>A service whose groups sign their logs.</summary>
+#pragma warning disable CA1001 // xunit calls DisposeAsync.
 public sealed class SignedServiceTests : IAsyncLifetime
+#pragma warning restore CA1001
 {
     private readonly Shop _shop = new();
 

@@ -14,7 +14,9 @@ using Xunit;
 namespace Raft.Programs.Tests.Services;
 
 /// <summary>What <c>WithRaftTls</c> configures, and what it refuses.</summary>
+#pragma warning disable CA1001 // xunit calls DisposeAsync.
 public sealed class ServiceSetupTests : IAsyncLifetime
+#pragma warning restore CA1001
 {
     private const string Tcp = "akka.remote.dot-netty.tcp";
 

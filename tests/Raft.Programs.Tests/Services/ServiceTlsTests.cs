@@ -18,7 +18,9 @@ using static Raft.Programs.Tests.Services.TestServices;
 namespace Raft.Programs.Tests.Services;
 
 /// <summary>Processes of a service that call <c>WithRaftTls</c>, on real sockets.</summary>
+#pragma warning disable CA1001 // xunit calls DisposeAsync.
 public sealed class ServiceTlsTests : IAsyncLifetime
+#pragma warning restore CA1001
 {
     private readonly TestServices _services = new();
 
