@@ -128,6 +128,9 @@ public sealed class CommandContext(LogIndex index, Term term = default, TimeSpan
     /// <summary>The command's type or its name, for the same messages; null if the state machine does not tell it.</summary>
     internal object? CommandType { get; set; }
 
+    /// <summary>Whether the result is only a reason for people. Replicas don't compare it: a new program may reword it.</summary>
+    internal bool IsRefusal { get; set; }
+
     /// <summary>The context of the same command, for another state machine.</summary>
     internal CommandContext Again() => new(index, term, time, group);
 

@@ -100,7 +100,7 @@ internal sealed class GroupState
     {
         var context = ContextOf(entry);
         var result = _guards.Calls.Apply(_machine, context, entry);
-        _guards.Hashes.AddResult(entry.Index, result.Span);
+        _guards.Hashes.AddResult(entry.Index, context.IsRefusal ? [] : result.Span);
         if (context.HasEffects) KeepEffects(context);
         return result;
     }

@@ -48,7 +48,7 @@ internal sealed class ReplicaHashes(int version)
     public static bool Passes(TimeSpan before, TimeSpan after, TimeSpan interval) =>
         after > before && interval > TimeSpan.Zero && after.Ticks / interval.Ticks > before.Ticks / interval.Ticks;
 
-    public void AddResult(LogIndex index, ReadOnlySpan<byte> result) => _results += XxHash3.HashToUInt64(result, index.Value);
+    public void AddResult(LogIndex index, ReadOnlySpan<byte> result) => _results += ResultHash.Of(result, index);
 
     public void AddSkip(LogIndex index)
     {

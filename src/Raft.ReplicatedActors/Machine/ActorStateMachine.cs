@@ -49,7 +49,9 @@ internal sealed class ActorStateMachine(
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
         (LastApplied, Newest) = (context.Index, default);
-        return Apply(context, ParseCommand(command), isSkipped: false).ToByteArray();
+        var outcome = Apply(context, ParseCommand(command), isSkipped: false);
+        context.IsRefusal = outcome.OutcomeCase != Outcome.OutcomeOneofCase.Result;
+        return outcome.ToByteArray();
     }
 
     /// <summary>
