@@ -52,7 +52,7 @@ public sealed class ProgramStoreTests
         KeyValueStore replayed = new(), restored = new();
 
         var outcomes = Apply(replayed);
-        restored.Restore(new ReadOnlySequence<byte>(Convert.FromHexString(Snapshot)));
+        ((IStateMachine)restored).Restore(new ReadOnlySequence<byte>(Convert.FromHexString(Snapshot)));
 
         Assert.Equal([.. Enumerable.Repeat(WriteOutcome.Invalid, 4), WriteOutcome.Done], outcomes);
         Assert.All([replayed, restored], store => Assert.Equal("080000000A016B1201761805", SnapshotOf(store)));
