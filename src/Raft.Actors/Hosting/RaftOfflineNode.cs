@@ -4,10 +4,12 @@ using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Raft.Actors.Backups;
+using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 using Raft.Actors.Signing;
+using Raft.Actors.StateMachines;
 
 namespace Raft.Actors.Hosting;
 
@@ -121,22 +123,65 @@ public sealed class RaftOfflineNode : IAsyncDisposable
     }
 
     /// <summary>Reads the journal of a group, and compares it with its signatures if there are keys.</summary>
-    internal async Task<NodeStatus> ReadAsync(
-        NodeId node, GroupJournal journal, INodeKeys? verifier, CancellationToken cancellationToken)
+    internal Task<NodeStatus> ReadAsync(
+        NodeId node, GroupJournal journal, INodeKeys? verifier, CancellationToken cancellationToken) => RunAsync(
+        new RaftSettings(ConfigOf(journal, node)) { OnlyReports = true, Keys = verifier },
+        () => throw new InvalidOperationException("The node only reports."),
+        group => ReportAsync(group, isVerified: verifier is not null, cancellationToken));
+
+    /// <summary>
+    /// Reads the journal of the group that <c>raft.group</c> names. Without a verifier the node starts as it would for a
+    /// recovery, so that whatever would halt it shows before anything is changed.
+    /// </summary>
+    internal Task<NodeStatus> ReadAsync(Func<IStateMachine> machine, INodeKeys? verifier, CancellationToken cancellationToken) =>
+        RunAsync(
+            new RaftSettings(_system.Settings.Config) { Keys = verifier },
+            machine,
+            group => ReportAsync(group, isVerified: verifier is not null, cancellationToken));
+
+    /// <summary>Makes the node the only voter of a new cluster in the group that <c>raft.group</c> names.</summary>
+    /// <param name="recovery">The new cluster.</param>
+    /// <param name="machine">Creates the state machine.</param>
+    /// <param name="read">A linearizable read, which returns once the node has committed an entry of its term.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    internal Task<NodeStatus> RecoverAsync(
+        ClusterRecovery recovery, Func<IStateMachine> machine, Func<IRaftClient, Task> read, CancellationToken cancellationToken)
     {
-        var settings = new RaftSettings(ConfigOf(journal, node)) { OnlyReports = true, Keys = verifier };
-        var group = RaftGroup.Start(_system, settings, () => throw new InvalidOperationException("The node only reports."));
+        return RunAsync(new RaftSettings(_system.Settings.Config) { Recovery = recovery }, machine, LeadAsync);
+
+        async Task<NodeStatus> LeadAsync(RaftGroup group)
+        {
+            await JournalStatus.ReadAsync(group, cancellationToken).ConfigureAwait(false);
+            var client = group.CreateClient();
+            await using (client.ConfigureAwait(false)) await read(client).ConfigureAwait(false);
+            return await JournalStatus.ReadAsync(group, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Writes a backup, which may be a pipe, for the group that <c>raft.group</c> names. A recovery follows.</summary>
+    internal Task ImportAsync(Stream backup, CancellationToken cancellationToken) =>
+        RaftBackup.ImportAsync(_system, new RaftSettings(_system.Settings.Config), backup, TrustsBackup, cancellationToken);
+
+    private async Task<NodeStatus> RunAsync(
+        RaftSettings settings, Func<IStateMachine> machine, Func<RaftGroup, Task<NodeStatus>> use)
+    {
+        var group = RaftGroup.Start(_system, settings, machine);
         try
         {
-            var status = await JournalStatus.ReadAsync(group, cancellationToken).ConfigureAwait(false);
-            return group.Settings.JournalLoss is not { } loss ? status
-                : verifier is null ? status with { AwaitsReadmission = true }
-                : throw new NodeDownException(new NodeDown(node, $"{node} has lost data: {loss}", IsHalted: true));
+            return await use(group).ConfigureAwait(false);
         }
         finally
         {
             await group.StopAsync().ConfigureAwait(false);
         }
+    }
+
+    private static async Task<NodeStatus> ReportAsync(RaftGroup group, bool isVerified, CancellationToken cancellationToken)
+    {
+        var status = await JournalStatus.ReadAsync(group, cancellationToken).ConfigureAwait(false);
+        return group.Settings.JournalLoss is not { } loss ? status
+            : !isVerified ? status with { AwaitsReadmission = true }
+            : throw new NodeDownException(new NodeDown(status.NodeId, $"{status.NodeId} has lost data: {loss}.", IsHalted: true));
     }
 
     private static string Checked(string name, string parameter) => NameRule.IsValid(name)

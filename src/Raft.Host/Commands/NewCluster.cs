@@ -14,13 +14,12 @@ namespace Raft.Host.Commands;
 /// <summary>The cluster with which <c>raft recover</c> or <c>raft restore</c> replaces an old one.</summary>
 /// <param name="folder">The data folder of its first voter.</param>
 /// <param name="others">The nodes that get a vote when they have caught up.</param>
-/// <param name="variables">The variables of the first voter.</param>
-internal sealed class NewCluster(string folder, IReadOnlyList<NodeId> others, Variables variables)
+internal sealed class NewCluster(OfflineFolder folder, IReadOnlyList<NodeId> others)
 {
     private const int ClusterIdBytes = 8;
 
     private readonly ClusterId _id = new(Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(ClusterIdBytes)));
-    private readonly INodeJournals _journals = OfflineNode.JournalsOf(folder, variables);
+    private readonly INodeJournals _journals = folder.Journals;
     private IReadOnlyList<NodeId> _setAside = [];
 
     /// <summary>Sets the journals of the old cluster aside. It comes first, so that there are never two clusters.</summary>
@@ -40,8 +39,7 @@ internal sealed class NewCluster(string folder, IReadOnlyList<NodeId> others, Va
     {
         try
         {
-            var node = OfflineNode.Start(folder, variables, new ClusterRecovery(_id, others));
-            await using (node.ConfigureAwait(false)) return await node.LeadAsync(cancellationToken).ConfigureAwait(false);
+            return await folder.RecoverAsync(new ClusterRecovery(_id, others), cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (e is NodeDownException or RaftClientException)
         {

@@ -61,7 +61,8 @@ internal static class RecoverCommand
             return ExitCode.Done;
         }
 
-        var before = await ReadAsync(request.Folder, variables, cancellationToken).ConfigureAwait(false);
+        var folder = new OfflineFolder(request.Folder, variables);
+        var before = await ReadAsync(folder, cancellationToken).ConfigureAwait(false);
         RecoverText.WriteState(console.Output, before);
         if (request.Members.Count == 0)
         {
@@ -70,19 +71,18 @@ internal static class RecoverCommand
         }
 
         var others = await request.ConfirmAsync([before], console.Output, cancellationToken).ConfigureAwait(false);
-        var cluster = new NewCluster(request.Folder, others, variables);
+        var cluster = new NewCluster(folder, others);
         cluster.SetOldJournalsAside(kept: before.NodeId, console.Output);
         var node = await cluster.BeginAsync(cancellationToken).ConfigureAwait(false);
         cluster.WriteDone(console.Output, node, before.Members.Select(m => m.NodeId));
         return ExitCode.Done;
     }
 
-    private static async Task<NodeStatus> ReadAsync(string folder, Variables variables, CancellationToken cancellationToken)
+    private static async Task<NodeStatus> ReadAsync(OfflineFolder folder, CancellationToken cancellationToken)
     {
         try
         {
-            var node = OfflineNode.Start(folder, variables);
-            await using (node.ConfigureAwait(false)) return await node.ReadAsync(cancellationToken).ConfigureAwait(false);
+            return await folder.ReadAsync(verifier: null, cancellationToken).ConfigureAwait(false);
         }
         catch (NodeDownException e)
         {

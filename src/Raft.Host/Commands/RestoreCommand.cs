@@ -73,18 +73,18 @@ internal static class RestoreCommand
             await using var backup = File.OpenRead(file);
             if (group is not null || (backup.CanSeek && BackupFormat.IsOfService(backup)))
             {
-                var keys = OfflineNode.KeysOf(members[0], variables);
+                var keys = OfflineFolder.KeysOf(members[0], variables);
                 await ServiceFolderCommands.RestoreAsync(backup, request, keys, console.Output, cancellationToken)
                     .ConfigureAwait(false);
                 return ExitCode.Done;
             }
 
             using var target = new RestoreFolder(folder);
-            var cluster = new NewCluster(target.Unfinished, members[1..], variables);
-            await OfflineNode.VerifyAsync(members[0], variables, backup, isTrusted, cancellationToken).ConfigureAwait(false);
+            var unfinished = new OfflineFolder(target.Unfinished, variables);
+            var cluster = new NewCluster(unfinished, members[1..]);
+            await unfinished.VerifyAsync(members[0], backup, isTrusted, cancellationToken).ConfigureAwait(false);
             cluster.SetOldJournalsAside(kept: null, console.Output);
-            await OfflineNode.RestoreAsync(target.Unfinished, members[0], variables, backup, isTrusted, cancellationToken)
-                .ConfigureAwait(false);
+            await unfinished.RestoreAsync(members[0], backup, isTrusted, cancellationToken).ConfigureAwait(false);
             var node = await cluster.BeginAsync(cancellationToken).ConfigureAwait(false);
             target.Finish();
             cluster.WriteDone(console.Output, node, former: []);

@@ -111,9 +111,7 @@ internal static class VerifyCommand
     private static async Task<string[]> VerifyJournalAsync(
         string folder, CertificateKeys keys, Variables variables, CancellationToken cancellation)
     {
-        await using var node = OfflineNode.Start(folder, variables, verifier: keys);
-        var status = await node.ReadAsync(cancellation);
-        if (node.JournalLoss is { } loss) throw new CommandFailedException($"{status.NodeId} has lost data: {loss}.");
+        var status = await new OfflineFolder(folder, variables).ReadAsync(keys, cancellation);
         return status.Verified is { Count: > 0 } heads
             ? [$"The journal of {status.NodeId} matches its signatures.", .. heads.Select(Describe), MayBeOld]
             : throw new CommandFailedException($"the log of {status.NodeId} is empty, so nothing in it is signed.");
