@@ -8,6 +8,7 @@ namespace Raft.Client;
 [JsonSerializable(typeof(Problem))]
 [JsonSerializable(typeof(Written))]
 [JsonSerializable(typeof(KeyPage))]
+[JsonSerializable(typeof(Changed))]
 internal sealed partial class ApiJson : JsonSerializerContext;
 
 internal sealed record Problem(string? Title, string? Detail);
@@ -17,3 +18,5 @@ internal sealed record Written(long Revision, long Index);
 internal sealed record KeyPage(ListedKey[] Keys, string? Cursor);
 
 internal sealed record ListedKey(string Key);
+
+internal sealed record Changed(string? Key, byte[]? Value, long Index);

@@ -35,6 +35,10 @@ internal sealed class Failover(IReadOnlyList<NodeEndpoint> nodes, TimeProvider t
         }
     }
 
+    /// <summary>Makes one attempt at one of the nodes, for a stream, which moves on by itself.</summary>
+    public Task<T> SendOnceAsync<T>(Uri node, IAttempts<T> attempts, CancellationToken cancellationToken)
+        where T : class => AttemptAsync(nodes.First(known => known.Url == node), attempts, cancellationToken);
+
     public void Dispose()
     {
         foreach (var node in nodes) node.Http.Dispose();

@@ -90,6 +90,32 @@ public sealed class RaftKeyValueClient : IDisposable
         }
     }
 
+    /// <summary>
+    /// Returns a log index that covers all acknowledged writes. To keep a copy of keys, get it, read the keys, and then watch
+    /// after it.
+    /// </summary>
+    public async Task<long> GetIndexAsync(CancellationToken cancellationToken = default) =>
+        (await SendAsync(HttpMethod.Get, "kv?limit=1", null, cancellationToken).ConfigureAwait(false)).Index;
+
+    /// <summary>
+    /// Returns each change of the keys with a prefix once, in log order, until it is cancelled. If a node fails, the watch
+    /// resumes at the next one without a gap; once it has begun, it outlasts an outage of any length.
+    /// </summary>
+    /// <param name="prefix">The start of the keys; empty for all.</param>
+    /// <param name="after">The log index after which to begin; null for the time at which the enumeration connects.</param>
+    /// <param name="cancellationToken">Ends the watch.</param>
+    /// <exception cref="RaftRequestException">
+    /// No node began the watch in time, or one refused it. With the status <see cref="HttpStatusCode.Gone"/>, the cluster no
+    /// longer has the next change: read the keys again.
+    /// </exception>
+    public IAsyncEnumerable<KeyChange> WatchAsync(
+        string prefix = "", long? after = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(prefix);
+        ArgumentOutOfRangeException.ThrowIfNegative(after ?? 0, nameof(after));
+        return new StoreWatch(_settings, _nodes, _time, prefix, after).ReadAsync(cancellationToken);
+    }
+
     /// <summary>Closes the connections.</summary>
     public void Dispose() => _nodes.Dispose();
 

@@ -8,7 +8,7 @@ public sealed class RaftRequestException : Exception
     internal RaftRequestException(Uri node, Answer last, bool isOutcomeUnknown)
         : base((isOutcomeUnknown ? "The write may have been applied, or may still be." : "This call changed nothing.")
             + $" The last attempt failed at {node.Authority}: {last.Problem}") =>
-        (StatusCode, IsOutcomeUnknown) = (last.Status, isOutcomeUnknown);
+        (StatusCode, IsOutcomeUnknown, IsTransient) = (last.Status, isOutcomeUnknown, last.IsTransient);
 
     /// <summary>The status of the last attempt; null if it got no response.</summary>
     public HttpStatusCode? StatusCode { get; }
@@ -18,4 +18,7 @@ public sealed class RaftRequestException : Exception
     /// The value covers this call alone: a refused repetition says nothing about an earlier call with the same key.
     /// </summary>
     public bool IsOutcomeUnknown { get; }
+
+    /// <summary>Whether another attempt may succeed.</summary>
+    internal bool IsTransient { get; }
 }

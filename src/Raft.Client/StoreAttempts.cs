@@ -24,7 +24,11 @@ internal sealed class StoreAttempts(
 
     public TimeSpan Limit { get; private set; } = settings.Timeout * AttemptShare;
 
-    public HttpCompletionOption Completion => HttpCompletionOption.ResponseContentRead;
+    /// <summary>Whether the request asks for a stream of events.</summary>
+    public bool IsOfEvents { get; init; }
+
+    public HttpCompletionOption Completion =>
+        IsOfEvents ? HttpCompletionOption.ResponseHeadersRead : HttpCompletionOption.ResponseContentRead;
 
     public HttpRequestMessage NewRequest(Uri node)
     {
@@ -36,6 +40,8 @@ internal sealed class StoreAttempts(
 
     public async Task<Answer> ReadAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
+        if (IsOfEvents && response.IsSuccessStatusCode && response.Content.Headers.ContentType?.MediaType == "text/event-stream")
+            return new Answer(response.StatusCode, null) { Events = response };
         using (response) return await Answer.ReadAsync(response, cancellationToken).ConfigureAwait(false);
     }
 

@@ -137,6 +137,20 @@ public sealed class FailoverTests
             Assert.Same(host.Services.GetRequiredKeyedService(type, "raft"), host.Services.GetRequiredService(type));
     }
 
+    [Fact]
+    public async Task A_watch_that_no_node_begins_in_time_fails()
+    {
+        using var store = Client("503 page");
+        await using var changes = store.WatchAsync().GetAsyncEnumerator();
+
+        var next = changes.MoveNextAsync().AsTask();
+        _time.Advance(TimeSpan.FromSeconds(10));
+
+        var e = await Assert.ThrowsAsync<RaftRequestException>(() => next);
+        Assert.Contains("not from a Raft node", e.Message, StringComparison.Ordinal);
+        Assert.Equal("ab", Nodes);
+    }
+
     private RaftKeyValueClient Client(string script) => new(
         new ConnectionSettings("Endpoints=https://a,https://b,https://c;Token=secret"), new Script(this, script), _time);
 

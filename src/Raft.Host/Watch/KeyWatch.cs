@@ -1,6 +1,6 @@
-using System.Net.ServerSentEvents;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using Raft.Client;
 using Raft.Host.Client;
 
 namespace Raft.Host.Watch;
@@ -11,14 +11,6 @@ namespace Raft.Host.Watch;
 /// <param name="onFailure">Called with the reason when a node fails.</param>
 internal sealed class KeyWatch(IReadOnlyList<Uri> nodes, string prefix, Action<string> onFailure)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
-
-    /// <summary>A node reports its progress every ten seconds.</summary>
-    private readonly EventSource _events = new(prefix, silence: TimeSpan.FromSeconds(25));
-
-    /// <summary>The id of the last event; null before the first one.</summary>
-    private string? _last;
-
     /// <summary>Returns the data of each change, as JSON, without end.</summary>
     /// <param name="keys">The query parameters that select the keys.</param>
     /// <param name="after">The log index after which to begin; null to begin with the next change.</param>
@@ -29,41 +21,26 @@ internal sealed class KeyWatch(IReadOnlyList<Uri> nodes, string prefix, Action<s
     public async IAsyncEnumerable<string> ReadAsync(
         string keys, string? after, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        _last = after;
-        var hasBegun = false;
-        for (var i = 0; ; i = (i + 1) % nodes.Count)
+        var (hasBegun, failures) = (false, 0);
+        var follower = new EventFollower(nodes, EventFollower.ChangesSilence, TimeProvider.System);
+        var items = NodeEvents.FollowAsync(follower, prefix, id => $"/api/changes?{keys}&after={id ?? after}", cancellationToken);
+        await foreach (var (_, item, failure) in items.ConfigureAwait(false))
         {
-            var path = $"/api/changes?{keys}&after={_last}";
-            await using var events = _events.ReadAsync(nodes[i], path, cancellationToken).GetAsyncEnumerator(cancellationToken);
-            CommandFailedException? failure;
-            while ((failure = await MoveAsync(events).ConfigureAwait(false)) is null)
+            if (failure is null)
             {
                 hasBegun = true;
-                if (events.Current.EventType == "change") yield return events.Current.Data;
-                _last = events.Current.EventId ?? _last;
+                if (item.EventType == "change") yield return item.Data;
+                if (item.EventType == "gone")
+                    throw new CommandFailedException(JsonElement.Parse(item.Data).GetProperty("detail").GetString()!);
+                continue;
             }
 
-            if (!hasBegun && i == nodes.Count - 1) throw failure;
-            onFailure(failure.Message);
-            await Task.Delay(Pause, cancellationToken).ConfigureAwait(false);
+            var why = failure is EventsEndedException { IsClosed: true }
+                ? new CommandFailedException("the node ended the watch", ExitCode.NotNow)
+                : NodeEvents.Explain(failure);
+            var isOfNode = why.ExitCode is ExitCode.NotReachable or ExitCode.NotNow || why.IsNotImplemented;
+            if (!isOfNode || (!hasBegun && ++failures == nodes.Count)) throw why;
+            onFailure(why.Message);
         }
-    }
-
-    /// <returns>Why the node sends no more events; null if it has sent one.</returns>
-    private static async Task<CommandFailedException?> MoveAsync(IAsyncEnumerator<SseItem<string>> events)
-    {
-        try
-        {
-            if (!await events.MoveNextAsync().ConfigureAwait(false))
-                return new CommandFailedException("the node ended the watch", ExitCode.NotNow);
-        }
-        catch (CommandFailedException e) when (e.ExitCode is ExitCode.NotReachable or ExitCode.NotNow || e.IsNotImplemented)
-        {
-            return e;
-        }
-
-        if (events.Current.EventType != "gone") return null;
-        throw new CommandFailedException(
-            JsonSerializer.Deserialize<JsonElement>(events.Current.Data).GetProperty("detail").GetString()!);
     }
 }

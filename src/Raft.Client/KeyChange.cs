@@ -1,0 +1,22 @@
+using System.Text;
+
+namespace Raft.Client;
+
+/// <summary>A key was written or deleted.</summary>
+/// <param name="key">The key.</param>
+/// <param name="bytes">The new value; null if the key was deleted.</param>
+/// <param name="index">The log index of the write.</param>
+public sealed class KeyChange(string key, ReadOnlyMemory<byte>? bytes, long index)
+{
+    /// <summary>The key.</summary>
+    public string Key => key;
+
+    /// <summary>The new value; null if the key was deleted.</summary>
+    public ReadOnlyMemory<byte>? Bytes => bytes;
+
+    /// <summary>The new value, read as UTF-8; null if the key was deleted.</summary>
+    public string? Text => bytes is { } value ? Encoding.UTF8.GetString(value.Span) : null;
+
+    /// <summary>The log index of the write. A watch after it continues with the next change.</summary>
+    public long Index => index;
+}
