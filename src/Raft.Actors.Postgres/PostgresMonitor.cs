@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Npgsql;
 using Raft.Actors.Configuration;
 using Raft.Actors.Inspection;
+using Raft.Actors.Protocol;
 using Raft.Actors.Runtime;
 using Raft.Actors.Sql;
 
@@ -112,6 +113,9 @@ internal sealed class PostgresMonitor : INodeJournal
         _nodes[persistenceId] = true;
         return _marks?.Losses.Join(persistenceId) ?? _noted!.GetValueOrDefault(persistenceId);
     }
+
+    /// <summary>Without a folder, the record would be lost together with the events.</summary>
+    public bool TryBeginRecovery(ClusterId cluster) => _marks?.Losses.TryBeginRecovery(cluster) ?? true;
 
     /// <summary>Returns whether a persistent actor is the node of a group, and not one of the service's own.</summary>
     public bool IsNode(string persistenceId) => _nodes.ContainsKey(persistenceId);

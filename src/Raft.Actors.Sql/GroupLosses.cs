@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using Raft.Actors.Configuration;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Sql;
 
@@ -21,7 +23,11 @@ internal sealed class GroupLosses(JournalMarks marks)
     /// <exception cref="IOException">The marks can't be written.</exception>
     public void RecordForAll(string loss)
     {
-        lock (_lock) marks.WriteRunning(marks.Loss ?? loss, untold: []);
+        lock (_lock)
+        {
+            marks.Recoveries.OnLoss();
+            marks.WriteRunning(marks.Loss ?? loss, untold: []);
+        }
     }
 
     /// <summary>Records a loss of one group, whose node halts.</summary>
@@ -31,6 +37,7 @@ internal sealed class GroupLosses(JournalMarks marks)
         lock (_lock)
         {
             _told.TryRemove(persistenceId, out _);
+            marks.Recoveries.OnLoss();
             marks.WriteRunning(marks.Loss ?? loss, marks.UntoldGroups.Append(persistenceId));
         }
     }
@@ -73,6 +80,19 @@ internal sealed class GroupLosses(JournalMarks marks)
             }
 
             return loss;
+        }
+    }
+
+    /// <inheritdoc cref="Inspection.IReportingJournal.TryBeginRecovery"/>
+    public bool TryBeginRecovery(ClusterId cluster)
+    {
+        try
+        {
+            lock (_lock) return marks.Recoveries.TryBegin(cluster);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new RaftConfigurationException($"The recovery as cluster {cluster} can't be recorded: {e.Message}", e);
         }
     }
 

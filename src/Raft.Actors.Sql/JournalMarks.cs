@@ -23,7 +23,11 @@ internal sealed class JournalMarks : IDisposable
         _stateFile = Path.Combine(folder, StateFile);
         _groupsFile = Path.Combine(folder, GroupsFile);
         _reached = new ReachedMark(folder);
+        Recoveries = new RecoveryMarks(folder);
     }
+
+    /// <summary>The recoveries that a loss would concern.</summary>
+    public RecoveryMarks Recoveries { get; }
 
     /// <summary>Whether the folder has had a journal.</summary>
     public bool Exist { get; private set; }

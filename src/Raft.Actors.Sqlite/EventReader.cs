@@ -65,9 +65,10 @@ internal sealed class EventReader(JournalFile file, ExtendedActorSystem system)
         using var rows = command.ExecuteReader();
         while (rows.Read())
         {
-            var payload = system.Serialization.Deserialize(
-                rows.GetFieldValue<byte[]>(1), rows.GetInt32(2), rows.GetString(3));
-            then(new Persistent(payload, rows.GetInt64(0), persistenceId, writerGuid: rows.GetString(4)));
+            // Event adapters get the manifest.
+            var manifest = rows.GetString(3);
+            var payload = system.Serialization.Deserialize(rows.GetFieldValue<byte[]>(1), rows.GetInt32(2), manifest);
+            then(new Persistent(payload, rows.GetInt64(0), persistenceId, manifest, writerGuid: rows.GetString(4)));
         }
     }
 

@@ -57,6 +57,7 @@ public static class SqliteHostingExtensions
         configure(options);
         var path = Path.GetFullPath(folder);
         var file = new JournalFile(Path.Combine(path, SqliteJournals.FileName));
+        CreateEarly(path);
         ServiceFolder.AddTo(builder, path);
         AddOptions(builder, file.ConnectionString);
         return builder
@@ -66,6 +67,19 @@ public static class SqliteHostingExtensions
             .WithJournal(path, (system, host) =>
                 new SqliteJournals(host with { EndsAfterFailedSync = options.EndProcessAfterFailedSync })
                     .Open(path, NodeOf(system.Settings.Config), wasThere: false));
+    }
+
+    /// <summary>A service may put files of its own there, such as a snapshot store, before its ActorSystem starts.</summary>
+    private static void CreateEarly(string path)
+    {
+        try
+        {
+            Directory.CreateDirectory(path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The start says what is wrong with the folder.
+        }
     }
 
     /// <summary>The plugin opens its own connections, and a connection string can't set a pragma.</summary>

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Data.Sqlite;
 using Raft.Actors.Configuration;
 using Raft.Actors.Inspection;
+using Raft.Actors.Protocol;
 using Raft.Actors.Sql;
 
 namespace Raft.Actors.Sqlite;
@@ -39,6 +40,8 @@ internal sealed class SqliteNodeJournal(JournalFile file, SqliteMonitor monitor)
         _nodes[persistenceId] = true;
         return monitor.Losses.Join(persistenceId);
     }
+
+    public bool TryBeginRecovery(ClusterId cluster) => monitor.Losses.TryBeginRecovery(cluster);
 
     /// <summary>Returns whether a persistent actor is the node of a group, and not one of the service's own.</summary>
     public bool IsNode(string persistenceId) => _nodes.ContainsKey(persistenceId);

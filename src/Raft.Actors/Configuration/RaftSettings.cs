@@ -21,6 +21,7 @@ public sealed partial class RaftSettings
     private const int MaxMembers = 9;
     private const double DriftLimit = 0.5;
     private string? _journalLoss;
+    private ClusterRecovery? _recovery;
     private INodeKeys? _keys;
     private Func<string?> _whyReadOnly = static () => null;
 
@@ -132,7 +133,7 @@ public sealed partial class RaftSettings
     internal string? Host { get; private set; }
 
     /// <summary>Set once, to continue without a majority that is gone for good; otherwise null.</summary>
-    public ClusterRecovery? Recovery { get; init; }
+    public ClusterRecovery? Recovery { get => _recovery; init => _recovery = value; }
 
     /// <summary>Returns the same settings for a node on a machine or in a container with this host name.</summary>
     internal RaftSettings On(string host)
@@ -156,6 +157,14 @@ public sealed partial class RaftSettings
     {
         var copy = (RaftSettings)MemberwiseClone();
         copy._journalLoss = journalLoss;
+        return copy;
+    }
+
+    /// <summary>Returns the same settings without a <see cref="Recovery"/>.</summary>
+    internal RaftSettings WithoutRecovery()
+    {
+        var copy = (RaftSettings)MemberwiseClone();
+        copy._recovery = null;
         return copy;
     }
 

@@ -91,13 +91,7 @@ public sealed class RaftGroup : IRaftGroup
     {
         RequireDurableJournal(system, settings);
         var journal = JournalSetup.JournalOf(system);
-        if (journal is not null)
-        {
-            var loss = journal.Join(settings.PersistenceId);
-            settings = settings.WithJournal(loss, () => journal.WhyReadOnly, () => journal.IsOnReserve)
-                .WithMarkerIn(JournalSetup.FolderOf(system));
-        }
-
+        if (journal is not null) settings = JournalJoining.Join(system, journal, settings);
         SettingWarnings.Log(system, settings.Warnings);
         settings = LogKeys.Of(system).AddTo(settings);
         directory ??= new NodeDirectory(settings.Members);

@@ -7,6 +7,7 @@ using Raft.Actors.Backups;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
+using Raft.Actors.Inspection;
 using Raft.Actors.Protocol;
 using Raft.Actors.Signing;
 using Raft.Actors.StateMachines;
@@ -81,12 +82,16 @@ public sealed class RaftOfflineNode : IAsyncDisposable
     /// </summary>
     /// <param name="backup">The backup, in a stream that can seek.</param>
     /// <param name="members">All members of the new cluster. This node is one of them.</param>
-    /// <param name="group">The group's name if this is the backup of one group; null for that of a service.</param>
+    /// <param name="group">
+    /// The group's name if this is the backup of one group; null for that of a service. The backup of one group lacks its
+    /// <see cref="RaftOptions.JournalCluster"/>: if it has one, configure <c>raft.journal-cluster</c> with the journal.
+    /// </param>
     /// <param name="cancellationToken">Stops writing.</param>
     /// <returns>The id of the new cluster.</returns>
     /// <exception cref="ArgumentException">The stream can't seek, or the names are wrong.</exception>
     /// <exception cref="InvalidDataException">The stream is not a backup, or it is damaged or incomplete.</exception>
     /// <exception cref="IOException">A node has used the journal, or it failed.</exception>
+    /// <exception cref="RaftConfigurationException">Another process uses the journal.</exception>
     public async Task<ClusterId> RestoreAsync(
         Stream backup, IReadOnlyList<string> members, string? group = null, CancellationToken cancellationToken = default)
     {
@@ -102,7 +107,7 @@ public sealed class RaftOfflineNode : IAsyncDisposable
         var keys = Keys ?? LogKeys.Of(_system).Keys;
         var groups = await RaftServiceBackup.ReadAsync(backup, only, TrustsBackup ? null : keys, cancellationToken)
             .ConfigureAwait(false);
-        var restore = new ServiceRestore(_system, journal => new RaftSettings(ConfigOf(journal, _node)) { Keys = keys });
+        var restore = new ServiceRestore(_system, journal => Join(journal, keys));
         return await restore.RunAsync(backup, groups, others, cancellationToken).ConfigureAwait(false);
     }
 
@@ -182,6 +187,16 @@ public sealed class RaftOfflineNode : IAsyncDisposable
         return group.Settings.JournalLoss is not { } loss ? status
             : !isVerified ? status with { AwaitsReadmission = true }
             : throw new NodeDownException(new NodeDown(status.NodeId, $"{status.NodeId} has lost data: {loss}.", IsHalted: true));
+    }
+
+    /// <summary>
+    /// A journal that was emptied for the restore has a loss. The backup settles it, or the only voter would await readmission.
+    /// </summary>
+    private RaftSettings Join(GroupJournal journal, INodeKeys? keys)
+    {
+        var settings = new RaftSettings(ConfigOf(journal, _node)) { Keys = keys };
+        JournalSetup.JournalOf(_system)?.Join(settings.PersistenceId);
+        return settings;
     }
 
     private static string Checked(string name, string parameter) => NameRule.IsValid(name)

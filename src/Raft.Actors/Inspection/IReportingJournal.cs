@@ -1,3 +1,5 @@
+using Raft.Actors.Protocol;
+
 namespace Raft.Actors.Inspection;
 
 /// <summary>What a journal knows beyond Akka.Persistence, and tells every group of its ActorSystem. Thread-safe.</summary>
@@ -23,4 +25,10 @@ internal interface IReportingJournal
     /// <returns>What they may lack, as a clause, until the node has written; null if nothing is known to be missing.</returns>
     /// <exception cref="Configuration.RaftConfigurationException">The node can't use the journal.</exception>
     string? Join(string persistenceId);
+
+    /// <summary>A node is about to start with a recovery in its settings, which it may have done already.</summary>
+    /// <param name="cluster">The new cluster.</param>
+    /// <returns>False if the journal has lost events since a node first did so: the recovery may be among them.</returns>
+    /// <exception cref="Configuration.RaftConfigurationException">The recovery can't be recorded.</exception>
+    bool TryBeginRecovery(ClusterId cluster);
 }

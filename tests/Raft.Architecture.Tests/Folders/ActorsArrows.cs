@@ -69,7 +69,7 @@ internal static class ActorsArrows
         ("Hosting",
         [
             .. Pure, "Configuration", "Serialization", "Telemetry", "StateMachines", "Nodes", "Clients", "Monitoring", "Groups",
-            "Catalog", "Reporting", "Doctor", "Backups",
+            "Catalog", "Reporting", "Doctor", "Backups", "Inspection",
         ]),
     ]);
 }

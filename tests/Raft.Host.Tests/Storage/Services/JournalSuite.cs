@@ -6,6 +6,8 @@ using Akka.Persistence;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines.KeyValue;
 using Xunit;
 
 namespace Raft.Host.Tests.Storage.Services;
@@ -118,6 +120,50 @@ public abstract class JournalSuite : IAsyncLifetime
     }
 
     [JournalFact]
+    public async Task A_recovery_that_is_left_in_place_is_not_done_again_when_the_journal_has_lost_it()
+    {
+        var service = await StartAsync("n1", "a");
+        await service.PutAsync("a", "key");
+        var former = await ClusterOfAsync(service);
+        Task<JournalService> RecoverAsync(string cluster) => StartAsync("n1", [], akka => akka.WithRaft<KeyValueStore>(
+            "a",
+            raft => (raft.NodeId, raft.Members, raft.Recovery) =
+                ("n1", [.. _members], new(new(cluster), []) { Node = new("n1"), Former = [former] })));
+        await StopAsync("n1");
+        BeginNewestEvents();
+        await (await RecoverAsync("rescue")).PutAsync("a", "acknowledged");
+        await KillAsync("n1");
+        LoseNewestEvents("n1");
+
+        // At the second start, the node has recorded the loss and is told no more.
+        for (var start = 0; start < 2; start++)
+        {
+            Assert.Equal(former, await ClusterOfAsync(await RecoverAsync("rescue")));
+            await StopAsync("n1");
+        }
+
+        Assert.True(await (await RecoverAsync("anew")).HasAsync("a", "key"));
+    }
+
+    [JournalFact]
+    public async Task A_journal_that_was_emptied_for_a_restore_has_lost_nothing_afterwards()
+    {
+        var service = await StartAsync("n1", "a");
+        await service.PutAsync("a", "key");
+        using var backup = new MemoryStream();
+        await (await service.Groups.OpenBackupAsync()).CopyToAsync(backup);
+        await StopAsync("n1");
+        Empty("n1");
+
+        await using (var node = await RaftOfflineNode.OpenAsync("service", "n1", akka => AddJournal(akka, "n1")))
+            await node.RestoreAsync(new MemoryStream(backup.ToArray()), ["n1"]);
+        service = await StartAsync("n1", "a");
+
+        Assert.Null(service.Groups.GetGroup("a").Settings.JournalLoss);
+        Assert.True(await service.HasAsync("a", "key"));
+    }
+
+    [JournalFact]
     public async Task Every_group_measures_the_disk_and_has_the_metrics_of_the_journal()
     {
         var service = await StartAsync("n1", "a", Catalog);
@@ -161,6 +207,9 @@ public abstract class JournalSuite : IAsyncLifetime
     /// <summary>Loses those events of a killed node.</summary>
     private protected abstract void LoseNewestEvents(string node);
 
+    /// <summary>Deletes all events of a stopped node, and leaves its marks.</summary>
+    private protected abstract void Empty(string node);
+
     private protected Task<JournalService> StartAsync(string node, params string[] groups) => StartAsync(node, groups, _ => { });
 
     private protected async Task<JournalService> StartAsync(
@@ -188,5 +237,12 @@ public abstract class JournalSuite : IAsyncLifetime
             Directory.Delete(Root.File(node), recursive: true);
             Directory.Move(Root.File($"killed-{node}"), Root.File(node));
         }
+    }
+
+    private static async Task<ClusterId> ClusterOfAsync(JournalService service)
+    {
+        NodeStatus? seen = null;
+        await service.UntilAsync("a", status => (seen = status) is not null);
+        return seen!.ClusterId;
     }
 }

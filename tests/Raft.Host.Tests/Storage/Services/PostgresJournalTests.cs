@@ -14,7 +14,6 @@ namespace Raft.Host.Tests.Storage.Services;
 public sealed class PostgresJournalTests : JournalSuite
 {
     private string _database = "";
-    private long _olderRows;
 
     public override async Task InitializeAsync() => _database = await PostgresServer.NewDatabaseAsync();
 
@@ -72,10 +71,17 @@ public sealed class PostgresJournalTests : JournalSuite
     private protected override long EventsOf(string node, string persistenceId) =>
         (long)Execute($"SELECT COUNT(*) FROM raft_journal WHERE persistence_id = '{persistenceId}' AND NOT deleted")!;
 
-    private protected override void BeginNewestEvents() => _olderRows = (long)Execute("SELECT MAX(ordering) FROM raft_journal")!;
+    private protected override void BeginNewestEvents() => Execute("CREATE TABLE older AS TABLE raft_journal");
 
-    private protected override void LoseNewestEvents(string node) =>
-        Execute($"DELETE FROM raft_journal WHERE ordering > {_olderRows} AND persistence_id LIKE '%-{node}'");
+    /// <summary>An older database also has the events that were deleted since.</summary>
+    private protected override void LoseNewestEvents(string node)
+    {
+        Empty(node);
+        Execute($"INSERT INTO raft_journal OVERRIDING SYSTEM VALUE SELECT * FROM older WHERE persistence_id LIKE '%-{node}'");
+    }
+
+    private protected override void Empty(string node) =>
+        Execute($"DELETE FROM raft_journal WHERE persistence_id LIKE '%-{node}'");
 
     /// <summary>The marks of a process that was killed a second after its last write are those of one that stopped.</summary>
     private protected override Task KillAsync(params string[] nodes) => StopAsync(nodes);

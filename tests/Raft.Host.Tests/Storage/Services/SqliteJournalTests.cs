@@ -1,7 +1,11 @@
 using System.Globalization;
+using System.Text;
+using Akka.Actor;
 using Akka.Hosting;
 using Akka.Persistence;
+using Akka.Persistence.Journal;
 using Akka.Persistence.Sql;
+using Akka.Serialization;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors.Configuration;
@@ -36,6 +40,34 @@ public sealed class SqliteJournalTests : JournalSuite
     }
 
     [Fact]
+    public async Task An_event_adapter_gets_the_same_manifest_as_from_the_plain_plugin()
+    {
+        static void Adapt(AkkaConfigurationBuilder akka) => akka.AddHocon(
+            $$"""
+            akka.persistence.journal.sql.event-adapters.shown = "{{typeof(ManifestShown).AssemblyQualifiedName}}"
+            akka.persistence.journal.sql.event-adapter-bindings { "System.String" = shown }
+            akka.actor.serializers.versioned = "{{typeof(Versioned).AssemblyQualifiedName}}"
+            akka.actor.serialization-bindings { "System.String" = versioned }
+            """,
+            HoconAddMode.Prepend);
+        string before;
+        await using (var former = await JournalService.StartAsync(akka => Adapt(AsInRelease(akka))))
+        {
+            await Diary.RunAsync(former.System, Recovery.Default, "one");
+            before = await Diary.RunAsync(former.System, Recovery.Default);
+        }
+
+        var service = await StartAsync("n1", [], Adapt);
+
+        Assert.Equal("one:v1 (1)", before);
+        Assert.Equal(before, await Diary.RunAsync(service.System, Recovery.Default));
+    }
+
+    [Fact]
+    public Task The_folder_exists_when_the_call_returns() =>
+        StartAsync("n1", [], _ => Assert.True(Directory.Exists(Root.File("n1"))));
+
+    [Fact]
     public async Task Each_group_notes_its_current_command_in_the_folder_until_it_stops()
     {
         var service = await StartAsync("n1", "a", "b");
@@ -56,7 +88,7 @@ public sealed class SqliteJournalTests : JournalSuite
         await service.PutAsync("b", "key");
         var events = EventsOf("n1", "raft-a-n1");
         var journal = (SqliteNodeJournal)JournalSetup.JournalOf(service.System)!;
-        using var inbox = Akka.Actor.Inbox.Create(service.System);
+        using var inbox = Inbox.Create(service.System);
 
         journal.Health.OnFailedSync("journal.db", new IOException("Input/output error"));
 
@@ -97,6 +129,8 @@ public sealed class SqliteJournalTests : JournalSuite
 
     private protected override void LoseNewestEvents(string node) => File.Delete(Root.File($"{node}/journal.db-wal"));
 
+    private protected override void Empty(string node) => File.Delete(Root.File($"{node}/journal.db"));
+
     /// <summary>What the call configured in release db5aba17.</summary>
     private AkkaConfigurationBuilder AsInRelease(AkkaConfigurationBuilder akka)
     {
@@ -112,5 +146,23 @@ public sealed class SqliteJournalTests : JournalSuite
                 """,
                 HoconAddMode.Prepend)
             .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append);
+    }
+
+#pragma warning disable CA1812 // The configuration names them.
+    private sealed class Versioned(ExtendedActorSystem actorSystem) : SerializerWithStringManifest(actorSystem)
+    {
+        public override int Identifier => 4711;
+
+        public override string Manifest(object o) => "v1";
+
+        public override byte[] ToBinary(object obj) => Encoding.UTF8.GetBytes((string)obj);
+
+        public override object FromBinary(byte[] bytes, string manifest) => Encoding.UTF8.GetString(bytes);
+    }
+
+    private sealed class ManifestShown : IReadEventAdapter
+#pragma warning restore CA1812
+    {
+        public IEventSequence FromJournal(object evt, string manifest) => EventSequence.Single($"{evt}:{manifest}");
     }
 }
