@@ -39,7 +39,11 @@ internal static class Bench
         var all = apps.Select(app => app.Services.GetRequiredService<RaftGroups>()).ToArray();
         await new KeyValueClient(all[0].GetClient(Node.Store)).PutAsync("key-0", Value, WriteCondition.None);
         foreach (var groups in all)
-            if ((await groups.GetGroup(Node.Store).GetStatusAsync(TimeSpan.FromSeconds(5))).Role == RaftRole.Leader) return groups;
+        {
+            var status = await groups.GetGroup(Node.Store).GetStatusAsync(TimeSpan.FromSeconds(5));
+            if (status.Role == RaftRole.Leader) return groups;
+        }
+
         throw new InvalidOperationException("The leader has stepped down after the first write.");
     }
 
