@@ -78,7 +78,8 @@ public sealed class RaftOfflineNode : IAsyncDisposable
 
     /// <summary>
     /// Writes a backup to the empty journal. The node becomes the only voter of a new cluster in all groups; start the other
-    /// members with empty journals. A damaged backup changes nothing. If it is cut off, repeat it before the service starts.
+    /// members with empty journals. A damaged backup changes nothing. If it is cut off, repeat it with the same members
+    /// before the service starts.
     /// </summary>
     /// <param name="backup">The backup, in a stream that can seek.</param>
     /// <param name="members">All members of the new cluster. This node is one of them.</param>

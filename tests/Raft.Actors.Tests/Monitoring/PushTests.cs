@@ -92,6 +92,10 @@ public sealed class PushTests : IAsyncLifetime
           stdout-loglevel = OFF
         }
         raft { node-id = "n{{number}}", allow-in-memory-journal = on }
+
+        # On a busy machine the leader would step down, or the Akka cluster lose a member, before the transfer that is watched.
+        raft { check-quorum = off, election-timeout-min = 2s, election-timeout-max = 4s }
+        akka.cluster.failure-detector.acceptable-heartbeat-pause = 60s
         """).WithFallback(RaftConfig.Reference));
 
     private static int PortOf(ActorSystem system) => Cluster.Get(system).SelfAddress.Port!.Value;

@@ -23,6 +23,9 @@ public sealed partial class MetricsTests(ThreeNodes nodes) : IClassFixture<Three
     /// <summary>These nodes have no TLS; <see cref="Security.ExpiryTests"/> has one that does.</summary>
     private const string Certificates = "raft_transport_certificate_";
 
+    /// <summary>It has a value only while replicas differ; Raft.Actors.Tests has a test of that.</summary>
+    private const string Divergence = "raft_divergence_index";
+
     [Fact]
     public async Task The_leader_has_every_metric_that_is_documented_and_no_other()
     {
@@ -32,6 +35,7 @@ public sealed partial class MetricsTests(ThreeNodes nodes) : IClassFixture<Three
             .Where(row => !row.Groups["name"].Value.StartsWith(Snapshots, StringComparison.Ordinal))
             .Where(row => !row.Groups["name"].Value.StartsWith(Actors, StringComparison.Ordinal))
             .Where(row => !row.Groups["name"].Value.StartsWith(Certificates, StringComparison.Ordinal))
+            .Where(row => row.Groups["name"].Value != Divergence)
             .ToDictionary(row => row.Groups["name"].Value, row => row.Groups["kind"].Value);
 
         Assert.NotEmpty(documented);
