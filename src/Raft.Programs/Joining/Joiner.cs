@@ -24,9 +24,6 @@ internal sealed class Joiner : ReceiveActor, IWithTimers
     private const int TicksOfRound = 2;
     private const int TicksBetweenLookUps = 5;
 
-    /// <summary>How long a process that could only join itself waits for another one to ask it first.</summary>
-    private const int TicksOfListening = 2;
-
     /// <summary>How long it tries members that another process reported.</summary>
     private const int TicksOfTold = 6;
 
@@ -148,7 +145,7 @@ internal sealed class Joiner : ReceiveActor, IWithTimers
         IReadOnlyList<HostPort> others = [.. told];
         var all = (_told.Count > 0 ? others.Concat(inOrder) : inOrder.Concat(others)).Distinct()
             .Where(s => !IsForeign(s)).ToArray();
-        if (all.Length == 0 || (all.All(s => s == _self) && _ticks < TicksOfListening)) return;
+        if (all.Length == 0 || (all.All(s => s == _self) && _ticks < _options.TicksOfListening)) return;
         _cluster.JoinSeedNodes(all.Select(s => s.In(_cluster.SelfAddress)));
     }
 

@@ -27,6 +27,9 @@ internal sealed record JoiningOptions
     /// </summary>
     public Func<Task<string?>> RaftCluster { get; init; } = () => Task.FromResult<string?>(null);
 
+    /// <summary>How long a process that could only join itself waits for another one to ask it first.</summary>
+    public int TicksOfListening { get; init; } = 2;
+
     /// <summary>The moves of this process to other Akka clusters, across all its ActorSystems.</summary>
     public Moves Moves { get; init; } = new(TimeProvider.System);
 

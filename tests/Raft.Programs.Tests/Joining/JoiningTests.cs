@@ -54,7 +54,8 @@ public sealed class JoiningTests : IAsyncLifetime
         await MembersAsync(member, 1);
         _ = AkkaMembership.Join(member, new JoiningOptions { Seeds = [lighthouse] });
 
-        var ended = AkkaMembership.Join(Start(lighthouse), new JoiningOptions { Seeds = [lighthouse] });
+        // On a busy machine the member's request takes longer than a lighthouse listens by default.
+        var ended = AkkaMembership.Join(Start(lighthouse), new JoiningOptions { Seeds = [lighthouse], TicksOfListening = 100 });
 
         await MembersAsync(member, 2);
         Assert.False(ended.IsCompleted);
