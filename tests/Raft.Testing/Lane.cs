@@ -8,7 +8,7 @@ public static class Lane
 {
     public const string Name = "Lane";
 
-    /// <summary>Real processes, the browser and PostgreSQL: <c>.ci/run</c> runs them.</summary>
+    /// <summary>Real processes, slow tests, the browser and PostgreSQL: <c>.ci/run</c> runs them.</summary>
     public const string CI = "CI";
 
     /// <summary>Repetitions of what another lane shows once: <c>./dev soak tests</c> runs them.</summary>

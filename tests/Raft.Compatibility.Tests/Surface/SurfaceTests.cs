@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Raft.Compatibility.Tests.Surface;
 
+[Trait(Lane.Name, Lane.CI)]
 public sealed class SurfaceTests
 {
     private static readonly string Folder = Path.Combine(AppContext.BaseDirectory, "Surface");

@@ -5,6 +5,7 @@ using Xunit;
 namespace Raft.Host.Tests.Processes;
 
 /// <summary>The procedures of docs/operate, while clients write.</summary>
+[Trait(Lane.Name, Lane.CI)]
 public class MembersTests : IDisposable
 {
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(20) };

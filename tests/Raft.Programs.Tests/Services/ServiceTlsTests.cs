@@ -19,6 +19,7 @@ namespace Raft.Programs.Tests.Services;
 
 /// <summary>Processes of a service that call <c>WithRaftTls</c>, on real sockets.</summary>
 #pragma warning disable CA1001 // xunit calls DisposeAsync.
+[Trait(Lane.Name, Lane.CI)]
 public sealed class ServiceTlsTests : IAsyncLifetime
 #pragma warning restore CA1001
 {

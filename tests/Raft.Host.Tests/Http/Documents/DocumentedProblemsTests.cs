@@ -4,6 +4,7 @@ using Xunit;
 namespace Raft.Host.Tests.Http.Documents;
 
 /// <summary>Every documented problem occurs as listed below, with a response as documented.</summary>
+[Trait(Lane.Name, Lane.CI)]
 public sealed class DocumentedProblemsTests
 {
     private static readonly string LongKey = $"/api/kv/{new string('k', 2000)}";

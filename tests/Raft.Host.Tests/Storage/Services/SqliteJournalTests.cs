@@ -17,6 +17,7 @@ using Xunit;
 namespace Raft.Host.Tests.Storage.Services;
 
 /// <summary><c>WithSqliteJournal</c>.</summary>
+[Trait(Lane.Name, Lane.CI)]
 public sealed class SqliteJournalTests : JournalSuite
 {
     [Theory]
