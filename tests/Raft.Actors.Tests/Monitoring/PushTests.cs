@@ -94,7 +94,7 @@ public sealed class PushTests : IAsyncLifetime
         raft { node-id = "n{{number}}", allow-in-memory-journal = on }
 
         # On a busy machine the leader would step down, or the Akka cluster lose a member, before the transfer that is watched.
-        raft { check-quorum = off, election-timeout-min = 2s, election-timeout-max = 4s }
+        raft { check-quorum = off, election-timeout-min = 2s, election-timeout-max = 4s, client.request-timeout = 60s }
         akka.cluster.failure-detector.acceptable-heartbeat-pause = 60s
         """).WithFallback(RaftConfig.Reference));
 

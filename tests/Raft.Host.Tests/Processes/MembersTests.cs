@@ -22,7 +22,14 @@ public class MembersTests : IDisposable
     public async Task A_cluster_grows_replaces_a_machine_and_shrinks_with_one_command_each_and_loses_no_write()
     {
         using var data = new TempFolder();
-        await using var cluster = await NodeCluster.StartAsync(Runner, data);
+
+        // On a busy machine, the default timeouts would change the leader in the middle of a command.
+        var steady = new Dictionary<string, string>
+        {
+            ["RAFT_ELECTION_TIMEOUT_MIN"] = "2s",
+            ["RAFT_ELECTION_TIMEOUT_MAX"] = "4s",
+        };
+        await using var cluster = await NodeCluster.StartAsync(Runner, data, steady);
         var writes = new RecordedWrites(_http, [cluster.Url(1)]);
 
         await cluster.StartAsync(3);

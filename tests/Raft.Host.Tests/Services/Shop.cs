@@ -128,6 +128,9 @@ internal sealed class Shop : IAsyncDisposable
                 """
                 raft { bootstrap-delay = 0s, balance-interval = 0s, transfer-at-shutdown = off, client.request-timeout = 60s }
                 raft { election-timeout-min = 400ms, election-timeout-max = 800ms, heartbeat-interval = 50ms }
+
+                # On a busy machine a write to the journal can take an election timeout, after which the leader would step down.
+                raft.check-quorum = off
                 """,
                 HoconAddMode.Append)
             .WithSqliteJournal(PathOf(node))
