@@ -131,6 +131,12 @@ public sealed class CommandContext(LogIndex index, Term term = default, TimeSpan
     /// <summary>Whether the result is only a reason for people. Replicas don't compare it: a new program may reword it.</summary>
     internal bool IsRefusal { get; set; }
 
+    /// <summary>
+    /// Whether the entry is a decision that does not fit the state, and has changed nothing. The session table then records
+    /// nothing, effects and changes are dropped, and the client sends its command again.
+    /// </summary>
+    internal bool IsVoid { get; set; }
+
     /// <summary>The context of the same command, for another state machine.</summary>
     internal CommandContext Again() => new(index, term, time, group);
 

@@ -1,0 +1,41 @@
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Deciding;
+
+/// <summary>
+/// The leader of one term, as its state machine sees it. Its entries and the decisions of commands enter the log in the order
+/// of the calls, and only the end of the term loses them.
+/// </summary>
+internal interface IDecidingLeader
+{
+    /// <summary>The term. A decision never enters the log in another one.</summary>
+    Term Term { get; }
+
+    /// <summary>The group's cluster.</summary>
+    ClusterId Cluster { get; }
+
+    /// <summary>The log time now. The entry of a decision has this time or a later one.</summary>
+    TimeSpan LogTime { get; }
+
+    /// <summary>Maximum size of one decision or entry in bytes.</summary>
+    int MaxDecisionBytes { get; }
+
+    /// <summary>Whether the other members can read decisions.</summary>
+    DecisionReaders Readers { get; }
+
+    /// <summary>Appends a command that has neither a client nor an origin.</summary>
+    void Append(ReadOnlyMemory<byte> entry);
+}
+
+/// <summary>Which voters and learners run a release that reads decisions, by their answers to the leader.</summary>
+internal enum DecisionReaders
+{
+    /// <summary>Some have not answered in this term, and all others can.</summary>
+    Unknown,
+
+    /// <summary>At least one runs an earlier release.</summary>
+    SomeCannot,
+
+    /// <summary>All can.</summary>
+    All,
+}

@@ -1,0 +1,51 @@
+using Raft.Actors.StateMachines;
+
+namespace Raft.Actors.Deciding;
+
+/// <summary>
+/// A state machine whose leader sees each command before the log does, and appends a decision in its place. All nodes apply the
+/// decisions. Every member is called, and every callback must be made, on the turn of the state machine's actor, so nothing
+/// needs a lock. An exception stops the node, as one of <see cref="IStateMachine.Apply"/> does.
+/// </summary>
+internal interface IDecidingStateMachine : IStateMachine
+{
+    /// <summary>Whether the node shall take a snapshot soon. The node resets it when it has noticed it.</summary>
+    bool WantsSnapshot { get; set; }
+
+    /// <summary>
+    /// Called once, before anything else. A state machine that only replays a log or reads a backup is never attached, and
+    /// decides nothing.
+    /// </summary>
+    void Attach(IStateMachineTurns turns);
+
+    /// <summary>The actor stops. What is posted from now on never runs.</summary>
+    void Detach();
+
+    /// <summary>This node leads, and has applied everything up to the first entry of its term.</summary>
+    void BeginTerm(IDecidingLeader leader);
+
+    /// <summary><see cref="IDecidingLeader.Readers"/> has changed.</summary>
+    void OnReadersChanged();
+
+    /// <summary>
+    /// The node no longer decides: drop all uncommitted state. Later calls of this term's leader and commands have no effect.
+    /// Decisions that were appended may still reach <see cref="IStateMachine.Apply"/>.
+    /// </summary>
+    void EndTerm();
+
+    /// <summary>
+    /// Decides a command, at once or later. Called only between <see cref="BeginTerm"/> and <see cref="EndTerm"/>, and never for
+    /// a repetition of a command that is applied or pending.
+    /// </summary>
+    void Decide(IUndecidedCommand command);
+
+    /// <summary>
+    /// A decision of this term was committed, but won't reach <see cref="IStateMachine.Apply"/>, for example because its session
+    /// has expired: drop what builds on it.
+    /// </summary>
+    void OnNotApplied(ReadOnlyMemory<byte> decision);
+
+    /// <summary>Begins to answer a query, on any node.</summary>
+    /// <returns>False if <see cref="IStateMachine.Query"/> shall answer it at once.</returns>
+    bool TryBeginQuery(ReadOnlyMemory<byte> query, IPendingQuery pending);
+}

@@ -1,0 +1,15 @@
+namespace Raft.Actors.Deciding;
+
+/// <summary>A query that is answered later. Exactly one of the methods is called.</summary>
+internal interface IPendingQuery
+{
+    /// <summary>Sends the answer, whose bytes must not change.</summary>
+    void Answer(ReadOnlyMemory<byte> answer);
+
+    /// <summary>The query can never succeed as it is.</summary>
+    /// <param name="why">What to change, as a sentence.</param>
+    void Refuse(string why);
+
+    /// <summary>There is no room for the query, and the client tries again.</summary>
+    void Overload();
+}

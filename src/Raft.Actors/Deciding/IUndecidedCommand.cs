@@ -1,0 +1,36 @@
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Deciding;
+
+/// <summary>A command that a leader has admitted. Exactly one of the four methods is called, at once or later.</summary>
+internal interface IUndecidedCommand
+{
+    /// <summary>The client's bytes.</summary>
+    ReadOnlyMemory<byte> Command { get; }
+
+    /// <summary>
+    /// The same for every attempt of this command, on every leader of the group; null if each attempt is a new command. It is
+    /// computed when it is read.
+    /// </summary>
+    string? Identity { get; }
+
+    /// <summary>Whether the client says that a node may have accepted an earlier attempt.</summary>
+    bool IsRepeated { get; }
+
+    /// <summary>The span of the client's request; null if it is not traced.</summary>
+    TraceParent? Trace { get; }
+
+    /// <summary>Appends a decision in the command's place. The client gets what <c>Apply</c> returns for it.</summary>
+    /// <param name="decision">At most <see cref="IDecidingLeader.MaxDecisionBytes"/>. The bytes must not change.</param>
+    void Append(ReadOnlyMemory<byte> decision);
+
+    /// <summary>Appends the command itself, as for a state machine that does not decide.</summary>
+    void Pass();
+
+    /// <summary>The command has no effect, and the client tries again.</summary>
+    void Overload();
+
+    /// <summary>The command has no effect, and the client gives up.</summary>
+    /// <param name="why">What to change, as a sentence.</param>
+    void Refuse(string why);
+}
