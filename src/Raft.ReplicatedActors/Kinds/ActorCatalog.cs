@@ -18,6 +18,9 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
 
     public IRaftCodec Codec => codec;
 
+    /// <summary>For handlers that run on every node: it writes and reads exactly as nodes of db5aba17 do.</summary>
+    public IRaftCodec LegacyCodec => codec;
+
     public int Groups => groups;
 
     public int Version => version;

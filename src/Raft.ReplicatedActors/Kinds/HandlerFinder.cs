@@ -15,7 +15,7 @@ internal static class HandlerFinder
     /// <exception cref="ActorDefinitionException">A method can't be used, or there is none.</exception>
     public static IReadOnlyDictionary<Type, MessageHandler> Find(Type actor)
     {
-        RequireNoState(actor);
+        ActorFields.RequireNoState(actor);
         var handlers = new Dictionary<Type, MessageHandler>();
         var names = new HashSet<string>(StringComparer.Ordinal);
         foreach (var method in actor.GetMethods().Where(method => method.Name == MethodName))
@@ -62,23 +62,6 @@ internal static class HandlerFinder
             [_, _] when !IsCommand(message) => "has a second parameter, but a query has no context",
             _ => "may have only the message and an ActorContext as parameters",
         };
-    }
-
-    /// <summary>
-    /// A field of the actor itself would be lost when the actor is not used for a while, on each node at another time.
-    /// </summary>
-    private static void RequireNoState(Type actor)
-    {
-        for (var type = actor; type is not null && type != typeof(ReplicatedActor); type = type.BaseType)
-        {
-            if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ReplicatedActor<>)) return;
-            const BindingFlags Own =
-                BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
-            if (type.GetFields(Own).FirstOrDefault(field => !field.IsInitOnly) is { } field)
-                throw new ActorDefinitionException(
-                    $"{actor.Name} has the field {field.Name}, which is not replicated: move it into the state, or make it "
-                    + "readonly.");
-        }
     }
 
     private static MessageHandler Create(Type actor, MethodInfo method, Type message)

@@ -10,7 +10,8 @@ internal static class ReplicatedActorsArrows
     [
         (Arrows.Root, []),
         ("Protocol", [Arrows.Root]),
-        ("Kinds", [Arrows.Root, "Protocol"]),
+        ("States", [Arrows.Root]),
+        ("Kinds", [Arrows.Root, "Protocol", "States"]),
         ("Machine", [Arrows.Root, "Protocol", "Kinds"]),
         ("Clients", [Arrows.Root, "Protocol", "Kinds"]),
         ("Inspection", [Arrows.Root, "Protocol", "Kinds", "Clients"]),
