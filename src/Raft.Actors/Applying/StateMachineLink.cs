@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Raft.Actors.Configuration;
+using Raft.Actors.Deciding;
 using Raft.Actors.Integrity;
 using Raft.Actors.Protocol;
 using Raft.Actors.Runtime;
@@ -36,10 +37,13 @@ internal sealed class StateMachineLink(
     /// <summary>Whether effects wait for a log time after that of this entry.</summary>
     public bool HasTimers { get; private set; }
 
+    /// <summary>Whether the state machine decides commands before the log.</summary>
+    public bool Decides { get; private set; }
+
     /// <summary>Whether there is space for more commands.</summary>
     public SpaceQuota Quota { get; } = new(settings);
 
-    /// <summary>Queries that were sent and not answered yet.</summary>
+    /// <summary>Queries that were sent, and that the state machine has neither answered nor begun to answer.</summary>
     public int Unanswered { get; private set; }
 
     /// <summary>
@@ -83,8 +87,10 @@ internal sealed class StateMachineLink(
         var empty = machine();
         Quota.Machine = empty as ISizedStateMachine;
         telemetry.Gauges.Alarms = integrity;
+        var decider = empty is IDecidingStateMachine deciding ? new CommandDecider(deciding, context.Parent, settings) : null;
+        Decides = decider is not null;
         var actor = StateMachineActor.Props(
-            empty, settings.Group, context.Parent, settings.MaxAppendBytes, partBytes, telemetry, changes, integrity.Guards);
+            empty, settings.Group, context.Parent, settings.MaxAppendBytes, partBytes, telemetry, changes, integrity.Guards, decider);
         _actor = context.ActorOf(actor.WithDispatcher(RaftDispatchers.StateMachines), "state-machine");
         context.Watch(_actor);
     }
@@ -114,6 +120,9 @@ internal sealed class StateMachineLink(
         });
         Send(_reapplying);
     }
+
+    /// <summary>Sends a message about deciding. It need not wait for the entries that were committed before.</summary>
+    public void TellDecider(object message) => _actor.Tell(message);
 
     /// <summary>Whether the limit allows one more query.</summary>
     public bool HasRoom(int waiting = 0) => Unanswered + waiting < settings.MaxPendingReads;

@@ -27,6 +27,8 @@ internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> paylo
     /// <summary>The number of attempts that were sent and not rejected.</summary>
     private int _open;
 
+    private TimeSpan? _newsDueAt;
+
     public RequestKind Kind { get; } = kind;
 
     public ReadOnlyMemory<byte> Payload { get; } = payload;
@@ -45,11 +47,17 @@ internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> paylo
     /// <summary>The id of the current attempt, assigned by the client's actor; 0 before the first.</summary>
     public long Id { get; set; }
 
+    /// <summary>When the client got the request, on the scheduler's monotonic clock.</summary>
+    public TimeSpan BeganAt { get; set; }
+
     /// <summary>When the request times out, on the scheduler's monotonic clock.</summary>
     public TimeSpan Deadline { get; set; }
 
     /// <summary>When the current attempt was sent; null if it was not.</summary>
     public TimeSpan? SentAt { get; private set; }
+
+    /// <summary>From when on silence about the current attempt counts; null if it was not sent.</summary>
+    public TimeSpan? UnheardSince => SentAt is null ? null : _newsDueAt ?? SentAt;
 
     /// <summary>The session of all of the command's attempts; null before the first.</summary>
     public ClientSession? Session { get; private set; }
@@ -85,8 +93,19 @@ internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> paylo
 
     public void Sent(TimeSpan now)
     {
-        SentAt = now;
+        (SentAt, _newsDueAt) = (now, null);
         _open++;
+    }
+
+    /// <summary>
+    /// A node still works on the attempt, so the timeout begins anew. That ends before the group could forget the command's
+    /// session or key.
+    /// </summary>
+    public void OnSlow(TimeSpan now, ClientSettings settings)
+    {
+        _newsDueAt = now + (settings.FailoverAfter / 2);
+        if (now - BeganAt < settings.SessionTimeout / 2) Deadline = now + settings.RequestTimeout;
+        Session?.OnSlow(Sequence);
     }
 
     /// <summary>

@@ -9,8 +9,12 @@ namespace Raft.Actors.Clients;
 /// <param name="openedAt">When the client requested the session, on the scheduler's monotonic clock.</param>
 internal sealed class ClientSession(SessionId id, TimeSpan openedAt)
 {
+    /// <summary>A slow command may keep this fraction of the replies that the group stores for a session.</summary>
+    private const int HeldUpAt = 16;
+
     private readonly HashSet<long> _endedEarly = [];
     private long _lastSequence;
+    private long _lastSlow;
 
     public SessionId Id { get; } = id;
 
@@ -25,6 +29,18 @@ internal sealed class ClientSession(SessionId id, TimeSpan openedAt)
 
     /// <summary>Whether the group keeps replies for no further command.</summary>
     public bool IsFull(int maxReplies) => _lastSequence - Acknowledged >= maxReplies;
+
+    /// <summary>Whether a slow command keeps the group from dropping many replies.</summary>
+    public bool IsHeldUp(int maxReplies) => Acknowledged < _lastSlow && IsFull(maxReplies / HeldUpAt);
+
+    /// <summary>
+    /// Log time is not faster than true time, so a session that was used within half of its timeout still exists unless newer
+    /// sessions displaced it.
+    /// </summary>
+    public bool MayExpire(TimeSpan timeout, TimeSpan now) => !IsInUse && now - UsedAt >= 0.5 * timeout;
+
+    /// <summary>The leader still works on a command.</summary>
+    public void OnSlow(long sequence) => _lastSlow = Math.Max(_lastSlow, sequence);
 
     /// <summary>Returns the number of a new command.</summary>
     public long Begin() => ++_lastSequence;

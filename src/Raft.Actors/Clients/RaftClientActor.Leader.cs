@@ -110,6 +110,7 @@ internal sealed partial class RaftClientActor
     {
         _leaderTerm = Term.Zero;
         _session = null;
+        _resting.Clear();
         foreach (var request in _pending.Values.ToArray())
         {
             request.LeaveSession();
@@ -152,7 +153,7 @@ internal sealed partial class RaftClientActor
     private void LookAfterLeader(TimeSpan now)
     {
         if (_leader is null) return;
-        var oldest = _pending.Values.Where(r => r.IsForLeader && r.SentAt is not null).Min(r => r.SentAt);
+        var oldest = _pending.Values.Where(r => r.IsForLeader && r.SentAt is not null).Min(r => r.UnheardSince);
         if (oldest is not { } sentAt) return;
 
         var silence = now - (sentAt > _heardAt ? sentAt : _heardAt);
@@ -168,7 +169,7 @@ internal sealed partial class RaftClientActor
         }
         else if (now - sentAt >= 2 * _settings.FailoverAfter)
         {
-            SendAgainWhere(request => request.IsForLeader && now - request.SentAt >= 2 * _settings.FailoverAfter);
+            SendAgainWhere(request => request.IsForLeader && now - request.UnheardSince >= 2 * _settings.FailoverAfter);
             SendSoon();
         }
     }
@@ -186,7 +187,7 @@ internal sealed partial class RaftClientActor
     private void LookAfterNearest(TimeSpan now)
     {
         AskFirstAgain(now);
-        if (!_pending.Values.Any(r => MayMove(r) && now - r.SentAt >= _settings.FailoverAfter)) return;
+        if (!_pending.Values.Any(r => MayMove(r) && now - r.UnheardSince >= _settings.FailoverAfter)) return;
         MoveOn();
         SendAgainWhere(MayMove);
         SendSoon();

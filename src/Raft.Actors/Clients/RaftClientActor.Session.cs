@@ -4,21 +4,20 @@ namespace Raft.Actors.Clients;
 
 /// <summary>
 /// The client's session (dissertation §6.3). The client opens one when the first command needs it, and a new one when the group
-/// has forgotten it or may do so soon.
+/// has forgotten it or may do so soon, or while a slow command holds it up.
 /// </summary>
 internal sealed partial class RaftClientActor
 {
+    private readonly RestingSessions _resting;
     private ClientSession? _session;
     private ClientRequest? _opening;
 
-    /// <summary>
-    /// Log time is not faster than true time, so a session that was used within half of its timeout still exists unless newer
-    /// sessions displaced it. The client replaces an older one before a command could find it expired.
-    /// </summary>
+    /// <summary>The client replaces an old session before a command could find it expired.</summary>
     private void OpenSessionWhereNeeded()
     {
         if (!_outbox.Exists(request => request.NeedsSession && !request.IsDone)) return;
-        if (_session is { IsInUse: false } idle && Now - idle.UsedAt >= 0.5 * _settings.SessionTimeout) _session = null;
+        if (_session?.MayExpire(_settings.SessionTimeout, Now) == true) _session = null;
+        if (_session?.IsHeldUp(_settings.MaxSessionReplies) == true) _session = _resting.Exchange(_session, Now);
         if (_session is not null || _opening is not null) return;
         _opening = new ClientRequest(RequestKind.OpenSession, default) { Deadline = TimeSpan.MaxValue };
         Add(_opening);
@@ -64,6 +63,7 @@ internal sealed partial class RaftClientActor
     private void Forget(ClientSession? session)
     {
         if (_session == session) _session = null;
+        if (session is not null) _resting.Remove(session);
     }
 
     private void ForgetSessionThatNobodyWaitsFor()

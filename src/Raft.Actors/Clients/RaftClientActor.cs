@@ -45,6 +45,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
         (_cluster, _followed) = (cluster, cluster.Id);
         _search = new ClusterSearch(cluster, kind);
         _batches = new RequestBatches(settings, cluster);
+        _resting = new RestingSessions(settings);
     }
 
     /// <inheritdoc/>
@@ -90,7 +91,8 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
             return;
         }
 
-        request.Deadline = Now + _settings.RequestTimeout;
+        request.BeganAt = Now;
+        request.Deadline = request.BeganAt + _settings.RequestTimeout;
         Add(request);
         SendSoon();
     }
@@ -153,6 +155,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
             else OnNoEnd(request, reply, isLeader);
         }
 
+        for (var i = 0; i < message.Slow.Count; i++) _pending.GetValueOrDefault(message.Slow[i])?.OnSlow(Now, _settings);
         if (_outbox.Count > 0 && _leader is not null) SendSoon();
         RetryWhileRequestsWait();
     }
@@ -229,7 +232,9 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
         var now = Now;
         foreach (var late in _pending.Values.Where(request => request.Deadline <= now).ToArray())
         {
-            late.GiveUp($"No leader answered within {_settings.RequestTimeout.TotalMilliseconds} ms");
+            late.GiveUp(late.UnheardSince > now
+                ? $"The group was still working on the request after {(long)(now - late.BeganAt).TotalMilliseconds} ms"
+                : $"No leader answered within {_settings.RequestTimeout.TotalMilliseconds} ms");
             Remove(late);
         }
 

@@ -344,6 +344,9 @@ public sealed partial class RaftSettings
     [Bytes("raft.max-command-bytes")]
     public int MaxCommandBytes { get; private init; }
 
+    /// <summary>Maximum size of the bytes of an entry that an append can carry.</summary>
+    internal int MaxEntryBytes => MaxAppendBytes - EntryOverhead;
+
     /// <summary>Maximum number of entries in one append and in one journal event; at least 1.</summary>
     [Count("raft.max-append-entries")]
     public int MaxAppendEntries { get; private init; }

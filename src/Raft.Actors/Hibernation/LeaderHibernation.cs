@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Raft.Actors.Deciding;
 using Raft.Actors.Links;
 using Raft.Actors.Protocol;
 using Raft.Actors.Reads;
@@ -86,7 +87,7 @@ internal sealed class LeaderHibernation(
         is Protocol.Propose or TakeEffects or LeaseLeadership or TransferLeadership or TransferOnShutdown or ChangeMembers
         or ClientQuery { Consistency: not ReadConsistency.Stale }
         or RaftRpc and not (AppendAccepted or VoteGranted or PreVoteGranted)
-        or BootstrapPresence or Links.WakeUp;
+        or BootstrapPresence or Links.WakeUp or Decided;
 
     private void OnUsed() => (_usedAt, _proposal) = (node.Now, null);
 

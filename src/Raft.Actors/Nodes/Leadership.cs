@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Raft.Actors.Deciding;
 using Raft.Actors.Delivery;
 using Raft.Actors.Hibernation;
 using Raft.Actors.Proposals;
@@ -43,7 +44,8 @@ internal sealed class Leadership
         Transfer = new LeaderTransfer(node, state, leader, send, transfer, Effects.Checkpoint);
         Lease = new LeaderLease(node, state, leader, Transfer);
         Reads = new LeaderReads(node, state, leader, Replicator, machine, handlers.Queries, Lease);
-        Intake = new ProposalIntake(node, state, leader, proposals, machine, Reads, transfer);
+        Decisions = machine.Decides ? new LeaderDecisions(node, state.Cluster, leader, proposals, machine, transfer) : null;
+        Intake = new ProposalIntake(node, state, leader, proposals, machine, Reads, transfer, Decisions);
         Changes = new MemberChanges(node, state, leader, Replicator, Transfer, handlers.Inspector);
     }
 
@@ -54,6 +56,9 @@ internal sealed class Leadership
     public ProposalIntake Intake { get; }
 
     public ProposalQueue Proposals { get; }
+
+    /// <summary>Null unless the state machine decides.</summary>
+    public LeaderDecisions? Decisions { get; }
 
     public LeaderReads Reads { get; }
 
@@ -80,6 +85,7 @@ internal sealed class Leadership
                 Proposals.OnApplied(applied.LastApplied);
                 Effects.OnApplied(applied);
                 return false;
+            case Decided decided: Decisions?.OnDecided(decided); return true;
             case ClientQuery { Consistency: ReadConsistency.Lease } query: Reads.OnLeaseQuery(query); return true;
             case ClientQuery { Consistency: not ReadConsistency.Stale } query: Reads.OnClientQuery(query); return true;
             case RequestReadIndex request when request.Term == _state.Term: Reads.OnRequestReadIndex(request); return true;
@@ -125,6 +131,8 @@ internal sealed class Leadership
         _handlers.Signed?.ShareHeads();
         Transfer.TransferToPreferred();
         Changes.ContinueChange();
+        Decisions?.CheckReaders();
+        Decisions?.Continue();
     }
 
     /// <summary>Stops the leader's timers and answers all who wait for it.</summary>
@@ -132,6 +140,7 @@ internal sealed class Leadership
     {
         Replicator.StopHeartbeatTimer();
         Effects.OnSteppedDown();
+        Decisions?.OnSteppedDown(leaving);
         Proposals.AnswerAll(_node.Parent, leaving, Reads.Waiting);
         Changes.OnSteppedDown();
         if (leaving == Leaving.Node) _node.Peers.Signals.BeginEpoch();

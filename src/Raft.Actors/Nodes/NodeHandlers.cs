@@ -3,6 +3,7 @@ using Akka.Event;
 using Raft.Actors.Admission;
 using Raft.Actors.Applying;
 using Raft.Actors.Bootstrapping;
+using Raft.Actors.Deciding;
 using Raft.Actors.Hibernation;
 using Raft.Actors.Inspection;
 using Raft.Actors.Links;
@@ -110,7 +111,7 @@ internal sealed class NodeHandlers
             case ClientQuery query: Queries.OnClientQuery(query); return true;
             case ChangeMembers request: Membership.PassOn(request); return true;
             case ClusterExists exists: OnClusterExists(exists); return true;
-            case RaftRpc or BootstrapDropped or WakeUp: return true;
+            case RaftRpc or BootstrapDropped or WakeUp or Decided: return true;
             case BootstrapMessage bootstrap: Bootstrap.AnswerAsMember(bootstrap); return true;
             case LeaseLeadership: Parts.Context.Answer(LeadershipLease.None); return true;
             case TakeEffects: Parts.Context.Answer(new DueEffects([], NextIn: null)); return true;

@@ -118,6 +118,7 @@ internal sealed partial class RaftNode
         new(Cluster, Id, Term, _machine.Acknowledgeable(match), append.Round, _handlers.Transfer.Preference)
         {
             ReadsMembers = true,
+            ReadsDecisions = _machine.Decides,
             KeepsLeaderFor = _settings.IsPreVoteOn ? _settings.ElectionTimeoutMin : TimeSpan.Zero,
         };
 

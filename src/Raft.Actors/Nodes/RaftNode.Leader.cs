@@ -136,6 +136,7 @@ internal sealed partial class RaftNode
         leader.State.Telemetry.Accepted(reply);
         _machine.Integrity.Comparison.OnAnswer(reply.From, reply.Report);
         (progress.Preference, progress.ReadsMembers) = (reply.Preference, reply.ReadsMembers);
+        leader.Decisions?.OnAccepted(reply);
         progress.IsHasty = reply.KeepsLeaderFor < _settings.ElectionTimeoutMin;
         if (!progress.IsHasty) progress.LeaseRound = Math.Max(progress.LeaseRound, reply.Round);
         progress.CatchUp?.OnMatch(progress.Match, _log.LastIndex, Now);

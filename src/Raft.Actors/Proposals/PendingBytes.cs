@@ -18,6 +18,9 @@ internal sealed class PendingBytes
         return false;
     }
 
+    /// <summary>Adds bytes that can't be refused.</summary>
+    public void Add(long bytes) => Interlocked.Add(ref _bytes, bytes);
+
     /// <summary>Commands were applied, or their leader has ended.</summary>
     public void Remove(long bytes) => Interlocked.Add(ref _bytes, -bytes);
 }

@@ -11,7 +11,7 @@ namespace Raft.Actors.Proposals;
 /// <summary>Accepts the proposals for which a leader has room, and refuses the others.</summary>
 internal sealed class ProposalIntake(
     NodeContext node, IRaftState state, LeaderState leader, ProposalQueue queue, StateMachineLink machine, LeaderReads reads,
-    LeadershipTransfer transfer)
+    LeadershipTransfer transfer, LeaderDecisions? decisions)
 {
     public void OnPropose(Propose propose)
     {
@@ -40,6 +40,7 @@ internal sealed class ProposalIntake(
                 Refuse(proposal, new Overloaded(proposal.RequestId), "overloaded");
         }
 
+        decisions?.Continue();
         refusals?.Send();
         if (reads.HoldsRefusals) reads.BeginReadRound();
     }

@@ -45,6 +45,12 @@ internal sealed class ProposalQueue
         _saltedLimits = SessionOpening.Encode(salt, _sessionLimits);
     }
 
+    /// <summary>
+    /// Takes each accepted command if the state machine decides. The command keeps its room, and returns by
+    /// <see cref="EnqueueDecided"/> or <see cref="Release"/>.
+    /// </summary>
+    public Action<PendingProposal>? Decide { get; set; }
+
     /// <summary>Proposals that are not in the log yet.</summary>
     public int PendingProposals => _pending.Count;
 
@@ -67,9 +73,28 @@ internal sealed class ProposalQueue
 
         _unapplied++;
         _unappliedBytes += proposal.Command.Length;
-        _pending.Enqueue(new PendingProposal(client, proposal, _leader.Telemetry.Accepted(proposal)));
+        var pending = new PendingProposal(client, proposal, _leader.Telemetry.Accepted(proposal));
+        if (Decide is not null && proposal.Kind == EntryKind.Command) Decide(pending);
+        else _pending.Enqueue(pending);
         return true;
     }
+
+    /// <summary>Adds a decision in its command's place, whatever the limits: later decisions may build on it.</summary>
+    public void EnqueueDecided(PendingProposal command, ReadOnlyMemory<byte> decision, CommandOrigin? origin)
+    {
+        Count(proposals: 0, decision.Length - command.Proposal.Command.Length);
+        _pending.Enqueue(command with { Proposal = command.Proposal with { Command = decision, Origin = origin } });
+    }
+
+    /// <summary>Adds an entry of the state machine's own, whatever the limits.</summary>
+    public void EnqueueOwn(ReadOnlyMemory<byte> entry)
+    {
+        Count(proposals: 1, entry.Length);
+        _pending.Enqueue(new PendingProposal(ActorRefs.Nobody, new Proposal(RequestId: 0, entry), Accepted: default));
+    }
+
+    /// <summary>A command was answered without an entry, which makes room.</summary>
+    public void Release(PendingProposal command) => Count(proposals: -1, -command.Proposal.Command.Length);
 
     /// <summary>
     /// Turns pending proposals into entries, as many as one append carries. Their clients wait from now on for the result. The
@@ -137,12 +162,7 @@ internal sealed class ProposalQueue
     public void OnApplied(LogIndex lastApplied)
     {
         while (_applying.TryPeek(out var waiting) && waiting.Index <= lastApplied)
-        {
-            _applying.Dequeue();
-            _unapplied--;
-            _unappliedBytes -= waiting.Bytes;
-            _ofProcess.Remove(waiting.Bytes);
-        }
+            Count(proposals: -1, -_applying.Dequeue().Bytes);
     }
 
     /// <summary>
@@ -176,5 +196,16 @@ internal sealed class ProposalQueue
         _leader.Telemetry.Ends(_pending.Select(pending => pending.Accepted));
     }
 
-    private readonly record struct PendingProposal(IActorRef Client, Proposal Proposal, AcceptedCommand Accepted);
+    private void Count(int proposals, int bytes)
+    {
+        _unapplied += proposals;
+        _unappliedBytes += bytes;
+        _ofProcess.Add(bytes);
+    }
 }
+
+/// <summary>A proposal that a leader has accepted, and that is not in its log yet.</summary>
+/// <param name="Client">Its client.</param>
+/// <param name="Proposal">The proposal.</param>
+/// <param name="Accepted">What is measured of it.</param>
+internal readonly record struct PendingProposal(IActorRef Client, Proposal Proposal, AcceptedCommand Accepted);

@@ -32,7 +32,7 @@ internal sealed record ChainLink(Digest Previous, Digest Hash)
     /// <summary>These bytes must never change: journals and receipts have their hashes.</summary>
     private static Digest HashOf(LogEntry entry, Digest previous, IncrementalHash sha)
     {
-        var (session, key) = (entry.Origin as SessionCommand, (entry.Origin as KeyedCommand)?.Key.Value ?? "");
+        var (session, key) = (entry.Origin as SessionCommand, (entry.Origin as KeyedCommand)?.Stored ?? "");
         ReadOnlySpan<long> numbers =
         [
             entry.Index.Value, entry.Term.Value, entry.Time.Ticks / TimeSpan.TicksPerMillisecond, (long)entry.Kind,

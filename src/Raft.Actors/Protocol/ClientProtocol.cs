@@ -100,7 +100,11 @@ internal sealed record LeaderIs(bool IsSelf, string? Path, Term Term)
 
 /// <summary>Answers to requests of one client.</summary>
 /// <param name="Replies">One reply per request, in no fixed order.</param>
-internal sealed record ClientReplies(IReadOnlyList<ClientReply> Replies);
+internal sealed record ClientReplies(IReadOnlyList<ClientReply> Replies)
+{
+    /// <summary>The ids of requests that the state machine still works on. Their replies come later.</summary>
+    public IReadOnlyList<long> Slow { get; init; } = [];
+}
 
 /// <summary>The answer to one request.</summary>
 /// <param name="RequestId">The answered request.</param>

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Raft.Actors.Protocol;
 
 /// <summary>
@@ -41,9 +43,41 @@ internal sealed record SessionCommand(SessionId Session, long Sequence, long Ack
 internal sealed record KeyedCommand(IdempotencyKey Key) : CommandOrigin
 {
     private const int Overhead = 16;
+    private const int SuffixLength = 1 + Digest.Bytes;
+
+    /// <summary>In an entry that has a decision in the command's place: the SHA-256 of the command. Otherwise null.</summary>
+    public Digest? Decided { get; init; }
+
+    /// <summary>
+    /// The key in an entry, as Latin-1: <see cref="Decided"/> follows it after a zero. An earlier release finds that key invalid
+    /// and refuses the entry, whereas it would store it without a field that it does not know.
+    /// </summary>
+    public string Stored
+    {
+        get
+        {
+            if (Decided is not { } hash) return Key.Value;
+            Span<byte> suffix = stackalloc byte[SuffixLength];
+            suffix[0] = 0;
+            hash.Write(suffix[1..]);
+            return Key.Value + Encoding.Latin1.GetString(suffix);
+        }
+    }
+
+    /// <summary>The length of <see cref="Stored"/>.</summary>
+    public int StoredLength => Key.Value.Length + (Decided is null ? 0 : SuffixLength);
 
     /// <inheritdoc/>
-    internal override int EncodedBytes => Key.Value.Length + Overhead;
+    internal override int EncodedBytes => StoredLength + Overhead;
+
+    /// <summary>Reads the bytes of <see cref="Stored"/>.</summary>
+    public static KeyedCommand Read(ReadOnlySpan<byte> stored) =>
+        stored.Length > SuffixLength && stored[^SuffixLength] == 0
+            ? new(new IdempotencyKey(Encoding.Latin1.GetString(stored[..^SuffixLength])))
+            {
+                Decided = Digest.Read(stored[^Digest.Bytes..]),
+            }
+            : new(new IdempotencyKey(Encoding.Latin1.GetString(stored)));
 
     /// <inheritdoc/>
     internal override string? Problem() =>

@@ -69,6 +69,9 @@ internal sealed class Progress
     /// <summary>Whether the follower can read entries that change the members.</summary>
     public bool ReadsMembers { get; set; }
 
+    /// <summary>Whether the follower's state machine can apply decisions; null until it has said so or not.</summary>
+    public bool? ReadsDecisions { get; set; }
+
     /// <summary>For a learner that gets a vote: whether it has caught up; otherwise null.</summary>
     public CatchUp? CatchUp { get; set; }
 

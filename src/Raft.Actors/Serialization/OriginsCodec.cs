@@ -16,7 +16,7 @@ internal static class OriginsCodec
         foreach (var entry in entries)
         {
             hasSessions |= entry.Origin is SessionCommand;
-            if (entry.Origin is KeyedCommand keyed) keyBytes += keyed.Key.Value.Length;
+            if (entry.Origin is KeyedCommand keyed) keyBytes += keyed.StoredLength;
         }
 
         if (hasSessions) AddSessions(proto, entries);
@@ -42,7 +42,7 @@ internal static class OriginsCodec
         var offset = 0;
         foreach (var entry in entries)
         {
-            var key = (entry.Origin as KeyedCommand)?.Key.Value ?? "";
+            var key = (entry.Origin as KeyedCommand)?.Stored ?? "";
             proto.KeyLengths.Add(key.Length);
             offset += Encoding.Latin1.GetBytes(key, keys.AsSpan(offset));
         }
@@ -68,9 +68,9 @@ internal static class OriginsCodec
             if (session != 0) return new SessionCommand(new SessionId(session), sequence, sequence - unacknowledged);
             if (length == 0) return null;
 
-            var key = Encoding.Latin1.GetString(_keys[..length]);
+            var keyed = KeyedCommand.Read(_keys[..length]);
             _keys = _keys[length..];
-            return new KeyedCommand(new IdempotencyKey(key));
+            return keyed;
         }
 
         /// <exception cref="FormatException">Bytes remain.</exception>

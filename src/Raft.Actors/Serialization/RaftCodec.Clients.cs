@@ -81,10 +81,11 @@ internal static partial class RaftCodec
         var proto = new ClientRepliesMessage();
         foreach (var reply in m.Replies)
             proto.Replies.Add(ToProto(reply));
+        if (m.Slow.Count > 0) proto.Slow.AddRange(m.Slow);
         return proto;
     }
 
-    private static ClientReplies FromProto(ClientRepliesMessage p) => new(Map(p.Replies, FromProto));
+    private static ClientReplies FromProto(ClientRepliesMessage p) => new(Map(p.Replies, FromProto)) { Slow = [.. p.Slow] };
 
     private static Reply ToProto(ClientReply reply)
     {

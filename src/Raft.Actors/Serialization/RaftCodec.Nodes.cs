@@ -97,6 +97,7 @@ internal static partial class RaftCodec
         Round = m.Round,
         Preference = (int)m.Preference,
         ReadsMembers = m.ReadsMembers,
+        ReadsDecisions = m.ReadsDecisions,
         KeepsLeaderTicks = m.KeepsLeaderFor.Ticks,
         Report = ComparisonCodec.ToProto(m.Report),
         HibernationEpoch = m.HibernationEpoch,
@@ -109,6 +110,7 @@ internal static partial class RaftCodec
             cluster, from, term, new LogIndex(p.MatchIndex), p.Round, (LeadershipPreference)p.Preference)
         {
             ReadsMembers = p.ReadsMembers,
+            ReadsDecisions = p.ReadsDecisions,
             KeepsLeaderFor = new TimeSpan(p.KeepsLeaderTicks),
             Report = ComparisonCodec.FromProto(p.Report),
             HibernationEpoch = p.HibernationEpoch,

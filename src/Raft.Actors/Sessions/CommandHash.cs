@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Sessions;
 
@@ -24,6 +25,13 @@ internal readonly record struct CommandHash
     {
         Span<byte> hash = stackalloc byte[Size];
         SHA256.HashData(command, hash);
+        return new CommandHash(hash);
+    }
+
+    public static CommandHash From(Digest digest)
+    {
+        Span<byte> hash = stackalloc byte[Size];
+        digest.Write(hash);
         return new CommandHash(hash);
     }
 

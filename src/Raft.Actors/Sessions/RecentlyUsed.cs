@@ -14,6 +14,9 @@ internal sealed class RecentlyUsed<TKey, TValue>(Action<TValue> onRemoved)
 
     public int Count => _byKey.Count;
 
+    /// <summary>When the least recently used value was used; null if there is none.</summary>
+    public TimeSpan? OldestUse => _order.First?.Value.UsedAt;
+
     /// <summary>All values, the most recently used one last.</summary>
     public IEnumerable<Slot> Slots => _order;
 

@@ -8,6 +8,9 @@ namespace Raft.Actors.Sessions;
 /// </summary>
 internal sealed class SessionTable
 {
+    /// <summary>The reply to a void decision. Clients of all releases then send the command again, and tell no caller.</summary>
+    private static readonly NotLeader Again = new(RequestId: 0);
+
     private readonly Func<LogEntry, ReadOnlyMemory<byte>> _apply;
     private readonly RecentlyUsed<SessionId, Session> _sessions;
     private readonly RecentlyUsed<IdempotencyKey, KeyedReply> _keys;
@@ -27,6 +30,9 @@ internal sealed class SessionTable
     /// contain its client's repetitions.
     /// </summary>
     public Func<LogEntry, bool> Skips { get; init; } = static _ => false;
+
+    /// <summary>Returns whether the command that was just applied was a void decision, of which nothing is remembered.</summary>
+    public Func<bool> WasVoid { get; init; } = static () => false;
 
     /// <summary>The log time of the newest entry.</summary>
     public TimeSpan Now => _now;
@@ -51,8 +57,8 @@ internal sealed class SessionTable
             EntryKind.Command => entry.Origin switch
             {
                 SessionCommand origin => Apply(entry, origin),
-                KeyedCommand origin => Apply(entry, origin.Key),
-                _ => ApplyOnce(entry).Reply,
+                KeyedCommand origin => Apply(entry, origin),
+                _ => ApplyOnce(entry)?.Reply ?? Again,
             },
             EntryKind.EffectsDelivered => new CommandApplied(RequestId: 0, entry.Index, entry.Term, Result: default),
             _ => null,
@@ -72,6 +78,20 @@ internal sealed class SessionTable
         };
         return first is null ? refused.Refusal : first with { RequestId = refused.RequestId };
     }
+
+    /// <summary>Returns the reply that a command would get without being applied; null if it is new. Changes nothing.</summary>
+    /// <param name="origin">Identifies the command.</param>
+    /// <param name="command">Stands for the bytes of a command with a key.</param>
+    public ClientReply? Foresee(CommandOrigin origin, CommandHash command)
+    {
+        if (origin is not SessionCommand sent) return ReplyTo(((KeyedCommand)origin).Key, command);
+        if (!_sessions.TryGet(sent.Session, out var session)) return new SessionExpired(RequestId: 0);
+        return session.ReplyTo(sent.Sequence) ?? (sent.Sequence <= session.Acknowledged ? NoLongerStored(sent) : null);
+    }
+
+    /// <summary>Whether a new key is likely to find room at this log time, after so many others.</summary>
+    public bool HasRoomForKey(int others, TimeSpan time) =>
+        _keys.Count + others < _limits.MaxSessions || _keys.OldestUse <= time - _limits.Retention;
 
     /// <summary>The table's state for a snapshot.</summary>
     public SessionsState State() => new(
@@ -153,11 +173,16 @@ internal sealed class SessionTable
         return isTaken ? new SessionExpired(RequestId: 0) : new SessionOpened(RequestId: 0, id);
     }
 
-    private StoredReply ApplyOnce(LogEntry entry)
+    private static RequestRefused NoLongerStored(SessionCommand origin) => new(
+        RequestId: 0,
+        $"The reply to command {origin.Sequence} of session {origin.Session} is no longer stored: its client acknowledged it.");
+
+    /// <returns>Null for a void decision.</returns>
+    private StoredReply? ApplyOnce(LogEntry entry)
     {
         var isSkipped = Skips(entry);
         var applied = new CommandApplied(RequestId: 0, entry.Index, entry.Term, isSkipped ? default : _apply(entry));
-        return new StoredReply(applied, IsDropped: isSkipped, isSkipped);
+        return WasVoid() ? null : new StoredReply(applied, IsDropped: isSkipped, isSkipped);
     }
 
     private ClientReply Apply(LogEntry entry, SessionCommand origin)
@@ -168,28 +193,25 @@ internal sealed class SessionTable
         session.Acknowledge(origin.Acknowledged);
         ResultBytes -= before - session.Bytes;
         if (session.ReplyTo(origin.Sequence) is { } first) return first;
-        if (origin.Sequence <= session.Acknowledged)
-            return new RequestRefused(
-                RequestId: 0,
-                $"The reply to command {origin.Sequence} of session {origin.Session} is no longer stored: its client "
-                + "acknowledged it.");
+        if (origin.Sequence <= session.Acknowledged) return NoLongerStored(origin);
         if (session.Replies >= _limits.MaxReplies) return new Overloaded(RequestId: 0);
 
-        var reply = ApplyOnce(entry);
+        if (ApplyOnce(entry) is not { } reply) return Again;
         session.Keep(origin.Sequence, reply);
         ResultBytes += reply.Bytes;
         return reply.Reply;
     }
 
-    private ClientReply Apply(LogEntry entry, IdempotencyKey key)
+    private ClientReply Apply(LogEntry entry, KeyedCommand keyed)
     {
-        var hash = CommandHash.Of(entry.Command.Span);
+        var key = keyed.Key;
+        var hash = keyed.Decided is { } decided ? CommandHash.From(decided) : CommandHash.Of(entry.Command.Span);
         if (ReplyTo(key, hash) is { } first) return first;
 
         _keys.TrimTo(_limits.MaxSessions - 1, OldEnough);
         if (_keys.Count >= _limits.MaxSessions) return new Overloaded(RequestId: 0);
 
-        var reply = ApplyOnce(entry);
+        if (ApplyOnce(entry) is not { } reply) return Again;
         _keys.Add(key, new KeyedReply(hash) { Reply = reply }, _now);
         ResultBytes += reply.Bytes;
         return reply.Reply;

@@ -18,11 +18,12 @@ internal sealed class GroupState
     private readonly Outbox _outbox = new();
     private readonly StateMachineGuards _guards;
     private HashesState? _restoredHashes;
+    private bool _isVoid;
 
     public GroupState(IStateMachine machine, GroupId group, ChangeLog changes, StateMachineGuards guards)
     {
         (_machine, _group, _changes, _guards) = (machine, group, changes, guards);
-        _sessions = new SessionTable(ApplyCommand) { Skips = Skips };
+        _sessions = new SessionTable(ApplyCommand) { Skips = Skips, WasVoid = () => _isVoid };
     }
 
     /// <summary>Whether a command has emitted effects since this was last reset.</summary>
@@ -30,6 +31,12 @@ internal sealed class GroupState
 
     /// <summary>Whether a command was skipped since this was last reset.</summary>
     public bool HasSkipped { get; set; }
+
+    /// <summary>Whether the state machine was given the newest entry to apply.</summary>
+    public bool HasReachedMachine { get; private set; }
+
+    /// <summary>The sessions and idempotency keys, to read them.</summary>
+    public SessionTable Sessions => _sessions;
 
     /// <inheritdoc cref="SessionTable.Now"/>
     public TimeSpan Now => _sessions.Now;
@@ -48,6 +55,7 @@ internal sealed class GroupState
             foreach (var delivered in EffectIds.Decode(entry.Command)) _outbox.Remove(delivered);
         }
 
+        (HasReachedMachine, _isVoid) = (false, false);
         return _sessions.Apply(entry);
     }
 
@@ -100,6 +108,13 @@ internal sealed class GroupState
     {
         var context = ContextOf(entry);
         var result = _guards.Calls.Apply(_machine, context, entry);
+        (HasReachedMachine, _isVoid) = (true, context.IsVoid);
+        if (_isVoid)
+        {
+            _changes.Published.Clear();
+            return default;
+        }
+
         _guards.Hashes.AddResult(entry.Index, context.IsRefusal ? [] : result.Span);
         if (context.HasEffects) KeepEffects(context);
         return result;

@@ -21,9 +21,10 @@ namespace Raft.Actors.StateMachines;
 /// <param name="telemetry">Measures the state machine.</param>
 /// <param name="changes">Receives what the state machine publishes.</param>
 /// <param name="guards">Observe the state machine.</param>
+/// <param name="decider">Null unless the state machine decides commands before the log.</param>
 internal sealed class StateMachineActor(
     IStateMachine machine, GroupId group, IActorRef replyAs, int maxReplyBytes, int partBytes, NodeTelemetry telemetry,
-    ChangeLog changes, StateMachineGuards guards)
+    ChangeLog changes, StateMachineGuards guards, ICommandDecider? decider)
     : UntypedActor
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -39,8 +40,8 @@ internal sealed class StateMachineActor(
 
     public static Props Props(
         IStateMachine machine, GroupId group, IActorRef replyAs, int maxReplyBytes, int partBytes, NodeTelemetry telemetry,
-        ChangeLog changes, StateMachineGuards guards) => Akka.Actor.Props.Create<StateMachineActor>(
-            machine, group, replyAs, maxReplyBytes, partBytes, telemetry, changes, guards);
+        ChangeLog changes, StateMachineGuards guards, ICommandDecider? decider = null) => Akka.Actor.Props.Create<StateMachineActor>(
+            machine, group, replyAs, maxReplyBytes, partBytes, telemetry, changes, guards, decider);
 
     protected override void OnReceive(object message)
     {
@@ -53,20 +54,30 @@ internal sealed class StateMachineActor(
             case ContinueSnapshot answer: OnContinueSnapshot(answer); break;
             case RestorePart part: OnRestore(part); break;
             case StateCheck check: _checks.Continue(check); break;
-            default: Unhandled(message); break;
+            default:
+                if (decider?.Receive(message) != true) Unhandled(message);
+                break;
         }
+
+        decider?.EndTurn(_lastApplied);
     }
 
-    protected override void PreStart() => guards.Calls.Start();
+    protected override void PreStart()
+    {
+        guards.Calls.Start();
+        decider?.OnStarted(Context, _state);
+    }
 
     protected override void PostStop()
     {
         guards.Calls.Stop();
         EndSnapshot();
+        decider?.OnStopped();
     }
 
     private void OnApply(ApplyCommitted apply)
     {
+        if (apply.HasDiverged) decider?.OnDiverged();
         var replies = new ReplyBatches(replyAs, maxReplyBytes);
         using var waiting = apply.Waiting.GetEnumerator();
         var isWaiting = waiting.MoveNext();
@@ -115,6 +126,7 @@ internal sealed class StateMachineActor(
         var reply = _state.Apply(entry);
         if (hasDiverged) changes.Withhold(entry.Index);
         else changes.AddPublished(entry.Index);
+        decider?.OnApplied(entry);
         return reply;
     }
 
@@ -128,7 +140,11 @@ internal sealed class StateMachineActor(
     {
         var replies = new ReplyBatches(replyAs, maxReplyBytes);
         foreach (var query in answer.Queries)
-            replies.Add(answer.Client, answer.HasDiverged && !query.IsBarrier ? new NotLeader(query.RequestId) : Answer(query));
+        {
+            var reply = answer.HasDiverged && !query.IsBarrier ? new NotLeader(query.RequestId) : Answer(answer.Client, query);
+            if (reply is not null) replies.Add(answer.Client, reply);
+        }
+
         replies.Send();
         Context.Parent.Tell(new QueriesAnswered(answer.Queries.Count));
     }
@@ -219,12 +235,14 @@ internal sealed class StateMachineActor(
         Context.Parent.Tell(Progress());
     }
 
-    private ClientReply Answer(Query query)
+    /// <returns>Null if the query is answered later.</returns>
+    private ClientReply? Answer(IActorRef client, Query query)
     {
         if (query is RefusedCommand refused) return _state.Answer(refused);
         if (query.IsBarrier) return new QueryAnswered(query.RequestId, _lastApplied, Result: default);
         try
         {
+            if (decider?.TryBeginQuery(client, query, _lastApplied) == true) return null;
             return new QueryAnswered(query.RequestId, _lastApplied, guards.Calls.Query(machine, query));
         }
 #pragma warning disable CA1031 // The user's code may throw anything; only this query fails.

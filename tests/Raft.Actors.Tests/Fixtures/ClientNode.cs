@@ -114,6 +114,16 @@ internal sealed class ClientNode(TestProbe probe)
     public void Applies(string result) =>
         Answers(id => new CommandApplied(id, new LogIndex(7), new Term(1), TextMachine.Bytes(result)));
 
+    /// <summary>Returns what answers later that the commands of the last message were applied.</summary>
+    public Action AppliesLater()
+    {
+        var replies = new ClientReplies([.. _ids.Select(id => new CommandApplied(id, new LogIndex(7), new Term(1), default))]);
+        return () => Client.Tell(replies, Ref);
+    }
+
+    /// <summary>Says that it still works on the requests of the last message.</summary>
+    public void StillWorks() => Client.Tell(new ClientReplies([]) { Slow = _ids }, Ref);
+
     /// <summary>Answers all queries of the last message.</summary>
     public void AnswersQueries(string result) =>
         Answers(id => new QueryAnswered(id, new LogIndex(7), TextMachine.Bytes(result)));

@@ -87,6 +87,9 @@ internal sealed class NodeClient(RaftScenario scenario, TestProbe probe)
         return answered;
     }
 
+    /// <summary>Expects the ids of the requests that the node still works on as the next message.</summary>
+    public IReadOnlyList<long> ExpectsSlow() => probe.ExpectMsg<ClientReplies>().Slow;
+
     /// <summary>The node is idle and has answered nothing more.</summary>
     public void ExpectsNothing()
     {

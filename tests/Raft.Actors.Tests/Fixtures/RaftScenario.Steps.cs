@@ -4,6 +4,7 @@ using Raft.Actors.Events;
 using Raft.Actors.Links;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
 using Raft.Actors.Storage;
 using Raft.Actors.Watching;
 using Xunit;
@@ -163,7 +164,10 @@ public abstract partial class RaftScenario
         Advance(RestartPause);
     }
 
+    /// <summary>Returns the node's state machine.</summary>
+    private protected virtual IStateMachine Wrap(TextMachine machine) => machine;
+
     private IEnumerable<Peer> Peers(int members) => _peers.Values.Take(members - 1);
 
-    private TextMachine NewMachine() => _machine = new TextMachine();
+    private IStateMachine NewMachine() => Wrap(_machine = new TextMachine());
 }

@@ -6,6 +6,19 @@ namespace Raft.Actors.Tests.Serialization;
 /// <summary>Samples with the fields that later versions added.</summary>
 internal static partial class Samples
 {
+    /// <summary>What a state machine that decides adds.</summary>
+    private static IEnumerable<object> WithDecisions()
+    {
+        var keyed = new KeyedCommand(new IdempotencyKey("order 17")) { Decided = new Digest(5, 6) };
+        LogEntry[] entries = [.. EntriesOfSessions.SkipLast(1), EntriesOfSessions[^1] with { Origin = keyed }];
+        return
+        [
+            WithComparisons().OfType<AppendAccepted>().First() with { ReadsDecisions = true },
+            WithAlarms().OfType<ClientReplies>().First() with { Slow = [8, 9] },
+            WithSignatures().OfType<EntriesAppended>().First() with { Entries = ChainLink.Chain(entries, new Digest(1, 2)) },
+        ];
+    }
+
     /// <summary>What compares the replicas, and the status of a node with a faulty state machine.</summary>
     private static IEnumerable<object> WithComparisons()
     {

@@ -70,6 +70,7 @@ internal static partial class Samples
             Cluster = Cluster,
         },
         new ClientQuery([new Query(2, Bytes("get")) { IsBarrier = true }], ReadConsistency.Stale) { Cluster = Cluster },
+        .. WithDecisions(),
         .. WithComparisons(),
         .. WithJournals(WithRemovals()),
         WithSignatures().OfType<NodeStatus>().First() with { RoleReason = "n2 leads", PreVoteRounds = 2, Host = "3f2a9c1b7d0e" },

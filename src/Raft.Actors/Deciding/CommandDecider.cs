@@ -1,0 +1,107 @@
+using Akka.Actor;
+using Raft.Actors.Configuration;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+
+namespace Raft.Actors.Deciding;
+
+/// <summary>Connects a state machine that decides to its actor: its turns, its terms as a leader, and its queries.</summary>
+/// <param name="machine">The state machine.</param>
+/// <param name="replyAs">The sender of the answers to clients.</param>
+/// <param name="settings">The node's settings.</param>
+internal sealed class CommandDecider(IDecidingStateMachine machine, IActorRef replyAs, RaftSettings settings) : ICommandDecider
+{
+    /// <summary>A client hears of a slow request twice before it would give up the node.</summary>
+    private const int LooksPerFailover = 4;
+
+    private readonly PendingQueries _queries = new(machine, replyAs, settings);
+    private IActorContext _context = null!;
+    private GroupState _state = null!;
+    private StateMachineTurns _turns = null!;
+    private DecidingTerm? _term;
+    private bool _isLookDue;
+    private LogIndex? _snapshotWantedAt;
+
+    /// <inheritdoc/>
+    public void OnStarted(IActorContext context, GroupState state)
+    {
+        (_context, _state, _turns) = (context, state, new StateMachineTurns(context.Self, context.System.Scheduler));
+        machine.Attach(_turns);
+    }
+
+    /// <inheritdoc/>
+    public void OnStopped()
+    {
+        _queries.Redirect();
+        _queries.SendReplies();
+        EndTerm();
+        machine.Detach();
+    }
+
+    /// <inheritdoc/>
+    public bool Receive(object message)
+    {
+        switch (message)
+        {
+            case DecideCommands decide: _term!.OnAdmitted(decide.Commands); return true;
+            case BeginDeciding begin: _term = new DecidingTerm(machine, _state, _turns, settings, begin); return true;
+            case ReadersChanged changed: _term!.OnReaders(changed.Readers); return true;
+            case EndDeciding: EndTerm(); return true;
+            case SnapshotTaken taken: OnSnapshotTaken(taken.Index); return true;
+            case SnapshotRefused: _turns.Schedule(settings.SnapshotRetryPause, RequestSnapshot); return true;
+            default: return _turns.Receive(message);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void OnApplied(LogEntry entry) => _term?.OnApplied(entry);
+
+    /// <inheritdoc/>
+    public void OnDiverged() => _queries.Redirect();
+
+    /// <inheritdoc/>
+    public bool TryBeginQuery(IActorRef client, Query query, LogIndex lastApplied) =>
+        _queries.TryBegin(client, query, lastApplied);
+
+    /// <inheritdoc/>
+    public void EndTurn(LogIndex lastApplied)
+    {
+        if (_term?.EndTurn() is { } decided) _context.Parent.Tell(decided, _context.Self);
+        _queries.SendReplies();
+        if (machine.WantsSnapshot) WantSnapshot(lastApplied);
+        if (_isLookDue || !(_queries.IsWorking || _term is { IsWorking: true })) return;
+        _isLookDue = true;
+        _turns.Schedule(settings.Client.FailoverAfter / LooksPerFailover, TellOfSlowRequests);
+    }
+
+    private void EndTerm()
+    {
+        _term?.End();
+        _term = null;
+    }
+
+    private void TellOfSlowRequests()
+    {
+        _isLookDue = false;
+        var slow = new SlowRequests(replyAs, settings.MaxAppendBytes);
+        _term?.AddSlow(slow);
+        _queries.AddSlow(slow);
+        slow.Send();
+    }
+
+    private void WantSnapshot(LogIndex lastApplied)
+    {
+        machine.WantsSnapshot = false;
+        if (_snapshotWantedAt is null) RequestSnapshot();
+        _snapshotWantedAt = lastApplied;
+    }
+
+    private void RequestSnapshot() => _context.Parent.Tell(TakeSnapshot.Instance, _context.Self);
+
+    /// <summary>The request may have joined a snapshot of an earlier state.</summary>
+    private void OnSnapshotTaken(LogIndex index)
+    {
+        if (_snapshotWantedAt is { } wanted && index < wanted) RequestSnapshot();
+        else _snapshotWantedAt = null;
+    }
+}

@@ -1,0 +1,84 @@
+using Akka.Actor;
+using Raft.Actors.Configuration;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+
+namespace Raft.Actors.Deciding;
+
+/// <summary>
+/// The queries that a state machine answers later. They have a limit of their own, because those of subscriptions wait for
+/// seconds, and would leave no room for the reads that wait for a heartbeat.
+/// </summary>
+internal sealed class PendingQueries(IDecidingStateMachine machine, IActorRef replyAs, RaftSettings settings)
+{
+    /// <summary>The limit, as a multiple of <c>raft.max-pending-reads</c>.</summary>
+    private const long LimitInReads = 4;
+
+    private readonly HashSet<PendingQuery> _pending = [];
+    private ReplyBatches? _replies;
+
+    /// <summary>Whether the state machine works on queries.</summary>
+    public bool IsWorking => _pending.Count > 0;
+
+    /// <returns>False if the state machine answers the query at once.</returns>
+    public bool TryBegin(IActorRef client, Query query, LogIndex lastApplied)
+    {
+        var pending = new PendingQuery(this, client, query.RequestId, lastApplied);
+        _pending.Add(pending);
+        var hasBegun = false;
+        try
+        {
+            if (_pending.Count > LimitInReads * settings.MaxPendingReads) pending.Overload();
+            else if (!machine.TryBeginQuery(query.Payload, pending)) return false;
+            return hasBegun = true;
+        }
+        finally
+        {
+            if (!hasBegun) _pending.Remove(pending);
+        }
+    }
+
+    /// <summary>Makes the clients of all queries ask another node.</summary>
+    public void Redirect()
+    {
+        foreach (var pending in _pending.ToArray()) End(pending, new NotLeader(pending.RequestId));
+    }
+
+    /// <summary>Adds the queries that were pending at the previous call, too.</summary>
+    public void AddSlow(SlowRequests slow)
+    {
+        foreach (var pending in _pending)
+        {
+            if (pending.IsSlow) slow.Add(pending.Client, pending.RequestId);
+            pending.IsSlow = true;
+        }
+    }
+
+    public void SendReplies()
+    {
+        _replies?.Send();
+        _replies = null;
+    }
+
+    private void End(PendingQuery pending, ClientReply reply)
+    {
+        if (!_pending.Remove(pending)) return;
+        (_replies ??= new ReplyBatches(replyAs, settings.MaxAppendBytes)).Add(pending.Client, reply);
+    }
+
+    /// <summary>Its answer names the index at its beginning, which the answer reflects in any case.</summary>
+    private sealed class PendingQuery(PendingQueries all, IActorRef client, long requestId, LogIndex index) : IPendingQuery
+    {
+        public IActorRef Client => client;
+
+        public long RequestId => requestId;
+
+        public bool IsSlow { get; set; }
+
+        public void Answer(ReadOnlyMemory<byte> answer) => all.End(this, new QueryAnswered(requestId, index, answer));
+
+        public void Refuse(string why) => all.End(this, new RequestRefused(requestId, why));
+
+        public void Overload() => all.End(this, new Overloaded(requestId));
+    }
+}

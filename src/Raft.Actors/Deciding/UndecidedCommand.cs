@@ -1,0 +1,54 @@
+using Raft.Actors.Protocol;
+using Raft.Actors.Sessions;
+
+namespace Raft.Actors.Deciding;
+
+/// <summary>One attempt of a command, from its admission until it is answered or its entry is applied.</summary>
+internal sealed class UndecidedCommand(DecidingTerm term, AdmittedCommand admitted) : IUndecidedCommand
+{
+    private const int HashDigits = 16;
+
+    public AdmittedCommand Admitted => admitted;
+
+    public CommandOrigin? Origin => admitted.Proposal.Origin;
+
+    /// <summary>Stands for the bytes of a command with a key; default for others.</summary>
+    public CommandHash Hash { get; } =
+        admitted.Proposal.Origin is KeyedCommand ? CommandHash.Of(admitted.Proposal.Command.Span) : default;
+
+    /// <summary>The attempts with the same origin that arrived while this one was pending; null if there is none.</summary>
+    public List<UndecidedCommand>? Joined { get; set; }
+
+    /// <summary>Whether it was undecided at the last look for slow requests.</summary>
+    public bool IsSlow { get; set; }
+
+    /// <inheritdoc/>
+    public ReadOnlyMemory<byte> Command => admitted.Proposal.Command;
+
+    /// <inheritdoc/>
+    public string? Identity => Origin switch
+    {
+        SessionCommand origin => $"{term.Group}/{term.Cluster}/{origin.Session}/{origin.Sequence}",
+        KeyedCommand origin => $"{term.Group}/{Convert.ToHexString(Hash.ToBytes())[..HashDigits]}/{origin.Key}",
+        _ => null,
+    };
+
+    /// <inheritdoc/>
+    public bool IsRepeated => admitted.Proposal.IsRepeated;
+
+    /// <inheritdoc/>
+    public TraceParent? Trace => admitted.Proposal.Trace;
+
+    /// <inheritdoc/>
+    public void Append(ReadOnlyMemory<byte> decision) => term.Append(
+        this, decision, Origin is KeyedCommand keyed ? keyed with { Decided = Digest.Read(Hash.ToBytes()) } : Origin);
+
+    /// <inheritdoc/>
+    public void Pass() => term.Pass(this);
+
+    /// <inheritdoc/>
+    public void Overload() => term.Decline(this, new Overloaded(RequestId: 0));
+
+    /// <inheritdoc/>
+    public void Refuse(string why) => term.Decline(this, new RequestRefused(RequestId: 0, why));
+}

@@ -1,0 +1,136 @@
+using Raft.Actors.Applying;
+using Raft.Actors.Deciding;
+using Raft.Actors.Protocol;
+using Raft.Actors.Runtime;
+using Raft.Actors.State;
+using Raft.Actors.StateMachines;
+using Raft.Actors.Telemetry;
+using Raft.Actors.Transfers;
+
+namespace Raft.Actors.Proposals;
+
+/// <summary>
+/// Hands the commands that a leader has admitted to a state machine that decides, and queues what comes back for the log
+/// (docs/design/node.md). The node alone answers a command that is not in its log, so each is answered once.
+/// </summary>
+internal sealed class LeaderDecisions
+{
+    private readonly NodeContext _node;
+    private readonly LeaderState _leader;
+    private readonly ProposalQueue _queue;
+    private readonly StateMachineLink _machine;
+    private readonly LeadershipTransfer _transfer;
+    private readonly Dictionary<long, PendingProposal> _undecided = [];
+    private readonly Queue<Decided> _decided = new();
+    private List<AdmittedCommand> _admitted = [];
+    private DecisionReaders _readers;
+    private long _tickets;
+    private bool _hasEnded;
+
+    public LeaderDecisions(
+        NodeContext node, ClusterId cluster, LeaderState leader, ProposalQueue queue, StateMachineLink machine,
+        LeadershipTransfer transfer)
+    {
+        (_node, _leader, _queue, _machine, _transfer) = (node, leader, queue, machine, transfer);
+        queue.Decide = OnAdmitted;
+        _readers = Readers();
+        var now = node.Now;
+        machine.TellDecider(new BeginDeciding(leader.Term, cluster, leader.Clock.At(now), now, _readers));
+    }
+
+    /// <summary>A follower has answered. An answer to a snapshot does not say what its sender reads.</summary>
+    public void OnAccepted(AppendAccepted reply)
+    {
+        var progress = _leader.Followers[reply.From];
+        if (!reply.ReadsMembers || progress.ReadsDecisions == reply.ReadsDecisions) return;
+        progress.ReadsDecisions = reply.ReadsDecisions;
+        CheckReaders();
+    }
+
+    /// <summary>Tells the state machine if the members, or what they read, have changed.</summary>
+    public void CheckReaders()
+    {
+        var readers = Readers();
+        if (readers != _readers) _machine.TellDecider(new ReadersChanged(_readers = readers));
+    }
+
+    /// <summary>A decision of an earlier term rests on a state that other leaders may have changed since.</summary>
+    public void OnDecided(Decided decided)
+    {
+        if (decided.Term != _leader.Term) return;
+        _decided.Enqueue(decided);
+        Continue();
+    }
+
+    /// <summary>
+    /// Passes on what waits, in both directions. A wrong state must not become that of all replicas, so nothing passes while this
+    /// one is outvoted. During a transfer no command is decided, because the successor would have to decide it again.
+    /// </summary>
+    public void Continue()
+    {
+        if (_hasEnded || _machine.Integrity.Comparison.HasDiverged) return;
+        while (_decided.TryDequeue(out var decided)) Accept(decided.Outcomes);
+        if (_admitted.Count == 0 || _transfer.IsUnderWay) return;
+        _machine.TellDecider(new DecideCommands(_admitted));
+        _admitted = [];
+    }
+
+    /// <summary>Nothing of an undecided command is in a log, so its client can send it to the next leader.</summary>
+    public void OnSteppedDown(Leaving leaving)
+    {
+        _hasEnded = true;
+        if (leaving == Leaving.Role) _machine.TellDecider(EndDeciding.Instance);
+        var replies = new ReplyBatches(_node.Parent, _node.Settings.MaxAppendBytes);
+        foreach (var (client, proposal, accepted) in _undecided.Values)
+        {
+            replies.Add(client, new NotLeader(proposal.RequestId));
+            Spans.End(accepted.Span, "The leader stepped down before the command was decided.");
+        }
+
+        replies.Send();
+    }
+
+    private void OnAdmitted(PendingProposal pending)
+    {
+        _undecided.Add(++_tickets, pending);
+        _admitted.Add(new AdmittedCommand(_tickets, pending.Client, pending.Proposal));
+    }
+
+    private void Accept(IReadOnlyList<Outcome> outcomes)
+    {
+        ReplyBatches? replies = null;
+        foreach (var (ticket, entry, origin, reply) in outcomes)
+        {
+            if (!_undecided.Remove(ticket, out var pending))
+            {
+                _queue.EnqueueOwn(entry);
+            }
+            else if (reply is null)
+            {
+                _queue.EnqueueDecided(pending, entry, origin);
+            }
+            else
+            {
+                _queue.Release(pending);
+                Spans.End(pending.Accepted.Span);
+                replies ??= new ReplyBatches(_node.Parent, _node.Settings.MaxAppendBytes);
+                replies.Add(pending.Client, reply with { RequestId = pending.Proposal.RequestId });
+            }
+        }
+
+        replies?.Send();
+    }
+
+    private DecisionReaders Readers()
+    {
+        var readers = DecisionReaders.All;
+        foreach (var progress in _leader.Followers.Values)
+        {
+            if (progress.Removed is not null) continue;
+            if (progress.ReadsDecisions == false) return DecisionReaders.SomeCannot;
+            if (progress.ReadsDecisions is null) readers = DecisionReaders.Unknown;
+        }
+
+        return readers;
+    }
+}
