@@ -4,8 +4,8 @@ using Raft.Actors.StateMachines;
 namespace Raft.ReplicatedActors;
 
 /// <summary>
-/// What the handler of a command may use besides the state and the command, because it is the same on all nodes; and how an
-/// actor acts on others. What it sends leaves after the command is committed, and not if the handler throws.
+/// What a handler knows of its message, and how an actor acts on others. What it sends leaves after the command is committed,
+/// and not if the handler throws. The context of a query only reads.
 /// </summary>
 /// <param name="name">The actor's name.</param>
 /// <param name="command">The command's place in the log; null for a unit test of an actor.</param>
@@ -13,7 +13,10 @@ namespace Raft.ReplicatedActors;
 public sealed class ActorContext(string name, CommandContext? command = null, int version = 1)
 {
     private readonly List<ActorAction> _actions = [];
-    private readonly CommandContext _command = command ?? new CommandContext(new LogIndex(1));
+    private readonly IActorClient? _actors;
+    private readonly DateTimeOffset? _utcNow;
+    private readonly CancellationToken _cancellationToken;
+    private CommandContext? _command = command;
 
     /// <summary>The actor's name.</summary>
     public string Name => name;
@@ -25,13 +28,52 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     public int Version => version;
 
     /// <inheritdoc cref="CommandContext.Time"/>
-    public TimeSpan Time => _command.Time;
+    public TimeSpan Time => Command.Time;
 
-    /// <inheritdoc cref="CommandContext.Random"/>
-    public Random Random => _command.Random;
+    /// <summary>The date at which the handler started, by the clock of its process. A unit test can set it.</summary>
+    public DateTimeOffset UtcNow
+    {
+        get => _utcNow ?? Scope?.UtcNow ?? (IsReplayed ? throw NotYet(nameof(UtcNow)) : DateTimeOffset.UnixEpoch + Time);
+        init => _utcNow = value;
+    }
 
-    /// <inheritdoc cref="CommandContext.NewGuid"/>
-    public Guid NewGuid() => _command.NewGuid();
+    /// <summary>
+    /// Is cancelled when the handler exceeds its time limit, or its node stops leading. Nothing that the handler does to the
+    /// actor after that has an effect. A unit test can set it.
+    /// </summary>
+    public CancellationToken CancellationToken
+    {
+        get => Scope?.CancellationToken ?? _cancellationToken;
+        init => _cancellationToken = value;
+    }
+
+    /// <summary>Sends the calls of <see cref="Get"/>. A unit test sets it to a fake.</summary>
+    /// <exception cref="ActorDefinitionException">The handler is not asynchronous, or a unit test has not set it.</exception>
+    public IActorClient Actors
+    {
+        get => _actors ?? Scope?.Actors ?? throw (IsReplayed
+            ? NotYet("A call of another actor")
+            : new ActorDefinitionException("This context has no other actors: set its Actors to a fake IActorClient."));
+        init => _actors = value;
+    }
+
+    /// <summary>Random numbers that repeat in a simulation. They are predictable, so never use them for secrets.</summary>
+    public Random Random => Command.Random;
+
+    /// <summary>Returns a new id that repeats in a simulation (RFC 9562, version 8). It is not secret.</summary>
+    public Guid NewGuid() => Command.NewGuid();
+
+    /// <summary>
+    /// Returns another actor, whose answers an asynchronous handler can await. A command takes effect there once, even if this
+    /// handler runs again on a new leader, and it stays in effect if this handler throws afterwards, except in a
+    /// <see cref="TransactionAttribute">transaction</see>. A command to an actor that is waiting for this one is refused.
+    /// </summary>
+    /// <typeparam name="TActor">The class of the other actor.</typeparam>
+    /// <param name="name">The name of the other actor.</param>
+    /// <exception cref="ActorRefusedException">The name is empty or too long.</exception>
+    public ActorHandle<TActor> Get<TActor>(string name)
+        where TActor : ReplicatedActor =>
+        ActorName.ProblemOf(name) is { } problem ? throw new ActorRefusedException(problem) : new(Actors, name);
 
     /// <summary>
     /// What the handler wants to happen, in order. Unit tests compare it with what they expect, for example <c>new
@@ -55,7 +97,7 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
         where TActor : ReplicatedActor
     {
         if (ActorName.ProblemOf(to) is { } problem) throw new ActorRefusedException(problem);
-        _actions.Add(new TellActor(typeof(TActor), to, message, ifRefused));
+        Add(new TellActor(typeof(TActor), to, message, ifRefused));
     }
 
     /// <summary>
@@ -68,11 +110,11 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     /// </param>
     /// <param name="message">The command.</param>
     public void Remind(string reminder, TimeSpan delay, ICommand message) =>
-        _actions.Add(new SetReminder(reminder, delay, message));
+        Add(new SetReminder(reminder, delay, message));
 
     /// <summary>Removes a reminder. It is not an error if there is none.</summary>
     /// <param name="reminder">The reminder's name.</param>
-    public void CancelReminder(string reminder) => _actions.Add(new CancelReminder(reminder));
+    public void CancelReminder(string reminder) => Add(new CancelReminder(reminder));
 
     /// <summary>
     /// Makes the leader do something outside the actors, such as sending an e-mail: what the service passed to
@@ -81,10 +123,43 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     /// <typeparam name="TEffect">The type of the effect.</typeparam>
     /// <param name="effect">The effect.</param>
     public void Emit<TEffect>(TEffect effect)
-        where TEffect : notnull => _actions.Add(new EmitEffect<TEffect>(effect));
+        where TEffect : notnull => Add(new EmitEffect<TEffect>(effect));
 
     /// <summary>
     /// Removes the actor with its state and its reminders after this command. The next command finds a new actor.
     /// </summary>
-    public void Delete() => _actions.Add(new DeleteActor());
+    public void Delete() => Add(new DeleteActor());
+
+    /// <summary>The handler that is running; null in a unit test, and before the switch.</summary>
+    internal IHandlerScope? Scope { get; init; }
+
+    /// <summary>Whether every node runs the handler, as before the switch.</summary>
+    internal bool IsReplayed { get; init; }
+
+    private CommandContext Command => _command ??= Scope?.NewCommandContext() ?? new CommandContext(new LogIndex(1));
+
+    /// <summary>The exception for what works only when the leader alone runs the handlers.</summary>
+    internal static ActorDefinitionException NotYet(string what) =>
+        new($"{what} is available only when all members of the group run this release of Raft.ReplicatedActors.");
+
+    /// <exception cref="ActorDefinitionException">The context is that of a query.</exception>
+    internal void Add(ActorAction action) => _actions.Add(Scope is { IsQuery: true }
+        ? throw new ActorDefinitionException("The context of a query only reads: use a command to make something happen.")
+        : action);
+}
+
+/// <summary>What a running handler gives to its context. Thread-safe.</summary>
+internal interface IHandlerScope
+{
+    bool IsQuery { get; }
+
+    DateTimeOffset UtcNow { get; }
+
+    CancellationToken CancellationToken { get; }
+
+    /// <exception cref="ActorDefinitionException">The handler is not asynchronous.</exception>
+    IActorClient Actors { get; }
+
+    /// <summary>Returns the log time, and sources of ids and random numbers that no other handler has.</summary>
+    CommandContext NewCommandContext();
 }

@@ -1,8 +1,8 @@
 namespace Raft.ReplicatedActors;
 
 /// <summary>
-/// A command: a message that may change the state of an actor. Each command is an entry of the log, which keeps it for years.
-/// So later versions of its class must read what earlier ones wrote.
+/// A command: a message that may change the state of an actor. A reminder can keep a command for years, and nodes with
+/// different programs send them to each other. So later versions of its class must read what earlier ones wrote.
 /// </summary>
 /// <example><code>public sealed record Close : ICommand;</code></example>
 public interface ICommand;

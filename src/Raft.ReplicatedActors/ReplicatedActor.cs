@@ -18,13 +18,13 @@ public abstract class ReplicatedActor
 
 /// <summary>
 /// An actor whose state is replicated by a Raft group. It exists as soon as somebody sends it a command, and processes one
-/// message at a time. All nodes process the same commands in the same order, so a handler must depend only on <see
-/// cref="State"/>, the command and the <see cref="ActorContext"/>, not on clocks, random numbers or I/O.
+/// command at a time. The leader of the group runs the handler, and all nodes store what came out. If the leader fails before
+/// that is committed, the next one runs the handler again.
 /// </summary>
 /// <remarks>
 /// A handler is a public method <c>Handle</c> with a command or query as its first parameter, which returns the result of that
-/// message. The handler of a command may have an <see cref="ActorContext"/> as its second parameter. If a handler throws, the
-/// state remains as it was before.
+/// message, or a task of it. It may also have an <see cref="ActorContext"/> and a <see cref="CancellationToken"/> as parameters.
+/// If a handler throws, the state remains as it was before. The constructor may take services.
 /// </remarks>
 /// <example>
 /// <code>

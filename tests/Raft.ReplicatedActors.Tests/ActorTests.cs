@@ -3,12 +3,24 @@ using Xunit;
 
 namespace Raft.ReplicatedActors.Tests;
 
-/// <summary>What an actor can rely on, and its callers.</summary>
-public sealed class ActorTests : IDisposable
+/// <summary>What an actor can rely on, and its callers, before the switch.</summary>
+public class ActorTests : IDisposable
 {
-    private readonly Bank _bank = new();
+    private readonly bool _decides;
+    private readonly Bank _bank;
 
-    public void Dispose() => _bank.Dispose();
+    public ActorTests()
+        : this(decides: false)
+    {
+    }
+
+    protected ActorTests(bool decides) => (_decides, _bank) = (decides, new Bank(decides: decides));
+
+    public void Dispose()
+    {
+        _bank.Dispose();
+        GC.SuppressFinalize(this);
+    }
 
     [Fact]
     public async Task An_actor_exists_as_soon_as_it_gets_a_command()
@@ -207,7 +219,7 @@ public sealed class ActorTests : IDisposable
     [Fact]
     public async Task Which_actors_are_active_makes_no_difference()
     {
-        using var lazy = new Bank(maxActive: 0);
+        using var lazy = new Bank(maxActive: 0, decides: _decides);
         foreach (var bank in new[] { _bank, lazy })
         {
             for (var i = 0; i < 100; i++) await bank[$"a{i * 7 % 30}"].AskAsync(new Deposit(i + 1));
@@ -222,3 +234,6 @@ public sealed class ActorTests : IDisposable
     public void A_name_that_is_empty_or_too_long_is_rejected(object name) =>
         Assert.Throws<ArgumentException>(() => _bank[name as string ?? new string('a', (int)name)]);
 }
+
+/// <summary>All of that holds when the leader alone runs the handlers.</summary>
+public sealed class DecidedActorTests() : ActorTests(decides: true);

@@ -4,6 +4,7 @@ using Google.Protobuf;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Watching;
+using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Machine;
 using Xunit;

@@ -15,12 +15,12 @@ public sealed partial class DefinitionTests
     [Fact]
     public void The_message_says_what_is_wrong()
     {
-        Rejects<Asynchronous>("returns Task`1, but the message says Int32; a handler can't be asynchronous");
+        Rejects<Asynchronous>("returns Int64, but the message says Int32");
         Rejects<Forgetful>("has the field _count, which is not replicated");
         Rejects<Idle>("handles nothing");
         Rejects<Stateless>("needs a public constructor without parameters");
         Rejects<Talkative>("needs a message that is an ICommand");
-        Rejects<Curious>("a query has no context");
+        Rejects<Curious>("may have only the message, an ActorContext and a CancellationToken");
         Rejects<StaticOne>("is static");
     }
 
@@ -159,7 +159,7 @@ public sealed partial class DefinitionTests
 
     public sealed class Asynchronous : ReplicatedActor<AccountState>
     {
-        public Task<int> Handle(Count count) => Task.FromResult(1);
+        public Task<long> Handle(Count count) => Task.FromResult(1L);
     }
 
     public sealed class Forgetful : ReplicatedActor<AccountState>
@@ -183,7 +183,7 @@ public sealed partial class DefinitionTests
 
     public sealed class Curious : ReplicatedActor<AccountState>
     {
-        public int Handle(Look look, ActorContext context) => context.Name.Length;
+        public int Handle(Look look, string name) => name.Length;
     }
 
     public sealed class StaticOne : ReplicatedActor<AccountState>

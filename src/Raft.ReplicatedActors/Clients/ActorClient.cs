@@ -13,7 +13,7 @@ namespace Raft.ReplicatedActors.Clients;
 /// <param name="meter">Measures the calls.</param>
 /// <param name="count">Knows which groups have the number of groups that this process has.</param>
 internal sealed class ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClient> groups, CallMeter meter, GroupCount count)
-    : IActorClient
+    : IActorClient, IActorCalls
 {
     /// <summary>No handler has a type that ends like this, so every version refuses it.</summary>
     private const string TooLarge = "(too large)";
@@ -23,8 +23,9 @@ internal sealed class ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClien
         where TActor : ReplicatedActor =>
         Read<TResult>(await CallAsync<TActor>(name, command, key, consistency: null, cancellationToken).ConfigureAwait(false));
 
-    public Task TellAsync<TActor>(string name, ICommand command, IdempotencyKey? key, CancellationToken cancellationToken)
-        where TActor : ReplicatedActor => CallAsync<TActor>(name, command, key, consistency: null, cancellationToken);
+    public async Task TellAsync<TActor>(string name, ICommand command, IdempotencyKey? key, CancellationToken cancellationToken)
+        where TActor : ReplicatedActor =>
+        await CallAsync<TActor>(name, command, key, consistency: null, cancellationToken).ConfigureAwait(false);
 
     public async Task<TAnswer> QueryAsync<TActor, TAnswer>(
         string name, IQuery<TAnswer> query, ReadConsistency consistency, CancellationToken cancellationToken)
@@ -103,13 +104,20 @@ internal sealed class ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClien
         return Outcome.Parser.ParseFrom(applied.Result.Span);
     }
 
-    /// <summary>Sends a command, or a query if there is a consistency, and measures it.</summary>
-    private async Task<ReadOnlyMemory<byte>> CallAsync<TActor>(
+    /// <summary>Within a handler, the call is one of that handler.</summary>
+    private Task<ReadOnlyMemory<byte>> CallAsync<TActor>(
         string name, object message, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken)
         where TActor : ReplicatedActor
     {
-        var kind = catalog.KindOf(typeof(TActor));
-        var call = kind.CallOf(catalog.Codec, name, message);
+        var call = catalog.KindOf(typeof(TActor)).CallOf(catalog.Codec, name, message);
+        return (AmbientCalls.Of(catalog) ?? this).CallAsync(call, key, consistency, cancellationToken);
+    }
+
+    /// <summary>Sends a command, or a query if there is a consistency, and measures it.</summary>
+    public async Task<ReadOnlyMemory<byte>> CallAsync(
+        Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken)
+    {
+        var kind = catalog.Find(call.Kind)!;
         var group = GroupOf(call);
         var started = meter.Begin(kind, call, group, isCommand: consistency is null);
         ReadOnlyMemory<byte> result;
@@ -144,7 +152,11 @@ internal sealed class ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClien
             : group.ProposeAsync(command.ToByteArray(), cancellationToken);
     }
 
-    private int GroupOf(Call call) => ActorKey.GroupOf(call.Kind, call.Name, groups.Count);
+    /// <summary>With another number of groups than the data has, the first group refuses.</summary>
+    /// <exception cref="ActorDefinitionException">This process would look for such actors in the wrong groups.</exception>
+    private int GroupOf(Call call) => catalog.Find(call.Kind)?.Misplaced is { } problem
+        ? throw new ActorDefinitionException(problem)
+        : catalog.GroupOf(call.Kind, call.Name) % groups.Count;
 
     private T Read<T>(ReadOnlyMemory<byte> bytes) => catalog.Codec.Read<T>(new ReadOnlySequence<byte>(bytes));
 }

@@ -4,8 +4,8 @@ using Raft.Actors.Groups;
 namespace Raft.ReplicatedActors.Hosting;
 
 /// <summary>
-/// Keeps a process from starting if its journal has another number of groups than its options. It waits for no other process,
-/// and for a long journal only as long as a client would.
+/// Keeps a process from starting if its journal has another number of groups, or another placement, than its options. It waits
+/// for no other process, and for a long journal only as long as a client would.
 /// </summary>
 /// <param name="actors">The actors.</param>
 /// <param name="groups">This process's nodes of their groups.</param>
@@ -16,9 +16,12 @@ internal sealed class GroupCountGuard(NamedActors actors, IReadOnlyList<RaftGrou
 
     private readonly TimeSpan _deadline = clock.MonotonicClock + groups[0].Settings.Client.RequestTimeout;
 
-    private bool IsDecided => actors.Count.Agrees(0) || actors.Count.Mismatch.IsCompleted;
+    private string? Misplaced => actors.Catalog.Kinds.Select(kind => kind.Misplaced).FirstOrDefault(why => why is not null);
 
-    /// <exception cref="ActorDefinitionException">The journal has another number.</exception>
+    /// <summary>Any actor of any group may be misplaced, so only a problem ends the wait early.</summary>
+    private bool IsDecided => actors.Count.Mismatch.IsCompleted || Misplaced is not null;
+
+    /// <exception cref="ActorDefinitionException">The journal has another number or placement.</exception>
     public async Task RequireAsync()
     {
         foreach (var group in groups)
@@ -31,6 +34,8 @@ internal sealed class GroupCountGuard(NamedActors actors, IReadOnlyList<RaftGrou
             throw new ActorDefinitionException(
                 $"This process can't use the replicated actors {actors.Name}. "
                 + await actors.Count.Mismatch.ConfigureAwait(false));
+        if (Misplaced is { } why)
+            throw new ActorDefinitionException($"This process can't use the replicated actors {actors.Name}. {why}");
     }
 
     /// <summary>Whether the node will apply more of its journal without the help of others.</summary>

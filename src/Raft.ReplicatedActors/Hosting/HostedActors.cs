@@ -36,11 +36,14 @@ internal sealed class HostedActors : IExtension
     /// </exception>
     public IActorClient GetClient(string? name) => Find(name).Client;
 
+    /// <summary>Returns what sends the calls of handlers.</summary>
+    public IActorCalls GetCalls(string name) => Find(name).Client;
+
     /// <inheritdoc cref="GetClient"/>
     public ActorInspector GetInspector(string? name) => Find(name).Inspector;
 
     /// <summary>Starts the groups, and delivers what the actors send, while this process leads their groups.</summary>
-    /// <exception cref="ActorDefinitionException">The journal has another number of groups than the options.</exception>
+    /// <exception cref="ActorDefinitionException">The journal does not fit the options, or an actor lacks a service.</exception>
     public async Task StartAsync()
     {
         var services = ((ServiceProviderDependencyResolver)DependencyResolver.For(_system).Resolver).ServiceProvider;
@@ -48,6 +51,7 @@ internal sealed class HostedActors : IExtension
         foreach (var actors in _named.Values)
         {
             var client = _access[actors.Name].Value.Client;
+            foreach (var kind in actors.Catalog.Kinds.Where(kind => kind.Factory.NeedsServices)) kind.Factory.Try(services);
             RaftGroup[] groups = [.. actors.Groups.Select(RaftGroups.Get(_system).GetGroup)];
             await new GroupCountGuard(actors, groups, _system.Scheduler).RequireAsync().ConfigureAwait(false);
             _ = StopOnMismatchAsync(actors, log, services.GetService<IHostApplicationLifetime>());

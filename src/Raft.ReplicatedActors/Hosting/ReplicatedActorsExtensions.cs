@@ -3,6 +3,7 @@ using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Raft.Actors.Hosting;
+using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Machine;
 
@@ -72,12 +73,21 @@ public static class ReplicatedActorsExtensions
         IServiceProvider services, NamedActors actors, int group, ReplicatedActorsOptions options)
     {
         var log = ActorLog.Of(services);
-        var clock = services.GetRequiredService<ActorSystem>().Scheduler;
+        var system = services.GetRequiredService<ActorSystem>();
+        var clock = system.Scheduler;
+        var host = new ActorHost
+        {
+            Group = group,
+            Calls = () => HostedActors.Get(system).GetCalls(actors.Name),
+            Services = services,
+            HandlerTimeout = options.HandlerTimeout,
+        };
         return new ActorStateMachine(
             actors.Catalog,
             options.MaxActiveActors,
             new RecentCommands(options.RecentCommands, () => clock.HighResMonotonicClock),
-            (exception, actor) => ActorLog.HandlerFailed(log, exception, actor))
+            (exception, actor) => ActorLog.HandlerFailed(log, exception, actor),
+            host)
         {
             OnGroups = stored => actors.Count.OnStored(group, stored),
         };

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Raft.Actors.Configuration;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Kinds;
 
@@ -19,15 +20,21 @@ public sealed class ReplicatedActorsOptions
     public int Groups { get; set; } = 4;
 
     /// <summary>
-    /// The version of the program's actors. Increase it when a handler changes its behaviour, or an actor gets a new command,
+    /// The version of the program's actors. Increase it for a command that must wait until all nodes know it (<c>[Since]</c>),
     /// and call <see cref="IActorClient.RaiseVersionAsync"/> when all nodes run the new program. Default 1.
     /// </summary>
     public int Version { get; set; } = 1;
 
     /// <summary>
-    /// Maximum number of actors per group that are kept as objects; the others exist as bytes. Default 1,000.
+    /// Maximum number of idle actors per group that are kept as objects; the others exist as bytes. Default 1,000.
     /// </summary>
     public int MaxActiveActors { get; set; } = 1000;
+
+    /// <summary>
+    /// How long a handler may take, from 1 millisecond to 10 minutes. Then its message fails, its token is cancelled, and the
+    /// actor goes on with a new object. Default 30 seconds.
+    /// </summary>
+    public TimeSpan HandlerTimeout { get; set; } = ActorHost.DefaultHandlerTimeout;
 
     /// <summary>
     /// The number of newest commands per group that each process remembers for <see cref="ActorInspector"/>: who sent them, and
@@ -46,15 +53,36 @@ public sealed class ReplicatedActorsOptions
     /// </summary>
     public Action<RaftOptions> Raft { get; set; } = _ => { };
 
-    /// <summary>Adds a class of actors.</summary>
+    /// <summary>
+    /// Adds a class of actors. The parameters of its constructor are services, from a scope that lasts as long as the object.
+    /// </summary>
     /// <typeparam name="TActor">The class.</typeparam>
     /// <exception cref="ActorDefinitionException">The class can't be used; the message says why.</exception>
     public ReplicatedActorsOptions Add<TActor>()
-        where TActor : ReplicatedActor, new()
+        where TActor : ReplicatedActor
     {
         var kind = ActorKind.Of<TActor>();
         if (!_kinds.TryAdd(kind.Name, kind))
             throw new ActorDefinitionException($"There are two actors named {kind.Name}: give one of them another [StoredName].");
+        return this;
+    }
+
+    /// <summary>
+    /// Keeps actors with the same key in one group, whatever their classes, so that a <see cref="TransactionAttribute"/> can span
+    /// them. This can't be added, changed or removed once the class has actors: such a process does not start.
+    /// </summary>
+    /// <example><code>actors.Add&lt;Account&gt;().PlaceBy&lt;Account&gt;(name =&gt; name.Split('/')[0]);</code></example>
+    /// <typeparam name="TActor">A class that was added.</typeparam>
+    /// <param name="key">Returns the key of an actor's name, such as its tenant. It must depend on nothing else.</param>
+    /// <exception cref="ActorDefinitionException">The class was not added, or has a placement.</exception>
+    public ReplicatedActorsOptions PlaceBy<TActor>(Func<string, string> key)
+        where TActor : ReplicatedActor
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        var name = typeof(TActor).Name;
+        var kind = _kinds.Values.FirstOrDefault(kind => kind.Actor == typeof(TActor))
+            ?? throw new ActorDefinitionException($"Call Add<{name}>() before PlaceBy<{name}>(…).");
+        kind.Placement = kind.Placement is null ? key : throw new ActorDefinitionException($"{name} is placed twice.");
         return this;
     }
 
@@ -97,5 +125,10 @@ public sealed class ReplicatedActorsOptions
         : Version < 1 ? throw new ActorDefinitionException($"Version is {Version}; use 1 or more.")
         : MaxActiveActors < 0 ? throw new ActorDefinitionException($"MaxActiveActors is {MaxActiveActors}; use 0 or more.")
         : RecentCommands < 0 ? throw new ActorDefinitionException($"RecentCommands is {RecentCommands}; use 0 or more.")
+        : HandlerTimeout.TotalMilliseconds is < 1 or > 600_000
+            ? throw new ActorDefinitionException($"HandlerTimeout is {HandlerTimeout}; use 1 millisecond to 10 minutes.")
+        : _kinds.Values.FirstOrDefault(kind => kind.Placement is null && kind.Handlers.Any(h => h.IsTransaction)) is { } unplaced
+            ? throw new ActorDefinitionException(
+                $"{unplaced.Actor.Name} has a [Transaction], so it needs a placement: call PlaceBy<{unplaced.Actor.Name}>(…).")
         : new ActorCatalog(_kinds.Values, Codec, Groups, Version);
 }

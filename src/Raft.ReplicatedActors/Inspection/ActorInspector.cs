@@ -115,7 +115,7 @@ public sealed class ActorInspector
         ReadConsistency consistency = ReadConsistency.Linearizable,
         CancellationToken cancellationToken = default)
     {
-        var group = ActorKey.GroupOf(kind, name, _groups.Count);
+        var group = _catalog.GroupOf(kind, name);
         var query = new ActorQuery { Describe = new DescribeActor { Kind = kind, Name = name } };
         var answered = await _groups[group].QueryAsync(query.ToByteArray(), consistency, cancellationToken).ConfigureAwait(false);
         var actor = InspectedActor.Of(

@@ -51,4 +51,17 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
 
     /// <summary>Returns a kind by its name in the log; null if this program does not have it.</summary>
     public ActorKind? Find(string name) => _byName.GetValueOrDefault(name);
+
+    /// <summary>Returns the handler of a message that a group of this version knows; null if there is none.</summary>
+    public (ActorKind Kind, MessageHandler Handler)? FindHandler(Call call, bool isCommand, int groupVersion) =>
+        Find(call.Kind) is { } kind && kind.Find(call.Type) is { } handler
+        && handler.IsCommand == isCommand && Math.Max(kind.Since, handler.Since) <= Math.Max(groupVersion, 1)
+            ? (kind, handler)
+            : null;
+
+    /// <summary>The number of the group that has an actor.</summary>
+    /// <exception cref="ActorRefusedException">The name has no placement key.</exception>
+    public int GroupOf(string kind, string name) => Find(kind)?.PlacementOf(name) is { } key
+        ? ActorKey.GroupOf(key, groups)
+        : ActorKey.GroupOf(kind, name, groups);
 }

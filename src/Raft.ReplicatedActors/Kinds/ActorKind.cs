@@ -9,11 +9,11 @@ internal sealed class ActorKind
 {
     private readonly IReadOnlyDictionary<Type, MessageHandler> _byType;
     private readonly Dictionary<string, MessageHandler> _byName;
-    private readonly Func<ReplicatedActor> _create;
+    private volatile string? _misplaced;
 
-    private ActorKind(Type actor, Func<ReplicatedActor> create)
+    private ActorKind(Type actor)
     {
-        _create = create;
+        Factory = new ActorFactory(actor);
         _byType = HandlerFinder.Find(actor);
         _byName = _byType.Values.ToDictionary(handler => handler.Name, StringComparer.Ordinal);
         (Actor, Name, Since) = (actor, StoredNameAttribute.Of(actor), SinceAttribute.Of(actor));
@@ -27,16 +27,30 @@ internal sealed class ActorKind
     public int Since { get; }
 
     /// <summary>The types of what the log and the snapshots have of such actors.</summary>
-    public IEnumerable<Type> StoredTypes => _byType.Values.SelectMany(handler => handler.Types).Append(Create().StateType);
+    public IEnumerable<Type> StoredTypes => _byType.Values.SelectMany(handler => handler.Types).Append(Factory.StateType);
+
+    public ActorFactory Factory { get; }
+
+    public IEnumerable<MessageHandler> Handlers => _byType.Values;
+
+    /// <summary>Returns the placement key of a name; null if each actor has a place of its own.</summary>
+    public Func<string, string>? Placement { get; set; }
+
+    /// <summary>Why this process must not use the kind: it has seen an actor that its placement would not find.</summary>
+    public string? Misplaced
+    {
+        get => _misplaced;
+        set => _misplaced = value;
+    }
 
     /// <exception cref="ActorDefinitionException">The class can't be used.</exception>
     public static ActorKind Of<TActor>()
-        where TActor : ReplicatedActor, new()
+        where TActor : ReplicatedActor
     {
-        var kind = new ActorKind(typeof(TActor), () => new TActor());
+        var kind = new ActorKind(typeof(TActor));
 
         // A state that can't be created must be noticed now, not when the first command is in the log.
-        kind.Create().RequireState();
+        if (!kind.Factory.NeedsServices) kind.Factory.Try(services: null);
         return kind;
     }
 
@@ -54,7 +68,20 @@ internal sealed class ActorKind
         };
     }
 
-    public ReplicatedActor Create() => _create();
+    /// <summary>Returns the placement key of an actor; null if the kind has no placement.</summary>
+    /// <exception cref="ActorRefusedException">The program's function has failed for this name.</exception>
+    public string? PlacementOf(string name)
+    {
+        if (Placement is null) return null;
+        try
+        {
+            return Placement(name) ?? throw new ArgumentException("It returned null.");
+        }
+        catch (Exception e) when (e is not (ActorRefusedException or OutOfMemoryException))
+        {
+            throw new ActorRefusedException($"PlaceBy<{Actor.Name}> has no key for the name '{name}': {e.Message}");
+        }
+    }
 
     /// <exception cref="ActorDefinitionException">The actor does not handle such messages.</exception>
     private MessageHandler HandlerOf(Type message) => _byType.TryGetValue(message, out var handler)

@@ -53,47 +53,19 @@ internal static class HandlerFinder
         if (method.IsStatic) return "is static, and an actor's state is not";
         if (message is null) return "has no message: its first parameter must be a command or a query";
         if (ResultOf(message) is not { } result) return "needs a message that is an ICommand, an ICommand<T> or an IQuery<T>";
-        if (method.ReturnType != result)
-            return $"returns {method.ReturnType.Name}, but the message says {result.Name}; a handler can't be asynchronous";
-        return method.GetParameters() switch
-        {
-            [_] => null,
-            [_, var second] when second.ParameterType == typeof(ActorContext) && IsCommand(message) => null,
-            [_, _] when !IsCommand(message) => "has a second parameter, but a query has no context",
-            _ => "may have only the message and an ActorContext as parameters",
-        };
+        return new HandlerMethod(method).ProblemFor(result, IsCommand(message));
     }
 
     private static MessageHandler Create(Type actor, MethodInfo method, Type message)
     {
-        var result = method.ReturnType == typeof(void) ? typeof(NoResult) : method.ReturnType;
+        var form = new HandlerMethod(method);
+        var result = form.Result == typeof(void) ? typeof(NoResult) : form.Result;
         var since = method.GetCustomAttribute<SinceAttribute>()?.Version ?? SinceAttribute.Of(message);
         return (MessageHandler)Generic.MakeGenericMethod(actor, message, result)
-            .Invoke(null, [method, StoredNameAttribute.Of(message), since])!;
+            .Invoke(null, [form, StoredNameAttribute.Of(message), since])!;
     }
 
     private static MessageHandler<TActor, TMessage, TResult> Create<TActor, TMessage, TResult>(
-        MethodInfo method, string name, int since)
-        where TActor : ReplicatedActor
-    {
-        var hasContext = method.GetParameters().Length == 2;
-        if (typeof(TResult) == typeof(NoResult))
-        {
-            var act = hasContext
-                ? method.CreateDelegate<Action<TActor, TMessage, ActorContext?>>()
-                : WithoutContext(method.CreateDelegate<Action<TActor, TMessage>>());
-            return new(name, since, (actor, message, context) =>
-            {
-                act(actor, message, context);
-                return default!;
-            });
-        }
-
-        if (hasContext) return new(name, since, method.CreateDelegate<Func<TActor, TMessage, ActorContext?, TResult>>());
-        var handle = method.CreateDelegate<Func<TActor, TMessage, TResult>>();
-        return new(name, since, (actor, message, _) => handle(actor, message));
-    }
-
-    private static Action<TActor, TMessage, ActorContext?> WithoutContext<TActor, TMessage>(Action<TActor, TMessage> act) =>
-        (actor, message, _) => act(actor, message);
+        HandlerMethod method, string name, int since)
+        where TActor : ReplicatedActor => new(name, since, method);
 }

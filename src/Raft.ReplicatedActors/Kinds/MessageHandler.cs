@@ -6,11 +6,19 @@ namespace Raft.ReplicatedActors.Kinds;
 /// <summary>A handler of an actor's class, for one type of message.</summary>
 /// <param name="name">The name of the message in the log.</param>
 /// <param name="since">The version of the program that introduced it.</param>
-internal abstract class MessageHandler(string name, int since)
+/// <param name="method">The method.</param>
+internal abstract class MessageHandler(string name, int since, HandlerMethod method)
 {
     public string Name => name;
 
     public int Since => since;
+
+    /// <summary>Whether it returns a task.</summary>
+    public bool IsAsynchronous { get; } = method.IsAsynchronous;
+
+    public bool IsTransaction { get; } = method.IsTransaction;
+
+    public bool NeedsContext { get; } = method.NeedsContext;
 
     /// <summary>Whether it takes commands; otherwise it takes queries.</summary>
     public abstract bool IsCommand { get; }
@@ -21,14 +29,19 @@ internal abstract class MessageHandler(string name, int since)
     /// <summary>Writes a message that the handler takes.</summary>
     public abstract ReadOnlyMemory<byte> Encode(IRaftCodec codec, object message);
 
-    /// <summary>Handles a message.</summary>
+    /// <summary>Handles a message, unless <see cref="IsAsynchronous"/>.</summary>
     /// <param name="codec">Reads the message and writes the result.</param>
     /// <param name="actor">The actor.</param>
     /// <param name="message">The bytes of the message.</param>
-    /// <param name="context">The context of a command; null for a query.</param>
+    /// <param name="context">The context; it may be null unless <see cref="NeedsContext"/>.</param>
     /// <returns>The bytes of the result.</returns>
     /// <exception cref="FormatException">The bytes are no such message.</exception>
     public abstract ReadOnlyMemory<byte> Handle(
+        IRaftCodec codec, ReplicatedActor actor, ReadOnlyMemory<byte> message, ActorContext? context);
+
+    /// <summary>Handles a message with a handler of any form.</summary>
+    /// <inheritdoc cref="Handle"/>
+    public abstract ValueTask<ReadOnlyMemory<byte>> HandleAsync(
         IRaftCodec codec, ReplicatedActor actor, ReadOnlyMemory<byte> message, ActorContext? context);
 }
 
@@ -38,12 +51,15 @@ internal abstract class MessageHandler(string name, int since)
 /// <typeparam name="TResult">The type of the result.</typeparam>
 /// <param name="name">The name of the message in the log.</param>
 /// <param name="since">The version of the program that introduced it.</param>
-/// <param name="handle">The method.</param>
-internal sealed class MessageHandler<TActor, TMessage, TResult>(
-    string name, int since, Func<TActor, TMessage, ActorContext?, TResult> handle) : MessageHandler(name, since)
+/// <param name="method">The method.</param>
+internal sealed class MessageHandler<TActor, TMessage, TResult>(string name, int since, HandlerMethod method)
+    : MessageHandler(name, since, method)
     where TActor : ReplicatedActor
 {
-    public override bool IsCommand => typeof(ICommand).IsAssignableFrom(typeof(TMessage));
+    private readonly Func<TActor, TMessage, ActorContext?, ValueTask<TResult>> _handle =
+        method.Compile<TActor, TMessage, TResult>();
+
+    public override bool IsCommand { get; } = typeof(ICommand).IsAssignableFrom(typeof(TMessage));
 
     public override IEnumerable<Type> Types =>
         typeof(TResult) == typeof(NoResult) ? [typeof(TMessage)] : [typeof(TMessage), typeof(TResult)];
@@ -53,11 +69,21 @@ internal sealed class MessageHandler<TActor, TMessage, TResult>(
     public override ReadOnlyMemory<byte> Handle(
         IRaftCodec codec, ReplicatedActor actor, ReadOnlyMemory<byte> message, ActorContext? context)
     {
-        var typed = codec.Read<TMessage>(new ReadOnlySequence<byte>(message));
-        if (typed is null) throw new FormatException($"A {Name} is null.");
-        var result = handle((TActor)actor, typed, context);
-        return typeof(TResult) == typeof(NoResult) ? default : codec.Write(result);
+        var handled = _handle((TActor)actor, Read(codec, message), context);
+        return handled.IsCompletedSuccessfully
+            ? Write(codec, handled.Result)
+            : throw new InvalidOperationException($"The handler of {Name} is asynchronous.");
     }
+
+    public override async ValueTask<ReadOnlyMemory<byte>> HandleAsync(
+        IRaftCodec codec, ReplicatedActor actor, ReadOnlyMemory<byte> message, ActorContext? context) =>
+        Write(codec, await _handle((TActor)actor, Read(codec, message), context).ConfigureAwait(true));
+
+    private static ReadOnlyMemory<byte> Write(IRaftCodec codec, TResult result) =>
+        typeof(TResult) == typeof(NoResult) ? default : codec.Write(result);
+
+    private TMessage Read(IRaftCodec codec, ReadOnlyMemory<byte> message) =>
+        codec.Read<TMessage>(new ReadOnlySequence<byte>(message)) ?? throw new FormatException($"A {Name} is null.");
 }
 
 /// <summary>Stands for the result of a command that has none.</summary>

@@ -1,3 +1,5 @@
+using Google.Protobuf;
+
 namespace Raft.ReplicatedActors.Machine;
 
 /// <summary>An actor that nobody uses at the moment: its state as bytes, and its reminders.</summary>
@@ -5,6 +7,9 @@ namespace Raft.ReplicatedActors.Machine;
 /// <param name="Reminders">The reminders; null for none, which most actors have.</param>
 internal readonly record struct ActorRecord(ReadOnlyMemory<byte> State, IReadOnlyList<Reminder>? Reminders)
 {
+    /// <summary>Counts the decisions that have changed the actor; 0 if none has, and then its replicas may differ.</summary>
+    public long Revision { get; init; }
+
     /// <summary>Returns the effect of a reminder; null if there is none.</summary>
     public Guid? EffectOf(string reminder)
     {
@@ -33,4 +38,11 @@ internal readonly record struct ActorRecord(ReadOnlyMemory<byte> State, IReadOnl
 /// <param name="Name">The reminder's name.</param>
 /// <param name="Effect">The effect that will bring its command.</param>
 /// <param name="Due">The log time at which it comes; null if an older program wrote the snapshot.</param>
-internal readonly record struct Reminder(string Name, Guid Effect, TimeSpan? Due);
+internal readonly record struct Reminder(string Name, Guid Effect, TimeSpan? Due)
+{
+    /// <summary>The due time as it is stored: in milliseconds, 0 if it is not known.</summary>
+    public long StoredDue => (long)(Due?.TotalMilliseconds ?? 0);
+
+    public static Reminder Of(string name, ByteString effect, long due) =>
+        new(name, ReceivedMessages.IdOf(effect), due == 0 ? null : TimeSpan.FromMilliseconds(due));
+}

@@ -5,7 +5,7 @@ using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Machine;
 
-/// <summary>One command of an actor. What its handler wants to happen is done only when the handler has succeeded.</summary>
+/// <summary>A command from before the switch. What its handler wants to happen is done only when it has succeeded.</summary>
 /// <param name="catalog">The program's actors.</param>
 /// <param name="call">The command.</param>
 /// <param name="command">The command's place in the log.</param>
@@ -13,7 +13,7 @@ namespace Raft.ReplicatedActors.Machine;
 /// <param name="version">The version of the group.</param>
 internal sealed class ActorWork(ActorCatalog catalog, Call call, CommandContext command, ActorRecord before, int version)
 {
-    public ActorContext Context { get; } = new(call.Name, command, version);
+    public ActorContext Context { get; } = new(call.Name, command, version) { IsReplayed = true };
 
     /// <summary>Does what the handler wants.</summary>
     /// <param name="state">The new state.</param>
@@ -39,7 +39,10 @@ internal sealed class ActorWork(ActorCatalog catalog, Call call, CommandContext 
     private ActorRecord? Perform(ReadOnlyMemory<byte> state)
     {
         // All messages are written before the first one leaves: this can fail.
-        var actions = Context.Actions.Select(action => (Action: action, Effect: EffectOf(action)?.ToByteArray())).ToArray();
+        var effects = new ActionEffects(catalog, catalog.LegacyCodec, call, version);
+        var actions = Context.Actions.Select(action => (Action: action, Effect: effects.Of(action)?.ToByteArray())).ToArray();
+        if (actions.Any(one => one.Effect is null && one.Action is not (CancelReminder or DeleteActor)))
+            throw ActorContext.NotYet("What the handler asked of its context");
         var after = before with { State = state.ToArray() };
         var isDeleted = false;
         foreach (var (action, effect) in actions)
@@ -68,33 +71,5 @@ internal sealed class ActorWork(ActorCatalog catalog, Call call, CommandContext 
     private void Withdraw(Guid? effect)
     {
         if (effect is { } id) command.Withdraw(id);
-    }
-
-    private ActorEffect? EffectOf(ActorAction action) => action switch
-    {
-        TellActor tell => new ActorEffect { Call = CallOf(catalog.KindOf(tell.Actor), tell) },
-        SetReminder set => new ActorEffect { Call = Own(set.Message, set.Reminder) },
-        IEmitEffect emit => new ActorEffect
-        {
-            Emitted = emit.Name,
-            Payload = UnsafeByteOperations.UnsafeWrap(emit.Write(catalog.Codec)),
-        },
-        _ => null,
-    };
-
-    private Call CallOf(ActorKind kind, TellActor tell)
-    {
-        var sent = kind.CallOf(catalog.Codec, tell.Name, tell.Message);
-        sent.Version = version;
-        if (tell.IfRefused is { } back) sent.IfRefused = Own(back);
-        return sent;
-    }
-
-    /// <summary>A command to the actor itself.</summary>
-    private Call Own(ICommand message, string reminder = "")
-    {
-        var sent = catalog.Find(call.Kind)!.CallOf(catalog.Codec, call.Name, message);
-        (sent.Reminder, sent.Version) = (reminder, version);
-        return sent;
     }
 }

@@ -32,6 +32,20 @@ internal sealed class ReceivedMessages
         return source.IsNew(call.Due, call.Effect, call.DeliveredBefore);
     }
 
+    /// <summary>Whether the message has come before. Changes nothing.</summary>
+    public bool Has(Call call)
+    {
+        if (call.Source.Length == 0) return false;
+        if (_sources.TryGetValue(call.Source, out var source) && source.WasDelivered(call.Due)) return true;
+        if (!_ofGroup.TryGetValue(call.Source.Split('@')[0], out var sources)) return false;
+        foreach (var one in sources)
+        {
+            if (one.Remembers(call.Due, call.Effect)) return true;
+        }
+
+        return false;
+    }
+
     /// <summary>The state for a snapshot.</summary>
     public IEnumerable<ReceivedFrom> State() => _sources.Select(source => source.Value.State(source.Key));
 
@@ -73,6 +87,8 @@ internal sealed class ReceivedMessages
 
         /// <summary>Only the id counts, because the log times of two clusters can't be compared.</summary>
         public bool Remembers(long due, ByteString effect) => _newest.Contains((due, IdOf(effect)));
+
+        public bool WasDelivered(long due) => due < _deliveredBefore;
 
         public bool IsNew(long due, ByteString effect, long deliveredBefore)
         {

@@ -36,16 +36,16 @@ internal sealed class RecentCommands(int max, Func<TimeSpan> clock)
     /// <param name="context">The command's place in the log.</param>
     /// <param name="key">The actor's key.</param>
     /// <param name="type">The name of the command.</param>
-    /// <param name="call">The command.</param>
+    /// <param name="call">The command; null if a client sent it.</param>
     /// <param name="outcome">What the actor answered.</param>
-    public void Add(CommandContext context, string key, string type, Call call, Outcome outcome)
+    public void Add(CommandContext context, string key, string type, Call? call, Outcome.OutcomeOneofCase outcome)
     {
         if (max == 0) return;
         if (_added == _commands.Length && _added < max)
             Array.Resize(ref _commands, Math.Min(max, Math.Max(FirstLength, 2 * _commands.Length)));
         if (_added == 0) _since = context.Index;
         _commands[_added++ % _commands.Length] =
-            new RecentCommand(context.Index, context.Time, key, type, SenderOf(call), outcome.OutcomeCase);
+            new RecentCommand(context.Index, context.Time, key, type, SenderOf(call), outcome);
         _appliedAt = clock();
     }
 
@@ -83,8 +83,11 @@ internal sealed class RecentCommands(int max, Func<TimeSpan> clock)
 
     private ref RecentCommand At(int age) => ref _commands[(_added - 1 - age) % _commands.Length];
 
-    private static SenderInGroup SenderOf(Call call) =>
-        call.Reminder.Length > 0 ? SenderInGroup.Reminder : call.Effect.Length > 0 ? SenderInGroup.Actor : SenderInGroup.Caller;
+    private static SenderInGroup SenderOf(Call? call) =>
+        call is null ? SenderInGroup.Caller
+        : call.Reminder.Length > 0 ? SenderInGroup.Reminder
+        : call.Effect.Length > 0 || call.Caller is not null ? SenderInGroup.Actor
+        : SenderInGroup.Caller;
 }
 
 /// <summary>A command that was applied.</summary>

@@ -25,6 +25,9 @@ internal sealed class StoredActors
     /// <param name="record">The actor.</param>
     public bool TryGetValue(ref string key, out ActorRecord record) => _actors.TryGetValue(ref key, out record);
 
+    /// <summary>Returns an actor; null if it does not exist.</summary>
+    public ActorRecord? Find(string key) => _actors.TryGetValue(key, out var record) ? record : null;
+
     public void Set(string kind, string key, ActorRecord record)
     {
         Subtract(kind, key);

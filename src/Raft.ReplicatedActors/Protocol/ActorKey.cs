@@ -18,6 +18,8 @@ internal static class ActorKey
     public static ByteString Bytes(Guid id) => ByteString.CopyFrom(id.ToByteArray(bigEndian: true));
 
     /// <summary>The group that has the actor, from 0. This must never change: the actor's state is there.</summary>
-    public static int GroupOf(string kind, string name, int groups) =>
-        (int)(XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(Of(kind, name))) % (uint)groups);
+    public static int GroupOf(string kind, string name, int groups) => GroupOf(Of(kind, name), groups);
+
+    /// <summary>The group of an actor's key, or of a placement key.</summary>
+    public static int GroupOf(string key, int groups) => (int)(XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(key)) % (uint)groups);
 }

@@ -12,9 +12,10 @@ internal static class ReplicatedActorsArrows
         ("Protocol", [Arrows.Root]),
         ("States", [Arrows.Root]),
         ("Kinds", [Arrows.Root, "Protocol", "States"]),
-        ("Machine", [Arrows.Root, "Protocol", "Kinds"]),
+        ("Machine", [Arrows.Root, "Protocol", "States", "Kinds"]),
         ("Clients", [Arrows.Root, "Protocol", "Kinds"]),
+        ("Activations", [Arrows.Root, "Protocol", "States", "Kinds", "Machine", "Clients"]),
         ("Inspection", [Arrows.Root, "Protocol", "Kinds", "Clients"]),
-        ("Hosting", [Arrows.Root, "Protocol", "Kinds", "Machine", "Clients", "Inspection"]),
+        ("Hosting", [Arrows.Root, "Protocol", "Kinds", "Machine", "Clients", "Activations", "Inspection"]),
     ]);
 }

@@ -1,8 +1,10 @@
 using System.Buffers;
+using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Clients;
 using Raft.Actors.Effects;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Inspection;
@@ -14,7 +16,7 @@ namespace Raft.ReplicatedActors.Tests.Fixtures;
 
 /// <summary>
 /// Accounts without a Raft group: each command is applied at once. The test says when effects are delivered, and when time
-/// passes.
+/// passes. A bank that decides has a <see cref="Node"/>; otherwise it is a group before the switch.
 /// </summary>
 internal sealed class Bank : IRaftClient
 {
@@ -24,9 +26,16 @@ internal sealed class Bank : IRaftClient
     private readonly ActorEffects _delivery;
     private readonly CallMeter _meter;
     private readonly GroupCount _count;
+    private readonly ActorHost _host;
+    private readonly FakeNode? _node;
     private long _index;
 
-    public Bank(Action<ReplicatedActorsOptions>? configure = null, int maxActive = 10, string group = "accounts-0")
+    public Bank(
+        Action<ReplicatedActorsOptions>? configure = null,
+        int maxActive = 10,
+        string group = "accounts-0",
+        bool decides = false,
+        IServiceCollection? services = null)
     {
         var options = new ReplicatedActorsOptions { Groups = 1 };
         options.Add<Account>().Deliver<Receipt>((receipt, _, _) =>
@@ -37,7 +46,16 @@ internal sealed class Bank : IRaftClient
         configure?.Invoke(options);
         (_catalog, _maxActive) = (options.ToCatalog(), maxActive);
         _count = new GroupCount(_catalog.Groups);
+        _node = decides ? new FakeNode(() => Now, Keep) : null;
+        _host = new ActorHost
+        {
+            Runner = _node ?? new FakeNode(() => Now, Keep),
+            Calls = () => (ActorClient)Actors!,
+            Services = services?.AddSingleton(_ => Actors!).BuildServiceProvider(validateScopes: true),
+            HandlerTimeout = options.HandlerTimeout,
+        };
         Machine = NewMachine();
+        _node?.Start(Machine);
         _meter = new CallMeter(_catalog, [group], "n1", () => Now);
         var client = new ActorClient(_catalog, [this], _meter, _count);
         Inspector = new ActorInspector(
@@ -52,6 +70,8 @@ internal sealed class Bank : IRaftClient
     public ActorInspector Inspector { get; }
 
     public ActorStateMachine Machine { get; private set; }
+
+    public FakeNode Node => _node!;
 
     public List<Receipt> Receipts { get; } = [];
 
@@ -89,6 +109,15 @@ internal sealed class Bank : IRaftClient
         }
     }
 
+    /// <summary>Sends the effects that are due twice, without waiting for the answers.</summary>
+    public Task BeginDelivery()
+    {
+        var due = _effects.FindAll(effect => effect.Due <= Now);
+        _effects.RemoveAll(due.Contains);
+        return Task.WhenAll(
+            [.. due.Concat(due).Select(effect => _delivery.DeliverAsync(group: 0, effect, CancellationToken.None))]);
+    }
+
     /// <summary>Replaces the state machine by one that is restored from its snapshot, in parts of this size.</summary>
     public void Restart(int partBytes = int.MaxValue)
     {
@@ -101,9 +130,11 @@ internal sealed class Bank : IRaftClient
             var part = snapshot.AsSpan(at, isLast ? snapshot.Length - at : partBytes);
             var bytes = new ReadOnlySequence<byte>([.. unread, .. part]);
             Machine.RestoreNext(ref bytes, isFirst: at == 0, isLast);
-            if (isLast) return;
+            if (isLast) break;
             unread = bytes.ToArray();
         }
+
+        _node?.Start(Machine);
     }
 
     public byte[] Snapshot()
@@ -116,12 +147,17 @@ internal sealed class Bank : IRaftClient
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
     {
         if (command.Length > MaxCommandBytes) throw new RequestRefusedException($"The command has {command.Length} bytes.");
+        if (_node is not null)
+        {
+            (_node.SkipsNext, SkipsNext) = (SkipsNext, false);
+            return _node.ProposeAsync(command);
+        }
+
         var context = new CommandContext(new LogIndex(++_index), new Term(1), Now);
         if (SkipsNext) Machine.Skip(context, command);
         var result = SkipsNext ? default : Machine.Apply(context, command);
         SkipsNext = false;
-        _effects.RemoveAll(effect => context.Withdrawn.Contains(effect.Id));
-        _effects.AddRange(context.Emitted);
+        Keep(context);
         return Task.FromResult(new Applied<ReadOnlyMemory<byte>>(context.Index, context.Term, result));
     }
 
@@ -131,7 +167,8 @@ internal sealed class Bank : IRaftClient
 
     public Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(
         ReadOnlyMemory<byte> query, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        Task.FromResult(new Answered<ReadOnlyMemory<byte>>(new LogIndex(_index), Machine.Query(query)));
+        _node?.QueryAsync(query)
+        ?? Task.FromResult(new Answered<ReadOnlyMemory<byte>>(new LogIndex(_index), Machine.Query(query)));
 
     public void Dispose() => _meter.Dispose();
 
@@ -141,11 +178,18 @@ internal sealed class Bank : IRaftClient
         return ValueTask.CompletedTask;
     }
 
+    private void Keep(CommandContext context)
+    {
+        _effects.AddRange(context.Emitted);
+        _effects.RemoveAll(effect => context.Withdrawn.Contains(effect.Id));
+    }
+
     private ActorStateMachine NewMachine() => new(
         _catalog,
         _maxActive,
         new RecentCommands(max: 100, () => Now),
-        (exception, actor) => Failures.Add($"{actor}: {exception.Message}"))
+        (exception, actor) => Failures.Add($"{actor}: {exception.Message}"),
+        _host)
     {
         OnGroups = stored => _count.OnStored(group: 0, stored),
     };

@@ -1,5 +1,5 @@
 using System.Buffers;
-using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Activations;
 
 namespace Raft.ReplicatedActors.Tests.Fixtures;
 

@@ -1,0 +1,44 @@
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Machine;
+
+namespace Raft.ReplicatedActors.Activations;
+
+/// <summary>An actor on the leader of its group: its queue, its object, and its state with the pending decisions.</summary>
+internal sealed class Activation
+{
+    public Activation(string key) => (Key, IdleNode) = (key, new LinkedListNode<Activation>(this));
+
+    public string Key { get; }
+
+    public Queue<ActorJob> Waiting { get; } = new();
+
+    /// <summary>Calls within a transaction. They go first, because a command that waits may wait for that transaction.</summary>
+    public Queue<ActorJob>? Joining { get; set; }
+
+    public ActorJob? Running { get; set; }
+
+    /// <summary>The transaction that has the actor to itself.</summary>
+    public Transaction? Holder { get; set; }
+
+    /// <summary>What the next handler sees, as long as there are <see cref="Unsettled"/> decisions or a holder.</summary>
+    public ActorRecord? Tentative { get; set; }
+
+    /// <summary>The object, unless a job has it.</summary>
+    public ActorInstance? Instance { get; set; }
+
+    /// <summary>The number of its decisions that are appended, but not applied.</summary>
+    public int Unsettled { get; set; }
+
+    /// <summary>Whether no handler may build on those decisions.</summary>
+    public bool MustSettle { get; set; }
+
+    /// <summary>Whether the object has seen a command that took no effect, and so must not be used again.</summary>
+    public bool IsSpoiled { get; set; }
+
+    public LinkedListNode<Activation> IdleNode { get; }
+
+    public TimeSpan IdleSince { get; set; }
+
+    public bool IsIdle =>
+        Running is null && Holder is null && Unsettled == 0 && Waiting.Count == 0 && Joining is not { Count: > 0 };
+}

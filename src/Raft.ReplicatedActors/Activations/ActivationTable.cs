@@ -1,0 +1,65 @@
+namespace Raft.ReplicatedActors.Activations;
+
+/// <summary>The activations of a leader. An idle one stays for a while, because it has the actor's object.</summary>
+/// <param name="place">Where the handlers run.</param>
+/// <param name="maxIdle">The number of idle activations.</param>
+internal sealed class ActivationTable(Workplace place, int maxIdle)
+{
+    /// <summary>The number of actors of a group that can have work at the same time.</summary>
+    public const int MaxBusy = 16_384;
+
+    /// <summary>How long an object stays without a command.</summary>
+    public static readonly TimeSpan IdleTime = TimeSpan.FromMinutes(15);
+
+    private readonly Dictionary<string, Activation> _all = new(StringComparer.Ordinal);
+    private readonly LinkedList<Activation> _idle = new();
+    private IDisposable? _timer;
+
+    public IEnumerable<Activation> All => _all.Values;
+
+    /// <summary>Returns the activation of an actor that gets work; null if too many others have some.</summary>
+    public Activation? Wake(string key)
+    {
+        if (_all.TryGetValue(key, out var activation))
+        {
+            if (activation.IdleNode.List is not null) _idle.Remove(activation.IdleNode);
+            return activation;
+        }
+
+        return _all.Count - _idle.Count < MaxBusy ? _all[key] = new Activation(key) : null;
+    }
+
+    /// <summary>An activation has nothing to do, and all its decisions are applied.</summary>
+    public void Rest(Activation activation)
+    {
+        if (activation.IdleNode.List is not null) return;
+        (activation.IdleSince, activation.Tentative) = (place.Turns.Now, null);
+        _idle.AddLast(activation.IdleNode);
+        if (activation.Instance is null) Remove(activation);
+        else if (_idle.Count > maxIdle) Remove(_idle.First!.Value);
+        if (_idle.Count > 0) _timer ??= place.Turns.Schedule(IdleTime, RemoveOld);
+    }
+
+    /// <summary>The term ends.</summary>
+    public void Clear()
+    {
+        _timer?.Dispose();
+        _timer = null;
+        foreach (var activation in _all.Values.ToArray()) Remove(activation);
+    }
+
+    private void Remove(Activation activation)
+    {
+        if (activation.IdleNode.List is not null) _idle.Remove(activation.IdleNode);
+        _all.Remove(activation.Key);
+        place.End(activation.Instance);
+        activation.Instance = null;
+    }
+
+    private void RemoveOld()
+    {
+        var now = place.Turns.Now;
+        while (_idle.First?.Value is { } oldest && now - oldest.IdleSince >= IdleTime) Remove(oldest);
+        _timer = _idle.First?.Value is { } next ? place.Turns.Schedule(next.IdleSince + IdleTime - now, RemoveOld) : null;
+    }
+}

@@ -1,0 +1,22 @@
+using Raft.ReplicatedActors.Clients;
+
+namespace Raft.ReplicatedActors.Activations;
+
+/// <summary>What a process, or a simulation, provides for the handlers of one group.</summary>
+internal sealed record ActorHost
+{
+    public static readonly TimeSpan DefaultHandlerTimeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>The number of the group; null if it is not known, and then no placement is checked.</summary>
+    public int? Group { get; init; }
+
+    public IHandlerRunner Runner { get; init; } = new ThreadPoolRunner();
+
+    /// <summary>Returns what sends the calls of handlers. It is called for each, from any thread.</summary>
+    public Func<IActorCalls> Calls { get; init; } = () => throw new ActorDefinitionException("No other actors are hosted here.");
+
+    /// <summary>The services for the constructors of actors.</summary>
+    public IServiceProvider? Services { get; init; }
+
+    public TimeSpan HandlerTimeout { get; init; } = DefaultHandlerTimeout;
+}

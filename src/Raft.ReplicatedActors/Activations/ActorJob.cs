@@ -1,0 +1,111 @@
+using Raft.Actors.Deciding;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Protocol;
+using Outcome = Raft.ReplicatedActors.Protocol.Outcome;
+
+namespace Raft.ReplicatedActors.Activations;
+
+/// <summary>A message in the queue of an activation: a command, or a call within a transaction.</summary>
+/// <param name="decider">The leader's term.</param>
+/// <param name="activation">The actor.</param>
+/// <param name="call">The message.</param>
+/// <param name="found">The actor's class and the handler; null if there is none.</param>
+internal sealed class ActorJob(Decider decider, Activation activation, Call call, (ActorKind, MessageHandler)? found)
+    : HandlerJob(decider.Place, call, activation.Key, found)
+{
+    public Decider Decider => decider;
+
+    public Activation Activation => activation;
+
+    /// <summary>The client's command; null if nobody waits for the decision.</summary>
+    public IUndecidedCommand? Command { get; init; }
+
+    /// <summary>For a call within a transaction: its answer, and the job that waits for it.</summary>
+    public (TaskCompletionSource<Outcome> Answer, ActorJob Caller)? Inner { get; init; }
+
+    /// <summary>The transaction that the job has begun, or is a part of.</summary>
+    public Transaction? Transaction { get; set; }
+
+    /// <summary>Whether a command that this job has called within its transaction has changed something.</summary>
+    public bool HasInnerChanges { get; set; }
+
+    /// <summary>Distinguishes the job from the others of its term.</summary>
+    public long Number { get; } = decider.NextNumber();
+
+    /// <summary>The id of a message that can come twice; otherwise empty.</summary>
+    public Guid RepeatableId { get; } = ReceivedMessages.IdOf(call.CallId.IsEmpty ? call.Effect : call.CallId);
+
+    /// <summary>The same for each run of the command, on any leader. The ids of its calls derive from it.</summary>
+    public string? Identity { get; set; }
+
+    public TimeSpan Time { get; set; }
+
+    /// <summary>
+    /// Whether the handler must see committed state. One that awaits can tell the outside what it sees, and reminders get their
+    /// ids only when they are applied.
+    /// </summary>
+    public bool NeedsCommitted => Call.Reminder.Length > 0 || (HasHandler && Handler.IsAsynchronous);
+
+    /// <summary>Whether the job can start as soon as the previous one ends, without a look at the group's state.</summary>
+    public bool CanFollow => HasHandler && !NeedsCommitted && RepeatableId == Guid.Empty;
+
+    /// <summary>The job that this one starts when it ends, so that a busy actor does not wait for the turn each time.</summary>
+    public ActorJob? Follower { get; set; }
+
+    /// <summary>Once the job has ended: whether it has started <see cref="Follower"/>.</summary>
+    public bool IsFollowed { get; private set; }
+
+    /// <summary>Once the job has ended: its part of the decision.</summary>
+    public ActorChange Change { get; private set; } = null!;
+
+    /// <summary>Once the job has ended: the actor, without its reminders; null if it does not exist.</summary>
+    public ActorRecord? After { get; private set; }
+
+    /// <summary>Whether the actor's next handler must wait until this job's decision is applied.</summary>
+    public bool MustSettle => Change.IsDeleted;
+
+    public override CommandContext NewCommandContext() =>
+        new(new LogIndex(Number), decider.Term, Time, new GroupId(decider.Source));
+
+    /// <summary>Ends the job without its handler, or replaces what came out of it. On the turn.</summary>
+    /// <param name="outcome">The answer.</param>
+    /// <param name="isHandled">False for a repetition or an outdated reminder, which must change nothing at all.</param>
+    public void Conclude(Outcome outcome, bool isHandled) => Keep(new Handled(outcome), isHandled);
+
+    protected override Handled Succeed(ReplicatedActor actor, ActorContext? context, ReadOnlyMemory<byte> result)
+    {
+        if (IsQuery) return new Handled(Outcomes.Done(result));
+        var state = actor.Save(Place.Catalog.Codec);
+        return new Handled(Outcomes.Done(result), Changes.Of(this, state, context?.Actions), state);
+    }
+
+    protected override void End(Handled handled, ActorInstance? instance)
+    {
+        Keep(handled, isHandled: true);
+        var follower = IsAbandoned || MustSettle ? null : Follower;
+        (IsFollowed, Kept) = (follower is not null, follower is null ? instance : null);
+        follower?.Give(After, instance);
+        Place.Turns.Post(OnTurn);
+        if (follower is not null) Place.Host.Runner.Run(follower);
+    }
+
+    private void Keep(Handled handled, bool isHandled)
+    {
+        Outcome = handled.Outcome;
+        Change = handled.Change ?? Changes.None(this, endsReminder: isHandled);
+        After = Change.StateCase switch
+        {
+            ActorChange.StateOneofCase.None => Before,
+            ActorChange.StateOneofCase.IsDeleted => null,
+            _ => new ActorRecord(handled.Change is null ? Before!.Value.State : handled.State, Reminders: null)
+            {
+                Revision = Change.BaseRevision + 1,
+            },
+        };
+    }
+
+    private void OnTurn() => decider.OnEnded(this);
+}

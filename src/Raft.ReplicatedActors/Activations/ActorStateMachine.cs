@@ -1,0 +1,228 @@
+using System.Buffers;
+using Google.Protobuf;
+using Raft.Actors.Deciding;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Protocol;
+using Outcome = Raft.ReplicatedActors.Protocol.Outcome;
+
+namespace Raft.ReplicatedActors.Activations;
+
+/// <summary>
+/// The state machine of a group of actors. The leader runs the handler of a command and appends what came out; all nodes store
+/// that. Only the entries before the switch have the commands themselves.
+/// </summary>
+internal sealed class ActorStateMachine : ICapturingStateMachine, ISkippingStateMachine, IDecidingStateMachine
+{
+    private readonly ActorCatalog _catalog;
+    private readonly int _maxActive;
+    private readonly Action<Exception, string> _onFailure;
+    private readonly ActorHost _host;
+    private readonly ActorStore _store;
+    private readonly DecisionApplier _applier;
+    private readonly ReplayedCalls _replayed;
+
+    /// <summary>Null unless a node runs the state machine.</summary>
+    private (Workplace Place, Queries Queries)? _node;
+
+    /// <summary>Null unless that node leads.</summary>
+    private (Decider Decider, CommandGate Gate)? _term;
+
+    /// <param name="catalog">The program's actors.</param>
+    /// <param name="maxActive">The number of idle actors that are kept as objects.</param>
+    /// <param name="recent">Keeps the newest commands for operators.</param>
+    /// <param name="onFailure">Called when a handler fails, with the exception and the actor; from any thread.</param>
+    /// <param name="host">What the process provides for handlers; null for nothing but threads.</param>
+    public ActorStateMachine(
+        ActorCatalog catalog, int maxActive, RecentCommands recent, Action<Exception, string> onFailure, ActorHost? host = null)
+    {
+        (_catalog, _maxActive, _onFailure, _host) = (catalog, maxActive, onFailure, host ?? new ActorHost());
+        _store = new ActorStore(catalog, recent) { Placement = new PlacementCheck(catalog, _host.Group) };
+        _applier = new DecisionApplier(_store, catalog);
+        _replayed = new ReplayedCalls(_store, catalog, maxActive, _host.Services, onFailure);
+    }
+
+    /// <inheritdoc cref="ActorStore.OnGroups"/>
+    public Action<int> OnGroups
+    {
+        init => _store.OnGroups = value;
+    }
+
+    /// <inheritdoc cref="ActorStore.Version"/>
+    public int Version => _store.Version;
+
+    /// <inheritdoc cref="ActorStore.IsSwitched"/>
+    public bool IsSwitched => _store.IsSwitched;
+
+    /// <summary>The index of the newest command since this object exists.</summary>
+    public LogIndex LastApplied { get; private set; }
+
+    /// <inheritdoc cref="ActorStore.Newest"/>
+    public (string Key, ActorRecord? Record) Newest => _store.Newest;
+
+    /// <summary>All actors with their states, ordered by their keys.</summary>
+    public IEnumerable<(string Key, ActorRecord Record)> Actors => _store.Actors.All;
+
+    /// <inheritdoc/>
+    public bool WantsSnapshot { get; set; }
+
+    /// <inheritdoc/>
+    public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
+    {
+        (LastApplied, _store.Time, _store.Newest) = (context.Index, context.Time, default);
+        var parsed = Entries.ParseCommand(command);
+        if (_store.IsSwitched && parsed?.Decision is { } decision)
+        {
+            var isApplied = _applier.Apply(context, decision, out var answer);
+            OnSettled(decision, isApplied);
+            return answer;
+        }
+
+        var outcome = Apply(context, parsed, isSkipped: false);
+        context.IsRefusal = outcome.OutcomeCase != Outcome.OutcomeOneofCase.Result;
+        _term?.Gate.OnApplied();
+        return outcome.ToByteArray();
+    }
+
+    /// <summary>
+    /// A skipped message counts as received and refused. Otherwise its sender would deliver it again, and get nothing back. A
+    /// skipped decision has not happened.
+    /// </summary>
+    public void Skip(CommandContext context, ReadOnlyMemory<byte> command)
+    {
+        var parsed = Entries.ParseCommand(command);
+        if (_store.IsSwitched && parsed?.Decision is { } decision)
+        {
+            OnSettled(decision, isApplied: false);
+            return;
+        }
+
+        Apply(context, parsed, isSkipped: true);
+        _term?.Gate.OnApplied();
+    }
+
+    /// <inheritdoc/>
+    /// <exception cref="FormatException">The bytes are no query of actors.</exception>
+    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)
+    {
+        var parsed = Entries.ParseQuery(query) ?? throw new FormatException("The bytes are not a query of actors.");
+        var reports = new GroupReports(_store.Actors, _store.Recent);
+        IMessage answer = parsed.QueryCase switch
+        {
+            ActorQuery.QueryOneofCase.Call => _replayed.Ask(parsed.Call),
+            ActorQuery.QueryOneofCase.Overview => reports.Overview(),
+            ActorQuery.QueryOneofCase.List => reports.List(parsed.List),
+            ActorQuery.QueryOneofCase.Describe => reports.Describe(parsed.Describe, _store.Version),
+            _ => throw new FormatException("The query is empty, or of a newer version."),
+        };
+        return answer.ToByteArray();
+    }
+
+    /// <inheritdoc/>
+    public bool TryBeginQuery(ReadOnlyMemory<byte> query, IPendingQuery pending)
+    {
+        if (_node is not { } node || Entries.ParseQuery(query)?.Call is not { } call) return false;
+        if (_store.Groups == _catalog.Groups && _store.Placement.ProblemOf(call) is { } problem) pending.Refuse(problem);
+        else node.Queries.Begin(call, pending);
+        return true;
+    }
+
+    /// <inheritdoc/>
+    public IStateCapture Capture() => _store.Capture();
+
+    /// <inheritdoc/>
+    /// <exception cref="FormatException">The bytes are no snapshot of actors.</exception>
+    public void RestoreNext(ref ReadOnlySequence<byte> snapshot, bool isFirst, bool isLast)
+    {
+        if (isFirst) _replayed.Clear();
+        _store.RestoreNext(ref snapshot, isFirst, isLast);
+    }
+
+    /// <inheritdoc/>
+    public void Attach(IStateMachineTurns turns)
+    {
+        var place = new Workplace(_catalog, _host, turns, _onFailure);
+        _node = (place, new Queries(place, _store, _maxActive));
+    }
+
+    /// <inheritdoc/>
+    public void Detach()
+    {
+        EndTerm();
+        _node?.Place.Stop();
+        _node?.Queries.Clear();
+        _replayed.Clear();
+        _node = null;
+    }
+
+    /// <inheritdoc/>
+    public void BeginTerm(IDecidingLeader leader)
+    {
+        var decider = new Decider(_node!.Value.Place, _store, leader, _maxActive);
+        _term = (decider, new CommandGate(_store, leader, decider));
+        OnReadersChanged();
+    }
+
+    /// <inheritdoc/>
+    public void OnReadersChanged() => _term?.Gate.Review();
+
+    /// <inheritdoc/>
+    public void EndTerm()
+    {
+        _term?.Decider.End();
+        _term = null;
+    }
+
+    /// <inheritdoc/>
+    public void Decide(IUndecidedCommand command) => _term!.Value.Gate.Admit(command);
+
+    /// <inheritdoc/>
+    public void OnNotApplied(ReadOnlyMemory<byte> decision)
+    {
+        if (Entries.ParseCommand(decision)?.Decision is { } lost) OnSettled(lost, isApplied: false);
+    }
+
+    private void OnSettled(Decision decision, bool isApplied)
+    {
+        if (_term?.Decider is { } decider && decider.Term.Value == decision.Term) decider.OnSettled(decision.Number, isApplied);
+    }
+
+    private Outcome Apply(CommandContext context, ActorCommand? command, bool isSkipped)
+    {
+        if (command is not { Groups: > 0, Version: > 0 }) return Outcomes.Refused("The command is not one of actors.");
+        if (command.Switch is { Version: > 0 } begun) return Switch(command.Groups, begun.Version);
+        if (_store.Version == 0) _store.Begin(command.Groups, command.Version);
+        if (command.Groups != _store.Groups) return Outcomes.Refused(GroupCount.Refusal(_store.Groups, command.Groups));
+        switch (command.CommandCase)
+        {
+            case ActorCommand.CommandOneofCase.Call when !_store.IsSwitched:
+                return _replayed.Handle(context, command.Call, isSkipped);
+            case ActorCommand.CommandOneofCase.Call when command.Call.Released.Count > 0:
+                _store.Calls.Release(command.Call);
+                break;
+
+            // Only a leader of an earlier release appends it, before it stops at the switch. The client sends it again.
+            case ActorCommand.CommandOneofCase.Call: context.IsVoid = true; break;
+            case ActorCommand.CommandOneofCase.Part when _store.IsSwitched: _applier.Stage(command.Part); break;
+            case ActorCommand.CommandOneofCase.RaiseVersion:
+                _store.Begin(_store.Groups, Math.Max(_store.Version, command.Version));
+                break;
+            case ActorCommand.CommandOneofCase.Start: break;
+            default: return Outcomes.Refused("The command is empty, or of a newer version.");
+        }
+
+        return Outcomes.Done(default);
+    }
+
+    /// <summary>A snapshot follows, so that no later program runs the handlers of the earlier entries again.</summary>
+    private Outcome Switch(int groups, int version)
+    {
+        WantsSnapshot |= !_store.IsSwitched && _store.Version > 0;
+        if (_store.Version == 0) _store.Begin(groups, version);
+        _store.IsSwitched = true;
+        _replayed.Clear();
+        return Outcomes.Done(default);
+    }
+}

@@ -1,0 +1,88 @@
+using Google.Protobuf;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.States;
+
+namespace Raft.ReplicatedActors.Activations;
+
+/// <summary>Writes down what a handler has done to its actor. <see cref="Machine.DecisionApplier"/> does it.</summary>
+internal static class Changes
+{
+    /// <summary>The limit of a state, and of what one command or transaction adds to the log.</summary>
+    public const int MaxBytes = 64 << 20;
+
+    /// <summary>With this, no log time overflows when the reminder is applied.</summary>
+    private static readonly TimeSpan MaxDelay = TimeSpan.MaxValue / 2;
+
+    /// <summary>Returns the change of a handler that has succeeded.</summary>
+    /// <param name="job">The handler's job.</param>
+    /// <param name="state">The new state.</param>
+    /// <param name="actions">What the handler wants to happen; null if it has no context.</param>
+    /// <exception cref="ActorDefinitionException">A receiver does not handle its message, or the change is too large.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The delay of a reminder is negative or too long.</exception>
+    public static ActorChange Of(ActorJob job, ReadOnlyMemory<byte> state, IReadOnlyList<ActorAction>? actions)
+    {
+        var change = Begin(job);
+        change.Fired = job.Call.Reminder;
+        for (var i = 0; i < actions?.Count; i++) Add(job, change, actions[i]);
+        if (!change.IsDeleted) SetState(job, change, state, isRevised: actions?.Count > 0 || change.Fired.Length > 0);
+        if (state.Length > MaxBytes || (actions?.Count > 0 && change.CalculateSize() > MaxBytes)) throw TooLarge(job);
+        return change;
+    }
+
+    /// <summary>Returns the change of a command that has not succeeded: its answer, too, rests on a revision.</summary>
+    /// <param name="job">The command's job.</param>
+    /// <param name="endsReminder">Whether the reminder that brought the command, if any, is over.</param>
+    public static ActorChange None(ActorJob job, bool endsReminder)
+    {
+        var change = Begin(job);
+        if (!endsReminder || job.Call.Reminder.Length == 0 || job.Before is not { } before) return change;
+        change.Fired = job.Call.Reminder;
+        SetState(job, change, before.State, isRevised: true);
+        return change;
+    }
+
+    public static ActorDefinitionException TooLarge(ActorJob job) => new(
+        $"{job.Call.Kind} would store more than {MaxBytes >> 20} MiB for {job.Call.Type}; its state is unchanged. Spread "
+        + "the data over several actors or commands.");
+
+    private static ActorChange Begin(ActorJob job) =>
+        new() { Kind = job.Call.Kind, Name = job.Call.Name, Type = job.Call.Type, BaseRevision = job.Before?.Revision ?? 0 };
+
+    private static void Add(ActorJob job, ActorChange change, ActorAction action)
+    {
+        var catalog = job.Place.Catalog;
+        var effect = new ActionEffects(catalog, catalog.Codec, job.Call, job.Version).Of(action)?.ToByteString();
+        switch (action)
+        {
+            case SetReminder set:
+                ArgumentOutOfRangeException.ThrowIfLessThan(set.Delay, TimeSpan.Zero);
+                ArgumentOutOfRangeException.ThrowIfGreaterThan(set.Delay, MaxDelay);
+                var delay = (long)Math.Ceiling(set.Delay.TotalMilliseconds);
+                var remind = new DelayedEffect { Reminder = set.Reminder, Delay = delay, Effect = effect };
+                change.Steps.Add(new ActorStep { Remind = remind });
+                break;
+            case CancelReminder cancel: change.Steps.Add(new ActorStep { CancelReminder = cancel.Reminder }); break;
+            case DeleteActor: change.IsDeleted = true; break;
+            default: change.Steps.Add(new ActorStep { Emit = effect }); break;
+        }
+    }
+
+    /// <summary>The first change after the switch has all of the actor, which heals replicas that differed.</summary>
+    private static void SetState(ActorJob job, ActorChange change, ReadOnlyMemory<byte> state, bool isRevised)
+    {
+        if (job.Before is not { Revision: > 0 } before)
+        {
+            change.Whole = UnsafeByteOperations.UnsafeWrap(state);
+            foreach (var kept in job.Before?.Reminders ?? [])
+                change.Reminders.Add(
+                    new KeptReminder { Name = kept.Name, Effect = ActorKey.Bytes(kept.Effect), Due = kept.StoredDue });
+        }
+        else if (before.State.Span.SequenceEqual(state.Span))
+        {
+            if (isRevised) change.IsSame = true;
+        }
+        else if (StateDelta.Create(before.State, state) is { } delta) change.Delta = UnsafeByteOperations.UnsafeWrap(delta);
+        else change.Whole = UnsafeByteOperations.UnsafeWrap(state);
+    }
+}

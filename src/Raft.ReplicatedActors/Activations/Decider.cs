@@ -1,0 +1,257 @@
+using Raft.Actors.Deciding;
+using Raft.Actors.Protocol;
+using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Protocol;
+using Outcome = Raft.ReplicatedActors.Protocol.Outcome;
+
+namespace Raft.ReplicatedActors.Activations;
+
+/// <summary>
+/// Runs the commands of a group during one term of its leader: one at a time for each actor, on the state that its previous
+/// decisions will give it. Nothing of it outlasts the term. Used on the turn.
+/// </summary>
+internal sealed class Decider
+{
+    /// <summary>The number of commands that can wait for one actor. A stuck actor must not use up the leader's limits.</summary>
+    public const int MaxWaiting = 1024;
+
+    private const int MaxFollowers = 64;
+
+    private readonly ActorStore _store;
+    private readonly IDecidingLeader _leader;
+    private readonly ActivationTable _activations;
+    private readonly DecisionWriter _writer;
+    private readonly TransactionLocks _locks = new();
+
+    /// <summary>The jobs whose decisions are appended but not applied, by their numbers.</summary>
+    private readonly Dictionary<long, ActorJob> _unsettled = [];
+    private readonly HashSet<Guid> _unsettledIds = [];
+    private long _jobs;
+    private bool _isOver;
+
+    public Decider(Workplace place, ActorStore store, IDecidingLeader leader, int maxIdle)
+    {
+        (Place, _store, _leader) = (place, store, leader);
+        (Term, Source) = (leader.Term, $"{place.Host.Group}@{leader.Cluster}");
+        _activations = new ActivationTable(place, maxIdle);
+        _writer = new DecisionWriter(store, leader);
+    }
+
+    public Workplace Place { get; }
+
+    public Term Term { get; }
+
+    /// <summary>Names the group to the actors that its handlers call.</summary>
+    public string Source { get; }
+
+    public long NextNumber() => ++_jobs;
+
+    /// <summary>Queues a command for its actor.</summary>
+    /// <param name="call">The command.</param>
+    /// <param name="command">Gets the decision; null if nobody waits for it.</param>
+    /// <returns>The job; null if a limit is reached, and then the command is not answered.</returns>
+    public ActorJob? Submit(Call call, IUndecidedCommand? command)
+    {
+        var activation = _activations.Wake(ActorKey.Of(call.Kind, call.Name));
+        if (activation is not { Waiting.Count: < MaxWaiting }) return null;
+        var job = new ActorJob(this, activation, call, Place.Catalog.FindHandler(call, isCommand: true, _store.Version))
+        {
+            Command = command,
+            IsRepeated = command?.IsRepeated ?? false,
+            Version = _store.Version,
+        };
+        activation.Waiting.Enqueue(job);
+        Pump(activation);
+        return job;
+    }
+
+    /// <summary>Queues a call that a handler makes within a transaction.</summary>
+    public void Join(ActorJob caller, Call call, bool isCommand, TaskCompletionSource<Outcome> answer)
+    {
+        var transaction = caller.Transaction!;
+        var isOpen = !_isOver && !transaction.IsOver && caller.Activation.Running == caller;
+        if (!isOpen || _activations.Wake(ActorKey.Of(call.Kind, call.Name)) is not { } activation)
+        {
+            Answer(answer, Outcomes.Failed(isOpen ? "Too many actors of the group are busy." : Transaction.Ended));
+            return;
+        }
+
+        var job = new ActorJob(this, activation, call, Place.Catalog.FindHandler(call, isCommand, caller.Version))
+        {
+            Inner = (answer, caller),
+            Transaction = transaction,
+            IsRepeated = caller.IsRepeated,
+            Version = caller.Version,
+        };
+        transaction.OnCalled();
+        (activation.Joining ??= new Queue<ActorJob>()).Enqueue(job);
+        Pump(activation);
+    }
+
+    /// <summary>A job that was started has ended.</summary>
+    public void OnEnded(ActorJob job)
+    {
+        Place.OnEnded(job);
+        var activation = job.Activation;
+        if (_isOver)
+        {
+            Place.End(job.Kept);
+            if (job.Inner is { } inner) Answer(inner.Answer, Outcomes.Failed(Transaction.Ended));
+            return;
+        }
+
+        activation.Running = job.IsFollowed ? activation.Waiting.Dequeue() : null;
+        if (activation.Running is { } follower) Place.Watch(follower);
+        else activation.Instance = job.Kept;
+        Finish(job);
+        Pump(activation);
+    }
+
+    /// <summary>A decision of this term has reached the state machine, or never will.</summary>
+    /// <param name="number">Its number.</param>
+    /// <param name="isApplied">Whether it has taken effect.</param>
+    public void OnSettled(long number, bool isApplied)
+    {
+        if (!_unsettled.Remove(number, out var job)) return;
+        if (job.RepeatableId != Guid.Empty) _unsettledIds.Remove(job.RepeatableId);
+        if (job.Transaction is null) Settle(job.Activation, isApplied);
+        else job.Transaction.Held.ForEach(held => Settle(held, isApplied));
+    }
+
+    /// <summary>The term is over: nothing that was not applied counts.</summary>
+    public void End()
+    {
+        const string Why = "The node is no longer the leader.";
+        _isOver = true;
+        foreach (var activation in _activations.All)
+        {
+            // From the last one on, so that none is started by its predecessor after that has been passed.
+            foreach (var job in activation.Waiting.Reverse()) job.Abandon(Why);
+            foreach (var job in activation.Joining ?? []) job.Abandon(Why);
+            activation.Running?.Abandon(Why);
+        }
+
+        _activations.Clear();
+    }
+
+    private void Settle(Activation activation, bool isApplied)
+    {
+        activation.Unsettled--;
+        if (!isApplied) activation.MustSettle = activation.IsSpoiled = true;
+        Pump(activation);
+    }
+
+    /// <summary>Starts the actor's next job if it can start, after answering those that need no handler.</summary>
+    private void Pump(Activation activation)
+    {
+        while (activation.Running is null && Next(activation) is { } job)
+        {
+            job.Give(activation.Tentative, instance: null);
+            if (!IsAnswered(job))
+            {
+                Start(job);
+                return;
+            }
+
+            Finish(job);
+        }
+
+        if (!activation.IsIdle) return;
+        DropIfSpoiled(activation);
+        _activations.Rest(activation);
+    }
+
+    /// <summary>Takes the next job from the actor's queues; null if there is none, or it must wait.</summary>
+    private ActorJob? Next(Activation activation)
+    {
+        while (activation.Joining is { Count: > 0 } late && late.Peek().Transaction!.IsOver)
+            Answer(late.Dequeue().Inner!.Value.Answer, Outcomes.Failed(Transaction.Ended));
+        if (activation.Holder is not null) return activation.Joining is { Count: > 0 } joining ? joining.Dequeue() : null;
+        var queue = activation.Joining is { Count: > 0 } ? activation.Joining : activation.Waiting;
+        if (!queue.TryPeek(out var job) || !_locks.MayStart(job)) return null;
+        if (activation.Unsettled == 0)
+        {
+            (activation.Tentative, activation.MustSettle) = (_store.Actors.Find(activation.Key), false);
+            DropIfSpoiled(activation);
+        }
+        else if (activation.MustSettle || job.NeedsCommitted || job.Inner is not null || _unsettledIds.Contains(job.RepeatableId))
+        {
+            return null;
+        }
+
+        job.Transaction?.Hold(activation);
+        return queue.Dequeue();
+    }
+
+    /// <summary>Concludes a job whose handler must not run, or does not exist.</summary>
+    private bool IsAnswered(ActorJob job)
+    {
+        var call = job.Call;
+        if (_store.AnswerToRepetition(call) is { } first) job.Conclude(first, isHandled: false);
+        else if (call.Reminder.Length > 0 && job.Before?.EffectOf(call.Reminder) != ReceivedMessages.IdOf(call.Effect))
+            job.Conclude(Outcomes.Done(default), isHandled: false);
+        else if (!job.HasHandler) job.Conclude(Outcomes.Unknown(call, job.Version), isHandled: true);
+        else return false;
+        return true;
+    }
+
+    private void Start(ActorJob job)
+    {
+        var activation = job.Activation;
+        job.Give(activation.Tentative, activation.Instance);
+        (activation.Running, activation.Instance) = (job, null);
+        (job.Time, job.UtcNow, job.Follower) = (_leader.LogTime, Place.Turns.UtcNow, null);
+        if (job.Handler.IsAsynchronous) job.Identity ??= IdentityOf(job);
+        else if (job.Inner is null) AddFollowers(job);
+        Place.Start(job);
+    }
+
+    private static void AddFollowers(ActorJob first)
+    {
+        var (last, count) = (first, 0);
+        foreach (var next in first.Activation.Waiting)
+        {
+            if (!next.CanFollow || ++count > MaxFollowers) return;
+            (next.Time, next.UtcNow, next.Follower) = (first.Time, first.UtcNow, null);
+            last = last.Follower = next;
+        }
+    }
+
+    private string IdentityOf(ActorJob job) => job.RepeatableId != Guid.Empty
+        ? job.RepeatableId.ToString()
+        : job.Command?.Identity ?? $"{Source}/{Term.Value}/{job.Number}";
+
+    /// <summary>Appends the decision of a job that has ended, or gives its answer to its caller within a transaction.</summary>
+    private void Finish(ActorJob job)
+    {
+        var transaction = job.Transaction;
+        if (job.Inner is { } inner)
+        {
+            job.Activation.Tentative = job.After;
+            job.Activation.IsSpoiled |= transaction!.IsOver;
+            Answer(inner.Answer, transaction.OnAnswered(job));
+            return;
+        }
+
+        transaction?.End(job);
+        var activation = job.Activation;
+        activation.Tentative = job.After;
+        _unsettled.Add(job.Number, job);
+        if (job.RepeatableId != Guid.Empty) _unsettledIds.Add(job.RepeatableId);
+        if (transaction is null) activation.Unsettled++;
+        var isLarge = _writer.Append(job);
+        activation.MustSettle |= isLarge || job.MustSettle;
+        activation.IsSpoiled |= job.Change.IsDeleted;
+        if (transaction is not null && _locks.Release(transaction) is { } next) Pump(next.Activation);
+    }
+
+    private void DropIfSpoiled(Activation activation)
+    {
+        if (!activation.IsSpoiled) return;
+        Place.End(activation.Instance);
+        (activation.Instance, activation.IsSpoiled) = (null, false);
+    }
+
+    private void Answer(TaskCompletionSource<Outcome> answer, Outcome outcome) =>
+        Place.Host.Runner.Resume(() => answer.TrySetResult(outcome));
+}

@@ -1,0 +1,102 @@
+using Google.Protobuf;
+using Raft.Actors.Deciding;
+using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Protocol;
+using Outcome = Raft.ReplicatedActors.Protocol.Outcome;
+
+namespace Raft.ReplicatedActors.Activations;
+
+/// <summary>Turns the jobs of a term that have ended into entries of the log.</summary>
+/// <param name="store">The group's state.</param>
+/// <param name="leader">The leader.</param>
+internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
+{
+    /// <summary>More than a part needs besides its bytes.</summary>
+    private const int PartOverhead = 64;
+
+    /// <summary>
+    /// Calls of which an attempt may still be on its way. If they were released, that attempt would be a new call; so they
+    /// expire instead.
+    /// </summary>
+    private readonly HashSet<Guid> _doubtful = [];
+
+    /// <summary>Appends the decision of a job, in parts if it is too large for an entry.</summary>
+    /// <returns>Whether it has parts.</returns>
+    public bool Append(ActorJob job)
+    {
+        var entry = NewEntry();
+        entry.Decision = DecisionOf(job);
+        var bytes = entry.ToByteArray();
+        var isLarge = bytes.Length > leader.MaxDecisionBytes;
+        if (isLarge) bytes = AppendParts(job, bytes);
+        if (job.Command is { } command) command.Append(bytes);
+        else leader.Append(bytes);
+        return isLarge;
+    }
+
+    private ActorCommand NewEntry() => new() { Groups = store.Groups, Version = store.Version };
+
+    private Decision DecisionOf(ActorJob job)
+    {
+        var decision = new Decision
+        {
+            Term = leader.Term.Value,
+            Number = job.Number,
+            Outcome = job.Outcome.ToByteString(),
+            OutcomeCase = (int)job.Outcome.OutcomeCase,
+        };
+        if (job.Transaction is { } transaction) decision.Changes.Add(transaction.Changes);
+        decision.Changes.Add(job.Change);
+        var call = job.Call;
+        if (call.Source.Length > 0 || call.Reminder.Length > 0 || call.Caller is not null) decision.Envelope = EnvelopeOf(call);
+        if (job.Outcome.OutcomeCase != Outcome.OutcomeOneofCase.Result && call.IfRefused is { } back)
+            decision.Effects.Add(new ActorEffect { Call = back }.ToByteString());
+        if (job.Calls is { } calls) AddReleases(job, calls.Close(), decision);
+        return decision;
+    }
+
+    private static ByteString EnvelopeOf(Call call) => new Call
+    {
+        Reminder = call.Reminder,
+        Effect = call.Effect,
+        Source = call.Source,
+        Due = call.Due,
+        DeliveredBefore = call.DeliveredBefore,
+        CallId = call.CallId,
+        Caller = call.Caller,
+    }.ToByteString();
+
+    /// <summary>Once the decision is applied its handler never runs again, so its calls can be forgotten.</summary>
+    private void AddReleases(ActorJob job, IReadOnlyList<SentCall> calls, Decision decision)
+    {
+        if (calls.Count == 0 || _doubtful.Count >= AnsweredCalls.MaxCalls) return;
+        _doubtful.UnionWith(calls.Where(call => !call.IsAnswered).Select(call => call.Id));
+        foreach (var ofGroup in calls.Where(call => !_doubtful.Contains(call.Id)).GroupBy(call => call.Group))
+        {
+            var release = new Call
+            {
+                Kind = ofGroup.First().Kind,
+                Name = ofGroup.First().Name,
+                Caller = new Caller { Source = job.Decider.Source, Term = decision.Term },
+            };
+            release.Released.Add(ofGroup.Select(call => ActorKey.Bytes(call.Id)));
+            decision.Effects.Add(new ActorEffect { Call = release }.ToByteString());
+        }
+    }
+
+    /// <summary>Appends the bytes of an entry as parts.</summary>
+    /// <returns>The entry that ends them.</returns>
+    private byte[] AppendParts(ActorJob job, byte[] whole)
+    {
+        var (entry, size) = (NewEntry(), Math.Max(leader.MaxDecisionBytes - PartOverhead, PartOverhead));
+        for (var at = 0; at < whole.Length; at += size)
+        {
+            var bytes = UnsafeByteOperations.UnsafeWrap(whole.AsMemory(at, Math.Min(size, whole.Length - at)));
+            entry.Part = new DecisionPart { Term = leader.Term.Value, Number = job.Number, Bytes = bytes };
+            leader.Append(entry.ToByteArray());
+        }
+
+        entry.Decision = new Decision { Term = leader.Term.Value, Number = job.Number, BytesInParts = whole.Length };
+        return entry.ToByteArray();
+    }
+}

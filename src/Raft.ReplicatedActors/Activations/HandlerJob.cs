@@ -1,0 +1,218 @@
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Activations;
+
+#pragma warning disable CA1001 // The source of the token has no timer, and an abandoned handler may use it at any time.
+
+/// <summary>
+/// One run of a handler. The turn prepares it, a runner runs it, and it ends once: when the handler returns, or when the turn
+/// abandons it. Only the one who ends it writes what came out, so an abandoned handler can change nothing. Everything around
+/// a handler continues in the runner's synchronization context, by which a simulation keeps it on its thread.
+/// </summary>
+/// <param name="place">Where it runs.</param>
+/// <param name="call">The message.</param>
+/// <param name="key">The actor's key.</param>
+/// <param name="found">The actor's class and the handler; null if there is none, and then the job never runs.</param>
+internal abstract class HandlerJob(Workplace place, Call call, string key, (ActorKind Kind, MessageHandler Handler)? found)
+    : IHandlerScope
+{
+    private const int Open = 0;
+    private const int Returned = 1;
+    private const int Abandoned = 2;
+
+    private int _state;
+    private CancellationTokenSource? _cancellation;
+    private HandlerCalls? _calls;
+    private ActorInstance? _given;
+
+    public Workplace Place => place;
+
+    public Call Call => call;
+
+    public string Key => key;
+
+    public bool HasHandler => found is not null;
+
+    public ActorKind Kind => found!.Value.Kind;
+
+    public MessageHandler Handler => found!.Value.Handler;
+
+    /// <summary>Whether the client has sent the message before, perhaps to a process that died of it.</summary>
+    public bool IsRepeated { get; init; }
+
+    /// <summary>The version of the group.</summary>
+    public int Version { get; init; }
+
+    public bool IsQuery => !Handler.IsCommand;
+
+    public DateTimeOffset UtcNow { get; set; }
+
+    /// <summary>The actor that the handler sees; null if it does not exist.</summary>
+    public ActorRecord? Before { get; private set; }
+
+    public bool IsEnded => Volatile.Read(ref _state) != Open;
+
+    /// <summary>Whether the job has ended without waiting for the handler.</summary>
+    public bool IsAbandoned => Volatile.Read(ref _state) == Abandoned;
+
+    /// <summary>The answer, once the job has ended.</summary>
+    public Outcome Outcome { get; protected set; } = null!;
+
+    /// <summary>Once the job has ended: the actor's object, if it can be used again.</summary>
+    public ActorInstance? Kept { get; protected set; }
+
+    /// <summary>The calls of an asynchronous handler; null for another one.</summary>
+    public HandlerCalls? Calls => Volatile.Read(ref _calls);
+
+    public IActorClient Actors => Calls ?? throw new ActorDefinitionException(
+        $"{Kind.Name}.Handle({Handler.Name}) calls another actor, so it must return a task and await the call; or use Tell.");
+
+    public CancellationToken CancellationToken
+    {
+        get
+        {
+            var source = LazyInitializer.EnsureInitialized(ref _cancellation, static () => new CancellationTokenSource());
+            return IsAbandoned ? new CancellationToken(canceled: true) : source.Token;
+        }
+    }
+
+    /// <summary>Gives the job what it works on, before it starts.</summary>
+    /// <param name="before">The actor; null if it does not exist.</param>
+    /// <param name="instance">An object of the actor, which the job owns from now on; null for a new one.</param>
+    public void Give(ActorRecord? before, ActorInstance? instance) => (Before, _given) = (before, instance);
+
+    /// <summary>Runs the handler up to its end or its first wait. Never throws.</summary>
+    /// <returns>A task that ends with the handler and does not fail; null if the handler has returned.</returns>
+    public Task? Run()
+    {
+        var instance = _given;
+        if (IsEnded)
+        {
+            place.End(instance);
+            return null;
+        }
+
+        if (Handler.IsAsynchronous) return RunAsync(instance) is { IsCompleted: false } waiting ? waiting : null;
+        Handled handled;
+        try
+        {
+            var (actor, context) = (Activate(ref instance), NewContext());
+            handled = Succeed(actor, context, Handler.Handle(place.Catalog.Codec, actor, call.Message.Memory, context));
+        }
+#pragma warning disable CA1031 // The user's code may throw anything.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            handled = Failure(e);
+        }
+
+        Return(handled, instance);
+        return null;
+    }
+
+    /// <summary>Ends the job as a failure instead of running it. For a runner.</summary>
+    /// <param name="why">A sentence for the caller.</param>
+    public void Fail(string why) => Return(new Handled(Outcomes.Failed(why)), _given);
+
+    /// <summary>Stops waiting for the handler: the job fails, and its token is cancelled. Thread-safe.</summary>
+    /// <param name="why">A sentence for the caller.</param>
+    /// <returns>False if the job had ended.</returns>
+    public bool Abandon(string why)
+    {
+        if (Interlocked.CompareExchange(ref _state, Abandoned, Open) != Open) return false;
+        if (Volatile.Read(ref _cancellation) is not null) place.Host.Runner.Resume(Cancel);
+        End(new Handled(Outcomes.Failed(why)), instance: null);
+        return true;
+    }
+
+    public abstract CommandContext NewCommandContext();
+
+    /// <summary>Returns what a handler that has not thrown leaves behind. This runs on its thread, and may throw.</summary>
+    protected abstract Handled Succeed(ReplicatedActor actor, ActorContext? context, ReadOnlyMemory<byte> result);
+
+    /// <summary>Keeps what came out, and tells the turn. Called once, from any thread.</summary>
+    /// <param name="handled">What came out.</param>
+    /// <param name="instance">The actor's object, if it can be used again.</param>
+    protected abstract void End(Handled handled, ActorInstance? instance);
+
+    /// <summary>Gives an object the state that the handler must see.</summary>
+    protected virtual void Load(ActorInstance instance, ReadOnlyMemory<byte> state) =>
+        instance.Actor.Load(place.Catalog.Codec, state);
+
+    private async Task RunAsync(ActorInstance? instance)
+    {
+        Handled handled;
+        try
+        {
+            var calls = new HandlerCalls(this);
+            Interlocked.Exchange(ref _calls, calls);
+            AmbientCalls.Enter(place.Catalog, () => IsEnded && !IsAbandoned ? null : calls);
+            var (actor, context) = (Activate(ref instance), NewContext());
+            var result = await Handler.HandleAsync(place.Catalog.Codec, actor, call.Message.Memory, context).ConfigureAwait(true);
+            handled = Succeed(actor, context, result);
+        }
+#pragma warning disable CA1031 // The user's code may throw anything.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            handled = Failure(e);
+        }
+
+        Return(handled, instance);
+    }
+
+    /// <summary>A new actor gets a new object, because its constructor may set the state.</summary>
+    private ReplicatedActor Activate(ref ActorInstance? instance)
+    {
+        if (Before is null && instance is not null)
+        {
+            place.End(instance);
+            instance = null;
+        }
+
+        instance ??= Kind.Factory.Create(place.Host.Services);
+        if (Before is { } before) Load(instance, before.State);
+        return instance.Actor;
+    }
+
+    private ActorContext? NewContext() =>
+        Handler.NeedsContext ? new ActorContext(call.Name, command: null, Version) { Scope = this } : null;
+
+    private Handled Failure(Exception failure)
+    {
+        if (failure is ActorRefusedException) return new Handled(Outcomes.Refused(failure.Message));
+        if (!IsAbandoned) place.OnFailure(failure, key);
+        return new Handled(
+            failure is ActorFailedException ? Outcomes.Failed(failure.Message) : Outcomes.Failed(Kind.Name, failure));
+    }
+
+    private void Return(Handled handled, ActorInstance? instance)
+    {
+        var isInTime = Interlocked.CompareExchange(ref _state, Returned, Open) == Open;
+        var isSound = isInTime && handled.Outcome.OutcomeCase != Outcome.OutcomeOneofCase.Failed;
+        if (!isSound) place.End(instance);
+        if (isInTime) End(handled, isSound ? instance : null);
+    }
+
+    private void Cancel()
+    {
+        try
+        {
+            _cancellation!.Cancel();
+        }
+        catch (AggregateException e)
+        {
+            place.OnFailure(e, key);
+        }
+    }
+}
+
+/// <summary>What came out of a handler.</summary>
+/// <param name="Outcome">The answer.</param>
+/// <param name="Change">What a command that succeeded has changed; otherwise null.</param>
+/// <param name="State">The actor's state after that change.</param>
+internal readonly record struct Handled(Outcome Outcome, ActorChange? Change = null, ReadOnlyMemory<byte> State = default);

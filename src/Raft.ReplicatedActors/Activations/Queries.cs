@@ -1,0 +1,111 @@
+using Google.Protobuf;
+using Raft.Actors.Deciding;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Protocol;
+using Outcome = Raft.ReplicatedActors.Protocol.Outcome;
+
+namespace Raft.ReplicatedActors.Activations;
+
+/// <summary>
+/// Runs the queries of a node on committed state, beside the commands and each other. They have objects of their own, so one that
+/// changes the state by mistake changes nothing that is stored. Used on the turn.
+/// </summary>
+/// <param name="place">Where the handlers run.</param>
+/// <param name="store">The group's state.</param>
+/// <param name="maxIdle">The number of objects that are kept.</param>
+internal sealed class Queries(Workplace place, ActorStore store, int maxIdle)
+{
+    /// <summary>The number of queries of one actor that run at the same time. A stuck actor must not take all threads.</summary>
+    public const int MaxRunning = 4;
+
+    /// <summary>The number of queries that can wait for those, and for all actors of the group.</summary>
+    public const int MaxWaiting = 1024;
+    private const int MaxPending = 16_384;
+
+    private readonly ActiveActors _idle = new(maxIdle, place.End);
+    private readonly Dictionary<string, (int Running, Queue<QueryJob>? Waiting)> _busy = new(StringComparer.Ordinal);
+    private int _pending;
+    private long _jobs;
+
+    public void Begin(Call call, IPendingQuery pending)
+    {
+        var found = place.Catalog.FindHandler(call, isCommand: false, store.Version);
+        var key = ActorKey.Of(call.Kind, call.Name);
+        var busy = _busy.GetValueOrDefault(key);
+        if (found is null) pending.Answer(Outcomes.Unknown(call, store.Version).ToByteArray());
+        else if (_pending == MaxPending || busy.Waiting?.Count == MaxWaiting) pending.Overload();
+        else
+        {
+            _pending++;
+            var job = new QueryJob(this, place, call, key, found)
+            {
+                Pending = pending,
+                Version = store.Version,
+                Origin = (++_jobs, store.Time),
+            };
+            if (busy.Running < MaxRunning) busy.Running++;
+            else (busy.Waiting ??= new Queue<QueryJob>()).Enqueue(job);
+            _busy[key] = busy;
+
+            // The state is the one at which the node may answer; later a snapshot may be half restored.
+            job.Give(store.Actors.Find(key), instance: null);
+            if (busy.Waiting is not { Count: > 0 }) Start(job);
+        }
+    }
+
+    /// <summary>The state machine's actor stops.</summary>
+    public void Clear() => _idle.Clear();
+
+    private void Start(QueryJob job)
+    {
+        job.UtcNow = place.Turns.UtcNow;
+        job.Give(job.Before, _idle.Take(job.Key));
+        place.Start(job);
+    }
+
+    private void OnEnded(QueryJob job)
+    {
+        place.OnEnded(job);
+        _pending--;
+        job.Pending.Answer(job.Outcome.ToByteArray());
+        if (job is { Kept: { } kept, Before: not null, Outcome.OutcomeCase: Outcome.OutcomeOneofCase.Result })
+            _idle.Add(job.Key, kept);
+        else place.End(job.Kept);
+        var busy = _busy[job.Key];
+        if (busy.Waiting is { Count: > 0 } waiting) Start(waiting.Dequeue());
+        else if (busy.Running == 1) _busy.Remove(job.Key);
+        else _busy[job.Key] = (busy.Running - 1, null);
+    }
+
+    private sealed class QueryJob(Queries queries, Workplace place, Call call, string key, (ActorKind, MessageHandler)? found)
+        : HandlerJob(place, call, key, found)
+    {
+        public required IPendingQuery Pending { get; init; }
+
+        /// <summary>Its number on this node, and the log time of the state.</summary>
+        public (long Number, TimeSpan Time) Origin { get; init; }
+
+        public override CommandContext NewCommandContext() =>
+            new(new LogIndex(Origin.Number), default, Origin.Time, new GroupId($"{Key}@{UtcNow.UtcTicks}"));
+
+        protected override Handled Succeed(ReplicatedActor actor, ActorContext? context, ReadOnlyMemory<byte> result) =>
+            new(Outcomes.Done(result));
+
+        /// <summary>A large state is not read again for each query.</summary>
+        protected override void Load(ActorInstance instance, ReadOnlyMemory<byte> state)
+        {
+            if (instance.LoadedFrom?.Equals(state) == true) return;
+            base.Load(instance, state);
+            instance.LoadedFrom = state;
+        }
+
+        protected override void End(Handled handled, ActorInstance? instance)
+        {
+            (Outcome, Kept) = (handled.Outcome, instance);
+            Place.Turns.Post(() => queries.OnEnded(this));
+        }
+    }
+}

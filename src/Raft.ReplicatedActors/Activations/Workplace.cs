@@ -1,0 +1,72 @@
+using Raft.Actors.Deciding;
+using Raft.Actors.Formatting;
+using Raft.ReplicatedActors.Kinds;
+
+namespace Raft.ReplicatedActors.Activations;
+
+/// <summary>Starts the handlers of a group, and stops waiting for those that exceed their time. Used on the turn.</summary>
+/// <param name="catalog">The program's actors.</param>
+/// <param name="host">What the process provides.</param>
+/// <param name="turns">The state machine's turns.</param>
+/// <param name="onFailure">Called when a handler fails, with the exception and the actor; from any thread.</param>
+internal sealed class Workplace(
+    ActorCatalog catalog, ActorHost host, IStateMachineTurns turns, Action<Exception, string> onFailure)
+{
+    /// <summary>One timer serves all handlers, so a limit is exceeded by up to this part of it.</summary>
+    private const int LooksPerLimit = 10;
+
+    private readonly Dictionary<HandlerJob, TimeSpan> _running = [];
+    private IDisposable? _timer;
+
+    public ActorCatalog Catalog => catalog;
+
+    public ActorHost Host => host;
+
+    public IStateMachineTurns Turns => turns;
+
+    public Action<Exception, string> OnFailure => onFailure;
+
+    public void Start(HandlerJob job)
+    {
+        Watch(job);
+        host.Runner.Run(job);
+    }
+
+    /// <summary>The time of a job begins.</summary>
+    public void Watch(HandlerJob job)
+    {
+        _running[job] = turns.Now;
+        _timer ??= turns.Schedule(host.HandlerTimeout / LooksPerLimit, Look);
+    }
+
+    public void OnEnded(HandlerJob job) => _running.Remove(job);
+
+    /// <summary>Disposes of an actor's object that no handler is using. Thread-safe.</summary>
+    public void End(ActorInstance? instance)
+    {
+        if (instance is { IsDisposable: true }) EndElsewhere(instance);
+    }
+
+    /// <summary>The state machine's actor stops.</summary>
+    public void Stop()
+    {
+        _timer?.Dispose();
+        foreach (var job in _running.Keys.ToArray()) job.Abandon("The node has stopped.");
+        _running.Clear();
+    }
+
+    private void EndElsewhere(ActorInstance instance) => host.Runner.Resume(() => _ = instance.EndAsync(onFailure));
+
+    private void Look()
+    {
+        var started = turns.Now - host.HandlerTimeout;
+        foreach (var (job, _) in _running.Where(job => job.Value <= started).ToArray())
+        {
+            var why = $"{job.Call.Kind} did not handle {job.Call.Type} within {Readable.Duration(host.HandlerTimeout)} "
+                + "(HandlerTimeout); its state is unchanged.";
+            if (job.Abandon(why)) onFailure(new TimeoutException(why), job.Key);
+        }
+
+        _timer = _running.Count == 0 ? null : turns.Schedule(host.HandlerTimeout / LooksPerLimit, Look);
+    }
+}

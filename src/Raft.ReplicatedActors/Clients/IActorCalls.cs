@@ -1,0 +1,19 @@
+using Raft.Actors.Clients;
+using Raft.Actors.Protocol;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Clients;
+
+/// <summary>Sends the calls of handlers to the groups of their actors. Thread-safe.</summary>
+internal interface IActorCalls
+{
+    /// <summary>Sends a command or a query.</summary>
+    /// <param name="call">The message.</param>
+    /// <param name="key">The idempotency key that the handler gave to a command, if any.</param>
+    /// <param name="consistency">How recent the answer to a query must be; null for a command.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>What <see cref="Outcomes.ResultOf(ReadOnlyMemory{byte})"/> returns or throws for the answer.</returns>
+    /// <exception cref="RaftClientException">The group did not answer.</exception>
+    Task<ReadOnlyMemory<byte>> CallAsync(
+        Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken);
+}

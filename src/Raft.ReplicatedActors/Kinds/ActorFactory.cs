@@ -1,0 +1,114 @@
+using System.Reflection;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Raft.ReplicatedActors.Kinds;
+
+/// <summary>Creates the objects of a class of actors, each with a scope of its own for the services in its constructor.</summary>
+internal sealed class ActorFactory
+{
+    private readonly Type _actor;
+    private readonly ConstructorInvoker? _plain;
+    private readonly ObjectFactory? _injecting;
+
+    /// <exception cref="ActorDefinitionException">The class has no suitable constructor.</exception>
+    public ActorFactory(Type actor)
+    {
+        _actor = actor;
+        var constructors = actor.IsAbstract ? [] : actor.GetConstructors();
+        var isMarked = constructors.Any(one => one.IsDefined(typeof(ActivatorUtilitiesConstructorAttribute)));
+        if (!isMarked && constructors.FirstOrDefault(one => one.GetParameters().Length == 0) is { } plain)
+            _plain = ConstructorInvoker.Create(plain);
+        else if (isMarked || constructors.Length == 1) _injecting = ActivatorUtilities.CreateFactory(actor, []);
+        else
+            throw new ActorDefinitionException(
+                $"{actor.Name} can't be created: it must not be abstract, and needs one public constructor, or one that is "
+                + "marked with [ActivatorUtilitiesConstructor].");
+    }
+
+    public bool NeedsServices => _injecting is not null;
+
+    public Type StateType
+    {
+        get
+        {
+            var type = _actor;
+            while (type.BaseType != typeof(ReplicatedActor)) type = type.BaseType!;
+            return type.GetGenericArguments()[0];
+        }
+    }
+
+    /// <summary>Creates an actor. This runs its constructor, which may throw anything.</summary>
+    public ActorInstance Create(IServiceProvider? services)
+    {
+        if (_plain is not null) return new ActorInstance((ReplicatedActor)_plain.Invoke(), scope: null);
+        var scope = services?.CreateAsyncScope()
+            ?? throw new ActorDefinitionException($"The constructor of {_actor.Name} needs services, and there are none here.");
+        try
+        {
+            return new ActorInstance((ReplicatedActor)_injecting!(scope.ServiceProvider, arguments: null), scope);
+        }
+        catch
+        {
+            _ = scope.DisposeAsync().AsTask();
+            throw;
+        }
+    }
+
+    /// <summary>Creates an actor and its state, so that what is missing is noticed at the start.</summary>
+    /// <exception cref="ActorDefinitionException">A service is missing, or the state can't be created.</exception>
+    public void Try(IServiceProvider? services)
+    {
+        ActorInstance? instance = null;
+        try
+        {
+            instance = Create(services);
+            instance.Actor.RequireState();
+        }
+        catch (InvalidOperationException e) when (instance is null)
+        {
+            throw new ActorDefinitionException($"{_actor.Name} can't be created: {e.Message}");
+        }
+        finally
+        {
+            _ = instance?.EndAsync(static (_, _) => { });
+        }
+    }
+}
+
+/// <summary>The object of an actor, with the scope of its services.</summary>
+/// <param name="actor">The object.</param>
+/// <param name="scope">The scope; null if its constructor has no parameters.</param>
+internal sealed class ActorInstance(ReplicatedActor actor, AsyncServiceScope? scope)
+{
+    public ReplicatedActor Actor => actor;
+
+    /// <summary>The bytes from which its state was read last, if only queries have seen it since.</summary>
+    public ReadOnlyMemory<byte>? LoadedFrom { get; set; }
+
+    /// <summary>Whether <see cref="EndAsync"/> has anything to do.</summary>
+    public bool IsDisposable => scope is not null || actor is IDisposable or IAsyncDisposable;
+
+    /// <summary>Disposes of the object, and then of its services. The task does not fail.</summary>
+    /// <param name="onFailure">Gets what they throw, and the name of the class.</param>
+    public async Task EndAsync(Action<Exception, string> onFailure)
+    {
+        try
+        {
+            try
+            {
+                if (actor is IAsyncDisposable asynchronous) await asynchronous.DisposeAsync().ConfigureAwait(true);
+                else (actor as IDisposable)?.Dispose();
+            }
+            finally
+            {
+                if (scope is { } own) await own.DisposeAsync().ConfigureAwait(true);
+            }
+        }
+#pragma warning disable CA1031 // The user's code may throw anything, and nobody waits for it.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            onFailure(e, actor.GetType().Name);
+        }
+    }
+}

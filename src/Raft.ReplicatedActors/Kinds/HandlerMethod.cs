@@ -1,0 +1,73 @@
+using System.Linq.Expressions;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+
+namespace Raft.ReplicatedActors.Kinds;
+
+/// <summary>The forms that the method of a handler may have, and how all of them are called in the same way.</summary>
+/// <param name="method">The method.</param>
+internal sealed class HandlerMethod(MethodInfo method)
+{
+    private readonly Type[] _others = [.. method.GetParameters().Skip(1).Select(parameter => parameter.ParameterType)];
+
+    public bool IsAsynchronous => Result != method.ReturnType;
+
+    public bool IsTransaction { get; } = method.IsDefined(typeof(TransactionAttribute));
+
+    public bool NeedsContext => _others.Length > 0;
+
+    /// <summary>What the method returns, or what its task has; <c>void</c> for nothing.</summary>
+    public Type Result { get; } = ResultOf(method.ReturnType);
+
+    /// <summary>Says what is wrong with the method, as the rest of a sentence about it; null if nothing is.</summary>
+    /// <param name="result">The result of its message.</param>
+    /// <param name="isCommand">Whether that is a command.</param>
+    public string? ProblemFor(Type result, bool isCommand) =>
+        Result != result ? $"returns {Result.Name}, but the message says {result.Name}"
+        : !IsAsynchronous && method.IsDefined(typeof(AsyncStateMachineAttribute))
+            ? "is async void, so nobody can wait for it: return Task"
+        : _others.Distinct().Count(type => type == typeof(ActorContext) || type == typeof(CancellationToken)) != _others.Length
+            ? "may have only the message, an ActorContext and a CancellationToken as parameters"
+        : IsTransaction && !(isCommand && IsAsynchronous) ? "is a [Transaction], which must handle a command and return a task"
+        : null;
+
+    /// <summary>Returns the method as a function, whose context may be null unless <see cref="NeedsContext"/>.</summary>
+    /// <typeparam name="TActor">The actor's class.</typeparam>
+    /// <typeparam name="TMessage">The type of the message.</typeparam>
+    /// <typeparam name="TResult">The type of the result; <see cref="NoResult"/> for none.</typeparam>
+    public Func<TActor, TMessage, ActorContext?, ValueTask<TResult>> Compile<TActor, TMessage, TResult>()
+    {
+        var (actor, message) = (Expression.Parameter(typeof(TActor)), Expression.Parameter(typeof(TMessage)));
+        var context = Expression.Parameter(typeof(ActorContext));
+        var others = _others.Select(type => type == typeof(ActorContext)
+            ? (Expression)context
+            : Expression.Property(context, nameof(ActorContext.CancellationToken)));
+        var call = Expression.Call(actor, method, others.Prepend(message));
+        var task = typeof(ValueTask<TResult>);
+        Expression body = call.Type == task ? call
+            : call.Type == typeof(void) ? Expression.Block(call, Expression.Default(task))
+            : Result == typeof(void) ? Expression.Call(typeof(HandlerMethod), nameof(WithoutResultAsync), null, AsValueTask(call))
+            : Expression.New(task.GetConstructors().First(one => Takes(one, call.Type)), call);
+        return Expression.Lambda<Func<TActor, TMessage, ActorContext?, ValueTask<TResult>>>(body, actor, message, context)
+            .Compile();
+    }
+
+    private static bool Takes(ConstructorInfo constructor, Type argument) =>
+        constructor.GetParameters() is [var only] && only.ParameterType == argument;
+
+    private static Expression AsValueTask(Expression task) =>
+        task.Type == typeof(Task) ? Expression.New(typeof(ValueTask).GetConstructor([typeof(Task)])!, task) : task;
+
+    private static async ValueTask<NoResult> WithoutResultAsync(ValueTask task)
+    {
+        await task.ConfigureAwait(true);
+        return default;
+    }
+
+    private static Type ResultOf(Type returned) =>
+        returned == typeof(Task) || returned == typeof(ValueTask) ? typeof(void)
+        : returned.IsGenericType && returned.GetGenericTypeDefinition() is var task
+            && (task == typeof(Task<>) || task == typeof(ValueTask<>))
+            ? returned.GetGenericArguments()[0]
+        : returned;
+}

@@ -1,0 +1,153 @@
+using System.Buffers;
+using Google.Protobuf;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Machine;
+
+/// <summary>The replicated state of a group of actors, and its snapshots. It has the actors only as bytes.</summary>
+/// <param name="catalog">The program's actors.</param>
+/// <param name="recent">Keeps the newest commands for operators.</param>
+internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
+{
+    public StoredActors Actors { get; } = new();
+
+    public ReceivedMessages Received { get; } = new();
+
+    public AnsweredCalls Calls { get; } = new();
+
+    /// <summary>The parts of the decision whose last entry comes next.</summary>
+    public List<DecisionPart> Parts { get; } = [];
+
+    public RecentCommands Recent => recent;
+
+    public PlacementCheck Placement { get; set; } = new(catalog, group: null);
+
+    /// <summary>Learns over how many groups the log spreads the names.</summary>
+    public Action<int> OnGroups { get; set; } = _ => { };
+
+    public int Groups { get; private set; }
+
+    /// <summary>The version of the group; 0 before its first command.</summary>
+    public int Version { get; private set; }
+
+    /// <summary>Whether the log has decisions from here on; otherwise it has calls, whose handlers every node runs.</summary>
+    public bool IsSwitched { get; set; }
+
+    /// <summary>The log time of the newest command since this object exists.</summary>
+    public TimeSpan Time { get; set; }
+
+    /// <summary>The actor that the newest command was for, and its state afterwards; null if it does not exist.</summary>
+    public (string Key, ActorRecord? Record) Newest { get; set; }
+
+    /// <exception cref="InvalidOperationException">
+    /// This program is older than the group, and would reach another state.
+    /// </exception>
+    public void Begin(int groups, int version)
+    {
+        (Groups, Version) = (groups, version);
+        OnGroups(groups);
+        if (version > catalog.Version)
+            throw new InvalidOperationException(
+                $"the actors have version {version}, and this program has version {catalog.Version}; start the newer program");
+    }
+
+    /// <summary>Returns the answer to a command that has come before, or comes too late; null for any other.</summary>
+    public Outcome? AnswerToRepetition(Call call) => Received.Has(call) ? Outcomes.Done(default) : Calls.AnswerTo(call);
+
+    /// <summary>The group has an actor that it did not have before.</summary>
+    public void OnCreated(string kind, string name)
+    {
+        if (Groups == catalog.Groups) Placement.OnStored(kind, name);
+    }
+
+    public IStateCapture Capture() => new ActorsCapture(Header(), Actors.Capture(Write));
+
+    /// <summary>Captures what is equal on all replicas: not the actors that no decision has changed.</summary>
+    public IStateCapture CaptureDecided() => new ActorsCapture(
+        Header(),
+        Actors.Capture(static (snapshot, key, record) => record.Revision == 0 ? key.Length : Write(snapshot, key, record)));
+
+    /// <inheritdoc cref="ICapturingStateMachine.RestoreNext"/>
+    /// <exception cref="FormatException">The bytes are no snapshot of actors.</exception>
+    public void RestoreNext(ref ReadOnlySequence<byte> snapshot, bool isFirst, bool isLast)
+    {
+        if (isFirst)
+        {
+            Actors.Clear();
+            recent.Clear();
+            Restore(new SnapshotHeader());
+            (Groups, Version, Newest) = (0, 0, default);
+        }
+
+        if (Version == 0 && SnapshotRecords.TryRead(SnapshotHeader.Parser, ref snapshot, out var header))
+        {
+            Restore(header);
+            Begin(header.Groups, IsSwitched ? header.VersionAfterSwitch : header.Version);
+        }
+
+        while (Version > 0 && SnapshotRecords.TryRead(StoredActor.Parser, ref snapshot, out var actor))
+        {
+            var (kind, name) = ActorKey.Parse(actor.Key);
+            Actors.Set(kind, actor.Key, RecordOf(actor));
+            OnCreated(kind, name);
+        }
+
+        if (isLast && !snapshot.IsEmpty)
+            throw new FormatException($"The snapshot of the actors ends within one: {snapshot.Length} bytes are left.");
+    }
+
+    private SnapshotHeader? Header()
+    {
+        if (Version == 0) return null;
+        var header = new SnapshotHeader { Groups = Groups, Version = Version };
+        if (IsSwitched) (header.Version, header.VersionAfterSwitch) = (int.MaxValue, Version);
+        header.Received.Add(Received.State());
+        header.Parts.Add(Parts);
+        Calls.WriteTo(header);
+        return header;
+    }
+
+    private void Restore(SnapshotHeader header)
+    {
+        IsSwitched = header.VersionAfterSwitch > 0;
+        Received.Restore(header.Received);
+        Parts.Clear();
+        Parts.AddRange(header.Parts);
+        Calls.Restore(header);
+    }
+
+    private static int Write(IBufferWriter<byte> snapshot, string key, ActorRecord record)
+    {
+        var state = UnsafeByteOperations.UnsafeWrap(record.State);
+        var actor = new StoredActor { Key = key, State = state, Revision = record.Revision };
+        foreach (var one in record.Reminders ?? [])
+            actor.Reminders.Add(new StoredReminder { Name = one.Name, Effect = ActorKey.Bytes(one.Effect), Due = one.StoredDue });
+        SnapshotRecords.Write(snapshot, actor);
+        return key.Length + record.State.Length;
+    }
+
+    private static ActorRecord RecordOf(StoredActor actor)
+    {
+        Reminder[]? reminders = actor.Reminders.Count == 0
+            ? null
+            : [.. actor.Reminders.Select(one => Reminder.Of(one.Name, one.Effect, one.Due))];
+        return new ActorRecord(actor.State.Memory, reminders) { Revision = actor.Revision };
+    }
+
+    /// <summary>The header, and then the actors.</summary>
+    private sealed class ActorsCapture(SnapshotHeader? header, IStateCapture actors) : IStateCapture
+    {
+        private SnapshotHeader? _header = header;
+
+        public bool WriteNext(IBufferWriter<byte> snapshot, int bytes)
+        {
+            if (_header is not null) SnapshotRecords.Write(snapshot, _header);
+            _header = null;
+            return actors.WriteNext(snapshot, bytes);
+        }
+
+        public void Dispose() => actors.Dispose();
+    }
+}

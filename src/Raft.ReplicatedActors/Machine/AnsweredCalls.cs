@@ -1,0 +1,83 @@
+using Google.Protobuf;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Machine;
+
+/// <summary>
+/// The answers to the commands that handlers have awaited, for a handler that runs again on a new leader. An answer stays until
+/// the caller's decision releases it. That also shuts out the earlier leaders of the caller's group, whose calls may still be on
+/// their way and would look new. An answer that nobody releases, because the caller's client gave up, expires.
+/// </summary>
+internal sealed class AnsweredCalls
+{
+    /// <summary>At this number of answers, or at <see cref="MaxBytes"/>, the leader accepts no new calls of handlers.</summary>
+    public const int MaxCalls = 100_000;
+    public const int MaxBytes = 64 << 20;
+
+    /// <summary>How long an answer stays at most, in log time.</summary>
+    public static readonly TimeSpan Retention = TimeSpan.FromHours(1);
+
+    private readonly Dictionary<ByteString, LinkedListNode<AnsweredCall>> _byId = [];
+    private readonly LinkedList<AnsweredCall> _byAge = new();
+    private readonly SortedDictionary<string, long> _terms = new(StringComparer.Ordinal);
+    private long _bytes;
+
+    public int Count => _byId.Count;
+
+    /// <summary>Returns the answer to a call whose handler must not run; null for a new call.</summary>
+    public Outcome? AnswerTo(Call call) =>
+        call.Caller is not { } caller ? null
+        : _byId.TryGetValue(call.CallId, out var first) ? Outcome.Parser.ParseFrom(first.Value.Outcome)
+        : caller.Term < _terms.GetValueOrDefault(caller.Source) ? Outcomes.Failed("The caller's group has a newer leader.")
+        : null;
+
+    /// <summary>Whether a call must wait until answers are released or expire.</summary>
+    public bool IsFullFor(Call call, TimeSpan now) =>
+        (Count >= MaxCalls || _bytes >= MaxBytes) && !HasExpired(_byAge.First!.Value, now) && !_byId.ContainsKey(call.CallId);
+
+    public void Add(ByteString id, ByteString outcome, TimeSpan now) =>
+        Add(new AnsweredCall { Id = id, Outcome = outcome, Time = (long)now.TotalMilliseconds });
+
+    public void Release(Call release)
+    {
+        if (release.Caller is not { } caller) return;
+        _terms[caller.Source] = Math.Max(caller.Term, _terms.GetValueOrDefault(caller.Source));
+        foreach (var id in release.Released) Remove(id);
+    }
+
+    public void Expire(TimeSpan now)
+    {
+        while (_byAge.First?.Value is { } oldest && HasExpired(oldest, now)) Remove(oldest.Id);
+    }
+
+    public void WriteTo(SnapshotHeader header)
+    {
+        header.Calls.Add(_byAge);
+        header.Callers.Add(_terms.Select(term => new Caller { Source = term.Key, Term = term.Value }));
+    }
+
+    public void Restore(SnapshotHeader header)
+    {
+        _byId.Clear();
+        _byAge.Clear();
+        _terms.Clear();
+        _bytes = 0;
+        foreach (var call in header.Calls) Add(call);
+        foreach (var caller in header.Callers) _terms[caller.Source] = caller.Term;
+    }
+
+    private static bool HasExpired(AnsweredCall call, TimeSpan now) => now - TimeSpan.FromMilliseconds(call.Time) >= Retention;
+
+    private void Add(AnsweredCall call)
+    {
+        _byId.Add(call.Id, _byAge.AddLast(call));
+        _bytes += call.Outcome.Length;
+    }
+
+    private void Remove(ByteString id)
+    {
+        if (!_byId.Remove(id, out var node)) return;
+        _byAge.Remove(node);
+        _bytes -= node.Value.Outcome.Length;
+    }
+}

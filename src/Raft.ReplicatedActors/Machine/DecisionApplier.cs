@@ -1,0 +1,167 @@
+using Google.Protobuf;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.States;
+
+namespace Raft.ReplicatedActors.Machine;
+
+/// <summary>Does what a leader has decided, on every node. No handler runs, so the program makes no difference.</summary>
+/// <param name="store">The group's state.</param>
+/// <param name="catalog">The program's actors, only for the names of their messages.</param>
+internal sealed class DecisionApplier(ActorStore store, ActorCatalog catalog)
+{
+    /// <summary>Keeps a part. Those of a decision follow each other, so any others are left from one that never ended.</summary>
+    public void Stage(DecisionPart part)
+    {
+        if (store.Parts is [var first, ..] && (first.Term, first.Number) != (part.Term, part.Number)) store.Parts.Clear();
+        store.Parts.Add(part);
+    }
+
+    /// <summary>Applies a decision completely or not at all.</summary>
+    /// <param name="context">Its place in the log. It is void if the decision rests on something that is not so.</param>
+    /// <param name="entry">The decision, or the end of its parts.</param>
+    /// <param name="answer">The answer for the client.</param>
+    /// <returns>Whether the decision took effect.</returns>
+    public bool Apply(CommandContext context, Decision entry, out ReadOnlyMemory<byte> answer)
+    {
+        var decision = entry.BytesInParts == 0 ? entry : Assemble(entry);
+        store.Parts.Clear();
+        store.Calls.Expire(context.Time);
+        answer = default;
+        if (decision is not { Changes.Count: > 0 } || decision.Term != context.Term.Value || !HasBases(decision))
+        {
+            context.IsVoid = true;
+            return false;
+        }
+
+        var envelope = decision.Envelope.IsEmpty ? null : Call.Parser.ParseFrom(decision.Envelope);
+        if (envelope is not null && Receive(context, envelope, decision) is { } first)
+        {
+            answer = first.ToByteArray();
+            return false;
+        }
+
+        var outcome = (Outcome.OutcomeOneofCase)decision.OutcomeCase;
+        for (var i = 0; i < decision.Changes.Count; i++)
+            Apply(context, decision.Changes[i], i == decision.Changes.Count - 1 ? envelope : InTransaction, outcome);
+        for (var i = 0; i < decision.Effects.Count; i++) context.Emit(decision.Effects[i].Memory);
+        answer = decision.Outcome.Memory;
+        return true;
+    }
+
+    /// <summary>Stands for the sender of a call within a transaction.</summary>
+    private static Call InTransaction { get; } = new() { Caller = new Caller() };
+
+    private Decision? Assemble(Decision end)
+    {
+        if (store.Parts is not [var first, ..] || (first.Term, first.Number) != (end.Term, end.Number)) return null;
+        if (store.Parts.Sum(part => (long)part.Bytes.Length) != end.BytesInParts) return null;
+        var (whole, at) = (new byte[end.BytesInParts], 0);
+        foreach (var part in store.Parts)
+        {
+            part.Bytes.CopyTo(whole, at);
+            at += part.Bytes.Length;
+        }
+
+        return Entries.ParseCommand(whole)?.Decision;
+    }
+
+    private bool HasBases(Decision decision)
+    {
+        for (var i = 0; i < decision.Changes.Count; i++)
+        {
+            var change = decision.Changes[i];
+            if (change.Follows) continue;
+            if ((store.Actors.Find(ActorKey.Of(change.Kind, change.Name))?.Revision ?? 0) != change.BaseRevision) return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>Remembers a command of an actor.</summary>
+    /// <returns>The answer if it has come before, or comes too late; otherwise null.</returns>
+    private Outcome? Receive(CommandContext context, Call envelope, Decision decision)
+    {
+        if (!store.Received.IsNew(envelope)) return Outcomes.Done(default);
+        if (store.Calls.AnswerTo(envelope) is { } first) return first;
+        if (envelope.Caller is not null) store.Calls.Add(envelope.CallId, decision.Outcome, context.Time);
+        return null;
+    }
+
+    private void Apply(CommandContext context, ActorChange change, Call? sender, Outcome.OutcomeOneofCase outcome)
+    {
+        var key = ActorKey.Of(change.Kind, change.Name);
+        var exists = store.Actors.TryGetValue(ref key, out var record);
+        var type = catalog.Find(change.Kind)?.Find(change.Type)?.Name ?? change.Type;
+        context.CommandType = type;
+
+        // A reminder that was replaced or removed after its command was sent has reached no handler.
+        if (sender is not { Reminder.Length: > 0 } || change.Fired.Length > 0)
+            store.Recent.Add(context, key, type, sender, outcome);
+        if (change.StateCase == ActorChange.StateOneofCase.None)
+        {
+            store.Newest = (key, exists ? record : null);
+            return;
+        }
+
+        record = Perform(context, change, Revise(change, record));
+        store.Newest = (key, change.IsDeleted ? null : record);
+        if (change.IsDeleted)
+        {
+            foreach (var reminder in record.Reminders ?? []) context.Withdraw(reminder.Effect);
+            store.Actors.Remove(change.Kind, key);
+            return;
+        }
+
+        store.Actors.Set(change.Kind, key, record);
+        if (!exists) store.OnCreated(change.Kind, change.Name);
+    }
+
+    private static ActorRecord Revise(ActorChange change, ActorRecord before)
+    {
+        var state = change.StateCase switch
+        {
+            ActorChange.StateOneofCase.Whole => change.Whole.Memory,
+            ActorChange.StateOneofCase.Delta => StateDelta.Apply(before.State, change.Delta.Memory),
+            _ => before.State,
+        };
+        var after = before with { State = state, Revision = change.BaseRevision + 1 };
+        if (change.BaseRevision > 0 || change.IsDeleted) return after;
+        return after with
+        {
+            Reminders = change.Reminders.Count == 0
+                ? null
+                : [.. change.Reminders.Select(kept => Reminder.Of(kept.Name, kept.Effect, kept.Due))],
+        };
+    }
+
+    private static ActorRecord Perform(CommandContext context, ActorChange change, ActorRecord record)
+    {
+        if (change.Fired.Length > 0) record = record.Without(change.Fired);
+        for (var i = 0; i < change.Steps.Count; i++)
+        {
+            var step = change.Steps[i];
+            switch (step.StepCase)
+            {
+                case ActorStep.StepOneofCase.Emit: context.Emit(step.Emit.Memory); break;
+                case ActorStep.StepOneofCase.Remind:
+                    var (name, delay) = (step.Remind.Reminder, TimeSpan.FromMilliseconds(step.Remind.Delay));
+                    record = Cancel(context, record, name)
+                        .With(new Reminder(name, context.Emit(step.Remind.Effect.Memory, delay), context.Time + delay));
+                    break;
+                case ActorStep.StepOneofCase.CancelReminder: record = Cancel(context, record, step.CancelReminder); break;
+                default: throw new InvalidOperationException("a newer release has decided the command; start that release");
+            }
+        }
+
+        return record;
+    }
+
+    private static ActorRecord Cancel(CommandContext context, ActorRecord record, string reminder)
+    {
+        if (record.EffectOf(reminder) is not { } effect) return record;
+        context.Withdraw(effect);
+        return record.Without(reminder);
+    }
+}

@@ -1,0 +1,43 @@
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Machine;
+
+/// <summary>
+/// Compares where actors are with where this program would look for them. With another placement it would find empty actors. It
+/// changes no state of the group.
+/// </summary>
+/// <param name="catalog">The program's actors.</param>
+/// <param name="group">The number of the group; null to check nothing.</param>
+internal sealed class PlacementCheck(ActorCatalog catalog, int? group)
+{
+    /// <summary>The group has got an actor.</summary>
+    public void OnStored(string kind, string name)
+    {
+        if (catalog.Find(kind) is not { Misplaced: null } known || IsHere(kind, name)) return;
+        known.Misplaced = $"{ActorKey.Of(kind, name)} is stored in group {group}, where this program would not look for it. The "
+            + $"placement of a kind that has actors can't change: restore PlaceBy<{known.Actor.Name}> as it was, and copy the "
+            + "actors to a new kind.";
+    }
+
+    /// <summary>Says why this node must not handle a message; null if it may.</summary>
+    public string? ProblemOf(Call call) => catalog.Find(call.Kind) is not { } kind
+        ? null
+        : kind.Misplaced ?? (IsHere(call.Kind, call.Name)
+            ? null
+            : $"The sender and the leader of group {group} place {ActorKey.Of(call.Kind, call.Name)} differently: all processes "
+                + $"need the same PlaceBy<{kind.Actor.Name}>.");
+
+    private bool IsHere(string kind, string name)
+    {
+        try
+        {
+            var own = catalog.GroupOf(kind, name);
+            return group is null || own == group;
+        }
+        catch (ActorRefusedException)
+        {
+            return false;
+        }
+    }
+}

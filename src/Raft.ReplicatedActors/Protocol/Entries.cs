@@ -1,0 +1,26 @@
+using Google.Protobuf;
+
+namespace Raft.ReplicatedActors.Protocol;
+
+/// <summary>Reads what clients and leaders send to a group of actors.</summary>
+internal static class Entries
+{
+    /// <summary>Returns a command; null if the bytes are none.</summary>
+    public static ActorCommand? ParseCommand(ReadOnlyMemory<byte> bytes) => Parse(ActorCommand.Parser, bytes);
+
+    /// <summary>Returns a query; null if the bytes are none.</summary>
+    public static ActorQuery? ParseQuery(ReadOnlyMemory<byte> bytes) => Parse(ActorQuery.Parser, bytes);
+
+    private static T? Parse<T>(MessageParser<T> parser, ReadOnlyMemory<byte> bytes)
+        where T : class, IMessage<T>
+    {
+        try
+        {
+            return parser.ParseFrom(bytes.Span);
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            return null;
+        }
+    }
+}

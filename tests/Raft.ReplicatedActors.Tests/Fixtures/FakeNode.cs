@@ -1,0 +1,236 @@
+using Raft.Actors.Clients;
+using Raft.Actors.Deciding;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Activations;
+
+namespace Raft.ReplicatedActors.Tests.Fixtures;
+
+/// <summary>
+/// The leader of a group, with its log and its clients, on the test's thread. Handlers and turns run until all of them wait, and
+/// entries are committed at once unless the test holds them.
+/// </summary>
+/// <param name="clock">The time.</param>
+/// <param name="onApplied">Gets the context of each entry.</param>
+internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onApplied)
+    : SynchronizationContext, IStateMachineTurns, IDecidingLeader, IHandlerRunner
+{
+    private readonly Queue<Action> _work = new();
+    private readonly List<Timer> _timers = [];
+    private readonly Queue<(ReadOnlyMemory<byte> Bytes, Command? Command)> _uncommitted = new();
+    private readonly List<Command> _unanswered = [];
+    private ActorStateMachine? _machine;
+    private bool _isRunning;
+    private int _commands;
+
+    public Term Term { get; private set; }
+
+    public ClusterId Cluster => default;
+
+    public TimeSpan LogTime => clock();
+
+    public TimeSpan Now => clock();
+
+    public DateTimeOffset UtcNow => new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero) + clock();
+
+    public int MaxDecisionBytes { get; set; } = 384 << 10;
+
+    public DecisionReaders Readers { get; set; } = DecisionReaders.All;
+
+    /// <summary>Whether entries wait for <see cref="Commit"/>.</summary>
+    public bool HoldsCommits { get; set; }
+
+    /// <summary>Whether an operator has the next entry skipped.</summary>
+    public bool SkipsNext { get; set; }
+
+    public int Uncommitted => _uncommitted.Count;
+
+    /// <summary>The committed entries.</summary>
+    public List<LogEntry> Log { get; } = [];
+
+    /// <summary>Begins a new term. Uncommitted entries are lost, and clients send their commands again.</summary>
+    public void Start(ActorStateMachine machine)
+    {
+        _machine?.EndTerm();
+        if (machine != _machine) machine.Attach(this);
+        (_machine, Term) = (machine, new Term(Term.Value + 1));
+        _uncommitted.Clear();
+        machine.BeginTerm(this);
+        foreach (var command in _unanswered) _work.Enqueue(() => machine.Decide(command));
+        Run();
+    }
+
+    public void FailOver() => Start(_machine!);
+
+    public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(ReadOnlyMemory<byte> bytes)
+    {
+        var command = new Command(this, bytes, $"command {++_commands}");
+        _unanswered.Add(command);
+        _work.Enqueue(() => _machine!.Decide(command));
+        Run();
+        return command.Reply.Task;
+    }
+
+    public Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(ReadOnlyMemory<byte> bytes)
+    {
+        var query = new PendingQuery(this);
+        _work.Enqueue(() =>
+        {
+            if (!_machine!.TryBeginQuery(bytes, query)) query.Answer(_machine.Query(bytes));
+        });
+        Run();
+        return query.Reply.Task;
+    }
+
+    /// <summary>Commits the entries that are in the log now, or the first ones.</summary>
+    public void Commit(int count = int.MaxValue)
+    {
+        for (count = Math.Min(count, Uncommitted); count > 0; count--) _work.Enqueue(ApplyNext);
+        Run();
+    }
+
+    /// <summary>The next entry does not reach the state machine, as if its session had expired.</summary>
+    public void ExpireNext()
+    {
+        var (bytes, command) = _uncommitted.Dequeue();
+        _machine!.OnNotApplied(bytes);
+        command?.Fail(new OutcomeUnknownException("The session has expired."));
+        Run();
+    }
+
+    /// <summary>Runs what can run, including the timers that are due.</summary>
+    public void Run()
+    {
+        if (_isRunning) return;
+        var outer = Current;
+        _isRunning = true;
+        try
+        {
+            while (Next() is { } next)
+            {
+                SetSynchronizationContext(this);
+                next();
+            }
+        }
+        finally
+        {
+            _isRunning = false;
+            SetSynchronizationContext(outer);
+        }
+    }
+
+    public void Append(ReadOnlyMemory<byte> entry) => Append(entry, command: null);
+
+    public void Post(Action action) => _work.Enqueue(action);
+
+    public override void Post(SendOrPostCallback d, object? state) => _work.Enqueue(() => d(state));
+
+    public void Run(HandlerJob job) => _work.Enqueue(() => job.Run());
+
+    public void Resume(Action action) => _work.Enqueue(action);
+
+    public IDisposable Schedule(TimeSpan delay, Action action)
+    {
+        _timers.Add(new Timer(_timers, clock() + delay, action));
+        return _timers[^1];
+    }
+
+    private Action? Next()
+    {
+        if (_work.TryDequeue(out var next)) return next;
+        if (!HoldsCommits && Uncommitted > 0) return ApplyNext;
+        var due = _timers.Find(timer => timer.Due <= clock());
+        due?.Dispose();
+        return due?.Action;
+    }
+
+    private void Append(ReadOnlyMemory<byte> entry, Command? command)
+    {
+        if (entry.Length > MaxDecisionBytes && command?.Bytes.Equals(entry) != true)
+            throw new InvalidOperationException($"A decision has {entry.Length} bytes.");
+        _uncommitted.Enqueue((entry, command));
+    }
+
+    private void ApplyNext()
+    {
+        var (bytes, command) = _uncommitted.Dequeue();
+        var context = new CommandContext(new LogIndex(Log.Count + 1), Term, clock());
+        Log.Add(new LogEntry(context.Index, Term, EntryKind.Command, bytes) { Time = clock() });
+        if (SkipsNext)
+        {
+            SkipsNext = false;
+            _machine!.Skip(context, bytes);
+            command?.Fail(new RequestRefusedException("An operator had the command skipped."));
+            return;
+        }
+
+        var result = _machine!.Apply(context, bytes);
+        onApplied(context);
+        if (command is null) return;
+        if (context.IsVoid) _work.Enqueue(() => _machine.Decide(command));
+        else command.Succeed(new Applied<ReadOnlyMemory<byte>>(context.Index, Term, result));
+    }
+
+    /// <summary>Without a synchronization context, the client continues on this thread.</summary>
+    private void Reply(Action reply) => _work.Enqueue(() =>
+    {
+        SetSynchronizationContext(null);
+        reply();
+    });
+
+    private sealed class Timer(List<Timer> all, TimeSpan due, Action action) : IDisposable
+    {
+        public TimeSpan Due => due;
+
+        public Action Action => action;
+
+        public void Dispose() => all.Remove(this);
+    }
+
+    private sealed class Command(FakeNode node, ReadOnlyMemory<byte> bytes, string identity) : IUndecidedCommand
+    {
+        public TaskCompletionSource<Applied<ReadOnlyMemory<byte>>> Reply { get; } = new();
+
+        public ReadOnlyMemory<byte> Bytes => bytes;
+
+        ReadOnlyMemory<byte> IUndecidedCommand.Command => bytes;
+
+        public string? Identity => identity;
+
+        public bool IsRepeated => false;
+
+        public TraceParent? Trace => null;
+
+        public void Append(ReadOnlyMemory<byte> decision) => node.Append(decision, this);
+
+        public void Pass() => node.Append(bytes, this);
+
+        public void Overload() => Fail(new OverloadedException("The group is overloaded."));
+
+        public void Refuse(string why) => Fail(new RequestRefusedException(why));
+
+        public void Succeed(Applied<ReadOnlyMemory<byte>> applied)
+        {
+            node._unanswered.Remove(this);
+            node.Reply(() => Reply.SetResult(applied));
+        }
+
+        public void Fail(Exception failure)
+        {
+            node._unanswered.Remove(this);
+            node.Reply(() => Reply.SetException(failure));
+        }
+    }
+
+    private sealed class PendingQuery(FakeNode node) : IPendingQuery
+    {
+        public TaskCompletionSource<Answered<ReadOnlyMemory<byte>>> Reply { get; } = new();
+
+        public void Answer(ReadOnlyMemory<byte> answer) =>
+            node.Reply(() => Reply.SetResult(new Answered<ReadOnlyMemory<byte>>(new LogIndex(node.Log.Count), answer)));
+
+        public void Refuse(string why) => node.Reply(() => Reply.SetException(new RequestRefusedException(why)));
+
+        public void Overload() => node.Reply(() => Reply.SetException(new OverloadedException("The node is overloaded.")));
+    }
+}
