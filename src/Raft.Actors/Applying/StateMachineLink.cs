@@ -90,7 +90,8 @@ internal sealed class StateMachineLink(
         var decider = empty is IDecidingStateMachine deciding ? new CommandDecider(deciding, context.Parent, settings) : null;
         Decides = decider is not null;
         var actor = StateMachineActor.Props(
-            empty, settings.Group, context.Parent, settings.MaxAppendBytes, partBytes, telemetry, changes, integrity.Guards, decider);
+            empty, settings.Group, context.Parent, settings.MaxAppendBytes, partBytes, telemetry, changes, integrity.Guards,
+            decider);
         _actor = context.ActorOf(actor.WithDispatcher(RaftDispatchers.StateMachines), "state-machine");
         context.Watch(_actor);
     }

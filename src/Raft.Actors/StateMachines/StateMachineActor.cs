@@ -40,7 +40,8 @@ internal sealed class StateMachineActor(
 
     public static Props Props(
         IStateMachine machine, GroupId group, IActorRef replyAs, int maxReplyBytes, int partBytes, NodeTelemetry telemetry,
-        ChangeLog changes, StateMachineGuards guards, ICommandDecider? decider = null) => Akka.Actor.Props.Create<StateMachineActor>(
+        ChangeLog changes, StateMachineGuards guards, ICommandDecider? decider = null) =>
+        Akka.Actor.Props.Create<StateMachineActor>(
             machine, group, replyAs, maxReplyBytes, partBytes, telemetry, changes, guards, decider);
 
     protected override void OnReceive(object message)

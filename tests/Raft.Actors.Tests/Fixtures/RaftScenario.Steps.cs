@@ -14,6 +14,9 @@ namespace Raft.Actors.Tests.Fixtures;
 /// <summary>The steps of scenarios.</summary>
 public abstract partial class RaftScenario
 {
+    /// <summary>What the node knows of the other processes.</summary>
+    private protected ProcessSignals Signals { get; private set; } = null!;
+
     /// <summary>A log with one command for each of these terms, as in the paper's figures.</summary>
     private protected static LogEntry[] Terms(params long[] terms) => [.. terms.Select((term, i) => Entry(i + 1, term))];
 
@@ -108,6 +111,7 @@ public abstract partial class RaftScenario
     {
         var checkedSettings = Settings(members, settings, loss, recovery);
         var peers = new ProbePeers(_peers.ToDictionary(p => p.Key, p => p.Value.Ref), PeerProofs.Of(Sys));
+        Signals = peers.Signals;
         random ??= new FixedRandom(MiddleDraw);
         var changes = new ChangeLog(checkedSettings.WatchBufferBytes);
         _supervisor = Sys.ActorOf(RaftNodeSupervisor.Props(

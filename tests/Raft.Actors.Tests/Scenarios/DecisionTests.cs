@@ -191,10 +191,58 @@ public sealed class DecisionTests : DecidingScenario
     }
 
     [Fact]
+    public void An_outvoted_leader_neither_decides_nor_appends_a_decision()
+    {
+        var term = EstablishedLeader();
+        Client.Proposes("slow");
+        Idle();
+        var other = new Fingerprint(new LogIndex(1), Version: 1, LogIndex.Zero, Results: 7, Skips: 0, LogIndex.Zero, State: 0);
+        for (var i = 0; i < 4; i++)
+        {
+            foreach (var peer in new[] { N2, N3 })
+                peer.Sends(Accepted(peer, term) with { Report = new ReplicaReport(peer.Id, other, HasAlarm: false) });
+            HeartbeatIntervalPasses();
+        }
+
+        Assert.True(Status().HasDiverged);
+        Client.Proposes("a");
+        Decides(0, "wrong");
+
+        Assert.Equal([Begin, "slow"], Calls);
+        Assert.Equal(1, Status().LastLogIndex.Value);
+    }
+
+    [Fact]
+    public void An_entry_of_the_state_machine_wakes_a_hibernating_group()
+    {
+        Node(term: 1, settings: "raft { pre-vote = on, hibernate-after = 1s }");
+        N2.Heartbeats(term: 1);
+        N2.Sends(new TimeoutNow(Cluster, N2.Id, new Term(1)));
+        var term = Status().Term.Value;
+        N2.Votes(term);
+        foreach (var peer in new[] { N2, N3 })
+        {
+            peer.Accepts(term, match: 1);
+            peer.TakeAll();
+            Signals.OnSignal(new ProcessSignal(peer.Id, Epoch: 1), Sys.Scheduler.MonotonicClock);
+        }
+
+        HeartbeatIntervalPasses();
+        foreach (var peer in new[] { N2, N3 })
+            peer.Sends(Accepted(peer, term) with { Round = peer.Expects<AppendEntries>().Round, HibernationEpoch = 1 });
+        Assert.True(Status().IsHibernating);
+
+        OnTurn(() => Decider.Leader.Append(TextMachine.Bytes("own")));
+
+        Assert.False(Status().IsHibernating);
+        Assert.Equal(2, Status().LastLogIndex.Value);
+    }
+
+    [Fact]
     public void The_state_machine_learns_whether_all_members_read_decisions()
     {
         var term = EstablishedLeader();
-        var accepted = new AppendAccepted(Cluster, N2.Id, new Term(term), new LogIndex(1), Round: 0) { ReadsMembers = true };
+        var accepted = Accepted(N2, term) with { ReadsMembers = true };
 
         N2.Sends(accepted with { ReadsDecisions = true });
         Assert.Equal([Begin], Calls);
@@ -223,4 +271,6 @@ public sealed class DecisionTests : DecidingScenario
 
         Assert.Equal(2, Status().SnapshotIndex.Value);
     }
+
+    private static AppendAccepted Accepted(Peer peer, long term) => new(Cluster, peer.Id, new Term(term), new LogIndex(1), 0);
 }
