@@ -26,6 +26,28 @@ public sealed record TellActor(Type Actor, string Name, ICommand Message, IComma
 /// <param name="Message">The command that the actor gets.</param>
 public sealed record SetReminder(string Reminder, TimeSpan Delay, ICommand Message) : ActorAction;
 
+/// <summary>A reminder with a date, from <see cref="ActorContext.RemindAt"/>.</summary>
+/// <param name="Reminder">The reminder's name.</param>
+/// <param name="Date">When it is due.</param>
+/// <param name="Message">The command that the actor gets.</param>
+public sealed record SetReminderAt(string Reminder, DateTimeOffset Date, ICommand Message) : ActorAction;
+
+/// <summary>A periodic reminder, from <see cref="ActorContext.RemindEvery"/>.</summary>
+/// <param name="Reminder">The reminder's name.</param>
+/// <param name="Period">The time between its dates.</param>
+/// <param name="Message">The command that the actor gets.</param>
+public sealed record SetReminderEvery(string Reminder, TimeSpan Period, ICommand Message) : ActorAction;
+
+/// <summary>A timer, from <see cref="ActorContext.StartTimer"/>.</summary>
+/// <param name="Timer">The timer's name.</param>
+/// <param name="Period">The pause before each tick.</param>
+/// <param name="Message">The command that the actor gets.</param>
+public sealed record StartTimer(string Timer, TimeSpan Period, ICommand Message) : ActorAction;
+
+/// <summary>The end of a timer, from <see cref="ActorContext.StopTimer"/>.</summary>
+/// <param name="Timer">The timer's name.</param>
+public sealed record StopTimer(string Timer) : ActorAction;
+
 /// <summary>The end of a reminder, from <see cref="ActorContext.CancelReminder"/>.</summary>
 /// <param name="Reminder">The reminder's name.</param>
 public sealed record CancelReminder(string Reminder) : ActorAction;

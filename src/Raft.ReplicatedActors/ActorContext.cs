@@ -30,7 +30,10 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     /// <inheritdoc cref="CommandContext.Time"/>
     public TimeSpan Time => Command.Time;
 
-    /// <summary>The date at which the handler started, by the clock of its process. A unit test can set it.</summary>
+    /// <summary>
+    /// The date at which the handler started, by the clock of its process. It never goes back from one command to the next, even
+    /// on a new leader, unless a clock was wrong by more than an hour. A unit test can set it.
+    /// </summary>
     public DateTimeOffset UtcNow
     {
         get => _utcNow ?? Scope?.UtcNow ?? (IsReplayed ? throw NotYet(nameof(UtcNow)) : DateTimeOffset.UnixEpoch + Time);
@@ -111,6 +114,54 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     /// <param name="message">The command.</param>
     public void Remind(string reminder, TimeSpan delay, ICommand message) =>
         Add(new SetReminder(reminder, delay, message));
+
+    /// <summary>
+    /// Sends a command to this actor at a date, once. If the group has no leader then, or the date has passed, it comes as soon
+    /// as possible. It replaces a reminder of any kind with the same name.
+    /// </summary>
+    /// <param name="reminder">The reminder's name.</param>
+    /// <param name="date">When it is due, by the leader's clock.</param>
+    /// <param name="message">The command.</param>
+    public void RemindAt(string reminder, DateTimeOffset date, ICommand message)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(reminder);
+        Add(new SetReminderAt(reminder, date, message));
+    }
+
+    /// <summary>
+    /// Sends a command to this actor after each period, until the reminder is cancelled or replaced; also if its handler fails.
+    /// After an outage it comes once for all the dates that have passed, and then keeps its rhythm.
+    /// </summary>
+    /// <param name="reminder">The reminder's name.</param>
+    /// <param name="period">The time from <see cref="UtcNow"/> to the first date, and between all others: at least 1 s.</param>
+    /// <param name="message">The command.</param>
+    public void RemindEvery(string reminder, TimeSpan period, ICommand message)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(reminder);
+        if (period < TimeSpan.FromSeconds(1))
+            throw new ActorDefinitionException($"The reminder {reminder} needs a period of at least 1 second; or use a timer.");
+        Add(new SetReminderEvery(reminder, period, message));
+    }
+
+    /// <summary>
+    /// Sends a command to this actor again and again, as long as this object lives: until the leader changes, a handler fails, or
+    /// the actor is evicted or deleted. The timer is not stored, and a tick that changes nothing writes nothing to the log. Ticks
+    /// keep the actor from being idle. A timer with the same name is replaced; an actor can have 100.
+    /// </summary>
+    /// <param name="timer">The timer's name.</param>
+    /// <param name="period">The pause before each tick, from 1 millisecond to 10 minutes.</param>
+    /// <param name="message">The command.</param>
+    public void StartTimer(string timer, TimeSpan period, ICommand message)
+    {
+        ArgumentNullException.ThrowIfNull(timer);
+        if (period.TotalMilliseconds is < 1 or > 600_000)
+            throw new ActorDefinitionException($"The timer {timer} needs a period of 1 ms to 10 minutes; or use a reminder.");
+        Add(new StartTimer(timer, period, message));
+    }
+
+    /// <summary>Stops a timer: no further tick is handled. It is not an error if there is none.</summary>
+    /// <param name="timer">The timer's name.</param>
+    public void StopTimer(string timer) => Add(new StopTimer(timer ?? throw new ArgumentNullException(nameof(timer))));
 
     /// <summary>Removes a reminder. It is not an error if there is none.</summary>
     /// <param name="reminder">The reminder's name.</param>

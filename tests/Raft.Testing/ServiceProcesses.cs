@@ -34,6 +34,9 @@ public sealed class ServiceProcesses : IDisposable
         _processes[node].WaitForExit();
     }
 
+    /// <summary>Whether a process has ended.</summary>
+    public bool HasEnded(int node) => _processes[node].HasExited;
+
     /// <summary>Starts a process again that was killed.</summary>
     public void Restart(int node)
     {

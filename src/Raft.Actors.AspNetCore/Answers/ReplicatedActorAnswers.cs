@@ -70,9 +70,13 @@ internal sealed record ReplicatedActorAnswer(
 /// <summary>A reminder that has not come yet.</summary>
 internal sealed record ReminderAnswer(
     string Name,
-    [property: Description("The time left, in log time; null if the node does not know it yet.")] double? DueInSeconds)
+    [property: Description("The time left, in log time unless it has a date; null if the node does not know it yet.")]
+    double? DueInSeconds,
+    [property: Description("The next date; null for a reminder in log time.")] DateTimeOffset? DueAt = null,
+    [property: Description("The period; null for a reminder that comes once.")] double? PeriodSeconds = null)
 {
-    public static ReminderAnswer Of(PendingReminder reminder) => new(reminder.Name, reminder.DueIn?.TotalSeconds);
+    public static ReminderAnswer Of(PendingReminder reminder) =>
+        new(reminder.Name, reminder.DueIn?.TotalSeconds, reminder.DueAt, reminder.Period?.TotalSeconds);
 }
 
 /// <summary>A command that an actor has handled.</summary>

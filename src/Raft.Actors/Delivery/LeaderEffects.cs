@@ -16,6 +16,8 @@ internal sealed class LeaderEffects(
     NodeContext node, IRaftState state, LeaderState leader, ILeaderLog log, StateMachineLink machine, LeadershipTransfer transfer,
     LeaderHibernation hibernation)
 {
+    private readonly TimeSpan _ledSince = leader.Clock.At(node.Now);
+
     /// <summary>The log time since the last entry.</summary>
     public TimeSpan UnrecordedTime => leader.Clock.At(node.Now) - state.Log.LastTime;
 
@@ -25,8 +27,9 @@ internal sealed class LeaderEffects(
     /// </summary>
     public void OnTakeEffects(TakeEffects take)
     {
+        var get = new GetEffects(node.Sender, state.Cluster, leader.Clock.At(node.Now), take.Wanted) { LedSince = _ledSince };
         if (state.CommitIndex < leader.FirstIndexOfTerm) node.Answer(new DueEffects([], NextIn: node.Settings.HeartbeatInterval));
-        else machine.TakeEffects(new GetEffects(node.Sender, state.Cluster, leader.Clock.At(node.Now), take.Wanted));
+        else machine.TakeEffects(get);
     }
 
     public void OnApplied(EntriesApplied applied)

@@ -26,6 +26,9 @@ public sealed record Effect(Guid Id, TimeSpan Due, ReadOnlyMemory<byte> Payload)
     /// </summary>
     public TimeSpan DeliveredBefore { get; init; }
 
+    /// <summary>Whether a delivery may have begun before: this leader has tried, or it was due under an earlier one.</summary>
+    internal bool IsRepeated { get; init; }
+
     /// <summary>Whether both effects have the same id, time and bytes.</summary>
     public bool Equals(Effect? other) =>
         other is not null && Id == other.Id && Due == other.Due && Payload.Span.SequenceEqual(other.Payload.Span);

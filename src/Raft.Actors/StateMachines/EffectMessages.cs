@@ -12,7 +12,11 @@ namespace Raft.Actors.StateMachines;
 /// <param name="Cluster">The cluster of the node.</param>
 /// <param name="Time">The log time.</param>
 /// <param name="Wanted">The effects to return.</param>
-internal sealed record GetEffects(IActorRef Requester, ClusterId Cluster, TimeSpan Time, WantedEffects Wanted);
+internal sealed record GetEffects(IActorRef Requester, ClusterId Cluster, TimeSpan Time, WantedEffects Wanted)
+{
+    /// <summary>The log time at which the leader's term began.</summary>
+    public TimeSpan LedSince { get; init; }
+}
 
 /// <summary>The effects that a requester has room for.</summary>
 /// <param name="Except">Effects that it has had already.</param>

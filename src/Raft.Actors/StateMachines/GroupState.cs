@@ -66,11 +66,12 @@ internal sealed class GroupState
     public DueEffects Take(GetEffects get)
     {
         var delivered = _outbox.DeliveredBefore(_sessions.Now);
-        Effect Stamped(Effect effect) => effect with { Cluster = get.Cluster, DeliveredBefore = delivered };
+        Effect Stamped(Effect effect, bool isRepeated) =>
+            effect with { Cluster = get.Cluster, DeliveredBefore = delivered, IsRepeated = isRepeated };
         var due = _outbox.Due(get.Time, get.Wanted.Except, get.Wanted.Max, out var nextIn);
-        return new DueEffects([.. due.Select(Stamped)], nextIn)
+        return new DueEffects([.. due.Select(effect => Stamped(effect, effect.Due <= get.LedSince))], nextIn)
         {
-            Again = [.. get.Wanted.Again.Select(id => (id, _outbox.Find(id) is { } effect ? Stamped(effect) : null))],
+            Again = [.. get.Wanted.Again.Select(id => (id, _outbox.Find(id) is { } effect ? Stamped(effect, true) : null))],
         };
     }
 

@@ -64,7 +64,9 @@ internal static class KindsText
         foreach (var reminder in actor.Reminders)
         {
             var due = reminder.DueInSeconds is { } seconds ? $" in {Ago(seconds)}" : "";
-            output.WriteLine(Terminal.Printable($"reminder {reminder.Name}{due}"));
+            var date = reminder.DueAt is { } at ? $", at {at:u}" : "";
+            var period = reminder.PeriodSeconds is { } every ? $", every {Ago(every)}" : "";
+            output.WriteLine(Terminal.Printable($"reminder {reminder.Name}{due}{date}{period}"));
         }
 
         output.WriteLine();

@@ -35,6 +35,9 @@ internal sealed class Activation
     /// <summary>Whether the object has seen a command that took no effect, and so must not be used again.</summary>
     public bool IsSpoiled { get; set; }
 
+    /// <summary>The timers of the object, by their names; null for none.</summary>
+    public Dictionary<string, ActivationTimer>? Timers { get; set; }
+
     public LinkedListNode<Activation> IdleNode { get; }
 
     public TimeSpan IdleSince { get; set; }

@@ -52,6 +52,7 @@ internal sealed class ActivationTable(Workplace place, int maxIdle)
     {
         if (activation.IdleNode.List is not null) _idle.Remove(activation.IdleNode);
         _all.Remove(activation.Key);
+        ActivationTimer.StopAll(activation);
         place.End(activation.Instance);
         activation.Instance = null;
     }

@@ -1,4 +1,5 @@
 using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Activations;
 
@@ -11,6 +12,12 @@ internal sealed record ActorHost
     public int? Group { get; init; }
 
     public IHandlerRunner Runner { get; init; } = new ThreadPoolRunner();
+
+    /// <summary>Whether a handler can end the process, so that the attempts of repeated commands go to the log.</summary>
+    public bool NotesAttempts { get; init; }
+
+    /// <summary>Learns of a reminder or a timer whose command was not handled, and why.</summary>
+    public Action<Call, string> OnLost { get; init; } = (_, _) => { };
 
     /// <summary>Returns what sends the calls of handlers. It is called for each, from any thread.</summary>
     public Func<IActorCalls> Calls { get; init; } = () => throw new ActorDefinitionException("No other actors are hosted here.");

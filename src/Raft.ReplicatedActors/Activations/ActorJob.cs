@@ -23,6 +23,18 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     /// <summary>The client's command; null if nobody waits for the decision.</summary>
     public IUndecidedCommand? Command { get; init; }
 
+    /// <summary>The reminder with a date that brings the command; null if none does.</summary>
+    public DatedReminder? Dated { get; init; }
+
+    /// <summary>The timer that brings the command; null if none does.</summary>
+    public ActivationTimer? Timer { get; init; }
+
+    /// <summary>The timers that the handler has started and stopped; null for none.</summary>
+    public List<TimerChange>? TimerChanges { get; set; }
+
+    /// <summary>Why the command fails without its handler; null if it does not.</summary>
+    public string? Refusal { get; set; }
+
     /// <summary>For a call within a transaction: its answer, and the job that waits for it.</summary>
     public (TaskCompletionSource<Outcome> Answer, ActorJob Caller)? Inner { get; init; }
 
@@ -50,7 +62,7 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     public bool NeedsCommitted => Call.Reminder.Length > 0 || (HasHandler && Handler.IsAsynchronous);
 
     /// <summary>Whether the job can start as soon as the previous one ends, without a look at the group's state.</summary>
-    public bool CanFollow => HasHandler && !NeedsCommitted && RepeatableId == Guid.Empty;
+    public bool CanFollow => HasHandler && !NeedsCommitted && RepeatableId == Guid.Empty && !IsMarked && Timer is null;
 
     /// <summary>The job that this one starts when it ends, so that a busy actor does not wait for the turn each time.</summary>
     public ActorJob? Follower { get; set; }
@@ -66,6 +78,10 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
 
     /// <summary>Whether the actor's next handler must wait until this job's decision is applied.</summary>
     public bool MustSettle => Change.IsDeleted;
+
+    /// <summary>Once the job has ended: whether it is a tick that has left nothing for the log.</summary>
+    public bool IsIdleTick => Timer is not null && Transaction is null && Change.StateCase == ActorChange.StateOneofCase.None
+        && Calls?.Close() is not { Count: > 0 };
 
     public override CommandContext NewCommandContext() =>
         new(new LogIndex(Number), decider.Term, Time, new GroupId(decider.Source));

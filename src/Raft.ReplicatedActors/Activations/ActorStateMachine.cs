@@ -114,7 +114,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISkippingState
             ActorQuery.QueryOneofCase.Call => _replayed.Ask(parsed.Call),
             ActorQuery.QueryOneofCase.Overview => reports.Overview(),
             ActorQuery.QueryOneofCase.List => reports.List(parsed.List),
-            ActorQuery.QueryOneofCase.Describe => reports.Describe(parsed.Describe, _store.Version),
+            ActorQuery.QueryOneofCase.Describe => reports.Describe(parsed.Describe, _store.Version, _node?.Place.Turns.UtcNow),
             _ => throw new FormatException("The query is empty, or of a newer version."),
         };
         return answer.ToByteArray();
@@ -206,6 +206,14 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISkippingState
             // Only a leader of an earlier release appends it, before it stops at the switch. The client sends it again.
             case ActorCommand.CommandOneofCase.Call: context.IsVoid = true; break;
             case ActorCommand.CommandOneofCase.Part when _store.IsSwitched: _applier.Stage(command.Part); break;
+            case ActorCommand.CommandOneofCase.Attempt when _store.IsSwitched:
+                _store.Attempts.Begin(command.Attempt);
+                _term?.Decider.Admission.OnNews(command.Attempt.Id);
+                break;
+            case ActorCommand.CommandOneofCase.Ended when _store.IsSwitched:
+                _store.Attempts.OnEnded(command.Ended);
+                _term?.Decider.Admission.OnNews(command.Ended);
+                break;
             case ActorCommand.CommandOneofCase.RaiseVersion:
                 _store.Begin(_store.Groups, Math.Max(_store.Version, command.Version));
                 break;

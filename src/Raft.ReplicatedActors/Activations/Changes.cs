@@ -24,8 +24,10 @@ internal static class Changes
     {
         var change = Begin(job);
         change.Fired = job.Call.Reminder;
+        DatedReminders.Renew(job, change);
         for (var i = 0; i < actions?.Count; i++) Add(job, change, actions[i]);
-        if (!change.IsDeleted) SetState(job, change, state, isRevised: actions?.Count > 0 || change.Fired.Length > 0);
+        var isRevised = actions?.Count > (job.TimerChanges?.Count ?? 0) || change.Fired.Length > 0;
+        if (!change.IsDeleted) SetState(job, change, state, isRevised);
         if (state.Length > MaxBytes || (actions?.Count > 0 && change.CalculateSize() > MaxBytes)) throw TooLarge(job);
         return change;
     }
@@ -38,6 +40,7 @@ internal static class Changes
         var change = Begin(job);
         if (!endsReminder || job.Call.Reminder.Length == 0 || job.Before is not { } before) return change;
         change.Fired = job.Call.Reminder;
+        DatedReminders.Renew(job, change);
         SetState(job, change, before.State, isRevised: true);
         return change;
     }
@@ -62,6 +65,15 @@ internal static class Changes
                 var remind = new DelayedEffect { Reminder = set.Reminder, Delay = delay, Effect = effect };
                 change.Steps.Add(new ActorStep { Remind = remind });
                 break;
+            case SetReminderAt at: change.Steps.Add(DatedReminders.Set(job, at.Reminder, at.Date, default, at.Message)); break;
+            case SetReminderEvery every:
+                change.Steps.Add(DatedReminders.Set(job, every.Reminder, job.UtcNow + every.Period, every.Period, every.Message));
+                break;
+            case StartTimer start:
+                var tick = job.Kind.CallOf(job.Place.Catalog.Codec, job.Call.Name, start.Message);
+                (job.TimerChanges ??= []).Add(new TimerChange(start.Timer, start.Period, tick));
+                break;
+            case StopTimer stop: (job.TimerChanges ??= []).Add(new TimerChange(stop.Timer, default, Call: null)); break;
             case CancelReminder cancel: change.Steps.Add(new ActorStep { CancelReminder = cancel.Reminder }); break;
             case DeleteActor: change.IsDeleted = true; break;
             default: change.Steps.Add(new ActorStep { Emit = effect }); break;

@@ -23,7 +23,7 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
 
     public void Admit(IUndecidedCommand command)
     {
-        if (Entries.ParseCommand(command.Command) is not { Groups: > 0, Version: > 0, Switch: null } parsed
+        if (Entries.ParseCommand(command.Command) is not { Groups: > 0, Version: > 0, Switch: null, Attempt: null } parsed
             || parsed.CommandCase is ActorCommand.CommandOneofCase.Decision or ActorCommand.CommandOneofCase.Part)
         {
             command.Refuse("The command is not one of actors.");

@@ -22,6 +22,7 @@ internal sealed class Decider
     private readonly ActivationTable _activations;
     private readonly DecisionWriter _writer;
     private readonly TransactionLocks _locks = new();
+    private readonly ReminderClock _reminders;
 
     /// <summary>The jobs whose decisions are appended but not applied, by their numbers.</summary>
     private readonly Dictionary<long, ActorJob> _unsettled = [];
@@ -35,6 +36,10 @@ internal sealed class Decider
         (Term, Source) = (leader.Term, $"{place.Host.Group}@{leader.Cluster}");
         _activations = new ActivationTable(place, maxIdle);
         _writer = new DecisionWriter(store, leader);
+        Admission = new Admission(place, store, leader, Wake);
+        Date = store.DateAt(place.Turns.UtcNow).UtcTicks;
+        _reminders = new ReminderClock(this, store.Actors);
+        _reminders.Begin();
     }
 
     public Workplace Place { get; }
@@ -44,22 +49,36 @@ internal sealed class Decider
     /// <summary>Names the group to the actors that its handlers call.</summary>
     public string Source { get; }
 
+    public Admission Admission { get; }
+
+    /// <summary>The newest result of <see cref="UtcNow"/>, in ticks.</summary>
+    public long Date { get; private set; }
+
     public long NextNumber() => ++_jobs;
+
+    /// <summary>Returns the date, which stands still while the clock is behind one that a handler has seen.</summary>
+    public DateTimeOffset UtcNow() => new(Date = ActorStore.Advance(Date, Place.Turns.UtcNow.UtcTicks), TimeSpan.Zero);
 
     /// <summary>Queues a command for its actor.</summary>
     /// <param name="call">The command.</param>
     /// <param name="command">Gets the decision; null if nobody waits for it.</param>
+    /// <param name="dated">The reminder with a date that brings the command.</param>
+    /// <param name="timer">The timer that brings it.</param>
     /// <returns>The job; null if a limit is reached, and then the command is not answered.</returns>
-    public ActorJob? Submit(Call call, IUndecidedCommand? command)
+    public ActorJob? Submit(Call call, IUndecidedCommand? command, DatedReminder? dated = null, ActivationTimer? timer = null)
     {
         var activation = _activations.Wake(ActorKey.Of(call.Kind, call.Name));
         if (activation is not { Waiting.Count: < MaxWaiting }) return null;
         var job = new ActorJob(this, activation, call, Place.Catalog.FindHandler(call, isCommand: true, _store.Version))
         {
             Command = command,
-            IsRepeated = command?.IsRepeated ?? false,
+            Dated = dated,
+            Timer = timer,
+            IsRepeated = command is { IsRepeated: true } || Admission.MayBeRepeated(call, dated),
             Version = _store.Version,
+            UtcNow = new DateTimeOffset(Date, TimeSpan.Zero),
         };
+        Admission.OnQueued(job);
         activation.Waiting.Enqueue(job);
         Pump(activation);
         return job;
@@ -81,6 +100,7 @@ internal sealed class Decider
             Inner = (answer, caller),
             Transaction = transaction,
             IsRepeated = caller.IsRepeated,
+            AttemptId = caller.AttemptId,
             Version = caller.Version,
         };
         transaction.OnCalled();
@@ -114,6 +134,7 @@ internal sealed class Decider
     {
         if (!_unsettled.Remove(number, out var job)) return;
         if (job.RepeatableId != Guid.Empty) _unsettledIds.Remove(job.RepeatableId);
+        _reminders.OnSettled(job, isApplied);
         if (job.Transaction is null) Settle(job.Activation, isApplied);
         else job.Transaction.Held.ForEach(held => Settle(held, isApplied));
     }
@@ -123,6 +144,8 @@ internal sealed class Decider
     {
         const string Why = "The node is no longer the leader.";
         _isOver = true;
+        _reminders.End();
+        Admission.End();
         foreach (var activation in _activations.All)
         {
             // From the last one on, so that none is started by its predecessor after that has been passed.
@@ -132,6 +155,12 @@ internal sealed class Decider
         }
 
         _activations.Clear();
+    }
+
+    /// <summary>An actor without jobs may have been removed meanwhile.</summary>
+    private void Wake(Activation activation)
+    {
+        if (!_isOver && activation.Waiting.Count > 0) Pump(activation);
     }
 
     private void Settle(Activation activation, bool isApplied)
@@ -168,6 +197,7 @@ internal sealed class Decider
             Answer(late.Dequeue().Inner!.Value.Answer, Outcomes.Failed(Transaction.Ended));
         if (activation.Holder is not null) return activation.Joining is { Count: > 0 } joining ? joining.Dequeue() : null;
         var queue = activation.Joining is { Count: > 0 } ? activation.Joining : activation.Waiting;
+        if (queue == activation.Waiting && !IsAdmitted(queue)) return null;
         if (!queue.TryPeek(out var job) || !_locks.MayStart(job)) return null;
         if (activation.Unsettled == 0)
         {
@@ -183,6 +213,22 @@ internal sealed class Decider
         return queue.Dequeue();
     }
 
+    /// <summary>Removes the first jobs as long as they are put off, or ticks of a timer that has stopped.</summary>
+    /// <returns>Whether the one after them need not wait.</returns>
+    private bool IsAdmitted(Queue<ActorJob> queue)
+    {
+        while (queue.TryPeek(out var job) && job.Transaction is null)
+        {
+            var verdict = job.Timer is { IsStopped: true } ? Verdict.PutOff : Admission.Judge(job);
+            if (verdict != Verdict.PutOff) return verdict == Verdict.GoOn;
+            queue.Dequeue().Command?.Overload();
+            job.Timer?.Await();
+            _reminders.OnSettled(job, isApplied: false);
+        }
+
+        return true;
+    }
+
     /// <summary>Concludes a job whose handler must not run, or does not exist.</summary>
     private bool IsAnswered(ActorJob job)
     {
@@ -191,6 +237,7 @@ internal sealed class Decider
         else if (call.Reminder.Length > 0 && job.Before?.EffectOf(call.Reminder) != ReceivedMessages.IdOf(call.Effect))
             job.Conclude(Outcomes.Done(default), isHandled: false);
         else if (!job.HasHandler) job.Conclude(Outcomes.Unknown(call, job.Version), isHandled: true);
+        else if (job.Refusal is { } why) job.Conclude(Outcomes.Failed(why), isHandled: true);
         else return false;
         return true;
     }
@@ -200,7 +247,7 @@ internal sealed class Decider
         var activation = job.Activation;
         job.Give(activation.Tentative, activation.Instance);
         (activation.Running, activation.Instance) = (job, null);
-        (job.Time, job.UtcNow, job.Follower) = (_leader.LogTime, Place.Turns.UtcNow, null);
+        (job.Time, job.UtcNow, job.Follower) = (_leader.LogTime, UtcNow(), null);
         if (job.Handler.IsAsynchronous) job.Identity ??= IdentityOf(job);
         else if (job.Inner is null) AddFollowers(job);
         Place.Start(job);
@@ -225,6 +272,8 @@ internal sealed class Decider
     private void Finish(ActorJob job)
     {
         var transaction = job.Transaction;
+        if (job.Refusal is null) ActivationTimer.OnEnded(job);
+        if (job.IsIdleTick) return;
         if (job.Inner is { } inner)
         {
             job.Activation.Tentative = job.After;
@@ -248,6 +297,7 @@ internal sealed class Decider
     private void DropIfSpoiled(Activation activation)
     {
         if (!activation.IsSpoiled) return;
+        ActivationTimer.StopAll(activation);
         Place.End(activation.Instance);
         (activation.Instance, activation.IsSpoiled) = (null, false);
     }

@@ -48,6 +48,8 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
         if (job.Transaction is { } transaction) decision.Changes.Add(transaction.Changes);
         decision.Changes.Add(job.Change);
         var call = job.Call;
+        if (job.IsMarked) decision.Attempt = ActorKey.Bytes(job.AttemptId);
+        if (job.HasHandler && (job.Handler.NeedsContext || job.Transaction is not null)) decision.Date = job.Decider.Date;
         if (call.Source.Length > 0 || call.Reminder.Length > 0 || call.Caller is not null) decision.Envelope = EnvelopeOf(call);
         if (job.Outcome.OutcomeCase != Outcome.OutcomeOneofCase.Result && call.IfRefused is { } back)
             decision.Effects.Add(new ActorEffect { Call = back }.ToByteString());

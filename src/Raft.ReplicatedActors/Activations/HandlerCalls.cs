@@ -150,7 +150,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
             var count = _counts[(key, call.Type)] = _counts.GetValueOrDefault((key, call.Type)) + 1;
             var text = $"{count} {job.Key.Length} {key.Length} {call.Type.Length} {job.Key}{key}{call.Type}{caller.Identity}";
             var id = new Guid(XxHash128.Hash(Encoding.UTF8.GetBytes(text)), bigEndian: true);
-            call.CallId = ActorKey.Bytes(id);
+            (call.CallId, call.IsRepeated) = (ActorKey.Bytes(id), job.IsRepeated);
             call.Caller = new Caller { Source = caller.Decider.Source, Term = caller.Decider.Term.Value };
             _sent.Add(new SentCall(id, group, call.Kind, call.Name, IsAnswered: false));
             return _sent.Count - 1;

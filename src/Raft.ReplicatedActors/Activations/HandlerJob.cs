@@ -44,6 +44,14 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
     /// <summary>Whether the client has sent the message before, perhaps to a process that died of it.</summary>
     public bool IsRepeated { get; init; }
 
+    /// <summary>The id under which the log notes the attempts of the command; empty if it does not.</summary>
+    public Guid AttemptId { get; set; }
+
+    public bool IsMarked => AttemptId != Guid.Empty;
+
+    /// <summary>Whether it was abandoned because its time was up.</summary>
+    public bool IsTimedOut { get; set; }
+
     /// <summary>The version of the group.</summary>
     public int Version { get; init; }
 
@@ -186,6 +194,8 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
     {
         if (failure is ActorRefusedException) return new Handled(Outcomes.Refused(failure.Message));
         if (!IsAbandoned) place.OnFailure(failure, key);
+        else if (failure is ThreadInterruptedException)
+            place.OnFailure(new TimeoutException($"The handler of {call.Type} was blocked here after its time.", failure), key);
         return new Handled(
             failure is ActorFailedException ? Outcomes.Failed(failure.Message) : Outcomes.Failed(Kind.Name, failure));
     }

@@ -15,4 +15,8 @@ internal interface IHandlerRunner
     /// <summary>Runs something that may continue in the user's code: a reply, a cancellation, a disposal.</summary>
     /// <param name="action">It does not throw.</param>
     void Resume(Action action);
+
+    /// <summary>Says why no handler of an actor may start now, as a sentence for its caller; null if one may.</summary>
+    /// <param name="key">The actor's key.</param>
+    string? RefusalFor(string key) => null;
 }

@@ -61,7 +61,7 @@ internal sealed class Queries(Workplace place, ActorStore store, int maxIdle)
 
     private void Start(QueryJob job)
     {
-        job.UtcNow = place.Turns.UtcNow;
+        job.UtcNow = store.DateAt(place.Turns.UtcNow);
         job.Give(job.Before, _idle.Take(job.Key));
         place.Start(job);
     }

@@ -64,7 +64,9 @@ internal sealed class Workplace(
         {
             var why = $"{job.Call.Kind} did not handle {job.Call.Type} within {Readable.Duration(host.HandlerTimeout)} "
                 + "(HandlerTimeout); its state is unchanged.";
-            if (job.Abandon(why)) onFailure(new TimeoutException(why), job.Key);
+            if (!job.Abandon(why)) continue;
+            job.IsTimedOut = true;
+            onFailure(new TimeoutException(why), job.Key);
         }
 
         _timer = _running.Count == 0 ? null : turns.Schedule(host.HandlerTimeout / LooksPerLimit, Look);

@@ -21,7 +21,12 @@ internal sealed class ActorEffects(
     /// <summary>Delivers an effect of a group.</summary>
     public Task DeliverAsync(int group, Effect effect, CancellationToken cancellationToken)
     {
-        if (catalog.CommandOf(group, effect) is { } command) return SendAsync(command, cancellationToken);
+        if (catalog.CommandOf(group, effect) is { } command)
+        {
+            command.Call.IsRepeated = effect.IsRepeated;
+            return SendAsync(command, cancellationToken);
+        }
+
         var parsed = ActorEffect.Parser.ParseFrom(effect.Payload.Span);
         return receivers.TryGetValue(parsed.Emitted, out var receiver)
             ? receiver.Deliver(services, catalog.Codec, parsed.Payload.Memory, effect.Id, cancellationToken)

@@ -18,6 +18,9 @@ internal static partial class ActorLog
     [LoggerMessage(3, LogLevel.Error, "This process can't use the replicated actors {Name}. {Why}")]
     public static partial void WrongOptions(ILogger log, string name, string why);
 
+    [LoggerMessage(40, LogLevel.Warning, "This process can't use {Folder} to note a handler that ends it: {Why}")]
+    public static partial void NoMarker(ILogger log, string folder, string why);
+
     /// <summary>Returns the log of replicated actors.</summary>
     public static ILogger Of(IServiceProvider services) =>
         services.GetRequiredService<ILoggerFactory>().CreateLogger("Raft.ReplicatedActors");

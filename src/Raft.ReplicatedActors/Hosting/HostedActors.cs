@@ -53,6 +53,8 @@ internal sealed class HostedActors : IExtension
             var client = _access[actors.Name].Value.Client;
             foreach (var kind in actors.Catalog.Kinds.Where(kind => kind.Factory.NeedsServices)) kind.Factory.Try(services);
             RaftGroup[] groups = [.. actors.Groups.Select(RaftGroups.Get(_system).GetGroup)];
+            var ended = new EndedAttempts(actors, [.. actors.Groups.Select(RaftGroups.Get(_system).GetClient)], log);
+            _ = ObserveAsync(ended.ReportAsync(groups[0].Settings), actors.Name, log);
             await new GroupCountGuard(actors, groups, _system.Scheduler).RequireAsync().ConfigureAwait(false);
             _ = StopOnMismatchAsync(actors, log, services.GetService<IHostApplicationLifetime>());
             _ = ObserveAsync(client.StartAsync(), actors.Name, log);

@@ -6,6 +6,8 @@ using Raft.Actors.Hosting;
 using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Workers;
 
 namespace Raft.ReplicatedActors.Hosting;
 
@@ -44,7 +46,10 @@ public static class ReplicatedActorsExtensions
     {
         var options = new ReplicatedActorsOptions();
         configure(options);
-        var actors = new NamedActors(name, options.ToCatalog(), options.Receivers);
+        var actors = new NamedActors(name, options.ToCatalog(), options.Receivers)
+        {
+            Runner = new WorkerRunner(options.MaxHandlerThreads, Environment.FailFast),
+        };
         if (!builder.SetupOfActors().Add(actors))
             throw new ActorDefinitionException($"WithReplicatedActors uses the name {name} twice.");
         foreach (var (number, group) in actors.Groups.Index())
@@ -78,6 +83,9 @@ public static class ReplicatedActorsExtensions
         var host = new ActorHost
         {
             Group = group,
+            Runner = actors.Runner,
+            NotesAttempts = true,
+            OnLost = (call, why) => ActorLog.MessageLost(log, ActorKey.Of(call.Kind, call.Name), call.Type, why),
             Calls = () => HostedActors.Get(system).GetCalls(actors.Name),
             Services = services,
             HandlerTimeout = options.HandlerTimeout,

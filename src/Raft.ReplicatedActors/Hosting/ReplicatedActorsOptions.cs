@@ -4,6 +4,7 @@ using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Workers;
 
 namespace Raft.ReplicatedActors.Hosting;
 
@@ -35,6 +36,12 @@ public sealed class ReplicatedActorsOptions
     /// actor goes on with a new object. Default 30 seconds.
     /// </summary>
     public TimeSpan HandlerTimeout { get; set; } = ActorHost.DefaultHandlerTimeout;
+
+    /// <summary>
+    /// Maximum number of threads that run handlers in this process. A handler needs one while it computes or blocks, not while it
+    /// awaits. When all are taken, calls fail, and messages between actors and reminders wait. Default 1,000.
+    /// </summary>
+    public int MaxHandlerThreads { get; set; } = WorkerRunner.DefaultMaxThreads;
 
     /// <summary>
     /// The number of newest commands per group that each process remembers for <see cref="ActorInspector"/>: who sent them, and
@@ -125,6 +132,7 @@ public sealed class ReplicatedActorsOptions
         : Version < 1 ? throw new ActorDefinitionException($"Version is {Version}; use 1 or more.")
         : MaxActiveActors < 0 ? throw new ActorDefinitionException($"MaxActiveActors is {MaxActiveActors}; use 0 or more.")
         : RecentCommands < 0 ? throw new ActorDefinitionException($"RecentCommands is {RecentCommands}; use 0 or more.")
+        : MaxHandlerThreads < 1 ? throw new ActorDefinitionException($"MaxHandlerThreads is {MaxHandlerThreads}; use 1 or more.")
         : HandlerTimeout.TotalMilliseconds is < 1 or > 600_000
             ? throw new ActorDefinitionException($"HandlerTimeout is {HandlerTimeout}; use 1 millisecond to 10 minutes.")
         : _kinds.Values.FirstOrDefault(kind => kind.Placement is null && kind.Handlers.Any(h => h.IsTransaction)) is { } unplaced

@@ -1,5 +1,6 @@
 using Akka.Actor.Setup;
 using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Workers;
 
 namespace Raft.ReplicatedActors.Hosting;
 
@@ -23,6 +24,9 @@ internal sealed record NamedActors(
 {
     /// <summary>Compares the number of groups with the data.</summary>
     public GroupCount Count { get; } = new(Catalog.Groups);
+
+    /// <summary>Runs the handlers of all groups.</summary>
+    public required WorkerRunner Runner { get; init; }
 
     /// <summary>The names of the Raft groups.</summary>
     public IEnumerable<string> Groups => Enumerable.Range(0, Catalog.Groups).Select(i => $"{Name}-{i}");

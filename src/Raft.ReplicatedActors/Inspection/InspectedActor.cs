@@ -46,12 +46,23 @@ public sealed record InspectedActor(
 /// <summary>A reminder that has not fired yet.</summary>
 /// <param name="Name">The reminder's name.</param>
 /// <param name="DueIn">
-/// The time left, in log time; null if the node does not know, because it has applied no command since its start.
+/// The time left: in log time, unless the reminder has a date. Null if the node does not know, because it has applied no command
+/// since its start.
 /// </param>
 public sealed record PendingReminder(string Name, TimeSpan? DueIn)
 {
+    /// <summary>The next date; null for a reminder of <see cref="ActorContext.Remind"/>.</summary>
+    public DateTimeOffset? DueAt { get; init; }
+
+    /// <summary>The period; null for a reminder that fires once.</summary>
+    public TimeSpan? Period { get; init; }
+
     internal static PendingReminder Of(ReminderInGroup reminder) =>
-        new(reminder.Name, reminder.HasDueIn ? TimeSpan.FromMilliseconds(reminder.DueIn) : null);
+        new(reminder.Name, reminder.HasDueIn ? TimeSpan.FromMilliseconds(reminder.DueIn) : null)
+        {
+            DueAt = reminder.HasDueAt ? DateTimeOffset.FromUnixTimeMilliseconds(reminder.DueAt) : null,
+            Period = reminder.Period > 0 ? TimeSpan.FromMilliseconds(reminder.Period) : null,
+        };
 }
 
 /// <summary>A command that an actor has handled.</summary>

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Machine;
 
@@ -40,6 +41,9 @@ internal readonly record struct ActorRecord(ReadOnlyMemory<byte> State, IReadOnl
 /// <param name="Due">The log time at which it comes; null if an older program wrote the snapshot.</param>
 internal readonly record struct Reminder(string Name, Guid Effect, TimeSpan? Due)
 {
+    /// <summary>The date and the command of a reminder that no effect brings; otherwise null. It never changes.</summary>
+    public DatedReminder? Dated { get; init; }
+
     /// <summary>The due time as it is stored: in milliseconds, 0 if it is not known.</summary>
     public long StoredDue => (long)(Due?.TotalMilliseconds ?? 0);
 

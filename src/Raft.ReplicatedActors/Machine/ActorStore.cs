@@ -11,7 +11,14 @@ namespace Raft.ReplicatedActors.Machine;
 /// <param name="recent">Keeps the newest commands for operators.</param>
 internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
 {
+    /// <summary>A date further ahead came from a wrong clock. To keep it would stop the group's time until then.</summary>
+    private const long MaxTicksAhead = TimeSpan.TicksPerHour;
+
+    private long _date;
+
     public StoredActors Actors { get; } = new();
+
+    public Attempts Attempts { get; } = new();
 
     public ReceivedMessages Received { get; } = new();
 
@@ -52,6 +59,14 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
             throw new InvalidOperationException(
                 $"the actors have version {version}, and this program has version {catalog.Version}; start the newer program");
     }
+
+    /// <summary>Returns the date that follows another one when a clock shows a reading; both in ticks.</summary>
+    public static long Advance(long date, long reading) => reading < date && date - reading <= MaxTicksAhead ? date : reading;
+
+    /// <summary>Returns the reading of a clock, or the date of the newest decision if the clock is behind that.</summary>
+    public DateTimeOffset DateAt(DateTimeOffset reading) => new(Advance(_date, reading.UtcTicks), TimeSpan.Zero);
+
+    public void OnDecidedAt(long date) => _date = Advance(_date, date);
 
     /// <summary>Returns the answer to a command that has come before, or comes too late; null for any other.</summary>
     public Outcome? AnswerToRepetition(Call call) => Received.Has(call) ? Outcomes.Done(default) : Calls.AnswerTo(call);
@@ -101,10 +116,11 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
     private SnapshotHeader? Header()
     {
         if (Version == 0) return null;
-        var header = new SnapshotHeader { Groups = Groups, Version = Version };
+        var header = new SnapshotHeader { Groups = Groups, Version = Version, Date = _date };
         if (IsSwitched) (header.Version, header.VersionAfterSwitch) = (int.MaxValue, Version);
         header.Received.Add(Received.State());
         header.Parts.Add(Parts);
+        header.Attempts.Add(Attempts.All);
         Calls.WriteTo(header);
         return header;
     }
@@ -116,6 +132,8 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
         Parts.Clear();
         Parts.AddRange(header.Parts);
         Calls.Restore(header);
+        Attempts.Restore(header.Attempts);
+        _date = header.Date;
     }
 
     private static int Write(IBufferWriter<byte> snapshot, string key, ActorRecord record)
@@ -123,7 +141,13 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
         var state = UnsafeByteOperations.UnsafeWrap(record.State);
         var actor = new StoredActor { Key = key, State = state, Revision = record.Revision };
         foreach (var one in record.Reminders ?? [])
-            actor.Reminders.Add(new StoredReminder { Name = one.Name, Effect = ActorKey.Bytes(one.Effect), Due = one.StoredDue });
+            actor.Reminders.Add(new StoredReminder
+            {
+                Name = one.Name,
+                Effect = ActorKey.Bytes(one.Effect),
+                Due = one.StoredDue,
+                Dated = one.Dated,
+            });
         SnapshotRecords.Write(snapshot, actor);
         return key.Length + record.State.Length;
     }
@@ -132,7 +156,7 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
     {
         Reminder[]? reminders = actor.Reminders.Count == 0
             ? null
-            : [.. actor.Reminders.Select(one => Reminder.Of(one.Name, one.Effect, one.Due))];
+            : [.. actor.Reminders.Select(one => Reminder.Of(one.Name, one.Effect, one.Due) with { Dated = one.Dated })];
         return new ActorRecord(actor.State.Memory, reminders) { Revision = actor.Revision };
     }
 

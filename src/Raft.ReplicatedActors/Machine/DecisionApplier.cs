@@ -35,6 +35,8 @@ internal sealed class DecisionApplier(ActorStore store, ActorCatalog catalog)
             return false;
         }
 
+        if (decision.Date > 0) store.OnDecidedAt(decision.Date);
+        if (!decision.Attempt.IsEmpty) store.Attempts.Remove(ReceivedMessages.IdOf(decision.Attempt));
         var envelope = decision.Envelope.IsEmpty ? null : Call.Parser.ParseFrom(decision.Envelope);
         if (envelope is not null && Receive(context, envelope, decision) is { } first)
         {
@@ -149,6 +151,10 @@ internal sealed class DecisionApplier(ActorStore store, ActorCatalog catalog)
                     var (name, delay) = (step.Remind.Reminder, TimeSpan.FromMilliseconds(step.Remind.Delay));
                     record = Cancel(context, record, name)
                         .With(new Reminder(name, context.Emit(step.Remind.Effect.Memory, delay), context.Time + delay));
+                    break;
+                case ActorStep.StepOneofCase.RemindAt:
+                    record = Cancel(context, record, step.RemindAt.Name)
+                        .With(new Reminder(step.RemindAt.Name, context.NewGuid(), Due: null) { Dated = step.RemindAt });
                     break;
                 case ActorStep.StepOneofCase.CancelReminder: record = Cancel(context, record, step.CancelReminder); break;
                 default: throw new InvalidOperationException("a newer release has decided the command; start that release");

@@ -48,24 +48,30 @@ internal sealed class GroupReports(StoredActors actors, RecentCommands recent)
     }
 
     /// <summary>Returns an actor with its newest commands. If it was deleted, only these remain.</summary>
-    public ActorDescription Describe(DescribeActor describe, int version)
+    /// <param name="describe">The actor.</param>
+    /// <param name="version">The version of the group.</param>
+    /// <param name="date">The date; null if the state machine has no clock.</param>
+    public ActorDescription Describe(DescribeActor describe, int version, DateTimeOffset? date)
     {
         var key = ActorKey.Of(describe.Kind, describe.Name);
         var description = new ActorDescription { Version = version, CommandsSince = recent.Since.Value };
         if (actors.TryGetValue(ref key, out var record))
         {
             description.State = UnsafeByteOperations.UnsafeWrap(record.State);
-            description.Reminders.Add((record.Reminders ?? []).Select(Describe));
+            description.Reminders.Add((record.Reminders ?? []).Select(reminder => Describe(reminder, date)));
         }
 
         description.Commands.Add(recent.Of(key).Take(MaxCommands).Select(Describe));
         return description;
     }
 
-    private ReminderInGroup Describe(Reminder reminder)
+    private ReminderInGroup Describe(Reminder reminder, DateTimeOffset? date)
     {
         var described = new ReminderInGroup { Name = reminder.Name };
         if (recent.Now is { } now && reminder.Due is { } due) described.DueIn = (long)(due - now).TotalMilliseconds;
+        if (reminder.Dated is not { } dated) return described;
+        (described.DueAt, described.Period) = (dated.Due, dated.Period);
+        if (date is { } today) described.DueIn = dated.Due - today.ToUnixTimeMilliseconds();
         return described;
     }
 

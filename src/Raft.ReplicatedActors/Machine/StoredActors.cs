@@ -16,6 +16,8 @@ internal sealed class StoredActors
     /// <summary>The number of actors of each kind, and the bytes of their states.</summary>
     public IReadOnlyDictionary<string, KindSum> Kinds => _kinds;
 
+    public DueActors Due { get; } = new();
+
     /// <summary>The actors from a key on, ordered by their keys.</summary>
     public IEnumerable<(string Key, ActorRecord Record)> From(string first) =>
         _actors.KeysFrom(first).Select(key => (key, _actors[key]));
@@ -30,7 +32,7 @@ internal sealed class StoredActors
 
     public void Set(string kind, string key, ActorRecord record)
     {
-        Subtract(kind, key);
+        Due.Replace(key, Subtract(kind, key), record.Reminders);
         ref var sum = ref CollectionsMarshal.GetValueRefOrAddDefault(_kinds, kind, out _);
         sum = new KindSum(sum.Actors + 1, sum.Bytes + record.State.Length);
         _actors.Set(key, record);
@@ -38,7 +40,7 @@ internal sealed class StoredActors
 
     public void Remove(string kind, string key)
     {
-        Subtract(kind, key);
+        Due.Replace(key, Subtract(kind, key), after: null);
         _actors.Remove(key);
     }
 
@@ -46,17 +48,20 @@ internal sealed class StoredActors
     {
         _actors.Clear();
         _kinds.Clear();
+        Due.Clear();
     }
 
     /// <inheritdoc cref="CapturableMap{TValue}.Capture"/>
     public IStateCapture Capture(Func<IBufferWriter<byte>, string, ActorRecord, int> write) => _actors.Capture(write);
 
-    private void Subtract(string kind, string key)
+    /// <returns>The reminders that the actor had.</returns>
+    private IReadOnlyList<Reminder>? Subtract(string kind, string key)
     {
-        if (!_actors.TryGetValue(key, out var former)) return;
+        if (!_actors.TryGetValue(key, out var former)) return null;
         ref var sum = ref CollectionsMarshal.GetValueRefOrNullRef(_kinds, kind);
         sum = new KindSum(sum.Actors - 1, sum.Bytes - former.State.Length);
         if (sum.Actors == 0) _kinds.Remove(kind);
+        return former.Reminders;
     }
 }
 

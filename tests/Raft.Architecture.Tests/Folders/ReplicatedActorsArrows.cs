@@ -15,7 +15,8 @@ internal static class ReplicatedActorsArrows
         ("Machine", [Arrows.Root, "Protocol", "States", "Kinds"]),
         ("Clients", [Arrows.Root, "Protocol", "Kinds"]),
         ("Activations", [Arrows.Root, "Protocol", "States", "Kinds", "Machine", "Clients"]),
+        ("Workers", [Arrows.Root, "Protocol", "Kinds", "Activations"]),
         ("Inspection", [Arrows.Root, "Protocol", "Kinds", "Clients"]),
-        ("Hosting", [Arrows.Root, "Protocol", "Kinds", "Machine", "Clients", "Activations", "Inspection"]),
+        ("Hosting", [Arrows.Root, "Protocol", "Kinds", "Machine", "Clients", "Activations", "Workers", "Inspection"]),
     ]);
 }

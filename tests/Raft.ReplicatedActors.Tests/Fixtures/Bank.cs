@@ -35,7 +35,8 @@ internal sealed class Bank : IRaftClient
         int maxActive = 10,
         string group = "accounts-0",
         bool decides = false,
-        IServiceCollection? services = null)
+        IServiceCollection? services = null,
+        bool notesAttempts = false)
     {
         var options = new ReplicatedActorsOptions { Groups = 1 };
         options.Add<Account>().Deliver<Receipt>((receipt, _, _) =>
@@ -53,6 +54,8 @@ internal sealed class Bank : IRaftClient
             Calls = () => (ActorClient)Actors!,
             Services = services?.AddSingleton(_ => Actors!).BuildServiceProvider(validateScopes: true),
             HandlerTimeout = options.HandlerTimeout,
+            NotesAttempts = notesAttempts,
+            OnLost = (call, why) => Lost.Add($"{call.Type}: {why}"),
         };
         Machine = NewMachine();
         _node?.Start(Machine);

@@ -31,7 +31,13 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public TimeSpan Now => clock();
 
-    public DateTimeOffset UtcNow => new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero) + clock();
+    public DateTimeOffset UtcNow => new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero) + clock() + ClockError;
+
+    /// <summary>How far the date is from the true one.</summary>
+    public TimeSpan ClockError { get; set; }
+
+    /// <summary>Why no handler may start; null if they may.</summary>
+    public string? Refusal { get; set; }
 
     public int MaxDecisionBytes { get; set; } = 384 << 10;
 
@@ -56,6 +62,7 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
         (_machine, Term) = (machine, new Term(Term.Value + 1));
         _uncommitted.Clear();
         machine.BeginTerm(this);
+        foreach (var command in _unanswered) command.IsRepeated = true;
         foreach (var command in _unanswered) _work.Enqueue(() => machine.Decide(command));
         Run();
     }
@@ -129,6 +136,8 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public void Resume(Action action) => _work.Enqueue(action);
 
+    public string? RefusalFor(string key) => Refusal;
+
     public IDisposable Schedule(TimeSpan delay, Action action)
     {
         _timers.Add(new Timer(_timers, clock() + delay, action));
@@ -197,7 +206,7 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
         public string? Identity => identity;
 
-        public bool IsRepeated => false;
+        public bool IsRepeated { get; set; }
 
         public TraceParent? Trace => null;
 

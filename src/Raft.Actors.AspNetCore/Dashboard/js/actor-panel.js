@@ -52,8 +52,10 @@ function partsOf(actor, state) {
       textContent: `${size}, group ${group} at index ${index.toLocaleString("en")}, version ${version}`,
     }),
     ...(exists ? [scrolled("State", make("pre", { textContent: stateBytes === null ? state : `Base64: ${stateBytes}` }))] : []),
-    ...reminders.map(({ name, dueInSeconds }) => make("p", {
-      textContent: `Reminder ${name}${dueInSeconds === null ? "" : ` in ${timeOf(dueInSeconds)}`}`,
+    ...reminders.map(({ name, dueInSeconds, dueAt, periodSeconds }) => make("p", {
+      textContent: `Reminder ${name}${dueInSeconds === null ? "" : ` in ${timeOf(dueInSeconds)}`}`
+        + (dueAt ? `, at ${new Date(dueAt).toLocaleString()}` : "")
+        + (periodSeconds ? `, every ${timeOf(periodSeconds)}` : ""),
     })),
     ...(commands.length > 0 ? [scrolled("Last commands", tableOf(commands))] : []),
     make("p", { className: "aside", textContent: known }),

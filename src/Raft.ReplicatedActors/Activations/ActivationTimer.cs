@@ -1,0 +1,68 @@
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Activations;
+
+/// <summary>
+/// A timer of an actor's object. It waits from the end of one tick to the next, so ticks never pile up. Used on the turn.
+/// </summary>
+/// <param name="decider">The leader's term.</param>
+/// <param name="change">What the handler has asked for.</param>
+internal sealed class ActivationTimer(Decider decider, TimerChange change)
+{
+    /// <summary>The number of timers of one actor.</summary>
+    public const int MaxPerActor = 100;
+
+    private IDisposable? _scheduled;
+
+    public bool IsStopped { get; private set; }
+
+    /// <summary>Starts and stops the timers of a job that has ended. If its object is given up, all stop.</summary>
+    public static void OnEnded(ActorJob job)
+    {
+        if (job.Outcome.HasFailed || job.Change.IsDeleted) StopAll(job.Activation);
+        else if (job is { TimerChanges: { } changes, Outcome.HasResult: true }) Change(job, changes);
+        job.Timer?.Await();
+    }
+
+    public static void StopAll(Activation activation)
+    {
+        if (activation.Timers is not { } timers) return;
+        foreach (var timer in timers.Values) timer.Stop();
+        activation.Timers = null;
+    }
+
+    /// <summary>Waits for the next tick.</summary>
+    public void Await()
+    {
+        if (!IsStopped) _scheduled = decider.Place.Turns.Schedule(change.Period, Tick);
+    }
+
+    private static void Change(ActorJob job, List<TimerChange> changes)
+    {
+        var timers = job.Activation.Timers ??= new Dictionary<string, ActivationTimer>(StringComparer.Ordinal);
+        foreach (var one in changes)
+        {
+            if (timers.Remove(one.Name, out var former)) former.Stop();
+            if (one.Call is null) continue;
+            if (timers.Count < MaxPerActor) (timers[one.Name] = new ActivationTimer(job.Decider, one)).Await();
+            else job.Place.Host.OnLost(one.Call, $"An actor can have {MaxPerActor} timers, so {one.Name} does not start.");
+        }
+    }
+
+    private void Tick()
+    {
+        if (decider.Submit(change.Call!, command: null, timer: this) is null) Await();
+    }
+
+    private void Stop()
+    {
+        IsStopped = true;
+        _scheduled?.Dispose();
+    }
+}
+
+/// <summary>A handler starts or stops a timer.</summary>
+/// <param name="Name">The timer's name.</param>
+/// <param name="Period">The time between its ticks.</param>
+/// <param name="Call">The command of each tick; null to stop it.</param>
+internal sealed record TimerChange(string Name, TimeSpan Period, Call? Call);

@@ -1,0 +1,156 @@
+using System.IO.Hashing;
+using System.Text;
+using Google.Protobuf;
+using Raft.Actors.Deciding;
+using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Activations;
+
+/// <summary>
+/// Says whether a command's handler may run. A command that comes again may have ended the previous leader's process, so the log
+/// notes the attempt first; a process that ends within it says so at its next start. Only a caller ever gets a failure from here.
+/// A message or a reminder is put off instead, because a process may have been killed for another reason. Used on the turn, for
+/// one term.
+/// </summary>
+/// <param name="place">Where the handlers run.</param>
+/// <param name="store">The group's state.</param>
+/// <param name="leader">The leader.</param>
+/// <param name="wake">Makes an actor ask again for its next job.</param>
+internal sealed class Admission(Workplace place, ActorStore store, IDecidingLeader leader, Action<Activation> wake)
+{
+    /// <summary>How long a new leader waits for the process of an unfinished attempt to restart and say how it ended.</summary>
+    public static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);
+
+    /// <summary>How long a message is put off after it has ended a process; four times as long after each further one.</summary>
+    public static readonly TimeSpan FirstPause = TimeSpan.FromMinutes(10);
+
+    private const int MaxGraceDoublings = 6;
+    private static readonly TimeSpan MaxPause = TimeSpan.FromDays(1);
+
+    /// <summary>Log time loses up to raft.timer-checkpoint-interval in a crash, so a reminder can be due a second time.</summary>
+    private static readonly TimeSpan LostTime = TimeSpan.FromMinutes(1);
+
+    private readonly (TimeSpan Now, TimeSpan LogTime, DateTimeOffset Date) _began =
+        (place.Turns.Now, leader.LogTime, store.DateAt(place.Turns.UtcNow));
+
+    /// <summary>The attempts whose entries are under way, and the actors that wait for news of an attempt.</summary>
+    private readonly HashSet<Guid> _noting = [];
+    private readonly Dictionary<Guid, Activation> _waiting = [];
+    private readonly HashSet<Guid> _logged = [];
+    private IDisposable? _timer;
+
+    /// <summary>Whether an earlier leader may have begun a command, although its client does not say so.</summary>
+    /// <param name="call">The command.</param>
+    /// <param name="dated">The reminder with a date that brings it; null if none does.</param>
+    public bool MayBeRepeated(Call call, DatedReminder? dated) => dated is not null
+        ? dated.Due <= _began.Date.ToUnixTimeMilliseconds()
+        : call.IsRepeated || (call.Reminder.Length > 0 && call.Due <= (_began.LogTime + LostTime).TotalMilliseconds);
+
+    /// <summary>A job is queued. Its attempt is noted at once, so that those of a busy actor share a write.</summary>
+    public void OnQueued(ActorJob job)
+    {
+        if (!job.IsRepeated || !place.Host.NotesAttempts || !job.HasHandler) return;
+        if (job.RepeatableId != Guid.Empty) job.AttemptId = job.RepeatableId;
+        else if (job.Command?.Identity is { } name) job.AttemptId = new Guid(XxHash128.Hash(Encoding.UTF8.GetBytes(name)));
+        if (job.IsMarked && store.Attempts.Find(job.AttemptId) is null) Note(job);
+    }
+
+    /// <summary>Judges the next job of an actor. If it must wait, the actor is woken later.</summary>
+    public Verdict Judge(ActorJob job)
+    {
+        job.Refusal = null;
+        if (place.Host.Runner.RefusalFor(job.Key) is { } refusal) return Reject(job, refusal);
+        if (!job.IsMarked) return Verdict.GoOn;
+        var attempt = store.Attempts.Find(job.AttemptId);
+        if (attempt?.Term == leader.Term.Value) return Verdict.GoOn;
+        if (attempt is null || _noting.Contains(job.AttemptId)) return Begin(job);
+        return attempt.HasEnded ? AfterEnding(job, attempt) : AwaitReport(job, attempt);
+    }
+
+    /// <summary>An entry about an attempt was applied.</summary>
+    public void OnNews(ByteString attempt)
+    {
+        var id = ReceivedMessages.IdOf(attempt);
+        if (store.Attempts.Find(id) is not { } known || known.Term == leader.Term.Value) _noting.Remove(id);
+        if (_waiting.Remove(id, out var activation)) wake(activation);
+    }
+
+    public void End() => _timer?.Dispose();
+
+    private static bool IsOfCaller(ActorJob job) => job.Command is not null && job.Call.Source.Length == 0;
+
+    private static Verdict Reject(ActorJob job, string why)
+    {
+        if (!IsOfCaller(job)) return Verdict.PutOff;
+        job.Refusal = why;
+        return Verdict.GoOn;
+    }
+
+    private static ByteString ProgramOf(ActorJob job) => ActorKey.Bytes(job.Kind.Actor.Module.ModuleVersionId);
+
+    private Verdict AfterEnding(ActorJob job, Attempt attempt)
+    {
+        var minutes = Math.Min(FirstPause.TotalMinutes * Math.Pow(4, attempt.Endings - 1), MaxPause.TotalMinutes);
+        var until = DateTimeOffset.FromUnixTimeMilliseconds(attempt.Date).AddMinutes(minutes);
+        if (attempt.Program != ProgramOf(job) || place.Turns.UtcNow >= until) return Begin(job);
+        var why = $"A process ended while {job.Call.Kind} handled {job.Call.Type}" + (IsOfCaller(job)
+            ? ", so that is not run again; the state is unchanged."
+            : $". The message is kept, and runs again at {until:u} or as soon as another build of the actor's assembly leads.");
+        if (_logged.Add(job.AttemptId)) place.OnFailure(new ActorFailedException(why), job.Key);
+        return Reject(job, why);
+    }
+
+    /// <summary>The wait of a message doubles, for a process that does not come back or has no folder for its marker.</summary>
+    private Verdict AwaitReport(ActorJob job, Attempt attempt)
+    {
+        var doublings = IsOfCaller(job) ? 0 : Math.Min(attempt.Count - 1, MaxGraceDoublings);
+        var left = _began.Now + (Grace * (1 << doublings)) - place.Turns.Now;
+        if (left <= TimeSpan.Zero) return Begin(job);
+        if (left > Grace) return Verdict.PutOff;
+        _waiting[job.AttemptId] = job.Activation;
+        _timer ??= place.Turns.Schedule(left, WakeAll);
+        return Verdict.Wait;
+    }
+
+    private Verdict Begin(ActorJob job)
+    {
+        Note(job);
+        _waiting[job.AttemptId] = job.Activation;
+        return Verdict.Wait;
+    }
+
+    private void Note(ActorJob job)
+    {
+        if (!_noting.Add(job.AttemptId)) return;
+        var attempt = new Attempt
+        {
+            Id = ActorKey.Bytes(job.AttemptId),
+            Term = leader.Term.Value,
+            Date = place.Turns.UtcNow.ToUnixTimeMilliseconds(),
+            Program = ProgramOf(job),
+        };
+        leader.Append(new ActorCommand { Groups = store.Groups, Version = store.Version, Attempt = attempt }.ToByteArray());
+    }
+
+    private void WakeAll()
+    {
+        Activation[] waiting = [.. _waiting.Values];
+        _waiting.Clear();
+        _timer = null;
+        foreach (var activation in waiting) wake(activation);
+    }
+}
+
+/// <summary>What becomes of the next job of an actor.</summary>
+internal enum Verdict
+{
+    /// <summary>It runs, or fails if it has a <see cref="ActorJob.Refusal"/>.</summary>
+    GoOn,
+
+    /// <summary>It stays at the head of the queue.</summary>
+    Wait,
+
+    /// <summary>It leaves the queue without an effect, and whoever sent it tries again later.</summary>
+    PutOff,
+}

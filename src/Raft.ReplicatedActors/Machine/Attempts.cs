@@ -1,0 +1,55 @@
+using Google.Protobuf;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Machine;
+
+/// <summary>The repeated commands that a leader has begun and none has decided. They are part of the group's state.</summary>
+internal sealed class Attempts
+{
+    public const int MaxCount = 20_000;
+
+    /// <summary>A command that its client has given up is never decided. One that is held back is attempted more often.</summary>
+    private const long MaxAge = 2 * TimeSpan.MillisecondsPerDay;
+
+    private readonly Dictionary<Guid, Attempt> _byId = [];
+    private readonly SortedSet<(long Date, Guid Id)> _byDate = [];
+
+    /// <summary>The oldest first. They never change.</summary>
+    public IEnumerable<Attempt> All => _byDate.Select(one => _byId[one.Id]);
+
+    public Attempt? Find(Guid id) => _byId.GetValueOrDefault(id);
+
+    public void Begin(Attempt attempt)
+    {
+        var former = Find(ReceivedMessages.IdOf(attempt.Id));
+        Set(new Attempt(attempt) { Count = (former?.Count ?? 0) + 1, Endings = former?.Endings ?? 0, HasEnded = false });
+        while (_byId.Count > MaxCount || _byDate.Min.Date < attempt.Date - MaxAge) Remove(_byDate.Min.Id);
+    }
+
+    /// <summary>A process has ended within an attempt. It may say so twice, or after the command was decided.</summary>
+    public void OnEnded(ByteString id)
+    {
+        if (Find(ReceivedMessages.IdOf(id)) is { HasEnded: false } attempt)
+            Set(new Attempt(attempt) { Endings = attempt.Endings + 1, HasEnded = true });
+    }
+
+    public void Remove(Guid id)
+    {
+        if (_byId.Remove(id, out var attempt)) _byDate.Remove((attempt.Date, id));
+    }
+
+    public void Restore(IEnumerable<Attempt> attempts)
+    {
+        _byId.Clear();
+        _byDate.Clear();
+        foreach (var attempt in attempts) Set(attempt);
+    }
+
+    private void Set(Attempt attempt)
+    {
+        var id = ReceivedMessages.IdOf(attempt.Id);
+        Remove(id);
+        _byId.Add(id, attempt);
+        _byDate.Add((attempt.Date, id));
+    }
+}

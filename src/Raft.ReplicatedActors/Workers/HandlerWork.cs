@@ -1,0 +1,98 @@
+using Raft.ReplicatedActors.Activations;
+
+namespace Raft.ReplicatedActors.Workers;
+
+/// <summary>
+/// The stretches of one job. As the context of an asynchronous handler it brings what follows each await back to the workers, one
+/// at a time, so that concurrent tasks of a handler can share its state.
+/// </summary>
+/// <param name="runner">The runner.</param>
+/// <param name="job">The job.</param>
+internal sealed class HandlerWork(WorkerRunner runner, HandlerJob job) : SynchronizationContext, IWork
+{
+    private const int Running = 1;
+    private const int Stuck = 2;
+
+    private Queue<(SendOrPostCallback Callback, object? State)>? _posted;
+    private bool _hasBegun;
+    private bool _isScheduled = true;
+    private int _stretch;
+
+    public bool IsOverdue => job.IsTimedOut;
+
+    public override void Post(SendOrPostCallback d, object? state)
+    {
+        lock (job)
+        {
+            (_posted ??= new()).Enqueue((d, state));
+            if (_isScheduled) return;
+            _isScheduled = true;
+        }
+
+        runner.Pool.Enqueue(this);
+    }
+
+    public override SynchronizationContext CreateCopy() => this;
+
+    public void Run()
+    {
+        var (isAsynchronous, isMarked) = (job.Handler.IsAsynchronous, job.IsMarked);
+        if (isMarked) runner.Marker.Enter(job.Place.Host.Group ?? 0, job.AttemptId);
+        Volatile.Write(ref _stretch, Running);
+        if (isAsynchronous) SetSynchronizationContext(this);
+        try
+        {
+            RunNext();
+        }
+#pragma warning disable CA1031 // An async void method throws here. Elsewhere that would end the process.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            job.Place.OnFailure(e, job.Key);
+        }
+
+        if (isAsynchronous) SetSynchronizationContext(null);
+        if (isMarked) runner.Marker.Leave(job.Place.Host.Group ?? 0, job.AttemptId);
+        if (Interlocked.Exchange(ref _stretch, 0) == Stuck) runner.CountStuck(job.Key, -1);
+        if (isAsynchronous && HasMore()) runner.Pool.Enqueue(this);
+    }
+
+    /// <summary>The failure goes on its way before it is logged, because the process may have less than a second left.</summary>
+    public void OnTooDeep()
+    {
+        var why = $"{job.Call.Kind} used more than {WorkerStack.Limit >> 20} MiB of stack for {job.Call.Type}, probably in an "
+            + "endless recursion; its state is unchanged.";
+        job.Abandon(why);
+        job.Place.OnFailure(new InsufficientExecutionStackException(why), job.Key);
+    }
+
+    public void OnRunaway() => runner.EndProcess($"The handler of {job.Call.Type} in {job.Key}");
+
+    public void OnStuck()
+    {
+        if (Interlocked.CompareExchange(ref _stretch, Stuck, Running) != Running) return;
+        runner.CountStuck(job.Key, 1);
+        var advice = $"The handler of {job.Call.Type} still runs after its time, and keeps a thread with low priority. For its "
+            + $"stack, run dotnet-stack report --process-id {Environment.ProcessId} and look for {nameof(HandlerWork)}.";
+        job.Place.OnFailure(new TimeoutException(advice), job.Key);
+    }
+
+    private void RunNext()
+    {
+        if (!_hasBegun)
+        {
+            _hasBegun = true;
+            _ = job.Run();
+            return;
+        }
+
+        (SendOrPostCallback Callback, object? State) next;
+        lock (job) next = _posted!.Dequeue();
+        next.Callback(next.State);
+    }
+
+    private bool HasMore()
+    {
+        lock (job) return _isScheduled = _posted is { Count: > 0 };
+    }
+}

@@ -1,0 +1,79 @@
+using Raft.ReplicatedActors.Activations;
+
+namespace Raft.ReplicatedActors.Workers;
+
+/// <summary>Runs the handlers of a process on threads of their own, so that one that blocks or spins starves nobody.</summary>
+/// <param name="maxThreads">The number of threads.</param>
+/// <param name="endProcess">Ends the process with a reason, when a stack is about to overflow.</param>
+internal sealed class WorkerRunner(int maxThreads, Action<string> endProcess) : IHandlerRunner
+{
+    public const int DefaultMaxThreads = 1000;
+
+    /// <summary>One such handler may be an accident. With more, the actor's callers would use up all threads.</summary>
+    private const int MaxStuckPerActor = 2;
+
+    private readonly Dictionary<string, int> _stuck = new(StringComparer.Ordinal);
+    private volatile bool _hasStuck;
+
+    public WorkerPool Pool { get; } = new(maxThreads);
+
+    public AttemptMarker Marker { get; } = new();
+
+    /// <summary>Commands were admitted by <see cref="RefusalFor"/> already.</summary>
+    public void Run(HandlerJob job)
+    {
+        if (job.IsQuery && RefusalFor(job.Key) is { } why) job.Fail(why);
+        else Pool.Enqueue(new HandlerWork(this, job));
+    }
+
+    public void Resume(Action action) => Pool.Enqueue(new Resumption(this, action));
+
+    public string? RefusalFor(string key)
+    {
+        if (Pool.IsExhausted)
+            return $"All {maxThreads} threads for handlers (MaxHandlerThreads) are blocked or busy, so {key} can't run now; its "
+                + "state is unchanged. The log of the node names handlers that exceed their time.";
+        if (!_hasStuck) return null;
+        lock (_stuck)
+        {
+            return _stuck.GetValueOrDefault(key) < MaxStuckPerActor
+                ? null
+                : $"Handlers of {key} have exceeded their time and still run, so no other starts until they return or the "
+                    + "process restarts; its state is unchanged.";
+        }
+    }
+
+    /// <summary>Counts the threads that overdue handlers of an actor keep.</summary>
+    public void CountStuck(string key, int change)
+    {
+        lock (_stuck)
+        {
+            if ((_stuck[key] = _stuck.GetValueOrDefault(key) + change) == 0) _stuck.Remove(key);
+            _hasStuck = _stuck.Count > 0;
+        }
+    }
+
+    /// <summary>
+    /// The stack would overflow anyway. Until then each garbage collection would stop the process for seconds, or for good.
+    /// </summary>
+    public void EndProcess(string culprit) => endProcess(
+        $"{culprit} has used more than {WorkerStack.Limit >> 20} MiB of stack and does not return. .NET can't stop an endless "
+        + "recursion, so the process ends.");
+
+    private sealed class Resumption(WorkerRunner runner, Action action) : IWork
+    {
+        public bool IsOverdue => false;
+
+        public void Run() => action();
+
+        public void OnTooDeep()
+        {
+        }
+
+        public void OnRunaway() => runner.EndProcess("Code that a handler has started");
+
+        public void OnStuck()
+        {
+        }
+    }
+}

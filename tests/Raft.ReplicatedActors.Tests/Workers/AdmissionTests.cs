@@ -1,0 +1,170 @@
+using System.Buffers;
+using Google.Protobuf;
+using Raft.Actors.Clients;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Tests.Fixtures;
+using Raft.ReplicatedActors.Tests.Time;
+using Xunit;
+
+namespace Raft.ReplicatedActors.Tests.Workers;
+
+/// <summary>Leaders are lost between a handler and the commit of its decision, as when the handler ends them.</summary>
+public sealed class AdmissionTests : IDisposable
+{
+    private readonly Bank _bank = Alarms.NewBank(notesAttempts: true);
+
+    private FakeNode Node => _bank.Node;
+
+    private List<Attempt> Attempts =>
+        [.. Node.Log.Select(entry => ActorCommand.Parser.ParseFrom(entry.Command.Span).Attempt).OfType<Attempt>()];
+
+    public void Dispose() => _bank.Dispose();
+
+    [Fact]
+    public async Task Only_a_repeated_command_is_noted_and_it_runs_when_the_note_is_committed()
+    {
+        var told = await BeginAsync(() => _bank.TellAsync(new Ring("fail")));
+        Assert.Empty(Attempts);
+
+        Node.FailOver();
+        Assert.Single(_bank.Failures);
+        Node.Commit();
+        Assert.Equal(2, _bank.Failures.Count);
+        Node.Commit();
+
+        await Assert.ThrowsAsync<ActorFailedException>(() => told);
+        Assert.Single(Attempts);
+        var snapshot = new ReadOnlySequence<byte>(_bank.Snapshot());
+        Assert.True(SnapshotRecords.TryRead(SnapshotHeader.Parser, ref snapshot, out var header));
+        Assert.Empty(header.Attempts);
+    }
+
+    [Fact]
+    public async Task A_command_within_which_a_process_ended_fails_without_running_again()
+    {
+        var told = await BeginAsync(() => _bank.TellAsync(new Ring("ring")));
+        LoseNotedAttempt();
+
+        Node.HoldsCommits = false;
+        _bank.Restart();
+        Assert.False(told.IsCompleted);
+        await ReportEndingAsync();
+
+        Assert.True(told.IsCompleted);
+        var failure = await Assert.ThrowsAsync<ActorFailedException>(() => told);
+        Assert.StartsWith("A process ended while Alarm handled Ring, so that is not", failure.Message, StringComparison.Ordinal);
+        Assert.Empty(await _bank.RungAsync());
+    }
+
+    [Fact]
+    public async Task Many_failovers_in_a_row_neither_fail_nor_lose_a_message()
+    {
+        await BeginAsync(SendMessageAsync);
+        LoseNotedAttempt();
+        for (var lost = 1; lost < 5; lost++)
+        {
+            Node.FailOver();
+            _bank.At(lost * 1000);
+            _ = SendMessageAsync();
+            Node.Commit(1);
+        }
+
+        Node.HoldsCommits = false;
+        Node.FailOver();
+        _bank.At(5000);
+        await SendMessageAsync();
+        await _bank.DeliverAsync();
+
+        Assert.Equal(6, Attempts.DistinctBy(attempt => attempt.Term).Count());
+        Assert.Equal(["ring 5000"], await _bank.RungAsync());
+    }
+
+    [Fact]
+    public async Task A_message_within_which_a_process_ended_is_kept_for_later_while_its_actor_goes_on()
+    {
+        await BeginAsync(SendMessageAsync);
+        LoseNotedAttempt();
+        Node.HoldsCommits = false;
+        Node.FailOver();
+        await ReportEndingAsync();
+        await ReportEndingAsync();
+
+        _bank.Restart();
+        _bank.At(599);
+        await Assert.ThrowsAsync<OverloadedException>(SendMessageAsync);
+        await _bank.TellAsync(new Ring("other"));
+        _bank.At(600);
+        await SendMessageAsync();
+        await _bank.DeliverAsync();
+
+        Assert.Equal(["other 599", "ring 600"], await _bank.RungAsync());
+        Assert.Contains("is kept, and runs again at 2030-01-01 00:10:00Z", _bank.Failures[0], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_reminder_within_which_a_process_ended_is_kept_for_later_while_others_of_its_actor_fire()
+    {
+        await _bank.TellAsync(new RingAt("first", Alarms.Start.AddSeconds(1), "first"));
+        await _bank.TellAsync(new RingAt("second", Alarms.Start.AddSeconds(20), "second"));
+        Node.HoldsCommits = true;
+        _bank.At(1);
+        LoseNotedAttempt();
+        Node.HoldsCommits = false;
+        Node.FailOver();
+        await ReportEndingAsync();
+
+        _bank.At(20, 601);
+
+        Assert.Equal(["second 20", "first 601"], await _bank.RungAsync());
+    }
+
+    [Fact]
+    public async Task Without_a_thread_a_caller_gets_a_sentence_and_a_message_waits()
+    {
+        await _bank.TellAsync(new Silence("bell"));
+        Node.Refusal = "No thread is free.";
+
+        var failure = await Assert.ThrowsAsync<ActorFailedException>(() => _bank.TellAsync(new Ring("call")));
+        await Assert.ThrowsAsync<OverloadedException>(SendMessageAsync);
+        Node.Refusal = null;
+        await SendMessageAsync();
+
+        Assert.Equal("No thread is free.", failure.Message);
+        Assert.Equal(["ring 0"], await _bank.RungAsync());
+    }
+
+    /// <summary>The handler runs for the first time, and its decision is not committed.</summary>
+    private async Task<Task> BeginAsync(Func<Task> send)
+    {
+        await _bank.TellAsync(new Silence("bell"));
+        Node.HoldsCommits = true;
+        return send();
+    }
+
+    /// <summary>The next leader notes the attempt and runs the handler. Its decision is not committed either.</summary>
+    private void LoseNotedAttempt()
+    {
+        Node.FailOver();
+        Node.Commit(1);
+        Assert.Equal((1, 1), (Attempts.Count, Node.Uncommitted));
+    }
+
+    private Task SendMessageAsync()
+    {
+        static Call RingOf(string sound) => new()
+        {
+            Kind = nameof(Alarm),
+            Name = "a",
+            Type = nameof(Ring),
+            Message = ByteString.CopyFromUtf8($$"""{"Sound":"{{sound}}"}"""),
+        };
+        var call = RingOf("ring");
+        (call.Source, call.Effect, call.IfRefused) = ("1@other", ActorKey.Bytes(Guid.AllBitsSet), RingOf("refused"));
+        call.IsRepeated = Attempts.Count > 0;
+        return Node.ProposeAsync(new ActorCommand { Groups = 1, Version = 1, Call = call }.ToByteArray());
+    }
+
+    private async Task ReportEndingAsync() =>
+        await Node.ProposeAsync(new ActorCommand { Groups = 1, Version = 1, Ended = Attempts[0].Id }.ToByteArray());
+}
