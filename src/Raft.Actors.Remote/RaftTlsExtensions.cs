@@ -22,9 +22,9 @@ public static class RaftTlsExtensions
     /// </summary>
     /// <remarks>
     /// Call it in all processes, before or after the other methods. A process with a group needs the certificate
-    /// <c>raft://SYSTEM/node/ID</c>, where SYSTEM is the name of the ActorSystem; any other needs <c>raft://SYSTEM/gateway/</c>.
-    /// If the files or the settings can't be used, the host's start throws a <see cref="RaftConfigurationException"/> before
-    /// Akka.Remote listens.
+    /// <c>raft://SYSTEM/node/ID</c>, where SYSTEM is the name of the ActorSystem; any other needs <c>raft://SYSTEM/gateway/</c>,
+    /// unless it has a <see cref="RaftTlsOptions.ClientName"/>. If the files or the settings can't be used, the host's start
+    /// throws a <see cref="RaftConfigurationException"/> before Akka.Remote listens.
     /// </remarks>
     /// <example>
     /// <code>akka.WithRaftTls("/etc/shop/certs").WithRaft&lt;Orders&gt;("orders");</code>

@@ -24,6 +24,12 @@ public sealed class RaftTlsOptions
     /// </summary>
     public bool AcceptOtherMessages { get; set; } = true;
 
+    /// <summary>
+    /// For a process that is no node: its name in a certificate from <c>raft cert client NAME</c>, which allows only commands and
+    /// queries, though to all groups and actors. Without it the process needs that of a gateway, which also allows operations.
+    /// </summary>
+    public string? ClientName { get; set; }
+
     /// <summary>Whether .NET has TLS 1.3 here.</summary>
     internal bool HasTls13 { get; set; } = Wire.HasTls13;
 }

@@ -54,7 +54,7 @@ internal sealed class ServiceCredentials(string folder, RaftTlsOptions options)
     private static bool IsOnLoopback(Config config) => config.GetString($"{TcpSettings.Section}.hostname") is { } host
         && (host == "localhost" || (IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address)));
 
-    private static PeerName NameOf(ActorSystem system)
+    private PeerName NameOf(ActorSystem system)
     {
         const string Key = "raft.node-id";
         var config = system.Settings.Config.WithFallback(RaftConfig.Reference);
@@ -63,7 +63,10 @@ internal sealed class ServiceCredentials(string folder, RaftTlsOptions options)
             .Select(settings => settings.GetString(Key) ?? "").Distinct().ToArray();
         var name = ids switch
         {
-            [""] when groups.Count == 0 => new PeerName(system.Name, PeerKind.Gateway),
+            [""] when groups.Count == 0 => options.ClientName is { } client
+                ? new PeerName(system.Name, PeerKind.Client, client)
+                : new PeerName(system.Name, PeerKind.Gateway),
+            _ when options.ClientName is not null => throw Refusal("This process is a node, not a client. Remove ClientName."),
             _ when ids.Contains("") => throw Refusal($"A group has no node id. Set options.NodeId, or {Key}."),
             [var id] => new PeerName(system.Name, PeerKind.Node, id),
             _ => throw Refusal($"The groups have the node ids {string.Join(" and ", ids)}, but a process has one. Use the same."),

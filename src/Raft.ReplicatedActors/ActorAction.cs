@@ -66,6 +66,10 @@ public sealed record EmitEffect<TEffect>(TEffect Effect) : ActorAction, IEmitEff
 /// <summary>The end of the actor, from <see cref="ActorContext.Delete"/>.</summary>
 public sealed record DeleteActor : ActorAction;
 
+/// <summary>An event for subscribers, from <see cref="ActorContext.Publish"/>.</summary>
+/// <param name="Event">The event.</param>
+public sealed record PublishEvent(object Event) : ActorAction;
+
 /// <summary>An effect of any type.</summary>
 internal interface IEmitEffect
 {

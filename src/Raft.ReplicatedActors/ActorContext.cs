@@ -177,6 +177,13 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
         where TEffect : notnull => Add(new EmitEffect<TEffect>(effect));
 
     /// <summary>
+    /// Publishes an event to those who watch this actor. It is committed together with the state, or not at all. The actor keeps
+    /// its newest events, also after <see cref="Delete"/>, so that subscribers can resume.
+    /// </summary>
+    /// <param name="value">The event, of at most 128 KiB. Subscribers choose it by its class or a base type.</param>
+    public void Publish(object value) => Add(new PublishEvent(value ?? throw new ArgumentNullException(nameof(value))));
+
+    /// <summary>
     /// Removes the actor with its state and its reminders after this command. The next command finds a new actor.
     /// </summary>
     public void Delete() => Add(new DeleteActor());

@@ -28,6 +28,21 @@ public readonly struct ActorHandle<TActor>(IActorClient client, string name)
         ReadConsistency consistency = ReadConsistency.Linearizable,
         CancellationToken cancellationToken = default) =>
         client.QueryAsync<TActor, TAnswer>(name, query, consistency, cancellationToken);
+
+    /// <inheritdoc cref="IActorClient.ReadAsync{TActor,TAnswer}"/>
+    public Task<ActorReading<TAnswer>> ReadAsync<TAnswer>(IQuery<TAnswer> query, CancellationToken cancellationToken = default) =>
+        client.ReadAsync<TActor, TAnswer>(name, query, cancellationToken);
+
+    /// <inheritdoc cref="IActorClient.WatchAsync{TActor,TEvent}"/>
+    public ActorSubscription<TEvent> WatchAsync<TEvent>(
+        EventPosition? after = null, CancellationToken cancellationToken = default)
+    {
+        var (actors, actor) = (client, name);
+        return new ActorSubscription<TEvent>(
+            position => actors.WatchAsync<TActor, TEvent>(actor, position, cancellationToken),
+            (position, stop) => actors.GetPositionAsync<TActor>(actor, position, stop),
+            after);
+    }
 }
 
 /// <summary>Finds actors by their names.</summary>

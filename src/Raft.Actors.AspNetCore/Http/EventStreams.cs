@@ -2,6 +2,7 @@ using System.Net.ServerSentEvents;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
 using Raft.Actors.AspNetCore.Api;
+using Raft.ReplicatedActors;
 
 namespace Raft.Actors.AspNetCore.Http;
 
@@ -37,12 +38,13 @@ internal sealed class EventStreams(CancellationToken stopping)
 
     /// <summary>
     /// A browser's EventSource gives up for good at any status but 200. It sends both headers when it reconnects; the ids of all
-    /// streams are numbers.
+    /// streams are numbers, or positions of an actor's events.
     /// </summary>
     private static string? IdOfReconnect(HttpRequest request) =>
         HttpMethods.IsGet(request.Method)
         && $"{request.Headers.Accept}".Contains(MediaType, StringComparison.OrdinalIgnoreCase)
-        && $"{request.Headers[ApiNames.LastEventIdHeader]}" is { Length: > 0 } id && id.All(char.IsAsciiDigit)
+        && $"{request.Headers[ApiNames.LastEventIdHeader]}" is { Length: > 0 } id
+        && (id.All(char.IsAsciiDigit) || EventPosition.TryParse(id, provider: null, out _))
             ? id
             : null;
 

@@ -6,6 +6,7 @@ using Raft.Actors.Clients;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 using Raft.Actors.Watching;
+using Raft.ReplicatedActors;
 
 namespace Raft.Actors.AspNetCore.Http;
 
@@ -29,6 +30,7 @@ internal static class KnownProblems
         TransferRefusedException refused => NotTransferred(refused),
         MembersRefusedException refused => NotChanged(refused),
         ChangesGoneException gone => Gone(gone),
+        EventsLostException => Problem(StatusCodes.Status410Gone, "Events lost", e.Message),
         ObjectDisposedException disposed when disposed.ObjectName == typeof(RaftClient).FullName => Problem(
             StatusCodes.Status503ServiceUnavailable,
             "Stopping",

@@ -46,7 +46,8 @@ internal sealed class ClusterSearch(OwnCluster own, ContactKind contacts)
         var clusters = known.Select(contact => _heard.GetValueOrDefault(contact.Path)?.Cluster).OfType<ClusterId>().ToArray();
         foreach (var leader in _heard.Values.Where(answer => answer.IsSelf))
         {
-            var needed = contacts == ContactKind.Named ? (known.Count + 1) / 2 : Majority.Of(leader.Voters);
+            var areNamed = contacts is ContactKind.Named or ContactKind.Listed;
+            var needed = areNamed ? (known.Count + 1) / 2 : Majority.Of(leader.Voters);
             if (clusters.Count(cluster => cluster == leader.Cluster) >= needed) own.Learn(leader.Cluster!.Value);
         }
 

@@ -13,4 +13,7 @@ internal enum ContactKind
 
     /// <summary>All nodes with a known address, in a process without a node. Each may answer stale queries.</summary>
     AllKnown,
+
+    /// <summary>Some or all nodes of one cluster, from the configuration of a client. Each may answer stale queries.</summary>
+    Listed,
 }

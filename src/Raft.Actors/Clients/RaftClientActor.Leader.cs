@@ -35,8 +35,8 @@ internal sealed partial class RaftClientActor
     }
 
     /// <summary>Stale queries read the state of this process's own node if it has one, and of no other node.</summary>
-    private bool MayMove(ReadConsistency consistency) =>
-        consistency == ReadConsistency.Follower || (_kind == ContactKind.AllKnown && consistency == ReadConsistency.Stale);
+    private bool MayMove(ReadConsistency consistency) => consistency == ReadConsistency.Follower
+        || (_kind is ContactKind.AllKnown or ContactKind.Listed && consistency == ReadConsistency.Stale);
 
     /// <summary>The first search needs no budget, nor does one each <c>failover-after</c>, so no client starves.</summary>
     private void SearchLeader()

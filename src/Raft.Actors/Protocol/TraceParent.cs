@@ -2,7 +2,7 @@ namespace Raft.Actors.Protocol;
 
 /// <summary>
 /// The span that caused an operation, in the format of the W3C header <c>traceparent</c>. Messages of traced writes contain it,
-/// but never the log or the journal.
+/// but the log has it only in the effects of replicated actors.
 /// </summary>
 /// <param name="Value">For example <c>00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01</c>.</param>
 internal readonly record struct TraceParent(string Value)

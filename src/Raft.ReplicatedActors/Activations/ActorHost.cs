@@ -1,4 +1,5 @@
 using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Activations;
@@ -24,6 +25,8 @@ internal sealed record ActorHost
 
     /// <summary>The services for the constructors of actors.</summary>
     public IServiceProvider? Services { get; init; }
+
+    public ActorFilters Filters { get; init; } = ActorFilters.None;
 
     public TimeSpan HandlerTimeout { get; init; } = DefaultHandlerTimeout;
 }

@@ -83,6 +83,8 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     public bool IsIdleTick => Timer is not null && Transaction is null && Change.StateCase == ActorChange.StateOneofCase.None
         && Calls?.Close() is not { Count: > 0 };
 
+    protected override TraceParent? Trace => Command?.Trace ?? base.Trace;
+
     public override CommandContext NewCommandContext() =>
         new(new LogIndex(Number), decider.Term, Time, new GroupId(decider.Source));
 

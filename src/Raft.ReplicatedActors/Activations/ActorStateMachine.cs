@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Raft.Actors.Deciding;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
@@ -14,7 +15,7 @@ namespace Raft.ReplicatedActors.Activations;
 /// The state machine of a group of actors. The leader runs the handler of a command and appends what came out; all nodes store
 /// that. Only the entries before the switch have the commands themselves.
 /// </summary>
-internal sealed class ActorStateMachine : ICapturingStateMachine, ISkippingStateMachine, IDecidingStateMachine
+internal sealed class ActorStateMachine : ICapturingStateMachine, ISkippingStateMachine, ISizedStateMachine, IDecidingStateMachine
 {
     private readonly ActorCatalog _catalog;
     private readonly int _maxActive;
@@ -25,7 +26,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISkippingState
     private readonly ReplayedCalls _replayed;
 
     /// <summary>Null unless a node runs the state machine.</summary>
-    private (Workplace Place, Queries Queries)? _node;
+    private (Workplace Place, Queries Queries, EventPolls Polls)? _node;
 
     /// <summary>Null unless that node leads.</summary>
     private (Decider Decider, CommandGate Gate)? _term;
@@ -67,6 +68,13 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISkippingState
 
     /// <inheritdoc/>
     public bool WantsSnapshot { get; set; }
+
+    /// <inheritdoc/>
+    public long StateBytes => _store.Bytes;
+
+    /// <summary>A handler must declare that it frees space: once it has called others, it is too late to refuse.</summary>
+    public bool NeedsSpace(ReadOnlyMemory<byte> command) => Entries.ParseCommand(command)?.Call is { Released.Count: 0 } call
+        && _catalog.Find(call.Kind)?.Find(call.Type) is not { FreesSpace: true };
 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
@@ -115,6 +123,8 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISkippingState
             ActorQuery.QueryOneofCase.Overview => reports.Overview(),
             ActorQuery.QueryOneofCase.List => reports.List(parsed.List),
             ActorQuery.QueryOneofCase.Describe => reports.Describe(parsed.Describe, _store.Version, _node?.Place.Turns.UtcNow),
+            ActorQuery.QueryOneofCase.Poll => _store.Events.Read(parsed.Poll),
+            ActorQuery.QueryOneofCase.Locate => _store.Placement.Locate(parsed.Locate, _store.Groups, _store.Version),
             _ => throw new FormatException("The query is empty, or of a newer version."),
         };
         return answer.ToByteArray();
@@ -123,8 +133,11 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISkippingState
     /// <inheritdoc/>
     public bool TryBeginQuery(ReadOnlyMemory<byte> query, IPendingQuery pending)
     {
-        if (_node is not { } node || Entries.ParseQuery(query)?.Call is not { } call) return false;
+        if (_node is not { } node || Entries.ParseQuery(query) is not { } parsed) return false;
+        var call = parsed.Poll is { } poll ? new Call { Kind = poll.Kind, Name = poll.Name } : parsed.Call;
+        if (call is null) return false;
         if (_store.Groups == _catalog.Groups && _store.Placement.ProblemOf(call) is { } problem) pending.Refuse(problem);
+        else if (parsed.Poll is not null) node.Polls.Begin(parsed.Poll, pending);
         else node.Queries.Begin(call, pending);
         return true;
     }
@@ -137,6 +150,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISkippingState
     public void RestoreNext(ref ReadOnlySequence<byte> snapshot, bool isFirst, bool isLast)
     {
         if (isFirst) _replayed.Clear();
+        if (isFirst) _node?.Polls.Release();
         _store.RestoreNext(ref snapshot, isFirst, isLast);
     }
 
@@ -144,7 +158,8 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISkippingState
     public void Attach(IStateMachineTurns turns)
     {
         var place = new Workplace(_catalog, _host, turns, _onFailure);
-        _node = (place, new Queries(place, _store, _maxActive));
+        _node = (place, new Queries(place, _store, _maxActive), new EventPolls(_store.Events, turns));
+        _store.Events.OnPublished = _node.Value.Polls.OnPublished;
     }
 
     /// <inheritdoc/>
@@ -153,6 +168,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISkippingState
         EndTerm();
         _node?.Place.Stop();
         _node?.Queries.Clear();
+        _node?.Polls.Release();
         _replayed.Clear();
         _node = null;
     }

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.States;
@@ -26,6 +27,8 @@ internal static class Changes
         change.Fired = job.Call.Reminder;
         DatedReminders.Renew(job, change);
         for (var i = 0; i < actions?.Count; i++) Add(job, change, actions[i]);
+        if (actions?.Count > 0) change.Events = job.Place.Catalog.Events.Write(job.Place.Catalog.Codec, actions);
+        if (!change.IsDeleted) RequireRoom(job, state);
         var isRevised = actions?.Count > (job.TimerChanges?.Count ?? 0) || change.Fired.Length > 0;
         if (!change.IsDeleted) SetState(job, change, state, isRevised);
         if (state.Length > MaxBytes || (actions?.Count > 0 && change.CalculateSize() > MaxBytes)) throw TooLarge(job);
@@ -49,13 +52,27 @@ internal static class Changes
         $"{job.Call.Kind} would store more than {MaxBytes >> 20} MiB for {job.Call.Type}; its state is unchanged. Spread "
         + "the data over several actors or commands.");
 
+    /// <summary>A state that is beyond a lowered limit can still shrink.</summary>
+    private static void RequireRoom(ActorJob job, ReadOnlyMemory<byte> state)
+    {
+        var limit = job.Place.Catalog.MaxStateBytes;
+        if (state.Length > Math.Max(limit, job.Before?.State.Length ?? 0))
+            throw new ActorDefinitionException(
+                $"{job.Call.Type} would make the state of {job.Call.Kind} grow to {state.Length} bytes, and MaxStateBytes is "
+                + $"{limit}; it is unchanged. Spread the data over several actors.");
+    }
+
     private static ActorChange Begin(ActorJob job) =>
         new() { Kind = job.Call.Kind, Name = job.Call.Name, Type = job.Call.Type, BaseRevision = job.Before?.Revision ?? 0 };
 
     private static void Add(ActorJob job, ActorChange change, ActorAction action)
     {
         var catalog = job.Place.Catalog;
-        var effect = new ActionEffects(catalog, catalog.Codec, job.Call, job.Version).Of(action)?.ToByteString();
+        var sent = new ActionEffects(catalog, catalog.Codec, job.Call, job.Version).Of(action);
+
+        // A reminder that sets itself again would make a trace without an end.
+        if (job.Span is { } span && sent is { Call: null or { Reminder: "" } }) sent.Trace = Spans.ParentOf(span).Value;
+        var effect = sent?.ToByteString();
         switch (action)
         {
             case SetReminder set:
@@ -75,6 +92,7 @@ internal static class Changes
                 break;
             case StopTimer stop: (job.TimerChanges ??= []).Add(new TimerChange(stop.Timer, default, Call: null)); break;
             case CancelReminder cancel: change.Steps.Add(new ActorStep { CancelReminder = cancel.Reminder }); break;
+            case PublishEvent: break;
             case DeleteActor: change.IsDeleted = true; break;
             default: change.Steps.Add(new ActorStep { Emit = effect }); break;
         }

@@ -3,6 +3,7 @@ using System.IO.Hashing;
 using System.Text;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
+using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Protocol;
 
@@ -22,18 +23,36 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
     private List<SentCall>? _sent;
     private Dictionary<(string Key, string Type), int>? _counts;
 
+    /// <summary>Reads what is committed, also within a transaction.</summary>
+    private IActorClient Outside => job.Place.Host.Calls() as IActorClient
+        ?? throw new ActorDefinitionException("A simulated handler can't list or watch actors.");
+
     public Task<TResult> AskAsync<TActor, TResult>(
         string name, ICommand<TResult> command, IdempotencyKey? key, CancellationToken cancellationToken)
         where TActor : ReplicatedActor =>
-        AskAsync<TResult>(CallOf<TActor>(name, command), key, consistency: null, cancellationToken);
+        ReadAsync<TResult>(SendAsync<TActor>(name, command, key, consistency: null, cancellationToken));
 
     public Task TellAsync<TActor>(string name, ICommand command, IdempotencyKey? key, CancellationToken cancellationToken)
-        where TActor : ReplicatedActor => CallAsync(CallOf<TActor>(name, command), key, consistency: null, cancellationToken);
+        where TActor : ReplicatedActor => SendAsync<TActor>(name, command, key, consistency: null, cancellationToken);
 
     public Task<TAnswer> QueryAsync<TActor, TAnswer>(
         string name, IQuery<TAnswer> query, ReadConsistency consistency, CancellationToken cancellationToken)
         where TActor : ReplicatedActor =>
-        AskAsync<TAnswer>(CallOf<TActor>(name, query), key: null, consistency, cancellationToken);
+        ReadAsync<TAnswer>(SendAsync<TActor>(name, query, key: null, consistency, cancellationToken));
+
+    public Task<ActorReading<TAnswer>> ReadAsync<TActor, TAnswer>(
+        string name, IQuery<TAnswer> query, CancellationToken cancellationToken)
+        where TActor : ReplicatedActor => Outside.ReadAsync<TActor, TAnswer>(name, query, cancellationToken);
+
+    public IAsyncEnumerable<ActorEvent<TEvent>> WatchAsync<TActor, TEvent>(
+        string name, EventPosition? after, CancellationToken cancellationToken)
+        where TActor : ReplicatedActor => Outside.WatchAsync<TActor, TEvent>(name, after, Or(cancellationToken));
+
+    public Task<EventPosition> GetPositionAsync<TActor>(string name, EventPosition? after, CancellationToken cancellationToken)
+        where TActor : ReplicatedActor => Outside.GetPositionAsync<TActor>(name, after, cancellationToken);
+
+    public IAsyncEnumerable<string> ListAsync<TActor>(string prefix, string after, CancellationToken cancellationToken)
+        where TActor : ReplicatedActor => Outside.ListAsync<TActor>(prefix, after, Or(cancellationToken));
 
     public Task RaiseVersionAsync(CancellationToken cancellationToken) =>
         throw new ActorDefinitionException("A handler can't raise the version: do that from outside the actors.");
@@ -61,12 +80,21 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
         lock (_lock) return _sent is null ? [] : [.. _sent];
     }
 
-    private Call CallOf<TActor>(string name, object message) =>
-        job.Place.Catalog.KindOf(typeof(TActor)).CallOf(job.Place.Catalog.Codec, name, message);
+    /// <summary>What has no end of its own ends with the handler's time.</summary>
+    private CancellationToken Or(CancellationToken given) => given.CanBeCanceled ? given : job.CancellationToken;
 
-    private async Task<T> AskAsync<T>(Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken stop)
+    private Task<ReadOnlyMemory<byte>> SendAsync<TActor>(
+        string name, object message, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken stop)
     {
-        var result = await CallAsync(call, key, consistency, stop).ConfigureAwait(true);
+        var call = job.Place.Catalog.KindOf(typeof(TActor)).CallOf(job.Place.Catalog.Codec, name, message);
+        return job.Place.Host.Filters is { IsEmpty: false } filters
+            ? this.CallThroughAsync(filters, new ActorMessage(typeof(TActor), name, message), call, key, consistency, stop)
+            : CallAsync(call, key, consistency, stop);
+    }
+
+    private async Task<T> ReadAsync<T>(Task<ReadOnlyMemory<byte>> sent)
+    {
+        var result = await sent.ConfigureAwait(true);
         return job.Place.Catalog.Codec.Read<T>(new ReadOnlySequence<byte>(result));
     }
 
@@ -104,6 +132,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
                 + ": use Tell, which is sent after the commit.");
         if (!transaction.TryCount())
             throw new ActorRefusedException($"A transaction can make at most {Transaction.MaxCalls} calls.");
+        if (job.Span is { } span) call.Trace = Spans.ParentOf(span).Value;
         var answer = new TaskCompletionSource<Outcome>();
         job.Place.Turns.Post(() => caller.Decider.Join(caller, call, isCommand, answer));
         return answer.Task;

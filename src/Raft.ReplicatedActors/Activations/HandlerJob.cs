@@ -1,4 +1,7 @@
+using System.Diagnostics;
+using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
+using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Machine;
@@ -88,6 +91,12 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
         }
     }
 
+    /// <summary>The handler's span, once it runs; null if it is not traced.</summary>
+    public Activity? Span { get; private set; }
+
+    /// <summary>The caller's span; null if there is none.</summary>
+    protected virtual TraceParent? Trace => call.Trace.Length > 0 ? new TraceParent(call.Trace) : null;
+
     /// <summary>Gives the job what it works on, before it starts.</summary>
     /// <param name="before">The actor; null if it does not exist.</param>
     /// <param name="instance">An object of the actor, which the job owns from now on; null for a new one.</param>
@@ -104,7 +113,8 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
             return null;
         }
 
-        if (Handler.IsAsynchronous) return RunAsync(instance) is { IsCompleted: false } waiting ? waiting : null;
+        if (Handler.IsAsynchronous || Trace is not null || !place.Host.Filters.IsEmpty)
+            return RunAsync(instance) is { IsCompleted: false } waiting ? waiting : null;
         Handled handled;
         try
         {
@@ -156,11 +166,17 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
         Handled handled;
         try
         {
-            var calls = new HandlerCalls(this);
-            Interlocked.Exchange(ref _calls, calls);
-            AmbientCalls.Enter(place.Catalog, () => IsEnded && !IsAbandoned ? null : calls);
+            Activity.Current = Span = Spans.Start("raft.actor.handle", ActivityKind.Server, Spans.Context(Trace));
+            Span?.SetTag("raft.actor.kind", call.Kind).SetTag("raft.actor.message", call.Type);
+            if (Handler.IsAsynchronous)
+            {
+                var calls = new HandlerCalls(this);
+                Interlocked.Exchange(ref _calls, calls);
+                AmbientCalls.Enter(place.Catalog, () => IsEnded && !IsAbandoned ? null : calls);
+            }
+
             var (actor, context) = (Activate(ref instance), NewContext());
-            var result = await Handler.HandleAsync(place.Catalog.Codec, actor, call.Message.Memory, context).ConfigureAwait(true);
+            var result = await HandleAsync(actor, context).ConfigureAwait(true);
             handled = Succeed(actor, context, result);
         }
 #pragma warning disable CA1031 // The user's code may throw anything.
@@ -170,8 +186,22 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
             handled = Failure(e);
         }
 
+        // The actor's next handler may start from here.
+        Activity.Current = null;
+        var isDone = handled.Outcome.OutcomeCase == Outcome.OutcomeOneofCase.Result;
+        Spans.End(Span, isDone ? null : handled.Outcome.Refused + handled.Outcome.Failed);
         Return(handled, instance);
     }
+
+    private ValueTask<ReadOnlyMemory<byte>> HandleAsync(ReplicatedActor actor, ActorContext? context) =>
+        place.Host.Filters.IsEmpty
+            ? Handler.HandleAsync(place.Catalog.Codec, actor, call.Message.Memory, context)
+            : new(FilterAsync(actor, context));
+
+    private Task<ReadOnlyMemory<byte>> FilterAsync(ReplicatedActor actor, ActorContext? context) =>
+        place.Host.Filters.IncomingAsync(
+            new ActorMessage(Kind.Actor, call.Name, Handler.Decode(place.Catalog.Codec, call.Message.Memory)),
+            () => Handler.HandleAsync(place.Catalog.Codec, actor, call.Message.Memory, context).AsTask());
 
     /// <summary>A new actor gets a new object, because its constructor may set the state.</summary>
     private ReplicatedActor Activate(ref ActorInstance? instance)

@@ -43,6 +43,7 @@ internal sealed class Queries(Workplace place, ActorStore store, int maxIdle)
             var job = new QueryJob(this, place, call, key, found)
             {
                 Pending = pending,
+                Position = store.Events.EndOf(key),
                 Version = store.Version,
                 Origin = (++_jobs, store.Time),
             };
@@ -70,6 +71,7 @@ internal sealed class Queries(Workplace place, ActorStore store, int maxIdle)
     {
         place.OnEnded(job);
         _pending--;
+        job.Outcome.Position = job.Position.ToMark();
         job.Pending.Answer(job.Outcome.ToByteArray());
         if (job is { Kept: { } kept, Before: not null, Outcome.OutcomeCase: Outcome.OutcomeOneofCase.Result })
             _idle.Add(job.Key, kept);
@@ -84,6 +86,9 @@ internal sealed class Queries(Workplace place, ActorStore store, int maxIdle)
         : HandlerJob(place, call, key, found)
     {
         public required IPendingQuery Pending { get; init; }
+
+        /// <summary>The position among the actor's events of the state that the handler sees.</summary>
+        public EventPosition Position { get; init; }
 
         /// <summary>Its number on this node, and the log time of the state.</summary>
         public (long Number, TimeSpan Time) Origin { get; init; }

@@ -2,6 +2,8 @@ using System.Buffers;
 using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
+using Raft.Actors.Telemetry;
+using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
@@ -18,6 +20,13 @@ internal sealed class ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClien
     /// <summary>No handler has a type that ends like this, so every version refuses it.</summary>
     private const string TooLarge = "(too large)";
 
+    public ActorWatches Watches { get; init; } = new(int.MaxValue, () => TimeSpan.Zero);
+
+    public ActorFilters Filters { get; init; } = ActorFilters.None;
+
+    /// <summary>The group of all actors that this client is used for; null if the catalog knows where they are.</summary>
+    public int? Located { get; init; }
+
     public async Task<TResult> AskAsync<TActor, TResult>(
         string name, ICommand<TResult> command, IdempotencyKey? key, CancellationToken cancellationToken)
         where TActor : ReplicatedActor =>
@@ -31,6 +40,34 @@ internal sealed class ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClien
         string name, IQuery<TAnswer> query, ReadConsistency consistency, CancellationToken cancellationToken)
         where TActor : ReplicatedActor =>
         Read<TAnswer>(await CallAsync<TActor>(name, query, key: null, consistency, cancellationToken).ConfigureAwait(false));
+
+    /// <summary>A node of an earlier release names no position: its group has had no event yet.</summary>
+    public async Task<ActorReading<TAnswer>> ReadAsync<TActor, TAnswer>(
+        string name, IQuery<TAnswer> query, CancellationToken cancellationToken)
+        where TActor : ReplicatedActor
+    {
+        var call = catalog.KindOf(typeof(TActor)).CallOf(catalog.Codec, name, query);
+        var outcome = await Filters.OutgoingAsync(
+            new ActorMessage(typeof(TActor), name, query),
+            () => MeasureAsync(call, key: null, ReadConsistency.Linearizable, static (done, _) => done, cancellationToken),
+            isInHandler: false).ConfigureAwait(false);
+        return new(Read<TAnswer>(outcome.Result.Memory), outcome.Position?.ToPosition() ?? default);
+    }
+
+    public IAsyncEnumerable<ActorEvent<TEvent>> WatchAsync<TActor, TEvent>(
+        string name, EventPosition? after, CancellationToken cancellationToken)
+        where TActor : ReplicatedActor => Watches.WatchAsync<TActor, TEvent>(
+            () => CursorOf<TActor>(name, after), catalog.Codec, AskingFor<TActor>(name), cancellationToken);
+
+    public Task<EventPosition> GetPositionAsync<TActor>(string name, EventPosition? after, CancellationToken cancellationToken)
+        where TActor : ReplicatedActor =>
+        Watches.GetPositionAsync(CursorOf<TActor>(name, after), AskingFor<TActor>(name), cancellationToken);
+
+    public IAsyncEnumerable<string> ListAsync<TActor>(string prefix, string after, CancellationToken cancellationToken)
+        where TActor : ReplicatedActor => ActorListing.ListAsync(
+            Enumerable.Range(0, groups.Count).Select(Asking),
+            new ListActors { Kind = catalog.KindOf(typeof(TActor)).Name, Prefix = prefix, After = after },
+            cancellationToken);
 
     public async Task RaiseVersionAsync(CancellationToken cancellationToken)
     {
@@ -110,23 +147,37 @@ internal sealed class ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClien
         where TActor : ReplicatedActor
     {
         var call = catalog.KindOf(typeof(TActor)).CallOf(catalog.Codec, name, message);
-        return (AmbientCalls.Of(catalog) ?? this).CallAsync(call, key, consistency, cancellationToken);
+        var calls = AmbientCalls.Of(catalog) ?? this;
+        return Filters.IsEmpty
+            ? calls.CallAsync(call, key, consistency, cancellationToken)
+            : calls.CallThroughAsync(Filters, new(typeof(TActor), name, message), call, key, consistency, cancellationToken);
     }
 
     /// <summary>Sends a command, or a query if there is a consistency, and measures it.</summary>
-    public async Task<ReadOnlyMemory<byte>> CallAsync(
-        Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken)
+    public Task<ReadOnlyMemory<byte>> CallAsync(
+        Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken) =>
+        MeasureAsync(call, key, consistency, static (_, result) => result, cancellationToken);
+
+    private async Task<T> MeasureAsync<T>(
+        Call call,
+        IdempotencyKey? key,
+        ReadConsistency? consistency,
+        Func<Outcome, ReadOnlyMemory<byte>, T> pick,
+        CancellationToken cancellationToken)
     {
         var kind = catalog.Find(call.Kind)!;
         var group = GroupOf(call);
         var started = meter.Begin(kind, call, group, isCommand: consistency is null);
-        ReadOnlyMemory<byte> result;
+        if (consistency is not null && started.Span is { } span) call.Trace = Spans.ParentOf(span).Value;
+        T result;
         try
         {
             await ConfirmAsync(group, cancellationToken).ConfigureAwait(false);
-            result = Outcomes.ResultOf(consistency is { } recent
+            var answer = consistency is { } recent
                 ? (await QueryAsync(groups[group], call, recent, cancellationToken).ConfigureAwait(false)).Answer
-                : (await ProposeAsync(groups[group], call, key, cancellationToken).ConfigureAwait(false)).Result);
+                : (await ProposeAsync(groups[group], call, key, cancellationToken).ConfigureAwait(false)).Result;
+            var outcome = Outcome.Parser.ParseFrom(answer.Span);
+            result = pick(outcome, Outcomes.ResultOf(outcome));
         }
         catch (Exception e)
         {
@@ -152,11 +203,23 @@ internal sealed class ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClien
             : group.ProposeAsync(command.ToByteArray(), cancellationToken);
     }
 
+    private EventCursor CursorOf<TActor>(string name, EventPosition? after) =>
+        new(catalog.KindOf(typeof(TActor)).Name, name, after);
+
+    private AskGroup AskingFor<TActor>(string name) =>
+        Asking(GroupOf(new Call { Kind = catalog.KindOf(typeof(TActor)).Name, Name = name }));
+
+    private AskGroup Asking(int group) => async (query, stop) =>
+    {
+        await ConfirmAsync(group, stop).ConfigureAwait(false);
+        return (await groups[group].QueryAsync(query, ReadConsistency.Linearizable, stop).ConfigureAwait(false)).Answer;
+    };
+
     /// <summary>With another number of groups than the data has, the first group refuses.</summary>
     /// <exception cref="ActorDefinitionException">This process would look for such actors in the wrong groups.</exception>
     private int GroupOf(Call call) => catalog.Find(call.Kind)?.Misplaced is { } problem
         ? throw new ActorDefinitionException(problem)
-        : catalog.GroupOf(call.Kind, call.Name) % groups.Count;
+        : Located ?? (catalog.GroupOf(call.Kind, call.Name) % groups.Count);
 
     private T Read<T>(ReadOnlyMemory<byte> bytes) => catalog.Codec.Read<T>(new ReadOnlySequence<byte>(bytes));
 }

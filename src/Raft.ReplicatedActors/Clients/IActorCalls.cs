@@ -1,5 +1,6 @@
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
+using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Clients;
@@ -16,4 +17,19 @@ internal interface IActorCalls
     /// <exception cref="RaftClientException">The group did not answer.</exception>
     Task<ReadOnlyMemory<byte>> CallAsync(
         Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken);
+}
+
+/// <summary>Calls with the application's filters around them.</summary>
+internal static class FilteredCalls
+{
+    /// <summary>Apart from its callers, so that a call without filters allocates no closure.</summary>
+    public static Task<ReadOnlyMemory<byte>> CallThroughAsync(
+        this IActorCalls calls,
+        ActorFilters filters,
+        ActorMessage message,
+        Call call,
+        IdempotencyKey? key,
+        ReadConsistency? consistency,
+        CancellationToken cancellationToken) => filters.OutgoingAsync(
+            message, () => calls.CallAsync(call, key, consistency, cancellationToken), isInHandler: calls is not ActorClient);
 }

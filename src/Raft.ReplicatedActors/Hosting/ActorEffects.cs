@@ -1,4 +1,7 @@
+using System.Diagnostics;
 using Raft.Actors.Effects;
+using Raft.Actors.Protocol;
+using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
@@ -19,7 +22,15 @@ internal sealed class ActorEffects(
     Action<Call, string> onLost)
 {
     /// <summary>Delivers an effect of a group.</summary>
-    public Task DeliverAsync(int group, Effect effect, CancellationToken cancellationToken)
+    public async Task DeliverAsync(int group, Effect effect, CancellationToken cancellationToken)
+    {
+        var parsed = ActorEffect.Parser.ParseFrom(effect.Payload.Span);
+        using var span = Spans.Start("raft.actor.deliver", ActivityKind.Consumer, Spans.Context(new TraceParent(parsed.Trace)));
+        if (span is not null) Activity.Current = span;
+        await DeliverAsync(group, effect, parsed, cancellationToken).ConfigureAwait(false);
+    }
+
+    private Task DeliverAsync(int group, Effect effect, ActorEffect parsed, CancellationToken cancellationToken)
     {
         if (catalog.CommandOf(group, effect) is { } command)
         {
@@ -27,7 +38,6 @@ internal sealed class ActorEffects(
             return SendAsync(command, cancellationToken);
         }
 
-        var parsed = ActorEffect.Parser.ParseFrom(effect.Payload.Span);
         return receivers.TryGetValue(parsed.Emitted, out var receiver)
             ? receiver.Deliver(services, catalog.Codec, parsed.Payload.Memory, effect.Id, cancellationToken)
             : throw new ActorDefinitionException(

@@ -8,6 +8,7 @@ using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Inspection;
+using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Hosting;
@@ -28,6 +29,9 @@ internal sealed class HostedActors : IExtension
         _access = _named.ToDictionary(actors => actors.Key, actors => new Lazy<Access>(() => Open(actors.Value)));
     }
 
+    private IServiceProvider Services =>
+        ((ServiceProviderDependencyResolver)DependencyResolver.For(_system).Resolver).ServiceProvider;
+
     public static HostedActors Get(ActorSystem system) => system.WithExtension<HostedActors, Provider>();
 
     /// <summary>Returns the client of the actors with this name, or of the only ones.</summary>
@@ -46,7 +50,7 @@ internal sealed class HostedActors : IExtension
     /// <exception cref="ActorDefinitionException">The journal does not fit the options, or an actor lacks a service.</exception>
     public async Task StartAsync()
     {
-        var services = ((ServiceProviderDependencyResolver)DependencyResolver.For(_system).Resolver).ServiceProvider;
+        var services = Services;
         var log = ActorLog.Of(services);
         foreach (var actors in _named.Values)
         {
@@ -121,7 +125,11 @@ internal sealed class HostedActors : IExtension
         _system.RegisterOnTermination(meter.Dispose);
         _system.ActorOf(Props.Create(() => new CallReporter(meter)), CallReporter.NameOf(actors.Name));
         return new Access(
-            new ActorClient(actors.Catalog, clients, meter, actors.Count),
+            new ActorClient(actors.Catalog, clients, meter, actors.Count)
+            {
+                Watches = ActorWatches.For(group.Settings.Client, () => _system.Scheduler.MonotonicClock),
+                Filters = new ActorFilters(() => Services.GetServices<IActorFilter>()),
+            },
             new ActorInspector(actors.Catalog, names, clients, new CallsOfProcesses(group, actors.Name).GetAsync));
     }
 

@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Raft.Actors.Hosting;
 using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Inspection;
+using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Workers;
@@ -59,17 +60,21 @@ public static class ReplicatedActorsExtensions
 
     /// <summary>
     /// Registers <see cref="IActorClient"/> and <see cref="ActorInspector"/> for the actors of <c>WithReplicatedActors</c>, keyed
-    /// by their name; and without a key, for an application that uses it once.
+    /// by their name; and without a key, for an application that uses it once. <c>WithReplicatedActorsClient</c> gives only
+    /// the client.
     /// </summary>
     /// <param name="services">The application's services. <c>AddAkka</c> may come before or after.</param>
     public static IServiceCollection AddReplicatedActors(this IServiceCollection services)
     {
-        services.TryAddKeyedSingleton(KeyedService.AnyKey, (provider, key) => HostedIn(provider).GetClient($"{key}"));
+        services.TryAddKeyedSingleton(KeyedService.AnyKey, (provider, key) => ClientIn(provider, $"{key}"));
         services.TryAddKeyedSingleton(KeyedService.AnyKey, (provider, key) => HostedIn(provider).GetInspector($"{key}"));
-        services.TryAddSingleton(provider => HostedIn(provider).GetClient(name: null));
+        services.TryAddSingleton(provider => ClientIn(provider, name: null));
         services.TryAddSingleton(provider => HostedIn(provider).GetInspector(name: null));
         return services;
     }
+
+    private static IActorClient ClientIn(IServiceProvider provider, string? name) =>
+        ConnectedActors.Get(provider.GetRequiredService<ActorSystem>()).Find(name) ?? HostedIn(provider).GetClient(name);
 
     private static HostedActors HostedIn(IServiceProvider provider) =>
         HostedActors.Get(provider.GetRequiredService<ActorSystem>());
@@ -88,6 +93,7 @@ public static class ReplicatedActorsExtensions
             OnLost = (call, why) => ActorLog.MessageLost(log, ActorKey.Of(call.Kind, call.Name), call.Type, why),
             Calls = () => HostedActors.Get(system).GetCalls(actors.Name),
             Services = services,
+            Filters = new ActorFilters(services.GetServices<IActorFilter>),
             HandlerTimeout = options.HandlerTimeout,
         };
         return new ActorStateMachine(

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Raft.Actors.Configuration;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Workers;
@@ -48,6 +49,23 @@ public sealed class ReplicatedActorsOptions
     /// what the actors answered. One takes 48 bytes. Default 10,000; 0 for none.
     /// </summary>
     public int RecentCommands { get; set; } = 10_000;
+
+    /// <summary>
+    /// Maximum size of one actor's state in bytes. A command that makes it grow beyond this fails. Default and maximum 64 MiB.
+    /// The limit of a whole group is <c>raft.max-state-bytes</c>.
+    /// </summary>
+    public int MaxStateBytes { get; set; } = Changes.MaxBytes;
+
+    /// <summary>The number of newest events that each actor keeps for subscribers. Default 10,000.</summary>
+    public int KeptEvents { get; set; } = EventLimits.Default.Count;
+
+    /// <summary>
+    /// Maximum size of the events that each actor keeps, from 1 KiB to 64 MiB; each counts 128 bytes more. Default 4 MiB.
+    /// </summary>
+    public int KeptEventBytes { get; set; } = EventLimits.Default.Bytes;
+
+    /// <summary>How long an actor keeps an event, in log time, also after the actor is deleted. Default one day.</summary>
+    public TimeSpan KeepEventsFor { get; set; } = EventLimits.Default.Age;
 
     /// <summary>
     /// Writes messages, results and states. It can't change later, unless the new one reads what the old one wrote. Default:
@@ -138,5 +156,11 @@ public sealed class ReplicatedActorsOptions
         : _kinds.Values.FirstOrDefault(kind => kind.Placement is null && kind.Handlers.Any(h => h.IsTransaction)) is { } unplaced
             ? throw new ActorDefinitionException(
                 $"{unplaced.Actor.Name} has a [Transaction], so it needs a placement: call PlaceBy<{unplaced.Actor.Name}>(…).")
-        : new ActorCatalog(_kinds.Values, Codec, Groups, Version);
+        : MaxStateBytes is < 1 or > Changes.MaxBytes
+            ? throw new ActorDefinitionException($"MaxStateBytes is {MaxStateBytes}; use 1 to {Changes.MaxBytes}.")
+        : new ActorCatalog(_kinds.Values, Codec, Groups, Version)
+        {
+            Events = new EventLimits(KeptEvents, KeptEventBytes, KeepEventsFor).Checked(),
+            MaxStateBytes = MaxStateBytes,
+        };
 }

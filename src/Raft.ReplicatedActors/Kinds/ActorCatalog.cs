@@ -1,5 +1,6 @@
 using Raft.Actors.Effects;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Kinds;
@@ -24,6 +25,11 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
     public int Groups => groups;
 
     public int Version => version;
+
+    public EventLimits Events { get; init; } = EventLimits.Default;
+
+    /// <summary>The size beyond which no state grows.</summary>
+    public int MaxStateBytes { get; init; } = int.MaxValue;
 
     /// <summary>Returns a command of the program, without its content.</summary>
     public ActorCommand NewCommand() => new() { Groups = groups, Version = version };

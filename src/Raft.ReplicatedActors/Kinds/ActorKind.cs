@@ -54,6 +54,10 @@ internal sealed class ActorKind
         return kind;
     }
 
+    /// <summary>The kind in a process that only sends messages, and may lack what the actor's constructor needs.</summary>
+    /// <exception cref="ActorDefinitionException">The class can't be used.</exception>
+    public static ActorKind ForClient(Type actor) => new(actor);
+
     /// <summary>Returns a message to an actor of this kind, as it is in the log.</summary>
     /// <exception cref="ActorDefinitionException">The actor does not handle such messages.</exception>
     public Call CallOf(IRaftCodec codec, string name, object message)

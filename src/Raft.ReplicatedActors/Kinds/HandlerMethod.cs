@@ -14,6 +14,9 @@ internal sealed class HandlerMethod(MethodInfo method)
 
     public bool IsTransaction { get; } = method.IsDefined(typeof(TransactionAttribute));
 
+    public bool FreesSpace => method.IsDefined(typeof(FreesSpaceAttribute))
+        || method.GetParameters()[0].ParameterType.IsDefined(typeof(FreesSpaceAttribute));
+
     public bool NeedsContext => _others.Length > 0;
 
     /// <summary>What the method returns, or what its task has; <c>void</c> for nothing.</summary>

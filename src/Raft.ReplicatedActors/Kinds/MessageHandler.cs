@@ -20,6 +20,8 @@ internal abstract class MessageHandler(string name, int since, HandlerMethod met
 
     public bool NeedsContext { get; } = method.NeedsContext;
 
+    public bool FreesSpace { get; } = method.FreesSpace;
+
     /// <summary>Whether it takes commands; otherwise it takes queries.</summary>
     public abstract bool IsCommand { get; }
 
@@ -28,6 +30,9 @@ internal abstract class MessageHandler(string name, int since, HandlerMethod met
 
     /// <summary>Writes a message that the handler takes.</summary>
     public abstract ReadOnlyMemory<byte> Encode(IRaftCodec codec, object message);
+
+    /// <summary>Reads a message that the handler takes.</summary>
+    public abstract object Decode(IRaftCodec codec, ReadOnlyMemory<byte> message);
 
     /// <summary>Handles a message, unless <see cref="IsAsynchronous"/>.</summary>
     /// <param name="codec">Reads the message and writes the result.</param>
@@ -65,6 +70,8 @@ internal sealed class MessageHandler<TActor, TMessage, TResult>(string name, int
         typeof(TResult) == typeof(NoResult) ? [typeof(TMessage)] : [typeof(TMessage), typeof(TResult)];
 
     public override ReadOnlyMemory<byte> Encode(IRaftCodec codec, object message) => codec.Write((TMessage)message);
+
+    public override object Decode(IRaftCodec codec, ReadOnlyMemory<byte> message) => Read(codec, message)!;
 
     public override ReadOnlyMemory<byte> Handle(
         IRaftCodec codec, ReplicatedActor actor, ReadOnlyMemory<byte> message, ActorContext? context)

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Google.Protobuf;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
@@ -11,14 +12,23 @@ namespace Raft.ReplicatedActors.Machine;
 /// <param name="recent">Keeps the newest commands for operators.</param>
 internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
 {
+    /// <summary>About what an actor takes besides its state, for the quota.</summary>
+    private const int ActorOverhead = 128;
+
     /// <summary>A date further ahead came from a wrong clock. To keep it would stop the group's time until then.</summary>
     private const long MaxTicksAhead = TimeSpan.TicksPerHour;
 
     private long _date;
+    private EventLogs? _events;
 
     public StoredActors Actors { get; } = new();
 
     public Attempts Attempts { get; } = new();
+
+    public EventLogs Events => _events ??= new EventLogs(key => Actors.Find(key) is not null);
+
+    /// <summary>The size of all states and events.</summary>
+    public long Bytes => Actors.Kinds.Values.Sum(kind => kind.Bytes + (ActorOverhead * kind.Actors)) + Events.Bytes;
 
     public ReceivedMessages Received { get; } = new();
 
@@ -77,12 +87,13 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
         if (Groups == catalog.Groups) Placement.OnStored(kind, name);
     }
 
-    public IStateCapture Capture() => new ActorsCapture(Header(), Actors.Capture(Write));
+    public IStateCapture Capture() => new ActorsCapture(Header(), Actors.Capture(Write), Events);
 
     /// <summary>Captures what is equal on all replicas: not the actors that no decision has changed.</summary>
     public IStateCapture CaptureDecided() => new ActorsCapture(
         Header(),
-        Actors.Capture(static (snapshot, key, record) => record.Revision == 0 ? key.Length : Write(snapshot, key, record)));
+        Actors.Capture(static (snapshot, key, record) => record.Revision == 0 ? key.Length : Write(snapshot, key, record)),
+        Events);
 
     /// <inheritdoc cref="ICapturingStateMachine.RestoreNext"/>
     /// <exception cref="FormatException">The bytes are no snapshot of actors.</exception>
@@ -91,6 +102,7 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
         if (isFirst)
         {
             Actors.Clear();
+            Events.Clear();
             recent.Clear();
             Restore(new SnapshotHeader());
             (Groups, Version, Newest) = (0, 0, default);
@@ -104,6 +116,12 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
 
         while (Version > 0 && SnapshotRecords.TryRead(StoredActor.Parser, ref snapshot, out var actor))
         {
+            if (actor.Events is { } events)
+            {
+                Events.Restore(actor.Key, events);
+                continue;
+            }
+
             var (kind, name) = ActorKey.Parse(actor.Key);
             Actors.Set(kind, actor.Key, RecordOf(actor));
             OnCreated(kind, name);
@@ -134,6 +152,7 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
         Calls.Restore(header);
         Attempts.Restore(header.Attempts);
         _date = header.Date;
+        Events.Restore(header);
     }
 
     private static int Write(IBufferWriter<byte> snapshot, string key, ActorRecord record)
@@ -160,18 +179,25 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
         return new ActorRecord(actor.State.Memory, reminders) { Revision = actor.Revision };
     }
 
-    /// <summary>The header, and then the actors.</summary>
-    private sealed class ActorsCapture(SnapshotHeader? header, IStateCapture actors) : IStateCapture
+    /// <summary>The header, the actors, and their events.</summary>
+    private sealed class ActorsCapture(SnapshotHeader? header, IStateCapture actors, EventLogs events) : IStateCapture
     {
+        private readonly IStateCapture _events = events.Capture(header);
         private SnapshotHeader? _header = header;
+        private bool _hasActors = true;
 
         public bool WriteNext(IBufferWriter<byte> snapshot, int bytes)
         {
             if (_header is not null) SnapshotRecords.Write(snapshot, _header);
             _header = null;
-            return actors.WriteNext(snapshot, bytes);
+            _hasActors = _hasActors && actors.WriteNext(snapshot, bytes);
+            return _hasActors || _events.WriteNext(snapshot, bytes);
         }
 
-        public void Dispose() => actors.Dispose();
+        public void Dispose()
+        {
+            actors.Dispose();
+            _events.Dispose();
+        }
     }
 }

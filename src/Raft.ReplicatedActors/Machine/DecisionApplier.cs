@@ -28,6 +28,7 @@ internal sealed class DecisionApplier(ActorStore store, ActorCatalog catalog)
         var decision = entry.BytesInParts == 0 ? entry : Assemble(entry);
         store.Parts.Clear();
         store.Calls.Expire(context.Time);
+        store.Events.Expire(context.Time);
         answer = default;
         if (decision is not { Changes.Count: > 0 } || decision.Term != context.Term.Value || !HasBases(decision))
         {
@@ -108,11 +109,13 @@ internal sealed class DecisionApplier(ActorStore store, ActorCatalog catalog)
         }
 
         record = Perform(context, change, Revise(change, record));
+        if (change.Events is { } events) store.Events.Publish(key, events, context);
         store.Newest = (key, change.IsDeleted ? null : record);
         if (change.IsDeleted)
         {
             foreach (var reminder in record.Reminders ?? []) context.Withdraw(reminder.Effect);
             store.Actors.Remove(change.Kind, key);
+            store.Events.OnDeleted(key);
             return;
         }
 

@@ -28,6 +28,32 @@ internal sealed class PlacementCheck(ActorCatalog catalog, int? group)
             : $"The sender and the leader of group {group} place {ActorKey.Of(call.Kind, call.Name)} differently: all processes "
                 + $"need the same PlaceBy<{kind.Actor.Name}>.");
 
+    /// <summary>Tells a client that is no node where an actor is.</summary>
+    /// <param name="actor">The actor.</param>
+    /// <param name="groups">The number of groups in the data; 0 if there is none yet.</param>
+    /// <param name="version">The version of the group.</param>
+    public ActorLocation Locate(LocateActor actor, int groups, int version)
+    {
+        var kind = catalog.Find(actor.Kind);
+        var location = new ActorLocation
+        {
+            Groups = groups == catalog.Groups && kind?.Misplaced is null ? groups : 0,
+            Version = version,
+            IsKnown = kind is not null,
+            IsPlaced = kind?.Placement is not null,
+        };
+        try
+        {
+            if (actor.Name.Length > 0) location.Group = catalog.GroupOf(actor.Kind, actor.Name);
+        }
+        catch (ActorRefusedException e)
+        {
+            location.Refused = e.Message;
+        }
+
+        return location;
+    }
+
     private bool IsHere(string kind, string name)
     {
         try

@@ -11,12 +11,13 @@ internal static class ReplicatedActorsArrows
         (Arrows.Root, []),
         ("Protocol", [Arrows.Root]),
         ("States", [Arrows.Root]),
-        ("Kinds", [Arrows.Root, "Protocol", "States"]),
-        ("Machine", [Arrows.Root, "Protocol", "States", "Kinds"]),
-        ("Clients", [Arrows.Root, "Protocol", "Kinds"]),
-        ("Activations", [Arrows.Root, "Protocol", "States", "Kinds", "Machine", "Clients"]),
+        ("Events", [Arrows.Root, "Protocol"]),
+        ("Kinds", [Arrows.Root, "Protocol", "States", "Events"]),
+        ("Machine", [Arrows.Root, "Protocol", "States", "Events", "Kinds"]),
+        ("Clients", [Arrows.Root, "Protocol", "Events", "Kinds"]),
+        ("Activations", [Arrows.Root, "Protocol", "States", "Events", "Kinds", "Machine", "Clients"]),
         ("Workers", [Arrows.Root, "Protocol", "Kinds", "Activations"]),
         ("Inspection", [Arrows.Root, "Protocol", "Kinds", "Clients"]),
-        ("Hosting", [Arrows.Root, "Protocol", "Kinds", "Machine", "Clients", "Activations", "Workers", "Inspection"]),
+        ("Hosting", [Arrows.Root, "Protocol", "Events", "Kinds", "Machine", "Clients", "Activations", "Workers", "Inspection"]),
     ]);
 }

@@ -44,6 +44,8 @@ internal sealed class Shop : IAsyncDisposable
 
     public string PathOf(string name) => Path.Combine(_root, name);
 
+    public string MemberOf(string node) => $"{node}=127.0.0.1:{_firstPort + node[1] - '1'}";
+
     /// <summary>An address of n1: <c>/one</c> has one group, and <c>/plain</c> allows no changes.</summary>
     public string Url(string path = "/raft") => _nodes["n1"].Urls.Single() + path;
 
@@ -114,7 +116,7 @@ internal sealed class Shop : IAsyncDisposable
     {
         void Configure(RaftOptions raft)
         {
-            (raft.NodeId, raft.Members) = (node, [.. members.Select(m => $"{m}=127.0.0.1:{_firstPort + m[1] - '1'}")]);
+            (raft.NodeId, raft.Members) = (node, [.. members.Select(MemberOf)]);
             Options(raft);
         }
 
@@ -147,6 +149,9 @@ internal sealed class Shop : IAsyncDisposable
 /// <summary>Gives a till a coin, which it passes on so many times. The last till keeps it.</summary>
 public sealed record Pass(int Times) : ICommand<int>;
 
+/// <summary>A command that the till publishes.</summary>
+public sealed record Label(string Text) : ICommand;
+
 public sealed record CountCoins : IQuery<int>;
 
 public sealed record TillState(int Coins = 0);
@@ -159,6 +164,10 @@ public sealed class Till : ReplicatedActor<TillState>
         else context.Tell<Till>($"{pass.Times - 1}", new Pass(pass.Times - 1));
         return State.Coins;
     }
+
+#pragma warning disable CA1822 // A handler can't be static.
+    public void Handle(Label label, ActorContext context) => context.Publish(label);
+#pragma warning restore CA1822
 
     public int Handle(CountCoins query) => State.Coins;
 }

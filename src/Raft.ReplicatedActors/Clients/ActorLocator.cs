@@ -1,0 +1,83 @@
+using System.Collections.Concurrent;
+using Google.Protobuf;
+using Raft.Actors.Clients;
+using Raft.Actors.Groups;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Clients;
+
+/// <summary>
+/// Learns from the first group where the actors are. So a client that is no node needs neither the number of groups nor the
+/// placement, and can't get them wrong. Neither ever changes. Thread-safe.
+/// </summary>
+/// <param name="service">The name of the replicated actors.</param>
+/// <param name="ask">Asks the first group.</param>
+/// <param name="startTimeout">How long a call waits until the nodes have started a new service.</param>
+/// <param name="clock">A clock of this process that never goes back.</param>
+internal sealed class ActorLocator(string service, AskGroup ask, TimeSpan startTimeout, Func<TimeSpan> clock)
+{
+    private const int MaxPlaced = 100_000;
+
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
+
+    private readonly ConcurrentDictionary<string, ActorLocation> _kinds = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<(string Kind, string Name), int> _placed = new();
+    private int _added;
+
+    /// <summary>Returns what all actors of a kind have in common.</summary>
+    /// <exception cref="ActorDefinitionException">The nodes don't have the kind.</exception>
+    public async ValueTask<ActorLocation> LayoutOfAsync(string kind, CancellationToken cancellationToken) =>
+        _kinds.TryGetValue(kind, out var known)
+            ? known
+            : _kinds[kind] = await LocateAsync(kind, name: "", cancellationToken).ConfigureAwait(false);
+
+    /// <summary>Returns the number of the group that has an actor.</summary>
+    /// <exception cref="ActorDefinitionException">The nodes don't have the kind.</exception>
+    /// <exception cref="ActorRefusedException">The name has no placement key.</exception>
+    public async ValueTask<int> GroupOfAsync(string kind, string name, CancellationToken cancellationToken)
+    {
+        var layout = await LayoutOfAsync(kind, cancellationToken).ConfigureAwait(false);
+        if (!layout.IsPlaced) return ActorKey.GroupOf(kind, name, layout.Groups);
+        if (_placed.TryGetValue((kind, name), out var group)) return group;
+        var location = await LocateAsync(kind, name, cancellationToken).ConfigureAwait(false);
+        if (location.Refused.Length > 0) throw new ActorRefusedException(location.Refused);
+        if (Interlocked.Increment(ref _added) % MaxPlaced == 0) _placed.Clear();
+        return _placed[(kind, name)] = location.Group;
+    }
+
+    private async Task<ActorLocation> LocateAsync(string kind, string name, CancellationToken cancellationToken)
+    {
+        var query = new ActorQuery { Locate = new LocateActor { Kind = kind, Name = name } }.ToByteArray();
+        var began = clock();
+        do
+        {
+            var location = ActorLocation.Parser.ParseFrom((await AskAsync(query, cancellationToken).ConfigureAwait(false)).Span);
+            if (!location.IsKnown)
+                throw new ActorDefinitionException($"The nodes of {service} have no actors of the kind {kind}: add it there.");
+            if (location.Groups > 0) return location;
+            await Pause.ForAsync(RetryPause, cancellationToken).ConfigureAwait(false);
+        }
+        while (clock() - began < startTimeout);
+
+        throw new RaftUnavailableException($"The nodes have not started the replicated actors {service} yet; nothing was done.");
+    }
+
+    private async Task<ReadOnlyMemory<byte>> AskAsync(byte[] query, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ask(query, cancellationToken).ConfigureAwait(false);
+        }
+        catch (RaftUnavailableException e) when (_kinds.IsEmpty)
+        {
+            throw new RaftUnavailableException(
+                $"{e.Message} This client has not reached the replicated actors {service} yet. Check their name, the name of "
+                + "the ActorSystem, the contacts and the certificates, and that the nodes can connect to this process.");
+        }
+        catch (RequestRefusedException)
+        {
+            throw new RequestRefusedException(
+                $"The nodes of {service} run a release that serves no clients outside the nodes. Upgrade them first.");
+        }
+    }
+}

@@ -1,0 +1,86 @@
+using System.Runtime.CompilerServices;
+using Raft.Actors.Clients;
+using Raft.Actors.Configuration;
+using Raft.Actors.Groups;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Events;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Clients;
+
+/// <summary>Asks a group a linearizable query.</summary>
+internal delegate Task<ReadOnlyMemory<byte>> AskGroup(ReadOnlyMemory<byte> query, CancellationToken cancellationToken);
+
+/// <summary>The subscriptions of this process. Each asks for more events when its reader has taken the last ones.</summary>
+/// <param name="max">The maximum number of subscriptions.</param>
+/// <param name="clock">A clock of this process that never goes back.</param>
+internal sealed class ActorWatches(int max, Func<TimeSpan> clock)
+{
+    /// <summary>How long a subscription waits for its group. A restored cluster never answers its former clients.</summary>
+    private static readonly TimeSpan MaxOutage = TimeSpan.FromMinutes(5);
+
+    /// <summary>How long a node holds a query. A leader that is cut off without knowing it delays events no longer.</summary>
+    private static readonly TimeSpan Wait = TimeSpan.FromSeconds(5);
+
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
+
+    private int _open;
+
+    /// <summary>Subscriptions leave half of a client's requests to calls.</summary>
+    public static ActorWatches For(ClientSettings client, Func<TimeSpan> clock) =>
+        new(Math.Max(1, client.MaxPendingRequests / 2), clock);
+
+    /// <inheritdoc cref="IActorClient.GetPositionAsync{TActor}"/>
+    public async Task<EventPosition> GetPositionAsync(EventCursor cursor, AskGroup ask, CancellationToken cancellationToken)
+    {
+        if (Volatile.Read(ref _open) >= max) throw TooMany();
+        cursor.OnAnswer(await ask(cursor.NextQuery(TimeSpan.Zero, isCheck: true), cancellationToken).ConfigureAwait(false));
+        return cursor.Position!.Value;
+    }
+
+    /// <inheritdoc cref="IActorClient.WatchAsync{TActor,TEvent}"/>
+    public async IAsyncEnumerable<ActorEvent<TEvent>> WatchAsync<TActor, TEvent>(
+        Func<EventCursor> begin, IRaftCodec codec, AskGroup ask, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (Interlocked.Increment(ref _open) > max) throw TooMany();
+            var cursor = begin();
+            while (true)
+            {
+                foreach (var stored in cursor.OnAnswer(await PollAsync(cursor, ask, cancellationToken).ConfigureAwait(false)))
+                {
+                    cancellationToken.ThrowIfCancellationRequested();
+                    if (EventReader<TActor, TEvent>.TryRead(codec, stored.Event, out var read))
+                        yield return new ActorEvent<TEvent>(read, stored.Mark.ToPosition());
+                }
+            }
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _open);
+        }
+    }
+
+    /// <summary>Without a position there is no second try: the subscriber would not learn that it began late.</summary>
+    private async Task<ReadOnlyMemory<byte>> PollAsync(EventCursor cursor, AskGroup ask, CancellationToken cancellationToken)
+    {
+        var began = clock();
+        while (true)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            try
+            {
+                return await ask(cursor.NextQuery(Wait), cancellationToken).ConfigureAwait(false);
+            }
+            catch (RaftClientException e)
+                when (e is not RequestRefusedException && cursor.Position is not null && clock() - began < MaxOutage)
+            {
+                await Pause.ForAsync(RetryPause, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private OverloadedException TooMany() => new(
+        $"This process has {max} subscriptions, its limit. End some, or raise raft.client.max-pending-requests.");
+}

@@ -1,0 +1,143 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using Raft.Actors.Clients;
+using Raft.Actors.Configuration;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Events;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Clients;
+
+/// <summary>
+/// The client of a process that is no node. It learns each class of actors at its first use, without creating one, and its
+/// commands have the nodes' number of groups and version, so it can't start a group with wrong ones.
+/// </summary>
+internal sealed class RemoteActorClient : IActorClient, IDisposable
+{
+    private readonly ConcurrentDictionary<int, Lazy<IRaftClient>> _groups = new();
+    private readonly ConcurrentDictionary<Type, Lazy<KindClients>> _kinds = new();
+    private readonly string _service;
+    private readonly Func<string, IRaftClient> _connect;
+    private readonly Func<TimeSpan> _clock;
+    private readonly ActorLocator _locator;
+    private readonly ActorWatches _watches;
+
+    /// <param name="service">The name of the replicated actors.</param>
+    /// <param name="connect">Creates the client of the Raft group with a name.</param>
+    /// <param name="settings">The settings of those clients.</param>
+    /// <param name="clock">A clock of this process that never goes back.</param>
+    public RemoteActorClient(string service, Func<string, IRaftClient> connect, ClientSettings settings, Func<TimeSpan> clock)
+    {
+        (_service, _connect, _clock) = (service, connect, clock);
+        _locator = new ActorLocator(service, Asking(group: 0), settings.RequestTimeout, clock);
+        _watches = ActorWatches.For(settings, clock);
+    }
+
+    public required IRaftCodec Codec { get; init; }
+
+    public required ActorFilters Filters { get; init; }
+
+    public async Task<TResult> AskAsync<TActor, TResult>(
+        string name, ICommand<TResult> command, IdempotencyKey? key, CancellationToken cancellationToken)
+        where TActor : ReplicatedActor
+    {
+        var client = await ClientOfAsync<TActor>(name, cancellationToken).ConfigureAwait(false);
+        return await client.AskAsync<TActor, TResult>(name, command, key, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async Task TellAsync<TActor>(string name, ICommand command, IdempotencyKey? key, CancellationToken cancellationToken)
+        where TActor : ReplicatedActor
+    {
+        var client = await ClientOfAsync<TActor>(name, cancellationToken).ConfigureAwait(false);
+        await client.TellAsync<TActor>(name, command, key, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async Task<TAnswer> QueryAsync<TActor, TAnswer>(
+        string name, IQuery<TAnswer> query, ReadConsistency consistency, CancellationToken cancellationToken)
+        where TActor : ReplicatedActor
+    {
+        var client = await ClientOfAsync<TActor>(name, cancellationToken).ConfigureAwait(false);
+        return await client.QueryAsync<TActor, TAnswer>(name, query, consistency, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async Task<ActorReading<TAnswer>> ReadAsync<TActor, TAnswer>(
+        string name, IQuery<TAnswer> query, CancellationToken cancellationToken)
+        where TActor : ReplicatedActor
+    {
+        var client = await ClientOfAsync<TActor>(name, cancellationToken).ConfigureAwait(false);
+        return await client.ReadAsync<TActor, TAnswer>(name, query, cancellationToken).ConfigureAwait(false);
+    }
+
+    public Task<EventPosition> GetPositionAsync<TActor>(string name, EventPosition? after, CancellationToken cancellationToken)
+        where TActor : ReplicatedActor =>
+        _watches.GetPositionAsync(new EventCursor(Kind<TActor>.Name, name, after), AskingFor<TActor>(name), cancellationToken);
+
+    public IAsyncEnumerable<ActorEvent<TEvent>> WatchAsync<TActor, TEvent>(
+        string name, EventPosition? after, CancellationToken cancellationToken)
+        where TActor : ReplicatedActor => _watches.WatchAsync<TActor, TEvent>(
+            () => new EventCursor(Kind<TActor>.Name, name, after),
+            new ActorCatalog([], Codec, groups: 0, version: 0).Codec,
+            AskingFor<TActor>(name),
+            cancellationToken);
+
+    public async IAsyncEnumerable<string> ListAsync<TActor>(
+        string prefix, string after, [EnumeratorCancellation] CancellationToken cancellationToken)
+        where TActor : ReplicatedActor
+    {
+        var layout = await _locator.LayoutOfAsync(Kind<TActor>.Name, cancellationToken).ConfigureAwait(false);
+        var list = new ListActors { Kind = Kind<TActor>.Name, Prefix = prefix, After = after };
+        var names = ActorListing.ListAsync(Enumerable.Range(0, layout.Groups).Select(Asking), list, cancellationToken);
+        await foreach (var name in names.ConfigureAwait(false)) yield return name;
+    }
+
+    public Task RaiseVersionAsync(CancellationToken cancellationToken) => throw new NotSupportedException(
+        "A client does not know the version of the nodes' program. Call RaiseVersionAsync in the process of a node.");
+
+    /// <summary>The clients of the groups stop with their ActorSystem.</summary>
+    public void Dispose()
+    {
+        foreach (var kind in _kinds.Values.Where(kind => kind.IsValueCreated)) kind.Value.Meter.Dispose();
+    }
+
+    private AskGroup Asking(int group) => async (query, cancellationToken) =>
+        (await Group(group).QueryAsync(query, ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false)).Answer;
+
+    /// <summary>A subscription repeats its query, and so also waits for a service that is not reachable yet.</summary>
+    private AskGroup AskingFor<TActor>(string name) => async (query, cancellationToken) =>
+    {
+        var group = await _locator.GroupOfAsync(Kind<TActor>.Name, name, cancellationToken).ConfigureAwait(false);
+        return await Asking(group)(query, cancellationToken).ConfigureAwait(false);
+    };
+
+    private async ValueTask<ActorClient> ClientOfAsync<TActor>(string name, CancellationToken cancellationToken)
+    {
+        var layout = await _locator.LayoutOfAsync(Kind<TActor>.Name, cancellationToken).ConfigureAwait(false);
+        var group = await _locator.GroupOfAsync(Kind<TActor>.Name, name, cancellationToken).ConfigureAwait(false);
+        return _kinds.GetOrAdd(typeof(TActor), (actor, known) => new(() => Open(actor, known)), layout).Value.OfGroups[group];
+    }
+
+    private KindClients Open(Type actor, ActorLocation layout)
+    {
+        var catalog = new ActorCatalog([ActorKind.ForClient(actor)], Codec, layout.Groups, layout.Version);
+        int[] numbers = [.. Enumerable.Range(0, layout.Groups)];
+        IRaftClient[] groups = [.. numbers.Select(Group)];
+        var count = new GroupCount(layout.Groups);
+        foreach (var group in numbers) count.OnStored(group, layout.Groups);
+        var meter = new CallMeter(catalog, [.. numbers.Select(NameOf)], node: "", _clock);
+        ActorClient ClientOf(int group) => new(catalog, groups, meter, count) { Located = group, Filters = Filters };
+        return new KindClients([.. numbers.Select(ClientOf)], meter);
+    }
+
+    private string NameOf(int group) => $"{_service}-{group}";
+
+    private IRaftClient Group(int group) => _groups.GetOrAdd(group, number => new(() => _connect(NameOf(number)))).Value;
+
+    private sealed record KindClients(ActorClient[] OfGroups, CallMeter Meter);
+
+    private static class Kind<TActor>
+    {
+        public static readonly string Name = StoredNameAttribute.Of(typeof(TActor));
+    }
+}

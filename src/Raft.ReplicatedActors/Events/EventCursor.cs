@@ -1,0 +1,48 @@
+using Google.Protobuf;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Events;
+
+/// <summary>
+/// Where a subscriber is among the events of an actor. It asks one linearizable query at a time; one that fails can be asked
+/// again. Pure.
+/// </summary>
+/// <param name="kind">The actor's kind.</param>
+/// <param name="name">The actor's name.</param>
+/// <param name="after">The position to begin at; null for the one at which the first query finds the actor.</param>
+internal sealed class EventCursor(string kind, string name, EventPosition? after)
+{
+    /// <summary>The position after the events that were returned; null until it is known.</summary>
+    public EventPosition? Position { get; private set; } = after;
+
+    /// <summary>Returns the next query.</summary>
+    /// <param name="wait">How long the node may wait for an event.</param>
+    /// <param name="isCheck">Whether to ask for no events, only whether the position is valid.</param>
+    public byte[] NextQuery(TimeSpan wait, bool isCheck = false) => new ActorQuery
+    {
+        Poll = new PollEvents
+        {
+            Kind = kind,
+            Name = name,
+            After = Position?.ToMark(),
+
+            // If the answer were lost, the repeated query would begin later, and miss what was published meanwhile.
+            Wait = Position is null || Position == EventPosition.Oldest ? 0 : (int)wait.TotalMilliseconds,
+            IsCheck = isCheck,
+        },
+    }.ToByteArray();
+
+    /// <summary>Takes the answer to the last query, and returns its events.</summary>
+    /// <exception cref="EventsLostException">The events after the position are lost.</exception>
+    public IReadOnlyList<StoredEvent> OnAnswer(ReadOnlyMemory<byte> answer)
+    {
+        var page = EventPage.Parser.ParseFrom(answer.Span);
+        if (page.Next is null)
+            throw new EventsLostException(
+                $"{kind} '{name}' does not have all events after the position {Position}: they are too old, the actor was "
+                + "deleted, or the position is from another actor or from before a restore. Read the actor's state again, and "
+                + "watch from there.");
+        Position = page.Next.ToPosition();
+        return page.Events;
+    }
+}

@@ -1,0 +1,163 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.IO.Hashing;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Events;
+
+/// <summary>
+/// The events of a group's actors, as a part of its replicated state. The log of an actor outlasts the actor until its events
+/// expire, so that subscribers get the last ones.
+/// </summary>
+/// <param name="exists">Returns whether the actor with a key exists.</param>
+internal sealed class EventLogs(Func<string, bool> exists)
+{
+    /// <summary>The size at which a page ends. With one more event it still fits into a message.</summary>
+    private const int PageBytes = 128 * 1024;
+
+    /// <summary>The number of logs that one command clears of old events, so that none takes long.</summary>
+    private const int MaxExpiring = 64;
+
+    private readonly CapturableMap<EventLog> _logs = new();
+
+    /// <summary>The oldest event of each log. Its number is unique, so the order is the same on all nodes.</summary>
+    private readonly SortedSet<(long Expires, long Number, string Key)> _oldest = new(
+        Comparer<(long Expires, long Number, string Key)>.Create(
+            (left, right) => (left.Expires, left.Number).CompareTo((right.Expires, right.Number))));
+
+    /// <summary>The number of events that the group has ever published.</summary>
+    private long _published;
+
+    /// <summary>The number of the newest event of a log that was removed. An earlier position may have missed it.</summary>
+    private long _forgotten;
+
+    /// <summary>The size of all events.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>Learns the key of an actor that has new events.</summary>
+    public Action<string> OnPublished { get; set; } = _ => { };
+
+    /// <summary>Returns the position after the newest event of an actor.</summary>
+    public EventPosition EndOf(string key) => _logs.TryGetValue(key, out var log) ? log.End : new EventPosition(_published, 0);
+
+    /// <summary>Adds the events of a committed command, and drops the oldest ones beyond the limits.</summary>
+    public void Publish(string key, PublishedEvents published, CommandContext command)
+    {
+        if (published.Events.Count == 0) return;
+        if (!_logs.TryGetValue(key, out var log)) log = EventLog.From(new EventPosition(_forgotten, 0));
+        var expires = MillisecondsOf(command.Time) + published.MaxAge;
+        foreach (var next in published.Events)
+            log = log.With(new KeptEvent(new EventPosition(++_published, TagOf(log.End, next, command)), next, expires));
+        while (log.Events.Count > 1 && (log.Events.Count > published.MaxCount || log.Bytes > published.MaxBytes))
+            log = log.WithoutOldest();
+        Set(key, log);
+        OnPublished(key);
+    }
+
+    /// <summary>An actor was deleted.</summary>
+    public void OnDeleted(string key)
+    {
+        if (_logs.TryGetValue(key, out var log) && log.Events.IsEmpty) Forget(key, log);
+    }
+
+    /// <summary>Drops events that are too old at the time of a command.</summary>
+    public void Expire(TimeSpan time)
+    {
+        var now = MillisecondsOf(time);
+        for (var i = 0; i < MaxExpiring && _oldest.Count > 0 && _oldest.Min.Expires <= now; i++)
+        {
+            var key = _oldest.Min.Key;
+            var log = _logs[key];
+            while (!log.Events.IsEmpty && log.Events[0].Expires <= now) log = log.WithoutOldest();
+            Set(key, log);
+            if (!exists(key)) OnDeleted(key);
+        }
+    }
+
+    /// <summary>Returns the events that follow a position.</summary>
+    public EventPage Read(PollEvents poll)
+    {
+        var key = ActorKey.Of(poll.Kind, poll.Name);
+        var after = poll.After?.ToPosition() ?? EndOf(key);
+        if (!_logs.TryGetValue(key, out var log))
+        {
+            var missesNothing = after.Tag == 0 && _forgotten <= after.Number && after.Number <= _published;
+            return new EventPage { Next = missesNothing || after == EventPosition.Oldest ? EndOf(key).ToMark() : null };
+        }
+
+        if (after == EventPosition.Oldest) after = log.Floor;
+        if (log.IndexAfter(after) is not { } first) return new EventPage();
+        var page = new EventPage { Next = after.ToMark() };
+        for (int at = first, bytes = 0; !poll.IsCheck && at < log.Events.Count && bytes < PageBytes; at++)
+        {
+            var next = log.Events[at];
+            page.Events.Add(next.ToStored());
+            page.Next = page.Events[^1].Mark;
+            bytes += next.Bytes;
+        }
+
+        return page;
+    }
+
+    /// <summary>Captures the logs. A snapshot has each in a record of its own, and the counters in its header.</summary>
+    public IStateCapture Capture(SnapshotHeader? header)
+    {
+        if (header is not null) (header.EventsPublished, header.EventsForgotten) = (_published, _forgotten);
+        return _logs.Capture(Write);
+    }
+
+    public void Clear()
+    {
+        _logs.Clear();
+        _oldest.Clear();
+        (_published, _forgotten, Bytes) = (0, 0, 0);
+    }
+
+    public void Restore(SnapshotHeader header) => (_published, _forgotten) = (header.EventsPublished, header.EventsForgotten);
+
+    public void Restore(string key, StoredEvents stored) => Set(
+        key, stored.Events.Aggregate(EventLog.From(stored.Floor.ToPosition()), (log, next) => log.With(KeptEvent.Of(next))));
+
+    private static int Write(IBufferWriter<byte> snapshot, string key, EventLog log)
+    {
+        var stored = new StoredEvents { Floor = log.Floor.ToMark(), Events = { log.Events.Select(kept => kept.ToStored()) } };
+        SnapshotRecords.Write(snapshot, new StoredActor { Key = key, Events = stored });
+        return key.Length + (int)log.Bytes;
+    }
+
+    private static long MillisecondsOf(TimeSpan time) => time.Ticks / TimeSpan.TicksPerMillisecond;
+
+    /// <summary>
+    /// After a restore or a recovery, numbers, indexes and terms repeat. The tags form a chain, so two histories have the same
+    /// tag only while they have the same events.
+    /// </summary>
+    private static ulong TagOf(EventPosition previous, PublishedEvent next, CommandContext command)
+    {
+        Span<byte> source = stackalloc byte[4 * sizeof(long)];
+        BinaryPrimitives.WriteInt64LittleEndian(source, command.Index.Value);
+        BinaryPrimitives.WriteInt64LittleEndian(source[sizeof(long)..], command.Term.Value);
+        BinaryPrimitives.WriteInt64LittleEndian(source[(2 * sizeof(long))..], command.Time.Ticks);
+        BinaryPrimitives.WriteUInt64LittleEndian(source[(3 * sizeof(long))..], XxHash3.HashToUInt64(next.Payload.Span));
+        return Math.Max(1, XxHash3.HashToUInt64(source, unchecked((long)previous.Tag)));
+    }
+
+    private void Set(string key, EventLog log)
+    {
+        if (_logs.TryGetValue(ref key, out var former))
+        {
+            Bytes -= former.Bytes;
+            if (former.Events is [var was, ..]) _oldest.Remove((was.Expires, was.Position.Number, key));
+        }
+
+        Bytes += log.Bytes;
+        if (log.Events is [var oldest, ..]) _oldest.Add((oldest.Expires, oldest.Position.Number, key));
+        _logs.Set(key, log);
+    }
+
+    private void Forget(string key, EventLog log)
+    {
+        _forgotten = Math.Max(_forgotten, log.End.Number);
+        _logs.Remove(key);
+    }
+}

@@ -1,0 +1,102 @@
+using Google.Protobuf;
+using Raft.Actors.Deciding;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Events;
+
+/// <summary>
+/// The subscribers that wait at this node for an event. A node keeps nothing else of them, so a slow one costs nothing.
+/// </summary>
+/// <param name="logs">The committed events.</param>
+/// <param name="turns">The turns of the state machine.</param>
+internal sealed class EventPolls(EventLogs logs, IStateMachineTurns turns)
+{
+    /// <summary>The number of polls that may wait in one group. It leaves room for the queries of actors.</summary>
+    private const int MaxWaiting = 32_768;
+
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
+
+    private readonly Dictionary<string, LinkedList<Waiter>> _waiting = new(StringComparer.Ordinal);
+    private int _count;
+
+    /// <summary>Answers a poll as soon as there is an event for it, or when it has waited long enough.</summary>
+    public void Begin(PollEvents poll, IPendingQuery pending)
+    {
+        var page = logs.Read(poll);
+        if (page is not { Events.Count: 0, Next: not null } || poll.Wait <= 0)
+        {
+            pending.Answer(page.ToByteArray());
+            return;
+        }
+
+        if (_count >= MaxWaiting)
+        {
+            pending.Overload();
+            return;
+        }
+
+        poll.After = page.Next;
+        var key = ActorKey.Of(poll.Kind, poll.Name);
+        if (!_waiting.TryGetValue(key, out var waiters)) _waiting[key] = waiters = new LinkedList<Waiter>();
+        var place = waiters.AddLast(new Waiter(poll, pending));
+        var wait = TimeSpan.FromMilliseconds(Math.Min(poll.Wait, MaxWait.TotalMilliseconds));
+        place.Value.Timer = turns.Schedule(wait, () => OnWaited(key, place));
+        _count++;
+    }
+
+    /// <summary>
+    /// An actor has published. Its subscribers are answered in a later turn: after the callers, and with all events of the batch.
+    /// </summary>
+    public void OnPublished(string key)
+    {
+        if (_count == 0 || !_waiting.TryGetValue(key, out var waiters) || waiters.First!.Value.IsWoken) return;
+        waiters.First.Value.IsWoken = true;
+        turns.Post(() => Wake(key));
+    }
+
+    /// <summary>Sends all subscribers away with their positions, because the state is being replaced or the node stops.</summary>
+    public void Release()
+    {
+        foreach (var waiters in _waiting.Values)
+            Answer(waiters, poll => new EventPage { Next = poll.After }.ToByteArray());
+        _waiting.Clear();
+    }
+
+    private void Wake(string key)
+    {
+        if (!_waiting.Remove(key, out var waiters)) return;
+
+        // Nearly all have the same position, and so get the same bytes.
+        (EventMark? After, byte[] Page) last = (null, []);
+        Answer(waiters, poll => (poll.After.Equals(last.After) ? last : last = (poll.After, logs.Read(poll).ToByteArray())).Page);
+    }
+
+    private void Answer(LinkedList<Waiter> waiters, Func<PollEvents, byte[]> pageOf)
+    {
+        foreach (var waiter in waiters)
+        {
+            waiter.Timer?.Dispose();
+            waiter.Pending.Answer(pageOf(waiter.Poll));
+        }
+
+        _count -= waiters.Count;
+        waiters.Clear();
+    }
+
+    private void OnWaited(string key, LinkedListNode<Waiter> place)
+    {
+        if (place.List is not { } waiters) return;
+        waiters.Remove(place);
+        if (waiters.Count == 0) _waiting.Remove(key);
+        _count--;
+        place.Value.Pending.Answer(logs.Read(place.Value.Poll).ToByteArray());
+    }
+
+    private sealed record Waiter(PollEvents Poll, IPendingQuery Pending)
+    {
+        public IDisposable? Timer { get; set; }
+
+        /// <summary>Of the first waiter of an actor: whether a turn that answers them all is on its way.</summary>
+        public bool IsWoken { get; set; }
+    }
+}

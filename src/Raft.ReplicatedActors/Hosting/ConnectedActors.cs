@@ -1,0 +1,81 @@
+using Akka.Actor;
+using Akka.Actor.Setup;
+using Akka.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Clients;
+using Raft.Actors.Configuration;
+using Raft.Actors.Groups;
+using Raft.Actors.Membership;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Kinds;
+
+namespace Raft.ReplicatedActors.Hosting;
+
+/// <summary>The clients that <c>WithReplicatedActorsClient</c> configured for an ActorSystem.</summary>
+internal sealed class ConnectedActors : IExtension
+{
+    private readonly Dictionary<string, RemoteActorClient> _clients = new(StringComparer.Ordinal);
+    private readonly bool _hostsActors;
+
+    private ConnectedActors(ExtendedActorSystem system)
+    {
+        _hostsActors = system.Settings.Setup.Get<ReplicatedActorsSetup>().HasValue;
+        if (system.Settings.Setup.Get<ConnectedActorsSetup>() is not { HasValue: true } setup) return;
+        system.Settings.InjectTopLevelFallback(RaftConfig.Reference);
+        foreach (var (name, service) in setup.Value.Services) _clients.Add(name, Connect(system, name, service));
+    }
+
+    public static ConnectedActors Get(ActorSystem system) => system.WithExtension<ConnectedActors, Provider>();
+
+    /// <summary>Returns the client with this name, or the only one; null if the process's own actors are meant.</summary>
+    /// <exception cref="InvalidOperationException">None has this name, or there are several and the name is null.</exception>
+    public IActorClient? Find(string? name)
+    {
+        if (name is not null && _clients.TryGetValue(name, out var named)) return named;
+        if (_hostsActors || _clients.Count == 0) return null;
+        return name is null && _clients.Count == 1
+            ? _clients.Values.Single()
+            : throw new InvalidOperationException(
+                $"Specify which replicated actors to use: this process is a client of {string.Join(", ", _clients.Keys)}.");
+    }
+
+    private static RemoteActorClient Connect(ExtendedActorSystem system, string name, ConnectedService service)
+    {
+        var directory = new NodeDirectory(service.Contacts);
+        ClientSettings SettingsOf(string group) => new(RaftConfig.ForGroup(system.Settings.Config, new GroupId(group)));
+        IRaftClient ClientOf(string group)
+        {
+            var settings = SettingsOf(group);
+            var nodes = new GroupNodes(system, new GroupId(group), directory, new OwnCluster(settings.ClusterId));
+            return RaftClient.Create(system, () => [.. nodes.All], settings, ContactKind.Listed, nodes.Cluster);
+        }
+
+        var services = ((ServiceProviderDependencyResolver)DependencyResolver.For(system).Resolver).ServiceProvider;
+        var client = new RemoteActorClient(name, ClientOf, SettingsOf($"{name}-0"), () => system.Scheduler.HighResMonotonicClock)
+        {
+            Codec = service.Codec,
+            Filters = new ActorFilters(services.GetServices<IActorFilter>),
+        };
+        system.RegisterOnTermination(client.Dispose);
+        return client;
+    }
+
+    private sealed class Provider : ExtensionIdProvider<ConnectedActors>
+    {
+        public override ConnectedActors CreateExtension(ExtendedActorSystem system) => new(system);
+    }
+}
+
+/// <summary>Passes the services of <c>WithReplicatedActorsClient</c> into the ActorSystem.</summary>
+internal sealed class ConnectedActorsSetup : Setup
+{
+    /// <summary>The services by the names of their actors.</summary>
+    public Dictionary<string, ConnectedService> Services { get; } = new(StringComparer.Ordinal);
+}
+
+/// <summary>A service whose actors this process uses.</summary>
+/// <param name="Contacts">Its nodes.</param>
+/// <param name="Codec">Its codec.</param>
+internal sealed record ConnectedService(IReadOnlyList<RaftMember> Contacts, IRaftCodec Codec);

@@ -1,0 +1,32 @@
+namespace Raft.ReplicatedActors;
+
+/// <summary>
+/// Code around the calls of all actors, for logging, validation or authorization. Register it as a singleton; the filter that was
+/// registered first is the outermost. Each method calls <c>proceed</c> once, or throws to stop the call. It may replace the
+/// exception of a call by another, but can't hide it.
+/// </summary>
+/// <example>
+/// <code>builder.Services.AddSingleton&lt;IActorFilter, Audit&gt;();</code>
+/// </example>
+public interface IActorFilter
+{
+    /// <summary>Runs in the caller's process, around a command or query that somebody awaits.</summary>
+    /// <param name="message">The message and its receiver.</param>
+    /// <param name="proceed">Sends the message, and ends when the caller can have the result.</param>
+    Task OnOutgoingAsync(ActorMessage message, Func<Task> proceed) => proceed();
+
+    /// <summary>
+    /// Runs around a handler and within its time limit, also for messages of actors and reminders. An exception counts as the
+    /// handler's: the state is unchanged, and an <see cref="ActorRefusedException"/> reaches the caller. Commands skip it
+    /// while a member of their group runs a release without filters.
+    /// </summary>
+    /// <param name="message">The message and its receiver.</param>
+    /// <param name="proceed">Runs the handler. Its outcome is not committed yet when it ends.</param>
+    Task OnIncomingAsync(ActorMessage message, Func<Task> proceed) => proceed();
+}
+
+/// <summary>A command or query on its way to an actor.</summary>
+/// <param name="Actor">The class of the actor.</param>
+/// <param name="Name">The name of the actor.</param>
+/// <param name="Body">The command or query.</param>
+public sealed record ActorMessage(Type Actor, string Name, object Body);

@@ -1,0 +1,67 @@
+using Akka.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Clients;
+using Raft.Actors.Configuration;
+using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Hosting;
+using Raft.ReplicatedActors.Tests.Fixtures;
+using Xunit;
+
+namespace Raft.ReplicatedActors.Tests.Clients;
+
+/// <summary>Clients that are no node, listing, and the limits of the state.</summary>
+public sealed class ClientTests
+{
+    [Fact]
+    public async Task A_client_learns_the_number_of_groups_and_lists_actors_across_groups_and_pages()
+    {
+        await using var chat = new Chat();
+        var node = await chat.StartAsync(groups: 2);
+        var client = await chat.ConnectAsync();
+        var names = Enumerable.Range(0, 2 * ActorListing.PageSize + 1).Select(i => $"b/{i:000}").ToArray();
+
+        await Task.WhenAll(names.Concat(["a", "c"]).Select(name => client.Get<Room>(name).AskAsync(new SayLine("hello"))));
+
+        Assert.All(await Task.WhenAll(names[..8].Select(name => node.Get<Room>(name).AskAsync(new CountLines()))),
+            lines => Assert.Equal(1, lines));
+        Assert.Equal(names, await client.ListAsync<Room>("b/").ToArrayAsync());
+        Assert.Equal([names[^1], "c"], await node.ListAsync<Room>(after: names[^2]).ToArrayAsync());
+        await Assert.ThrowsAsync<NotSupportedException>(() => client.RaiseVersionAsync());
+    }
+
+    [Theory]
+    [InlineData("rooms", "", null, "There are no contacts")]
+    [InlineData("rooms", "127.0.0.1:4053", null, "NAME=HOST:PORT")]
+    [InlineData("rooms", "n1=127.0.0.1:4053", "nowhere", "is not HOST:PORT")]
+    [InlineData("my rooms", "n1=127.0.0.1:4053", null, "my rooms")]
+    public void Wrong_options_of_a_client_are_named(string name, string contact, string? address, string expected)
+    {
+        var akka = new AkkaConfigurationBuilder(new ServiceCollection(), "chat");
+
+        var refused = Assert.Throws<RaftConfigurationException>(
+            () => akka.WithReplicatedActorsClient(name, client => (client.Contacts, client.Address) = ([contact], address)));
+
+        Assert.Contains(expected, refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Over_the_quota_only_commands_that_free_space_are_accepted_and_one_state_has_a_limit_of_its_own()
+    {
+        await using var chat = new Chat
+        {
+            Raft = raft => raft.MaxStateBytes = 3000,
+            Options = actors => (actors.MaxStateBytes, actors.KeptEvents) = (2500, 2),
+        };
+        var actors = await chat.StartAsync();
+        var (large, small) = (actors.Get<Room>("large"), actors.Get<Room>("small"));
+        var failed = await Assert.ThrowsAsync<ActorFailedException>(() => large.AskAsync(new SayLine(new string('x', 2500))));
+        Assert.Contains("MaxStateBytes", failed.Message, StringComparison.Ordinal);
+        await large.AskAsync(new SayLine(new string('x', 2000)));
+
+        await Assert.ThrowsAsync<NoSpaceException>(() => small.AskAsync(new SayLine("a")));
+        Assert.Equal(1, await large.AskAsync(new CountLines()));
+        await large.TellAsync(new CloseRoom());
+
+        Assert.Equal(1, await small.AskAsync(new SayLine("a")));
+    }
+}
