@@ -8,6 +8,9 @@ public abstract class ReplicatedActor
 {
     internal abstract Type StateType { get; }
 
+    /// <summary>Throws if a handler has changed a collection in a field, which would be lost; null if there is none.</summary>
+    internal Action? RequireUnchangedFields { get; set; }
+
     /// <exception cref="ActorDefinitionException">The state of a new actor can't be created.</exception>
     internal abstract void RequireState();
 
@@ -54,6 +57,7 @@ public abstract class ReplicatedActor<TState> : ReplicatedActor
     where TState : class
 {
     private TState? _state;
+    private object? _unknownMembers;
 
     /// <summary>The state. A new actor has <see cref="NewState"/>.</summary>
     protected TState State
@@ -70,7 +74,14 @@ public abstract class ReplicatedActor<TState> : ReplicatedActor
     internal sealed override void RequireState() => _ = State;
 
     internal sealed override void Load(IRaftCodec codec, ReadOnlyMemory<byte> state) =>
-        _state = codec.Read<TState>(new ReadOnlySequence<byte>(state));
+        (_state, _unknownMembers) = codec is IStateCodec states
+            ? (states.ReadState<TState>(state, out var unknown), unknown)
+            : (codec.Read<TState>(new ReadOnlySequence<byte>(state)), null);
 
-    internal sealed override ReadOnlyMemory<byte> Save(IRaftCodec codec) => codec.Write(State);
+    internal sealed override ReadOnlyMemory<byte> Save(IRaftCodec codec)
+    {
+        if (codec is not IStateCodec states) return codec.Write(State);
+        RequireUnchangedFields?.Invoke();
+        return states.WriteState(State, _unknownMembers);
+    }
 }

@@ -31,10 +31,15 @@ public sealed partial class DefinitionTests
         const string Nothing = "";
         Loses<PrivateSetter>("JSON does not keep PrivateSetter.Balance: make it a property with a public setter");
         Loses<Hidden>("JSON does not keep Hidden._balance");
-        Loses<GetterOnly>("JSON does not keep GetterOnly.Names");
-        Loses<(int, int)>("JSON does not keep ValueTuple`2.Item1");
+        Loses<(int, PrivateSetter)>("JSON does not keep PrivateSetter.Balance");
+        Loses<System.Numerics.Vector2>(
+            "JSON does not keep Vector2.X: make it a property with a public setter, or a parameter of the constructor; or use "
+            + "[JsonInclude] or the option IncludeFields");
         Loses<List<PrivateSetter>>("JSON does not keep PrivateSetter.Balance");
         Loses<Renamed>("Renamed can be written as JSON, but not read: Each parameter in the deserialization constructor");
+        Loses<GetterOnly>(Nothing);
+        Loses<(int, int)?>(Nothing);
+        Loses<(int, PrivateSetter)?>("JSON does not keep PrivateSetter.Balance");
         Loses<Keeps>(Nothing);
         Loses<Populated>(Nothing);
     }

@@ -14,18 +14,21 @@ public sealed class JsonRaftCodec : IRaftCodec
     /// <summary>Uses source-generated serializers.</summary>
     /// <param name="types">The context that has <c>[JsonSerializable]</c> for each type.</param>
     public JsonRaftCodec(JsonSerializerContext types)
-        : this(types.GetTypeInfo, types.GetType().Name)
+        : this(types.Options, types.GetTypeInfo, types.GetType().Name)
     {
     }
 
     /// <summary>Uses serializers that are created at run time, for any type.</summary>
     /// <param name="options">The options. All nodes must have the same ones.</param>
     public JsonRaftCodec(JsonSerializerOptions options)
-        : this(options.GetTypeInfo, "the resolvers of the options")
+        : this(options, options.GetTypeInfo, "the resolvers of the options")
     {
     }
 
-    private JsonRaftCodec(Func<Type, JsonTypeInfo?> typeInfo, string source) => (_typeInfo, _source) = (typeInfo, source);
+    private JsonRaftCodec(JsonSerializerOptions options, Func<Type, JsonTypeInfo?> typeInfo, string source) =>
+        (Options, _typeInfo, _source) = (options, typeInfo, source);
+
+    internal JsonSerializerOptions Options { get; }
 
     /// <inheritdoc/>
     /// <exception cref="ArgumentException">The context lacks the type.</exception>

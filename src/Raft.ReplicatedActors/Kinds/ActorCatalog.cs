@@ -2,6 +2,7 @@ using Raft.Actors.Effects;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.States;
 
 namespace Raft.ReplicatedActors.Kinds;
 
@@ -12,15 +13,16 @@ namespace Raft.ReplicatedActors.Kinds;
 /// <param name="version">The program's version.</param>
 internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCodec codec, int groups, int version)
 {
+    private readonly StateCodec _codec = StateCodec.Of(codec);
     private readonly Dictionary<Type, ActorKind> _byType = kinds.ToDictionary(kind => kind.Actor);
     private readonly Dictionary<string, ActorKind> _byName = kinds.ToDictionary(kind => kind.Name, StringComparer.Ordinal);
 
     public IReadOnlyCollection<ActorKind> Kinds => kinds;
 
-    public IRaftCodec Codec => codec;
+    public IRaftCodec Codec => _codec;
 
     /// <summary>For handlers that run on every node: it writes and reads exactly as nodes of db5aba17 do.</summary>
-    public IRaftCodec LegacyCodec => codec;
+    public IRaftCodec LegacyCodec => _codec.Plain;
 
     public int Groups => groups;
 

@@ -80,13 +80,13 @@ internal sealed class ActorFactory
 /// <param name="scope">The scope; null if its constructor has no parameters.</param>
 internal sealed class ActorInstance(ReplicatedActor actor, AsyncServiceScope? scope)
 {
-    public ReplicatedActor Actor => actor;
+    public ReplicatedActor Actor { get; } = ActorFields.Watch(actor);
 
     /// <summary>The bytes from which its state was read last, if only queries have seen it since.</summary>
     public ReadOnlyMemory<byte>? LoadedFrom { get; set; }
 
     /// <summary>Whether <see cref="EndAsync"/> has anything to do.</summary>
-    public bool IsDisposable => scope is not null || actor is IDisposable or IAsyncDisposable;
+    public bool IsDisposable => scope is not null || Actor is IDisposable or IAsyncDisposable;
 
     /// <summary>Disposes of the object, and then of its services. The task does not fail.</summary>
     /// <param name="onFailure">Gets what they throw, and the name of the class.</param>
@@ -96,8 +96,8 @@ internal sealed class ActorInstance(ReplicatedActor actor, AsyncServiceScope? sc
         {
             try
             {
-                if (actor is IAsyncDisposable asynchronous) await asynchronous.DisposeAsync().ConfigureAwait(true);
-                else (actor as IDisposable)?.Dispose();
+                if (Actor is IAsyncDisposable asynchronous) await asynchronous.DisposeAsync().ConfigureAwait(true);
+                else (Actor as IDisposable)?.Dispose();
             }
             finally
             {
@@ -108,7 +108,7 @@ internal sealed class ActorInstance(ReplicatedActor actor, AsyncServiceScope? sc
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            onFailure(e, actor.GetType().Name);
+            onFailure(e, Actor.GetType().Name);
         }
     }
 }

@@ -1,0 +1,32 @@
+using System.Reflection;
+using System.Text.Json.Serialization;
+
+namespace Raft.ReplicatedActors.States;
+
+/// <summary>The fields of a type, including those that the compiler makes for properties and parameters.</summary>
+internal static class Fields
+{
+    public const BindingFlags Own =
+        BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+
+    public static IEnumerable<FieldInfo> Of(Type type)
+    {
+        for (var declaring = type; declaring is not null; declaring = declaring.BaseType)
+        {
+            foreach (var field in declaring.GetFields(Own)) yield return field;
+        }
+    }
+
+    /// <summary>The name of the property or parameter that the compiler made the field for, or of the field itself.</summary>
+    public static string NameOf(FieldInfo field) =>
+        field.Name[0] == '<' ? field.Name[1..field.Name.IndexOf('>', StringComparison.Ordinal)] : field.Name;
+
+    /// <summary>The property that the compiler made the field for, or the field itself.</summary>
+    public static MemberInfo MemberOf(FieldInfo field) =>
+        field.DeclaringType!.GetProperty(NameOf(field), Own) ?? (MemberInfo)field;
+
+    public static bool IsIgnored(FieldInfo field) => MemberOf(field).IsDefined(typeof(JsonIgnoreAttribute));
+
+    public static bool IsOfDotNet(Type type) =>
+        type.Namespace is { } name && (name == "System" || name.StartsWith("System.", StringComparison.Ordinal));
+}
