@@ -1,0 +1,45 @@
+using Microsoft.CodeAnalysis;
+
+namespace Raft.Analyzers;
+
+/// <summary>What a replicated actor would lose. At run time, the start or the command fails for the same reasons.</summary>
+internal static class ActorRules
+{
+    private const string Category = "Storage";
+    private const string Docs = "docs/actors.md";
+
+    public static readonly DiagnosticDescriptor Field = New(
+        "RAFT007",
+        "An actor keeps data outside of its state",
+        "{0} is not replicated; move it into the state, or mark it with [NotStored] if it may be lost at any time");
+
+    public static readonly DiagnosticDescriptor Member = New(
+        "RAFT008",
+        "JSON does not keep a member of a stored type",
+        "JSON does not keep {0}; make it a public property with a setter, {1}or mark it with [JsonIgnore] if it may be lost");
+
+    public static readonly DiagnosticDescriptor Untyped = New(
+        "RAFT009",
+        "A state holds an object",
+        "{0} is read back as JsonElement; declare its type, a base type with [JsonDerivedType], or JsonElement");
+
+    public static readonly DiagnosticDescriptor Derived = New(
+        "RAFT010",
+        "A derived type is stored as its base type",
+        "{0} would lose a {1}; put [JsonDerivedType(typeof({1}), \"{1}\")] on {2}");
+
+    public static readonly DiagnosticDescriptor Comparer = New(
+        "RAFT011",
+        "A state holds a comparer that can't be stored",
+        "{0} would lose this comparer; use a StringComparer, or a class of collection whose constructor sets the comparer");
+
+    private static DiagnosticDescriptor New(string id, string title, string message) => new(
+        id,
+        title,
+        message,
+        Category,
+        DiagnosticSeverity.Warning,
+        isEnabledByDefault: true,
+        helpLinkUri: Docs,
+        customTags: WellKnownDiagnosticTags.CompilationEnd);
+}

@@ -1,0 +1,92 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.Diagnostics;
+using Xunit;
+
+namespace Raft.Analyzers.Tests;
+
+public sealed class ReplicatedActorAnalyzerTests
+{
+    private const string Reversed = "Comparer<int>.Create((a, b) => b - a)";
+
+    private static readonly ImmutableArray<MetadataReference> References =
+    [
+        .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
+            .Select(file => MetadataReference.CreateFromFile(file)),
+    ];
+
+    [Theory]
+    [InlineData("", "int _count;", "RAFT007: Cart._count is not replicated; move it into the state, or mark it with [NotStored]")]
+    [InlineData("", "int Count { get; set; }", "RAFT007: Cart.Count")]
+    [InlineData("", "readonly List<int> _all = []; void Do() => _all.Add(1);", "RAFT007: Cart._all")]
+    [InlineData("", "readonly Dictionary<int, int> _all = []; void Do() => _all[1]++;", "RAFT007: Cart._all")]
+    [InlineData("readonly List<int> _all = []; void Do() => _all.Add(1);", "", "RAFT008: JSON does not keep CartState._all")]
+    [InlineData("public int Count { get; private set; }", "", "RAFT008: JSON does not keep CartState.Count")]
+    [InlineData(
+        "public int Count;",
+        "",
+        "RAFT008: JSON does not keep CartState.Count; make it a public property with a setter, use [JsonInclude] or "
+        + "IncludeFields")]
+    [InlineData(
+        "", "public class Sum { public int N; } public Task<Sum> Handle(Card c) => null;", "RAFT008: JSON does not keep Sum.N")]
+    [InlineData("public Dictionary<string, object> Tags { get; set; }", "", "RAFT009: CartState.Tags")]
+    [InlineData(
+        "public List<Payment> Paid { get; } = [];",
+        "void Do() => State.Paid.Add(new Card());",
+        "RAFT010: CartState.Paid would lose a Card; put [JsonDerivedType(typeof(Card), \"Card\")] on Payment")]
+    [InlineData("public SortedSet<int> Top { get; set; }", $"void Do() => State.Top = new({Reversed});", "RAFT011: CartState")]
+    public async Task What_would_be_lost_is_reported(string state, string actor, string expected) =>
+        Assert.StartsWith(expected, Assert.Single(await WarningsAsync(state, actor)), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("", "object Do() => (DateTime.UtcNow, Guid.NewGuid(), Random.Shared, Task.Delay(1));")]
+    [InlineData("", "[NotStored] int _hits; [NotStored] List<int> Cache { get; } = []; void Do() => Cache.Add(_hits++);")]
+    [InlineData("", "readonly ISet<int> _shared = shared; void Do() => _shared.Add(clock.GetHashCode());")]
+    [InlineData("", "readonly Dictionary<int, int> _rates = new() { [1] = 2 }; int Do() => _rates[1];")]
+    [InlineData("public List<int> All { get; } = []; public (int, string) Pair { get; init; } public object Any => 1;", "")]
+    [InlineData("[JsonInclude] public int Count; [JsonIgnore] int _cached; readonly int[] _table = [1];", "")]
+    [InlineData("public Payment Paid { get; set; }", "void Do() => State.Paid = new Payment();")]
+    [InlineData("public Shape Shape { get; set; }", "void Do() => State.Shape = new Circle(1);")]
+    [InlineData("public HashSet<string> All { get; set; }", "void Do() => State.All = new(StringComparer.OrdinalIgnoreCase);")]
+    [InlineData($"public SortedSet<int> Top {{ get; set; }} = new({Reversed});", $"void Do() => State.Top = new({Reversed});")]
+    [InlineData("", "public record Any(object Value); public Any Handle(Card card) => null;")]
+    [InlineData("public int Count;", "static void Do(ReplicatedActorsOptions all, IRaftCodec own) => all.Codec = own;")]
+    public async Task What_loses_nothing_is_not(string state, string actor) => Assert.Empty(await WarningsAsync(state, actor));
+
+    private static async Task<IEnumerable<string>> WarningsAsync(string state, string actor)
+    {
+        var source = $$"""
+            using System;
+            using System.Collections.Generic;
+            using System.Text.Json.Serialization;
+            using System.Threading.Tasks;
+            using Raft.Actors.StateMachines;
+            using Raft.ReplicatedActors;
+            using Raft.ReplicatedActors.Hosting;
+
+            record Payment;
+
+            record Card : Payment;
+
+            [JsonDerivedType(typeof(Circle), "circle")]
+            abstract record Shape;
+
+            record Circle(int Radius) : Shape;
+
+            sealed class CartState { {{state}} }
+
+            sealed class Cart(TimeProvider clock, ISet<int> shared) : ReplicatedActor<CartState> { {{actor}} }
+            """;
+        var compilation = CSharpCompilation.Create(
+            "shop",
+            [CSharpSyntaxTree.ParseText(source)],
+            References,
+            new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary));
+        var all = await compilation.WithAnalyzers([new ReplicatedActorAnalyzer(), new StateMachineAnalyzer()])
+            .GetAllDiagnosticsAsync();
+        return all.Where(one => one.Severity == DiagnosticSeverity.Error || !one.Id.StartsWith("CS", StringComparison.Ordinal))
+            .Select(one => $"{one.Id}: {one.GetMessage(CultureInfo.InvariantCulture)}");
+    }
+}
