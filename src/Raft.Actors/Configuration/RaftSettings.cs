@@ -20,10 +20,6 @@ public sealed partial class RaftSettings
 
     private const int MaxMembers = 9;
     private const double DriftLimit = 0.5;
-    private string? _journalLoss;
-    private ClusterRecovery? _recovery;
-    private INodeKeys? _keys;
-    private Func<string?> _whyReadOnly = static () => null;
 
     /// <summary>Reads and checks the <c>raft</c> section.</summary>
     /// <param name="config">
@@ -102,95 +98,47 @@ public sealed partial class RaftSettings
     /// journals of the packages set this; with another one the host does. The node then votes again only after an entry of the
     /// log readmits it (docs/design/lost-journals.md).
     /// </summary>
-    public string? JournalLoss { get => _journalLoss; init => _journalLoss = value; }
+    public string? JournalLoss { get => Attached.JournalLoss; init => Attached = Attached with { JournalLoss = value }; }
 
     /// <summary>
     /// Returns why the node's disk accepts nothing but what the group itself needs, as a clause such as "its disk is full"; null
     /// while the disk works. It is set like <see cref="JournalLoss"/>. The node then accepts no commands as a leader, lets
     /// another node lead if it can, and keeps serving reads (docs/design/journal.md).
     /// </summary>
-    public Func<string?> WhyReadOnly { get => _whyReadOnly; init => _whyReadOnly = value; }
+    public Func<string?> WhyReadOnly { get => Attached.WhyReadOnly; init => Attached = Attached with { WhyReadOnly = value }; }
 
     /// <summary>Returns whether the disk is full but has a reserve, from which it still takes deletions.</summary>
-    internal Func<bool> IsOnReserve { get; set; } = static () => false;
+    internal Func<bool> IsOnReserve => Attached.IsOnReserve;
 
     /// <summary>Returns why a node without a cluster must not plan one now, as a clause; null if it may.</summary>
-    internal Func<string?> WhyNoBootstrap { get; set; } = static () => null;
+    internal Func<string?> WhyNoBootstrap => Attached.WhyNoBootstrap;
 
     /// <summary>Whether an earlier process may have deleted the journal because the group was dropped.</summary>
-    internal Func<bool> MayBeDropped { get; private set; } = static () => false;
+    internal Func<bool> MayBeDropped => Attached.MayBeDropped;
 
     /// <summary>Signs and verifies the log; null if it is not signed (docs/design/security.md).</summary>
-    internal INodeKeys? Keys { get => _keys; init => _keys = value; }
+    internal INodeKeys? Keys { get => Attached.Keys; init => Attached = Attached with { Keys = value }; }
 
     /// <summary>The setting that gives a node its <see cref="Keys"/>, as the reader of its log knows it.</summary>
-    internal string HowToSign { get; private set; } = SignLogOption;
+    internal string HowToSign => Attached.HowToSign;
 
     /// <summary>Whether the node only reads its journal and reports its status. It starts no state machine.</summary>
     internal bool OnlyReports { get => field || Keys is { CanSign: false }; init; }
 
     /// <summary>The name of the machine or container, for the node's status; null in a simulation.</summary>
-    internal string? Host { get; private set; }
+    internal string? Host => Attached.Host;
 
     /// <summary>Set once, to continue without a majority that is gone for good; otherwise null.</summary>
-    public ClusterRecovery? Recovery { get => _recovery; init => _recovery = value; }
+    public ClusterRecovery? Recovery { get => Attached.Recovery; init => Attached = Attached with { Recovery = value }; }
 
-    /// <summary>Returns the same settings for a node on a machine or in a container with this host name.</summary>
-    internal RaftSettings On(string host)
+    /// <summary>What the node has besides its configuration.</summary>
+    internal NodeAttachments Attached { get; private set; } = new();
+
+    /// <summary>Returns the same configuration with other attachments.</summary>
+    internal RaftSettings Attach(NodeAttachments attachments)
     {
         var copy = (RaftSettings)MemberwiseClone();
-        copy.Host = host;
-        return copy;
-    }
-
-    /// <summary>Returns the same settings for a group of the catalogue.</summary>
-    internal RaftSettings OfCreatedGroup(Func<string?> whyNoBootstrap, Func<bool> mayBeDropped)
-    {
-        var copy = (RaftSettings)MemberwiseClone();
-        (copy.WhyNoBootstrap, copy.MayBeDropped) = (whyNoBootstrap, mayBeDropped);
-        return copy;
-    }
-
-    /// <summary>Returns the same settings for another state of the journal.</summary>
-    /// <param name="journalLoss">What it lost, see <see cref="JournalLoss"/>; null for nothing.</param>
-    internal RaftSettings With(string? journalLoss)
-    {
-        var copy = (RaftSettings)MemberwiseClone();
-        copy._journalLoss = journalLoss;
-        return copy;
-    }
-
-    /// <summary>Returns the same settings without a <see cref="Recovery"/>.</summary>
-    internal RaftSettings WithoutRecovery()
-    {
-        var copy = (RaftSettings)MemberwiseClone();
-        copy._recovery = null;
-        return copy;
-    }
-
-    /// <summary>Returns the same settings with other <see cref="Keys"/> and <see cref="HowToSign"/>.</summary>
-    internal RaftSettings SignedWith(INodeKeys? keys, string howToSign)
-    {
-        var copy = (RaftSettings)MemberwiseClone();
-        (copy._keys, copy.HowToSign) = (keys, howToSign);
-        return copy;
-    }
-
-    /// <summary>Returns the same settings with what a journal reports. What the host has set comes first.</summary>
-    internal RaftSettings WithJournal(string? loss, Func<string?> whyReadOnly, Func<bool> isOnReserve)
-    {
-        var copy = With(JournalLoss ?? loss);
-        (copy._whyReadOnly, copy.IsOnReserve) = (() => WhyReadOnly() ?? whyReadOnly(), isOnReserve);
-        return copy;
-    }
-
-    /// <summary>Returns the same settings for a node with a simulated disk and simulated keys.</summary>
-    /// <param name="whyReadOnly">Describes the disk; see <see cref="WhyReadOnly"/>.</param>
-    /// <param name="keys">See <see cref="Keys"/>.</param>
-    internal RaftSettings With(Func<string?> whyReadOnly, INodeKeys? keys = null)
-    {
-        var copy = (RaftSettings)MemberwiseClone();
-        (copy._whyReadOnly, copy._keys) = (whyReadOnly, keys);
+        copy.Attached = attachments;
         return copy;
     }
 

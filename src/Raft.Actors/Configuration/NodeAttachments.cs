@@ -1,0 +1,28 @@
+using Raft.Actors.Signing;
+
+namespace Raft.Actors.Configuration;
+
+/// <summary>
+/// What a node gets from its host, its journal and its transport, and not from the configuration. <see cref="RaftSettings"/>
+/// documents each property.
+/// </summary>
+internal sealed record NodeAttachments
+{
+    public string? JournalLoss { get; init; }
+
+    public Func<string?> WhyReadOnly { get; init; } = static () => null;
+
+    public Func<bool> IsOnReserve { get; init; } = static () => false;
+
+    public Func<string?> WhyNoBootstrap { get; init; } = static () => null;
+
+    public Func<bool> MayBeDropped { get; init; } = static () => false;
+
+    public INodeKeys? Keys { get; init; }
+
+    public string HowToSign { get; init; } = RaftSettings.SignLogOption;
+
+    public string? Host { get; init; }
+
+    public ClusterRecovery? Recovery { get; init; }
+}

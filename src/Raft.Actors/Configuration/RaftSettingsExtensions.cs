@@ -1,0 +1,40 @@
+using Raft.Actors.Signing;
+
+namespace Raft.Actors.Configuration;
+
+/// <summary>Gives settings their <see cref="NodeAttachments"/>. Each method returns a copy.</summary>
+internal static class RaftSettingsExtensions
+{
+    /// <summary>For a node on a machine or in a container with this host name.</summary>
+    public static RaftSettings On(this RaftSettings settings, string host) =>
+        settings.Attach(settings.Attached with { Host = host });
+
+    /// <summary>For a group of the catalogue.</summary>
+    public static RaftSettings OfCreatedGroup(
+        this RaftSettings settings, Func<string?> whyNoBootstrap, Func<bool> mayBeDropped) =>
+        settings.Attach(settings.Attached with { WhyNoBootstrap = whyNoBootstrap, MayBeDropped = mayBeDropped });
+
+    /// <summary>For another state of the journal: what it lost, or null for nothing.</summary>
+    public static RaftSettings With(this RaftSettings settings, string? journalLoss) =>
+        settings.Attach(settings.Attached with { JournalLoss = journalLoss });
+
+    /// <summary>For a node with a simulated disk and simulated keys.</summary>
+    public static RaftSettings With(this RaftSettings settings, Func<string?> whyReadOnly, INodeKeys? keys = null) =>
+        settings.Attach(settings.Attached with { WhyReadOnly = whyReadOnly, Keys = keys });
+
+    public static RaftSettings WithoutRecovery(this RaftSettings settings) =>
+        settings.Attach(settings.Attached with { Recovery = null });
+
+    public static RaftSettings SignedWith(this RaftSettings settings, INodeKeys? keys, string howToSign) =>
+        settings.Attach(settings.Attached with { Keys = keys, HowToSign = howToSign });
+
+    /// <summary>Adds what a journal reports. What the host has set comes first.</summary>
+    public static RaftSettings WithJournal(
+        this RaftSettings settings, string? loss, Func<string?> whyReadOnly, Func<bool> isOnReserve) =>
+        settings.Attach(settings.Attached with
+        {
+            JournalLoss = settings.JournalLoss ?? loss,
+            WhyReadOnly = () => settings.WhyReadOnly() ?? whyReadOnly(),
+            IsOnReserve = isOnReserve,
+        });
+}
