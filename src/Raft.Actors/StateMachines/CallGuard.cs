@@ -1,6 +1,8 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Protocol;
+using Raft.Actors.Stacks;
 
 namespace Raft.Actors.StateMachines;
 
@@ -28,11 +30,14 @@ internal sealed class CallGuard
         _watchdog = new CallWatchdog(
             scheduler,
             limits.Timeout,
-            call => log.Error("{Alarm}", AlarmOf(call)),
+            OnStuck,
             () => log.Info("The state machine of {Node} has returned.", limits.Node));
     }
 
-    /// <summary>Says which call does not return, and how to see its stack; null if there is none.</summary>
+    /// <summary>Takes the stacks of the threads that are within a class; see <see cref="ThreadStacks.WithinAsync"/>.</summary>
+    public Func<Type, Task<IReadOnlyList<string>>> Stacks { get; set; } = ThreadStacks.WithinAsync;
+
+    /// <summary>Says which call does not return; null if there is none.</summary>
     public string? Alarm => _watchdog.Stuck is { } call ? AlarmOf(call) : null;
 
     /// <summary>Says at which command the state machine threw, and how to skip it; null if it failed elsewhere.</summary>
@@ -87,6 +92,7 @@ internal sealed class CallGuard
     /// <exception cref="InvalidOperationException">
     /// The command has ended the previous processes. The node halts with its name, and the next start tries it again.
     /// </exception>
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public ReadOnlyMemory<byte> Apply(IStateMachine machine, CommandContext context, LogEntry entry)
     {
         context.Entry = entry;
@@ -105,6 +111,7 @@ internal sealed class CallGuard
     }
 
     /// <summary>Makes the state machine answer a query.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public ReadOnlyMemory<byte> Query(IStateMachine machine, Query query)
     {
         _watchdog.Enter(query);
@@ -118,13 +125,33 @@ internal sealed class CallGuard
         }
     }
 
-    /// <summary>
-    /// .NET gives a thread's stack only to that thread, to a debugger, or by aborting the thread, which may damage the process.
-    /// </summary>
+    private void OnStuck(object call)
+    {
+        _log.Error("{Alarm}", AlarmOf(call));
+        _ = LogStackAsync(call);
+    }
+
+    /// <summary>The profiler knows no groups, so the threads of other stuck state machines appear, too.</summary>
+    private async Task LogStackAsync(object call)
+    {
+        try
+        {
+            var stacks = await Stacks(typeof(CallGuard)).ConfigureAwait(false);
+            if (stacks.Count == 0 && _watchdog.Stuck == call) throw new IOException("No sample has its thread.");
+            foreach (var stack in _watchdog.Stuck == call ? stacks : [])
+                _log.Error("A state machine of {Node} is stuck here:\n{Stack}", _limits.Node, stack);
+        }
+        catch (IOException e)
+        {
+            _log.Warning("{Node} can't take the stack of its state machine: {Reason} Attach a debugger to process {Process}.",
+                _limits.Node, e.Message, Environment.ProcessId);
+        }
+    }
+
+    /// <summary>Health checks need no token, so the stack is only in the log.</summary>
     private string AlarmOf(object call) =>
         $"The state machine of {_limits.Node} in group {_limits.Group} has not returned from {Describe(call)} within "
-        + $"raft.apply-timeout. For its stack, run dotnet-stack report --process-id {Environment.ProcessId} and look for "
-        + $"{nameof(CallGuard)}.";
+        + "raft.apply-timeout. The node logs its stack.";
 
     private string Describe(object call)
     {

@@ -11,7 +11,11 @@ internal sealed class TestGuards : LoggingAdapterBase, IActionScheduler
     private readonly Queue<Action> _scheduled = new();
 
     public TestGuards(string settings = "")
-        : base(SemanticLogMessageFormatter.Instance) => Integrity = new NodeIntegrity(TestSettings.With(settings), this, this);
+        : base(SemanticLogMessageFormatter.Instance)
+    {
+        Integrity = new NodeIntegrity(TestSettings.With(settings), this, this);
+        Integrity.Guards.Calls.Stacks = _ => Task.FromResult<IReadOnlyList<string>>(["   at Machine.Apply"]);
+    }
 
     public NodeIntegrity Integrity { get; }
 

@@ -29,7 +29,7 @@ public sealed class StateMachineAlarmsTests
         var command = client.ProposeAsync(TextMachine.Bytes(TextMachine.Wait));
         await Eventually.TrueAsync(async () => await SaysAsync(host, "live", HealthStatus.Unhealthy, "(index 3, 4 bytes)"));
         await Eventually.TrueAsync(async () => await SaysAsync(host, "ready", HealthStatus.Unhealthy, "(index 3, 4 bytes)"));
-        Assert.Contains("dotnet-stack", Assert.Single(await FindingsAsync(host)).What);
+        Assert.Contains("logs its stack", Assert.Single(await FindingsAsync(host)).What);
 
         machine.GoOn();
         await command.WaitAsync(TestHost.Patience);

@@ -1,6 +1,8 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
+using Raft.Actors.Stacks;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Tests.Configuration;
 using Raft.Actors.Tests.Fixtures;
@@ -34,10 +36,11 @@ public sealed class CallGuardTests : IDisposable
             test.RunScheduled(20);
             Assert.Equal(
                 $"The state machine of n1 in group default has not returned from command {Id} (index 7, Int32, 2 bytes) within "
-                + $"raft.apply-timeout. For its stack, run dotnet-stack report --process-id {Environment.ProcessId} and look for "
-                + "CallGuard.",
+                + "raft.apply-timeout. The node logs its stack.",
                 calls.Alarm);
-            Assert.Equal([$"ErrorLevel: {calls.Alarm}"], test.Lines);
+            Assert.Equal(
+                [$"ErrorLevel: {calls.Alarm}", "ErrorLevel: A state machine of n1 is stuck here:\n   at Machine.Apply"],
+                test.Lines);
             Assert.True(test.Integrity.IsUnfit);
         });
 
@@ -55,7 +58,37 @@ public sealed class CallGuardTests : IDisposable
 
         calls.Query(new Calling(() => test.RunScheduled(5)), new Query(1, TextMachine.Bytes("42")));
 
-        Assert.Contains("has not returned from a query of 2 bytes", Assert.Single(test.Lines));
+        Assert.Contains("has not returned from a query of 2 bytes", test.Lines[0]);
+    }
+
+    [Fact]
+    public void A_runtime_that_gives_no_stacks_costs_only_a_warning()
+    {
+        var test = new TestGuards();
+        test.Integrity.Guards.Calls.Stacks = _ => throw new IOException("It has no port.");
+
+        Apply(test, () => test.RunScheduled(5));
+
+        Assert.StartsWith("WarningLevel: n1 can't take the stack of its state machine: It has no port.", test.Lines[1]);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_runtime_shows_where_a_command_waits_or_spins(bool spins)
+    {
+        using var stuck = new Stuck(spins);
+        var applied = Task.Factory.StartNew(
+            () => Apply(new TestGuards(), stuck.Stay), default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        await stuck.Entered.Task;
+
+        var stacks = await ThreadStacks.WithinAsync(typeof(CallGuard));
+        stuck.Release();
+        await applied;
+
+        var stack = Assert.Single(stacks, found => found.Contains("CallGuardTests+Stuck.Stay\n", StringComparison.Ordinal));
+        Assert.EndsWith("   at Raft.Actors.StateMachines.CallGuard.Apply", stack);
+        Assert.DoesNotContain("(unknown)", stack);
     }
 
     [Fact]
@@ -167,6 +200,31 @@ public sealed class CallGuardTests : IDisposable
         var files = _folder.GetFiles();
         _folder = _root.CreateSubdirectory($"{_folder.Name}+");
         foreach (var file in files) file.CopyTo(Path.Combine(_folder.FullName, file.Name));
+    }
+
+    private sealed class Stuck(bool spins) : IDisposable
+    {
+        private readonly ManualResetEventSlim _released = new();
+
+        public TaskCompletionSource Entered { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        public void Stay()
+        {
+            Entered.SetResult();
+            while (!_released.IsSet)
+            {
+                if (!spins) _released.Wait();
+            }
+        }
+
+        public void Release() => _released.Set();
+
+        public void Dispose()
+        {
+            Release();
+            _released.Dispose();
+        }
     }
 
     private sealed class Calling(Action within)
