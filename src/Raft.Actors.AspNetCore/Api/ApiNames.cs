@@ -18,6 +18,9 @@ internal static class ApiNames
     /// <summary>The title of the problem of a path that the API does not have.</summary>
     public const string UnknownPath = "Unknown path";
 
+    /// <summary>The title of the problem of a leader that must finish something else first.</summary>
+    public const string NotPossibleNow = "Not possible now";
+
     /// <summary>The title of a problem after which a request may or may not have been applied.</summary>
     public const string OutcomeUnknown = "Outcome unknown";
 }

@@ -54,7 +54,7 @@ internal static class KnownProblems
     private static ProblemDetails NotTransferred(TransferRefusedException refused) => refused.Refusal switch
     {
         TransferRefusal.NoMember => Problem(StatusCodes.Status400BadRequest, "No such member", refused.Message),
-        TransferRefusal.Conflict => Problem(StatusCodes.Status409Conflict, "Not possible now", refused.Message),
+        TransferRefusal.Conflict => Problem(StatusCodes.Status409Conflict, ApiNames.NotPossibleNow, refused.Message),
         TransferRefusal.NoLeader => Problem(StatusCodes.Status503ServiceUnavailable, "No leader", refused.Message),
         _ => Problem(StatusCodes.Status504GatewayTimeout, "Not transferred", refused.Message),
     };
@@ -63,7 +63,7 @@ internal static class KnownProblems
     {
         MembersRefusal.Invalid => Problem(StatusCodes.Status400BadRequest, "Invalid change", refused.Message),
         MembersRefusal.NoSuchNode => Problem(StatusCodes.Status404NotFound, "No such node", refused.Message),
-        MembersRefusal.Conflict => Problem(StatusCodes.Status409Conflict, "Not possible now", refused.Message),
+        MembersRefusal.Conflict => Problem(StatusCodes.Status409Conflict, ApiNames.NotPossibleNow, refused.Message),
         MembersRefusal.NoQuorum => Problem(StatusCodes.Status409Conflict, "No quorum", refused.Message),
         MembersRefusal.NoLeader => Problem(StatusCodes.Status503ServiceUnavailable, "No leader", refused.Message),
         _ => Problem(StatusCodes.Status504GatewayTimeout, ApiNames.OutcomeUnknown, refused.Message),

@@ -208,6 +208,7 @@ internal sealed class NodeApi : IDisposable
             problem.Title == ApiNames.OutcomeUnknown ? ExitCode.OutcomeUnknown : CodeOf(status))
         {
             IsUnavailable = status == StatusCodes.Status503ServiceUnavailable,
+            IsBusy = problem.Title == ApiNames.NotPossibleNow,
             IsNotImplemented = status == StatusCodes.Status501NotImplemented,
             IsNotFound = status == StatusCodes.Status404NotFound,
             IsUnknownPath = status == StatusCodes.Status404NotFound
@@ -299,6 +300,9 @@ internal sealed class CommandFailedException(string message, int exitCode = Exit
 
     /// <summary>Whether the node responded that it can't serve now.</summary>
     public bool IsUnavailable { get; init; }
+
+    /// <summary>Whether the leader responded that it must finish something else first.</summary>
+    public bool IsBusy { get; init; }
 
     /// <summary>Whether the node responded that something does not exist.</summary>
     public bool IsNotFound { get; init; }

@@ -45,6 +45,9 @@ internal sealed class MembersChanging(ClientCall call, MembersRequest request)
     /// <summary>How long a request may take that waits for the new node, then for the leader, then for its commit.</summary>
     private static readonly TimeSpan WaitingRequest = ApiLimits.ArrivalTimeout + (2 * ApiLimits.MembersTimeout);
 
+    /// <summary>How long a group may take to have a leader again that accepts changes.</summary>
+    private static readonly TimeSpan ElectionTimeout = TimeSpan.FromSeconds(15);
+
     /// <summary>How long the change may make no progress before the command stops waiting.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(1);
 
@@ -53,13 +56,10 @@ internal sealed class MembersChanging(ClientCall call, MembersRequest request)
     /// <exception cref="CommandFailedException">The change was refused or cancelled, or makes no progress.</exception>
     public async Task<bool> EnsureAsync(bool waits, CancellationToken cancellationToken)
     {
-        var (members, _) = await call.Api.GetAsync<MembersAnswer>(Path, cancellationToken).ConfigureAwait(false);
-        if (members.Changing is false && IsDone(members) && !members.Nodes.Any(IsReplaced)) return false;
-        var node = members.Nodes.FirstOrDefault(n => n.NodeId == request.Node);
-        var isUnderWay = request.Goal == MembershipName.None
-            ? node?.Membership == MembershipName.Leaving
-            : node is { Membership: MembershipName.Joining } or { Learner.WillVote: true };
-        if (!isUnderWay) await RequestAsync(waits, cancellationToken).ConfigureAwait(false);
+        var members = await AwaitLeaderAsync(TimeProvider.System.GetTimestamp(), cancellationToken).ConfigureAwait(false)
+            ?? (await call.Api.GetAsync<MembersAnswer>(Path, cancellationToken).ConfigureAwait(false)).Answer;
+        if (members.Changing is false && IsMade(members)) return false;
+        if (!IsUnderWay(members) && !IsMade(members)) await BeginAsync(waits, cancellationToken).ConfigureAwait(false);
         if (waits) await FollowAsync(cancellationToken).ConfigureAwait(false);
         return true;
     }
@@ -70,7 +70,7 @@ internal sealed class MembersChanging(ClientCall call, MembersRequest request)
     /// <exception cref="CommandFailedException">The change was refused or cancelled, or makes no progress.</exception>
     public async Task RunAsync(bool waits, CancellationToken cancellationToken)
     {
-        await RequestAsync(waits, cancellationToken).ConfigureAwait(false);
+        await BeginAsync(waits, cancellationToken).ConfigureAwait(false);
         var (members, text) = waits
             ? await FollowAsync(cancellationToken).ConfigureAwait(false)
             : await call.Api.GetAsync<MembersAnswer>(Path, cancellationToken).ConfigureAwait(false);
@@ -78,6 +78,55 @@ internal sealed class MembersChanging(ClientCall call, MembersRequest request)
             output,
             waits ? MembersText.Done(now, request.Node) : "The change has begun. raft members shows its progress.",
             Tone.Good)).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Requests the change, again if a change of leader has prevented it. A leader that stepped down may have passed the change
+    /// on, so the next one's refusal counts only if its members don't show the change. The pauses grow, because each request is
+    /// a record of the audit trail.
+    /// </summary>
+    private async Task BeginAsync(bool waits, CancellationToken cancellationToken)
+    {
+        long? since = null;
+        var mayHaveBegun = false;
+        for (var pause = Interval; ; pause *= 2)
+        {
+            try
+            {
+                await RequestAsync(waits, cancellationToken).ConfigureAwait(false);
+                return;
+            }
+            catch (CommandFailedException e) when (waits && (mayHaveBegun || MayPass(e)))
+            {
+                mayHaveBegun |= e.ExitCode == ExitCode.OutcomeUnknown;
+                since ??= TimeProvider.System.GetTimestamp();
+                await Task.Delay(pause, cancellationToken).ConfigureAwait(false);
+                var members = await AwaitLeaderAsync(since.Value, cancellationToken).ConfigureAwait(false);
+                if (members is not null && mayHaveBegun && (IsUnderWay(members) || IsMade(members))) return;
+                if (members is { Changing: false } && MayPass(e) && !IsLate(since.Value)) continue;
+                if (!mayHaveBegun || members is not null || e.ExitCode == ExitCode.OutcomeUnknown) throw;
+                throw new CommandFailedException(
+                    $"{e.Message} An earlier attempt may have begun the change: see raft members.", ExitCode.OutcomeUnknown);
+            }
+        }
+    }
+
+    private static bool MayPass(CommandFailedException failure) =>
+        failure.IsUnavailable || failure.IsBusy || failure.ExitCode == ExitCode.OutcomeUnknown;
+
+    private bool IsLate(long since) =>
+        TimeProvider.System.GetElapsedTime(since) is var waited && (waited >= ElectionTimeout || waited >= Timeout);
+
+    /// <summary>Returns the members as a leader has them; null if there is none in time.</summary>
+    private async Task<MembersAnswer?> AwaitLeaderAsync(long since, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var (members, _) = await LookAsync(cancellationToken).ConfigureAwait(false);
+            if (members?.Changing is not null) return members;
+            if (IsLate(since)) return null;
+            await Task.Delay(Interval, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <summary>
@@ -147,6 +196,16 @@ internal sealed class MembersChanging(ClientCall call, MembersRequest request)
             return (null, "");
         }
     }
+
+    private bool IsUnderWay(MembersAnswer members)
+    {
+        var node = members.Nodes.FirstOrDefault(n => n.NodeId == request.Node);
+        return request.Goal == MembershipName.None
+            ? node?.Membership == MembershipName.Leaving
+            : node is { Membership: MembershipName.Joining } or { Learner.WillVote: true };
+    }
+
+    private bool IsMade(MembersAnswer members) => IsDone(members) && !members.Nodes.Any(IsReplaced);
 
     private bool IsReplaced(MemberViewAnswer node) => node.NodeId == request.Replaced && node.Membership == MembershipName.Voter;
 

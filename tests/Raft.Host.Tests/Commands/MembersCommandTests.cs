@@ -75,6 +75,73 @@ public sealed class MembersCommandTests
             (0, "n4 has not contacted the leader yet."), (run.ExitCode, run.Error.Trim()));
     }
 
+    [Theory]
+    [InlineData(MembersRefusal.NoLeader)]
+    [InlineData(MembersRefusal.Conflict)]
+    [InlineData(MembersRefusal.Undecided)]
+    public async Task A_change_that_a_change_of_leader_prevents_is_requested_again(MembersRefusal refusal)
+    {
+        var requests = 0;
+        await using var node = await TestNode.StartAsync(served: group => new ChangingGroup(group)
+        {
+            Seen = [Three, Leader("n1", "n2", "n4")],
+            OnChange = _ => ++requests == 1 ? throw new MembersRefusedException(refusal, "The leader changes.") : Three,
+        });
+
+        var run = await CommandLine.RunAsync(node, "members", "replace", "n3", "n4");
+
+        Assert.Equal((0, "n4 has a vote. The voters are n1, n2, n4.", 2), (run.ExitCode, run.Output.Trim(), requests));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_change_that_the_next_leader_continues_is_followed(bool isSeenAtOnce)
+    {
+        var requests = 0;
+        NodeStatus[] seen = [Three, WithLearner, Leader("n1", "n2", "n3", "n4")];
+        await using var node = await TestNode.StartAsync(served: group => new ChangingGroup(group)
+        {
+            Seen = isSeenAtOnce ? seen[1..] : seen,
+            OnChange = _ => throw new MembersRefusedException(
+                ++requests == 1 ? MembersRefusal.Undecided : MembersRefusal.Invalid, "Refused."),
+        });
+
+        var run = await CommandLine.RunAsync(node, "members", "add", "n4");
+
+        Assert.Equal((0, isSeenAtOnce ? 1 : 2), (run.ExitCode, requests));
+    }
+
+    [Fact]
+    public async Task A_change_does_not_wait_for_another_one()
+    {
+        var requests = 0;
+        await using var node = await TestNode.StartAsync(served: group => new ChangingGroup(group)
+        {
+            Seen = [WithLearner],
+            OnChange = _ => throw new MembersRefusedException(MembersRefusal.Conflict, $"Refusal {++requests}."),
+        });
+
+        var run = await CommandLine.RunAsync(node, "members", "remove", "n3");
+
+        Assert.Equal((ExitCode.Failed, "raft: Refusal 1."), (run.ExitCode, run.Error.Trim()));
+    }
+
+    [Fact]
+    public async Task A_group_of_several_that_has_the_change_is_left_alone_although_it_is_electing()
+    {
+        var four = Leader("n1", "n2", "n3", "n4");
+        await using var node = await TestNode.StartAsync(served: group => new ChangingGroup(group)
+        {
+            Seen = [Leader("n2", "n3", "n4"), four],
+            OnChange = ChangingGroup.Refuse,
+        });
+        using var api = new NodeApi(node.Url);
+        var request = new MembersRequest("n4", "voter", HttpMethod.Post, "/api/members", new { node = "n4" });
+
+        Assert.False(await new MembersChanging(CallOf(api), request).EnsureAsync(waits: true, CancellationToken.None));
+    }
+
     /// <summary>Each request of an administrator is a record of the audit trail.</summary>
     [Fact]
     public async Task Waiting_for_a_node_takes_only_one_more_request()
@@ -138,16 +205,29 @@ public sealed class MembersCommandTests
     {
         await using var node = await StartAsync(WithLearner);
         using var api = new NodeApi(node.Url);
-        var parsed = RaftCommandLine.Parse(RaftCommandLine.Create(), "members remove n3");
-        parsed.InvocationConfiguration.Error = TextWriter.Null;
         var request = new MembersRequest("n3", "none", HttpMethod.Delete, "/api/members/n3");
-        var changing = new MembersChanging(new ClientCall(parsed, api, IsJson: false), request) { Timeout = TimeSpan.Zero };
+        var changing = new MembersChanging(CallOf(api), request) { Timeout = TimeSpan.Zero };
 
         var stuck = await Assert.ThrowsAsync<CommandFailedException>(
             () => changing.RunAsync(waits: true, CancellationToken.None));
 
         Assert.Equal(ExitCode.OutcomeUnknown, stuck.ExitCode);
         Assert.Contains("made no progress", stuck.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_leader_is_not_awaited_for_ever()
+    {
+        await using var node = await TestNode.StartAsync(
+            served: group => new ChangingGroup(group) { Seen = [Three], OnChange = ChangingGroup.Refuse });
+        using var api = new NodeApi(node.Url);
+        var request = new MembersRequest("leaderless", "none", HttpMethod.Delete, "/api/members/leaderless");
+        var changing = new MembersChanging(CallOf(api), request) { Timeout = TimeSpan.Zero };
+
+        var failure = await Assert.ThrowsAsync<CommandFailedException>(
+            () => changing.RunAsync(waits: true, CancellationToken.None));
+
+        Assert.Equal((ExitCode.NotNow, "leaderless is refused."), (failure.ExitCode, failure.Message));
     }
 
     [Theory]
@@ -161,7 +241,7 @@ public sealed class MembersCommandTests
         await using var node = await TestNode.StartAsync(
             served: group => new ChangingGroup(group) { OnChange = ChangingGroup.Refuse });
 
-        var run = await CommandLine.RunAsync(node, "members", "remove", name);
+        var run = await CommandLine.RunAsync(node, "members", "remove", name, "--no-wait");
 
         Assert.Equal((code, "", $"raft: {name} is refused."), (run.ExitCode, run.Output, run.Error.Trim()));
     }
@@ -199,6 +279,13 @@ public sealed class MembersCommandTests
 
         Assert.StartsWith("n1 is removed in term 7", run.Output, StringComparison.Ordinal);
         Assert.Contains("The node was removed from the members and gets no more entries.", run.Output, StringComparison.Ordinal);
+    }
+
+    private static ClientCall CallOf(NodeApi api)
+    {
+        var parsed = RaftCommandLine.Parse(RaftCommandLine.Create(), "members");
+        parsed.InvocationConfiguration.Error = TextWriter.Null;
+        return new ClientCall(parsed, api, IsJson: false);
     }
 
     private static Task<TestNode> StartAsync(params NodeStatus[] seen) =>
