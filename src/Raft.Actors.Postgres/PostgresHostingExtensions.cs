@@ -34,7 +34,7 @@ public static class PostgresHostingExtensions
             .AddHocon(Plugin(), HoconAddMode.Prepend)
             .AddHocon(PostgresMonitor.ConfigOf(database), HoconAddMode.Prepend)
             .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
-            .WithJournal(folder, (_, host) =>
+            .WithJournal(folder, options.Opened, (_, host) =>
             {
                 database.Require(host);
                 return new PostgresMonitor(database, folder, host);

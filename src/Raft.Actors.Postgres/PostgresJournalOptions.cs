@@ -1,3 +1,5 @@
+using Raft.Actors.Sql;
+
 namespace Raft.Actors.Postgres;
 
 /// <summary>The options of <c>WithPostgresJournal</c>.</summary>
@@ -8,4 +10,7 @@ public sealed class PostgresJournalOptions
     /// process was down. Without it, only running peers notice that, and the nodes wait 15 s after a process that was killed.
     /// </summary>
     public string? Folder { get; set; }
+
+    /// <summary>The journal, if the caller had to open it to learn its node's id. The caller closes it.</summary>
+    internal INodeJournal? Opened { get; set; }
 }

@@ -49,6 +49,8 @@ public static class RaftTlsExtensions
         {
             SignsLog = options.SignLog,
             AcceptsOtherMessages = options.AcceptOtherMessages,
+            IsExposed = options.IsExposed,
+            Names = options.Names,
         };
         return builder
             .AddSetup(setup)

@@ -1,3 +1,4 @@
+using Raft.Actors.Remote.Security;
 using Raft.Actors.Remote.Tcp;
 
 namespace Raft.Actors.Remote;
@@ -29,6 +30,15 @@ public sealed class RaftTlsOptions
     /// queries, though to all groups and actors. Without it the process needs that of a gateway, which also allows operations.
     /// </summary>
     public string? ClientName { get; set; }
+
+    /// <summary>The credentials, if the caller has read them before it starts anything; otherwise null.</summary>
+    internal CredentialSource? Opened { get; set; }
+
+    /// <inheritdoc cref="TransportSetup.IsExposed"/>
+    internal bool IsExposed { get; set; }
+
+    /// <inheritdoc cref="TransportSetup.Names"/>
+    internal SettingNames Names { get; set; } = SettingNames.OfService;
 
     /// <summary>Whether .NET has TLS 1.3 here.</summary>
     internal bool HasTls13 { get; set; } = Wire.HasTls13;

@@ -10,18 +10,15 @@ namespace Raft.Actors.Sql;
 /// <summary>Gives an ActorSystem of Akka.Hosting its journal.</summary>
 internal static class JournalHosting
 {
-    /// <summary>Adds a journal that is open already, because the caller chose its folder. The caller closes it.</summary>
-    public static AkkaConfigurationBuilder WithJournal(
-        this AkkaConfigurationBuilder builder, INodeJournal journal, string? folder = null) =>
-        builder.With(new JournalSetup(_ => journal, folder));
-
     /// <summary>Adds a journal that is opened when the ActorSystem starts, and closed when it ends.</summary>
     /// <param name="builder">The ActorSystem's builder.</param>
     /// <param name="folder">The full path of the folder to lock; null for none.</param>
+    /// <param name="opened">The journal, if the caller has opened it and will close it; otherwise null.</param>
     /// <param name="open">Opens the journal.</param>
     public static AkkaConfigurationBuilder WithJournal(
-        this AkkaConfigurationBuilder builder, string? folder, Func<ActorSystem, JournalHost, INodeJournal> open) =>
-        builder.With(new JournalSetup(system => Open(system, folder, open), folder));
+        this AkkaConfigurationBuilder builder, string? folder, INodeJournal? opened,
+        Func<ActorSystem, JournalHost, INodeJournal> open) =>
+        builder.With(new JournalSetup(system => opened ?? Open(system, folder, open), folder));
 
     /// <summary>The last call counts, as it does in the configuration.</summary>
     private static AkkaConfigurationBuilder With(this AkkaConfigurationBuilder builder, JournalSetup setup)

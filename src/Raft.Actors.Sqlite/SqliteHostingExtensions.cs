@@ -64,7 +64,7 @@ public static class SqliteHostingExtensions
             .AddHocon($"{Plugin}\n{SqliteNodeJournal.ConfigOf(file)}", HoconAddMode.Prepend)
             .AddHocon("akka.persistence.journal.sql.disk-reserve = 16MiB", HoconAddMode.Append)
             .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
-            .WithJournal(path, (system, host) =>
+            .WithJournal(path, options.Opened, (system, host) =>
                 new SqliteJournals(host with { EndsAfterFailedSync = options.EndProcessAfterFailedSync })
                     .Open(path, NodeOf(system.Settings.Config), wasThere: false));
     }

@@ -21,10 +21,7 @@ internal sealed class TransportSetup(Func<ActorSystem, CredentialSource?> open) 
     public bool IsExposed { get; init; }
 
     /// <summary>How warnings name the settings.</summary>
-    public SettingNames Names { get; init; } = new(
-        Certificates: "the folder of its WithRaftTls",
-        Addresses: "its address, and the members or seed nodes here",
-        SignLog: RaftSettings.SignLogOption);
+    public SettingNames Names { get; init; } = SettingNames.OfService;
 
     /// <summary>The setup of an ActorSystem; one without TLS if it has none.</summary>
     public static TransportSetup Of(ActorSystem system) =>
@@ -38,4 +35,10 @@ internal sealed class TransportSetup(Func<ActorSystem, CredentialSource?> open) 
 /// <param name="Certificates">What selects the certificates of another process.</param>
 /// <param name="Addresses">What sets the address of another process, and what tells this one about it.</param>
 /// <param name="SignLog">What makes a node sign its log.</param>
-internal sealed record SettingNames(string Certificates, string Addresses, string SignLog);
+internal sealed record SettingNames(string Certificates, string Addresses, string SignLog)
+{
+    public static SettingNames OfService { get; } = new(
+        Certificates: "the folder of its WithRaftTls",
+        Addresses: "its address, and the members or seed nodes here",
+        SignLog: RaftSettings.SignLogOption);
+}

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Actor.Setup;
 using Akka.Hosting;
 using Microsoft.Extensions.Hosting.Internal;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -17,14 +16,14 @@ internal sealed class HostedSystem(string name, Action<AkkaConfigurationBuilder>
     private IServiceProvider? _services;
 
     /// <summary>Creates the ActorSystem. It listens, but its groups don't run yet. Its end releases all that it has.</summary>
-    public ActorSystem Create(IReadOnlyList<Setup> setups)
+    public ActorSystem Create(Action<AkkaConfigurationBuilder> transport)
     {
         _services = new ServiceCollection()
             .AddSingleton(typeof(ILogger<>), typeof(NullLogger<>))
             .AddSingleton<IHostApplicationLifetime, ApplicationLifetime>()
             .AddAkka(name, akka =>
             {
-                foreach (var setup in setups) akka.AddSetup(setup);
+                transport(akka);
                 configure(akka);
             })
             .BuildServiceProvider();

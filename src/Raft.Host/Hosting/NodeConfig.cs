@@ -1,9 +1,11 @@
 using Akka.Configuration;
+using Akka.Hosting;
 using Akka.Persistence.Sql;
 using Raft.Actors.Configuration;
 using Raft.Actors.Postgres;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sql;
+using Raft.Actors.Sqlite;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
 
@@ -24,6 +26,20 @@ internal static class NodeConfig
         {{data.Journal.Config}}
         {{Hocon.Remote(options.Remote)}}
         """);
+
+    /// <summary>
+    /// Adds the journal as a service does, and the result of <see cref="Build"/>. That replaces the defaults of the packages, or
+    /// they would bring back what an operator has removed from a file, such as an accepted message.
+    /// </summary>
+    public static AkkaConfigurationBuilder WithNodeConfig(
+        this AkkaConfigurationBuilder akka, Config config, NodeOptions options, DataFolder data)
+    {
+        if (options.Postgres is { } database)
+            akka.WithPostgresJournal(database.ConnectionString, own => (own.Folder, own.Opened) = (data.Folder, data.Journal));
+        else
+            akka.WithSqliteJournal(data.Folder, own => own.Opened = data.Journal);
+        return akka.AddHocon(config, HoconAddMode.Replace);
+    }
 
     /// <summary>Returns where the nodes keep their journals.</summary>
     /// <exception cref="StartupException">A file in <c>hocon/</c> is missing or does not parse.</exception>

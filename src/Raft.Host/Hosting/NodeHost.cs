@@ -37,7 +37,7 @@ internal sealed class NodeHost : IAsyncDisposable
         var config = NodeConfig.Build(options, data);
         _groupId = new SettingsReader(config).Parsed("raft.group", GroupId.Parse);
         _hosted = new HostedSystem(
-            options.Cluster, akka => akka.WithJournal(data.Journal, data.Folder).WithRaft(_groupId.Value, Configure));
+            options.Cluster, akka => akka.WithNodeConfig(config, options, data).WithRaft(_groupId.Value, Configure));
         _system = ProcessTransport.StartSystem(
             options.Cluster, options.Remote, config, options.Security, options.Api, data.Node, _hosted);
     }

@@ -102,7 +102,7 @@ internal sealed class OfflineFolder(string folder, Variables variables)
     {
         var config = NodeConfig.Build(options, data);
         foreach (var warning in Hocon.Strays(config)) ProgramLog.Warn(warning);
-        void Configure(AkkaConfigurationBuilder akka) => akka.AddHocon(config, HoconAddMode.Prepend).WithJournal(data.Journal)
+        void Configure(AkkaConfigurationBuilder akka) => akka.WithNodeConfig(config, options, data)
             .StartActors((system, _) => LogKeys.Of(system).Use(keys, PeerSecurity.Names.SignLog));
         try
         {

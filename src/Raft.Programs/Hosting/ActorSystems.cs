@@ -1,6 +1,6 @@
 using Akka.Actor;
-using Akka.Actor.Setup;
 using Akka.Configuration;
+using Akka.Hosting;
 using Raft.Actors.Remote.Security;
 using Raft.Actors.Remote.Tcp;
 using Raft.Programs.Addresses;
@@ -25,20 +25,21 @@ internal static class ActorSystems
     /// <param name="security">How the process protects its connections.</param>
     /// <param name="self">The name that its certificate must have.</param>
     /// <param name="config">The complete configuration.</param>
-    /// <param name="create">Creates the ActorSystem from its setups; null for Akka.NET without Akka.Hosting.</param>
+    /// <param name="create">Creates the ActorSystem with its transport; null for Akka.NET without Akka.Hosting.</param>
     /// <exception cref="AddressException">It can't listen on the address.</exception>
     /// <exception cref="StartupException">The configuration can't be used.</exception>
     public static ActorSystem Start(
         string name, OwnAddress remote, Config config, PeerSecurity security, PeerName self,
-        Func<IReadOnlyList<Setup>, ActorSystem>? create = null)
+        Func<Action<AkkaConfigurationBuilder>, ActorSystem>? create = null)
     {
         Listening.RequireRemote(remote);
         RequireTransportWithTls(config, security);
         foreach (var warning in Hocon.Strays(config)) ProgramLog.Warn(warning);
-        List<Setup> setups = [BootstrapSetup.Create().WithConfig(config), security.SetupOf(self, remote)];
+        var transport = create is null ? null : security.TransportOf(self, remote);
+        var setup = create is null ? BootstrapSetup.Create().WithConfig(config).And(security.SetupOf(self, remote)) : null;
         try
         {
-            var system = create?.Invoke(setups) ?? ActorSystem.Create(name, ActorSystemSetup.Create([.. setups]));
+            var system = create?.Invoke(transport!) ?? ActorSystem.Create(name, setup!);
 
             // The doctor must also know of an exposed process whose operator has kept Akka.NET's transport.
             if (!TcpSettings.NamesOwnTransport(config)) ProvingTransport.AddTo(system);
