@@ -25,7 +25,8 @@ public static class RaftEndpointExtensions
     /// </summary>
     /// <remarks>
     /// By default the endpoints change nothing, but everyone who reaches them can read addresses and, with a key-value store,
-    /// keys. <c>AddRaftGroups</c> provides the group, which is monitored from the start of the application.
+    /// keys, unless <see cref="RaftEndpointOptions.Token"/> or <see cref="RaftEndpointOptions.LoopbackOnly"/> is set.
+    /// <c>AddRaftGroups</c> provides the group, which is monitored from the start of the application.
     /// </remarks>
     /// <example>
     /// <code>
@@ -57,6 +58,8 @@ public static class RaftEndpointExtensions
             .WithOriginGuard(new OriginGuard([.. options.Hosts], HowToList))
             .WithKnownProblems();
         var api = group.MapGroup(DashboardPage.StandardApi);
+        if (options.LoopbackOnly) OperatorAccess.RequireLoopback(api);
+        if (options.Token is { } token) OperatorAccess.RequireToken(api, token);
         var routes = new RaftRoutes
         {
             Group = () => Find<IRaftGroup>(services, NameOf(services, options)),
@@ -69,8 +72,9 @@ public static class RaftEndpointExtensions
             MaxWatches = (options.MaxWatches, $"{nameof(RaftEndpointOptions)}.{nameof(options.MaxWatches)}"),
         };
         routes.Map(api);
-        if (options.Diagnostics) new OperatorRoutes(routes.Choice, SettingNames.OfService).Map(api);
-        if (options.AllowChanges) new ReceiptRoutes(routes.Choice, KeysOf, RaftSettings.SignLogOption).Map(api);
+        if (options.Diagnostics) new OperatorRoutes(routes.Choice, SettingNames.OfService).Map(routes.OfAnyGroup(api));
+        if (options.AllowChanges)
+            new ReceiptRoutes(routes.Choice, KeysOf, RaftSettings.SignLogOption).Map(routes.OfAnyGroup(api));
         if (options.Dashboard) DashboardRoutes.Map(group, new DashboardPage());
         return group;
     }

@@ -1,4 +1,5 @@
 using Raft.Actors.AspNetCore.Api;
+using Raft.Actors.Configuration;
 
 namespace Raft.Actors.AspNetCore;
 
@@ -35,6 +36,27 @@ public sealed class RaftEndpointOptions
     /// use them. Require authorization before you turn it on.
     /// </summary>
     public bool AllowChanges { get; set; }
+
+    /// <summary>
+    /// A secret that every request to the API must have as its bearer token; null, the default, for none. The dashboard asks for
+    /// it, and <c>raft</c> sends <c>RAFT_TOKEN</c>. On a network, serve the endpoints over HTTPS. For users and roles, call
+    /// <c>RequireAuthorization</c> instead.
+    /// </summary>
+    /// <exception cref="RaftConfigurationException">The value is short, or has spaces or other than ASCII characters.</exception>
+    public string? Token
+    {
+        get;
+        set => field = value is null || (value.Length is >= 24 and <= 1024 && value.All(c => c is > ' ' and <= '~'))
+            ? value
+            : throw new RaftConfigurationException(
+                "The token of the operators needs 24 to 1024 ASCII characters without spaces: use openssl rand -hex 32.");
+    }
+
+    /// <summary>
+    /// Whether the API answers only requests from this machine; others get 403. Off by default. It recognises a proxy on this
+    /// machine only by headers such as <c>X-Forwarded-For</c>, so behind one, set <see cref="Token"/> instead.
+    /// </summary>
+    public bool LoopbackOnly { get; set; }
 
     /// <summary>
     /// Whether the group's state machine is a <see cref="StateMachines.KeyValue.KeyValueStore"/>. If so, its keys are mapped at

@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Actors.Protocol;
@@ -24,4 +25,10 @@ public static class RaftRequestExtensions
             throw new BadHttpRequestException(e.Message, e);
         }
     }
+
+    /// <summary>Shows the header <c>Idempotency-Key</c> in the OpenAPI document, for endpoints that read it.</summary>
+    /// <typeparam name="TBuilder">The type of the builder.</typeparam>
+    /// <param name="endpoints">An endpoint, or a group of them.</param>
+    public static TBuilder WithIdempotencyKey<TBuilder>(this TBuilder endpoints)
+        where TBuilder : IEndpointConventionBuilder => endpoints.WithParameter(() => IdempotencyHeader.Parameter);
 }

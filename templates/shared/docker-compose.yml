@@ -8,6 +8,8 @@ x-node: &node
     Nodes__n1__Raft: n1:4053
     Nodes__n2__Raft: n2:4053
     Nodes__n3__Raft: n3:4053
+    # Without it, the dashboard and the API below /raft answer nobody outside the container.
+    OperatorToken: ${OPERATOR_TOKEN:-}
 
 services:
   # Only this container has the key of the CA. Each "up" renews the certificates of the nodes, which are valid for a year.

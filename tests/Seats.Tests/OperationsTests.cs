@@ -29,10 +29,12 @@ public sealed class OperationsTests : IDisposable
         using var page = await _http.GetAsync($"{url}/raft", patience.Token);
         using var live = await _http.GetAsync($"{url}/health/live", patience.Token);
         using var snapshot = await _http.PostAsJsonAsync($"{url}/raft/api/snapshot", new { }, patience.Token);
+        var booking = document.GetProperty("paths").GetProperty("/shows/{show}/bookings").GetProperty("post");
 
         Assert.Equal("seats", status.GetProperty("groupId").GetString());
         Assert.Equal(3, cluster.GetProperty("nodes").GetArrayLength());
         Assert.True(document.GetProperty("paths").TryGetProperty("/raft/api/status", out _));
+        Assert.Contains("Idempotency-Key", $"{booking.GetProperty("parameters")}", StringComparison.Ordinal);
         Assert.Equal("/raft/", page.RequestMessage!.RequestUri!.AbsolutePath);
         Assert.Contains("page/js/main.js", await page.Content.ReadAsStringAsync(patience.Token), StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.OK, live.StatusCode);

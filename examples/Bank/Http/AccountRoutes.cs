@@ -14,14 +14,15 @@ internal static class AccountRoutes
         routes.MapGet("/api/accounts", ListAsync).WithSummary("All accounts.");
         var account = routes.MapGroup("/api/accounts/{name:maxlength(40)}");
         account.MapGet("", GetAsync).WithSummary("An account, with every change that was acknowledged before.");
-        account.MapPut("", OpenAsync).WithSummary("Opens the account, if it is not open.");
-        account.MapDelete("", CloseAsync).WithSummary("Closes an empty account.");
-        account.MapPost("/deposits", DepositAsync)
+        var change = account.MapGroup("").WithIdempotencyKey();
+        change.MapPut("", OpenAsync).WithSummary("Opens the account, if it is not open.");
+        change.MapDelete("", CloseAsync).WithSummary("Closes an empty account.");
+        change.MapPost("/deposits", DepositAsync)
             .WithSummary("Deposits money. With an Idempotency-Key it can be repeated, and is done once.");
-        account.MapPost("/transfers", TransferAsync)
+        change.MapPost("/transfers", TransferAsync)
             .WithSummary("Sends money to another account. With an Idempotency-Key it can be repeated, and is done once.");
-        account.MapPut("/standing-orders/{to}", SetOrderAsync).WithSummary("Sends money at regular intervals.");
-        account.MapDelete("/standing-orders/{to}", CancelOrderAsync).WithSummary("Ends a standing order.");
+        change.MapPut("/standing-orders/{to}", SetOrderAsync).WithSummary("Sends money at regular intervals.");
+        change.MapDelete("/standing-orders/{to}", CancelOrderAsync).WithSummary("Ends a standing order.");
         routes.MapPost("/api/version", RaiseVersionAsync)
             .WithSummary("Enables what this version of the program introduced. Call it when all nodes run it.");
     }

@@ -9,11 +9,12 @@ internal static class SeatRoutes
 {
     public static void MapSeats(this IEndpointRouteBuilder routes)
     {
-        routes.MapPut("/shows/{show}", OpenAsync).Produces<ShowOpened>().WithSummary("Puts a show's seats on sale.");
+        var writes = routes.MapGroup("").WithIdempotencyKey();
+        writes.MapPut("/shows/{show}", OpenAsync).Produces<ShowOpened>().WithSummary("Puts a show's seats on sale.");
         routes.MapGet("/shows/{show}", GetAsync).Produces<ShowState>().WithSummary("Free seats and bookings, as of now.");
-        routes.MapPost("/shows/{show}/bookings", BookAsync).Produces<SeatsBooked>(StatusCodes.Status201Created)
+        writes.MapPost("/shows/{show}/bookings", BookAsync).Produces<SeatsBooked>(StatusCodes.Status201Created)
             .WithSummary("Books all of the seats, or none. With an Idempotency-Key it can be repeated, and is done once.");
-        routes.MapDelete("/shows/{show}/bookings/{id:long}", CancelAsync).Produces<BookingCancelled>()
+        writes.MapDelete("/shows/{show}/bookings/{id:long}", CancelAsync).Produces<BookingCancelled>()
             .WithSummary("Frees the seats of a booking.");
     }
 

@@ -31,6 +31,14 @@ internal static class ApiDocument
         });
     }
 
+    /// <summary>Adds a parameter to the documentation of routes.</summary>
+    public static TBuilder WithParameter<TBuilder>(this TBuilder routes, Func<OpenApiParameter> parameter)
+        where TBuilder : IEndpointConventionBuilder => routes.AddOpenApiOperationTransformer((operation, _, _) =>
+        {
+            operation.Parameters = [.. operation.Parameters ?? [], parameter()];
+            return Task.CompletedTask;
+        });
+
     /// <summary>Declares a response, as <c>Produces</c> does for route handlers.</summary>
     public static TBuilder Answers<TBuilder>(this TBuilder route, int status, Type type, params string[] contentTypes)
         where TBuilder : IEndpointConventionBuilder =>
@@ -81,7 +89,9 @@ internal static class ApiDocument
 
     private static void Describe(OpenApiOperation operation, RouteDocument document)
     {
-        operation.Parameters = [.. document.Parameters];
+        // ASP.NET Core has found those of the path; the document describes them better.
+        operation.Parameters =
+            [.. document.Parameters, .. operation.Parameters?.Where(p => p.In != ParameterLocation.Path) ?? []];
         if (document.Body is { } body)
             operation.RequestBody = new OpenApiRequestBody
             {

@@ -30,7 +30,7 @@ internal static class KeyValueDocument
             Key,
             ApiDocument.Header(IfMatch, $"Compare-and-set: write only if {Matches}", "\"12\""),
             ApiDocument.Header("If-None-Match", "`*`: write only if the key does not exist. Excludes `If-Match`.", "*"),
-            Idempotency,
+            IdempotencyHeader.Parameter,
         ],
         Body = $"The value: any bytes, up to {ApiLimits.MaxValueBytes}.",
         BodyExample = "red",
@@ -80,7 +80,7 @@ internal static class KeyValueDocument
         [
             Key,
             ApiDocument.Header(IfMatch, $"Delete only if {Matches}", "\"12\""),
-            Idempotency,
+            IdempotencyHeader.Parameter,
         ],
         Answer = "The key was deleted.",
         Example = new WriteAnswer("colour", Revision: 12, Index: 15, Term: 3),
@@ -122,14 +122,6 @@ internal static class KeyValueDocument
         [412] = new("Condition failed", "The key 'colour' has revision 14. Nothing was changed."),
         [413] = KeyTooLarge,
     };
-
-    private static OpenApiParameter Idempotency => ApiDocument.Header(
-        ApiNames.IdempotencyKeyHeader,
-        "An identifier for this write, such as a UUID. Repeating the write with the same key applies it only once and returns "
-        + "the first response. 1 to 255 printable ASCII characters. The cluster remembers the newest `raft.max-sessions` keys, "
-        + "each for `raft.session-timeout` and at least for `raft.idempotency-retention`. If too many keys are younger than "
-        + "that, a write with a new key is rejected with 429. A key that was used for another write is rejected with 400.",
-        "5f1c2b7e-8a34-4a52-9c0e-2f6d1b9a7c11");
 
     private static OpenApiParameter Key => new()
     {

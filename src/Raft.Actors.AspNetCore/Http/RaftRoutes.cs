@@ -67,16 +67,27 @@ internal sealed class RaftRoutes
             new ChangeRoutes(Group, Store, watches).Map(store);
         }
 
-        new InspectionRoutes(Choice, isKeyValue: Store is not null, Describe).Map(routes);
-        new EventRoutes(Choice, new EventStreams(stopping)).Map(routes);
+        var anyGroup = OfAnyGroup(routes);
+        new InspectionRoutes(Choice, isKeyValue: Store is not null, Describe).Map(anyGroup);
+        new EventRoutes(Choice, new EventStreams(stopping)).Map(anyGroup);
         if (Groups is not null) new GroupsRoutes(Groups, Choice).Map(routes, AllowChanges);
         if (HasEffects) new EffectsRoutes(Group, Groups).Map(routes, AllowChanges);
         if (Actors is not null) new ReplicatedActorRoutes(Actors).Map(routes);
         if (!AllowChanges) return;
-        new LeadershipRoutes(Choice).Map(routes);
-        new MembersRoutes(Choice).Map(routes);
-        new SnapshotRoutes(Choice).Map(routes);
+        new LeadershipRoutes(Choice).Map(anyGroup);
+        new MembersRoutes(Choice).Map(anyGroup);
+        new SnapshotRoutes(Choice).Map(anyGroup);
     }
+
+    /// <summary>Returns the place for routes that use <see cref="Choice"/>, where the document shows <c>?group=</c>.</summary>
+    public IEndpointRouteBuilder OfAnyGroup(IEndpointRouteBuilder routes) => AllGroups
+        ? routes.MapGroup("").WithParameter(() => ApiDocument.Query(
+            "group",
+            "A group that `listGroups` names; any other gives 404. Without it, a backup and the doctor cover all groups, and "
+            + "other requests mean the default one.",
+            ApiDocument.Text(),
+            "orders"))
+        : routes;
 
     private ValueTask<object?> RequireStore(EndpointFilterInvocationContext context, EndpointFilterDelegate next) =>
         Choice.IsStandard(context.HttpContext.Request)

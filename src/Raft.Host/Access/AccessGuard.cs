@@ -15,14 +15,6 @@ namespace Raft.Host.Access;
 /// <param name="limits">The limits of clients.</param>
 internal sealed class AccessGuard(ApiOptions options, TokenCache? tokens, AuditTrail audit, ClientLimits limits)
 {
-    private const string Scheme = "Bearer ";
-
-    /// <summary>Returns the token of a request; empty if it has none.</summary>
-    public static string SecretOf(HttpRequest request) =>
-        request.Headers.Authorization is [{ } header] && header.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase)
-            ? header[Scheme.Length..].Trim()
-            : "";
-
     public async Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
         Caller? caller;
@@ -43,16 +35,8 @@ internal sealed class AccessGuard(ApiOptions options, TokenCache? tokens, AuditT
     private static bool IsStream(HttpContext context) => context.GetEndpoint()!.Metadata
         .GetOrderedMetadata<IProducesResponseTypeMetadata>().Any(answer => answer.ContentTypes.Contains("text/event-stream"));
 
-    private static RequestProblemException Unauthorized(HttpContext context)
-    {
-        context.Response.Headers.WWWAuthenticate = Scheme.TrimEnd();
-        return new RequestProblemException(
-            StatusCodes.Status401Unauthorized,
-            "Unauthorized",
-            SecretOf(context.Request).Length == 0
-                ? "The request has no token. Send Authorization: Bearer TOKEN, or set RAFT_TOKEN for the raft program."
-                : "The token is wrong or revoked, or has expired. An administrator creates one with raft token create.");
-    }
+    private static RequestProblemException Unauthorized(HttpContext context) => BearerToken.Unauthorized(
+        context, "The token is wrong or revoked, or has expired. An administrator creates one with raft token create.");
 
     /// <returns>The caller; null if the request needs no token.</returns>
     private async ValueTask<Caller?> AdmitAsync(HttpContext context)
@@ -61,7 +45,7 @@ internal sealed class AccessGuard(ApiOptions options, TokenCache? tokens, AuditT
         var needed = Needed(context, route);
         var caller = needed == Role.None
             ? null
-            : await tokens!.FindAsync(SecretOf(context.Request), mayBeStale: needed == Role.Read).ConfigureAwait(false);
+            : await tokens!.FindAsync(BearerToken.Of(context.Request), mayBeStale: needed == Role.Read).ConfigureAwait(false);
         limits.Count(context, caller);
         if (needed == Role.None) return null;
         if (caller is null) throw Unauthorized(context);
@@ -84,7 +68,7 @@ internal sealed class AccessGuard(ApiOptions options, TokenCache? tokens, AuditT
         var body = await (isWrite ? RequestBody.ReadValueAsync(request, aborted) : RequestBody.ReadJsonAsync(request, aborted))
             .ConfigureAwait(false);
         context.Features.Set<IRequestBodyPipeFeature>(new ReadBody(PipeReader.Create(new ReadOnlySequence<byte>(body))));
-        if (await tokens!.FindAsync(SecretOf(request), mayBeStale: false).ConfigureAwait(false) is null)
+        if (await tokens!.FindAsync(BearerToken.Of(request), mayBeStale: false).ConfigureAwait(false) is null)
             throw Unauthorized(context);
         if (!isWrite) await audit.RecordAsync(context, caller, body).ConfigureAwait(false);
         else if (options.Security.AuditsWrites) await audit.RecordWriteAsync(context, caller).ConfigureAwait(false);
@@ -106,7 +90,7 @@ internal sealed class AccessGuard(ApiOptions options, TokenCache? tokens, AuditT
     /// <summary>A stream of events ends when its token is revoked or expires.</summary>
     private async Task StreamAsync(HttpContext context, RequestDelegate next)
     {
-        var secret = SecretOf(context.Request);
+        var secret = BearerToken.Of(context.Request);
         var stream = next(context);
         while (await Task.WhenAny(stream, Task.Delay(TokenCache.MaxAge)).ConfigureAwait(false) != stream)
         {

@@ -1,19 +1,14 @@
 using System.ComponentModel;
+using Raft.Actors.AspNetCore.Answers;
 
 namespace Raft.Host.Answers;
-
-/// <summary>The owner of the token of a request.</summary>
-internal sealed record CallerAnswer(
-    string Name,
-    [property: Description("`read`, `write` or `admin`.")] string Role,
-    [property: Description(TokenAnswer.Expiry)] DateTimeOffset? ExpiresAt = null);
 
 /// <summary>A token that was just created.</summary>
 internal sealed record NewTokenAnswer(
     string Name,
     string Role,
     [property: Description("The secret. The cluster keeps only its hash.")] string Token,
-    [property: Description(TokenAnswer.Expiry)] DateTimeOffset? ExpiresAt = null);
+    [property: Description(CallerAnswer.Expiry)] DateTimeOffset? ExpiresAt = null);
 
 /// <summary>A login link that was just created.</summary>
 internal sealed record LoginLinkAnswer(
@@ -31,11 +26,8 @@ internal sealed record TokenAnswer(
     string Name,
     string Role,
     DateTimeOffset CreatedAt,
-    [property: Description(TokenAnswer.Expiry)] DateTimeOffset? ExpiresAt = null,
-    [property: Description("Whether it has expired, by the clock of this server.")] bool Expired = false)
-{
-    public const string Expiry = "When the token expires; null if it does not.";
-}
+    [property: Description(CallerAnswer.Expiry)] DateTimeOffset? ExpiresAt = null,
+    [property: Description("Whether it has expired, by the clock of this server.")] bool Expired = false);
 
 /// <summary>Records of the audit trail, the newest first.</summary>
 internal sealed record AuditAnswer(IReadOnlyList<AuditRecordAnswer> Records);

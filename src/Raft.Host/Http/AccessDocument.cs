@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Microsoft.OpenApi;
+using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Host.Access;
 using Raft.Host.Answers;

@@ -23,7 +23,7 @@ internal sealed class LoginRoutes(Logins logins, TokenCache tokens, AuditTrail a
     private IResult CreateLink(HttpRequest request)
     {
         var dashboard = options.DashboardUrl(Uri.UriSchemeHttps, request.Host.ToUriComponent());
-        var (url, expiresAt) = logins.CreateLink(dashboard, AccessGuard.SecretOf(request));
+        var (url, expiresAt) = logins.CreateLink(dashboard, BearerToken.Of(request));
         request.HttpContext.Response.Headers.CacheControl = "no-store";
         return RaftJson.Answer(new LoginLinkAnswer(url, Limited(expiresAt, request.HttpContext.Features.Get<Caller>()!)));
     }
@@ -44,7 +44,7 @@ internal sealed class LoginRoutes(Logins logins, TokenCache tokens, AuditTrail a
 
     private NoContent End(HttpRequest request)
     {
-        logins.End(AccessGuard.SecretOf(request));
+        logins.End(BearerToken.Of(request));
         return TypedResults.NoContent();
     }
 

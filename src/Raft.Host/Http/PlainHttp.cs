@@ -50,7 +50,7 @@ internal sealed class PlainHttp(ApiOptions options, ClientLimits limits)
         }
 
         var request = context.Request;
-        return AccessGuard.SecretOf(request).Length > 0
+        return BearerToken.Of(request).Length > 0
                 ? RefuseAsync(context, "A token is not accepted without TLS, where others can read it")
             : !options.Security.HasStatusView || Listeners.IsMonitoring(context)
                 ? RefuseAsync(context, "This port needs HTTPS")

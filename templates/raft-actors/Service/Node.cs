@@ -34,7 +34,11 @@ internal static class Node
 
         var app = builder.Build();
         app.UseExceptionHandler();
-        app.MapRaft("/raft", options => (options.AllGroups, options.Diagnostics, options.Actors) = (true, true, "stock"));
+        app.MapRaft("/raft", options =>
+        {
+            (options.AllGroups, options.Diagnostics, options.Actors) = (true, true, "stock");
+            (options.Token, options.LoopbackOnly) = (node.OperatorToken, node.OperatorToken is null);
+        });
         app.MapRaftHealthChecks();
         app.MapGet("/stock/{item}", (string item, IActorClient actors) => actors.Get<Stock>(item).AskAsync(new GetCount()));
         app.MapPost("/stock/{item}", async (string item, int by, HttpRequest request, IActorClient actors) =>

@@ -33,7 +33,11 @@ internal static class Node
 
         var app = builder.Build();
         app.UseExceptionHandler();
-        app.MapRaft("/raft", options => (options.AllGroups, options.Diagnostics) = (true, true));
+        app.MapRaft("/raft", options =>
+        {
+            (options.AllGroups, options.Diagnostics) = (true, true);
+            (options.Token, options.LoopbackOnly) = (node.OperatorToken, node.OperatorToken is null);
+        });
         app.MapRaftHealthChecks();
         app.MapGet("/stock/{item}", async (string item, StockClient stock) =>
             (await stock.QueryAsync(new GetCount(item))).Answer);

@@ -8,6 +8,9 @@ internal sealed record NodeSettings(string Id, string Http, string Folder, strin
     /// <summary>The name of the ActorSystem, which the certificates contain.</summary>
     public const string SystemName = "service";
 
+    /// <summary>What the dashboard and the API below /raft require. Without it, they answer only on this machine.</summary>
+    public string? OperatorToken { get; init; }
+
     public static NodeSettings[] OfThisProcess(IConfiguration configuration)
     {
         var nodes = configuration.GetSection("Nodes").GetChildren().ToArray();
@@ -17,7 +20,10 @@ internal sealed record NodeSettings(string Id, string Http, string Folder, strin
         // Without the setting Certs, the nodes share a folder and create their certificates in it. That is for development.
         var certs = configuration["Certs"];
         var all = nodes.Select(node => new NodeSettings(
-            node.Key, node["Http"]!, Path.Combine(data, node.Key), members, certs ?? Path.Combine(data, "certs"), certs is null));
+            node.Key, node["Http"]!, Path.Combine(data, node.Key), members, certs ?? Path.Combine(data, "certs"), certs is null)
+        {
+            OperatorToken = configuration["OperatorToken"] is { Length: > 0 } token ? token : null,
+        });
         if (configuration["NodeId"] is not { } id) return [.. all];
 
         var own = all.FirstOrDefault(node => node.Id == id) ?? throw new RaftConfigurationException(

@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.AspNetCore;
 using Raft.Actors.Clients;
+using Raft.Actors.Hosting;
 using Raft.Actors.StateMachines.KeyValue;
 using Xunit;
 
@@ -34,6 +35,31 @@ public sealed class MapRaftTests(SharedNode shared) : IClassFixture<SharedNode>
         Assert.Equal(first, await OrderAsync(("Idempotency-Key", "order 1")));
         Assert.NotEqual(first, await OrderAsync());
         Assert.Equal(HttpStatusCode.BadRequest, invalid.StatusCode);
+    }
+
+    [Fact]
+    public async Task The_document_shows_the_idempotency_key_of_an_own_endpoint_and_the_group_of_an_API_with_all_groups()
+    {
+        await using var service = await TestService.StartAsync(
+            _node,
+            app =>
+            {
+                app.MapGroup("").WithIdempotencyKey().MapPost("/orders/{id}", (string id) => id);
+                app.MapRaft("/one");
+                app.MapRaft(
+                    "/all", options => (options.AllGroups, options.Diagnostics, options.AllowChanges) = (true, true, true));
+                app.MapOpenApi();
+            },
+            services => services.AddOpenApi().AddSingleton<RaftGroups>(_ => throw new InvalidOperationException("None yet.")));
+        var paths = (await service.GetJsonAsync("/openapi/v1.json")).GetProperty("paths");
+        string NamesOf(string path) => string.Join(' ', paths.GetProperty(path).EnumerateObject().First().Value
+            .GetProperty("parameters").EnumerateArray().Select(parameter => parameter.GetProperty("name")));
+
+        Assert.Equal("id Idempotency-Key", NamesOf("/orders/{id}"));
+        Assert.Equal("node", NamesOf("/one/api/status"));
+        Assert.Equal("node group", NamesOf("/all/api/status"));
+        Assert.Equal("node force group", NamesOf("/all/api/members/{node}"));
+        Assert.Equal("group", NamesOf("/all/api/doctor"));
     }
 
     [Fact]

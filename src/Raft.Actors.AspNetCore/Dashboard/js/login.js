@@ -16,6 +16,7 @@ export function offerSecurePage() {
 export async function logIn() {
   const shared = new SharedLogin();
   byId("controls").hidden = byId("connection").hidden = true;
+  if (!operations.has("GET tokens")) say(byId("token-help"), "The service's configuration has the token of its operators.");
   if (operations.has("POST session")) await followLink(shared);
   const { login, caller } = await accepted(shared);
 
@@ -63,7 +64,7 @@ function nextAttempt(shared) {
       event.preventDefault();
       const token = byId("token").value.trim();
       if (/^[!-~]+$/.test(token)) resolve(token);
-      else say(byId("login-answer"), "This is not a token. A token begins with raft_ and has no spaces.");
+      else say(byId("login-answer"), "This is not a token. A token has no spaces and only ASCII characters.");
     };
   });
 }
