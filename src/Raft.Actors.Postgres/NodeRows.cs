@@ -1,5 +1,7 @@
 using System.Text;
 using Npgsql;
+using Raft.Actors.Serialization;
+using Raft.Actors.Sql;
 
 namespace Raft.Actors.Postgres;
 
@@ -18,6 +20,23 @@ internal static class NodeRows
     {
         using var command = Command(connection, $"SELECT id, {HighestOf("id")} FROM unnest($1) AS id", [persistenceIds]);
         return Read(command, reader => reader.GetInt64(1));
+    }
+
+    /// <summary>Returns the owners of those journals that have events, ordered by name.</summary>
+    /// <exception cref="NpgsqlException">The connection is lost.</exception>
+    public static IReadOnlyList<JournalOwner> Owners(NpgsqlConnection connection, string[] persistenceIds)
+    {
+        var events = $"FROM {Table} WHERE persistence_id = id AND identifier = {RaftSerializer.Id} AND NOT deleted";
+        using var command = Command(
+            connection,
+            $"""
+            SELECT id, newest.manifest, newest.message FROM unnest($1) AS id
+            LEFT JOIN LATERAL (SELECT manifest, message {events} AND manifest IN ({JournalOwner.Manifests})
+              ORDER BY sequence_number DESC LIMIT 1) AS newest ON true
+            WHERE EXISTS (SELECT 1 {events})
+            """,
+            [persistenceIds]);
+        return [.. Read(command, JournalOwner.Of).Values.OrderBy(owner => owner.Name, StringComparer.Ordinal)];
     }
 
     /// <summary>

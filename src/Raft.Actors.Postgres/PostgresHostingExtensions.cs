@@ -30,6 +30,7 @@ public static class PostgresHostingExtensions
             throw new RaftConfigurationException("WithPostgresJournal: Folder is empty. Name a folder, or leave it null.");
         var folder = options.Folder is null ? null : Path.GetFullPath(options.Folder);
         var database = Parse(connectionString);
+        if (folder is not null) ServiceFolder.AddTo(builder, folder);
         return builder
             .AddHocon(Plugin(), HoconAddMode.Prepend)
             .AddHocon(PostgresMonitor.ConfigOf(database), HoconAddMode.Prepend)

@@ -10,14 +10,16 @@ internal sealed class PostgresMarks : IDisposable
 {
     private readonly string _dataFolder;
     private readonly JournalMarks _marks;
+    private readonly ReachedByGroup _byGroup;
 
     /// <param name="dataFolder">The data folder, which this process holds.</param>
     /// <exception cref="IOException">The marks can't be read or written.</exception>
     public PostgresMarks(string dataFolder)
     {
         _dataFolder = dataFolder;
-        var folder = Directory.CreateDirectory(Path.Combine(dataFolder, "postgres")).FullName;
+        var folder = Directory.CreateDirectory(FolderIn(dataFolder)).FullName;
         Writer = WriterOf(folder);
+        _byGroup = new ReachedByGroup(folder);
         _marks = JournalMarks.Read(folder);
         Losses = new GroupLosses(_marks);
     }
@@ -34,33 +36,43 @@ internal sealed class PostgresMarks : IDisposable
     /// <inheritdoc cref="JournalMarks.Groups"/>
     public IReadOnlySet<string> Groups => _marks.Groups;
 
+    /// <summary>Returns the folder of the marks.</summary>
+    public static string FolderIn(string dataFolder) => Path.Combine(dataFolder, "postgres");
+
     /// <summary>Compares the database with the marks. A loss is on disk before a node can write.</summary>
     /// <param name="first">The journal of the first node that starts.</param>
-    /// <param name="known">The journals that the folder's nodes have used.</param>
-    /// <param name="events">The number of events that they have stored together.</param>
+    /// <param name="highest">The newest event of each journal that the folder's nodes have used.</param>
     /// <exception cref="IOException">The marks can't be written.</exception>
-    public void Begin(string first, IReadOnlyCollection<string> known, long events)
+    public void Begin(string first, IReadOnlyDictionary<string, long> highest)
     {
+        string[] known = [.. highest.Keys];
+        var events = highest.Values.Sum();
         var hadFile = events == 0 && File.Exists(Path.Combine(_dataFolder, "journal.db"));
         var loss = events == 0 && _marks.Exist ? $"the database has no journal {first} any more"
             : hadFile ? $"the database has no journal {first}, and the data folder has one in SQLite"
-            : ReachedEvents.Short(events, _marks.Reached);
+            : ReachedEvents.Short(events, _marks.Reached) ?? _byGroup.Short(highest);
         if (loss is not null) Losses.RecordForAll(loss);
 
         // Only a journal that had an event can lose one.
         if (_marks.Loss is null && events == 0) return;
         Losses.Begin(hadFile ? [.. known.Union(GroupsInSqlite(first))] : known);
         _marks.WriteReached(events);
+        _byGroup.Write(highest);
     }
 
     /// <summary>The mark only rises: a database that was replaced by an older one meanwhile must not lower it.</summary>
-    /// <param name="events">The number of events that the <see cref="Groups"/> have stored together.</param>
+    /// <param name="highest">The newest event of each of the <see cref="Groups"/>.</param>
     /// <exception cref="IOException">The marks can't be written.</exception>
-    public void Raise(long events)
+    public void Raise(IReadOnlyDictionary<string, long> highest)
     {
-        if (events <= _marks.Reached) return;
-        _marks.WriteReached(events);
-        if (!_marks.Exist) Losses.RecordRunning();
+        var events = highest.Values.Sum();
+        if (events > _marks.Reached)
+        {
+            _marks.WriteReached(events);
+            if (!_marks.Exist) Losses.RecordRunning();
+        }
+
+        _byGroup.Raise(highest);
     }
 
     public void Dispose()

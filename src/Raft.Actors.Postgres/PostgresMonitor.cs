@@ -205,7 +205,7 @@ internal sealed class PostgresMonitor : INodeJournal
                 Takeover.Begin(session, first);
                 var highest = NodeRows.Highest(connection, known);
                 foreach (var (persistenceId, sequenceNr) in highest) _reached.Add(persistenceId, sequenceNr);
-                _marks?.Begin(first, known, highest.Values.Sum());
+                _marks?.Begin(first, highest);
                 return NodeRows.NotedLosses(connection);
             });
         }
@@ -215,7 +215,7 @@ internal sealed class PostgresMonitor : INodeJournal
     {
         marks.Losses.Save();
         using var connection = Database.OpenForReading();
-        marks.Raise(NodeRows.Highest(connection, [.. marks.Groups]).Values.Sum());
+        marks.Raise(NodeRows.Highest(connection, [.. marks.Groups]));
     }
 
     /// <summary>Without a folder, the next process has another name, and would wait for this one.</summary>

@@ -1,4 +1,3 @@
-using Akka;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Hosting;
@@ -54,17 +53,13 @@ internal static class JournalHosting
     }
 
     /// <summary>
-    /// Akka.NET waits only for the callback that was registered last. So a shutdown registers this one again, and the host stops
-    /// only when the folder is free.
+    /// Akka.NET waits only for the callback that was registered last. So an actor registers this one again when the system stops
+    /// it, however that began, and the host stops only when the folder is free.
     /// </summary>
     private static void CloseAtEnd(ActorSystem system, Action close)
     {
         system.RegisterOnTermination(close);
-        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "close-journal", () =>
-        {
-            system.RegisterOnTermination(close);
-            return Task.FromResult(Done.Instance);
-        });
+        ((ExtendedActorSystem)system).SystemActorOf(ActorProps.Create(() => new Closing(close)), "raft-journal-closing");
     }
 
     private static FileStream Lock(string folder) => FolderLock.Take(folder) ?? throw new UnusableJournalException(
@@ -76,5 +71,12 @@ internal static class JournalHosting
         journal?.Dispose();
         if (journal?.Failure is null) locked?.Dispose();
         else KeptOpen.Add(locked);
+    }
+
+    private sealed class Closing(Action close) : UntypedActor
+    {
+        protected override void OnReceive(object message) => Unhandled(message);
+
+        protected override void PostStop() => Context.System.RegisterOnTermination(close);
     }
 }

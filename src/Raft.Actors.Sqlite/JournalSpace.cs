@@ -34,7 +34,7 @@ internal static class JournalSpace
         if (JournalFile.Pragma(connection, "auto_vacuum") == Incremental) return;
         try
         {
-            if (new DriveInfo(Path.GetDirectoryName(file.Path)!).AvailableFreeSpace < 3 * file.DatabaseBytes) return;
+            if (DiskFull.RoomAt(Path.GetDirectoryName(file.Path)!) < 3 * file.DatabaseBytes) return;
             host.Info($"{file.Path} is being rewritten, once, so that it can shrink from now on.");
             Begin(connection);
             using var vacuum = connection.CreateCommand();

@@ -27,13 +27,15 @@ internal sealed class JournalImport : IAsyncDisposable
     }
 
 #pragma warning disable RS0030 // The ids must differ from all others, so they can't be repeatable.
-    /// <summary>Returns a source of ids for a new cluster and its journals.</summary>
-    public static UnusedNumbers NewNumbers() => new(new Random());
+    private static UnusedNumbers NewNumbers() => new(new Random());
 #pragma warning restore RS0030
 
+    /// <summary>Returns an id that no cluster has had.</summary>
+    public static ClusterId NewClusterId() => NewNumbers().NextClusterId();
+
     /// <summary>Returns the cluster if the journal has just this backup, and no node has used it; null if it is empty.</summary>
-    public async Task<ClusterId?> FindAsync(CancellationToken cancellationToken) =>
-        await AskAsync(SnapshotImport.Find.Instance, cancellationToken).ConfigureAwait(false) as ClusterId?;
+    public async Task<ClusterId?> FindAsync(IReadOnlyList<NodeId> others, CancellationToken cancellationToken) =>
+        await AskAsync(new SnapshotImport.Find(others), cancellationToken).ConfigureAwait(false) as ClusterId?;
 
     /// <summary>Begins the history of a new cluster. A node that starts on the journal halts until that is complete.</summary>
     public Task BeginAsync(ClusterId cluster, CancellationToken cancellationToken) =>

@@ -87,7 +87,8 @@ public sealed class RaftServiceBackup
                 if (keys is not null) RaftBackup.RequireSignature(header, state, keys);
                 if (header.Signature?.Head.Group is { } signed && signed != journal.Group)
                     throw new InvalidDataException($"The backup was signed for group {signed}.");
-                verified.Add(new VerifiedGroup(journal, header, position));
+                var named = only is null ? journal : journal with { JournalCluster = header.JournalCluster };
+                verified.Add(new VerifiedGroup(named, header, position));
             }
             catch (InvalidDataException e)
             {

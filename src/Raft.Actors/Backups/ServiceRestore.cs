@@ -14,19 +14,20 @@ internal sealed class ServiceRestore(ActorSystem system, Func<GroupJournal, Raft
 {
     /// <param name="backup">The backup, which can seek.</param>
     /// <param name="groups">Its groups.</param>
-    /// <param name="others">The nodes that get a vote when they have caught up.</param>
+    /// <param name="wanted">The new cluster. An earlier attempt that completed a group has decided its id.</param>
     /// <param name="cancellationToken">Stops writing.</param>
     /// <returns>The id of the new cluster, which all groups have.</returns>
-    /// <exception cref="IOException">A node has used the journal of a group, or the journal failed.</exception>
+    /// <exception cref="IOException">A node has used a journal, it has other members, or it failed.</exception>
     public async Task<ClusterId> RunAsync(
-        Stream backup, IReadOnlyList<VerifiedGroup> groups, IReadOnlyList<NodeId> others, CancellationToken cancellationToken)
+        Stream backup, IReadOnlyList<VerifiedGroup> groups, ClusterRecovery wanted, CancellationToken cancellationToken)
     {
         var all = new List<(VerifiedGroup Group, JournalImport Import)>();
         try
         {
             all.AddRange(groups.Select(group => (group, new JournalImport(system, settingsOf(group.Journal), group.Header))));
-            var found = await Task.WhenAll(all.Select(one => one.Import.FindAsync(cancellationToken))).ConfigureAwait(false);
-            var cluster = found.FirstOrDefault(id => id is not null) ?? JournalImport.NewNumbers().NextClusterId();
+            var found = await Task.WhenAll(all.Select(one => one.Import.FindAsync(wanted.Others, cancellationToken)))
+                .ConfigureAwait(false);
+            var cluster = found.FirstOrDefault(id => id is not null) ?? wanted.Cluster;
             var left = all.Where((_, i) => found[i] is null).ToArray();
             await Task.WhenAll(left.Select(one => one.Import.BeginAsync(cluster, cancellationToken))).ConfigureAwait(false);
             var states = new List<Digest>();
@@ -36,7 +37,7 @@ internal sealed class ServiceRestore(ActorSystem system, Func<GroupJournal, Raft
                 states.Add(await import.WriteAsync(backup, cancellationToken).ConfigureAwait(false));
             }
 
-            var recovery = new ClusterRecovery(cluster, others);
+            var recovery = wanted with { Cluster = cluster };
             await Task.WhenAll(left.Select((one, i) => one.Import.CompleteAsync(states[i], recovery, cancellationToken)))
                 .ConfigureAwait(false);
             return cluster;

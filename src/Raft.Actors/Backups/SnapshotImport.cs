@@ -23,7 +23,7 @@ internal sealed class SnapshotImport(RaftSettings settings, SnapshotBytes snapsh
     private long _offset;
 
     /// <summary>The cluster, if the newest event completes an import of this backup.</summary>
-    private ClusterId? _imported;
+    private ClusterFormed? _imported;
 
     /// <summary>Whether a node has used the journal. Parts without a snapshot are those of an import that was cut off.</summary>
     private bool _isUsed;
@@ -37,16 +37,16 @@ internal sealed class SnapshotImport(RaftSettings settings, SnapshotBytes snapsh
         if (message is RecoveryCompleted) return;
         _isUsed |= message is not SnapshotPartSaved;
         _imported = message is SnapshotSaved saved && saved.Hash == snapshot.Hash && saved.Last == StartOf(saved.Formed.Cluster)
-            ? saved.Formed.Cluster
+            ? saved.Formed
             : null;
     }
 
     /// <inheritdoc/>
     protected override void OnCommand(object message)
     {
-        if (message is Find && (_imported is not null || !_isUsed))
+        if (message is Find find && (_imported is not null || !_isUsed))
         {
-            Sender.Tell((object?)_imported ?? Akka.Done.Instance);
+            Sender.Tell(_imported is null ? Akka.Done.Instance : Found(_imported, find.Others));
         }
         else if (_isUsed)
         {
@@ -83,6 +83,16 @@ internal sealed class SnapshotImport(RaftSettings settings, SnapshotBytes snapsh
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) =>
         Sender.Tell(new Status.Failure(cause));
 
+    private object Found(ClusterFormed imported, IReadOnlyList<NodeId> others)
+    {
+        NodeId[] members = [.. imported.Members?.All.Select(member => member.Node) ?? imported.Voters];
+        return members.ToHashSet().SetEquals(others.Append(settings.NodeId))
+            ? imported.Cluster
+            : new Status.Failure(new IOException(
+                $"The journal of {settings.NodeId} already has this backup, with the members {string.Join(", ", members)}. "
+                + "Nothing was changed: name those members, or empty the journal."));
+    }
+
     /// <summary>The node is the only voter of a new cluster.</summary>
     private SnapshotSaved Saved(Complete complete)
     {
@@ -112,8 +122,6 @@ internal sealed class SnapshotImport(RaftSettings settings, SnapshotBytes snapsh
     public sealed record Complete(Digest State, ClusterRecovery? Recovery);
 
     /// <summary>Asks for the cluster as which the journal has this backup already; the answer is <c>Done</c> for none.</summary>
-    public sealed record Find
-    {
-        public static readonly Find Instance = new();
-    }
+    /// <param name="Others">The other members that the cluster must have.</param>
+    public sealed record Find(IReadOnlyList<NodeId> Others);
 }

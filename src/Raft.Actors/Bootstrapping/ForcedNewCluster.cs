@@ -24,6 +24,16 @@ internal sealed class ForcedNewCluster(
     NodeContext node, RaftState state, DurableJournal journal, StateMachineLink machine, NodeSnapshots snapshots,
     LogCompaction compaction, SignedLog? signed, Action serve)
 {
+    /// <summary>A recovery that the journal has is refused at most starts, and nobody needs to know.</summary>
+    public void WarnIfRefused()
+    {
+        if (node.Settings.Recovery is { Refusal: { } why } recovery && recovery.IsDue(node.Id, state.Cluster))
+            node.Logger.Warning(
+                "{Node} does not recover group {Group} as cluster {Cluster}, because {Reason}. If the other nodes run a newer "
+                + "cluster, start this one with an empty journal. Recover anew only if no cluster has a majority.",
+                node.Id, node.Settings.Group, recovery.Cluster, why);
+    }
+
     /// <summary>Applies the rest of the log, and takes the snapshot.</summary>
     public void Begin()
     {

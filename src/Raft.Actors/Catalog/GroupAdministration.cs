@@ -42,6 +42,9 @@ internal sealed class GroupAdministration
     /// <summary>Returns the group that has a name now; null if this process knows none.</summary>
     public LocalGroup? Find(string name) => _reconciler.Find(name);
 
+    /// <inheritdoc cref="GroupProcess.NodesOf"/>
+    public GroupNodes NodesOf(CatalogEntry entry) => _process.NodesOf(entry);
+
     /// <summary>Creates a group, unless it exists, and waits until it has a leader.</summary>
     /// <exception cref="GroupRefusedException">The group was not created.</exception>
     /// <exception cref="NoAnswerException">The system group or the new one has no leader.</exception>

@@ -22,6 +22,15 @@ public sealed record ClusterRecovery(ClusterId Cluster, IReadOnlyList<NodeId> Ot
     /// </summary>
     public IReadOnlyCollection<ClusterId>? Former { get; init; }
 
+    /// <summary>
+    /// When the operator decided, as a constant in whole seconds. The node begins the recovery only in the hour after that, and
+    /// only if no other node reports a later cluster, so an older copy of its data does not repeat it. Null for any time.
+    /// </summary>
+    public DateTimeOffset? DecidedAt { get; init; }
+
+    /// <summary>Why the node must not begin the recovery at this start, as a clause; null if it may.</summary>
+    internal string? Refusal { get; init; }
+
     /// <summary>Returns whether a node that belongs to a cluster has yet to do the recovery.</summary>
     internal bool IsDue(NodeId node, ClusterId cluster) =>
         cluster != Cluster && (Node ?? node) == node && Former?.Contains(cluster) != false;
@@ -36,5 +45,8 @@ public sealed record ClusterRecovery(ClusterId Cluster, IReadOnlyList<NodeId> Ot
         : Former.Contains(Cluster) ? $"Recovery needs a new id, but {Cluster} is that of a cluster that it replaces."
         : Others.Distinct().Count() < Others.Count || Others.Count >= ClusterConfiguration.MaxMembers
             ? $"Recovery needs fewer than {ClusterConfiguration.MaxMembers} other nodes, each named once."
+        : DecidedAt is not { } date || date.Ticks % TimeSpan.TicksPerSecond != 0
+            ? "Recovery needs DecidedAt, the time of your decision, as a constant in whole seconds. With the time of each start, "
+                + "it would never expire."
         : null;
 }

@@ -29,8 +29,8 @@ public sealed partial class RaftOptions
 
     /// <summary>
     /// Continues the group from one node, because a majority is gone for good (docs/operate/lost-majority.md). It needs
-    /// <see cref="ClusterRecovery.Node"/> and <see cref="ClusterRecovery.Former"/>, so that all nodes can have it. Remove it
-    /// afterwards: with an older copy of its journal, the node would do it again.
+    /// <see cref="ClusterRecovery.Node"/>, <see cref="ClusterRecovery.Former"/> and <see cref="ClusterRecovery.DecidedAt"/>,
+    /// so that all nodes can have it, and it can stay.
     /// </summary>
     public ClusterRecovery? Recovery { get; set; }
 

@@ -22,8 +22,8 @@ internal static class RaftSettingsExtensions
     public static RaftSettings With(this RaftSettings settings, Func<string?> whyReadOnly, INodeKeys? keys = null) =>
         settings.Attach(settings.Attached with { WhyReadOnly = whyReadOnly, Keys = keys });
 
-    public static RaftSettings WithoutRecovery(this RaftSettings settings) =>
-        settings.Attach(settings.Attached with { Recovery = null });
+    public static RaftSettings WithRecovery(this RaftSettings settings, ClusterRecovery? recovery) =>
+        settings.Attach(settings.Attached with { Recovery = recovery });
 
     public static RaftSettings SignedWith(this RaftSettings settings, INodeKeys? keys, string howToSign) =>
         settings.Attach(settings.Attached with { Keys = keys, HowToSign = howToSign });

@@ -24,6 +24,6 @@ internal static class JournalJoining
                 "{Node} does not repeat the recovery of group {Group}, because its journal has lost events since. If the node "
                 + "is in the old cluster again, empty its journal if the others run cluster {Cluster}; if not, recover anew.",
                 settings.NodeId, settings.Group, recovery.Cluster);
-        return settings.WithoutRecovery();
+        return settings.WithRecovery(null);
     }
 }

@@ -112,12 +112,13 @@ public sealed class RaftGroup : IRaftGroup
         var changes = new ChangeLog(settings.WatchBufferBytes);
         telemetry.ObserveWatches(() => changes.Watches.Count, () => changes.GoneCount);
         var shared = SharedByNodesOfSystem.Instance.Apply(system);
-        var supervisor = RaftNodeSupervisor.Props(
-            settings.On(Dns.GetHostName()),
-            current => ActorProps.Create(() => new RaftNode(current, peers, stateMachine, changes, random, telemetry, shared)));
-        var node = system.ActorOf(supervisor, RaftNodeSupervisor.NameOf(settings.Group));
         var cluster = new OwnCluster(settings.ConfiguredClusterId);
         var nodes = new GroupNodes((ExtendedActorSystem)system, settings.Group, directory, cluster);
+        var supervisor = RaftNodeSupervisor.Props(
+            settings.On(Dns.GetHostName()),
+            current => ActorProps.Create(() => new RaftNode(current, peers, stateMachine, changes, random, telemetry, shared)),
+            new RecoveryGuard(system.Scheduler, timeout => nodes.AskAllAsync(timeout, CancellationToken.None)).CheckAsync);
+        var node = system.ActorOf(supervisor, RaftNodeSupervisor.NameOf(settings.Group));
         var group = new RaftGroup(system, settings, nodes, node, changes, scope, telemetry);
         group.StartHelpers(links.Peers, disk ?? journal?.Disk);
         links.Add(settings.Group, node, directory);

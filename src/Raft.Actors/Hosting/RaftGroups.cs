@@ -150,6 +150,9 @@ public sealed class RaftGroups : IExtension
     private GroupAdministration Created => _created?.Value ?? throw new InvalidOperationException(
         "Groups can't be created at run time: call WithRaftGroups to add a system group.");
 
+    /// <summary>Reaches the nodes of a created group in all processes, also if this one has none.</summary>
+    internal GroupNodes NodesOf(CatalogEntry entry) => Created.NodesOf(entry);
+
     /// <summary>
     /// Starts all groups that are not running yet. Registers the node of each group whose state machine's class no other group
     /// has, by that class.

@@ -46,6 +46,9 @@ public sealed class RaftOfflineNode : IAsyncDisposable
     /// <summary>Whether a node that signs its log takes a backup without valid signatures.</summary>
     internal bool TrustsBackup { get; set; }
 
+    /// <summary>Gets the groups of a verified backup and the new cluster, before a restore uses the journal.</summary>
+    internal Action<IReadOnlyList<GroupJournal>, ClusterId>? BeforeRestore { get; set; }
+
     /// <summary>Opens the journal.</summary>
     /// <param name="systemName">The name of the service's ActorSystem.</param>
     /// <param name="nodeId">The node's id.</param>
@@ -84,14 +87,14 @@ public sealed class RaftOfflineNode : IAsyncDisposable
     /// <param name="backup">The backup, in a stream that can seek.</param>
     /// <param name="members">All members of the new cluster. This node is one of them.</param>
     /// <param name="group">
-    /// The group's name if this is the backup of one group; null for that of a service. The backup of one group lacks its
-    /// <see cref="RaftOptions.JournalCluster"/>: if it has one, configure <c>raft.journal-cluster</c> with the journal.
+    /// The group's name if this is the backup of one group; null for that of a service. Backups of earlier releases lack
+    /// <see cref="RaftOptions.JournalCluster"/>: configure <c>raft.journal-cluster</c> with the journal.
     /// </param>
     /// <param name="cancellationToken">Stops writing.</param>
     /// <returns>The id of the new cluster.</returns>
     /// <exception cref="ArgumentException">The stream can't seek, or the names are wrong.</exception>
     /// <exception cref="InvalidDataException">The stream is not a backup, or it is damaged or incomplete.</exception>
-    /// <exception cref="IOException">A node has used the journal, or it failed.</exception>
+    /// <exception cref="IOException">A node has used the journal, it has other members, or it failed.</exception>
     /// <exception cref="RaftConfigurationException">Another process uses the journal.</exception>
     public async Task<ClusterId> RestoreAsync(
         Stream backup, IReadOnlyList<string> members, string? group = null, CancellationToken cancellationToken = default)
@@ -108,8 +111,10 @@ public sealed class RaftOfflineNode : IAsyncDisposable
         var keys = Keys ?? LogKeys.Of(_system).Keys;
         var groups = await RaftServiceBackup.ReadAsync(backup, only, TrustsBackup ? null : keys, cancellationToken)
             .ConfigureAwait(false);
+        var cluster = new ClusterRecovery(JournalImport.NewClusterId(), others);
+        BeforeRestore?.Invoke([.. groups.Select(one => Configured(one.Journal))], cluster.Cluster);
         var restore = new ServiceRestore(_system, journal => Join(journal, keys));
-        return await restore.RunAsync(backup, groups, others, cancellationToken).ConfigureAwait(false);
+        return await restore.RunAsync(backup, groups, cluster, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Reads the journal of a group, and changes nothing. The status has the cluster and the end of the log.</summary>
@@ -217,10 +222,15 @@ public sealed class RaftOfflineNode : IAsyncDisposable
     }
 
     /// <summary>The configuration's <c>raft.journal-cluster</c> goes first: the old journals may have the former name.</summary>
+    private GroupJournal Configured(GroupJournal journal) =>
+        RaftConfig.ForGroup(_system.Settings.Config, journal.Group).GetString("raft.journal-cluster") is { Length: > 0 } own
+            ? journal with { JournalCluster = new ClusterId(own) }
+            : journal;
+
     private Config ConfigOf(GroupJournal journal, NodeId node)
     {
         var config = RaftConfig.ForGroup(_system.Settings.Config, journal.Group);
-        var cluster = config.GetString("raft.journal-cluster") is { Length: > 0 } own ? own : $"{journal.JournalCluster}";
+        var cluster = $"{Configured(journal).JournalCluster}";
         return ConfigurationFactory.ParseString(
             $"""
             raft.node-id = {HoconText.Quoted(node.Value)}

@@ -30,5 +30,5 @@ internal sealed class RecoverySetup(ClusterRecovery recovery) : Setup
 {
     /// <summary>Returns the later one of this recovery and that of a group's options; both may have been left in place.</summary>
     public ClusterRecovery OrLater(ClusterRecovery? option) =>
-        option?.Former?.Contains(recovery.Cluster) == true ? option : recovery;
+        option?.DecidedAt >= recovery.DecidedAt ? option : recovery;
 }

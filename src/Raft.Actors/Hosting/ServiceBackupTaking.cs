@@ -18,6 +18,7 @@ internal sealed class ServiceBackupTaking(RaftGroups groups, NodeId? node, bool 
     private const int MaxAttempts = 3;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(250);
 
     /// <summary>A third of the time for which a node keeps a snapshot that nobody reads.</summary>
@@ -54,14 +55,16 @@ internal sealed class ServiceBackupTaking(RaftGroups groups, NodeId? node, bool 
     }
 
     /// <returns>The groups besides the system group; null if this process has yet to start one, or has dropped it.</returns>
-    private async Task<List<RaftGroup>?> ChooseAsync(IReadOnlyList<CatalogEntry> entries, CancellationToken cancellationToken)
+    public async Task<List<RaftGroup>?> ChooseAsync(IReadOnlyList<CatalogEntry> entries, CancellationToken cancellationToken)
     {
         var served = groups.All.ToDictionary(group => group.Id);
         var chosen = groups.Names.Select(groups.GetGroup).Where(group => group != groups.Catalog).ToList();
-        foreach (var entry in entries.Where(entry => !entry.IsDropped))
+        CatalogEntry[] existing = [.. entries.Where(entry => !entry.IsDropped)];
+        var haveState = await Task.WhenAll(existing.Select(entry => HasStateAsync(entry, cancellationToken)))
+            .ConfigureAwait(false);
+        foreach (var entry in existing.Where((_, i) => haveState[i]))
         {
             var local = served.GetValueOrDefault(entry.Id);
-            if (!entry.IsFormed && !await HasClusterAsync(local?.Group, cancellationToken).ConfigureAwait(false)) continue;
             if (local is null) return null;
             chosen.Add(local.Require());
         }
@@ -69,19 +72,13 @@ internal sealed class ServiceBackupTaking(RaftGroups groups, NodeId? node, bool 
         return chosen;
     }
 
-    /// <summary>A group that has never had a leader has no state, and must not prevent the backup of the others.</summary>
-    private async Task<bool> HasClusterAsync(RaftGroup? group, CancellationToken cancellationToken)
-    {
-        try
-        {
-            if (group is null) return false;
-            return (await group.GetStatusAsync(Timeout, node, cancellationToken).ConfigureAwait(false)).LastLogIndex.Value > 0;
-        }
-        catch (NodeDownException)
-        {
-            return false;
-        }
-    }
+    /// <summary>
+    /// A group that has never had a leader has no state, and must not prevent the backup of the others. A new one acknowledges
+    /// writes before the catalogue knows of its leader, and without this process, so all its nodes are asked.
+    /// </summary>
+    private async Task<bool> HasStateAsync(CatalogEntry entry, CancellationToken cancellationToken) => entry.IsFormed
+        || (await groups.NodesOf(entry).AskAllAsync(StatusTimeout, cancellationToken).ConfigureAwait(false))
+            .Any(view => view.Status?.LastLogIndex.Value > 0);
 
     private async Task<RaftBackup[]?> TakeHeldAsync(List<RaftGroup> chosen, CancellationToken cancellationToken)
     {

@@ -43,6 +43,7 @@ internal sealed partial class RaftNode
         Ownership.RequireFirstMembers();
         if (_settings.JournalLoss is { } loss) _handlers.Readmission.Seek(loss);
         else if (_handlers.Readmission.IsReplaced) _handlers.Readmission.Seek("the log names a newer journal of this node");
+        _handlers.NewCluster.WarnIfRefused();
         if (_state.DueRecovery is null) StartFollowing();
         else BeginNewCluster();
         _journal.Flush();

@@ -14,7 +14,12 @@ namespace Raft.Actors.Nodes;
 /// journal, because the failed one may have had more in memory than on disk. A halted node stays down. Local clients send their
 /// requests to the supervisor, so they get answers while the node is down.
 /// </summary>
-internal sealed class RaftNodeSupervisor(RaftSettings settings, Func<RaftSettings, Props> node) : UntypedActor, IWithTimers
+/// <param name="settings">The settings of the node.</param>
+/// <param name="node">Creates the node.</param>
+/// <param name="check">Has the last word on the settings before each start; null for nobody.</param>
+internal sealed class RaftNodeSupervisor(
+    RaftSettings settings, Func<RaftSettings, Props> node, Func<RaftSettings, Task<RaftSettings>>? check)
+    : UntypedActor, IWithTimers
 {
     public const string NodeName = "node";
 
@@ -37,8 +42,9 @@ internal sealed class RaftNodeSupervisor(RaftSettings settings, Func<RaftSetting
     public static string PathOf(ExtendedActorSystem system, GroupId group, RaftMember member) =>
         ProcessPath.Of(system, NameOf(group), member);
 
-    public static Props Props(RaftSettings settings, Func<RaftSettings, Props> node) =>
-        ActorProps.Create(() => new RaftNodeSupervisor(settings, node)).WithDispatcher(RaftDispatchers.Nodes);
+    public static Props Props(
+        RaftSettings settings, Func<RaftSettings, Props> node, Func<RaftSettings, Task<RaftSettings>>? check = null) =>
+        ActorProps.Create(() => new RaftNodeSupervisor(settings, node, check)).WithDispatcher(RaftDispatchers.Nodes);
 
     private string WhyDown => _haltReason ?? _downReason ?? Restarting;
 
@@ -59,6 +65,8 @@ internal sealed class RaftNodeSupervisor(RaftSettings settings, Func<RaftSetting
             case JournalAnswers: OnJournalAnswers(); break;
             case Terminated: OnTerminated(); break;
             case StartAgain: StartNode(); break;
+            case Checked { Settings: { } current }: Run(current); break;
+            case Checked: OnTerminated(); break;
             case DeliverEffects effects: OnDeliverEffects(effects); break;
             case HoldEffects when Context.Child(EffectDelivery.Name).IsNobody(): Sender.Tell(new EffectsHeld(true)); break;
             case HoldEffects: Context.Child(EffectDelivery.Name).Forward(message); break;
@@ -71,8 +79,13 @@ internal sealed class RaftNodeSupervisor(RaftSettings settings, Func<RaftSetting
     private void StartNode()
     {
         var current = _isLossRecorded ? settings.With(journalLoss: null) : settings;
-        _running = Context.Watch(Context.ActorOf(node(current).WithDispatcher(RaftDispatchers.Nodes), NodeName));
+        var checking = check?.Invoke(current) ?? Task.FromResult(current);
+        if (checking is { IsCompletedSuccessfully: true, Result: var ready }) Run(ready);
+        else _ = checking.PipeTo(Self, success: passed => new Checked(passed), failure: _ => new Checked(Settings: null));
     }
+
+    private void Run(RaftSettings current) =>
+        _running = Context.Watch(Context.ActorOf(node(current).WithDispatcher(RaftDispatchers.Nodes), NodeName));
 
     /// <summary>
     /// The first write of a node that was told of a loss records the loss. If the node were told again, it would lose its vote
@@ -138,6 +151,9 @@ internal sealed class RaftNodeSupervisor(RaftSettings settings, Func<RaftSetting
         Context.System.EventStream.Publish(halted);
         foreach (var listener in _listeners) listener.Tell(halted);
     }
+
+    /// <param name="Settings">The settings with which the node starts; null if the check failed.</param>
+    private sealed record Checked(RaftSettings? Settings);
 
     private sealed record StartAgain
     {

@@ -47,4 +47,7 @@ internal sealed record SnapshotBytes(
 {
     /// <summary>The signature of the snapshot; null in a log that is not signed.</summary>
     public SignedHead? Signature { get; init; }
+
+    /// <summary>The node's <c>raft.journal-cluster</c>; null for none, and from an earlier release.</summary>
+    public ClusterId? JournalCluster { get; init; }
 }

@@ -113,6 +113,7 @@ internal static partial class RaftCodec
         Hash = ToProto((UInt128?)m.Hash),
         Data = UnsafeByteOperations.UnsafeWrap(m.Bytes),
         Signature = ToProto(m.Signature),
+        JournalCluster = m.JournalCluster?.Value ?? "",
     };
 
     private static SnapshotBytes FromProto(SnapshotBytesMessage p) => new(
@@ -124,6 +125,7 @@ internal static partial class RaftCodec
         p.Data.Memory)
     {
         Signature = FromProto(p.Signature),
+        JournalCluster = p.JournalCluster.Length == 0 ? null : ClusterId.Parse(p.JournalCluster),
     };
 
     private static HoldEffectsMessage ToProto(HoldEffects m) => new() { Holder = m.Holder, Milliseconds = m.Milliseconds };

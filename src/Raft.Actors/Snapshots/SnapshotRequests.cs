@@ -40,7 +40,8 @@ internal sealed class SnapshotRequests(NodeContext node, IRaftState state, Durab
             {
                 var bytes = parts[0].Bytes[(int)(read.Offset - parts[0].Offset)..];
                 var part = new SnapshotBytes(node.Id, state.Cluster, snapshot.Last, snapshot.Length, snapshot.Parts.Hash, bytes);
-                requester.Tell(part with { Signature = snapshot.Signature }, node.Parent);
+                requester.Tell(
+                    part with { Signature = snapshot.Signature, JournalCluster = node.Settings.JournalCluster }, node.Parent);
             });
         }
     }

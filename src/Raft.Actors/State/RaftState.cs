@@ -39,7 +39,7 @@ internal sealed class RaftState(NodeContext node, DurableJournal journal) : IRaf
     public ClusterId Cluster => Members.Cluster;
 
     public ClusterRecovery? DueRecovery =>
-        node.Settings.Recovery is { } recovery && recovery.IsDue(node.Id, Cluster) ? recovery : null;
+        node.Settings.Recovery is { Refusal: null } recovery && recovery.IsDue(node.Id, Cluster) ? recovery : null;
 
     public bool Leads(Term term) => Role == RaftRole.Leader && Term == term;
 

@@ -57,7 +57,8 @@ internal static class RecoverCommand
     {
         if (DataFolder.IsOfService(request.Folder))
         {
-            await ServiceFolderCommands.RecoverAsync(request, console.Output, cancellationToken).ConfigureAwait(false);
+            await ServiceFolderCommands.RecoverAsync(request, variables, console.Output, cancellationToken)
+                .ConfigureAwait(false);
             return ExitCode.Done;
         }
 

@@ -73,8 +73,7 @@ internal static class RestoreCommand
             await using var backup = File.OpenRead(file);
             if (group is not null || (backup.CanSeek && BackupFormat.IsOfService(backup)))
             {
-                var keys = OfflineFolder.KeysOf(members[0], variables);
-                await ServiceFolderCommands.RestoreAsync(backup, request, keys, console.Output, cancellationToken)
+                await ServiceFolderCommands.RestoreAsync(backup, request, variables, console.Output, cancellationToken)
                     .ConfigureAwait(false);
                 return ExitCode.Done;
             }

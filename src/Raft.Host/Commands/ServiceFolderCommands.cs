@@ -1,49 +1,58 @@
+using Akka.Hosting;
+using Raft.Actors.Backups;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
-using Raft.Actors.Signing;
-using Raft.Actors.Sqlite;
+using Raft.Actors.Sql;
 using Raft.Host.Client;
 using Raft.Host.Hosting;
 using Raft.Host.Rendering;
+using Raft.Programs.Configuration;
 
 namespace Raft.Host.Commands;
 
 /// <summary><c>raft restore</c> and <c>raft recover</c> for the folder of a service, without its code.</summary>
 internal static class ServiceFolderCommands
 {
-    /// <summary>Writes a backup to the folder of a new cluster's first node.</summary>
+    /// <summary>Writes a backup to the journal of a new cluster's first node.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     /// <exception cref="InvalidDataException">The stream is not a backup, or it is damaged or incomplete.</exception>
     public static async Task RestoreAsync(
-        Stream backup, RestoreRequest request, INodeKeys? keys, TextWriter output, CancellationToken cancellationToken)
+        Stream backup, RestoreRequest request, Variables variables, TextWriter output, CancellationToken cancellationToken)
     {
-        using var target = new RestoreFolder(request.Folder);
         var (self, others) = (request.Members[0], request.Members[1..]);
+        var (store, keys) = (JournalEnvironment.OfService(variables), OfflineFolder.KeysOf(self, variables));
+        var name = variables.Parse("RAFT_JOURNAL_CLUSTER", text => ClusterId.Parse(text).Value) ?? "";
+        using var target = new RestoreFolder(request.Folder);
+        void Configure(AkkaConfigurationBuilder akka) => store.AddTo(
+            akka.AddHocon($"raft.journal-cluster = {HoconText.Quoted(name)}", HoconAddMode.Prepend), target.Unfinished);
+        var old = new OldJournals(store, request.Members, output);
         ClusterId cluster;
         try
         {
-            await using var node = await RaftOfflineNode
-                .OpenAsync("raft", self.Value, akka => akka.WithSqliteJournal(target.Unfinished), cancellationToken);
+            await using var node = await RaftOfflineNode.OpenAsync("raft", self.Value, Configure, cancellationToken);
             (node.Keys, node.TrustsBackup) = (keys, request.IsTrusted);
+            node.BeforeRestore = (groups, successor) => old.SetAside(groups, kept: null, successor);
             string[] members = [.. request.Members.Select(member => member.Value)];
             cluster = await node.RestoreAsync(backup, members, request.Group, cancellationToken);
         }
-        catch (Exception e) when (e is ArgumentException or RaftConfigurationException)
+        catch (Exception e) when (e is ArgumentException or RaftConfigurationException or UnusableJournalException)
         {
             throw new CommandFailedException($"nothing was restored: {e.Message}");
         }
 
         target.Finish();
-        RecoverText.WriteServiceDone(output, $"{self} is the only voter of cluster {cluster} in all groups.", self, others);
+        old.WriteDone($"{self} is the only voter of cluster {cluster} in all groups.", self, others, former: []);
     }
 
     /// <summary>Shows what a folder has, and makes its node continue all groups if the request names members.</summary>
-    public static async Task RecoverAsync(RecoverRequest request, TextWriter output, CancellationToken cancellationToken)
+    public static async Task RecoverAsync(
+        RecoverRequest request, Variables variables, TextWriter output, CancellationToken cancellationToken)
     {
         try
         {
-            await using var folder = await ServiceFolder.OpenAsync(request.Folder, cancellationToken);
+            var store = JournalEnvironment.OfService(variables, request.Folder);
+            await using var folder = await ServiceFolder.OpenAsync(request.Folder, store, cancellationToken);
             var groups = await folder.ReadAsync(verifier: null, cancellationToken);
             RecoverText.WriteGroups(output, folder.Node, groups);
             NodeStatus[] usable = [.. groups.Select(group => group.Status).OfType<NodeStatus>()];
@@ -55,13 +64,41 @@ internal static class ServiceFolderCommands
             }
 
             var others = await request.ConfirmAsync(usable, output, cancellationToken);
-            var cluster = folder.RequestRecovery(usable, others);
-            RecoverText.WriteServiceDone(
-                output, $"At its next start, {folder.Node} becomes the only voter of cluster {cluster}.", folder.Node, others);
+            var recovery = folder.PlanRecovery(usable, others);
+            var old = new OldJournals(store, request.Members, output);
+            old.SetAside(folder.JournalsOf(usable), kept: folder.Node, recovery.Cluster);
+            folder.Request(recovery);
+            old.WriteDone(
+                $"If it starts within an hour, {folder.Node} becomes the only voter of cluster {recovery.Cluster}.",
+                folder.Node,
+                others,
+                usable.SelectMany(group => group.Members).Select(member => member.NodeId));
         }
-        catch (Exception e) when (e is RaftConfigurationException or IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is RaftConfigurationException or UnusableJournalException or IOException
+            or UnauthorizedAccessException)
         {
             throw new CommandFailedException($"the recovery was not requested: {e.Message}");
+        }
+    }
+
+    /// <summary>The journals of the old cluster. They are set aside first, so that there are never two clusters.</summary>
+    private sealed class OldJournals(IServiceJournals store, IReadOnlyList<NodeId> members, TextWriter output)
+    {
+        private IReadOnlyList<GroupJournal> _groups = [];
+        private IReadOnlyList<NodeId> _setAside = [];
+        private ClusterId _successor;
+
+        public void SetAside(IReadOnlyList<GroupJournal> groups, NodeId? kept, ClusterId successor)
+        {
+            (_groups, _successor, _setAside) = (groups, successor, store.SetAside(groups, members, kept, successor));
+            if (_setAside.Count > 0) RecoverText.WriteSetAside(output, _setAside, successor);
+        }
+
+        public void WriteDone(string result, NodeId node, NodeId[] others, IEnumerable<NodeId> former)
+        {
+            NodeId[] elsewhere = [.. others.Union(former).Except([node, .. _setAside])];
+            var statement = elsewhere.Length == 0 ? null : store.SetAsideStatement(_groups, elsewhere, _successor);
+            RecoverText.WriteServiceDone(output, result, node, others, elsewhere, statement);
         }
     }
 }

@@ -8,7 +8,7 @@ using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 using Raft.Actors.Remote.Security;
 using Raft.Actors.Remote.Signing;
-using Raft.Actors.Sqlite;
+using Raft.Actors.Sql;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Access;
 using Raft.Host.Client;
@@ -71,7 +71,7 @@ internal static class VerifyCommand
     {
         try
         {
-            if (DataFolder.IsOfService(path)) return await VerifyServiceAsync(path, keys, cancellationToken);
+            if (DataFolder.IsOfService(path)) return await VerifyServiceAsync(path, keys, variables, cancellationToken);
             if (Directory.Exists(path)) return await VerifyJournalAsync(path, keys, variables, cancellationToken);
             await using var file = File.OpenRead(path);
             if (BackupFormat.IsOfService(file))
@@ -117,9 +117,10 @@ internal static class VerifyCommand
             : throw new CommandFailedException($"the log of {status.NodeId} is empty, so nothing in it is signed.");
     }
 
-    private static async Task<string[]> VerifyServiceAsync(string path, CertificateKeys keys, CancellationToken cancellation)
+    private static async Task<string[]> VerifyServiceAsync(
+        string path, CertificateKeys keys, Variables variables, CancellationToken cancellation)
     {
-        await using var folder = await ServiceFolder.OpenAsync(path, cancellation);
+        await using var folder = await ServiceFolder.OpenAsync(path, JournalEnvironment.OfService(variables, path), cancellation);
         var groups = await folder.ReadAsync(keys, cancellation);
         if (groups.FirstOrDefault(group => group.Status is null) is { } failed)
             throw new CommandFailedException($"group {failed.Name}: {failed.Problem}.");

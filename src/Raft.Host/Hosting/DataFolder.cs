@@ -1,3 +1,4 @@
+using Raft.Actors.Postgres;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sql;
 using Raft.Actors.Sqlite;
@@ -31,8 +32,9 @@ internal sealed class DataFolder : IDisposable
     /// </summary>
     public static bool IsOfOneNode(string path) => File.Exists(Path.Combine(path, NameFile));
 
-    /// <summary>Returns whether a folder is that of a service with <c>WithSqliteJournal</c>, and not of this program.</summary>
-    public static bool IsOfService(string path) => !IsOfOneNode(path) && ServiceFolder.Exists(path);
+    /// <summary>Returns whether a folder is that of a service, and not of this program.</summary>
+    public static bool IsOfService(string path) =>
+        !IsOfOneNode(path) && (SqliteServiceJournals.AreIn(path) || PostgresServiceJournals.AreIn(path));
 
     /// <summary>Returns the names of the nodes whose data are in a folder, or in the folders of replicas inside it.</summary>
     /// <exception cref="StartupException">The folder can't be read.</exception>

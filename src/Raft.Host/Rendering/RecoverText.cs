@@ -1,6 +1,6 @@
 using Raft.Actors.Formatting;
 using Raft.Actors.Protocol;
-using Raft.Actors.Sqlite;
+using Raft.Actors.Sql;
 
 namespace Raft.Host.Rendering;
 
@@ -30,10 +30,13 @@ internal static class RecoverText
     }
 
     /// <summary>Writes the result for a service, and what to do next.</summary>
-    public static void WriteServiceDone(TextWriter output, string result, NodeId node, IReadOnlyList<NodeId> others)
+    public static void WriteServiceDone(
+        TextWriter output, string result, NodeId node, IReadOnlyList<NodeId> others, IReadOnlyList<NodeId> elsewhere,
+        string? setAside)
     {
         Terminal.WriteLine(output, result, Tone.Good);
         output.WriteLine(NoOldNode);
+        WriteStatement(output, elsewhere, setAside);
         output.WriteLine(HowToStart(node, others));
         output.WriteLine("If RaftOptions.ClusterId is set, change it to the new id first.");
     }
@@ -85,6 +88,13 @@ internal static class RecoverText
             + $"{Readable.Number(node.CommitIndex.Value)}.",
             Tone.Good);
         output.WriteLine(NoOldNode);
+        WriteStatement(output, elsewhere, setAside);
+        output.WriteLine(HowToStart(node.NodeId, others));
+        output.WriteLine("If RAFT_CLUSTER_ID is set anywhere, change it to the new id first.");
+    }
+
+    private static void WriteStatement(TextWriter output, IReadOnlyList<NodeId> elsewhere, string? setAside)
+    {
         if (setAside is not null)
             output.WriteLine(
                 $"""
@@ -93,8 +103,6 @@ internal static class RecoverText
                 cluster would serve again, even with empty data folders. It deletes nothing:
                   {setAside}
                 """);
-        output.WriteLine(HowToStart(node.NodeId, others));
-        output.WriteLine("If RAFT_CLUSTER_ID is set anywhere, change it to the new id first.");
     }
 
     private static string HowToStart(NodeId node, IReadOnlyList<NodeId> others) => others.Count == 0

@@ -184,6 +184,13 @@ public sealed partial class SimulatedCluster : IDisposable
     /// <summary>Why a node last halted; null if it never did.</summary>
     internal string? HaltReason(string node) => _halted.GetValueOrDefault(node);
 
+    /// <summary>Sends a message to the supervisors of running nodes, as their own processes do.</summary>
+    internal void TellSupervisors(string nodes, object message)
+    {
+        foreach (var node in Nodes(nodes)) node.Supervisor!.Tell(message, ActorRefs.NoSender);
+        Settle();
+    }
+
     private void TellNodes(string nodes, object message)
     {
         foreach (var node in Nodes(nodes))

@@ -7,6 +7,7 @@ using Raft.Actors.Sqlite;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Client;
 using Raft.Host.Tests.Commands;
+using Raft.Host.Tests.Storage.Services;
 using Raft.ReplicatedActors;
 using Xunit;
 
@@ -64,7 +65,7 @@ public sealed class ServiceBackupTests : IAsyncLifetime
         _shop.Lose("n2");
 
         if (byCommand) await RecoverByCommandAsync();
-        else _shop.Options = raft => raft.Recovery = new(new("rescue"), [new("n2")]) { Node = new("n1"), Former = former };
+        else _shop.Options = raft => raft.Recovery = JournalService.Recovery("rescue", former) with { Others = [new("n2")] };
         await _shop.StartAsync("n1", "n2");
 
         await _shop.HasVotersAsync(groups: 4, "n1,n2");
@@ -100,6 +101,7 @@ public sealed class ServiceBackupTests : IAsyncLifetime
             Assert.Contains("cut off", await WhyDownAsync(node), StringComparison.Ordinal);
             var cluster = await node.RestoreAsync(new MemoryStream(bytes), ["n1"]);
             Assert.Equal(cluster, await node.RestoreAsync(new MemoryStream(bytes), ["n1"]));
+            await Assert.ThrowsAsync<IOException>(() => node.RestoreAsync(new MemoryStream(bytes), ["n1", "n2"]));
             Assert.Equal(cluster, (await node.GetStatusAsync("tills-1")).ClusterId);
         }
 

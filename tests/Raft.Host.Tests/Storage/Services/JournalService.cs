@@ -40,14 +40,25 @@ internal sealed class JournalService(IHost host) : IAsyncDisposable
         return [.. Enumerable.Range(0, count).Select(i => $"n{i + 1}=127.0.0.1:{port + i}")];
     }
 
-    /// <summary>Adds groups; the name of the system group adds groups that are created at run time.</summary>
-    public static void AddGroups(AkkaConfigurationBuilder akka, string node, string[] members, params string[] groups)
+    /// <summary>Returns a recovery from n1.</summary>
+    public static ClusterRecovery Recovery(string cluster, ClusterId[] former, int minutesAgo = 0) => new(new(cluster), [])
     {
-        void Node(RaftOptions raft) => (raft.NodeId, raft.Members) = (node, [.. members]);
+        Node = new("n1"),
+        Former = former,
+        DecidedAt = DateTimeOffset.FromUnixTimeSeconds(DateTimeOffset.UtcNow.ToUnixTimeSeconds()).AddMinutes(-minutesAgo),
+    };
+
+    /// <summary>Adds groups; the name of the system group adds groups that are created at run time.</summary>
+    public static void AddGroups(AkkaConfigurationBuilder akka, string node, string[] members, params string[] groups) =>
+        AddGroups(akka, raft => (raft.NodeId, raft.Members) = (node, [.. members]), groups);
+
+    /// <summary>Adds groups with these options.</summary>
+    public static void AddGroups(AkkaConfigurationBuilder akka, Action<RaftOptions> node, string[] groups)
+    {
         foreach (var group in groups)
         {
-            if (group == RaftGroups.SystemGroup) akka.WithRaftGroups(created => created.AddKind<KeyValueStore>(Kind).Raft = Node);
-            else akka.WithRaft<KeyValueStore>(group, Node);
+            if (group == RaftGroups.SystemGroup) akka.WithRaftGroups(created => created.AddKind<KeyValueStore>(Kind).Raft = node);
+            else akka.WithRaft<KeyValueStore>(group, node);
         }
     }
 
@@ -84,6 +95,14 @@ internal sealed class JournalService(IHost host) : IAsyncDisposable
                 return false;
             }
         });
+    }
+
+    /// <summary>Returns the cluster of this process's node of a group, as soon as it runs.</summary>
+    public async Task<ClusterId> ClusterOfAsync(string name)
+    {
+        NodeStatus? seen = null;
+        await UntilAsync(name, status => (seen = status) is not null);
+        return seen!.ClusterId;
     }
 
     public async Task PutAsync(string group, string key) =>

@@ -7,7 +7,8 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
-using Raft.Actors.StateMachines.KeyValue;
+using Raft.Host.Client;
+using Raft.Host.Tests.Commands;
 using Xunit;
 
 namespace Raft.Host.Tests.Storage.Services;
@@ -17,10 +18,16 @@ public abstract class JournalSuite : IAsyncLifetime
 {
     private const string Catalog = RaftGroups.SystemGroup;
 
+    private static readonly string[] AllGroups = ["a", Catalog, "tenant"];
+
     private readonly Dictionary<string, JournalService> _running = [];
+    private Action<RaftOptions> _options = _ => { };
     private string[] _members = JournalService.Members(1);
 
     private protected TempFolder Root { get; } = new();
+
+    /// <summary>What tells the commands of <c>raft</c> where the journal is.</summary>
+    private protected virtual Dictionary<string, string> Variables => [];
 
     public virtual Task InitializeAsync() => Task.CompletedTask;
 
@@ -124,11 +131,13 @@ public abstract class JournalSuite : IAsyncLifetime
     {
         var service = await StartAsync("n1", "a");
         await service.PutAsync("a", "key");
-        var former = await ClusterOfAsync(service);
-        Task<JournalService> RecoverAsync(string cluster) => StartAsync("n1", [], akka => akka.WithRaft<KeyValueStore>(
-            "a",
-            raft => (raft.NodeId, raft.Members, raft.Recovery) =
-                ("n1", [.. _members], new(new(cluster), []) { Node = new("n1"), Former = [former] })));
+        var former = await service.ClusterOfAsync("a");
+        Task<JournalService> RecoverAsync(string cluster)
+        {
+            _options = raft => raft.Recovery = JournalService.Recovery(cluster, [former]);
+            return StartAsync("n1", "a");
+        }
+
         await StopAsync("n1");
         BeginNewestEvents();
         await (await RecoverAsync("rescue")).PutAsync("a", "acknowledged");
@@ -138,7 +147,7 @@ public abstract class JournalSuite : IAsyncLifetime
         // At the second start, the node has recorded the loss and is told no more.
         for (var start = 0; start < 2; start++)
         {
-            Assert.Equal(former, await ClusterOfAsync(await RecoverAsync("rescue")));
+            Assert.Equal(former, await (await RecoverAsync("rescue")).ClusterOfAsync("a"));
             await StopAsync("n1");
         }
 
@@ -161,6 +170,72 @@ public abstract class JournalSuite : IAsyncLifetime
 
         Assert.Null(service.Groups.GetGroup("a").Settings.JournalLoss);
         Assert.True(await service.HasAsync("a", "key"));
+    }
+
+    [JournalFact]
+    public async Task Raft_restore_replaces_the_journals_of_all_nodes()
+    {
+        var n1 = await StartWithDataAsync();
+        var former = await ClustersOfAsync(n1);
+        await using (var file = File.Create(Root.File("backup"))) await (await n1.Groups.OpenBackupAsync()).CopyToAsync(file);
+        await n1.PutAsync("a", "later");
+        await StopAsync("n1", "n2");
+        Directory.Delete(Root.File("n1"), recursive: true);
+
+        await CommandLine.ExpectAsync(
+            ExitCode.Done, ["restore", Root.File("backup"), "--data", Root.File("n1"), "--members", "n1,n2"], Variables);
+
+        await ExpectNewClustersAsync(former);
+        Assert.False(await _running["n2"].HasAsync("a", "later"));
+    }
+
+    [JournalFact]
+    public async Task Raft_recover_continues_all_groups_and_the_other_node_starts_empty()
+    {
+        _options = raft => raft.JournalCluster = "shop";
+        var former = await ClustersOfAsync(await StartWithDataAsync());
+        await StopAsync("n1", "n2");
+
+        await CommandLine.ExpectAsync(
+            ExitCode.Done, ["recover", "--data", Root.File("n1"), "--members", "n1,n2", "--yes"], Variables);
+
+        await ExpectNewClustersAsync(former);
+    }
+
+    [JournalFact]
+    public async Task A_recovery_in_code_continues_all_groups()
+    {
+        var former = await ClustersOfAsync(await StartWithDataAsync());
+        await StopAsync("n1", "n2");
+        Empty("n2");
+
+        _options = raft => raft.Recovery = JournalService.Recovery("rescue", former) with { Others = [new("n2")] };
+
+        await ExpectNewClustersAsync(former);
+    }
+
+    [JournalFact]
+    public async Task The_backup_of_one_group_is_restored_under_the_name_of_its_journals_and_only_for_the_same_members()
+    {
+        _options = raft => raft.JournalCluster = "shop";
+        var service = await StartAsync("n1", "a");
+        await service.PutAsync("a", "key");
+        using var backup = new MemoryStream();
+        await (await service.Groups.GetGroup("a").OpenCurrentBackupAsync(JournalService.Patience)).CopyToAsync(backup);
+        await StopAsync("n1");
+
+        await using (var node = await RaftOfflineNode.OpenAsync("service", "n7", akka => AddJournal(akka, "n7")))
+        {
+            Task<ClusterId> RestoreAsync(params string[] members) =>
+                node.RestoreAsync(new MemoryStream(backup.ToArray()), members, "a");
+            Assert.Equal(await RestoreAsync("n7", "n8", "n9"), await RestoreAsync("n9", "n8", "n7"));
+
+            var refused = await Assert.ThrowsAsync<IOException>(() => RestoreAsync("n7", "n8"));
+
+            Assert.Contains("with the members n7, n8, n9", refused.Message, StringComparison.Ordinal);
+        }
+
+        Assert.NotEqual(0, EventsOf("n7", "shop/a/n7"));
     }
 
     [JournalFact]
@@ -217,7 +292,14 @@ public abstract class JournalSuite : IAsyncLifetime
         await JournalService.StartAsync(akka =>
         {
             AddJournal(akka, node);
-            JournalService.AddGroups(akka, node, _members, groups);
+            JournalService.AddGroups(
+                akka,
+                raft =>
+                {
+                    (raft.NodeId, raft.Members) = (node, [.. _members]);
+                    _options(raft);
+                },
+                groups);
             more(akka);
         });
 
@@ -239,10 +321,28 @@ public abstract class JournalSuite : IAsyncLifetime
         }
     }
 
-    private static async Task<ClusterId> ClusterOfAsync(JournalService service)
+    /// <summary>Runs n1 and n2 with data in a configured and in a created group.</summary>
+    private async Task<JournalService> StartWithDataAsync()
     {
-        NodeStatus? seen = null;
-        await service.UntilAsync("a", status => (seen = status) is not null);
-        return seen!.ClusterId;
+        _members = JournalService.Members(2);
+        var n1 = await StartAsync("n1", "a", Catalog);
+        await StartAsync("n2", "a", Catalog);
+        await n1.Groups.CreateAsync("tenant", JournalService.Kind);
+        foreach (var group in new[] { "a", "tenant" }) await n1.PutAsync(group, "key");
+        return n1;
     }
+
+    /// <summary>Starts n1, and n2 with an empty folder: both vote in new clusters, which have the data.</summary>
+    private async Task ExpectNewClustersAsync(ClusterId[] former)
+    {
+        Directory.Delete(Root.File("n2"), recursive: true);
+        await StartAsync("n1", "a", Catalog);
+        var n2 = await StartAsync("n2", "a", Catalog);
+        Assert.DoesNotContain(await n2.ClusterOfAsync("a"), former);
+        foreach (var group in AllGroups) await n2.UntilAsync(group, s => s.Members.Count == 2 && !former.Contains(s.ClusterId));
+        foreach (var group in new[] { "a", "tenant" }) Assert.True(await n2.HasAsync(group, "key"));
+    }
+
+    private static Task<ClusterId[]> ClustersOfAsync(JournalService service) =>
+        Task.WhenAll(AllGroups.Select(service.ClusterOfAsync));
 }

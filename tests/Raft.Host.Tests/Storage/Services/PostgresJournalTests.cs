@@ -2,8 +2,11 @@ using Akka.Hosting;
 using Akka.Persistence;
 using Npgsql;
 using Raft.Actors.Configuration;
+using Raft.Actors.Groups;
 using Raft.Actors.Postgres;
 using Raft.Actors.Sql;
+using Raft.Host.Client;
+using Raft.Host.Tests.Commands;
 using Raft.Host.Tests.Postgres;
 using Xunit;
 
@@ -14,6 +17,9 @@ namespace Raft.Host.Tests.Storage.Services;
 public sealed class PostgresJournalTests : JournalSuite
 {
     private string _database = "";
+
+    private protected override Dictionary<string, string> Variables =>
+        new() { ["RAFT_JOURNAL"] = "postgres", ["RAFT_JOURNAL_CONNECTION"] = _database };
 
     public override async Task InitializeAsync() => _database = await PostgresServer.NewDatabaseAsync();
 
@@ -63,6 +69,40 @@ public sealed class PostgresJournalTests : JournalSuite
             Assert.Contains("connection string of WithPostgresJournal", refused.Message, StringComparison.Ordinal);
             Assert.DoesNotContain("hunter", refused.Message, StringComparison.Ordinal);
         }
+    }
+
+    [PostgresFact]
+    public async Task The_growth_of_one_group_does_not_hide_the_loss_of_another()
+    {
+        await (await StartAsync("n1", "a", "b")).PutAsync("a", "key");
+        await StopAsync("n1");
+        Execute("""
+            DELETE FROM raft_journal
+            WHERE ordering = (SELECT MAX(ordering) FROM raft_journal WHERE persistence_id = 'raft-a-n1');
+            INSERT INTO raft_journal (created, deleted, persistence_id, sequence_number, message)
+            VALUES (0, true, 'raft-b-n1', 1000, '')
+            """);
+
+        Assert.NotNull((await StartAsync("n1", "a")).Groups.GetGroup("a").Settings.JournalLoss);
+    }
+
+    [PostgresFact]
+    public async Task Raft_restore_sets_aside_no_journal_that_is_in_use_or_of_another_group()
+    {
+        var service = await StartAsync("n1", "a", "a-b");
+        foreach (var group in service.Groups.Names) await service.PutAsync(group, "key");
+        await using (var file = File.Create(Root.File("backup")))
+            await (await service.Groups.GetGroup("a").OpenCurrentBackupAsync(JournalService.Patience)).CopyToAsync(file);
+        string[] restore = ["restore", Root.File("backup"), "--data", Root.File("n7"), "--members", "n7", "--group", "a"];
+
+        var refused = await CommandLine.ExpectAsync(ExitCode.Failed, restore, Variables);
+        await StopAsync("n1");
+        await CommandLine.ExpectAsync(ExitCode.Done, restore, Variables);
+
+        Assert.Contains("uses the journal raft-a-n1", refused, StringComparison.Ordinal);
+        Assert.Equal((false, true), (EventsOf("n1", "raft-a-n1") > 0, EventsOf("n1", "raft-a-b-n1") > 0));
+        var unnamed = await CommandLine.ExpectAsync(ExitCode.Failed, ["recover", "--data", Root.File("n7")]);
+        Assert.Contains("RAFT_JOURNAL_CONNECTION", unnamed, StringComparison.Ordinal);
     }
 
     private protected override void AddJournal(AkkaConfigurationBuilder akka, string node) =>

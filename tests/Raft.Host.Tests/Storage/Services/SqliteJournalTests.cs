@@ -8,10 +8,14 @@ using Akka.Persistence.Sql;
 using Akka.Serialization;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Raft.Actors.Catalog;
 using Raft.Actors.Configuration;
+using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Inspection;
+using Raft.Actors.Sql;
 using Raft.Actors.Sqlite;
+using Raft.Actors.StateMachines.KeyValue;
 using Xunit;
 
 namespace Raft.Host.Tests.Storage.Services;
@@ -62,6 +66,63 @@ public sealed class SqliteJournalTests : JournalSuite
 
         Assert.Equal("one:v1 (1)", before);
         Assert.Equal(before, await Diary.RunAsync(service.System, Recovery.Default));
+    }
+
+    [Fact]
+    public async Task The_folder_is_free_when_the_system_has_terminated_also_without_a_coordinated_shutdown()
+    {
+        var service = await StartAsync("n1", [], akka => akka.AddHocon(
+            "akka.coordinated-shutdown.run-by-actor-system-terminate = off", HoconAddMode.Prepend));
+        var isFree = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        // WhenTerminated waits for the newest callback, and the older ones follow it.
+        service.System.RegisterOnTermination(() =>
+        {
+            using var locked = FolderLock.Take(Root.File("n1"));
+            isFree.SetResult(locked is not null);
+        });
+        await service.System.Terminate();
+
+        Assert.True(await isFree.Task);
+    }
+
+    [Fact]
+    public async Task A_backup_does_not_leave_out_a_new_group_whose_log_only_other_nodes_have()
+    {
+        var members = JournalService.Members(2);
+        Task<JournalService> StartWithAsync(string node, string kind) => StartAsync(node, [], akka => akka.WithRaftGroups(
+            groups => groups.AddKind<KeyValueStore>(kind).Raft = raft => (raft.NodeId, raft.Members) = (node, [.. members])));
+        var n1 = await StartWithAsync("n1", JournalService.Kind);
+        await StartWithAsync("n2", JournalService.Kind);
+        var id = (await n1.Groups.CreateAsync("new", JournalService.Kind)).Settings.Group;
+        await n1.PutAsync("new", "key");
+        await StopAsync("n2");
+        var n2 = await StartWithAsync("n2", "another");
+        await n2.UntilAsync(RaftGroups.SystemGroup, status => status.LeaderId is not null);
+        await Eventually.TrueAsync(() => n2.Groups.All.Any(group => group.Id == id));
+        var unformed = new CatalogEntry(
+            "new", JournalService.Kind, long.Parse(id.Value[4..], CultureInfo.InvariantCulture), members, ["n1", "n2"]);
+
+        await Assert.ThrowsAnyAsync<RaftGroupException>(
+            () => new ServiceBackupTaking(n2.Groups, node: null, isStale: false).ChooseAsync([unformed], default));
+    }
+
+    [Fact]
+    public async Task A_hold_of_effects_has_not_lasted_if_the_leader_has_a_new_term()
+    {
+        var service = await StartAsync("n1", "a");
+        await service.PutAsync("a", "key");
+        var group = service.Groups.GetGroup("a");
+        await using var hold = new EffectsHold([group], JournalService.Patience);
+        await hold.BeginAsync(default);
+        var term = (await group.GetStatusAsync(JournalService.Patience)).Term;
+        var node = await service.System.ActorSelection("/user/raft-a/node").ResolveOne(JournalService.Patience);
+
+        await node.GracefulStop(JournalService.Patience);
+        await service.PutAsync("a", "later");
+        await service.UntilAsync("a", status => status.Term > term);
+
+        Assert.False(await hold.HasLastedAsync(default));
     }
 
     [Fact]

@@ -1,23 +1,25 @@
+using System.Globalization;
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
-using Raft.Actors.Sql;
 
-namespace Raft.Actors.Sqlite;
+namespace Raft.Actors.Sql;
 
 /// <summary>
 /// The file in which <c>raft recover</c> asks a service for a recovery, which needs the service's state machines. One file
-/// decides for all groups at once. It names the clusters that it replaces, so it can stay when they are replaced.
+/// decides for all groups at once. It names the clusters that it replaces, and it expires, so it can stay.
 /// </summary>
 internal static class RecoveryFile
 {
     private const string Name = "recovery";
+    private const string DateFormat = "yyyy-MM-dd'T'HH:mm:ss'Z'";
 
     /// <summary>Replaces the file. It is durable when the method returns.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     public static void Write(string folder, ClusterRecovery recovery) => FileSync.Replace(
         Path.Combine(folder, Name),
         $"cluster {recovery.Cluster}\nnode {recovery.Node}\nothers {string.Join(' ', recovery.Others)}\n"
-        + $"former {string.Join(' ', recovery.Former!)}\n");
+        + $"former {string.Join(' ', recovery.Former!)}\n"
+        + $"decided {recovery.DecidedAt!.Value.UtcDateTime.ToString(DateFormat, CultureInfo.InvariantCulture)}\n");
 
     /// <summary>Returns the recovery that a folder asks for; null for none.</summary>
     /// <exception cref="RaftConfigurationException">The file is damaged, or can't be read.</exception>
@@ -40,11 +42,22 @@ internal static class RecoveryFile
 
     private static ClusterRecovery? Parse(string[] lines) =>
         lines.Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)).ToArray()
-            is [["cluster", var cluster], ["node", var node], ["others", .. var others], ["former", .. var former]]
+            is [["cluster", var cluster], ["node", var node], ["others", .. var others], ["former", .. var former], .. var rest]
+            && DateOf(rest) is { } date
             ? new ClusterRecovery(new ClusterId(cluster), [.. others.Select(other => new NodeId(other))])
             {
                 Node = new NodeId(node),
                 Former = [.. former.Select(id => new ClusterId(id))],
+                DecidedAt = date,
             }
             : null;
+
+    /// <summary>Nobody knows how old a file without a date is, so it has expired.</summary>
+    private static DateTimeOffset? DateOf(string[][] lines) => lines switch
+    {
+        [] => DateTimeOffset.UnixEpoch,
+        [["decided", var text]] when DateTimeOffset.TryParseExact(
+            text, DateFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var date) => date,
+        _ => null,
+    };
 }

@@ -1,0 +1,49 @@
+using Akka.Hosting;
+using Raft.Actors.Backups;
+using Raft.Actors.Configuration;
+using Raft.Actors.Protocol;
+using Raft.Actors.Sql;
+
+namespace Raft.Actors.Postgres;
+
+/// <summary>The journals of <c>WithPostgresJournal</c>. The marks in a node's folder say which are its own.</summary>
+/// <param name="database">The database.</param>
+/// <param name="host">The process.</param>
+internal sealed class PostgresServiceJournals(PostgresDatabase database, JournalHost host) : IServiceJournals
+{
+    /// <summary>Returns whether a folder has the marks of such journals.</summary>
+    public static bool AreIn(string folder) => Directory.Exists(PostgresMarks.FolderIn(folder));
+
+    public void AddTo(AkkaConfigurationBuilder akka, string folder) =>
+        akka.WithPostgresJournal(database.ConnectionString, options => options.Folder = folder);
+
+    public IReadOnlyList<JournalOwner> OwnersIn(string folder) => database.Try(host, () =>
+    {
+        using var marks = JournalMarks.Read(PostgresMarks.FolderIn(folder));
+        using var connection = database.OpenForReading();
+        return NodeRows.Owners(connection, [.. marks.Groups]);
+    });
+
+    public IReadOnlyList<NodeId> SetAside(
+        IReadOnlyList<GroupJournal> groups, IReadOnlyList<NodeId> members, NodeId? kept, ClusterId successor) =>
+        database.Try<NodeId[]>(host, () =>
+        {
+            var connection = database.OpenForWriting();
+            using var session = new PostgresSession(connection);
+            string[] alike = [.. groups.SelectMany(group => session.NamesWith(NameOf(group, new NodeId("")))).Distinct()];
+
+            // A name that begins like those of a group may be another group's. A member's name is taken whatever it holds.
+            var owned = NodeRows.Owners(connection, alike).Where(owner => groups.Contains(owner.Journal))
+                .Select(owner => (owner.Name, Node: owner.Node!.Value));
+            var named = groups.SelectMany(group => members.Select(node => (Name: NameOf(group, node), Node: node)));
+            var journals = owned.Union(named.IntersectBy(alike, one => one.Name)).Where(one => one.Node != kept).ToArray();
+            PostgresJournals.SetAside(database, session, [.. journals.Select(one => one.Name)], successor);
+            return [.. journals.Select(one => one.Node).Distinct()];
+        });
+
+    public string SetAsideStatement(IReadOnlyList<GroupJournal> groups, IReadOnlyList<NodeId> nodes, ClusterId successor) =>
+        PostgresJournals.StatementFor(groups.SelectMany(group => nodes.Select(node => NameOf(group, node))), successor);
+
+    private static string NameOf(GroupJournal group, NodeId node) =>
+        RaftSettings.PersistenceIdOf(group.JournalCluster, group.Group, node);
+}

@@ -1,0 +1,92 @@
+using Akka.Hosting;
+using Raft.Actors.Configuration;
+using Raft.Actors.Hosting;
+using Raft.Actors.Protocol;
+using Raft.Actors.Sqlite;
+using Raft.Actors.StateMachines.KeyValue;
+using Raft.Host.Client;
+using Raft.Host.Tests.Commands;
+using Xunit;
+
+namespace Raft.Host.Tests.Storage.Services;
+
+/// <summary>A recovery stays in the options or in the folder, and nothing on the disk says that it was done.</summary>
+public sealed class LeftRecoveryTests : IDisposable
+{
+    private readonly TempFolder _root = new();
+    private string[] _members = JournalService.Members(1);
+
+    public void Dispose() => _root.Dispose();
+
+    [Fact]
+    public async Task A_recovery_is_done_only_in_the_hour_after_its_date()
+    {
+        var former = await ClusterWithAsync(recovery: null);
+
+        Assert.Equal(former, await ClusterWithAsync(JournalService.Recovery("old", [former], minutesAgo: 61)));
+        Assert.Equal(former, await ClusterWithAsync(JournalService.Recovery("future", [former], minutesAgo: -61)));
+        Assert.Equal("recent", (await ClusterWithAsync(JournalService.Recovery("recent", [former], minutesAgo: 45))).Value);
+    }
+
+    [Fact]
+    public async Task A_recovery_without_a_date_or_with_the_time_of_each_start_is_refused()
+    {
+        var recovery = JournalService.Recovery("new", [new("former")]);
+        foreach (var date in new[] { null, recovery.DecidedAt + TimeSpan.FromTicks(1_234_567) })
+        {
+            var refused = await Assert.ThrowsAsync<RaftConfigurationException>(
+                () => StartAsync("n1", recovery with { DecidedAt = date }));
+
+            Assert.Contains("DecidedAt", refused.Message, StringComparison.Ordinal);
+        }
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("decided 2020-01-01T00:00:00Z\n")]
+    public async Task An_old_file_is_not_carried_out_and_hides_no_later_option(string date)
+    {
+        var former = await ClusterWithAsync(recovery: null);
+        await File.WriteAllTextAsync(_root.File("n1/recovery"), $"cluster old\nnode n1\nothers\nformer {former}\n{date}");
+
+        Assert.Equal(former, await ClusterWithAsync(recovery: null));
+        Assert.Equal("later", (await ClusterWithAsync(JournalService.Recovery("later", [former]))).Value);
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task An_older_copy_of_the_folder_does_not_recover_again_while_the_new_cluster_runs()
+    {
+        _members = JournalService.Members(2);
+        ClusterId former;
+        await using (JournalService n1 = await StartAsync("n1", recovery: null), lost = await StartAsync("n2", recovery: null))
+        {
+            await n1.PutAsync("a", "key");
+            former = await n1.ClusterOfAsync("a");
+        }
+
+        Directory.Delete(_root.File("n2"), recursive: true);
+        await CommandLine.ExpectAsync(ExitCode.Done, ["recover", "--data", _root.File("n1"), "--members", "n1,n2", "--yes"]);
+        Journals.CopyAsKilled(_root.File("n1"), _root.File("copy"));
+        await using var n2 = await StartAsync("n2", recovery: null);
+        await using (await StartAsync("n1", recovery: null)) await n2.UntilAsync("a", status => status.Members.Count == 2);
+        Directory.Delete(_root.File("n1"), recursive: true);
+        Directory.Move(_root.File("copy"), _root.File("n1"));
+
+        await using var older = await StartAsync("n1", recovery: null, listens: "60s");
+
+        Assert.Equal(former, await older.ClusterOfAsync("a"));
+    }
+
+    private async Task<ClusterId> ClusterWithAsync(ClusterRecovery? recovery)
+    {
+        await using var service = await StartAsync("n1", recovery);
+        await service.PutAsync("a", "key");
+        return await service.ClusterOfAsync("a");
+    }
+
+    private Task<JournalService> StartAsync(string node, ClusterRecovery? recovery, string listens = "0s") =>
+        JournalService.StartAsync(akka => akka
+            .AddHocon($"raft.bootstrap-delay = {listens}", HoconAddMode.Prepend)
+            .WithSqliteJournal(_root.File(node))
+            .WithRaft<KeyValueStore>("a", raft => (raft.NodeId, raft.Members, raft.Recovery) = (node, [.. _members], recovery)));
+}
