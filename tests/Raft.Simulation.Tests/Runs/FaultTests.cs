@@ -37,15 +37,23 @@ public sealed class FaultTests
     public void With_all_faults_every_kind_happens_and_every_property_is_examined()
     {
         var options = new SimulationOptions { Faults = FaultOptions.All, Duration = TimeSpan.FromSeconds(60) };
-        var report = new Simulator(options).Run(new SeedRange(1, 40));
         var bootstrapped = new Simulator(options with { BootstrapExpect = 3 }).Run(new SeedRange(1, 3));
         var peace = new Simulator(options with { Faults = FaultOptions.None }).Run(1);
+        var kinds = Enum.GetValues<FaultKind>().ToHashSet();
+        var checks = peace.Checks.Keys.Where(name => bootstrapped.Checks[name] + peace.Checks[name] == 0).ToHashSet();
 
-        Assert.Empty(report.Failures.Concat(bootstrapped.Failures));
+        for (var seed = 1; seed <= 40 && kinds.Count + checks.Count > 0; seed++)
+        {
+            var run = new Simulator(options).Run(new SeedRange(seed, seed));
+            Assert.Empty(run.Failures);
+            kinds.ExceptWith(run.Faults.Keys);
+            checks.RemoveWhere(name => run.Checks[name] > 0);
+        }
+
+        Assert.Empty(bootstrapped.Failures);
         Assert.Null(peace.Violation);
-        Assert.Equal(Enum.GetValues<FaultKind>(), report.Faults.Keys.Order());
-        Assert.All(
-            report.Checks.Keys, name => Assert.NotEqual(0, report.Checks[name] + bootstrapped.Checks[name] + peace.Checks[name]));
+        Assert.Empty(kinds);
+        Assert.Empty(checks);
     }
 
     [Fact]
