@@ -13,7 +13,8 @@ namespace Raft.Actors.StateMachines;
 internal sealed class StateChecks(
     IStateMachine machine, StateMachineGuards guards, int partBytes, IActorRef actor, ILoggingAdapter log)
 {
-    private readonly TimeSpan _interval = machine is ICanonicalStateMachine ? guards.StateCheckInterval : TimeSpan.Zero;
+    private readonly TimeSpan _interval =
+        machine is ICanonicalStateMachine or IPartlyCanonicalStateMachine ? guards.StateCheckInterval : TimeSpan.Zero;
     private StateCheck? _current;
 
     /// <summary>
@@ -29,7 +30,11 @@ internal sealed class StateChecks(
     public void Begin(LogIndex lastApplied)
     {
         End();
-        Attempt(() => actor.Tell(_current = new StateCheck(lastApplied, WholeState.CaptureOf(machine), partBytes)));
+        Attempt(() =>
+        {
+            var state = machine is IPartlyCanonicalStateMachine part ? part.CaptureCanonical() : WholeState.CaptureOf(machine);
+            if (state is not null) actor.Tell(_current = new StateCheck(lastApplied, state, partBytes));
+        });
     }
 
     public void Continue(StateCheck check) => Attempt(() =>

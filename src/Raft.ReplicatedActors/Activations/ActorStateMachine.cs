@@ -15,7 +15,8 @@ namespace Raft.ReplicatedActors.Activations;
 /// The state machine of a group of actors. The leader runs the handler of a command and appends what came out; all nodes store
 /// that. Only the entries before the switch have the commands themselves.
 /// </summary>
-internal sealed class ActorStateMachine : ICapturingStateMachine, ISkippingStateMachine, ISizedStateMachine, IDecidingStateMachine
+internal sealed class ActorStateMachine
+    : ICapturingStateMachine, ISkippingStateMachine, ISizedStateMachine, IDecidingStateMachine, IPartlyCanonicalStateMachine
 {
     private readonly ActorCatalog _catalog;
     private readonly int _maxActive;
@@ -144,6 +145,9 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISkippingState
 
     /// <inheritdoc/>
     public IStateCapture Capture() => _store.Capture();
+
+    /// <inheritdoc/>
+    public IStateCapture? CaptureCanonical() => _store.IsSwitched ? _store.CaptureDecided() : null;
 
     /// <inheritdoc/>
     /// <exception cref="FormatException">The bytes are no snapshot of actors.</exception>

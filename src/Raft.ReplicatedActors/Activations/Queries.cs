@@ -21,40 +21,52 @@ internal sealed class Queries(Workplace place, ActorStore store, int maxIdle)
     /// <summary>The number of queries of one actor that run at the same time. A stuck actor must not take all threads.</summary>
     public const int MaxRunning = 4;
 
+    /// <summary>The same for asynchronous queries, which need no thread while they wait.</summary>
+    public const int MaxAwaiting = 64;
+
     /// <summary>The number of queries that can wait for those, and for all actors of the group.</summary>
     public const int MaxWaiting = 1024;
     private const int MaxPending = 16_384;
 
     private readonly ActiveActors _idle = new(maxIdle, place.End);
-    private readonly Dictionary<string, (int Running, Queue<QueryJob>? Waiting)> _busy = new(StringComparer.Ordinal);
+    private readonly Dictionary<(string Key, bool IsAsynchronous), (int Running, Queue<QueryJob>? Waiting)> _busy = [];
     private int _pending;
     private long _jobs;
 
     public void Begin(Call call, IPendingQuery pending)
     {
-        var found = place.Catalog.FindHandler(call, isCommand: false, store.Version);
-        var key = ActorKey.Of(call.Kind, call.Name);
-        var busy = _busy.GetValueOrDefault(key);
-        if (found is null) pending.Answer(Outcomes.Unknown(call, store.Version).ToByteArray());
-        else if (_pending == MaxPending || busy.Waiting?.Count == MaxWaiting) pending.Overload();
-        else
+        if (place.Catalog.FindHandler(call, isCommand: false, store.Version) is not { } found)
         {
-            _pending++;
-            var job = new QueryJob(this, place, call, key, found)
-            {
-                Pending = pending,
-                Position = store.Events.EndOf(key),
-                Version = store.Version,
-                Origin = (++_jobs, store.Time),
-            };
-            if (busy.Running < MaxRunning) busy.Running++;
-            else (busy.Waiting ??= new Queue<QueryJob>()).Enqueue(job);
-            _busy[key] = busy;
-
-            // The state is the one at which the node may answer; later a snapshot may be half restored.
-            job.Give(store.Actors.Find(key), instance: null);
-            if (busy.Waiting is not { Count: > 0 }) Start(job);
+            pending.Answer(Outcomes.Unknown(call, store.Version).ToByteArray());
+            return;
         }
+
+        var lane = (Key: ActorKey.Of(call.Kind, call.Name), found.Handler.IsAsynchronous);
+        var busy = _busy.GetValueOrDefault(lane);
+        if (_pending == MaxPending || busy.Waiting?.Count == MaxWaiting)
+        {
+            pending.Overload();
+            return;
+        }
+
+        _pending++;
+        var job = new QueryJob(this, place, call, lane.Key, found)
+        {
+            Pending = pending,
+            Position = store.Events.EndOf(lane.Key),
+            Version = store.Version,
+            Origin = (++_jobs, store.Time),
+        };
+
+        // The state is the one at which the node may answer; later a snapshot may be half restored.
+        job.Give(store.Actors.Find(lane.Key), instance: null);
+
+        // An asynchronous query of a handler can't queue up: those before it may be waiting for that handler.
+        var starts = lane.IsAsynchronous ? busy.Running < MaxAwaiting || call.Chain.Count > 0 : busy.Running < MaxRunning;
+        if (starts) busy.Running++;
+        else (busy.Waiting ??= new Queue<QueryJob>()).Enqueue(job);
+        _busy[lane] = busy;
+        if (starts) Start(job);
     }
 
     /// <summary>The state machine's actor stops.</summary>
@@ -76,10 +88,11 @@ internal sealed class Queries(Workplace place, ActorStore store, int maxIdle)
         if (job is { Kept: { } kept, Before: not null, Outcome.OutcomeCase: Outcome.OutcomeOneofCase.Result })
             _idle.Add(job.Key, kept);
         else place.End(job.Kept);
-        var busy = _busy[job.Key];
+        var lane = (job.Key, job.Handler.IsAsynchronous);
+        var busy = _busy[lane];
         if (busy.Waiting is { Count: > 0 } waiting) Start(waiting.Dequeue());
-        else if (busy.Running == 1) _busy.Remove(job.Key);
-        else _busy[job.Key] = (busy.Running - 1, null);
+        else if (busy.Running == 1) _busy.Remove(lane);
+        else _busy[lane] = (busy.Running - 1, null);
     }
 
     private sealed class QueryJob(Queries queries, Workplace place, Call call, string key, (ActorKind, MessageHandler)? found)

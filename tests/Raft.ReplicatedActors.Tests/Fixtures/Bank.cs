@@ -50,6 +50,7 @@ internal sealed class Bank : IRaftClient
         _node = decides ? new FakeNode(() => Now, Keep) : null;
         _host = new ActorHost
         {
+            Group = _catalog.Groups == 1 ? 0 : null,
             Runner = _node ?? new FakeNode(() => Now, Keep),
             Calls = () => (ActorClient)Actors!,
             Services = services?.AddSingleton(_ => Actors!).BuildServiceProvider(validateScopes: true),

@@ -1,0 +1,151 @@
+using Google.Protobuf;
+using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Protocol;
+using Xunit;
+
+namespace Raft.ReplicatedActors.Tests.Deciding;
+
+/// <summary>Handlers that await other actors.</summary>
+public sealed class CallTests : WorkerTests
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_handler_that_runs_again_repeats_no_call_and_gets_the_first_results(bool usesInjectedClient)
+    {
+        var sent = new List<Guid>();
+        var call = WorkAsync("ann", async (_, context) =>
+        {
+            var bob = usesInjectedClient ? Get("bob") : context.Get<Worker>("bob");
+            sent.Add(Guid.NewGuid());
+            var tag = await bob.AskAsync(new Tag(sent[^1]));
+            var results = $"{tag} {await bob.AskAsync(new Add(1))} {await bob.AskAsync(new Add(1))}";
+            await Gate.Task;
+            return results;
+        });
+
+        Bank.Restart();
+        OpenGate();
+
+        Assert.Equal((2, $"{sent[0]} 2 3", 3), (sent.Count, Now(call), CountOf("bob")));
+    }
+
+    [Fact]
+    public void The_calls_of_another_command_are_other_calls()
+    {
+        var work = new Work(Script(async (_, context) => $"{await context.Get<Worker>("bob").AskAsync(new Add(1))}"));
+
+        Assert.Equal(["1", "2"], [Now(Get("ann").AskAsync(work)), Now(Get("ann").AskAsync(work))]);
+    }
+
+    [Fact]
+    public void A_refusal_is_thrown_in_the_caller_and_stays_a_refusal_when_the_caller_runs_again()
+    {
+        var call = WorkAsync("ann", async (_, context) =>
+        {
+            var take = context.Get<Worker>("bob").AskAsync(new Add(-1));
+            await Gate.Task;
+            return $"{await take}";
+        });
+        Now(Get("bob").AskAsync(new Add(5)));
+
+        Node.FailOver();
+        OpenGate();
+
+        Assert.Equal(("There is not enough.", 5), (Thrown<ActorRefusedException>(call), CountOf("bob")));
+    }
+
+    [Fact]
+    public async Task The_callers_decision_releases_the_answers_and_shuts_out_the_late_call_of_a_former_leader()
+    {
+        _ = WorkAsync("ann", async (_, context) =>
+        {
+            await context.Get<Worker>("bob").AskAsync(new Add(1));
+            await Gate.Task;
+            return "";
+        });
+        var late = Call.Parser.ParseFrom(Entries.ParseCommand(Node.Log[^1].Command)!.Decision.Envelope);
+        (late.Kind, late.Name, late.Type, late.Message) = ("Worker", "bob", "Add", ByteString.CopyFromUtf8("""{"Count":1}"""));
+        Node.FailOver();
+        OpenGate();
+        Assert.Single(Header().Calls);
+
+        await Bank.DeliverAsync();
+        await Bank.ProposeAsync(new ActorCommand { Groups = 1, Version = 1, Call = late }.ToByteArray(), CancellationToken.None);
+
+        Assert.Empty(Header().Calls);
+        Assert.Equal(1, CountOf("bob"));
+    }
+
+    [Fact]
+    public async Task A_call_that_may_still_be_on_its_way_is_not_released_but_expires()
+    {
+        var slow = new Work(Script(async (_, _) =>
+        {
+            await Gate.Task;
+            return "";
+        }));
+        Now(WorkAsync("ann", (state, context) =>
+        {
+            _ = context.Get<Worker>("bob").AskAsync(slow);
+            return Task.FromResult("");
+        }));
+        OpenGate();
+
+        await Bank.DeliverAsync();
+        Assert.Single(Header().Calls);
+
+        Pass(AnsweredCalls.Retention);
+        Now(Get("ann").AskAsync(new Add(1)));
+        Assert.Empty(Header().Calls);
+    }
+
+    [Fact]
+    public void A_full_table_of_answers_forgets_none_and_takes_no_new_call_until_one_expires()
+    {
+        var (table, known) = (new AnsweredCalls(), new Call { CallId = ByteString.CopyFromUtf8("known") });
+        table.Add(known.CallId, UnsafeByteOperations.UnsafeWrap(new byte[AnsweredCalls.MaxBytes]), TimeSpan.Zero);
+
+        Assert.Equal(
+            (false, true, false),
+            (table.IsFullFor(known, default), table.IsFullFor(new(), default), table.IsFullFor(new(), AnsweredCalls.Retention)));
+    }
+
+    [Fact]
+    public void A_cycle_of_calls_is_refused_at_once_with_its_chain()
+    {
+        var next = new Dictionary<string, string> { ["ann"] = "bob", ["bob"] = "cat", ["cat"] = "ann" };
+
+        var call = WorkAsync("ann", (_, context) => context.Get<Worker>(next[context.Name]).AskAsync(new Work("script 0")));
+
+        Assert.Equal(
+            "These actors would wait for each other: Worker/ann → Worker/bob → Worker/cat → Worker/ann. Use Tell for one call.",
+            Thrown<ActorRefusedException>(call));
+    }
+
+    [Fact]
+    public void An_actor_that_waits_answers_the_query_of_the_one_it_waits_for_with_its_committed_state()
+    {
+        var back = new Work(Script(async (_, context) => $"{await context.Get<Worker>("ann").AskAsync(new GetCount())}"));
+
+        Assert.Equal("0", Now(WorkAsync("ann", (state, context) =>
+        {
+            state.Count = 5;
+            return context.Get<Worker>("bob").AskAsync(back);
+        })));
+    }
+
+    [Fact]
+    public void Queries_that_call_each_other_without_end_are_refused()
+    {
+        var look = new Look(Script((_, context) => context.Get<Worker>("ann").AskAsync(new Look("script 0"))));
+
+        Assert.StartsWith("More than 32", Thrown<ActorRefusedException>(Get("ann").AskAsync(look)), StringComparison.Ordinal);
+    }
+
+    private SnapshotHeader Header()
+    {
+        var snapshot = Bank.Snapshot();
+        return SnapshotHeader.Parser.ParseFrom(snapshot.AsSpan(sizeof(int), BitConverter.ToInt32(snapshot)));
+    }
+}

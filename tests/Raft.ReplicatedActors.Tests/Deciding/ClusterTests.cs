@@ -1,0 +1,129 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
+using Akka.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Raft.Actors.Protocol;
+using Raft.ReplicatedActors.Hosting;
+using Xunit;
+
+namespace Raft.ReplicatedActors.Tests.Deciding;
+
+/// <summary>Deciding actors on real nodes, in one process.</summary>
+public sealed class ClusterTests
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+
+    [Fact]
+    public async Task A_handler_whose_leader_stops_runs_again_elsewhere_and_its_calls_and_its_large_state_are_there_once()
+    {
+        var (shared, members) = (new Shared(), MembersOf(3));
+        IHost[] hosts = [.. Enumerable.Range(0, 3).Select(node => Build("shop", node, members, shared, _ => { }))];
+        try
+        {
+            await Task.WhenAll(hosts.Select(host => host.StartAsync()));
+            IActorClient ClientOf(int node) => hosts[node].Services.GetRequiredService<IActorClient>();
+            await ClientOf(0).Get<Cart>("ann").TellAsync(new Fill(1 << 20)).WaitAsync(Patience);
+            var key = new IdempotencyKey("order");
+            _ = ClientOf(0).Get<Cart>("ann").AskAsync(new Work("stock"), key);
+            var leader = await shared.Waiting.Task.WaitAsync(Patience);
+
+            await hosts[leader].StopAsync();
+
+            var survivor = ClientOf((leader + 1) % 3);
+            Assert.Equal($"1 {1 << 20}", await survivor.Get<Cart>("ann").AskAsync(new Work("stock"), key).WaitAsync(Patience));
+            Assert.Equal(1, await survivor.Get<Cart>("stock").AskAsync(new GetCount()).WaitAsync(Patience));
+            Assert.Contains(shared.Runs, node => node != leader);
+        }
+        finally
+        {
+            await Task.WhenAll(hosts.Select(host => host.StopAsync()));
+            foreach (var host in hosts) host.Dispose();
+        }
+    }
+
+    [Fact]
+    public async Task A_process_that_would_look_for_its_actors_in_other_groups_does_not_start()
+    {
+        var name = $"{Guid.NewGuid():N}";
+        using (var first = Build(name, 0, MembersOf(1), new Shared(), _ => { }))
+        {
+            await first.StartAsync();
+            var actors = first.Services.GetRequiredService<IActorClient>();
+            for (var i = 0; i < 8; i++) await actors.Get<Cart>($"cart {i}").AskAsync(new Add(1)).WaitAsync(Patience);
+            await first.StopAsync();
+        }
+
+        using var second = Build(name, 0, MembersOf(1), new Shared(), actors => actors.PlaceBy<Cart>(_ => "all"));
+        var refused = await Assert.ThrowsAsync<ActorDefinitionException>(() => second.StartAsync());
+
+        Assert.Contains("restore PlaceBy<Cart> as it was", refused.Message, StringComparison.Ordinal);
+    }
+
+    private static IHost Build(string name, int node, string[] members, Shared shared, Action<ReplicatedActorsOptions> configure)
+    {
+        var journal = members.Length == 1 ? "akka.persistence.journal.shared" : "akka.persistence.journal.inmem";
+        var builder = Host.CreateApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
+        builder.Services.AddHealthChecks();
+        builder.Services.AddReplicatedActors().AddSingleton(new OwnNode(node, shared));
+        builder.Services.AddAkka("shop", akka => akka
+            .AddHocon(
+                $$"""
+                akka { loglevel = OFF, stdout-loglevel = OFF }
+                akka.persistence.journal {
+                  plugin = {{journal}}
+                  shared.class = "Akka.Persistence.Journal.SharedMemoryJournal, Akka.Persistence"
+                }
+                raft { election-timeout-min = 300ms, election-timeout-max = 600ms, heartbeat-interval = 50ms }
+                raft.client.request-timeout = 50s
+                """,
+                HoconAddMode.Prepend)
+            .WithReplicatedActors(name, actors =>
+            {
+                (actors.Add<Cart>().Groups, actors.HandlerTimeout) = (2, TimeSpan.FromMinutes(5));
+                configure(actors);
+                actors.Raft = raft => (raft.NodeId, raft.Members, raft.AllowInMemoryJournal) = ($"n{node}", members, true);
+            }));
+        return builder.Build();
+    }
+
+    private static string[] MembersOf(int count)
+    {
+        TcpListener[] listeners = [.. Enumerable.Range(0, count).Select(_ => new TcpListener(IPAddress.Loopback, 0))];
+        foreach (var listener in listeners) listener.Start();
+        string[] members = [.. listeners.Select((listener, node) => $"n{node}={listener.LocalEndpoint}")];
+        foreach (var listener in listeners) listener.Dispose();
+        return members;
+    }
+
+    public sealed class Shared
+    {
+        /// <summary>Gets the node on which the handler runs first, and waits forever.</summary>
+        public TaskCompletionSource<int> Waiting { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public ConcurrentQueue<int> Runs { get; } = [];
+    }
+
+    public sealed record OwnNode(int Number, Shared Shared);
+
+    public sealed class Cart(IActorClient actors, ILogger<Cart> log, OwnNode node) : ReplicatedActor<WorkerState>
+    {
+        public async Task<string> Handle(Work work, CancellationToken stop)
+        {
+            using var scope = log.BeginScope(work);
+            var reserved = await actors.Get<Cart>(work.Script).AskAsync(new Add(1), cancellationToken: stop);
+            node.Shared.Runs.Enqueue(node.Number);
+            node.Shared.Waiting.TrySetResult(node.Number);
+            if (await node.Shared.Waiting.Task == node.Number) await Task.Delay(Timeout.Infinite, stop);
+            return $"{reserved} {State.Text.Length}";
+        }
+
+        public int Handle(Add add) => State.Count += add.Count;
+
+        public void Handle(Fill fill) => State.Text = new string('x', fill.Length);
+
+        public int Handle(GetCount query) => State.Count;
+    }
+}
