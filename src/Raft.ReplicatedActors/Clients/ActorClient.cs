@@ -27,19 +27,22 @@ internal sealed class ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClien
     /// <summary>The group of all actors that this client is used for; null if the catalog knows where they are.</summary>
     public int? Located { get; init; }
 
+    /// <summary>A handler's calls continue in the synchronization context of its runner.</summary>
+    private bool InHandler => AmbientCalls.Of(catalog) is not null;
+
     public async Task<TResult> AskAsync<TActor, TResult>(
         string name, ICommand<TResult> command, IdempotencyKey? key, CancellationToken cancellationToken)
         where TActor : ReplicatedActor =>
-        Read<TResult>(await CallAsync<TActor>(name, command, key, consistency: null, cancellationToken).ConfigureAwait(false));
+        Read<TResult>(await CallAsync<TActor>(name, command, key, consistency: null, cancellationToken).ConfigureAwait(InHandler));
 
     public async Task TellAsync<TActor>(string name, ICommand command, IdempotencyKey? key, CancellationToken cancellationToken)
         where TActor : ReplicatedActor =>
-        await CallAsync<TActor>(name, command, key, consistency: null, cancellationToken).ConfigureAwait(false);
+        await CallAsync<TActor>(name, command, key, consistency: null, cancellationToken).ConfigureAwait(InHandler);
 
     public async Task<TAnswer> QueryAsync<TActor, TAnswer>(
         string name, IQuery<TAnswer> query, ReadConsistency consistency, CancellationToken cancellationToken)
         where TActor : ReplicatedActor =>
-        Read<TAnswer>(await CallAsync<TActor>(name, query, key: null, consistency, cancellationToken).ConfigureAwait(false));
+        Read<TAnswer>(await CallAsync<TActor>(name, query, key: null, consistency, cancellationToken).ConfigureAwait(InHandler));
 
     /// <summary>A node of an earlier release names no position: its group has had no event yet.</summary>
     public async Task<ActorReading<TAnswer>> ReadAsync<TActor, TAnswer>(

@@ -40,6 +40,30 @@ public sealed class DecisionTests : WorkerTests
     }
 
     [Fact]
+    public void A_replica_that_starts_from_a_snapshot_writes_the_same_bytes_as_one_that_does_not()
+    {
+        var work = new Work(Script(async (_, context) =>
+        {
+            context.Publish(new Receipt(context.Name, 1));
+            context.RemindEvery("daily", TimeSpan.FromDays(1), new Add(1));
+            context.Tell<Worker>("cat", new Add(1));
+            return $"{await context.Get<Worker>("bob").AskAsync(new Add(1))}";
+        }));
+        Now(Get("zoe").AskAsync(work));
+        _ = Bank.BeginDelivery();
+        Now(Get("ann").AskAsync(work));
+        var (replica, applied) = (Replica(new ReplicatedActorsOptions().Add<MendedPurse>(), []), Node.Log.Count);
+        replica.RestoreFrom(Bank);
+
+        Pass(TimeSpan.FromDays(2));
+        _ = Bank.BeginDelivery();
+        Now(Get("ann").AskAsync(work));
+        Apply(replica, Node.Log.Skip(applied));
+
+        Assert.Equal(Bank.Snapshot(), SnapshotOf(replica));
+    }
+
+    [Fact]
     public void A_busy_actor_does_not_wait_for_commits_and_nobody_sees_what_is_not_committed()
     {
         Now(Get("ann").AskAsync(new Add(1)));
