@@ -13,6 +13,9 @@ internal sealed class CounterCluster : IAsyncDisposable
     /// <summary>The number of callers on each node that create the counters.</summary>
     private const int Creators = 64;
 
+    /// <summary>The share of the time below which the JIT compilers of all nodes together count as quiet.</summary>
+    private const double QuietShare = 0.05;
+
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
 
     private readonly CounterProcess[] _nodes;
@@ -58,6 +61,27 @@ internal sealed class CounterCluster : IAsyncDisposable
     {
         int StartOf(int node) => (int)((long)actors * node / Size);
         return AskAllAsync(CounterOrder.Each, node => [Creators, StartOf(node), StartOf(node + 1)], cancellationToken);
+    }
+
+    /// <summary>Calls random counters, with few and with many callers, until the JIT compiler has gone quiet.</summary>
+    /// <param name="actors">The number of counters.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>How long that took.</returns>
+    /// <exception cref="TimeoutException">It does not go quiet.</exception>
+    public async Task<TimeSpan> WarmAsync(int actors, CancellationToken cancellationToken)
+    {
+        var clock = Stopwatch.StartNew();
+        for (var before = 0L; clock.Elapsed < Patience;)
+        {
+            var began = clock.Elapsed;
+            await MeasureAsync(actors, callers: Size, seconds: 1, cancellationToken);
+            await MeasureAsync(actors, callers: Size * Creators, seconds: 2, cancellationToken);
+            var compiled = (await AskAllAsync(CounterOrder.Compiled, _ => [], cancellationToken)).Sum();
+            if (compiled - before < QuietShare * (clock.Elapsed - began).TotalMilliseconds) return clock.Elapsed;
+            before = compiled;
+        }
+
+        throw new TimeoutException($"The JIT compiler was still busy after {Patience.TotalMinutes} minutes.");
     }
 
     /// <summary>Calls random counters for some time.</summary>

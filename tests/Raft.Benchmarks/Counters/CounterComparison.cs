@@ -55,6 +55,8 @@ internal sealed class CounterComparison(
     {
         await using var cluster = await CounterCluster.StartAsync(system, data, groups, servers, cancellationToken);
         await cluster.CreateAsync(actors.Max(), cancellationToken);
+        var warming = await cluster.WarmAsync(actors.Max(), cancellationToken);
+        await Console.Error.WriteLineAsync($"{system,-9} is warm after {(int)warming.TotalSeconds} s");
         foreach (var count in actors)
         {
             foreach (var n in callers)

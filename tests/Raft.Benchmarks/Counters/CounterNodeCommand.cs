@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using System.Runtime;
 
 namespace Raft.Benchmarks.Counters;
 
@@ -53,6 +54,7 @@ internal static class CounterNodeCommand
                 CounterOrder.Random => await load.CallRandomAsync(numbers[0], numbers[1], TimeSpan.FromSeconds(numbers[2])),
                 CounterOrder.Has => await counters.HasAsync(CounterLoad.NameOf(numbers[0])) ? 1 : 0,
                 CounterOrder.UntilAnswered => await AnsweredAsync(load, numbers[0]),
+                CounterOrder.Compiled => (long)JitInfo.GetCompilationTime().TotalMilliseconds,
                 _ => throw new ArgumentException($"'{order[0]}' is no order."),
             };
             return answer.ToString(CultureInfo.InvariantCulture);

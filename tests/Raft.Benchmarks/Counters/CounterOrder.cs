@@ -14,4 +14,7 @@ internal static class CounterOrder
 
     /// <summary>Call a counter until it answers: its number. The answer is 1.</summary>
     public const string UntilAnswered = "until-answered";
+
+    /// <summary>Say how long the JIT compiler has worked. The answer is in milliseconds.</summary>
+    public const string Compiled = "compiled";
 }
