@@ -91,6 +91,9 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
         }
     }
 
+    /// <summary>Whether the handler, or a filter around it, may await.</summary>
+    public bool MayAwait => Handler.IsAsynchronous || !place.Host.Filters.IsEmpty;
+
     /// <summary>The handler's span, once it runs; null if it is not traced.</summary>
     public Activity? Span { get; private set; }
 
@@ -113,8 +116,7 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
             return null;
         }
 
-        if (Handler.IsAsynchronous || Trace is not null || !place.Host.Filters.IsEmpty)
-            return RunAsync(instance) is { IsCompleted: false } waiting ? waiting : null;
+        if (MayAwait || Trace is not null) return RunAsync(instance) is { IsCompleted: false } waiting ? waiting : null;
         Handled handled;
         try
         {

@@ -52,6 +52,9 @@ internal sealed class HostedActors : IExtension
     {
         var services = Services;
         var log = ActorLog.Of(services);
+
+        // A filter that can't be created stops the start, not each call.
+        _ = services.GetServices<IActorFilter>();
         foreach (var actors in _named.Values)
         {
             var client = _access[actors.Name].Value.Client;

@@ -36,7 +36,7 @@ internal sealed class HandlerWork(WorkerRunner runner, HandlerJob job) : Synchro
 
     public void Run()
     {
-        var (isAsynchronous, isMarked) = (job.Handler.IsAsynchronous, job.IsMarked);
+        var (isAsynchronous, isMarked) = (job.MayAwait, job.IsMarked);
         if (isMarked) runner.Marker.Enter(job.Place.Host.Group ?? 0, job.AttemptId);
         Volatile.Write(ref _stretch, Running);
         if (isAsynchronous) SetSynchronizationContext(this);

@@ -29,6 +29,28 @@ public sealed class ClientTests
         await Assert.ThrowsAsync<NotSupportedException>(() => client.RaiseVersionAsync());
     }
 
+    [Fact]
+    public async Task A_client_finds_actors_where_the_nodes_place_them_and_names_a_kind_that_they_lack()
+    {
+        await using var chat = new Chat
+        {
+            Options = actors => actors.PlaceBy<Room>(name => name[..name.IndexOf('/', StringComparison.Ordinal)]),
+        };
+        var node = await chat.StartAsync(groups: 2);
+        var client = await chat.ConnectAsync();
+
+        foreach (var name in Enumerable.Range(0, 8).Select(i => $"tenant {i}/lobby"))
+        {
+            await client.Get<Room>(name).AskAsync(new SayLine(name));
+            Assert.Equal(1, await node.Get<Room>(name).AskAsync(new CountLines()));
+            var heard = await client.Get<Room>(name).WatchAsync<LineSaid>(EventPosition.Oldest, chat.Stop).FirstAsync();
+            Assert.Equal(name, heard.Event.Text);
+        }
+
+        await Assert.ThrowsAsync<ActorRefusedException>(() => client.Get<Room>("no tenant").AskAsync(new CountLines()));
+        await Assert.ThrowsAsync<ActorDefinitionException>(() => client.Get<Account>("ann").AskAsync(new GetBalance()));
+    }
+
     [Theory]
     [InlineData("rooms", "", null, "There are no contacts")]
     [InlineData("rooms", "127.0.0.1:4053", null, "NAME=HOST:PORT")]

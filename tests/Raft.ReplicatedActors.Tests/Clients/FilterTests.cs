@@ -19,6 +19,8 @@ public sealed class FilterTests
         async Task RecordAsync(string where, ActorMessage message, Func<Task> proceed)
         {
             seen.Enqueue($"{where} {message.Actor.Name} {message.Name} {message.Body.GetType().Name}");
+            await Task.Yield();
+            if (where == "in2" && Thread.CurrentThread.IsThreadPoolThread) seen.Enqueue("on a thread that nobody watches");
             await proceed();
             if (where == "in2" && message.Body is SayLine { Text: "rude" }) throw new ActorRefusedException("Be polite.");
         }
@@ -47,6 +49,15 @@ public sealed class FilterTests
         await Assert.ThrowsAsync<ActorDefinitionException>(() => RunAsync(next => Task.WhenAll(next(), next())));
 
         Assert.Equal(1, runs);
+    }
+
+    [Fact]
+    public async Task A_filter_that_cannot_be_created_fails_the_call_instead_of_being_skipped()
+    {
+        var filters = new ActorFilters(() => throw new InvalidOperationException());
+
+        Assert.False(filters.IsEmpty);
+        await Assert.ThrowsAsync<InvalidOperationException>(() => filters.IncomingAsync(Message, () => Task.FromResult(1)));
     }
 
     [Fact]

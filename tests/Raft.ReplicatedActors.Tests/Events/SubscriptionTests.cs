@@ -33,6 +33,24 @@ public sealed class SubscriptionTests
     }
 
     [Fact]
+    public async Task Events_survive_a_snapshot_that_is_read_in_parts_also_those_of_a_deleted_actor()
+    {
+        var services = new ServiceCollection().AddSingleton<Doorman>();
+        using var bank = new Bank(actors => actors.Add<Room>(), decides: true, services: services);
+        var (open, closed) = (bank.Actors.Get<Room>("open"), bank.Actors.Get<Room>("closed"));
+        var (_, start) = await open.ReadAsync(new CountLines());
+        await open.AskAsync(new SayLine("a"));
+        await closed.TellAsync(new CloseRoom());
+
+        bank.Restart(partBytes: 7);
+
+        await open.AskAsync(new SayLine("b"));
+        Assert.Equal(["a", "b"], await open.WatchAsync<LineSaid>(start).Take(2).Select(next => next.Event.Text).ToArrayAsync());
+        Assert.IsType<RoomClosed>((await closed.WatchAsync<IRoomEvent>(EventPosition.Oldest).FirstAsync()).Event);
+        Assert.Equal(["open"], await bank.Actors.ListAsync<Room>().ToArrayAsync());
+    }
+
+    [Fact]
     public async Task A_subscriber_that_stops_reading_delays_no_writer_and_learns_that_it_fell_behind()
     {
         await using var chat = new Chat { Options = actors => actors.KeptEvents = 4 };
