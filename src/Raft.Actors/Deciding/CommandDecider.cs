@@ -92,11 +92,13 @@ internal sealed class CommandDecider(IDecidingStateMachine machine, IActorRef re
     private void WantSnapshot(LogIndex lastApplied)
     {
         machine.WantsSnapshot = false;
-        if (_snapshotWantedAt is null) RequestSnapshot();
+        var isRequested = _snapshotWantedAt is not null;
         _snapshotWantedAt = lastApplied;
+        if (!isRequested) RequestSnapshot();
     }
 
-    private void RequestSnapshot() => _context.Parent.Tell(TakeSnapshot.Instance, _context.Self);
+    private void RequestSnapshot() =>
+        _context.Parent.Tell(new TakeSnapshot { DropsTo = _snapshotWantedAt ?? LogIndex.Zero }, _context.Self);
 
     /// <summary>The request may have joined a snapshot of an earlier state.</summary>
     private void OnSnapshotTaken(LogIndex index)

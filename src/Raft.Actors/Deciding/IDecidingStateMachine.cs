@@ -9,7 +9,9 @@ namespace Raft.Actors.Deciding;
 /// </summary>
 internal interface IDecidingStateMachine : IStateMachine
 {
-    /// <summary>Whether the node shall take a snapshot soon. The node resets it when it has noticed it.</summary>
+    /// <summary>
+    /// Whether the node shall take a snapshot soon, and keep none of the entries so far. The node resets it on noticing it.
+    /// </summary>
     bool WantsSnapshot { get; set; }
 
     /// <summary>

@@ -38,6 +38,9 @@ internal sealed class LeaderDecisions
         machine.TellDecider(new BeginDeciding(leader.Term, cluster, leader.Clock.At(now), now, _readers));
     }
 
+    /// <summary>The number of commands that have neither a decision nor a reply yet.</summary>
+    public int Undecided => _undecided.Count;
+
     /// <summary>A follower has answered. An answer to a snapshot does not say what its sender reads.</summary>
     public void OnAccepted(AppendAccepted reply)
     {
@@ -75,15 +78,16 @@ internal sealed class LeaderDecisions
         _admitted = [];
     }
 
-    /// <summary>Nothing of an undecided command is in a log, so its client can send it to the next leader.</summary>
+    /// <summary>The clients of undecided commands send them to the next leader.</summary>
     public void OnSteppedDown(Leaving leaving)
     {
         _hasEnded = true;
         if (leaving == Leaving.Role) _machine.TellDecider(EndDeciding.Instance);
         var replies = new ReplyBatches(_node.Parent, _node.Settings.MaxAppendBytes);
-        foreach (var (client, proposal, accepted) in _undecided.Values)
+        foreach (var (ticket, (client, proposal, accepted)) in _undecided)
         {
-            replies.Add(client, new NotLeader(proposal.RequestId));
+            var (id, isHandedOver) = (proposal.RequestId, ticket <= _tickets - _admitted.Count);
+            replies.Add(client, isHandedOver ? OutcomeUnknown.OfLostDecision(id) : new NotLeader(id));
             Spans.End(accepted.Span, "The leader stepped down before the command was decided.");
         }
 

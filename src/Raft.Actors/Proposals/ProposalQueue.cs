@@ -176,7 +176,12 @@ internal sealed class ProposalQueue
     public void AnswerAll(IActorRef sender, Leaving leaving, IEnumerable<(IActorRef Client, long RequestId)> reads)
     {
         var replies = new ReplyBatches(sender, _settings.MaxAppendBytes);
-        foreach (var (client, proposal, _) in _pending) replies.Add(client, new NotLeader(proposal.RequestId));
+        foreach (var (client, proposal, _) in _pending)
+        {
+            var (id, isDecided) = (proposal.RequestId, Decide is not null && proposal.Kind == EntryKind.Command);
+            replies.Add(client, isDecided ? OutcomeUnknown.OfLostDecision(id) : new NotLeader(id));
+        }
+
         foreach (var (client, requestId) in reads) replies.Add(client, new NotLeader(requestId));
         foreach (var waiting in _uncommitted)
         {

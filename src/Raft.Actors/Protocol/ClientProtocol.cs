@@ -172,4 +172,11 @@ internal sealed record OutcomeUnknown(long RequestId, string Reason) : ClientRep
 {
     /// <summary>Whether sending the same command again would give the same answer.</summary>
     public bool IsFinal { get; init; }
+
+    /// <summary>
+    /// The reply to a command whose decision is lost. Deciding may have had effects elsewhere, so its client must neither report
+    /// that nothing was done nor send the command in another session, where it would be a new one.
+    /// </summary>
+    public static OutcomeUnknown OfLostDecision(long requestId) =>
+        new(requestId, "The leader has begun to handle the command, but could not commit the outcome.");
 }

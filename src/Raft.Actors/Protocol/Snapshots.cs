@@ -9,6 +9,9 @@ internal sealed record TakeSnapshot : IClusterRequest
     /// <summary>The message of a process that does not know its cluster.</summary>
     public static readonly TakeSnapshot Instance = new();
 
+    /// <summary>The snapshot keeps no entries up to this one. Only the node's own state machine asks for that.</summary>
+    public LogIndex DropsTo { get; init; }
+
     /// <inheritdoc/>
     public ClusterId? Cluster { get; init; }
 }

@@ -166,6 +166,7 @@ internal sealed class LogCompaction(
     {
         var entries = node.Settings.IsOnReserve() ? 0 : node.Settings.SnapshotKeepEntries;
         var before = state.Log.BeforeTail(last, entries, node.Settings.SnapshotKeepBytes);
+        if (snapshots.DropsTo <= last) before = LogIndex.Max(before, snapshots.DropsTo);
         return state.Current.OutgoingSnapshot() is { } outgoing ? LogIndex.Min(before, outgoing.Last.Index) : before;
     }
 

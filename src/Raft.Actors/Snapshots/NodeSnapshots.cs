@@ -66,6 +66,9 @@ internal sealed class NodeSnapshots(
     /// </summary>
     public bool IsPostponed { get; set; }
 
+    /// <summary>The entries up to this one must not reach a node with an empty journal, which would apply them again.</summary>
+    public LogIndex DropsTo { get; set; }
+
     private long BytesBetween => Math.Max(settings.SnapshotAfterBytes, Newest?.Length ?? 0);
 
     /// <summary>

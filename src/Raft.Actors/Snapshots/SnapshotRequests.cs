@@ -13,7 +13,10 @@ internal sealed class SnapshotRequests(NodeContext node, IRaftState state, Durab
     {
         switch (message)
         {
-            case TakeSnapshot: snapshots.OnTakeSnapshot(node.Sender, state.CommitIndex, node.Now); return true;
+            case TakeSnapshot take:
+                snapshots.DropsTo = LogIndex.Max(snapshots.DropsTo, take.DropsTo);
+                snapshots.OnTakeSnapshot(node.Sender, state.CommitIndex, node.Now);
+                return true;
             case ReadSnapshot read: OnReadSnapshot(read); return true;
             default: return false;
         }

@@ -128,7 +128,8 @@ internal sealed class StateMachineActor(
         if (hasDiverged) changes.Withhold(entry.Index);
         else changes.AddPublished(entry.Index);
         decider?.OnApplied(entry);
-        return reply;
+        var isLost = decider is not null && entry.Kind == EntryKind.Command && reply is SessionExpired or Overloaded;
+        return isLost ? OutcomeUnknown.OfLostDecision(requestId: 0) : reply;
     }
 
     private void OnGetEffects(GetEffects get)

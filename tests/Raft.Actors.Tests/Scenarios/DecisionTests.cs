@@ -51,7 +51,7 @@ public sealed class DecisionTests : DecidingScenario
         Idle();
 
         N2.Heartbeats(term + 1);
-        Assert.Equal(slow, Client.Expects<NotLeader>().RequestId);
+        Assert.Equal(slow, Client.Expects<OutcomeUnknown>().RequestId);
         var next = WinElection();
         N2.Accepts(next, Status().LastLogIndex.Value);
         Decides(0, "late");
@@ -148,7 +148,7 @@ public sealed class DecisionTests : DecidingScenario
 
         Decides(0, "A");
 
-        Assert.Equal(slow, Client.Expects<SessionExpired>().RequestId);
+        Assert.Equal(slow, Client.Expects<OutcomeUnknown>().RequestId);
         Assert.Equal(Client.Proposes("b", origin with { Sequence = 2 }), Client.Expects<SessionExpired>().RequestId);
         Assert.Equal([Begin, "slow", "lost A"], Calls);
     }
@@ -262,14 +262,14 @@ public sealed class DecisionTests : DecidingScenario
     }
 
     [Fact]
-    public void A_state_machine_gets_the_snapshot_that_it_wants()
+    public void A_state_machine_gets_the_snapshot_that_it_wants_which_keeps_no_earlier_entry()
     {
         Leader(members: 1);
         Client.ExpectsApplied(Client.Proposes("a"), "2:A");
 
         OnTurn(() => Decider.WantsSnapshot = true);
 
-        Assert.Equal(2, Status().SnapshotIndex.Value);
+        Assert.Equal((2, 3), (Status().SnapshotIndex.Value, Status().FirstLogIndex.Value));
     }
 
     private static AppendAccepted Accepted(Peer peer, long term) => new(Cluster, peer.Id, new Term(term), new LogIndex(1), 0);
