@@ -1,5 +1,7 @@
-using Raft.ReplicatedActors.Kinds;
+using Microsoft.Extensions.DependencyInjection;
+using Raft.ReplicatedActors.Hosting;
 using Raft.Simulation.Faults;
+using Raft.Simulation.Handlers;
 using Raft.Simulation.Workloads;
 
 namespace Raft.Simulation;
@@ -7,20 +9,22 @@ namespace Raft.Simulation;
 /// <summary>A simulation of replicated actors: see <see cref="Simulate.Actors"/>.</summary>
 public sealed class ActorSimulation
 {
-    private readonly ActorCatalog _catalog;
+    private readonly ActorCatalogs _catalogs;
+    private readonly Func<ActorProgram, ActorWorkload> _workload;
     private Func<Random, ActorCall>? _next;
     private Func<ActorStates, string?> _always = _ => null;
     private Func<ActorStates, string?> _atTheEnd = _ => null;
+    private Action<IServiceCollection> _services = _ => { };
     private SimulationOptions _options;
 
-    internal ActorSimulation(ActorCatalog catalog)
+    internal ActorSimulation(ReplicatedActorsOptions actors, Func<ActorProgram, ActorWorkload> workload)
     {
-        _catalog = catalog;
+        (_catalogs, _workload) = (new ActorCatalogs(actors), workload);
         _options = new SimulationOptions
         {
             Faults = FaultOptions.All,
             Duration = TimeSpan.FromSeconds(20),
-            Groups = Math.Min(catalog.Groups, SimulationOptions.MaxGroups),
+            Groups = Math.Min(actors.Groups, SimulationOptions.MaxGroups),
         };
     }
 
@@ -29,6 +33,17 @@ public sealed class ActorSimulation
     public ActorSimulation Calls(Func<Random, ActorCall> next)
     {
         _next = next;
+        return this;
+    }
+
+    /// <summary>
+    /// Adds services for the constructors of actors, usually fakes. Each simulated process has its own, and starts with a
+    /// <see cref="TimeProvider"/> in virtual time, an <see cref="ReplicatedActors.IActorClient"/> and silent loggers.
+    /// </summary>
+    /// <param name="add">Adds them. It is called for each start of a process, from several threads.</param>
+    public ActorSimulation Services(Action<IServiceCollection> add)
+    {
+        _services += add;
         return this;
     }
 
@@ -71,6 +86,7 @@ public sealed class ActorSimulation
     public SimulationOptions ToOptions()
     {
         var next = _next ?? throw new InvalidOperationException("Specify what the clients send: Calls(…).");
-        return _options with { Workload = () => new ActorWorkload(_catalog, next, _always, _atTheEnd) };
+        var program = new ActorProgram(_catalogs, _services, next, _always, _atTheEnd);
+        return _options with { Workload = () => _workload(program) };
     }
 }

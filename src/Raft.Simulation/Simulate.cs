@@ -1,4 +1,5 @@
 using Raft.ReplicatedActors.Hosting;
+using Raft.Simulation.Handlers;
 
 namespace Raft.Simulation;
 
@@ -24,6 +25,6 @@ public static class Simulate
     {
         var options = new ReplicatedActorsOptions();
         configure(options);
-        return new ActorSimulation(options.ToCatalog());
+        return new ActorSimulation(options, program => new ActorWorkload(program));
     }
 }

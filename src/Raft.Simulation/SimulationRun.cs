@@ -143,6 +143,8 @@ internal sealed class SimulationRun
         var checks = observers.SelectMany(o => o.Checks).AggregateBy(c => c.Name, 0L, (sum, check) => sum + check.Examined);
         if (adversary is not null)
             checks = [.. checks, new(Adversary.Detection, adversary.HasAttacked ? 1 : 0), new(RunObserver.Innocence, 1)];
+        var hosted = world.Groups.Select(group => group.Workload).OfType<IHostedWorkload>().SelectMany(w => w.Rules);
+        checks = [.. checks, .. hosted.Distinct().AggregateBy(rule => rule.Name, 0L, (sum, rule) => sum + rule.Examined)];
         if (created is not null) checks = [.. checks, .. created.Examined];
         return new RunResult(
             _plan.Seed,

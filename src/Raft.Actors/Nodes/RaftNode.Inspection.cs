@@ -29,6 +29,9 @@ internal sealed partial class RaftNode
     /// <summary>Proposals that are not in the log yet.</summary>
     public int PendingProposals => _state.Current.PendingProposals();
 
+    /// <summary>Commands that the state machine has yet to decide.</summary>
+    public int UndecidedCommands => _state.Current.UndecidedCommands();
+
     /// <summary>Whether a write to the journal is under way.</summary>
     public bool IsWriting => _journal.IsWriting;
 

@@ -32,6 +32,7 @@ internal sealed partial class RaftNode
             Leave = leaving => StepDown(leader, leaving),
             AppendBatch = () => AppendBatch(leader),
             PendingProposals = () => proposals.PendingProposals,
+            UndecidedCommands = () => leader.Decisions?.Undecided ?? 0,
             IsHibernating = () => state.IsHibernating,
             OutgoingSnapshot = () => leader.Snapshots.Outgoing?.Snapshot,
         };

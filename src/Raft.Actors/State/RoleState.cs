@@ -22,6 +22,9 @@ internal sealed record RoleState(RaftRole Role)
     /// <summary>The number of proposals that are not in the log yet.</summary>
     public Func<int> PendingProposals { get; init; } = () => 0;
 
+    /// <summary>The number of commands that the state machine has yet to decide.</summary>
+    public Func<int> UndecidedCommands { get; init; } = () => 0;
+
     /// <summary>Whether a leader hibernates with its group.</summary>
     public Func<bool> IsHibernating { get; init; } = () => false;
 

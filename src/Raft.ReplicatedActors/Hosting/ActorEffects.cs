@@ -32,12 +32,7 @@ internal sealed class ActorEffects(
 
     private Task DeliverAsync(int group, Effect effect, ActorEffect parsed, CancellationToken cancellationToken)
     {
-        if (catalog.CommandOf(group, effect) is { } command)
-        {
-            command.Call.IsRepeated = effect.IsRepeated;
-            return SendAsync(command, cancellationToken);
-        }
-
+        if (catalog.CommandOf(group, effect) is { } command) return SendAsync(command, cancellationToken);
         return receivers.TryGetValue(parsed.Emitted, out var receiver)
             ? receiver.Deliver(services, catalog.Codec, parsed.Payload.Memory, effect.Id, cancellationToken)
             : throw new ActorDefinitionException(

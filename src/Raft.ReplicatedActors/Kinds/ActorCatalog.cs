@@ -47,6 +47,7 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
         call.Source = $"{group}@{effect.Cluster}";
         call.Due = (long)effect.Due.TotalMilliseconds;
         call.DeliveredBefore = (long)effect.DeliveredBefore.TotalMilliseconds;
+        call.IsRepeated = effect.IsRepeated;
         var command = NewCommand();
         command.Call = call;
         return command;

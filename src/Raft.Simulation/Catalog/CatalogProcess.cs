@@ -30,8 +30,9 @@ internal sealed class CatalogProcess : IGroupProcess<CreatedNode>, IBalancedGrou
         (_groups, _machine, _process) = (groups, machine, process);
         var (settings, scheduler) = (machine.SystemNode.Settings, SystemGroup.System.Scheduler);
         _tasks = new ProcessTasks(process, scheduler);
+        var client = StartClient();
         _reconciler = new GroupReconciler<CreatedNode>(
-            this, settings, new CatalogClient(StartClient(), _tasks), NoLogger.Instance);
+            this, settings, new ProcessClient(() => client, _tasks), NoLogger.Instance);
         _balancer = new LeaderBalancer(this, settings, scheduler, NoLogger.Instance);
         _tasks.Post(() => _ = _reconciler.RunAsync());
     }

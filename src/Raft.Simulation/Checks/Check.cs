@@ -76,6 +76,15 @@ internal abstract class Check
     /// <summary>A node's state machine was restored from a snapshot; this is the last command in it.</summary>
     public virtual void OnRestored(ClusterView cluster, NodeView node, LogIndex lastCommand) { }
 
+    /// <summary>A leader's state machine is asked to decide a command.</summary>
+    public virtual void OnDeciding(ClusterView cluster, NodeView node, Term term, Proposal proposal) { }
+
+    /// <summary>A leader's state machine gave it an entry: in the place of a command with this origin, or of its own.</summary>
+    public virtual void OnDecided(NodeView node, Term term, CommandOrigin? origin, ReadOnlyMemory<byte> entry) { }
+
+    /// <summary>The entry of the next <see cref="OnApplied"/> is a decision that did not fit, and has changed nothing.</summary>
+    public virtual void OnVoid(LogIndex index) { }
+
     /// <summary>A node's state machine applied a command.</summary>
     public virtual void OnApplied(
         ClusterView cluster, NodeView node, LogIndex index, ReadOnlyMemory<byte> command, ReadOnlyMemory<byte> result)

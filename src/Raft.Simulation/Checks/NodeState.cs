@@ -26,6 +26,7 @@ namespace Raft.Simulation.Checks;
 /// <param name="IsTransferring">Whether it is transferring its leadership.</param>
 /// <param name="IsHibernating">Whether it hibernates.</param>
 /// <param name="Members">The members that it uses.</param>
+/// <param name="UndecidedCommands">The commands that its state machine has yet to decide.</param>
 internal sealed record NodeState(
     int Incarnation,
     bool IsRunning,
@@ -45,7 +46,8 @@ internal sealed record NodeState(
     bool IsDeleting = false,
     bool IsTransferring = false,
     bool IsHibernating = false,
-    ClusterConfiguration? Members = null)
+    ClusterConfiguration? Members = null,
+    int UndecidedCommands = 0)
 {
     /// <summary>The state of a node that has never run.</summary>
     public static readonly NodeState Initial = new(
@@ -83,7 +85,8 @@ internal sealed record NodeState(
             node.IsDeleting,
             node.IsTransferring,
             node.IsHibernating,
-            node.Members);
+            node.Members,
+            node.UndecidedCommands);
 
     /// <summary>
     /// Compares field by field, because most steps change nothing and need no object. A new field must be compared here, too:
@@ -105,6 +108,7 @@ internal sealed record NodeState(
         && SnapshotIndex == node.SnapshotIndex
         && StartIndex == node.Entries.Start.Index
         && PendingProposals == node.PendingProposals
+        && UndecidedCommands == node.UndecidedCommands
         && IsDeleting == node.IsDeleting
         && IsTransferring == node.IsTransferring
         && IsHibernating == node.IsHibernating

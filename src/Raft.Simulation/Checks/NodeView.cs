@@ -1,3 +1,4 @@
+using Raft.Actors.Deciding;
 using Raft.Actors.Log;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
@@ -19,6 +20,9 @@ internal sealed class NodeView(NodeId id, Func<RaftLog>? wholeLog = null)
 
     /// <summary>Its state machine; null before its first start.</summary>
     public ISizedStateMachine? Machine { get; set; }
+
+    /// <summary>Whether its state machine decides commands before the log.</summary>
+    public bool Decides => Machine is IDecidingStateMachine;
 
     /// <summary>The size that its state machine reported last.</summary>
     public long StateBytes { get; set; }

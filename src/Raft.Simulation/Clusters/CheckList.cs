@@ -40,6 +40,12 @@ internal sealed class CheckList(IReadOnlyList<Check> all)
 
     public Check[] OnDeleted { get; } = Overriding(all, nameof(Check.OnDeleted));
 
+    public Check[] OnDeciding { get; } = Overriding(all, nameof(Check.OnDeciding));
+
+    public Check[] OnDecided { get; } = Overriding(all, nameof(Check.OnDecided));
+
+    public Check[] OnVoid { get; } = Overriding(all, nameof(Check.OnVoid));
+
     public Check[] OnApplied { get; } = Overriding(all, nameof(Check.OnApplied));
 
     public Check[] OnCommandApplied { get; } = Overriding(all, nameof(Check.OnCommandApplied));

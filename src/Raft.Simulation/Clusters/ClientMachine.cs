@@ -19,10 +19,12 @@ internal abstract class ClientMachine : Machine
     {
         Group = group;
         FirstContact = firstContact;
-        _endpoint = group.Network.Add(this, $"client-{group.Settings.Group}", () => Process!.Root);
+        _endpoint = group.Network.Add(this, $"client-{group.Settings.Group}", () => Actor);
     }
 
     protected SimulatedGroup Group { get; }
+
+    protected virtual IActorRef Actor => Process!.Root;
 
     private int FirstContact { get; }
 
@@ -36,6 +38,11 @@ internal abstract class ClientMachine : Machine
         var process = new NetworkedProcess(Group.World.NewProcessName(Name, out var number), number, [this], Group.Network);
         Process = process;
         Group.Loop.Add(process);
+        process.Root = Group.System.ActorOf(ClientIn(process), process.Name);
+    }
+
+    protected Props ClientIn(NetworkedProcess process)
+    {
         Func<string, IActorRef> resolve = path =>
             Group.Network.Find(path) is { } endpoint ? process.RefTo(endpoint) : ActorRefs.Nobody;
         var settings = Group.Settings.Client;
@@ -58,7 +65,6 @@ internal abstract class ClientMachine : Machine
         // Props compiles the expression of an argument at run time, unless it is a variable.
         Func<IReadOnlyList<IActorRef>> contacts = Contacts;
         var cluster = new OwnCluster();
-        process.Root = Group.System.ActorOf(
-            Props.Create(() => new RaftClientActor(contacts, resolve, settings, ContactKind.Named, cluster)), process.Name);
+        return Props.Create(() => new RaftClientActor(contacts, resolve, settings, ContactKind.Named, cluster));
     }
 }

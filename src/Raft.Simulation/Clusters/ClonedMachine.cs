@@ -74,7 +74,7 @@ internal sealed class ClonedMachine(SimulatedGroup group, int number)
     {
     }
 
-    protected override IStateMachine NewStateMachine() => ObservedStateMachine.Create(Group, node: null);
+    protected override IStateMachine NewStateMachine() => ObservedStateMachine.Create(this);
 
     /// <summary>Whether a majority of these voters could still elect the clone, because their logs are not newer.</summary>
     private bool CanWin(NodeId[] voters)

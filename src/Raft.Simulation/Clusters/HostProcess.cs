@@ -16,6 +16,8 @@ internal sealed class HostProcess(SimulatedHost host, SimulatedWorld world)
     private const int EpochBits = 32;
 
     private readonly Dictionary<string, NodeMachine> _bySupervisor = [];
+    private readonly Dictionary<SimulatedGroup, NodeClient> _clients = [];
+    private ProcessTasks? _tasks;
 
     public SimulatedHost Host => host;
 
@@ -25,6 +27,20 @@ internal sealed class HostProcess(SimulatedHost host, SimulatedWorld world)
 
     /// <summary>Sends and receives batches; null in a process with one group.</summary>
     public SimulatedLinks? Links { get; private set; }
+
+    /// <summary>Runs the code of the workload in this process.</summary>
+    public ProcessTasks Tasks => _tasks ??= new ProcessTasks(this, world.System.Scheduler);
+
+    /// <summary>Returns the client by which that code reaches a group. Its actor starts with the first request.</summary>
+    public ProcessClient ClientOf(SimulatedGroup group) => new(
+        () => (_clients.GetValueOrDefault(group) ?? (_clients[group] = new NodeClient(group, this))).Client, Tasks);
+
+    /// <summary>The process has made a step.</summary>
+    public void Observe()
+    {
+        host.Created?.Observe();
+        _tasks?.Observe();
+    }
 
     public IActorRef StartSupervisor(NodeMachine node, Props props)
     {
@@ -58,8 +74,15 @@ internal sealed class HostProcess(SimulatedHost host, SimulatedWorld world)
     public SimulatedDisk DiskOf(string actor) =>
         _bySupervisor.TryGetValue(actor, out var node) ? node.Disk : host.Created!.DiskOf(actor);
 
-    public override Endpoint EndpointOf(IActorRef sender, Endpoint receiver) =>
-        host.Created?.FindEndpoint(sender) ?? base.EndpointOf(sender, receiver);
+    public override Endpoint EndpointOf(IActorRef sender, Endpoint receiver)
+    {
+        foreach (var client in _clients.Values)
+        {
+            if (client.Client.Equals(sender)) return client.EndpointOf(sender);
+        }
+
+        return host.Created?.FindEndpoint(sender) ?? base.EndpointOf(sender, receiver);
+    }
 
     public override TimeSpan StateMachineSlowness(string supervisor) =>
         _bySupervisor.TryGetValue(supervisor, out var node) ? node.StateMachineSlowness : TimeSpan.Zero;

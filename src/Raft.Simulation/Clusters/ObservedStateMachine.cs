@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using Raft.Actors.Deciding;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 
@@ -21,11 +22,20 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
 
     public long StateBytes => (_machine as ISizedStateMachine)?.StateBytes ?? 0;
 
-    /// <summary>Wraps a new state machine of the group's workload. The wrapper is canonical if that one is.</summary>
-    public static ObservedStateMachine Create(SimulatedGroup group, SimulatedNode? node) =>
-        group.Workload.CreateStateMachine() is var inner && inner is ICanonicalStateMachine
-            ? new Canonical(group, node, inner)
-            : new ObservedStateMachine(group, node, inner);
+    /// <summary>Wraps a new state machine of the workload. The wrapper is canonical, or decides, if that one does.</summary>
+    public static ObservedStateMachine Create(NodeMachine machine)
+    {
+        var (group, node) = (machine.Group, machine as SimulatedNode);
+        var inner = group.Workload is IHostedWorkload hosted
+            ? hosted.CreateStateMachine(machine)
+            : group.Workload.CreateStateMachine();
+        return inner switch
+        {
+            IDecidingStateMachine deciding => new ObservedDecisions(group, node, deciding),
+            ICanonicalStateMachine => new Canonical(group, node, inner),
+            _ => new ObservedStateMachine(group, node, inner),
+        };
+    }
 
     public bool NeedsSpace(ReadOnlyMemory<byte> command) => (_machine as ISizedStateMachine)?.NeedsSpace(command) ?? true;
 

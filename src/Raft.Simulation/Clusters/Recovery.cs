@@ -28,6 +28,7 @@ internal sealed class Recovery(SimulatedWorld world)
     public void Run()
     {
         world.RunUntil(world.Loop.Now + TimeSpan.FromMilliseconds(1));
+        foreach (var group in world.Groups) (group.Workload as IHostedWorkload)?.OnFaultsEnded();
         foreach (var host in world.Hosts) host.Start("restart after the last fault");
         _bound = world.Loop.Now + RecoveryBound;
         Await(
@@ -43,6 +44,7 @@ internal sealed class Recovery(SimulatedWorld world)
 
         world.IsLoaded = false;
         Await(HasDelivered, "effects are not delivered");
+        Await(group => (group.Workload as IHostedWorkload)?.Unfinished is null, "the workload does not finish");
         if (world.Groups.Count > 1) AwaitWhatIsShared();
         Await(group => !group.Nodes.Any(node => node.IsTakingSnapshot), "a snapshot never begins");
         Await(
@@ -102,6 +104,7 @@ internal sealed class Recovery(SimulatedWorld world)
             ? $"{n.Name} {(s.IsRunning ? s.Role.ToString().ToLowerInvariant() : "down")} of term {s.Term} with log to "
                 + $"{s.LastIndex}, committed {s.CommitIndex}"
             : ""));
+        if (!world.IsLoaded && (group.Workload as IHostedWorkload)?.Unfinished is { } left) otherwise += $", and {left}";
         var violation = new Violation(Name, "liveness: Raft §5.4.3, dissertation §3.9", Fact, $"{otherwise}: {states}");
         group.Observer.Found(violation);
         throw new ViolationException(violation);

@@ -81,7 +81,7 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
             else (machine as ClientMachine)?.Observe();
         }
 
-        (process as HostProcess)?.Host.Created?.Observe();
+        (process as HostProcess)?.Observe();
     }
 
     public void OnNodeChanged(NodeChange change)
@@ -165,6 +165,16 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
         foreach (var check in _checks.OnWritten) check.OnWritten(cluster, node, events);
     }
 
+    public void OnDeciding(NodeView node, Term term, Proposal proposal)
+    {
+        foreach (var check in _checks.OnDeciding) check.OnDeciding(Cluster, node, term, proposal);
+    }
+
+    public void OnDecided(NodeView node, Term term, CommandOrigin? origin, ReadOnlyMemory<byte> entry)
+    {
+        foreach (var check in _checks.OnDecided) check.OnDecided(node, term, origin, entry);
+    }
+
     public void OnApplied(
         NodeView node,
         CommandContext context,
@@ -176,11 +186,14 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
         var cluster = Cluster;
 
         // The workload knows best what is wrong.
+        (group.Workload as IHostedWorkload)?.OnApplied(node, context, machine);
         Violation ??= Invariant.Examine(node, index, machine);
+        foreach (var check in context.IsVoid ? _checks.OnVoid : []) check.OnVoid(index);
         foreach (var check in _checks.OnApplied) check.OnApplied(cluster, node, index, command, result);
+        Replay.OnApplied(context, command);
+        if (context.IsVoid) return;
         foreach (var check in _checks.OnCommandApplied) check.OnCommandApplied(cluster, node, context);
         group.Effects?.OnApplied(context);
-        Replay.OnApplied(context, command);
         var published = context.Published;
         foreach (var check in _checks.OnPublished) check.OnPublished(published);
         _watchers.OnApplied();
@@ -286,6 +299,7 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
     /// <summary>A request ended.</summary>
     public void OnReturned(Operation operation)
     {
+        operation.MayHaveWaited = group.Workload is IHostedWorkload hosted && hosted.HasWaitedSince(operation.InvokedAt);
         foreach (var check in _checks.OnReturned) check.OnReturned(operation);
     }
 

@@ -19,7 +19,8 @@ internal sealed class SimulatedGroup
         Settings = options.Settings[number][0];
         Observer = new RunObserver(
             this,
-            options.Checks ?? StandardChecks.Create(Workload.HasEffects, hasSeveralGroups: options.Settings.Count > 1),
+            options.Checks ?? StandardChecks.Create(
+                Workload.HasEffects, hasSeveralGroups: options.Settings.Count > 1, decides: Workload is IHostedWorkload),
             options.Recorder?.Group == number ? options.Recorder : null);
         Nodes = [.. options.Settings[number].Select((settings, i) => new SimulatedNode(this, settings, i))];
         if (Settings.BootstrapExpect > 0) _discoveries = Discoveries(options.LatestDiscovery);

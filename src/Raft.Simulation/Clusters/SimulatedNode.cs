@@ -144,7 +144,7 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
         Group.Observer.OnUpOrDown(this, isUp: false, "the node stopped");
     }
 
-    protected override IStateMachine NewStateMachine() => View.Machine = ObservedStateMachine.Create(Group, this);
+    protected override IStateMachine NewStateMachine() => View.Machine = ObservedStateMachine.Create(this);
 
     private void Down()
     {

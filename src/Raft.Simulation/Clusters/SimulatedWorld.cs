@@ -28,6 +28,7 @@ internal sealed class SimulatedWorld : IDisposable
         _groups = [.. options.Settings.Select((_, i) => new SimulatedGroup(this, i))];
         Workload[] workloads = [.. _groups.Select(group => group.Workload)];
         foreach (var group in _groups) group.Workload.Join(group.Number, workloads);
+        foreach (var group in _groups) (group.Workload as IHostedWorkload)?.Begin(group);
         Callers = [.. Enumerable.Range(0, options.Clients).Select(i => new Caller(this, i))];
         Network.Connect(_groups[0].Machines.Count);
         _failures = new FailureListener(this);
@@ -91,6 +92,7 @@ internal sealed class SimulatedWorld : IDisposable
         System.EventStream.Unsubscribe(_failures);
         _system.Return();
         foreach (var node in _groups.SelectMany(group => group.Machines).OfType<NodeMachine>()) node.Dispose();
+        foreach (var hosted in _groups.Select(group => group.Workload).OfType<IHostedWorkload>()) hosted.End();
     }
 
     private void StopAtViolation()

@@ -25,13 +25,15 @@ internal static class StandardChecks
     /// <summary>Creates all checks for one run, always in the same order.</summary>
     /// <param name="hasEffects">Whether the workload has effects; otherwise their check would have nothing to examine.</param>
     /// <param name="hasSeveralGroups">The same for the check of what groups share.</param>
-    public static IReadOnlyList<Check> Create(bool hasEffects = true, bool hasSeveralGroups = true) =>
+    /// <param name="decides">The same for the check of a state machine that decides.</param>
+    public static IReadOnlyList<Check> Create(bool hasEffects = true, bool hasSeveralGroups = true, bool decides = true) =>
     [
         .. OfNodes(),
         .. OfClients(),
         .. OfTime(),
         .. hasEffects ? [new EffectsFollowCommands()] : Array.Empty<Check>(),
         .. hasSeveralGroups ? [new NoGroupStarves()] : Array.Empty<Check>(),
+        .. decides ? [new DecisionsFollowCommands()] : Array.Empty<Check>(),
     ];
 
     private static Check[] OfNodes() =>

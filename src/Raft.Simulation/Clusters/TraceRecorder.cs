@@ -19,8 +19,8 @@ internal sealed class TraceRecorder(int group = 0)
 
     public void OnMessage(Packet packet, MessageFate fate, TimeSpan? arrival) => _events.Add(new MessageTraveled(
         packet.SentAt,
-        packet.From.Machine.Name,
-        packet.To.Machine.Name,
+        packet.From.Machine.Line,
+        packet.To.Machine.Line,
         packet.Message.GetType().Name,
         MessageDescription.Of(packet.Message),
         arrival,

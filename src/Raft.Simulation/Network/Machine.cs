@@ -11,6 +11,9 @@ internal abstract class Machine(string name, int number, int groupNumber)
 {
     public string Name { get; } = name;
 
+    /// <summary>The name of its line in a diagram.</summary>
+    public virtual string Line => Name;
+
     public int Number { get; } = number;
 
     public int GroupNumber { get; } = groupNumber;

@@ -141,6 +141,9 @@ public sealed class Operation(int client, Request request, long invoked, TimeSpa
     /// <summary>The log index of the command, or the index that the result reflects; 0 if the request was not done.</summary>
     public long Index { get; internal set; }
 
+    /// <summary>Whether the workload's own code, such as a handler that awaits, may have kept it waiting.</summary>
+    internal bool MayHaveWaited { get; set; }
+
     /// <inheritdoc/>
     public override string ToString() => $"c{Client + 1}: {Request.Text} ({Outcome})";
 }

@@ -17,7 +17,10 @@ internal static class SimulationArrows
         ("Scenarios", ["Engine", "Traces", "Network", "Disks", "Workloads", "Checks", "Clusters"]),
         ("Attacks", ["Engine", "Network", "Disks", "Workloads", "Checks", "Clusters"]),
         ("Catalog", ["Engine", "Network", "Disks", "Faults", "Workloads", "Checks", "Clusters"]),
-        (Arrows.Root, ["Engine", "Traces", "Faults", "Workloads", "Checks", "Clusters", "Attacks", "Catalog"]),
+        ("Handlers", ["Engine", "Network", "Workloads", "Checks", "Clusters"]),
+        ("Banking", ["Engine", "Network", "Faults", "Workloads", "Checks", "Clusters", "Handlers"]),
+        (Arrows.Root,
+            ["Engine", "Traces", "Faults", "Workloads", "Checks", "Clusters", "Attacks", "Catalog", "Handlers", "Banking"]),
     ]);
 
     /// <summary>The folders of the checks: a subject sees what all checks share, and no other subject.</summary>

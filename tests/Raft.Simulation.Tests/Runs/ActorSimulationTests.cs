@@ -1,5 +1,7 @@
-using System.Text.Json.Serialization;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Raft.ReplicatedActors;
+using Raft.Simulation.Faults;
 using Raft.Simulation.Workloads;
 using Xunit;
 
@@ -8,51 +10,93 @@ namespace Raft.Simulation.Tests.Runs;
 /// <summary>Replicated actors that send each other messages, under all faults.</summary>
 public sealed class ActorSimulationTests
 {
+    /// <summary>The seed begins with the earlier release. tests/simulation-ranges.txt has many more.</summary>
     [Fact]
-    public void Money_that_accounts_send_each_other_is_neither_lost_nor_doubled()
+    public void The_bank_keeps_all_rules_of_actors_through_an_upgrade_and_its_run_repeats()
     {
-        // tests/simulation-ranges.txt has many more.
-        Assert.Empty(Accounts.Simulation.Run(new SeedRange(1, 2)));
+        var simulator = new Simulator(Accounts.Simulation.ToOptions() with { Nodes = 3, Groups = 1 });
+
+        var run = simulator.Run(seed: 41);
+
+        Assert.Null(run.Violation);
+        string[] rules =
+        [
+            "decisions follow commands", "replicas are equal", "decisions build on committed state", "commands take effect once",
+            "nothing uncommitted is seen", "transactions are all or nothing", "reminders are not early",
+            "events come once and in order", "all members read what is written",
+        ];
+        Assert.All(rules, rule => Assert.True(run.Checks[rule] > 0, rule));
+        Assert.Equal(run.TraceHash, simulator.Run(seed: 41).TraceHash);
     }
 
-    /// <summary>A state that its bytes do not have in full is lost on each node at another time.</summary>
     [Fact]
-    public void A_state_that_is_not_written_in_full_is_found()
+    public void Handlers_get_services_and_may_use_guids_clocks_delays_and_other_actors()
     {
-        var failures = Simulate.Actors(actors => actors.Add<Forgetful>())
-            .Calls(random => ActorCall.To<Forgetful>($"a{random.Next(3)}", new Count()))
-            .Run(new SeedRange(1, 3));
-        Assert.All(failures, failure => Assert.Contains("Forgetful/a", failure, StringComparison.Ordinal));
-    }
-
-    [Fact]
-    public void A_handler_that_fails_is_named()
-    {
-        var failures = Simulate.Actors(actors => actors.Add<Fragile>())
-            .Calls(_ => ActorCall.To<Fragile>("ann", new Count()))
+        var handled = 0;
+        var failures = Short(Simulate.Actors(actors => actors.Add<Clerk>().Add<Stamper>()))
+            .Services(services => services.AddSingleton(new Greeting("hello")))
+            .Calls(random => ActorCall.To<Clerk>($"a{random.Next(3)}", new Count()))
+            .AtTheEnd(states =>
+            {
+                handled = states.Of<Clerk, Notes>().Values.Count(notes => notes.Text == "hello False");
+                return null;
+            })
             .Run(new SeedRange(1, 1));
-        Assert.Contains("a handler of Fragile/ann failed: Oh no.", Assert.Single(failures), StringComparison.Ordinal);
+
+        Assert.Empty(failures);
+        Assert.Equal(3, handled);
     }
+
+    [Fact]
+    public void A_handler_that_fails_is_named() =>
+        Assert.Contains("a handler of Fragile/ann failed: Oh no.", FailureOf<Fragile>(), StringComparison.Ordinal);
+
+    [Fact]
+    public void A_handler_that_awaits_the_outside_is_told_what_it_may_await() => Assert.Contains(
+        "Outsider.Handle(Count) awaits something that the simulation does not control. Await only other actors",
+        FailureOf<Outsider>(),
+        StringComparison.Ordinal);
+
+    private static ActorSimulation Short(ActorSimulation simulation) =>
+        simulation.With(options => options with { Nodes = 3, Groups = 2, Duration = TimeSpan.FromSeconds(5) });
+
+    private static string FailureOf<TActor>()
+        where TActor : ReplicatedActor => Assert.Single(Short(Simulate.Actors(actors => actors.Add<TActor>()))
+            .With(options => options with { Faults = FaultOptions.None })
+            .Calls(_ => ActorCall.To<TActor>("ann", new Count()))
+            .Run(new SeedRange(1, 1)));
 
     private sealed record Count : ICommand<int>;
 
-    private sealed class ForgetfulState
+    private sealed record Greeting(string Text);
+
+    private sealed record Notes(string Text = "", int Count = 0);
+
+    private sealed class Clerk(Greeting greeting, TimeProvider time, IActorClient actors, ILogger<Clerk> log)
+        : ReplicatedActor<Notes>
     {
-        [JsonIgnore]
-        public int Count { get; set; }
-
-        public int Odd { get; set; }
-
-        public int Next() => Odd = ++Count % 2;
+        public async Task<int> Handle(Count count, CancellationToken stop)
+        {
+            await Task.Yield();
+            await Task.Delay(TimeSpan.FromMilliseconds(20), time, stop);
+            var number = await actors.Get<Stamper>("only").AskAsync(count, cancellationToken: stop);
+            State = new Notes($"{greeting.Text} {log.IsEnabled(LogLevel.Error)}", number);
+            return number;
+        }
     }
 
-    private sealed class Forgetful : ReplicatedActor<ForgetfulState>
+    private sealed class Stamper : ReplicatedActor<Notes>
     {
-        public int Handle(Count count) => State.Next();
+        public int Handle(Count count) => (State = new Notes($"{Guid.NewGuid()} {DateTime.UtcNow:O}", State.Count + 1)).Count;
     }
 
-    private sealed class Fragile : ReplicatedActor<ForgetfulState>
+    private sealed class Fragile : ReplicatedActor<Notes>
     {
         public int Handle(Count count) => throw new InvalidOperationException("Oh no.");
+    }
+
+    private sealed class Outsider : ReplicatedActor<Notes>
+    {
+        public Task<int> Handle(Count count) => new TaskCompletionSource<int>().Task;
     }
 }

@@ -7,6 +7,9 @@ internal sealed class QuotaHolds : Check
 {
     private readonly Dictionary<(string Client, long Request), (Proposal Proposal, bool WasExceeded)> _proposals = [];
 
+    /// <summary>What has arrived since a node's state last had room, if its log has decisions instead of commands.</summary>
+    private readonly PerNode<List<Proposal>> _withoutRoom = new();
+
     /// <inheritdoc/>
     public override string Name => "the quota holds";
 
@@ -16,6 +19,12 @@ internal sealed class QuotaHolds : Check
     /// <summary>If no proposal waited before a step, the leader has accepted its new entries in that step.</summary>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)
     {
+        if (change.Node.Decides)
+        {
+            if (!IsExceeded(cluster, change.Node)) _withoutRoom[change.Node].Clear();
+            return;
+        }
+
         if (change is not { Before: { Role: RaftRole.Leader, PendingProposals: 0 }, After.Role: RaftRole.Leader }) return;
         Examine();
         var node = change.Node;
@@ -32,6 +41,15 @@ internal sealed class QuotaHolds : Check
         ClusterView cluster, NodeView node, string client, IReadOnlyList<Proposal> proposals)
     {
         foreach (var proposal in proposals) _proposals[(client, proposal.RequestId)] = (proposal, IsExceeded(cluster, node));
+        if (node.Decides && IsExceeded(cluster, node)) _withoutRoom[node].AddRange(proposals);
+    }
+
+    /// <inheritdoc/>
+    public override void OnDeciding(ClusterView cluster, NodeView node, Term term, Proposal proposal)
+    {
+        Examine();
+        if (_withoutRoom[node].Exists(one => ReferenceEquals(one, proposal)) && NeedsSpace(node, proposal.Kind, proposal.Command))
+            throw Violated(Size(cluster, node), $"{node} decides request {proposal.RequestId}, which needs space");
     }
 
     /// <inheritdoc/>

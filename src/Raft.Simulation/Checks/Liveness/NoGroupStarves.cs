@@ -48,5 +48,5 @@ internal sealed class NoGroupStarves : Check
     }
 
     private static bool IsIdle(NodeView node) =>
-        node.State.PendingProposals == 0 && node.State.LastApplied == node.State.LastIndex;
+        node.State is { PendingProposals: 0, UndecidedCommands: 0 } && node.State.LastApplied == node.State.LastIndex;
 }

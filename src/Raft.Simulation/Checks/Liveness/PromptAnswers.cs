@@ -9,7 +9,8 @@ namespace Raft.Simulation.Checks.Liveness;
 /// start of a node, because that node's own clients wait for it. The check applies only while few clients send requests, because
 /// many clients wait for each other, and only while there is a leader. If more nodes take part in a bootstrap than become
 /// members, it leaves out follower reads: a client tries its nearest node several times before it uses another. It also
-/// leaves out stale reads at a node that is no member, because a client sends them to no other.
+/// leaves out stale reads at a node that is no member, because a client sends them to no other, and what overlaps a
+/// handler of an actor that waits.
 /// </summary>
 internal sealed class PromptAnswers : Check
 {
@@ -51,7 +52,7 @@ internal sealed class PromptAnswers : Check
     {
         if (_underWay > FewRequests) _calmSince = operation.ReturnedAt!.Value;
         _underWay--;
-        if (!_hasLeader || (_clientsKnowNonMembers && MayWaitForNonMember(operation))) return;
+        if (!_hasLeader || operation.MayHaveWaited || (_clientsKnowNonMembers && MayWaitForNonMember(operation))) return;
         Examine();
         var since = operation.InvokedAt > _calmSince ? operation.InvokedAt : _calmSince;
         if (operation.ReturnedAt - since > Longest)

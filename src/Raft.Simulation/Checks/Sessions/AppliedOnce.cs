@@ -10,6 +10,7 @@ internal sealed class AppliedOnce : Check
 {
     private readonly Dictionary<object, SortedList<long, Application>> _applied = [];
     private readonly SortedSet<long> _keyed = [];
+    private readonly HashSet<LogIndex> _void = [];
     private readonly CommandNames _names = new();
 
     /// <inheritdoc/>
@@ -24,10 +25,14 @@ internal sealed class AppliedOnce : Check
         _names.Observe(client, proposals);
 
     /// <inheritdoc/>
+    public override void OnVoid(LogIndex index) => _void.Add(index);
+
+    /// <inheritdoc/>
     public override void OnApplied(
         ClusterView cluster, NodeView node, LogIndex index, ReadOnlyMemory<byte> command, ReadOnlyMemory<byte> result)
     {
-        if (node.Log.TermAt(index) is null || CommandNames.NameOf(node.Log[index].Origin) is not { } name) return;
+        if (_void.Contains(index) || node.Log.TermAt(index) is null) return;
+        if (CommandNames.NameOf(node.Log[index].Origin) is not { } name) return;
         Examine();
         if (!_applied.TryGetValue(name, out var known)) _applied.Add(name, known = []);
         if (known.ContainsKey(index.Value)) return;

@@ -14,6 +14,7 @@ internal sealed class SessionsFollowTheLog : Check
     private readonly Dictionary<long, string> _refused = [];
     private readonly Queue<(long Index, object? Name)> _due = new();
     private readonly HashSet<long> _applied = [];
+    private readonly HashSet<LogIndex> _void = [];
     private long _last;
 
     /// <inheritdoc/>
@@ -27,7 +28,7 @@ internal sealed class SessionsFollowTheLog : Check
     {
         var after = change.After;
         if (!after.IsRunning) return;
-        Read(change.Node);
+        Read(change.Node, after.LastApplied);
         if (after.LastApplied == change.Before.LastApplied && change.IsSameIncarnation) return;
         while (_due.TryPeek(out var due) && due.Index <= after.LastApplied.Value)
         {
@@ -41,23 +42,26 @@ internal sealed class SessionsFollowTheLog : Check
     }
 
     /// <inheritdoc/>
+    public override void OnVoid(LogIndex index) => _void.Add(index);
+
+    /// <inheritdoc/>
     public override void OnApplied(
         ClusterView cluster, NodeView node, LogIndex index, ReadOnlyMemory<byte> command, ReadOnlyMemory<byte> result)
     {
-        Read(node);
+        Read(node, index);
         Examine();
         _applied.Add(index.Value);
         if (_refused.TryGetValue(index.Value, out var why))
             throw Violated($"the log says that the command at index {index} must not be applied: {why}", $"{node} applied it");
     }
 
-    /// <summary>Processes the entries that this node committed before any other node did.</summary>
-    private void Read(NodeView node)
+    /// <summary>Processes the entries that no node has applied before. Only then is it known which decisions are void.</summary>
+    private void Read(NodeView node, LogIndex applied)
     {
-        while (_last < node.State.CommitIndex.Value && node.Log.TermAt(new LogIndex(_last + 1)) is not null)
+        while (_last < applied.Value && node.Log.TermAt(new LogIndex(_last + 1)) is not null)
         {
             var entry = node.Log[new LogIndex(++_last)];
-            var why = _model.Take(entry);
+            var why = _model.Take(entry, _void.Contains(entry.Index));
             if (entry.Kind != EntryKind.Command) continue;
             if (why is not null) _refused.Add(_last, why);
             else _due.Enqueue((_last, CommandNames.NameOf(entry.Origin)));
@@ -74,15 +78,15 @@ internal sealed class SessionsFollowTheLog : Check
         private TimeSpan _now;
 
         /// <returns>Why the entry's command is not applied; null if it is.</returns>
-        public string? Take(LogEntry entry)
+        public string? Take(LogEntry entry, bool isVoid)
         {
             if (entry.Time > _now) _now = entry.Time;
             Forget();
             if (entry.Kind is EntryKind.OpenSession or EntryKind.OpenSaltedSession) Open(entry);
             return entry.Origin switch
             {
-                SessionCommand command => Apply(entry.Index, command),
-                KeyedCommand command => Apply(command.Key),
+                SessionCommand command => Apply(entry.Index, command, isVoid),
+                KeyedCommand command => Apply(command.Key, isVoid),
                 _ => null,
             };
         }
@@ -95,7 +99,7 @@ internal sealed class SessionsFollowTheLog : Check
             Forget();
         }
 
-        private string? Apply(LogIndex index, SessionCommand command)
+        private string? Apply(LogIndex index, SessionCommand command, bool isVoid)
         {
             if (!_sessions.TryGetValue(command.Session, out var session)) return $"session {command.Session} is not open";
             (session.UsedAt, session.UsedLast) = (_now, index);
@@ -104,16 +108,17 @@ internal sealed class SessionsFollowTheLog : Check
             if (session.Kept.Contains(command.Sequence)) return $"command {command.Sequence} of the session came before";
             if (command.Sequence <= session.Acknowledged) return $"command {command.Sequence} of the session has ended";
             if (session.Kept.Count >= _limits.MaxReplies) return $"the session has {session.Kept.Count} replies stored";
-            session.Kept.Add(command.Sequence);
+            if (!isVoid) session.Kept.Add(command.Sequence);
             return null;
         }
 
-        private string? Apply(IdempotencyKey key)
+        private string? Apply(IdempotencyKey key, bool isVoid)
         {
             if (_keys.ContainsKey(key)) return $"key '{key}' came before";
             ForgetKeys(_limits.MaxSessions - 1);
             if (_keys.Count >= _limits.MaxSessions)
                 return $"{_keys.Count} keys are there, and the oldest is {_now - _keys[_oldestKeys.Peek()]} old";
+            if (isVoid) return null;
             _keys.Add(key, _now);
             _oldestKeys.Enqueue(key);
             return null;

@@ -2,18 +2,18 @@ using Akka.Actor;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
 
-namespace Raft.Simulation.Catalog;
+namespace Raft.Simulation.Clusters;
 
 /// <summary>Uses the real actor in place of <see cref="RaftClient"/>, whose tasks continue in the thread pool.</summary>
-internal sealed class CatalogClient(IActorRef actor, ProcessTasks tasks) : IRaftClient
+internal sealed class ProcessClient(Func<IActorRef> actor, ProcessTasks tasks) : IRaftClient
 {
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
         ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default) =>
-        ProposeAsync(new ClientRequest(RequestKind.Command, command));
+        ProposeAsync(new ClientRequest(RequestKind.Command, command), cancellationToken);
 
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
         ReadOnlyMemory<byte> command, IdempotencyKey key, CancellationToken cancellationToken = default) =>
-        ProposeAsync(new ClientRequest(RequestKind.Command, command) { Key = key });
+        ProposeAsync(new ClientRequest(RequestKind.Command, command) { Key = key }, cancellationToken);
 
     public async Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(
         ReadOnlyMemory<byte> query,
@@ -21,7 +21,7 @@ internal sealed class CatalogClient(IActorRef actor, ProcessTasks tasks) : IRaft
         CancellationToken cancellationToken = default)
     {
         var request = new ClientRequest(RequestKind.Query, query) { Consistency = consistency };
-        var answered = (QueryAnswered)await SubmitAsync(request).ConfigureAwait(false);
+        var answered = (QueryAnswered)await SubmitAsync(request, cancellationToken).ConfigureAwait(false);
         return new(answered.AppliedIndex, answered.Result);
     }
 
@@ -32,16 +32,17 @@ internal sealed class CatalogClient(IActorRef actor, ProcessTasks tasks) : IRaft
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    private async Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(ClientRequest request)
+    private async Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(ClientRequest request, CancellationToken cancellationToken)
     {
-        var applied = (CommandApplied)await SubmitAsync(request).ConfigureAwait(false);
+        var applied = (CommandApplied)await SubmitAsync(request, cancellationToken).ConfigureAwait(false);
         return new(applied.Index, applied.Term, applied.Result);
     }
 
-    private async Task<ClientReply> SubmitAsync(ClientRequest request)
+    private async Task<ClientReply> SubmitAsync(ClientRequest request, CancellationToken cancellationToken)
     {
-        actor.Tell(request, ActorRefs.NoSender);
-        await tasks.WhenAsync(() => request.IsDone).ConfigureAwait(false);
+        actor().Tell(request, ActorRefs.NoSender);
+        await tasks.WhenAsync(() => request.IsDone || cancellationToken.IsCancellationRequested).ConfigureAwait(false);
+        if (!request.IsDone) throw new OperationCanceledException(cancellationToken);
         return await request.Reply.ConfigureAwait(false);
     }
 }

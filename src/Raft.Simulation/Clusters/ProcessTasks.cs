@@ -1,7 +1,6 @@
 using Akka.Actor;
-using Raft.Simulation.Clusters;
 
-namespace Raft.Simulation.Catalog;
+namespace Raft.Simulation.Clusters;
 
 /// <summary>
 /// Runs asynchronous code in a simulated process. Such code may await only tasks of this class. An actor of the process completes

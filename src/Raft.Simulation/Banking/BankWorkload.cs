@@ -1,0 +1,153 @@
+using System.Buffers;
+using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Protocol;
+using Raft.Simulation.Clusters;
+using Raft.Simulation.Handlers;
+using Raft.Simulation.Workloads;
+
+namespace Raft.Simulation.Banking;
+
+/// <summary>The clients of a bank, which use everything that actors can do. All groups share an audit and an operator.</summary>
+/// <param name="program">The actors.</param>
+internal sealed class BankWorkload(ActorProgram program) : ActorWorkload(program)
+{
+    private const int Accounts = 6;
+    private const int Journals = 2;
+    private const double Keyed = 0.1;
+
+    /// <summary>A group with a subscriber never hibernates.</summary>
+    private const double Watched = 0.2;
+
+    /// <summary>With the smallest limit of a run, the longest text needs three entries.</summary>
+    private const int LongestText = 2500;
+
+    private readonly Dictionary<string, ReadOnlyMemory<byte>> _states = [];
+    private readonly List<Subscriber> _subscribers = [];
+    private BankWorkload _first = null!;
+    private Audit _audit = null!;
+    private Rollout _rollout = null!;
+    private int _commands;
+
+    /// <inheritdoc/>
+    public override IEnumerable<WorkloadRule> Rules => [.. base.Rules, .. _audit.Rules, _rollout.Rule];
+
+    /// <inheritdoc/>
+    public override string? Unfinished => _audit.OpenAlarm is { } alarm
+        ? $"the reminder of {alarm} has not come"
+        : _subscribers.Find(subscriber => subscriber.IsBehind) is { } behind ? $"{behind} lacks events" : null;
+
+    /// <inheritdoc/>
+    public override void Begin(SimulatedGroup group)
+    {
+        base.Begin(group);
+        _first = (BankWorkload)group.World.Groups[0].Workload;
+        (_audit, _rollout) = (_first._audit ?? new Audit(group), _first._rollout ?? new Rollout(group.World));
+        var random = group.Random("subscribers");
+        foreach (var name in Enumerable.Range(0, Accounts).Select(Account.NameOf))
+        {
+            if (Catalog.GroupOf(nameof(Account), name) != group.Number || !random.Chance(Watched)) continue;
+            _subscribers.Add(new Subscriber(group, name, Catalog.Codec, _audit, () => _rollout.IsSwitched));
+        }
+    }
+
+    /// <summary>As in production, a process of the earlier release gives each group its first command.</summary>
+    public override IStateMachine CreateStateMachine(NodeMachine node)
+    {
+        var (machine, process) = ((ActorStateMachine)base.CreateStateMachine(node), node.Host.Process!);
+        if (_rollout.Of(process) != Deployment.Earlier) return machine;
+        var own = ProcessOf(process);
+        if (Group.Number == 0 && node.Number == 0) own.Run(() => _ = own.Client.StartAsync());
+        return new EarlierRelease(machine, () => _rollout.OnUnreadable(node));
+    }
+
+    /// <inheritdoc/>
+    public override Request NextRequest(int client, Random random)
+    {
+        var call = NextCall(random, ++_first._commands);
+        var request = RequestOf(call);
+        if (call.Message is not INumbered command)
+            return random.Next(2) == 0 ? request : request with { Kind = RequestType.StaleQuery };
+        _audit.OnInvoked(command);
+        return random.NextDouble() < Keyed ? request with { Key = new IdempotencyKey($"k{command.Number}") } : request;
+    }
+
+    /// <inheritdoc/>
+    public override void OnReturned(Operation operation)
+    {
+        if (operation is not { Outcome: OperationOutcome.Done, Request.Tag: ActorCall call }) return;
+        var outcome = Outcome.Parser.ParseFrom(operation.Result.Span);
+        _audit.OnRefused(outcome.Refused);
+        if (outcome.OutcomeCase != Outcome.OutcomeOneofCase.Result) return;
+        var stamp = Catalog.Codec.Read<Receipt>(new ReadOnlySequence<byte>(outcome.Result.Memory)).Stamp;
+        if (call.Message is INumbered command) _audit.OnSucceeded(command, stamp);
+        else _audit.OnAnswered(ActorKey.Of(call.Actor.Name, call.Name), operation.Index, stamp);
+    }
+
+    /// <inheritdoc/>
+    public override long Verify(IReadOnlyList<Operation> history)
+    {
+        foreach (var operation in history)
+        {
+            if (operation.Request.Tag is not ActorCall { Message: INumbered command }) continue;
+            if (operation.Outcome == OperationOutcome.NotDone || (operation.Outcome == OperationOutcome.Done
+                && Outcome.Parser.ParseFrom(operation.Result.Span).OutcomeCase != Outcome.OutcomeOneofCase.Result))
+                _audit.OnNotSucceeded(command, operation.Outcome);
+        }
+
+        return _first.Group.Observer.Violation is { } found ? throw new ViolationException(found) : base.Verify(history);
+    }
+
+    /// <inheritdoc/>
+    public override void OnFaultsEnded() => _rollout.OnFaultsEnded();
+
+    /// <inheritdoc/>
+    protected override void AddServices(IServiceCollection services, HostProcess? process) => services.AddSingleton(provider =>
+        process is null
+            ? new Office(IsChanged: false, Audit: null, Time: null)
+            : new Office(_rollout.Of(process) == Deployment.Changed, _audit, provider.GetRequiredService<TimeProvider>()));
+
+    /// <inheritdoc/>
+    protected override ActorStateMachine ActorsOf(IStateMachine machine) =>
+        (machine as EarlierRelease)?.Actors ?? base.ActorsOf(machine);
+
+    /// <inheritdoc/>
+    protected override void OnCommitted(CommandContext context, ActorStateMachine machine)
+    {
+        _rollout.OnCommitted(Group, context.Index, machine.IsSwitched);
+        List<(string Key, Trail State)> changed = [];
+        foreach (var (key, record) in machine.Actors)
+        {
+            if (_states.GetValueOrDefault(key).Span.SequenceEqual(record.State.Span)) continue;
+            var bytes = new ReadOnlySequence<byte>(_states[key] = record.State);
+            var isAccount = ActorKey.Parse(key).Kind == nameof(Account);
+            changed.Add((key, isAccount ? Catalog.Codec.Read<AccountState>(bytes) : Catalog.Codec.Read<JournalState>(bytes)));
+        }
+
+        _audit.OnCommitted(context.Index.Value, changed);
+    }
+
+    /// <inheritdoc/>
+    protected override bool IsExplained(Exception failure) => failure is PlannedFailureException || base.IsExplained(failure);
+
+    private ActorCall NextCall(Random random, int number)
+    {
+        var (name, other) = (Account.NameOf(random.Next(Accounts)), Account.NameOf(random.Next(Accounts)));
+        var (journal, amount) = ($"j{random.Next(Journals) + 1}", random.Next(AccountState.Start));
+        var length = random.Next(Group.Settings.MaxEntryBytes < LongestText ? LongestText : LongestText / 5);
+        return random.Next(_rollout.IsSwitched ? 100 : 60) switch
+        {
+            < 12 => ActorCall.To<Account, Receipt>(name, new Look()),
+            < 20 => ActorCall.To<Account>(name, new SetMoneyAside(number, amount / 2)),
+            < 55 => ActorCall.To<Account>(name, new SendMoney(number, other, amount)),
+            < 60 => ActorCall.To<Journal>(journal, new Rewrite(number, length)),
+            < 64 => ActorCall.To<Journal, Receipt>(journal, new Look()),
+            < 69 => ActorCall.To<Account>(name, new SetAlarm(number, TimeSpan.FromMilliseconds(40 * amount))),
+            < 81 => ActorCall.To<Account>(name, new MoveMoney(number, amount / 3, Fails: random.Next(5) == 0)),
+            < 96 => ActorCall.To<Account>(name, new Report(number, journal, TimeSpan.FromMilliseconds(3 * amount))),
+            _ => ActorCall.To<Account>(name, new Misbehave(number, Hangs: random.Next(2) == 0, Listens: random.Next(2) == 0)),
+        };
+    }
+}

@@ -1,0 +1,129 @@
+using Raft.Actors.Protocol;
+using Raft.Actors.Serialization;
+using Raft.Simulation.Clusters;
+using Raft.Simulation.Engine;
+
+namespace Raft.Simulation.Banking;
+
+/// <summary>What a process runs.</summary>
+internal enum Deployment
+{
+    /// <summary>The first program on the earlier release.</summary>
+    Earlier,
+
+    /// <summary>The first program on this release.</summary>
+    Upgraded,
+
+    /// <summary>The changed program on this release.</summary>
+    Changed,
+}
+
+/// <summary>
+/// The operator of a run. In some runs the members begin with the earlier release and are upgraded one by one. When each has
+/// a snapshot after the switch, they get the changed program in the same way.
+/// </summary>
+internal sealed class Rollout
+{
+    private const double Mixed = 0.35;
+
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LongestRestart = TimeSpan.FromMilliseconds(500);
+
+    private readonly SimulatedWorld _world;
+    private readonly SeededRandom _random;
+    private readonly Dictionary<SimulatedHost, Deployment> _installed = [];
+    private readonly Dictionary<HostProcess, Deployment> _running = [];
+
+    /// <summary>For each group, the index of its switch; zero before it, and null before its first command.</summary>
+    private readonly LogIndex?[] _switches;
+    private readonly bool _isMixed;
+    private bool _hasEnded;
+
+    public Rollout(SimulatedWorld world)
+    {
+        (_world, _random, _switches) = (world, world.Random("rollout"), new LogIndex?[world.Groups.Count]);
+        var first = world.Groups[0];
+        Rule = new WorkloadRule("all members read what is written", first);
+        _isMixed = !world.Options.IsWithoutFaults && first.Settings.BootstrapExpect == 0 && _random.Chance(Mixed);
+        foreach (var node in first.Nodes)
+        {
+            var isMember = first.Settings.Members.Any(member => member.Id == node.View.Id);
+            _installed[node.Host] = !_isMixed ? Deployment.Changed : isMember ? Deployment.Earlier : Deployment.Upgraded;
+        }
+
+        if (_isMixed) world.Loop.Schedule(_random.Between(LongestPause, 2 * LongestPause), Continue);
+    }
+
+    public WorkloadRule Rule { get; }
+
+    /// <summary>Whether all groups decide, so that clients may use what is new.</summary>
+    public bool IsSwitched => !_isMixed || _switches.All(index => index > LogIndex.Zero);
+
+    /// <summary>
+    /// Returns what a process runs. One that has entries from before the switch and no later snapshot keeps the first program: a
+    /// replay runs their handlers.
+    /// </summary>
+    public Deployment Of(HostProcess process)
+    {
+        if (_running.TryGetValue(process, out var running)) return running;
+        var installed = _installed.GetValueOrDefault(process.Host, _isMixed ? Deployment.Upgraded : Deployment.Changed);
+        var replays = _isMixed && installed == Deployment.Changed && process.Host.Nodes.Cast<SimulatedNode>()
+            .Any(node => node.View.Disk.Log.LastIndex > LogIndex.Zero && !HasSnapshot(node));
+        return _running[process] = replays ? Deployment.Upgraded : installed;
+    }
+
+    /// <summary>The first node has applied a command.</summary>
+    public void OnCommitted(SimulatedGroup group, LogIndex index, bool isSwitched)
+    {
+        if (_switches[group.Number] > LogIndex.Zero) return;
+        _switches[group.Number] = isSwitched ? index : LogIndex.Zero;
+        if (isSwitched && _isMixed) Rule.Holds(true);
+    }
+
+    /// <summary>A node of the earlier release would halt. That is right only if it was removed at some time.</summary>
+    public void OnUnreadable(NodeMachine node)
+    {
+        var log = node.Group.Nodes.MaxBy(other => other.View.State.CommitIndex)!.View.Log;
+        var wasRemoved = log.Range(log.FirstIndex, log.LastIndex).Any(entry =>
+            entry.Kind == EntryKind.Configuration && !MembersCodec.Decode(entry.Command)!.Contains(node.Settings.NodeId));
+        if (!Rule.Holds(wasRemoved))
+            Rule.Violated($"the member {node} runs the earlier release", "it gets the switch to decisions, and halts");
+    }
+
+    /// <summary>Upgrades the remaining processes at once.</summary>
+    public void OnFaultsEnded()
+    {
+        _hasEnded = true;
+        foreach (var host in _world.Hosts.Where(host => _installed[host] == Deployment.Earlier))
+        {
+            _installed[host] = Deployment.Upgraded;
+            host.Crash("upgrade");
+        }
+    }
+
+    private bool HasSnapshot(SimulatedNode node) =>
+        _switches[node.GroupNumber] is { Value: > 0 } index && node.View.Disk.SnapshotIndex >= index;
+
+    private void Continue()
+    {
+        if (_hasEnded) return;
+        var oldest = _installed.Values.Min();
+        var mayGoOn = oldest == Deployment.Earlier
+            ? _switches.All(index => index is not null)
+            : _world.Groups.All(group => group.Members.All(HasSnapshot));
+        if (oldest == Deployment.Changed) return;
+        SimulatedHost[] hosts = [.. _world.Hosts.Where(host => _installed[host] == oldest)];
+        if (mayGoOn) Deploy(hosts[_random.Next(hosts.Length)], oldest + 1);
+        _world.Loop.Schedule(_random.Between(LongestRestart, LongestPause), Continue);
+    }
+
+    /// <summary>A host that a fault keeps down gets it when that ends.</summary>
+    private void Deploy(SimulatedHost host, Deployment deployment)
+    {
+        _installed[host] = deployment;
+        if (host.Process is null) return;
+        var why = deployment == Deployment.Upgraded ? "upgrade" : "deployment of a changed rule";
+        host.Crash(why);
+        _world.Loop.Schedule(_random.Between(TimeSpan.Zero, LongestRestart), () => host.Start(why));
+    }
+}

@@ -1,0 +1,32 @@
+using Raft.Actors.StateMachines;
+using Raft.Simulation.Checks;
+
+namespace Raft.Simulation.Clusters;
+
+/// <summary>A workload whose state machines decide, and run code of their own in the processes of their nodes.</summary>
+internal interface IHostedWorkload
+{
+    /// <summary>The properties that it checks. The workloads of several groups may share them.</summary>
+    IEnumerable<WorkloadRule> Rules { get; }
+
+    /// <summary>What is still to happen after the clients have stopped, as a clause; null if nothing is.</summary>
+    string? Unfinished { get; }
+
+    /// <summary>All groups of the run exist, and no process has started.</summary>
+    void Begin(SimulatedGroup group);
+
+    /// <summary>Creates an empty state machine for a node that starts.</summary>
+    IStateMachine CreateStateMachine(NodeMachine node);
+
+    /// <summary>A state machine that it created has applied an entry.</summary>
+    void OnApplied(NodeView node, CommandContext context, IStateMachine machine);
+
+    /// <summary>Whether its code has waited for a timer or another actor since this time.</summary>
+    bool HasWaitedSince(TimeSpan time);
+
+    /// <summary>The last fault is over, and all processes that are down start next.</summary>
+    void OnFaultsEnded();
+
+    /// <summary>The run is over.</summary>
+    void End();
+}

@@ -1,0 +1,92 @@
+using Raft.Actors.Deciding;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+
+namespace Raft.Simulation.Clusters;
+
+/// <summary>Wraps a state machine that decides, and shows the checks what it is asked and what it appends.</summary>
+internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? node, IDecidingStateMachine machine)
+    : ObservedStateMachine(group, node, machine), IDecidingStateMachine, IPartlyCanonicalStateMachine
+{
+    private readonly SimulatedNode? _node = node;
+    private readonly IDecidingStateMachine _machine = machine;
+    private Leader? _leader;
+
+    public bool WantsSnapshot
+    {
+        get => _machine.WantsSnapshot;
+        set => _machine.WantsSnapshot = value;
+    }
+
+    public IStateCapture? CaptureCanonical() => (_machine as IPartlyCanonicalStateMachine)?.CaptureCanonical();
+
+    public void Attach(IStateMachineTurns turns) => _machine.Attach(turns);
+
+    public void Detach() => _machine.Detach();
+
+    public void BeginTerm(IDecidingLeader leader) => _machine.BeginTerm(_leader = new Leader(_node, leader));
+
+    public void OnReadersChanged() => _machine.OnReadersChanged();
+
+    public void EndTerm() => _machine.EndTerm();
+
+    public void Decide(IUndecidedCommand command)
+    {
+        var proposal = ((UndecidedCommand)command).Admitted.Proposal;
+        _node?.Group.Observer.OnDeciding(_node.View, _leader!.Term, proposal);
+        _machine.Decide(new Undecided(_leader!, command, proposal.Origin));
+    }
+
+    public void OnNotApplied(ReadOnlyMemory<byte> decision) => _machine.OnNotApplied(decision);
+
+    public bool TryBeginQuery(ReadOnlyMemory<byte> query, IPendingQuery pending) => _machine.TryBeginQuery(query, pending);
+
+    private sealed class Leader(SimulatedNode? node, IDecidingLeader leader) : IDecidingLeader
+    {
+        public Term Term => leader.Term;
+
+        public ClusterId Cluster => leader.Cluster;
+
+        public TimeSpan LogTime => leader.LogTime;
+
+        public int MaxDecisionBytes => leader.MaxDecisionBytes;
+
+        public DecisionReaders Readers => leader.Readers;
+
+        public void Append(ReadOnlyMemory<byte> entry)
+        {
+            OnDecided(origin: null, entry);
+            leader.Append(entry);
+        }
+
+        public void OnDecided(CommandOrigin? origin, ReadOnlyMemory<byte> entry) =>
+            node?.Group.Observer.OnDecided(node.View, Term, origin, entry);
+    }
+
+    private sealed class Undecided(Leader leader, IUndecidedCommand command, CommandOrigin? origin) : IUndecidedCommand
+    {
+        public ReadOnlyMemory<byte> Command => command.Command;
+
+        public string? Identity => command.Identity;
+
+        public bool IsRepeated => command.IsRepeated;
+
+        public TraceParent? Trace => command.Trace;
+
+        public void Append(ReadOnlyMemory<byte> decision)
+        {
+            leader.OnDecided(origin, decision);
+            command.Append(decision);
+        }
+
+        public void Pass()
+        {
+            leader.OnDecided(origin, Command);
+            command.Pass();
+        }
+
+        public void Overload() => command.Overload();
+
+        public void Refuse(string why) => command.Refuse(why);
+    }
+}

@@ -1,0 +1,25 @@
+using Raft.Simulation.Workloads;
+
+namespace Raft.Simulation.Clusters;
+
+/// <summary>A property that only a workload can check. It never throws, because handlers would catch that.</summary>
+/// <param name="name">The property's name, in lower case.</param>
+/// <param name="group">The group that reports a violation.</param>
+internal sealed class WorkloadRule(string name, SimulatedGroup group)
+{
+    public string Name => name;
+
+    public long Examined { get; private set; }
+
+    /// <summary>Counts one evaluation of the property.</summary>
+    /// <returns>Whether it holds.</returns>
+    public bool Holds(bool condition)
+    {
+        Examined++;
+        return condition;
+    }
+
+    /// <summary>Ends the run after this step.</summary>
+    public void Violated(string fact, string contradiction) =>
+        group.Observer.Found(new Violation(name, "docs/design/actors.md", fact, contradiction));
+}

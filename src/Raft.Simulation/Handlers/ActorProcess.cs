@@ -1,0 +1,79 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Raft.Actors.Protocol;
+using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Protocol;
+using Raft.Simulation.Clusters;
+
+namespace Raft.Simulation.Handlers;
+
+/// <summary>What a simulated process gives the handlers of all its groups: a runner, services and the real client.</summary>
+internal sealed class ActorProcess : IActorCalls, IDisposable
+{
+    private readonly SimulatedWorld _world;
+    private readonly HostProcess _process;
+    private readonly ActorCatalog _catalog;
+    private readonly SimulatedRunner _runner;
+    private readonly IServiceProvider _services;
+    private readonly ActorFilters _filters;
+    private CallMeter? _meter;
+
+    public ActorProcess(
+        SimulatedWorld world, HostProcess process, ActorCatalog catalog, HandlerWaits waits, Action<IServiceCollection> add)
+    {
+        (_world, _process, _catalog, Count) = (world, process, catalog, new GroupCount(catalog.Groups));
+        _runner = new SimulatedRunner(process, world.Random($"handlers of process {process.Number}"), waits);
+        _services = ServicesOf(services => add(services
+            .AddSingleton<TimeProvider>(new VirtualTime(_runner, world.System.Scheduler))
+            .AddSingleton<IActorClient>(_ => Client)));
+        _filters = new ActorFilters(_services.GetServices<IActorFilter>);
+    }
+
+    public GroupCount Count { get; }
+
+    public ActorClient Client => field ??= NewClient();
+
+    /// <summary>Returns silent loggers and further services. As in a killed process, nobody disposes of them.</summary>
+    public static IServiceProvider ServicesOf(Action<IServiceCollection> add)
+    {
+        var services = new ServiceCollection()
+            .AddSingleton<ILoggerFactory>(NullLoggerFactory.Instance)
+            .AddSingleton(typeof(ILogger<>), typeof(Logger<>));
+        add(services);
+        return services.BuildServiceProvider();
+    }
+
+    /// <summary>Adds the parts of this process to what the options say.</summary>
+    public ActorHost Complete(ActorHost host) =>
+        host with { Runner = _runner, Calls = () => this, Services = _services, Filters = _filters, NotesAttempts = true };
+
+    /// <summary>Runs something in a step of the process.</summary>
+    public void Run(Action action) => _runner.Resume(action);
+
+    public async Task<ReadOnlyMemory<byte>> CallAsync(
+        Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken)
+    {
+        var endWait = _runner.Waits.Begin();
+        try
+        {
+            return await Client.CallAsync(call, key, consistency, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            endWait();
+        }
+    }
+
+    public void Dispose() => _meter?.Dispose();
+
+    private ActorClient NewClient()
+    {
+        string[] groups = [.. _world.Groups.Select(group => group.Settings.Group.Value)];
+        _meter = new CallMeter(_catalog, groups, _process.Machines[0].Name, () => _world.Loop.Now);
+        return new ActorClient(_catalog, [.. _world.Groups.Select(_process.ClientOf)], _meter, Count) { Filters = _filters };
+    }
+}

@@ -1,0 +1,178 @@
+using Google.Protobuf;
+using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Clients;
+using Raft.Actors.Effects;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Protocol;
+using Raft.Simulation.Checks;
+using Raft.Simulation.Clusters;
+using Raft.Simulation.Workloads;
+
+namespace Raft.Simulation.Handlers;
+
+/// <summary>Clients that call replicated actors. The workload of the first group has what all groups share.</summary>
+/// <param name="program">The actors and their clients.</param>
+internal class ActorWorkload(ActorProgram program) : Workload, IHostedWorkload
+{
+    /// <summary>Nodes keep different numbers of actors as objects, which must make no difference.</summary>
+    private static readonly int[] MaxActive = [1000, 0, 1, 3];
+
+    private readonly List<ActorStateMachine> _machines = [];
+    private readonly Dictionary<HostProcess, ActorProcess> _processes = [];
+    private ActorWorkload _first = null!;
+    private HandlerWaits _waits = null!;
+    private ReplicaComparison _replicas = null!;
+
+    /// <inheritdoc/>
+    public override bool HasEffects => true;
+
+    /// <inheritdoc/>
+    public override string Criterion => "the actors' states at the end";
+
+    /// <inheritdoc/>
+    public virtual IEnumerable<WorkloadRule> Rules => [_replicas.Rule];
+
+    /// <inheritdoc/>
+    public virtual string? Unfinished => null;
+
+    protected SimulatedGroup Group { get; private set; } = null!;
+
+    protected ActorCatalog Catalog { get; private set; } = program.Catalogs.For(groups: 1);
+
+    /// <inheritdoc/>
+    public virtual void Begin(SimulatedGroup group)
+    {
+        var groups = group.World.Groups;
+        (Group, Catalog, _first) = (group, program.Catalogs.For(groups.Count), (ActorWorkload)groups[0].Workload);
+        (_waits, _replicas) = (_first._waits ?? new HandlerWaits(group.Loop, OnProblem), new ReplicaComparison(group));
+    }
+
+    /// <summary>Creates a state machine that no node runs.</summary>
+    public override IStateMachine CreateStateMachine() => NewMachine(
+        new ActorHost { Services = ActorProcess.ServicesOf(services => AddServices(services, process: null)) }, _ => { });
+
+    /// <inheritdoc/>
+    public virtual IStateMachine CreateStateMachine(NodeMachine node)
+    {
+        var process = ProcessOf(node.Host.Process!);
+        var host = new ActorHost { Group = Group.Number, HandlerTimeout = program.Catalogs.Options.HandlerTimeout };
+        _machines.Add(NewMachine(process.Complete(host), stored => process.Count.OnStored(Group.Number, stored)));
+        return _machines[^1];
+    }
+
+    /// <inheritdoc/>
+    public override Request NextRequest(int client, Random random) => RequestOf(program.Next(random));
+
+    /// <inheritdoc/>
+    public override Request? RequestOf(Effect effect) => Catalog.CommandOf(Group.Number, effect) is { } command
+        ? new Request(RequestType.Command, command.ToByteArray(), Describe(command)) { Group = GroupOf(command.Call) }
+        : null;
+
+    /// <inheritdoc/>
+    public void OnApplied(NodeView node, CommandContext context, IStateMachine machine)
+    {
+        var actors = ActorsOf(machine);
+        if (_replicas.OnApplied(node, context.Index, actors)) OnCommitted(context, actors);
+    }
+
+    /// <inheritdoc/>
+    public override string? Examine(IStateMachine machine) =>
+        _waits?.Problem ?? program.Always(new ActorStates(Catalog, [ActorsOf(machine)]));
+
+    /// <inheritdoc/>
+    public override long Verify(IReadOnlyList<Operation> history)
+    {
+        if (Group.Number > 0) return history.Count;
+        var all = Group.World.Groups.Select(group => ((ActorWorkload)group.Workload)._machines.MaxBy(m => m.LastApplied)!);
+        return (_waits.Problem ?? program.AtTheEnd(new ActorStates(Catalog, [.. all]))) is { } problem
+            ? throw new ViolationException(new Violation(
+                Criterion,
+                "the check for the end of the simulation",
+                "all nodes have applied all entries",
+                problem))
+            : history.Count;
+    }
+
+    /// <inheritdoc/>
+    public bool HasWaitedSince(TimeSpan time) => _waits.HasWaitedSince(time);
+
+    /// <inheritdoc/>
+    public virtual void OnFaultsEnded()
+    {
+    }
+
+    /// <inheritdoc/>
+    public void End()
+    {
+        foreach (var process in _processes.Values) process.Dispose();
+    }
+
+    /// <inheritdoc/>
+    public override string Describe(ReadOnlyMemory<byte> command) => Describe(ActorCommand.Parser.ParseFrom(command.Span));
+
+    protected ActorProcess ProcessOf(HostProcess process) => _first._processes.GetValueOrDefault(process)
+        ?? (_first._processes[process] = new(Group.World, process, Catalog, _waits, services => AddServices(services, process)));
+
+    protected Request RequestOf(ActorCall call)
+    {
+        var message = Catalog.KindOf(call.Actor).CallOf(Catalog.Codec, call.Name, call.Message);
+        var text = $"{ActorKey.Of(message.Kind, message.Name)}: {call.Message}";
+        var group = GroupOf(message);
+        if (call.Message is not ICommand)
+            return new Request(RequestType.Query, new ActorQuery { Call = message }.ToByteArray(), text, call) { Group = group };
+        var command = Catalog.NewCommand();
+        command.Call = message;
+        return new Request(RequestType.Command, command.ToByteArray(), text, call) { Group = group };
+    }
+
+    /// <param name="services">The services so far.</param>
+    /// <param name="process">The process that gets them; null for a state machine that no node runs.</param>
+    protected virtual void AddServices(IServiceCollection services, HostProcess? process) => program.Services(services);
+
+    /// <summary>Returns the actors of a state machine that this workload created.</summary>
+    protected virtual ActorStateMachine ActorsOf(IStateMachine machine) => (ActorStateMachine)machine;
+
+    /// <summary>The first node has applied an entry.</summary>
+    protected virtual void OnCommitted(CommandContext context, ActorStateMachine machine)
+    {
+    }
+
+    /// <summary>
+    /// Whether a handler may end like this although it is right: faults make its calls fail and its time run out. The timeout of
+    /// the library is never thrown. If an actor that it has called fails, that one is reported.
+    /// </summary>
+    protected virtual bool IsExplained(Exception failure) => failure
+        is RaftUnavailableException or OutcomeUnknownException or OverloadedException or NoSpaceException
+        or ActorFailedException or TimeoutException { StackTrace: null };
+
+    private ActorStateMachine NewMachine(ActorHost host, Action<int> onGroups) => new(
+        Catalog, MaxActive[_machines.Count % MaxActive.Length], new RecentCommands(max: 0, () => TimeSpan.Zero), OnFailure, host)
+    {
+        OnGroups = onGroups,
+    };
+
+    private void OnFailure(Exception failure, string actor)
+    {
+        if (_waits?.IsOwnThread == true && !IsExplained(failure)) OnProblem($"a handler of {actor} failed: {failure.Message}");
+    }
+
+    private void OnProblem(string problem) => Group.Observer.Found(
+        new Violation(WorkloadInvariant.Name, "Simulate.Actors", "an actor has got a message", problem));
+
+    private int GroupOf(Call call) => Catalog.GroupOf(call.Kind, call.Name);
+
+    private static string Describe(ActorCommand command) => command switch
+    {
+        { Call: { Released.Count: > 0 } call } => $"forget {call.Released.Count} calls",
+        { Call: { } call } => $"{ActorKey.Of(call.Kind, call.Name)}: {call.Type} {call.Message.ToStringUtf8()}",
+        { Decision.Changes: [.., var last] } => $"{ActorKey.Of(last.Kind, last.Name)}: outcome of {last.Type}",
+        { Decision: not null } or { Part: not null } => "part of an outcome",
+        { Switch: not null } => "switch to outcomes",
+        { Start: not null } => "start",
+        _ => "raise the version",
+    };
+}

@@ -1,0 +1,72 @@
+using Raft.ReplicatedActors.Activations;
+
+namespace Raft.Simulation.Handlers;
+
+/// <summary>One run of a handler. As its synchronization context, it makes each continuation a step.</summary>
+/// <param name="runner">The runner of its process.</param>
+/// <param name="job">The handler's job.</param>
+internal sealed class HandlerRun(SimulatedRunner runner, HandlerJob job) : SynchronizationContext
+{
+    private static readonly AsyncLocal<HandlerRun?> Flowing = new();
+
+    /// <summary>The timers, calls and continuations that will make it go on.</summary>
+    private int _waits;
+
+    /// <summary>The run to which the calling code belongs; null if there is none.</summary>
+    public static HandlerRun? Running => Flowing.Value;
+
+    public string Name => $"{job.Call.Kind}.Handle({job.Call.Type})";
+
+    /// <summary>The calls within a transaction are not seen here.</summary>
+    private bool IsStuck => _waits == 0 && !job.IsEnded && job is not ActorJob { Transaction: not null };
+
+    public void Start()
+    {
+        BeginWait();
+        Flowing.Value = this;
+        Continue(_ => job.Run(), state: null);
+        Flowing.Value = null;
+    }
+
+    public override void Post(SendOrPostCallback d, object? state)
+    {
+        if (!runner.Waits.IsOwnThread)
+        {
+            runner.Waits.OnLeft(Name);
+            return;
+        }
+
+        BeginWait();
+        runner.Resume(() => Continue(d, state));
+    }
+
+    public override SynchronizationContext CreateCopy() => this;
+
+    public void BeginWait() => _waits++;
+
+    /// <summary>What the wait has woken runs, or is posted, in the same step, so the next one shows if it is stuck.</summary>
+    public void EndWait()
+    {
+        _waits--;
+        if (!IsStuck) return;
+        runner.Schedule(TimeSpan.Zero, () =>
+        {
+            if (IsStuck) runner.Waits.OnLeft(Name);
+        });
+    }
+
+    private void Continue(SendOrPostCallback callback, object? state)
+    {
+        var outer = Current;
+        SetSynchronizationContext(this);
+        try
+        {
+            callback(state);
+        }
+        finally
+        {
+            SetSynchronizationContext(outer);
+            EndWait();
+        }
+    }
+}

@@ -1,0 +1,46 @@
+using System.Text;
+using Raft.Actors.Protocol;
+using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Machine;
+using Raft.Simulation.Checks;
+using Raft.Simulation.Clusters;
+
+namespace Raft.Simulation.Handlers;
+
+/// <summary>After the same entry, all nodes have the same actors, with the same bytes, revisions and reminders.</summary>
+/// <param name="group">The group.</param>
+internal sealed class ReplicaComparison(SimulatedGroup group)
+{
+    private const int ShownBytes = 300;
+
+    private readonly Dictionary<LogIndex, (NodeId Node, (string Key, ActorRecord Record)[] Actors)> _first = [];
+
+    public WorkloadRule Rule { get; } = new("replicas are equal", group);
+
+    /// <returns>Whether no node has applied the entry before.</returns>
+    public bool OnApplied(NodeView node, LogIndex index, ActorStateMachine machine)
+    {
+        (string Key, ActorRecord Record)[] actors = [.. machine.Actors];
+        if (_first.TryAdd(index, (node.Id, actors))) return true;
+        var (other, expected) = _first[index];
+        var at = 0;
+        while (at < actors.Length && at < expected.Length && AreEqual(actors[at], expected[at])) at++;
+        if (!Rule.Holds(at == actors.Length && at == expected.Length))
+            Rule.Violated($"after entry {index}, {other} has {Text(expected, at)}", $"{node} has {Text(actors, at)}");
+        return false;
+    }
+
+    private static bool AreEqual((string Key, ActorRecord Record) left, (string Key, ActorRecord Record) right) =>
+        left.Key == right.Key
+        && left.Record.Revision == right.Record.Revision
+        && left.Record.State.Span.SequenceEqual(right.Record.State.Span)
+        && (left.Record.Reminders ?? []).SequenceEqual(right.Record.Reminders ?? []);
+
+    private static string Text((string Key, ActorRecord Record)[] actors, int at)
+    {
+        if (at == actors.Length) return "no further actor";
+        var (key, record) = actors[at];
+        var state = Encoding.UTF8.GetString(record.State.Span[..Math.Min(record.State.Length, ShownBytes)]);
+        return $"{key} in revision {record.Revision} with {record.Reminders?.Count ?? 0} reminders and the state {state}";
+    }
+}
