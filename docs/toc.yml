@@ -22,6 +22,20 @@
 - name: Replicated actors
   href: actors.md
   items:
+    - name: State
+      href: actors/state.md
+    - name: Calls, messages and transactions
+      href: actors/calls.md
+    - name: Reminders and timers
+      href: actors/reminders.md
+    - name: Subscriptions
+      href: actors/subscriptions.md
+    - name: A client that is no node
+      href: actors/clients.md
+    - name: Change an actor in use
+      href: actors/change.md
+    - name: Limits
+      href: actors/limits.md
     - name: From Orleans
       href: from-orleans.md
 - name: Operate

@@ -3,6 +3,7 @@ using Orleans.TestingHost;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Hosting;
 using Xunit;
+using TransactionAttribute = Orleans.TransactionAttribute;
 
 namespace Raft.Docs.Tests.Samples;
 
