@@ -1,11 +1,12 @@
 using System.Net.Http.Json;
 using Xunit;
+using Xunit.Abstractions;
 
 namespace Bank.Tests;
 
 /// <summary>Three processes that are restarted when they end. A message between actors ends the one that handles it.</summary>
 [Trait(Lane.Name, Lane.Soak)]
-public sealed class DefectTests : IDisposable
+public sealed class DefectTests(ITestOutputHelper output) : IDisposable
 {
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromMinutes(1) };
     private readonly CancellationTokenSource _patience = new(TimeSpan.FromMinutes(4));
@@ -17,6 +18,7 @@ public sealed class DefectTests : IDisposable
 
     public void Dispose()
     {
+        foreach (var line in Notes.Order(StringComparer.Ordinal)) output.WriteLine(line);
         _service.Dispose();
         _patience.Dispose();
         _http.Dispose();

@@ -43,12 +43,13 @@ internal static class DefectiveService
             }));
         var app = builder.Build();
         app.MapGet("/{defect}", SendAsync);
+        Note("starts");
         await app.RunAsync();
     }
 
     public static void Note(string text)
     {
-        lock (Writing) File.AppendAllText(_notes, $"{text}\n");
+        lock (Writing) File.AppendAllText(_notes, $"{DateTimeOffset.UtcNow:T} {Path.GetFileName(_notes)}: {text}\n");
     }
 
     /// <summary>Has a message with a defect sent, once, and answers with the number of those that came back.</summary>

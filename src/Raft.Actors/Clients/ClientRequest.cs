@@ -83,6 +83,9 @@ internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> paylo
     /// <summary>Whether a node may have accepted an attempt before the one that was just sent.</summary>
     public bool IsRepeated => _open > 1;
 
+    /// <summary>The number of attempts that were sent, whatever became of them.</summary>
+    public int Attempts { get; private set; }
+
     /// <summary>Makes the node's spans children of a command's span.</summary>
     public void TraceFrom(Activity? span)
     {
@@ -95,6 +98,7 @@ internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> paylo
     {
         (SentAt, _newsDueAt) = (now, null);
         _open++;
+        Attempts++;
     }
 
     /// <summary>

@@ -63,6 +63,7 @@ internal sealed class RequestBatches(ClientSettings settings, OwnCluster cluster
         Origin = request.Origin(),
         Trace = request.Trace,
         IsRepeated = request.Session is not null && request.IsRepeated,
+        WasSent = request.Kind == RequestKind.Command && request.Attempts > 1,
     };
 
     private sealed class Batch(ReadConsistency? consistency)

@@ -14,7 +14,7 @@ internal interface IUndecidedCommand
     /// </summary>
     string? Identity { get; }
 
-    /// <summary>Whether the client says that a node may have accepted an earlier attempt.</summary>
+    /// <summary>Whether the client says that a node may have begun to decide an earlier attempt.</summary>
     bool IsRepeated { get; }
 
     /// <summary>The span of the client's request; null if it is not traced.</summary>

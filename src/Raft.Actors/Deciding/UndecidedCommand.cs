@@ -34,7 +34,7 @@ internal sealed class UndecidedCommand(DecidingTerm term, AdmittedCommand admitt
     };
 
     /// <inheritdoc/>
-    public bool IsRepeated => admitted.Proposal.IsRepeated;
+    public bool IsRepeated => admitted.Proposal.IsRepeated || admitted.Proposal.WasSent;
 
     /// <inheritdoc/>
     public TraceParent? Trace => admitted.Proposal.Trace;

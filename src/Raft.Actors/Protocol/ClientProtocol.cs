@@ -16,6 +16,9 @@ internal sealed record Proposal(long RequestId, ReadOnlyMemory<byte> Command)
 
     /// <summary>Whether a node may have accepted an earlier attempt of this command of a session.</summary>
     public bool IsRepeated { get; init; }
+
+    /// <summary>Whether the command was sent before. A leader that has rejected it may have begun to decide it.</summary>
+    public bool WasSent { get; init; }
 }
 
 /// <summary>A client's query.</summary>

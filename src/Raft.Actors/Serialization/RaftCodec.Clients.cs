@@ -30,6 +30,7 @@ internal static partial class RaftCodec
             Payload = UnsafeByteOperations.UnsafeWrap(m.Command),
             OpensSession = m.Kind == EntryKind.OpenSession,
             IsRepeated = m.IsRepeated,
+            WasSent = m.WasSent,
         };
         if (m.Trace is { } trace) proto.TraceParent = trace.Value;
         switch (m.Origin)
@@ -54,6 +55,7 @@ internal static partial class RaftCodec
             : null,
         Trace = p.HasTraceParent ? new TraceParent(p.TraceParent) : null,
         IsRepeated = p.IsRepeated,
+        WasSent = p.WasSent,
     };
 
     private static ClientQueryMessage ToProto(ClientQuery m)

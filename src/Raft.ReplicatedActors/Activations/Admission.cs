@@ -28,6 +28,9 @@ internal sealed class Admission(Workplace place, ActorStore store, IDecidingLead
     private const int MaxGraceDoublings = 6;
     private static readonly TimeSpan MaxPause = TimeSpan.FromDays(1);
 
+    /// <summary>A process that exits hands its leadership over at once, long before it is back.</summary>
+    private static readonly TimeSpan RestartTime = TimeSpan.FromSeconds(30);
+
     /// <summary>Log time loses up to raft.timer-checkpoint-interval in a crash, so a reminder can be due a second time.</summary>
     private static readonly TimeSpan LostTime = TimeSpan.FromMinutes(1);
 
@@ -105,11 +108,13 @@ internal sealed class Admission(Workplace place, ActorStore store, IDecidingLead
     private Verdict AwaitReport(ActorJob job, Attempt attempt)
     {
         var doublings = IsOfCaller(job) ? 0 : Math.Min(attempt.Count - 1, MaxGraceDoublings);
-        var left = _began.Now + (Grace * (1 << doublings)) - place.Turns.Now;
+        var age = TimeSpan.FromMilliseconds(Math.Max(0, _began.Date.ToUnixTimeMilliseconds() - attempt.Date));
+        var wait = Grace * (1 << doublings);
+        var left = _began.Now + (RestartTime - age > wait ? RestartTime - age : wait) - place.Turns.Now;
         if (left <= TimeSpan.Zero) return Begin(job);
-        if (left > Grace) return Verdict.PutOff;
+        if (left > Grace && !IsOfCaller(job)) return Verdict.PutOff;
         _waiting[job.AttemptId] = job.Activation;
-        _timer ??= place.Turns.Schedule(left, WakeAll);
+        _timer ??= place.Turns.Schedule(left < Grace ? left : Grace, WakeAll);
         return Verdict.Wait;
     }
 

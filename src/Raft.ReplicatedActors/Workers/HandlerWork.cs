@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Raft.ReplicatedActors.Activations;
 
 namespace Raft.ReplicatedActors.Workers;
@@ -72,11 +73,16 @@ internal sealed class HandlerWork(WorkerRunner runner, HandlerJob job) : Synchro
     {
         if (Interlocked.CompareExchange(ref _stretch, Stuck, Running) != Running) return;
         runner.CountStuck(job.Key, 1);
-        var advice = $"The handler of {job.Call.Type} still runs after its time, and keeps a thread with low priority. For its "
-            + $"stack, run dotnet-stack report --process-id {Environment.ProcessId} and look for {nameof(HandlerWork)}.";
-        job.Place.OnFailure(new TimeoutException(advice), job.Key);
+        _ = LogStuckAsync();
     }
 
+    private async Task LogStuckAsync()
+    {
+        var stuck = $"The handler of {job.Call.Type} still runs after its time, and keeps a thread with low priority.";
+        job.Place.OnFailure(new TimeoutException($"{stuck} {await runner.DescribeStacksAsync().ConfigureAwait(false)}"), job.Key);
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
     private void RunNext()
     {
         if (!_hasBegun)

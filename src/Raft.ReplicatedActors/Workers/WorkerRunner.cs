@@ -1,3 +1,4 @@
+using Raft.Actors.Stacks;
 using Raft.ReplicatedActors.Activations;
 
 namespace Raft.ReplicatedActors.Workers;
@@ -14,6 +15,7 @@ internal sealed class WorkerRunner(int maxThreads, Action<string> endProcess) : 
 
     private readonly Dictionary<string, int> _stuck = new(StringComparer.Ordinal);
     private volatile bool _hasStuck;
+    private Task<string>? _stacks;
 
     public WorkerPool Pool { get; } = new(maxThreads);
 
@@ -53,12 +55,30 @@ internal sealed class WorkerRunner(int maxThreads, Action<string> endProcess) : 
         }
     }
 
+    /// <summary>Says where the running handlers are. Those that get stuck together share a sample. For the watchdog.</summary>
+    public Task<string> DescribeStacksAsync() => _stacks is { IsCompleted: false } taking ? taking : _stacks = SampleAsync();
+
     /// <summary>
     /// The stack would overflow anyway. Until then each garbage collection would stop the process for seconds, or for good.
     /// </summary>
     public void EndProcess(string culprit) => endProcess(
         $"{culprit} has used more than {WorkerStack.Limit >> 20} MiB of stack and does not return. .NET can't stop an endless "
         + "recursion, so the process ends.");
+
+    private static async Task<string> SampleAsync()
+    {
+        // The watchdog must not wait for the profiler.
+        await Task.Yield();
+        try
+        {
+            var stacks = await ThreadStacks.WithinAsync(typeof(HandlerWork)).ConfigureAwait(false);
+            return $"The running handlers are here:\n{string.Join("\nand\n", stacks)}";
+        }
+        catch (IOException e)
+        {
+            return $"Its stack is not available: {e.Message}";
+        }
+    }
 
     private sealed class Resumption(WorkerRunner runner, Action action) : IWork
     {

@@ -32,6 +32,9 @@ internal sealed class ClientNode(TestProbe probe)
     /// <summary>Whether the last commands say that an earlier attempt may have been accepted.</summary>
     public bool AreRepeated => _proposals.All(p => p.IsRepeated);
 
+    /// <summary>Whether the last commands say that they were sent before.</summary>
+    public bool WereSent => _proposals.All(p => p.WasSent);
+
     /// <summary>Ignores the messages that it got.</summary>
     public void ForgetsAll()
     {

@@ -38,6 +38,23 @@ public sealed class ClientOutcomeTests : ClientScenario
         await Fails<RaftUnavailableException>(request);
     }
 
+    /// <summary>A leader whose process exits within a handler gives the command back first.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_command_that_was_given_back_says_that_it_was_sent_before(bool hasKey)
+    {
+        var client = ClientOfA();
+        _ = hasKey ? Propose(client, "x", "key") : Propose(client, "x");
+        A.ExpectsCommands("x");
+        Assert.False(A.WereSent);
+        A.GivesBack();
+        AllAreAsked();
+        B.Leads(term: 2);
+        B.ExpectsCommands("x");
+        Assert.Equal((true, false), (B.WereSent, B.AreRepeated));
+    }
+
     /// <summary>The second refusal says nothing about the first attempt.</summary>
     [Fact]
     public async Task A_command_that_was_given_back_after_an_attempt_without_an_answer_has_an_unknown_outcome()

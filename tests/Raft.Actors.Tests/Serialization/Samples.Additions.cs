@@ -16,6 +16,7 @@ internal static partial class Samples
             WithComparisons().OfType<AppendAccepted>().First() with { ReadsDecisions = true },
             WithAlarms().OfType<ClientReplies>().First() with { Slow = [8, 9] },
             WithSignatures().OfType<EntriesAppended>().First() with { Entries = ChainLink.Chain(entries, new Digest(1, 2)) },
+            new Propose([new Proposal(1, Bytes("put")) { WasSent = true }]),
         ];
     }
 

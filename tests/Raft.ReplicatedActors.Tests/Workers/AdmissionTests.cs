@@ -57,6 +57,23 @@ public sealed class AdmissionTests : IDisposable
         Assert.Empty(await _bank.RungAsync());
     }
 
+    [Theory]
+    [InlineData(1, 30)]
+    [InlineData(100, 110)]
+    public async Task A_command_that_two_leaders_have_lost_runs_when_the_second_has_had_time_to_report(int elected, int runs)
+    {
+        var told = await BeginAsync(() => _bank.TellAsync(new Ring("ring")));
+        LoseNotedAttempt();
+
+        _bank.At(elected);
+        Node.HoldsCommits = false;
+        Node.FailOver();
+        _bank.At(runs - 1, runs);
+
+        await told;
+        Assert.Equal([$"ring {runs}"], await _bank.RungAsync());
+    }
+
     [Fact]
     public async Task Many_failovers_in_a_row_neither_fail_nor_lose_a_message()
     {

@@ -80,12 +80,14 @@ public sealed class WorkerRunnerTests : IDisposable
     }
 
     [Fact]
-    public async Task An_actor_whose_handlers_spin_after_their_time_gets_no_more_threads_until_they_return()
+    public async Task Handlers_that_spin_after_their_time_are_logged_with_their_stacks_and_their_actor_gets_no_more()
     {
         for (var i = 0; i < 2; i++) await TimeOutAsync(Spin, blocks: false);
 
         await Eventually.TrueAsync(() => _runner.RefusalFor("Doer/a") is not null);
 
+        await Eventually.TrueAsync(() => _failures.Count == 2);
+        Assert.Contains(_failures, failure => failure.Message.Contains($".{nameof(Spin)}", StringComparison.Ordinal));
         Assert.Null(_runner.RefusalFor("Doer/b"));
         Assert.True((await Start(() => { }).Ended).HasResult);
         _release.SetResult();
@@ -200,6 +202,7 @@ public sealed class WorkerRunnerTests : IDisposable
     [MethodImpl(MethodImplOptions.NoInlining | MethodImplOptions.NoOptimization)]
     private void WaitForEver() => _release.Task.Wait();
 
+    [MethodImpl(MethodImplOptions.NoInlining)]
     private void Spin()
     {
         while (!_release.Task.IsCompleted) Thread.Yield();
