@@ -12,7 +12,8 @@ internal sealed record ActorHost
     /// <summary>The number of the group; null if it is not known, and then no placement is checked.</summary>
     public int? Group { get; init; }
 
-    public IHandlerRunner Runner { get; init; } = new ThreadPoolRunner();
+    /// <summary>Runs the handlers. A state machine that no node runs needs none.</summary>
+    public IHandlerRunner Runner { get; init; } = null!;
 
     /// <summary>Whether a handler can end the process, so that the attempts of repeated commands go to the log.</summary>
     public bool NotesAttempts { get; init; }

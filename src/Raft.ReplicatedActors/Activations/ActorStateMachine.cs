@@ -36,7 +36,7 @@ internal sealed class ActorStateMachine
     /// <param name="maxActive">The number of idle actors that are kept as objects.</param>
     /// <param name="recent">Keeps the newest commands for operators.</param>
     /// <param name="onFailure">Called when a handler fails, with the exception and the actor; from any thread.</param>
-    /// <param name="host">What the process provides for handlers; null for nothing but threads.</param>
+    /// <param name="host">What the process provides for handlers; null if no node runs the state machine.</param>
     public ActorStateMachine(
         ActorCatalog catalog, int maxActive, RecentCommands recent, Action<Exception, string> onFailure, ActorHost? host = null)
     {

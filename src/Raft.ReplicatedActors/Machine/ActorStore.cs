@@ -27,8 +27,9 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
 
     public EventLogs Events => _events ??= new EventLogs(key => Actors.Find(key) is not null);
 
-    /// <summary>The size of all states and events.</summary>
-    public long Bytes => Actors.Kinds.Values.Sum(kind => kind.Bytes + (ActorOverhead * kind.Actors)) + Events.Bytes;
+    /// <summary>The size of all states, events and reminders with a date.</summary>
+    public long Bytes =>
+        Actors.Kinds.Values.Sum(kind => kind.Bytes + (ActorOverhead * kind.Actors)) + Events.Bytes + Actors.Due.Bytes;
 
     public ReceivedMessages Received { get; } = new();
 

@@ -15,14 +15,25 @@ internal sealed class DueActors
     /// <summary>Whether an actor has got another date since the leader last looked.</summary>
     public bool HasChanged { get; set; }
 
+    /// <summary>The size of all reminders with a date.</summary>
+    public long Bytes { get; private set; }
+
     public void Replace(string key, IReadOnlyList<Reminder>? before, IReadOnlyList<Reminder>? after)
     {
         if (ReferenceEquals(before, after)) return;
+        Bytes += BytesOf(after) - BytesOf(before);
         if (FirstOf(before) is { } former) _actors.Remove((former, key));
         if (FirstOf(after) is { } first) HasChanged |= _actors.Add((first, key));
     }
 
-    public void Clear() => _actors.Clear();
+    public void Clear()
+    {
+        _actors.Clear();
+        Bytes = 0;
+    }
+
+    private static long BytesOf(IReadOnlyList<Reminder>? reminders) =>
+        reminders?.Sum(reminder => (long)(reminder.Dated?.CalculateSize() ?? 0)) ?? 0;
 
     private static long? FirstOf(IReadOnlyList<Reminder>? reminders) => reminders?.Min(reminder => reminder.Dated?.Due);
 }

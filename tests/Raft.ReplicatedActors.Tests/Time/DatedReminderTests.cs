@@ -160,6 +160,20 @@ public sealed class DatedReminderTests : IDisposable
     }
 
     [Fact]
+    public async Task A_reminder_counts_for_the_quota_until_it_ends()
+    {
+        await _bank.TellAsync(new Silence("bell"));
+        var before = _bank.Machine.StateBytes;
+
+        await _bank.TellAsync(new RingAt("bell", Start + Ten, new string('x', 1000)));
+        _bank.Restart();
+        Assert.InRange(_bank.Machine.StateBytes - before, 1000, 1100);
+        await _bank.TellAsync(new Silence("bell"));
+
+        Assert.Equal(before, _bank.Machine.StateBytes);
+    }
+
+    [Fact]
     public async Task An_operator_sees_the_date_and_the_period()
     {
         await _bank.TellAsync(new RingEvery("bell", Ten));
