@@ -10,7 +10,7 @@ internal sealed class Activation
 
     public string Key { get; }
 
-    public Queue<ActorJob> Waiting { get; } = new();
+    public JobQueue<ActorJob> Waiting { get; } = new(Decider.MaxWaiting);
 
     /// <summary>Calls within a transaction. They go first, because a command that waits may wait for that transaction.</summary>
     public Queue<ActorJob>? Joining { get; set; }

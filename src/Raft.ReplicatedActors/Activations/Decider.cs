@@ -12,7 +12,7 @@ namespace Raft.ReplicatedActors.Activations;
 /// </summary>
 internal sealed class Decider
 {
-    /// <summary>The number of commands that can wait for one actor. A stuck actor must not use up the leader's limits.</summary>
+    /// <summary>The number of commands that can wait for one actor, except in a burst.</summary>
     public const int MaxWaiting = 1024;
 
     private const int MaxFollowers = 64;
@@ -68,8 +68,10 @@ internal sealed class Decider
     public ActorJob? Submit(Call call, IUndecidedCommand? command, DatedReminder? dated = null, ActivationTimer? timer = null)
     {
         var activation = _activations.Wake(ActorKey.Of(call.Kind, call.Name));
-        if (activation is not { Waiting.Count: < MaxWaiting }) return null;
-        var job = new ActorJob(this, activation, call, Place.Catalog.FindHandler(call, isCommand: true, _store.Version))
+        var found = Place.Catalog.FindHandler(call, isCommand: true, _store.Version);
+        var isQuick = command is not null && found is { Handler.IsAsynchronous: false };
+        if (activation is null || (activation.Waiting.IsFull && !(isQuick && TakesBurst(activation)))) return null;
+        var job = new ActorJob(this, activation, call, found)
         {
             Command = command,
             Dated = dated,
@@ -156,6 +158,10 @@ internal sealed class Decider
 
         _activations.Clear();
     }
+
+    /// <summary>An asynchronous handler takes a commit at least, which is too slow for a longer queue.</summary>
+    private bool TakesBurst(Activation activation) => activation.Running is not { Handler.IsAsynchronous: true }
+        && activation.Waiting.MayExceed(Place.Turns, static job => job.Command!.Overload());
 
     /// <summary>An actor without jobs may have been removed meanwhile.</summary>
     private void Wake(Activation activation)

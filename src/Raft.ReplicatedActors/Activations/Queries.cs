@@ -24,12 +24,12 @@ internal sealed class Queries(Workplace place, ActorStore store, int maxIdle)
     /// <summary>The same for asynchronous queries, which need no thread while they wait.</summary>
     public const int MaxAwaiting = 64;
 
-    /// <summary>The number of queries that can wait for those, and for all actors of the group.</summary>
+    /// <summary>The number of queries that can wait for those, except in a burst, and for all actors of the group.</summary>
     public const int MaxWaiting = 1024;
     private const int MaxPending = 16_384;
 
     private readonly ActiveActors _idle = new(maxIdle, place.End);
-    private readonly Dictionary<(string Key, bool IsAsynchronous), (int Running, Queue<QueryJob>? Waiting)> _busy = [];
+    private readonly Dictionary<(string Key, bool IsAsynchronous), (int Running, JobQueue<QueryJob>? Waiting)> _busy = [];
     private int _pending;
     private long _jobs;
 
@@ -43,7 +43,8 @@ internal sealed class Queries(Workplace place, ActorStore store, int maxIdle)
 
         var lane = (Key: ActorKey.Of(call.Kind, call.Name), found.Handler.IsAsynchronous);
         var busy = _busy.GetValueOrDefault(lane);
-        if (_pending == MaxPending || busy.Waiting?.Count == MaxWaiting)
+        var isFull = busy.Waiting is { IsFull: true } full && (lane.IsAsynchronous || !full.MayExceed(place.Turns, GiveBack));
+        if (_pending == MaxPending || isFull)
         {
             pending.Overload();
             return;
@@ -64,7 +65,7 @@ internal sealed class Queries(Workplace place, ActorStore store, int maxIdle)
         // An asynchronous query of a handler can't queue up: those before it may be waiting for that handler.
         var starts = lane.IsAsynchronous ? busy.Running < MaxAwaiting || call.Chain.Count > 0 : busy.Running < MaxRunning;
         if (starts) busy.Running++;
-        else (busy.Waiting ??= new Queue<QueryJob>()).Enqueue(job);
+        else (busy.Waiting ??= new JobQueue<QueryJob>(MaxWaiting)).Enqueue(job);
         _busy[lane] = busy;
         if (starts) Start(job);
     }
@@ -77,6 +78,12 @@ internal sealed class Queries(Workplace place, ActorStore store, int maxIdle)
         job.UtcNow = store.DateAt(place.Turns.UtcNow);
         job.Give(job.Before, _idle.Take(job.Key));
         place.Start(job);
+    }
+
+    private void GiveBack(QueryJob job)
+    {
+        _pending--;
+        job.Pending.Overload();
     }
 
     private void OnEnded(QueryJob job)

@@ -16,6 +16,7 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
     : SynchronizationContext, IStateMachineTurns, IDecidingLeader, IHandlerRunner
 {
     private readonly Queue<Action> _work = new();
+    private readonly Queue<HandlerJob> _heldJobs = new();
     private readonly List<Timer> _timers = [];
     private readonly Queue<(ReadOnlyMemory<byte> Bytes, Command? Command)> _uncommitted = new();
     private readonly List<Command> _unanswered = [];
@@ -25,7 +26,7 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public Term Term { get; private set; }
 
-    public ClusterId Cluster => default;
+    public ClusterId Cluster { get; set; }
 
     public TimeSpan LogTime => clock();
 
@@ -45,6 +46,12 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     /// <summary>Whether entries wait for <see cref="Commit"/>.</summary>
     public bool HoldsCommits { get; set; }
+
+    /// <summary>Whether handlers wait for <see cref="RunHandler"/>.</summary>
+    public bool HoldsHandlers { get; set; }
+
+    /// <summary>Whether the commands that handlers send get no answer.</summary>
+    public bool LosesCalls { get; set; }
 
     /// <summary>Whether an operator has the next entry skipped.</summary>
     public bool SkipsNext { get; set; }
@@ -72,6 +79,7 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(ReadOnlyMemory<byte> bytes)
     {
         var command = new Command(this, bytes, $"command {++_commands}");
+        if (LosesCalls && _isRunning) return command.Reply.Task;
         _unanswered.Add(command);
         _work.Enqueue(() => _machine!.Decide(command));
         Run();
@@ -132,7 +140,21 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public override void Post(SendOrPostCallback d, object? state) => _work.Enqueue(() => d(state));
 
-    public void Run(HandlerJob job) => _work.Enqueue(() => job.Run());
+    public void Run(HandlerJob job)
+    {
+        if (HoldsHandlers) _heldJobs.Enqueue(job);
+        else _work.Enqueue(() => job.Run());
+    }
+
+    /// <summary>Runs the first handler that is held.</summary>
+    /// <returns>False if there is none.</returns>
+    public bool RunHandler()
+    {
+        if (!_heldJobs.TryDequeue(out var job)) return false;
+        _work.Enqueue(() => job.Run());
+        Run();
+        return true;
+    }
 
     public void Resume(Action action) => _work.Enqueue(action);
 

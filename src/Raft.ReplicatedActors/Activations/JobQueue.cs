@@ -1,0 +1,52 @@
+using Raft.Actors.Deciding;
+
+namespace Raft.ReplicatedActors.Activations;
+
+/// <summary>
+/// The jobs that wait for one actor. A stuck actor must not use up the limits of its group, and one that keeps working must take
+/// a burst. So the queue may exceed its limit while its jobs move on. Used on the turn.
+/// </summary>
+/// <param name="limit">The number of jobs that can wait for an actor that is stuck.</param>
+internal sealed class JobQueue<TJob>(int limit) : Queue<TJob>
+    where TJob : HandlerJob
+{
+    private static readonly TimeSpan StuckAfter = TimeSpan.FromSeconds(1);
+
+    /// <summary>The first job when the queue last stood still.</summary>
+    private TJob? _stuck;
+    private bool _isWatched;
+
+    public bool IsFull => Count >= limit;
+
+    /// <summary>Whether a job may be added although the queue is full.</summary>
+    /// <param name="turns">The state machine's turns.</param>
+    /// <param name="giveBack">Gets the jobs beyond the limit if the queue stands still.</param>
+    public bool MayExceed(IStateMachineTurns turns, Action<TJob> giveBack)
+    {
+        if (Peek() == _stuck) return false;
+        if (!_isWatched) Watch(turns, giveBack);
+        return true;
+    }
+
+    private void Watch(IStateMachineTurns turns, Action<TJob> giveBack)
+    {
+        var first = Peek();
+        (_isWatched, _stuck) = (true, null);
+        turns.Schedule(StuckAfter, () =>
+        {
+            _isWatched = false;
+            if (Count <= limit) return;
+            if (Peek() == first) Shorten(giveBack);
+            else Watch(turns, giveBack);
+        });
+    }
+
+    private void Shorten(Action<TJob> giveBack)
+    {
+        var all = ToArray();
+        _stuck = all[0];
+        Clear();
+        foreach (var job in all.Take(limit)) Enqueue(job);
+        foreach (var job in all.Skip(limit)) giveBack(job);
+    }
+}

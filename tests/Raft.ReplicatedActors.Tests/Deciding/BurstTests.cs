@@ -1,0 +1,54 @@
+using Raft.Actors.Clients;
+using Raft.ReplicatedActors.Activations;
+using Xunit;
+
+namespace Raft.ReplicatedActors.Tests.Deciding;
+
+/// <summary>More messages at once than can wait for an actor that is stuck.</summary>
+public sealed class BurstTests : WorkerTests
+{
+    private const int Size = Decider.MaxWaiting + 100;
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_actor_that_keeps_working_takes_a_burst_as_in_earlier_releases(bool areCommands)
+    {
+        Node.HoldsHandlers = true;
+        var calls = Burst(areCommands);
+        for (var second = 0; second < 3; second++)
+        {
+            Node.RunHandler();
+            Pass(TimeSpan.FromSeconds(1));
+        }
+
+        RunAll();
+
+        Assert.Equal(Size, calls.Count(call => call.IsCompletedSuccessfully));
+    }
+
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, Queries.MaxRunning)]
+    public void An_actor_that_is_stuck_gives_back_what_exceeds_its_limit(bool areCommands, int running)
+    {
+        Node.HoldsHandlers = true;
+        var calls = Burst(areCommands);
+
+        Pass(TimeSpan.FromSeconds(1));
+
+        Assert.All([.. calls[(running + Decider.MaxWaiting)..], Send(areCommands)], call => Thrown<OverloadedException>(call));
+        RunAll();
+        Assert.Equal(running + Decider.MaxWaiting, calls.Count(call => call.IsCompletedSuccessfully));
+    }
+
+    private Task<int> Send(bool isCommand) => isCommand ? Get("ann").AskAsync(new Add(1)) : Get("ann").AskAsync(new GetCount());
+
+    private Task<int>[] Burst(bool areCommands) => [.. Enumerable.Range(0, Size).Select(_ => Send(areCommands))];
+
+    private void RunAll()
+    {
+        var hasRun = true;
+        while (hasRun) hasRun = Node.RunHandler();
+    }
+}
