@@ -70,6 +70,9 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     /// <summary>Once the job has ended: whether it has started <see cref="Follower"/>.</summary>
     public bool IsFollowed { get; private set; }
 
+    /// <summary>Once the job has ended: whether it was a repetition or outdated, so that nothing builds on it.</summary>
+    public bool IsIgnored { get; private set; }
+
     /// <summary>Once the job has ended: its part of the decision.</summary>
     public ActorChange Change { get; private set; } = null!;
 
@@ -91,7 +94,11 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     /// <summary>Ends the job without its handler, or replaces what came out of it. On the turn.</summary>
     /// <param name="outcome">The answer.</param>
     /// <param name="isHandled">False for a repetition or an outdated reminder, which must change nothing at all.</param>
-    public void Conclude(Outcome outcome, bool isHandled) => Keep(new Handled(outcome), isHandled);
+    public void Conclude(Outcome outcome, bool isHandled)
+    {
+        IsIgnored = !isHandled;
+        Keep(new Handled(outcome), isHandled);
+    }
 
     protected override Handled Succeed(ReplicatedActor actor, ActorContext? context, ReadOnlyMemory<byte> result)
     {

@@ -72,6 +72,7 @@ internal static class Changes
 
         // A reminder that sets itself again would make a trace without an end.
         if (job.Span is { } span && sent is { Call: null or { Reminder: "" } }) sent.Trace = Spans.ParentOf(span).Value;
+        if (action is TellActor) sent!.Call!.Origin = job.Decider.Source;
         var effect = sent?.ToByteString();
         switch (action)
         {

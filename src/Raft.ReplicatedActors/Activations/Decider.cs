@@ -137,8 +137,9 @@ internal sealed class Decider
         if (!_unsettled.Remove(number, out var job)) return;
         if (job.RepeatableId != Guid.Empty) _unsettledIds.Remove(job.RepeatableId);
         _reminders.OnSettled(job, isApplied);
-        if (job.Transaction is null) Settle(job.Activation, isApplied);
-        else job.Transaction.Held.ForEach(held => Settle(held, isApplied));
+        var isSound = isApplied || job.IsIgnored;
+        if (job.Transaction is null) Settle(job.Activation, isSound);
+        else job.Transaction.Held.ForEach(held => Settle(held, isSound));
     }
 
     /// <summary>The term is over: nothing that was not applied counts.</summary>

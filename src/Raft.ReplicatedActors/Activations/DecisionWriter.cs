@@ -52,7 +52,7 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
         if (job.HasHandler && (job.Handler.NeedsContext || job.Transaction is not null)) decision.Date = job.Decider.Date;
         if (call.Source.Length > 0 || call.Reminder.Length > 0 || call.Caller is not null) decision.Envelope = EnvelopeOf(call);
         if (job.Outcome.OutcomeCase != Outcome.OutcomeOneofCase.Result && call.IfRefused is { } back)
-            decision.Effects.Add(new ActorEffect { Call = back }.ToByteString());
+            decision.Effects.Add(new ActorEffect { Call = new Call(back) { Origin = job.Decider.Source } }.ToByteString());
         if (job.Calls is { } calls) AddReleases(job, calls.Close(), decision);
         return decision;
     }

@@ -37,6 +37,9 @@ internal sealed class ReceivedMessages
     {
         if (call.Source.Length == 0) return false;
         if (_sources.TryGetValue(call.Source, out var source) && source.WasDelivered(call.Due)) return true;
+
+        // A recovered outbox can be older than this group, which has then forgotten the id. The due time is one of the origin.
+        if (_sources.TryGetValue(call.Origin, out var origin) && origin.WasDelivered(call.Due)) return true;
         if (!_ofGroup.TryGetValue(call.Source.Split('@')[0], out var sources)) return false;
         foreach (var one in sources)
         {
