@@ -137,6 +137,7 @@ internal sealed class Decider
         if (!_unsettled.Remove(number, out var job)) return;
         if (job.RepeatableId != Guid.Empty) _unsettledIds.Remove(job.RepeatableId);
         _reminders.OnSettled(job, isApplied);
+        if (!isApplied) _writer.OnLost(job);
         var isSound = isApplied || job.IsIgnored;
         if (job.Transaction is null) Settle(job.Activation, isSound);
         else job.Transaction.Held.ForEach(held => Settle(held, isSound));

@@ -15,8 +15,8 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
     private const int PartOverhead = 64;
 
     /// <summary>
-    /// Calls of which an attempt may still be on its way. If they were released, that attempt would be a new call; so they
-    /// expire instead.
+    /// Calls of lost decisions, of which an attempt may still be on its way. If the handler's next run released them, that
+    /// attempt would be a new call; so they expire instead.
     /// </summary>
     private readonly HashSet<Guid> _doubtful = [];
 
@@ -32,6 +32,13 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
         if (job.Command is { } command) command.Append(bytes);
         else leader.Append(bytes);
         return isLarge;
+    }
+
+    /// <summary>The decision of a job has taken no effect, so its handler may run again in this term.</summary>
+    public void OnLost(ActorJob job)
+    {
+        if (job.Calls is { } calls && _doubtful.Count < AnsweredCalls.MaxCalls)
+            _doubtful.UnionWith(calls.Close().Where(call => !call.IsAnswered).Select(call => call.Id));
     }
 
     private ActorCommand NewEntry() => new() { Groups = store.Groups, Version = store.Version };
@@ -72,8 +79,7 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
     private void AddReleases(ActorJob job, IReadOnlyList<SentCall> calls, Decision decision)
     {
         if (calls.Count == 0 || _doubtful.Count >= AnsweredCalls.MaxCalls) return;
-        _doubtful.UnionWith(calls.Where(call => !call.IsAnswered).Select(call => call.Id));
-        foreach (var ofGroup in calls.Where(call => !_doubtful.Contains(call.Id)).GroupBy(call => call.Group))
+        foreach (var ofGroup in calls.Where(call => call.IsAnswered && !_doubtful.Contains(call.Id)).GroupBy(call => call.Group))
         {
             var release = new Call
             {

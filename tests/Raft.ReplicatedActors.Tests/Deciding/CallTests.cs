@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
 using Xunit;
@@ -97,6 +98,54 @@ public sealed class CallTests : WorkerTests
 
         Pass(AnsweredCalls.Retention);
         Now(Get("ann").AskAsync(new Add(1)));
+        Assert.Empty(Header().Calls);
+    }
+
+    [Fact]
+    public async Task A_call_of_a_lost_decision_that_may_still_be_on_its_way_is_not_released_by_the_next_run()
+    {
+        var runs = 0;
+        var work = new Work(Script(async (state, context) =>
+        {
+            var call = context.Get<Worker>("bob").AskAsync(new Add(1), cancellationToken: new(canceled: ++runs == 1));
+            return runs == 1 ? "" : $"{await call}";
+        }));
+        Now(WorkAsync("cat", (_, context) =>
+        {
+            context.Tell<Worker>("ann", work);
+            return Task.FromResult("");
+        }));
+        Node.HoldsCommits = true;
+        _ = Bank.BeginDelivery();
+
+        Node.ExpireNext();
+        Node.HoldsCommits = false;
+        Node.Run();
+        await Bank.DeliverAsync();
+
+        Assert.Equal((2, 1), (runs, Header().Calls.Count));
+    }
+
+    [Fact]
+    [Trait(Lane.Name, Lane.Soak)]
+    public async Task Answers_are_released_however_many_calls_of_the_term_were_not_answered()
+    {
+        Now(Get("bob").AskAsync(new Add(1)));
+        Node.LosesCalls = true;
+        for (var sent = 0; sent < AnsweredCalls.MaxCalls; sent += HandlerCalls.MaxCommands)
+        {
+            Now(WorkAsync("ann", (state, context) =>
+            {
+                var (bob, add) = (context.Get<Worker>("bob"), new Add(1));
+                for (var i = 0; i < HandlerCalls.MaxCommands; i++) _ = bob.AskAsync(add);
+                return Task.FromResult("");
+            }));
+        }
+
+        Node.LosesCalls = false;
+        Now(WorkAsync("ann", async (_, context) => $"{await context.Get<Worker>("bob").AskAsync(new Add(1))}"));
+        await Bank.DeliverAsync();
+
         Assert.Empty(Header().Calls);
     }
 
