@@ -24,6 +24,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly RaftSettings _settings;
     private readonly Func<Effect, CancellationToken, Task> _deliver;
+    private readonly IHeldCalls? _calls;
     private readonly EffectRetries _retries;
     private readonly Dictionary<Guid, Attempt> _inProgress = [];
     private readonly List<Guid> _delivered = [];
@@ -38,8 +39,10 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
 
     /// <param name="settings">The settings of the node.</param>
     /// <param name="deliver">Delivers an effect.</param>
-    public EffectDelivery(RaftSettings settings, Func<Effect, CancellationToken, Task> deliver)
+    /// <param name="calls">What a hold covers besides the effects; null for nothing.</param>
+    public EffectDelivery(RaftSettings settings, Func<Effect, CancellationToken, Task> deliver, IHeldCalls? calls = null)
     {
+        _calls = calls;
         _settings = settings;
         _deliver = deliver;
         _retries = new EffectRetries(settings.EffectRetryInterval, settings.EffectBackoffMax, settings.EffectTimeout);
@@ -101,6 +104,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
         _delivered.Clear();
         _retries.Clear();
         _holders.Clear();
+        _calls?.Open();
         Timers.CancelAll();
     }
 
@@ -243,23 +247,27 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
 
     private void OnHold(HoldEffects hold)
     {
-        Sender.Tell(new EffectsHeld(_holders.Contains(hold.Holder)));
+        var answer = new EffectsHeld(_holders.Contains(hold.Holder));
+        var drained = Task.CompletedTask;
         var ended = new HoldEnded(hold.Holder);
-        if (hold.Milliseconds <= 0)
+        if (hold.Milliseconds > 0 && (answer.WasHeld || _holders.Count < MaxHolds))
         {
-            Timers.Cancel(ended);
-            EndHold(hold.Holder);
-        }
-        else if (_holders.Count < MaxHolds || _holders.Contains(hold.Holder))
-        {
-            _holders.Add(hold.Holder);
+            if (_holders.Add(hold.Holder)) drained = _calls?.DrainAsync() ?? drained;
+            else _calls?.Freeze();
             Timers.StartSingleTimer(ended, ended, TimeSpan.FromMilliseconds(Math.Min(hold.Milliseconds, MaxHoldMilliseconds)));
         }
+
+        if (drained.IsCompleted) Sender.Tell(answer);
+        else _ = drained.PipeTo(Sender, success: () => answer);
+        if (hold.Milliseconds > 0) return;
+        Timers.Cancel(ended);
+        EndHold(hold.Holder);
     }
 
     private void EndHold(string holder)
     {
         if (!_holders.Remove(holder)) return;
+        if (!IsHeld) _calls?.Open();
         RemoveDelivered();
         Ask();
     }
@@ -333,7 +341,8 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
 /// which the sender stops in the end.
 /// </summary>
 /// <param name="Deliver">Delivers an effect.</param>
-internal sealed record DeliverEffects(Func<Effect, CancellationToken, Task> Deliver);
+/// <param name="Calls">What a hold covers besides the effects; null for nothing.</param>
+internal sealed record DeliverEffects(Func<Effect, CancellationToken, Task> Deliver, IHeldCalls? Calls = null);
 
 /// <summary>The node's role, term or leader has changed.</summary>
 /// <param name="Role">Its current role.</param>

@@ -28,6 +28,9 @@ internal sealed class EffectsHold(IReadOnlyList<RaftGroup> groups, TimeSpan time
         try
         {
             await SendAsync(LeaseMilliseconds, cancellationToken).ConfigureAwait(false);
+
+            // The first renewal stops the calls between the groups, which have had their time to end.
+            if (!await SendAsync(LeaseMilliseconds, cancellationToken).ConfigureAwait(false)) _hasLapsed = true;
         }
         catch (NoAnswerException e)
         {

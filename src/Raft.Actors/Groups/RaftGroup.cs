@@ -181,9 +181,13 @@ public sealed class RaftGroup : IRaftGroup
     /// <param name="cancellationToken">Ends the delivery.</param>
     /// <exception cref="InvalidOperationException">This process is already delivering the effects of the group.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async Task DeliverEffectsAsync(Func<Effect, CancellationToken, Task> deliver, CancellationToken cancellationToken)
+    public Task DeliverEffectsAsync(Func<Effect, CancellationToken, Task> deliver, CancellationToken cancellationToken) =>
+        DeliverAsync(new DeliverEffects(deliver), cancellationToken);
+
+    /// <inheritdoc cref="DeliverEffects"/>
+    internal async Task DeliverAsync(DeliverEffects effects, CancellationToken cancellationToken)
     {
-        var started = await Node.Ask<Status>(new DeliverEffects(deliver), cancellationToken).ConfigureAwait(false);
+        var started = await Node.Ask<Status>(effects, cancellationToken).ConfigureAwait(false);
         if (started is Status.Failure { Cause: { } why }) throw why;
         var delivery = _delivery = (IActorRef)((Status.Success)started).Status;
         try

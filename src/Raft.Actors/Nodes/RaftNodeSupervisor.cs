@@ -122,7 +122,7 @@ internal sealed class RaftNodeSupervisor(
             return;
         }
 
-        var delivery = ActorProps.Create(() => new EffectDelivery(settings, effects.Deliver));
+        var delivery = ActorProps.Create(() => new EffectDelivery(settings, effects.Deliver, effects.Calls));
         Sender.Tell(new Status.Success(Context.ActorOf(delivery.WithDispatcher(RaftDispatchers.Nodes), EffectDelivery.Name)));
     }
 

@@ -24,6 +24,9 @@ internal sealed record ActorHost
     /// <summary>Returns what sends the calls of handlers. It is called for each, from any thread.</summary>
     public Func<IActorCalls> Calls { get; init; } = () => throw new ActorDefinitionException("No other actors are hosted here.");
 
+    /// <summary>Holds back those calls during a backup.</summary>
+    public CallHold Hold { get; init; } = new();
+
     /// <summary>The services for the constructors of actors.</summary>
     public IServiceProvider? Services { get; init; }
 

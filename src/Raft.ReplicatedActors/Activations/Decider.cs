@@ -137,6 +137,7 @@ internal sealed class Decider
         if (!_unsettled.Remove(number, out var job)) return;
         if (job.RepeatableId != Guid.Empty) _unsettledIds.Remove(job.RepeatableId);
         _reminders.OnSettled(job, isApplied);
+        Place.Host.Hold.Leave(job);
         if (!isApplied) _writer.OnLost(job);
         var isSound = isApplied || job.IsIgnored;
         if (job.Transaction is null) Settle(job.Activation, isSound);
@@ -159,6 +160,7 @@ internal sealed class Decider
         }
 
         _activations.Clear();
+        Place.Host.Hold.LeaveAll();
     }
 
     /// <summary>An asynchronous handler takes a commit at least, which is too slow for a longer queue.</summary>
@@ -281,7 +283,12 @@ internal sealed class Decider
     {
         var transaction = job.Transaction;
         if (job.Refusal is null) ActivationTimer.OnEnded(job);
-        if (job.IsIdleTick) return;
+        if (job.IsIdleTick)
+        {
+            Place.Host.Hold.Leave(job);
+            return;
+        }
+
         if (job.Inner is { } inner)
         {
             job.Activation.Tentative = job.After;

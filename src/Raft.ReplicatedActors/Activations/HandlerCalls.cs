@@ -69,9 +69,19 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
             ? CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, job.CancellationToken)
             : null;
         var stop = linked?.Token ?? job.CancellationToken;
-        return await (isCommand && key is null
-            ? SendOnceAsync((ActorJob)job, call, stop)
-            : job.Place.Host.Calls().CallAsync(call, key, consistency, stop)).ConfigureAwait(true);
+        var hold = job.Place.Host.Hold;
+        while (isCommand && hold.Enter(job) is { } opened) await opened.ConfigureAwait(true);
+        RequireOpen();
+        try
+        {
+            return await (isCommand && key is null
+                ? SendOnceAsync((ActorJob)job, call, stop)
+                : job.Place.Host.Calls().CallAsync(call, key, consistency, stop)).ConfigureAwait(true);
+        }
+        finally
+        {
+            if (job is ActorJob) await hold.Thawed.ConfigureAwait(true);
+        }
     }
 
     /// <summary>Returns the commands that were sent. The job has ended, so no more are.</summary>

@@ -59,6 +59,9 @@ internal sealed class Workplace(
 
     private void Look()
     {
+        // A backup must fail no command, so the time of a handler that it may hold up begins anew.
+        foreach (var job in host.Hold.IsOn ? _running.Keys.Where(job => job.Calls is not null).ToArray() : [])
+            _running[job] = turns.Now;
         var started = turns.Now - host.HandlerTimeout;
         foreach (var (job, _) in _running.Where(job => job.Value <= started).ToArray())
         {

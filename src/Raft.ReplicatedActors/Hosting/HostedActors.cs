@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Raft.Actors.Clients;
+using Raft.Actors.Delivery;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.ReplicatedActors.Clients;
@@ -73,10 +74,9 @@ internal sealed class HostedActors : IExtension
                 (call, why) => ActorLog.MessageLost(log, ActorKey.Of(call.Kind, call.Name), call.Type, why));
             foreach (var (number, group) in groups.Index())
             {
-                var delivery = group.DeliverEffectsAsync(
-                    (effect, cancellationToken) => effects.DeliverAsync(number, effect, cancellationToken),
-                    CancellationToken.None);
-                _ = ObserveAsync(delivery, actors.Name, log);
+                var deliver = new DeliverEffects(
+                    (effect, cancellationToken) => effects.DeliverAsync(number, effect, cancellationToken), actors.Holds[number]);
+                _ = ObserveAsync(group.DeliverAsync(deliver, CancellationToken.None), actors.Name, log);
             }
         }
     }

@@ -92,6 +92,7 @@ public static class ReplicatedActorsExtensions
             NotesAttempts = true,
             OnLost = (call, why) => ActorLog.MessageLost(log, ActorKey.Of(call.Kind, call.Name), call.Type, why),
             Calls = () => HostedActors.Get(system).GetCalls(actors.Name),
+            Hold = actors.Holds[group],
             Services = services,
             Filters = new ActorFilters(services.GetServices<IActorFilter>),
             HandlerTimeout = options.HandlerTimeout,

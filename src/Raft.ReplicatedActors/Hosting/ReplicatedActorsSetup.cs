@@ -1,4 +1,5 @@
 using Akka.Actor.Setup;
+using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Workers;
 
@@ -27,6 +28,9 @@ internal sealed record NamedActors(
 
     /// <summary>Runs the handlers of all groups.</summary>
     public required WorkerRunner Runner { get; init; }
+
+    /// <summary>Hold back the calls of each group's handlers during a backup.</summary>
+    public IReadOnlyList<CallHold> Holds { get; } = [.. Enumerable.Range(0, Catalog.Groups).Select(_ => new CallHold())];
 
     /// <summary>The names of the Raft groups.</summary>
     public IEnumerable<string> Groups => Enumerable.Range(0, Catalog.Groups).Select(i => $"{Name}-{i}");

@@ -63,10 +63,27 @@ public sealed class EffectDeliveryTests() : PatientTestKit(ConfigurationFactory.
         Assert.False(Hold(delivery, 0));
     }
 
-    private IActorRef Delivery(Func<Effect, Task> deliver)
+    [Fact]
+    public void A_hold_is_answered_when_the_calls_have_drained_and_its_renewal_stops_them()
+    {
+        var calls = new HeldCalls();
+        var delivery = Delivery(_ => Task.CompletedTask, calls);
+        delivery.Tell(new HoldEffects("n1", 60_000), TestActor);
+        delivery.Tell(new GetFailedEffects(1));
+        ExpectMsg<FailedEffect[]>();
+
+        calls.Drained.SetResult();
+
+        Assert.Equal((false, "draining"), (ExpectMsg<EffectsHeld>().WasHeld, calls.State));
+        Assert.Equal((true, "frozen"), (Hold(delivery, 60_000), calls.State));
+        delivery.Tell(new NodeHasRole(RaftRole.Follower));
+        Assert.Equal((false, "open"), (Hold(delivery, 0), calls.State));
+    }
+
+    private IActorRef Delivery(Func<Effect, Task> deliver, IHeldCalls? calls = null)
     {
         var settings = new RaftSettings(Sys.Settings.Config);
-        var delivery = ChildActorOf(ActorProps.Create(() => new EffectDelivery(settings, (effect, _) => deliver(effect))));
+        var delivery = ChildActorOf(ActorProps.Create(() => new EffectDelivery(settings, (effect, _) => deliver(effect), calls)));
         ExpectMsg<TakeEffects>();
         return delivery;
     }
@@ -75,5 +92,22 @@ public sealed class EffectDeliveryTests() : PatientTestKit(ConfigurationFactory.
     {
         delivery.Tell(new HoldEffects("n1", milliseconds), TestActor);
         return ExpectMsg<EffectsHeld>().WasHeld;
+    }
+
+    private sealed class HeldCalls : IHeldCalls
+    {
+        public TaskCompletionSource Drained { get; } = new();
+
+        public string State { get; private set; } = "open";
+
+        public Task DrainAsync()
+        {
+            State = "draining";
+            return Drained.Task;
+        }
+
+        public void Freeze() => State = "frozen";
+
+        public void Open() => State = "open";
     }
 }

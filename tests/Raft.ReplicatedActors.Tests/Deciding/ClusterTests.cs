@@ -1,10 +1,13 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
+using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Raft.Actors.Groups;
+using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Hosting;
 using Xunit;
@@ -62,6 +65,32 @@ public sealed class ClusterTests
         Assert.Contains("restore PlaceBy<Cart> as it was", refused.Message, StringComparison.Ordinal);
     }
 
+    /// <summary>Otherwise the caller's snapshot could have the outcome of a call that the receiver's snapshot lacks.</summary>
+    [Fact]
+    public async Task While_the_snapshots_of_a_backup_are_taken_no_handler_begins_to_call()
+    {
+        var (name, shared) = ($"{Guid.NewGuid():N}", new Shared());
+        shared.Waiting.SetResult(-1);
+        using var host = Build(name, 0, MembersOf(1), shared, _ => { });
+        await host.StartAsync();
+        var actors = host.Services.GetRequiredService<IActorClient>();
+        var groups = RaftGroups.Get(host.Services.GetRequiredService<ActorSystem>());
+        await actors.Get<Cart>("stock").AskAsync(new Add(0)).WaitAsync(Patience);
+        Task<string> order;
+
+        await using (var hold = new EffectsHold([.. groups.Names.Select(groups.GetGroup)], Patience))
+        {
+            await hold.BeginAsync(CancellationToken.None);
+            order = actors.Get<Cart>("ann").AskAsync(new Work("stock"));
+            await shared.HasCalled.Task.WaitAsync(Patience);
+
+            Assert.Equal(0, await actors.Get<Cart>("stock").AskAsync(new Add(0)).WaitAsync(Patience));
+        }
+
+        Assert.Equal("1 0", await order.WaitAsync(Patience));
+        await host.StopAsync();
+    }
+
     private static IHost Build(string name, int node, string[] members, Shared shared, Action<ReplicatedActorsOptions> configure)
     {
         var journal = members.Length == 1 ? "akka.persistence.journal.shared" : "akka.persistence.journal.inmem";
@@ -103,6 +132,8 @@ public sealed class ClusterTests
         /// <summary>Gets the node on which the handler runs first, and waits forever.</summary>
         public TaskCompletionSource<int> Waiting { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+        public TaskCompletionSource HasCalled { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
         public ConcurrentQueue<int> Runs { get; } = [];
     }
 
@@ -113,7 +144,9 @@ public sealed class ClusterTests
         public async Task<string> Handle(Work work, CancellationToken stop)
         {
             using var scope = log.BeginScope(work);
-            var reserved = await actors.Get<Cart>(work.Script).AskAsync(new Add(1), cancellationToken: stop);
+            var call = actors.Get<Cart>(work.Script).AskAsync(new Add(1), cancellationToken: stop);
+            node.Shared.HasCalled.TrySetResult();
+            var reserved = await call;
             node.Shared.Runs.Enqueue(node.Number);
             node.Shared.Waiting.TrySetResult(node.Number);
             if (await node.Shared.Waiting.Task == node.Number) await Task.Delay(Timeout.Infinite, stop);

@@ -77,6 +77,8 @@ internal sealed class Bank : IRaftClient
 
     public FakeNode Node => _node!;
 
+    public CallHold Hold => _host.Hold;
+
     public List<Receipt> Receipts { get; } = [];
 
     /// <summary>The handlers that failed.</summary>
