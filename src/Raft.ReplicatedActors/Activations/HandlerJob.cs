@@ -52,7 +52,7 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
 
     public bool IsMarked => AttemptId != Guid.Empty;
 
-    /// <summary>Whether it was abandoned because its time was up.</summary>
+    /// <summary>Whether it is abandoned and its time is up.</summary>
     public bool IsTimedOut { get; set; }
 
     /// <summary>The version of the group.</summary>

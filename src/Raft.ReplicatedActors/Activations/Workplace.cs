@@ -39,7 +39,11 @@ internal sealed class Workplace(
         _timer ??= turns.Schedule(host.HandlerTimeout / LooksPerLimit, Look);
     }
 
-    public void OnEnded(HandlerJob job) => _running.Remove(job);
+    /// <summary>The handler of an abandoned job may still have its thread, which it loses only when its time is up.</summary>
+    public void OnEnded(HandlerJob job)
+    {
+        if (!job.IsAbandoned) _running.Remove(job);
+    }
 
     /// <summary>Disposes of an actor's object that no handler is using. Thread-safe.</summary>
     public void End(ActorInstance? instance)
@@ -67,9 +71,9 @@ internal sealed class Workplace(
         {
             var why = $"{job.Call.Kind} did not handle {job.Call.Type} within {Readable.Duration(host.HandlerTimeout)} "
                 + "(HandlerTimeout); its state is unchanged.";
-            if (!job.Abandon(why)) continue;
-            job.IsTimedOut = true;
-            onFailure(new TimeoutException(why), job.Key);
+            if (job.Abandon(why)) onFailure(new TimeoutException(why), job.Key);
+            job.IsTimedOut = job.IsAbandoned;
+            _running.Remove(job);
         }
 
         _timer = _running.Count == 0 ? null : turns.Schedule(host.HandlerTimeout / LooksPerLimit, Look);

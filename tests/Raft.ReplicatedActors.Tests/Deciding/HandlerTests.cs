@@ -66,6 +66,22 @@ public sealed class HandlerTests : WorkerTests
         Assert.Equal(("second", 0), (Now(call), CountOf("bob")));
     }
 
+    /// <summary>Only then does the runner take its thread back.</summary>
+    [Fact]
+    public void A_handler_of_a_former_leader_still_exceeds_its_time()
+    {
+        Node.HoldsHandlers = true;
+        _ = Get("ann").AskAsync(new Add(1));
+        var job = Node.FirstHeld;
+        Node.FailOver();
+        Pass(TimeSpan.FromSeconds(29));
+        Assert.False(job.IsTimedOut);
+
+        Pass(TimeSpan.FromSeconds(4));
+
+        Assert.True(job.IsTimedOut);
+    }
+
     [Fact]
     public void The_queue_of_an_actor_has_a_limit()
     {

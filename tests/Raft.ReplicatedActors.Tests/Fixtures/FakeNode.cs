@@ -50,6 +50,8 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
     /// <summary>Whether handlers wait for <see cref="RunHandler"/>.</summary>
     public bool HoldsHandlers { get; set; }
 
+    public HandlerJob FirstHeld => _heldJobs.Peek();
+
     /// <summary>Whether the commands that handlers send get no answer.</summary>
     public bool LosesCalls { get; set; }
 
