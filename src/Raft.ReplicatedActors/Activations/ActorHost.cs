@@ -21,6 +21,9 @@ internal sealed record ActorHost
     /// <summary>Learns of a reminder or a timer whose command was not handled, and why.</summary>
     public Action<Call, string> OnLost { get; init; } = (_, _) => { };
 
+    /// <summary>Learns that a group with commands of an earlier release has applied the switch: its upgrade is over.</summary>
+    public Action OnSwitched { get; init; } = () => { };
+
     /// <summary>Returns what sends the calls of handlers. It is called for each, from any thread.</summary>
     public Func<IActorCalls> Calls { get; init; } = () => throw new ActorDefinitionException("No other actors are hosted here.");
 

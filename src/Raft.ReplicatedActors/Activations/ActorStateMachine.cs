@@ -247,7 +247,9 @@ internal sealed class ActorStateMachine
     /// <summary>A snapshot follows, so that no later program runs the handlers of the earlier entries again.</summary>
     private Outcome Switch(int groups, int version)
     {
-        WantsSnapshot |= !_store.IsSwitched && _store.Version > 0;
+        var isUpgrade = !_store.IsSwitched && _store.Version > 0;
+        WantsSnapshot |= isUpgrade;
+        if (isUpgrade) _host.OnSwitched();
         if (_store.Version == 0) _store.Begin(groups, version);
         _store.IsSwitched = true;
         _replayed.Clear();

@@ -18,6 +18,12 @@ internal static partial class ActorLog
     [LoggerMessage(3, LogLevel.Error, "This process can't use the replicated actors {Name}. {Why}")]
     public static partial void WrongOptions(ILogger log, string name, string why);
 
+    [LoggerMessage(
+        4,
+        LogLevel.Information,
+        "The actors of {Group} have switched: only the leader runs their handlers, and earlier releases can't run this group.")]
+    public static partial void Switched(ILogger log, string group);
+
     [LoggerMessage(40, LogLevel.Warning, "This process can't use {Folder} to note a handler that ends it: {Why}")]
     public static partial void NoMarker(ILogger log, string folder, string why);
 

@@ -91,6 +91,7 @@ public static class ReplicatedActorsExtensions
             Runner = actors.Runner,
             NotesAttempts = true,
             OnLost = (call, why) => ActorLog.MessageLost(log, ActorKey.Of(call.Kind, call.Name), call.Type, why),
+            OnSwitched = () => ActorLog.Switched(log, actors.Groups.ElementAt(group)),
             Calls = () => HostedActors.Get(system).GetCalls(actors.Name),
             Hold = actors.Holds[group],
             Services = services,

@@ -35,6 +35,17 @@ public sealed class SwitchTests : WorkerTests
     }
 
     [Fact]
+    public void The_operator_learns_when_the_upgrade_is_over()
+    {
+        Now(Get("ann").AskAsync(new Add(1)));
+        Assert.Equal(0, Bank.Switches);
+
+        Learn(DecisionReaders.All);
+
+        Assert.Equal(1, Bank.Switches);
+    }
+
+    [Fact]
     public void A_new_group_does_not_wait_for_a_member_that_is_silent()
     {
         Node.Readers = DecisionReaders.Unknown;

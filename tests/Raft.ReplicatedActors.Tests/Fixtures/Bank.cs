@@ -56,6 +56,7 @@ internal sealed class Bank : IRaftClient
             Services = services?.AddSingleton(_ => Actors!).BuildServiceProvider(validateScopes: true),
             HandlerTimeout = options.HandlerTimeout,
             NotesAttempts = notesAttempts,
+            OnSwitched = () => Switches++,
             OnLost = (call, why) => Lost.Add($"{call.Type}: {why}"),
         };
         Machine = NewMachine();
@@ -86,6 +87,8 @@ internal sealed class Bank : IRaftClient
 
     /// <summary>The refused messages that nobody got back.</summary>
     public List<string> Lost { get; } = [];
+
+    public int Switches { get; private set; }
 
     public TimeSpan Now { get; set; }
 
