@@ -75,3 +75,20 @@ http() { curl --silent --show-error --fail --noproxy '*' --max-time 30 "$@"; }
 
 # field NAME: prints the first value of that name in the JSON on standard input.
 field() { grep -oE "\"$1\":\"?[^,\"}]*" | sed -n '1s/^[^:]*:"\?//p'; }
+
+# check WHAT COMMAND...: notes a result for $release.
+check() {
+  if "${@:2}" >"$work/output" 2>&1; then
+    echo "ok $release: $1"
+  else
+    echo "FAILED $release: $1"
+    sed 's/^/  /' "$work/output" | tail -n 40
+  fi | tee -a "$work/results"
+}
+
+summarize() {
+  local failed
+  failed=$(grep -c ^FAILED "$work/results") || true
+  echo "$(grep -c ^ok "$work/results") passed, $failed failed"
+  [[ $failed -eq 0 ]]
+}
