@@ -29,7 +29,7 @@ public sealed class Account : ReplicatedActor<AccountState>
     {
         RequireOpen(context);
         RequireAmount(transfer.Amount);
-        if (context.Version >= 2 && transfer.To == context.Name)
+        if (transfer.To == context.Name)
             throw new ActorRefusedException("Name another account: the money is already in this one.");
         if (transfer.Amount > State.Balance)
             throw new ActorRefusedException(FormattableString.Invariant($"{context.Name} has only {State.Balance}."));

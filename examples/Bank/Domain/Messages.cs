@@ -2,7 +2,7 @@ using Raft.ReplicatedActors;
 
 namespace Bank.Domain;
 
-// The messages of an account. Commands are stored in the log, so a released command keeps its name and its properties.
+// The messages of an account. One that is on its way may outlast a deploy, so it keeps its name and its properties.
 
 /// <summary>Opens the account, if it is not open. The result is its balance, like that of the commands below.</summary>
 public sealed record OpenAccount : ICommand<decimal>;

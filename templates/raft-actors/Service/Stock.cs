@@ -2,7 +2,7 @@ using Raft.ReplicatedActors;
 
 namespace RaftApp;
 
-/// <summary>A command. It stays in the log, so later versions must still read it, with the same meaning.</summary>
+/// <summary>A command. It takes effect once, and its caller gets the result when a majority has stored the outcome.</summary>
 public sealed record ChangeStock(int By) : ICommand<ChangeResult>;
 
 public sealed record ChangeResult(bool Accepted, long Count);
@@ -11,7 +11,7 @@ public sealed record GetCount : IQuery<long>;
 
 public sealed record StockState(long Count = 0);
 
-/// <summary>The stock of one item. Every node runs the same handlers in the same order, and must reach the same state.</summary>
+/// <summary>The stock of one item. The leader runs its commands one at a time, and all nodes store its state.</summary>
 public sealed class Stock : ReplicatedActor<StockState>
 {
     public ChangeResult Handle(ChangeStock command)
