@@ -1,4 +1,5 @@
 using Akka.Hosting;
+using Bank.Tests.Deploys;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -24,6 +25,12 @@ internal static class DefectiveService
     public static async Task Main(string[] args)
     {
         var builder = WebApplication.CreateSlimBuilder(args);
+        if (args.Contains(DeployedService.Release))
+        {
+            await DeployedService.RunAsync(builder);
+            return;
+        }
+
         var (settings, self, data) = (builder.Configuration, builder.Configuration["node"]!, builder.Configuration["Data"]!);
         _notes = Path.Combine(data, $"{self}.{Notes}");
         builder.WebHost.UseUrls(settings[$"Nodes:{self}:Http"]!);

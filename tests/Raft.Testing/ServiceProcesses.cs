@@ -15,10 +15,11 @@ public sealed class ServiceProcesses : IDisposable
     private readonly Process[] _processes;
 
     /// <param name="program">The service's assembly, beside that of the tests.</param>
-    public ServiceProcesses(string program)
+    /// <param name="arguments">More arguments for the first start.</param>
+    public ServiceProcesses(string program, params string[] arguments)
     {
         _program = Path.Combine(AppContext.BaseDirectory, program);
-        _processes = [.. Enumerable.Range(0, Count).Select(Start)];
+        _processes = [.. Enumerable.Range(0, Count).Select(node => Start(node, arguments))];
     }
 
     /// <summary>The folder that all processes have for their data.</summary>
@@ -37,12 +38,20 @@ public sealed class ServiceProcesses : IDisposable
     /// <summary>Whether a process has ended.</summary>
     public bool HasEnded(int node) => _processes[node].HasExited;
 
-    /// <summary>Starts a process again that was killed.</summary>
-    public void Restart(int node)
+    /// <summary>Starts a process again that was killed, with these additional arguments.</summary>
+    public void Restart(int node, params string[] arguments)
     {
         _processes[node].Dispose();
-        _processes[node] = Start(node);
+        _processes[node] = Start(node, arguments);
     }
+
+    /// <summary>Starts the program with the settings of the nodes, but as none of them. The caller ends it.</summary>
+    public Process StartClient(params string[] arguments) => Process.Start(
+        new ProcessStartInfo("dotnet", [_program, .. arguments, .. Settings(_data, _ports)])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        })!;
 
     /// <summary>Sends a request until a process does it, to one after the other.</summary>
     /// <param name="urls">The addresses of the processes.</param>
@@ -110,9 +119,9 @@ public sealed class ServiceProcesses : IDisposable
         Directory.Delete(_data, recursive: true);
     }
 
-    private Process Start(int node)
+    private Process Start(int node, string[] arguments)
     {
-        string[] args = [_program, "--node", $"n{node + 1}", .. Settings(_data, _ports)];
+        string[] args = [_program, "--node", $"n{node + 1}", .. arguments, .. Settings(_data, _ports)];
         var start = new ProcessStartInfo("dotnet", args) { RedirectStandardOutput = true, RedirectStandardError = true };
         // The process ends before it pays to compile its hot methods a second time.
         start.Environment["DOTNET_TC_CallCountingDelayMs"] = "FFFFFF";
