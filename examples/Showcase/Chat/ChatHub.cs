@@ -1,0 +1,25 @@
+using Microsoft.AspNetCore.SignalR;
+using Raft.ReplicatedActors;
+
+namespace Showcase.Chat;
+
+/// <summary>The rooms for SignalR clients. Each connection has its own subscription, so the nodes need no backplane.</summary>
+public sealed class ChatHub(IActorClient actors) : Hub
+{
+    public async Task Say(string room, string name, string text)
+    {
+        try
+        {
+            await actors.Get<Room>(room).TellAsync(new Say(name, text));
+        }
+        catch (ActorRefusedException e)
+        {
+            // SignalR hides the messages of other exceptions.
+            throw new HubException(e.Message);
+        }
+    }
+
+    /// <summary>A client that reconnects, to any node, passes the last position that it got and misses nothing.</summary>
+    public IAsyncEnumerable<ActorEvent<Said>> Watch(string room, EventPosition? after, CancellationToken cancellationToken) =>
+        actors.Get<Room>(room).WatchAsync<Said>(after, cancellationToken);
+}
