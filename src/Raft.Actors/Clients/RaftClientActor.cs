@@ -213,7 +213,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
                 var effect = request.Key is null ? "Nothing was done." : "This attempt changed nothing.";
                 request.Fail(new RaftUnavailableException($"{readOnly.Reason} {effect}"));
                 break;
-            case OutcomeUnknown unknown: request.Fail(new OutcomeUnknownException(unknown.Reason)); break;
+            case OutcomeUnknown unknown: request.Fail(new OutcomeUnknownException(unknown.Reason) { IsFinal = true }); break;
             default: request.Fail(new OverloadedException("The leader's queue is full; try again after a pause.")); break;
         }
 

@@ -42,4 +42,8 @@ public sealed class RequestRefusedException(string message) : RaftClientExceptio
 /// start.
 /// </summary>
 /// <param name="message">What happened.</param>
-public sealed class OutcomeUnknownException(string message) : RaftClientException(message);
+public sealed class OutcomeUnknownException(string message) : RaftClientException(message)
+{
+    /// <inheritdoc cref="Protocol.OutcomeUnknown.IsFinal"/>
+    internal bool IsFinal { get; init; }
+}

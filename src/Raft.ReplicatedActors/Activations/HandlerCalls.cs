@@ -166,7 +166,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
                 OnAnswered(number);
                 throw;
             }
-            catch (RaftClientException e) when (e is RaftUnavailableException or OutcomeUnknownException)
+            catch (RaftClientException e) when (e is RaftUnavailableException or OutcomeUnknownException { IsFinal: false })
             {
                 // The client has waited for a leader, so no pause is needed.
             }

@@ -91,6 +91,20 @@ public sealed class ClusterTests
         await host.StopAsync();
     }
 
+    /// <summary>Each repetition would write the result to the log again, until the handler's time is up.</summary>
+    [Fact]
+    public async Task A_call_whose_result_is_too_large_is_not_sent_again()
+    {
+        using var host = Build($"{Guid.NewGuid():N}", 0, MembersOf(1), new Shared(), _ => { });
+        await host.StartAsync();
+
+        var relay = host.Services.GetRequiredService<IActorClient>().Get<Cart>("ann").AskAsync(new Repeat(600_000, Via: "bob"));
+
+        var failed = await Assert.ThrowsAsync<ActorFailedException>(() => relay.WaitAsync(Patience));
+        Assert.Contains("OutcomeUnknownException", failed.Message, StringComparison.Ordinal);
+        await host.StopAsync();
+    }
+
     private static IHost Build(string name, int node, string[] members, Shared shared, Action<ReplicatedActorsOptions> configure)
     {
         var journal = members.Length == 1 ? "akka.persistence.journal.shared" : "akka.persistence.journal.inmem";
@@ -137,6 +151,8 @@ public sealed class ClusterTests
         public ConcurrentQueue<int> Runs { get; } = [];
     }
 
+    public sealed record Repeat(int Length, string? Via = null) : ICommand<string>;
+
     public sealed record OwnNode(int Number, Shared Shared);
 
     public sealed class Cart(IActorClient actors, ILogger<Cart> log, OwnNode node) : ReplicatedActor<WorkerState>
@@ -152,6 +168,10 @@ public sealed class ClusterTests
             if (await node.Shared.Waiting.Task == node.Number) await Task.Delay(Timeout.Infinite, stop);
             return $"{reserved} {State.Text.Length}";
         }
+
+        public Task<string> Handle(Repeat repeat) => repeat.Via is { } other
+            ? actors.Get<Cart>(other).AskAsync(new Repeat(repeat.Length))
+            : Task.FromResult(new string('x', repeat.Length));
 
         public int Handle(Add add) => State.Count += add.Count;
 
