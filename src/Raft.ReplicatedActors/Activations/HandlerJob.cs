@@ -28,6 +28,7 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
     private const int Abandoned = 2;
 
     private int _state;
+    private volatile bool _hasBegun;
     private CancellationTokenSource? _cancellation;
     private HandlerCalls? _calls;
     private ActorInstance? _given;
@@ -64,6 +65,9 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
 
     /// <summary>The actor that the handler sees; null if it does not exist.</summary>
     public ActorRecord? Before { get; private set; }
+
+    /// <summary>Whether the runner has called <see cref="Run"/>.</summary>
+    public bool HasBegun => _hasBegun;
 
     public bool IsEnded => Volatile.Read(ref _state) != Open;
 
@@ -110,6 +114,7 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
     public Task? Run()
     {
         var instance = _given;
+        _hasBegun = true;
         if (IsEnded)
         {
             place.End(instance);

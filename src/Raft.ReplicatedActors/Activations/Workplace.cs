@@ -69,6 +69,13 @@ internal sealed class Workplace(
         var started = turns.Now - host.HandlerTimeout;
         foreach (var (job, _) in _running.Where(job => job.Value <= started).ToArray())
         {
+            // A message or reminder that failed because the process stood still would be lost. A caller can try again.
+            if (!job.HasBegun && (job.Call.Source.Length > 0 || job.Call.Reminder.Length > 0))
+            {
+                _running[job] = turns.Now;
+                continue;
+            }
+
             var why = $"{job.Call.Kind} did not handle {job.Call.Type} within {Readable.Duration(host.HandlerTimeout)} "
                 + "(HandlerTimeout); its state is unchanged.";
             if (job.Abandon(why)) onFailure(new TimeoutException(why), job.Key);

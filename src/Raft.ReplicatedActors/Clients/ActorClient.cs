@@ -33,7 +33,8 @@ internal sealed class ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClien
     public async Task<TResult> AskAsync<TActor, TResult>(
         string name, ICommand<TResult> command, IdempotencyKey? key, CancellationToken cancellationToken)
         where TActor : ReplicatedActor =>
-        Read<TResult>(await CallAsync<TActor>(name, command, key, consistency: null, cancellationToken).ConfigureAwait(InHandler));
+        Read<TResult>(
+            await CallAsync<TActor>(name, command, key, consistency: null, cancellationToken).ConfigureAwait(InHandler));
 
     public async Task TellAsync<TActor>(string name, ICommand command, IdempotencyKey? key, CancellationToken cancellationToken)
         where TActor : ReplicatedActor =>

@@ -48,6 +48,24 @@ public sealed class HandlerTests : WorkerTests
     }
 
     [Fact]
+    public void The_time_of_a_message_does_not_run_out_before_its_handler_begins()
+    {
+        Now(WorkAsync("ann", (_, context) =>
+        {
+            context.Tell<Worker>("bob", new Add(5));
+            return Task.FromResult("");
+        }));
+        Node.HoldsHandlers = true;
+        _ = Bank.BeginDelivery();
+
+        Pass(TimeSpan.FromSeconds(35));
+        Node.HoldsHandlers = false;
+        Node.RunHandler();
+
+        Assert.Equal(5, CountOf("bob"));
+    }
+
+    [Fact]
     public void A_handler_of_a_former_leader_is_cancelled_and_can_call_nobody()
     {
         var tokens = new List<CancellationToken>();
