@@ -57,6 +57,9 @@ internal sealed class StateMachineLink(
     /// <summary>Guards the group against the state machine.</summary>
     public NodeIntegrity Integrity => integrity;
 
+    /// <summary>Whether the other members have outvoted this replica.</summary>
+    public bool HasDiverged => integrity.Comparison.HasDiverged;
+
     /// <summary>Logs the progress of recovery.</summary>
     public RecoveryLog Recovery => recovery;
 

@@ -71,7 +71,7 @@ internal sealed class LeaderDecisions
     /// </summary>
     public void Continue()
     {
-        if (_hasEnded || _machine.Integrity.Comparison.HasDiverged) return;
+        if (_hasEnded || _machine.HasDiverged) return;
         while (_decided.TryDequeue(out var decided)) Accept(decided.Outcomes);
         if (_admitted.Count == 0 || _transfer.IsUnderWay) return;
         _machine.TellDecider(new DecideCommands(_admitted));

@@ -99,7 +99,7 @@ internal sealed class Account(Office office) : ReplicatedActor<AccountState>
         var journal = context.Get<Journal>(report.Journal);
         var first = await journal.AskAsync(new Note(report.Number, Parts.First, State.Stamp())).ConfigureAwait(true);
         office.Audit?.OnSeen(first.Stamp, "the answer to a handler");
-        await Task.Delay(report.Pause, office.Time!, context.CancellationToken).ConfigureAwait(true);
+        await WaitAsync(report.Pause, context.CancellationToken).ConfigureAwait(true);
         await journal.AskAsync(new Note(report.Number, Parts.Second, State.Stamp())).ConfigureAwait(true);
         Change(context, report.Number, Parts.Own, amount: 0);
         return new Receipt(State.Stamp());
@@ -111,7 +111,7 @@ internal sealed class Account(Office office) : ReplicatedActor<AccountState>
         context.Tell<Account>(context.Name, new TakeMoney(bad.Number, Parts.Never, Amount: 1, State.Stamp()));
         await Task.Yield();
         if (!bad.Hangs) throw new PlannedFailureException();
-        await Task.Delay(TimeLimit * 1.5, office.Time!, bad.Listens ? context.CancellationToken : default).ConfigureAwait(true);
+        await WaitAsync(TimeLimit * 1.5, bad.Listens ? context.CancellationToken : default).ConfigureAwait(true);
 
         // The node has been too slow to look at the time.
         if (!context.CancellationToken.IsCancellationRequested) throw new PlannedFailureException();
@@ -120,6 +120,10 @@ internal sealed class Account(Office office) : ReplicatedActor<AccountState>
     }
 
     public Receipt Handle(Look _) => new(State.Stamp());
+
+#pragma warning disable RS0030 // The office's time is that of the simulation.
+    private Task WaitAsync(TimeSpan time, CancellationToken stop) => Task.Delay(time, office.Time!, stop);
+#pragma warning restore RS0030
 
     /// <summary>The state keeps the rule, so a replay with another program shows.</summary>
     private void Change(ActorContext context, int command, string part, int amount)

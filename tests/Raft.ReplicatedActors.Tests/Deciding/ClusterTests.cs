@@ -22,8 +22,8 @@ public sealed class ClusterTests
     [Fact]
     public async Task A_handler_whose_leader_stops_runs_again_elsewhere_and_its_calls_and_its_large_state_are_there_once()
     {
-        var (shared, members) = (new Shared(), MembersOf(3));
-        IHost[] hosts = [.. Enumerable.Range(0, 3).Select(node => Build("shop", node, members, shared, _ => { }))];
+        var (progress, members) = (new Progress(), MembersOf(3));
+        IHost[] hosts = [.. Enumerable.Range(0, 3).Select(node => Build("shop", node, members, progress, _ => { }))];
         try
         {
             await Task.WhenAll(hosts.Select(host => host.StartAsync()));
@@ -31,14 +31,14 @@ public sealed class ClusterTests
             await ClientOf(0).Get<Cart>("ann").TellAsync(new Fill(1 << 20)).WaitAsync(Patience);
             var key = new IdempotencyKey("order");
             _ = ClientOf(0).Get<Cart>("ann").AskAsync(new Work("stock"), key);
-            var leader = await shared.Waiting.Task.WaitAsync(Patience);
+            var leader = await progress.Waiting.Task.WaitAsync(Patience);
 
             await hosts[leader].StopAsync();
 
             var survivor = ClientOf((leader + 1) % 3);
             Assert.Equal($"1 {1 << 20}", await survivor.Get<Cart>("ann").AskAsync(new Work("stock"), key).WaitAsync(Patience));
             Assert.Equal(1, await survivor.Get<Cart>("stock").AskAsync(new GetCount()).WaitAsync(Patience));
-            Assert.Contains(shared.Runs, node => node != leader);
+            Assert.Contains(progress.Runs, node => node != leader);
         }
         finally
         {
@@ -51,7 +51,7 @@ public sealed class ClusterTests
     public async Task A_process_that_would_look_for_its_actors_in_other_groups_does_not_start()
     {
         var name = $"{Guid.NewGuid():N}";
-        using (var first = Build(name, 0, MembersOf(1), new Shared(), _ => { }))
+        using (var first = Build(name, 0, MembersOf(1), new Progress(), _ => { }))
         {
             await first.StartAsync();
             var actors = first.Services.GetRequiredService<IActorClient>();
@@ -59,7 +59,7 @@ public sealed class ClusterTests
             await first.StopAsync();
         }
 
-        using var second = Build(name, 0, MembersOf(1), new Shared(), actors => actors.PlaceBy<Cart>(_ => "all"));
+        using var second = Build(name, 0, MembersOf(1), new Progress(), actors => actors.PlaceBy<Cart>(_ => "all"));
         var refused = await Assert.ThrowsAsync<ActorDefinitionException>(() => second.StartAsync());
 
         Assert.Contains("restore PlaceBy<Cart> as it was", refused.Message, StringComparison.Ordinal);
@@ -69,9 +69,9 @@ public sealed class ClusterTests
     [Fact]
     public async Task While_the_snapshots_of_a_backup_are_taken_no_handler_begins_to_call()
     {
-        var (name, shared) = ($"{Guid.NewGuid():N}", new Shared());
-        shared.Waiting.SetResult(-1);
-        using var host = Build(name, 0, MembersOf(1), shared, _ => { });
+        var (name, progress) = ($"{Guid.NewGuid():N}", new Progress());
+        progress.Waiting.SetResult(-1);
+        using var host = Build(name, 0, MembersOf(1), progress, _ => { });
         await host.StartAsync();
         var actors = host.Services.GetRequiredService<IActorClient>();
         var groups = RaftGroups.Get(host.Services.GetRequiredService<ActorSystem>());
@@ -82,7 +82,7 @@ public sealed class ClusterTests
         {
             await hold.BeginAsync(CancellationToken.None);
             order = actors.Get<Cart>("ann").AskAsync(new Work("stock"));
-            await shared.HasCalled.Task.WaitAsync(Patience);
+            await progress.HasCalled.Task.WaitAsync(Patience);
 
             Assert.Equal(0, await actors.Get<Cart>("stock").AskAsync(new Add(0)).WaitAsync(Patience));
         }
@@ -95,7 +95,7 @@ public sealed class ClusterTests
     [Fact]
     public async Task A_call_whose_result_is_too_large_is_not_sent_again()
     {
-        using var host = Build($"{Guid.NewGuid():N}", 0, MembersOf(1), new Shared(), _ => { });
+        using var host = Build($"{Guid.NewGuid():N}", 0, MembersOf(1), new Progress(), _ => { });
         await host.StartAsync();
 
         var relay = host.Services.GetRequiredService<IActorClient>().Get<Cart>("ann").AskAsync(new Repeat(600_000, Via: "bob"));
@@ -105,12 +105,13 @@ public sealed class ClusterTests
         await host.StopAsync();
     }
 
-    private static IHost Build(string name, int node, string[] members, Shared shared, Action<ReplicatedActorsOptions> configure)
+    private static IHost Build(
+        string name, int node, string[] members, Progress progress, Action<ReplicatedActorsOptions> configure)
     {
         var journal = members.Length == 1 ? "akka.persistence.journal.shared" : "akka.persistence.journal.inmem";
         var builder = Host.CreateApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
         builder.Services.AddHealthChecks();
-        builder.Services.AddReplicatedActors().AddSingleton(new OwnNode(node, shared));
+        builder.Services.AddReplicatedActors().AddSingleton(new OwnNode(node, progress));
         builder.Services.AddAkka("shop", akka => akka
             .AddHocon(
                 $$"""
@@ -141,7 +142,7 @@ public sealed class ClusterTests
         return members;
     }
 
-    public sealed class Shared
+    public sealed class Progress
     {
         /// <summary>Gets the node on which the handler runs first, and waits forever.</summary>
         public TaskCompletionSource<int> Waiting { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -153,7 +154,7 @@ public sealed class ClusterTests
 
     public sealed record Repeat(int Length, string? Via = null) : ICommand<string>;
 
-    public sealed record OwnNode(int Number, Shared Shared);
+    public sealed record OwnNode(int Number, Progress Progress);
 
     public sealed class Cart(IActorClient actors, ILogger<Cart> log, OwnNode node) : ReplicatedActor<WorkerState>
     {
@@ -161,11 +162,11 @@ public sealed class ClusterTests
         {
             using var scope = log.BeginScope(work);
             var call = actors.Get<Cart>(work.Script).AskAsync(new Add(1), cancellationToken: stop);
-            node.Shared.HasCalled.TrySetResult();
+            node.Progress.HasCalled.TrySetResult();
             var reserved = await call;
-            node.Shared.Runs.Enqueue(node.Number);
-            node.Shared.Waiting.TrySetResult(node.Number);
-            if (await node.Shared.Waiting.Task == node.Number) await Task.Delay(Timeout.Infinite, stop);
+            node.Progress.Runs.Enqueue(node.Number);
+            node.Progress.Waiting.TrySetResult(node.Number);
+            if (await node.Progress.Waiting.Task == node.Number) await Task.Delay(Timeout.Infinite, stop);
             return $"{reserved} {State.Text.Length}";
         }
 

@@ -298,10 +298,10 @@ public sealed class DecisionTests : WorkerTests
         foreach (var entry in log) machine.Apply(new CommandContext(entry.Index, entry.Term, entry.Time), entry.Command);
     }
 
-    private static byte[] SnapshotOf(IStateMachine machine)
+    private static byte[] SnapshotOf(ActorStateMachine machine)
     {
         var snapshot = new ArrayBufferWriter<byte>();
-        machine.TakeSnapshot(snapshot);
+        ((IStateMachine)machine).TakeSnapshot(snapshot);
         return snapshot.WrittenSpan.ToArray();
     }
 

@@ -224,7 +224,9 @@ public sealed class HandlerTests : WorkerTests
 
     public sealed class Quiet : ReplicatedActor<WorkerState>
     {
+#pragma warning disable CA1068 // A handler may have its parameters in either order.
         public async Task Handle(Fill fill, CancellationToken stop, ActorContext context)
+#pragma warning restore CA1068
         {
             await Task.Yield();
             if (stop == context.CancellationToken) State.Count += fill.Length;

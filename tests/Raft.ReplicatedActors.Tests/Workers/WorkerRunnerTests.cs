@@ -75,7 +75,7 @@ public sealed class WorkerRunnerTests : IDisposable
         await Eventually.TrueAsync(() => _failures.Any(failure => failure.InnerException is not null));
 
         var logged = _failures.Single(failure => failure.InnerException is not null);
-        Assert.Equal("The handler of Do was blocked here after its time.", logged.Message);
+        Assert.Equal("The handler of Act was blocked here after its time.", logged.Message);
         Assert.Contains(nameof(WaitForEver), logged.ToString(), StringComparison.Ordinal);
     }
 
@@ -221,7 +221,7 @@ public sealed class WorkerRunnerTests : IDisposable
         job.IsTimedOut = job.Abandon("The time is up.");
     }
 
-    private Job Start(Action handler, Guid attempt = default) => Start(new Do(), new Deed(handler, null), attempt);
+    private Job Start(Action handler, Guid attempt = default) => Start(new Act(), new Deed(handler, null), attempt);
 
     private Job StartAsynchronous(Func<Task> handler, Guid attempt = default) =>
         Start(new DoLater(), new Deed(null, handler), attempt);
@@ -236,17 +236,17 @@ public sealed class WorkerRunnerTests : IDisposable
         return job;
     }
 
-    public sealed record Do : ICommand;
+    public sealed record Act : ICommand;
 
     public sealed record DoLater : ICommand;
 
     public sealed record Deed(Action? Now, Func<Task>? Later);
 
-    public sealed record Nothing;
+    public sealed record NoState;
 
-    public sealed class Doer(Deed deed) : ReplicatedActor<Nothing>
+    public sealed class Doer(Deed deed) : ReplicatedActor<NoState>
     {
-        public void Handle(Do command) => deed.Now!();
+        public void Handle(Act command) => deed.Now!();
 
         public Task Handle(DoLater command) => deed.Later!();
     }
