@@ -47,7 +47,7 @@ internal static class ActorsArrows
         ("Readmission", [.. OfHandlers, "Transfers"]),
         ("Snapshots", [.. OfHandlers, "Applying", "SignedLogs", "Readmission"]),
         ("Reads", [.. OfHandlers, "Applying", "Transfers"]),
-        ("Proposals", [.. OfHandlers, "Applying", "Transfers", "Reads", "Deciding", "Integrity"]),
+        ("Proposals", [.. OfHandlers, "Applying", "Transfers", "Reads", "Deciding"]),
         ("Hibernation", [.. OfHandlers, "Transfers", "Snapshots", "Reads", "Deciding"]),
         ("Delivery", [.. OfHandlers, "Applying", "Transfers", "Hibernation"]),
         ("Inspection", [.. OfHandlers, "Serialization", "Applying", "SignedLogs", "Transfers", "Snapshots", "Integrity"]),
