@@ -36,6 +36,7 @@ public sealed class FaultTests(Dashboard dashboard) : IAsyncLifetime
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task Without_a_majority_the_page_says_why_writes_wait()
     {
         await using var page = await dashboard.OpenAsync();
@@ -53,6 +54,7 @@ public sealed class FaultTests(Dashboard dashboard) : IAsyncLifetime
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task An_entry_that_only_an_isolated_leader_has_differs_from_the_others_until_it_is_replaced()
     {
         await using var page = await dashboard.OpenAsync();
@@ -67,6 +69,7 @@ public sealed class FaultTests(Dashboard dashboard) : IAsyncLifetime
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task A_node_that_the_leader_does_not_hear_is_not_counted()
     {
         var leader = await dashboard.Cluster.LeaderAsync();

@@ -36,6 +36,7 @@ public sealed class KeyTests(Dashboard dashboard)
 
     [BrowserFact]
     [Trait("Category", Pictures.Trait)]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task A_change_by_another_user_is_not_overwritten_unnoticed()
     {
         await dashboard.Cluster.PutAsync("page/shared", "first"u8.ToArray());
@@ -62,6 +63,7 @@ public sealed class KeyTests(Dashboard dashboard)
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task Bytes_that_are_not_text_are_shown_in_hexadecimal_and_stay_unchanged()
     {
         await dashboard.Cluster.PutAsync("page/bytes", [0x00, 0xff, 0x10]);
@@ -116,6 +118,7 @@ public sealed class KeyTests(Dashboard dashboard)
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task A_write_by_another_client_appears_without_a_reload()
     {
         await using var page = await dashboard.OpenAsync();
@@ -128,6 +131,7 @@ public sealed class KeyTests(Dashboard dashboard)
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task The_count_includes_keys_that_are_not_shown_and_follows_each_typed_letter()
     {
         await Task.WhenAll(Enumerable.Range(10, 60).Select(i => dashboard.Cluster.PutAsync($"tally/{i}", [1])));

@@ -27,6 +27,7 @@ public sealed class KeyboardTests(Dashboard dashboard)
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task Arrow_keys_move_through_the_log_and_Enter_opens_an_entry()
     {
         for (var i = 0; i < 3; i++) await dashboard.Cluster.PutAsync("page/walked", [1]);
@@ -50,6 +51,7 @@ public sealed class KeyboardTests(Dashboard dashboard)
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task The_leadership_is_transferred_after_a_confirmation()
     {
         var next = await dashboard.Cluster.FollowerAsync();
@@ -67,6 +69,7 @@ public sealed class KeyboardTests(Dashboard dashboard)
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task A_confirmation_that_is_declined_does_nothing()
     {
         var leader = await dashboard.Cluster.LeaderAsync();

@@ -28,6 +28,7 @@ public sealed class LogTests(Dashboard dashboard)
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task The_log_follows_its_end_and_can_be_read_from_the_beginning()
     {
         for (var i = 0; i < 50; i++) await dashboard.Cluster.PutAsync("page/many", [1]);

@@ -52,6 +52,7 @@ public sealed class LookTests(Dashboard dashboard)
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task It_works_below_any_path_of_a_reverse_proxy()
     {
         var home = dashboard.Cluster.Url.ToString();
@@ -69,6 +70,7 @@ public sealed class LookTests(Dashboard dashboard)
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task A_choice_of_colours_outlives_the_page()
     {
         await using var page = await dashboard.OpenAsync(new() { ColorScheme = ColorScheme.Light });
@@ -84,6 +86,7 @@ public sealed class LookTests(Dashboard dashboard)
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task The_documentation_of_the_API_leads_back_to_the_dashboard()
     {
         await using var page = await dashboard.LoadAsync(new Uri(dashboard.Cluster.Url, "docs"), options: null);

@@ -80,6 +80,7 @@ public sealed class MembersTests(Dashboard dashboard)
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task A_voter_is_replaced_by_the_chosen_node_or_removed()
     {
         await using var page = await OpenAsync(Waiting);
@@ -120,6 +121,7 @@ public sealed class MembersTests(Dashboard dashboard)
 
     [BrowserFact]
     [Trait("Category", Pictures.Trait)]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task A_learner_is_shown_with_its_progress_and_can_be_removed_to_cancel_the_change()
     {
         await using var page = await OpenAsync(Learner);
@@ -135,6 +137,7 @@ public sealed class MembersTests(Dashboard dashboard)
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task While_the_voters_change_the_page_says_who_joins_and_who_leaves()
     {
         await using var page = await OpenAsync(Joint);

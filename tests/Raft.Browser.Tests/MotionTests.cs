@@ -56,6 +56,7 @@ public sealed class MotionTests(Dashboard dashboard) : IAsyncLifetime
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task Keys_can_be_read_while_time_stands_still_and_waiting_writes_do_not_block_the_page()
     {
         await dashboard.Cluster.PutAsync("motion/still", "first"u8.ToArray());
@@ -80,6 +81,7 @@ public sealed class MotionTests(Dashboard dashboard) : IAsyncLifetime
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task No_countdown_ends_while_time_stands_still()
     {
         await using var page = await dashboard.OpenAsync(Animated);

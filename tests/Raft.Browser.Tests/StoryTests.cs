@@ -31,6 +31,7 @@ public sealed class StoryTests(Dashboard dashboard)
         """;
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task A_node_that_lost_its_journal_does_not_count_until_the_log_readmits_it()
     {
         await using var page = await dashboard.OpenAsync();
