@@ -19,9 +19,16 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
     /// <summary>The number of commands that one handler can await.</summary>
     public const int MaxCommands = 10_000;
 
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
+
     private readonly Lock _lock = new();
+    private volatile string? _obstacle;
     private List<SentCall>? _sent;
     private Dictionary<(string Key, string Type), int>? _counts;
+
+    /// <summary>Why a call last had to be sent again, as a sentence; null if none had to.</summary>
+    public string? Obstacle => _obstacle;
 
     /// <summary>Reads what is committed, also within a transaction.</summary>
     private IActorClient Outside => job.Place.Host.Calls() as IActorClient
@@ -74,8 +81,8 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
         RequireOpen();
         try
         {
-            return await (isCommand && key is null
-                ? SendOnceAsync((ActorJob)job, call, stop)
+            return await (job is ActorJob command
+                ? SendUntilAnsweredAsync(command, call, key, consistency, stop)
                 : job.Place.Host.Calls().CallAsync(call, key, consistency, stop)).ConfigureAwait(true);
         }
         finally
@@ -148,28 +155,52 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
         return answer.Task;
     }
 
-    /// <summary>The receiver recognises the command by its id, so it is sent until the handler's time is up.</summary>
-    private async Task<ReadOnlyMemory<byte>> SendOnceAsync(ActorJob caller, Call call, CancellationToken stop)
+    /// <summary>
+    /// Sends a call until it is answered or the handler's time is up. Its failure would fail the handler, and so spend the
+    /// message or reminder that drove it. The receiver recognises a command by its id or its key.
+    /// </summary>
+    private async Task<ReadOnlyMemory<byte>> SendUntilAnsweredAsync(
+        ActorJob caller, Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken stop)
     {
-        var (calls, number) = (job.Place.Host.Calls(), Register(caller, call));
-        for (var isFirst = true; ; isFirst = false)
+        // The number of a command, as long as no earlier attempt can be on its way.
+        int? number = consistency is null && key is null ? Register(caller, call) : null;
+        for (var pause = FirstPause; ; pause = 2 * pause < MaxPause ? 2 * pause : MaxPause)
         {
             try
             {
                 stop.ThrowIfCancellationRequested();
-                var result = await calls.CallAsync(call, key: null, consistency: null, stop).ConfigureAwait(true);
-                if (isFirst) OnAnswered(number);
+                var result = await job.Place.Host.Calls().CallAsync(call, key, consistency, stop).ConfigureAwait(true);
+                OnAnswered(number);
                 return result;
             }
-            catch (Exception e) when (isFirst && e is ActorRefusedException or ActorFailedException)
+            catch (Exception e) when (e is ActorRefusedException or ActorFailedException)
             {
                 OnAnswered(number);
                 throw;
             }
-            catch (RaftClientException e) when (e is RaftUnavailableException or OutcomeUnknownException { IsFinal: false })
+            catch (RaftClientException e) when (e is not (RequestRefusedException or OutcomeUnknownException { IsFinal: true }))
             {
-                // The client has waited for a leader, so no pause is needed.
+                if (e is not (OverloadedException or NoSpaceException)) number = null;
+                _obstacle = $"Its call of {call.Type} was held up: {e.Message}";
             }
+
+            await PauseAsync(pause, stop).ConfigureAwait(true);
+            RequireOpen();
+        }
+    }
+
+    private async Task PauseAsync(TimeSpan time, CancellationToken stop)
+    {
+        var (over, turns, runner) = (new TaskCompletionSource(), job.Place.Turns, job.Place.Host.Runner);
+        var endPause = runner.BeginPause();
+        turns.Post(() => turns.Schedule(time, () => runner.Resume(() => over.TrySetResult())));
+        try
+        {
+            using (stop.Register(() => over.TrySetCanceled(stop))) await over.Task.ConfigureAwait(true);
+        }
+        finally
+        {
+            endPause();
         }
     }
 
@@ -196,9 +227,10 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
         }
     }
 
-    private void OnAnswered(int number)
+    private void OnAnswered(int? number)
     {
-        lock (_lock) _sent![number] = _sent[number] with { IsAnswered = true };
+        if (number is not { } at) return;
+        lock (_lock) _sent![at] = _sent[at] with { IsAnswered = true };
     }
 }
 
@@ -207,5 +239,5 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
 /// <param name="Group">The number of the receiver's group.</param>
 /// <param name="Kind">The receiver's kind.</param>
 /// <param name="Name">The receiver's name.</param>
-/// <param name="IsAnswered">Whether its first attempt was answered, so that none is on its way.</param>
+/// <param name="IsAnswered">Whether it was answered, and no other attempt is on its way.</param>
 internal readonly record struct SentCall(Guid Id, int Group, string Kind, string Name, bool IsAnswered);

@@ -19,4 +19,8 @@ internal interface IHandlerRunner
     /// <summary>Says why no handler of an actor may start now, as a sentence for its caller; null if one may.</summary>
     /// <param name="key">The actor's key.</param>
     string? RefusalFor(string key) => null;
+
+    /// <summary>The calling handler pauses before it sends a call again. A simulation must know what it waits for.</summary>
+    /// <returns>Ends the pause.</returns>
+    Action BeginPause() => static () => { };
 }

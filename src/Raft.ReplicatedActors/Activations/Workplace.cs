@@ -78,6 +78,7 @@ internal sealed class Workplace(
 
             var why = $"{job.Call.Kind} did not handle {job.Call.Type} within {Readable.Duration(host.HandlerTimeout)} "
                 + "(HandlerTimeout); its state is unchanged.";
+            if (job.Calls?.Obstacle is { } obstacle) why += $" {obstacle}";
             if (job.Abandon(why)) onFailure(new TimeoutException(why), job.Key);
             job.IsTimedOut = job.IsAbandoned;
             _running.Remove(job);

@@ -26,6 +26,8 @@ internal sealed class SimulatedRunner(HostProcess process, SeededRandom random, 
         else process.Tasks.Post(action);
     }
 
+    public Action BeginPause() => waits.Begin();
+
     /// <summary>Runs an action after a time on the clock of the process.</summary>
     public void Schedule(TimeSpan delay, Action action)
     {

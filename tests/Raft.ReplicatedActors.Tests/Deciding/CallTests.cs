@@ -1,4 +1,6 @@
 using Google.Protobuf;
+using Raft.Actors.Clients;
+using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
@@ -190,6 +192,64 @@ public sealed class CallTests : WorkerTests
         var look = new Look(Script((_, context) => context.Get<Worker>("ann").AskAsync(new Look("script 0"))));
 
         Assert.StartsWith("More than 32", Thrown<ActorRefusedException>(Get("ann").AskAsync(look)), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("overloaded", "command", 0)]
+    [InlineData("full", "command", 0)]
+    [InlineData("read-only", "command", 1)]
+    [InlineData("overloaded", "key", 0)]
+    [InlineData("overloaded", "query", 0)]
+    public async Task A_call_that_is_held_up_is_sent_again_after_a_pause(string obstacle, string kind, int keptAnswers)
+    {
+        var attempts = 0;
+        var call = WorkAsync("ann", async (_, context) =>
+        {
+            Bank.Obstacle = () => ++attempts > 2 ? null : obstacle switch
+            {
+                "overloaded" => (Exception)new OverloadedException(obstacle),
+                "full" => new NoSpaceException(obstacle),
+                _ => new RaftUnavailableException(obstacle),
+            };
+            var bob = context.Get<Worker>("bob");
+            await (kind switch
+            {
+                "command" => bob.AskAsync(new Add(1)),
+                "key" => bob.AskAsync(new Add(1), new IdempotencyKey("once")),
+                _ => bob.AskAsync(new GetCount()),
+            });
+            return "done";
+        });
+
+        for (var passed = 1; passed <= 2; passed++)
+        {
+            Assert.Equal((passed, false), (attempts, call.IsCompleted));
+            Pass(TimeSpan.FromSeconds(1));
+        }
+
+        await Bank.DeliverAsync();
+        Assert.Equal(("done", kind == "query" ? 0 : 1, keptAnswers), (Now(call), CountOf("bob"), Header().Calls.Count));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_call_that_is_held_up_ends_with_its_handler_whose_timeout_says_why(bool isAwaited)
+    {
+        var attempts = 0;
+        var call = WorkAsync("ann", async (_, context) =>
+        {
+            Bank.Obstacle = () => new NoSpaceException($"No space {++attempts}.");
+            var add = context.Get<Worker>("bob").AskAsync(new Add(1));
+            return isAwaited ? $"{await add}" : "";
+        });
+
+        Pass(TimeSpan.FromSeconds(33));
+        var before = attempts;
+        Pass(TimeSpan.FromSeconds(33));
+
+        Assert.Equal(before, attempts);
+        if (isAwaited) Assert.Contains("Add was held up: No space", Thrown<ActorFailedException>(call), StringComparison.Ordinal);
     }
 
     private SnapshotHeader Header()

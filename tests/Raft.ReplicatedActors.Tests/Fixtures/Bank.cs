@@ -98,6 +98,9 @@ internal sealed class Bank : IRaftClient
     /// <summary>Whether an operator has the next command skipped.</summary>
     public bool SkipsNext { get; set; }
 
+    /// <summary>Returns what the client throws instead of sending a command or a query; null to send it.</summary>
+    public Func<Exception?> Obstacle { get; set; } = () => null;
+
     public ActorHandle<Account> this[string name] => Actors.Get<Account>(name);
 
     public Task<decimal> BalanceOfAsync(string name) => this[name].AskAsync(new GetBalance());
@@ -155,6 +158,7 @@ internal sealed class Bank : IRaftClient
 
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
     {
+        if (Obstacle() is { } obstacle) throw obstacle;
         if (command.Length > MaxCommandBytes) throw new RequestRefusedException($"The command has {command.Length} bytes.");
         if (_node is not null)
         {
@@ -176,7 +180,7 @@ internal sealed class Bank : IRaftClient
 
     public Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(
         ReadOnlyMemory<byte> query, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        _node?.QueryAsync(query)
+        (Obstacle() is { } obstacle ? throw obstacle : _node?.QueryAsync(query))
         ?? Task.FromResult(new Answered<ReadOnlyMemory<byte>>(new LogIndex(_index), Machine.Query(query)));
 
     public void Dispose() => _meter.Dispose();
