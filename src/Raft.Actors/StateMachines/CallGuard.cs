@@ -23,6 +23,7 @@ internal sealed class CallGuard
     private readonly long _seed;
     private ApplyMarker? _marker;
     private CommandId _fatal;
+    private bool _canSkip = true;
 
     public CallGuard(CallLimits limits, IActionScheduler scheduler, ILoggingAdapter log)
     {
@@ -68,21 +69,29 @@ internal sealed class CallGuard
     public void Stop()
     {
         if (_watchdog.Current is CommandContext { Entry: { } entry } context)
-            FailedAt = $"It failed at {Describe(context)}. If that stops every node, all can skip it: set raft.skip-commands "
-                + $"to {CommandId.Of(entry, _seed)} on each (docs/operate/state-machine.md).";
+            FailedAt = $"It failed at {Describe(context)}." + (_canSkip
+                ? $" If that stops every node, all can skip it: set raft.skip-commands to {CommandId.Of(entry, _seed)} on each "
+                    + "(docs/operate/state-machine.md)."
+                : "");
         _watchdog.Leave();
         _marker?.Dispose();
     }
 
     /// <summary>Returns whether the operator has the state machine skip a command.</summary>
-    public bool Skips(LogEntry entry)
+    /// <param name="entry">The command.</param>
+    /// <param name="canSkip">Whether the state machine allows that.</param>
+    public bool Skips(LogEntry entry, bool canSkip = true)
     {
+        _canSkip = canSkip;
         foreach (var named in _limits.Skipped)
         {
             if (named.Index != entry.Index || named != CommandId.Of(entry, _seed)) continue;
-            _log.Warning("{Node} skips command {Command} of group {Group}, as raft.skip-commands says.",
+            _log.Warning(
+                canSkip
+                    ? "{Node} skips command {Command} of group {Group}, as raft.skip-commands says."
+                    : "{Node} applies command {Command} of group {Group} despite raft.skip-commands: later ones build on it.",
                 _limits.Node, named.ToString(), _limits.Group);
-            return true;
+            return canSkip;
         }
 
         return false;

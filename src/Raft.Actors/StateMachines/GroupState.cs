@@ -93,7 +93,7 @@ internal sealed class GroupState
 
     private bool Skips(LogEntry entry)
     {
-        if (!_guards.Calls.Skips(entry)) return false;
+        if (!_guards.Calls.Skips(entry, canSkip: _machine is not ISkippingStateMachine { CanSkip: false })) return false;
         _guards.Hashes.AddSkip(entry.Index);
         if (_machine is ISkippingStateMachine skipping)
         {

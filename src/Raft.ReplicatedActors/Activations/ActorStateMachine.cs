@@ -73,6 +73,9 @@ internal sealed class ActorStateMachine
     /// <inheritdoc/>
     public long StateBytes => _store.Bytes;
 
+    /// <summary>A decision runs no handler, and without it all later ones of its actor would be void.</summary>
+    public bool CanSkip => !_store.IsSwitched;
+
     /// <summary>A handler must declare that it frees space: once it has called others, it is too late to refuse.</summary>
     public bool NeedsSpace(ReadOnlyMemory<byte> command) => Entries.ParseCommand(command)?.Call is { Released.Count: 0 } call
         && _catalog.Find(call.Kind)?.Find(call.Type) is not { FreesSpace: true };
@@ -96,19 +99,11 @@ internal sealed class ActorStateMachine
     }
 
     /// <summary>
-    /// A skipped message counts as received and refused. Otherwise its sender would deliver it again, and get nothing back. A
-    /// skipped decision has not happened.
+    /// A skipped message counts as received and refused. Otherwise its sender would deliver it again, and get nothing back.
     /// </summary>
     public void Skip(CommandContext context, ReadOnlyMemory<byte> command)
     {
-        var parsed = Entries.ParseCommand(command);
-        if (_store.IsSwitched && parsed?.Decision is { } decision)
-        {
-            OnSettled(decision, isApplied: false);
-            return;
-        }
-
-        Apply(context, parsed, isSkipped: true);
+        Apply(context, Entries.ParseCommand(command), isSkipped: true);
         _term?.Gate.OnApplied();
     }
 

@@ -160,12 +160,7 @@ internal sealed class Bank : IRaftClient
     {
         if (Obstacle() is { } obstacle) throw obstacle;
         if (command.Length > MaxCommandBytes) throw new RequestRefusedException($"The command has {command.Length} bytes.");
-        if (_node is not null)
-        {
-            (_node.SkipsNext, SkipsNext) = (SkipsNext, false);
-            return _node.ProposeAsync(command);
-        }
-
+        if (_node is not null) return _node.ProposeAsync(command);
         var context = new CommandContext(new LogIndex(++_index), new Term(1), Now);
         if (SkipsNext) Machine.Skip(context, command);
         var result = SkipsNext ? default : Machine.Apply(context, command);

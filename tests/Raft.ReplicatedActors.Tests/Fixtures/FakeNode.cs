@@ -55,9 +55,6 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
     /// <summary>Whether the commands that handlers send get no answer.</summary>
     public bool LosesCalls { get; set; }
 
-    /// <summary>Whether an operator has the next entry skipped.</summary>
-    public bool SkipsNext { get; set; }
-
     public int Uncommitted => _uncommitted.Count;
 
     /// <summary>The committed entries.</summary>
@@ -189,14 +186,6 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
         var (bytes, command) = _uncommitted.Dequeue();
         var context = new CommandContext(new LogIndex(Log.Count + 1), Term, clock());
         Log.Add(new LogEntry(context.Index, Term, EntryKind.Command, bytes) { Time = clock() });
-        if (SkipsNext)
-        {
-            SkipsNext = false;
-            _machine!.Skip(context, bytes);
-            command?.Fail(new RequestRefusedException("An operator had the command skipped."));
-            return;
-        }
-
         var result = _machine!.Apply(context, bytes);
         onApplied(context);
         if (command is null) return;

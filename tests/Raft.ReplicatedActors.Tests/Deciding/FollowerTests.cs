@@ -1,0 +1,39 @@
+using Akka.Event;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+using Raft.Actors.Watching;
+using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Hosting;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Machine;
+using Xunit;
+
+namespace Raft.ReplicatedActors.Tests.Deciding;
+
+/// <summary>A node that applies what a leader has decided.</summary>
+public sealed class FollowerTests : WorkerTests
+{
+    [Fact]
+    public void A_decision_is_applied_although_an_operator_wants_it_skipped_because_later_ones_build_on_it()
+    {
+        Now(Get("ann").AskAsync(new Add(1)));
+        var group = new GroupId("bank-0");
+        var skipped = CommandId.Of(Node.Log[^1], CommandId.SeedOf(group));
+        Now(Get("ann").AskAsync(new Add(2)));
+        var follower = NewFollower(CatalogOf(name => name));
+        var limits = new CallLimits(new NodeId("n1"), group, TimeSpan.Zero, "", [skipped]);
+        var (calls, hashes) = (new CallGuard(limits, null!, NoLogger.Instance), new ReplicaHashes(version: 1));
+        var state = new GroupState(follower, group, new ChangeLog(0), new StateMachineGuards(calls, hashes, TimeSpan.Zero));
+
+        foreach (var entry in Node.Log) state.Apply(entry);
+
+        Assert.False(state.HasSkipped);
+        Assert.Equal(Bank.Machine.Actors.Single().Record.State.ToArray(), Assert.Single(follower.Actors).Record.State.ToArray());
+    }
+
+    private static ActorCatalog CatalogOf(Func<string, string> placement) =>
+        new ReplicatedActorsOptions { Groups = 1 }.Add<Worker>().PlaceBy<Worker>(placement).ToCatalog();
+
+    private ActorStateMachine NewFollower(ActorCatalog catalog) =>
+        new(catalog, 10, new RecentCommands(0, () => default), (e, _) => throw e, new ActorHost { Group = 0, Runner = Node });
+}
