@@ -41,7 +41,8 @@ internal sealed class ActorStateMachine
         ActorCatalog catalog, int maxActive, RecentCommands recent, Action<Exception, string> onFailure, ActorHost? host = null)
     {
         (_catalog, _maxActive, _onFailure, _host) = (catalog, maxActive, onFailure, host ?? new ActorHost());
-        _store = new ActorStore(catalog, recent) { Placement = new PlacementCheck(catalog, _host.Group) };
+        var placement = new PlacementCheck(catalog, _host.Group) { RunElsewhere = check => _host.Runner.Resume(check) };
+        _store = new ActorStore(catalog, recent) { Placement = placement };
         _applier = new DecisionApplier(_store, catalog);
         _replayed = new ReplayedCalls(_store, catalog, maxActive, _host.Services, onFailure);
     }

@@ -30,6 +30,8 @@ internal sealed class GroupCountGuard(NamedActors actors, IReadOnlyList<RaftGrou
                 await Pause.ForAsync(Interval).ConfigureAwait(false);
         }
 
+        while (!IsDecided && clock.MonotonicClock < _deadline && actors.Catalog.Kinds.Any(kind => kind.HasUnchecked))
+            await Pause.ForAsync(Interval).ConfigureAwait(false);
         if (actors.Count.Mismatch.IsCompleted)
             throw new ActorDefinitionException(
                 $"This process can't use the replicated actors {actors.Name}. "

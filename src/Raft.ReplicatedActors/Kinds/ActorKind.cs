@@ -10,6 +10,7 @@ internal sealed class ActorKind
     private readonly IReadOnlyDictionary<Type, MessageHandler> _byType;
     private readonly Dictionary<string, MessageHandler> _byName;
     private volatile string? _misplaced;
+    private int _unchecked;
 
     private ActorKind(Type actor)
     {
@@ -43,6 +44,9 @@ internal sealed class ActorKind
         set => _misplaced = value;
     }
 
+    /// <summary>Whether the placement of stored actors is still being checked.</summary>
+    public bool HasUnchecked => Volatile.Read(ref _unchecked) > 0;
+
     /// <exception cref="ActorDefinitionException">The class can't be used.</exception>
     public static ActorKind Of<TActor>()
         where TActor : ReplicatedActor
@@ -71,6 +75,8 @@ internal sealed class ActorKind
             Message = UnsafeByteOperations.UnsafeWrap(handler.Encode(codec, message)),
         };
     }
+
+    public void CountUnchecked(int change) => Interlocked.Add(ref _unchecked, change);
 
     /// <summary>Returns the placement key of an actor; null if the kind has no placement.</summary>
     /// <exception cref="ActorRefusedException">The program's function has failed for this name.</exception>

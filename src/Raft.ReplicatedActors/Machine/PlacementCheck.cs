@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
@@ -11,13 +12,29 @@ namespace Raft.ReplicatedActors.Machine;
 /// <param name="group">The number of the group; null to check nothing.</param>
 internal sealed class PlacementCheck(ActorCatalog catalog, int? group)
 {
+    /// <summary>If the program's function is this far behind, further actors are not checked.</summary>
+    private const int MaxUnchecked = 1 << 20;
+
+    private readonly ConcurrentQueue<(ActorKind Kind, string Name)> _unchecked = new();
+    private int _count;
+
+    /// <summary>Runs the program's function away from the turn, so that it can't hold up the log.</summary>
+    public Action<Action> RunElsewhere { get; init; } = static check => check();
+
     /// <summary>The group has got an actor.</summary>
     public void OnStored(string kind, string name)
     {
-        if (catalog.Find(kind) is not { Misplaced: null } known || IsHere(kind, name)) return;
-        known.Misplaced = $"{ActorKey.Of(kind, name)} is stored in group {group}, where this program would not look for it. The "
-            + $"placement of a kind that has actors can't change: restore PlaceBy<{known.Actor.Name}> as it was, and copy the "
-            + "actors to a new kind.";
+        if (group is null || catalog.Find(kind) is not { Misplaced: null } known) return;
+        if (known.Placement is null)
+        {
+            Check(known, name);
+        }
+        else if (Volatile.Read(ref _count) < MaxUnchecked)
+        {
+            known.CountUnchecked(1);
+            _unchecked.Enqueue((known, name));
+            if (Interlocked.Increment(ref _count) == 1) RunElsewhere(CheckAll);
+        }
     }
 
     /// <summary>Says why this node must not handle a message; null if it may.</summary>
@@ -52,6 +69,25 @@ internal sealed class PlacementCheck(ActorCatalog catalog, int? group)
         }
 
         return location;
+    }
+
+    private void CheckAll()
+    {
+        while (_unchecked.TryDequeue(out var actor))
+        {
+            Check(actor.Kind, actor.Name);
+            actor.Kind.CountUnchecked(-1);
+            if (Interlocked.Decrement(ref _count) == 0) return;
+        }
+    }
+
+    private void Check(ActorKind known, string name)
+    {
+        var kind = known.Name;
+        if (known.Misplaced is not null || IsHere(kind, name)) return;
+        known.Misplaced = $"{ActorKey.Of(kind, name)} is stored in group {group}, where this program would not look for it. The "
+            + $"placement of a kind that has actors can't change: restore PlaceBy<{known.Actor.Name}> as it was, and copy the "
+            + "actors to a new kind.";
     }
 
     private bool IsHere(string kind, string name)

@@ -31,6 +31,27 @@ public sealed class FollowerTests : WorkerTests
         Assert.Equal(Bank.Machine.Actors.Single().Record.State.ToArray(), Assert.Single(follower.Actors).Record.State.ToArray());
     }
 
+    [Fact]
+    public void The_function_of_a_placement_runs_beside_the_log_and_still_finds_a_misplaced_actor()
+    {
+        Now(Get("ann").AskAsync(new Add(1)));
+        Now(Get("bob").AskAsync(new Add(1)));
+        var placed = new List<string>();
+        var catalog = CatalogOf(name =>
+        {
+            placed.Add(name);
+            return name == "ann" ? name : throw new FormatException();
+        });
+        var (follower, kind) = (NewFollower(catalog), catalog.Kinds.Single());
+
+        foreach (var entry in Node.Log) follower.Apply(new CommandContext(entry.Index, entry.Term), entry.Command);
+
+        Assert.Equal((2, 0, true), (follower.Actors.Count(), placed.Count, kind.HasUnchecked));
+        Node.Run();
+        Assert.False(kind.HasUnchecked);
+        Assert.StartsWith("Worker/bob is stored in group 0", kind.Misplaced, StringComparison.Ordinal);
+    }
+
     private static ActorCatalog CatalogOf(Func<string, string> placement) =>
         new ReplicatedActorsOptions { Groups = 1 }.Add<Worker>().PlaceBy<Worker>(placement).ToCatalog();
 
