@@ -13,12 +13,14 @@ namespace Raft.ReplicatedActors.Hosting;
 /// <param name="client">Sends commands to actors.</param>
 /// <param name="receivers">The receivers of effects, by the name of the effect.</param>
 /// <param name="services">The application's services.</param>
+/// <param name="shares">Limits the deliveries to an actor that is stuck.</param>
 /// <param name="onLost">Called when an actor refuses a message that nobody gets back, with the message and the reason.</param>
 internal sealed class ActorEffects(
     ActorCatalog catalog,
     ActorClient client,
     IReadOnlyDictionary<string, EffectReceiver> receivers,
     IServiceProvider services,
+    DeliveryShares shares,
     Action<Call, string> onLost)
 {
     /// <summary>Delivers an effect of a group.</summary>
@@ -32,16 +34,20 @@ internal sealed class ActorEffects(
 
     private Task DeliverAsync(int group, Effect effect, ActorEffect parsed, CancellationToken cancellationToken)
     {
-        if (catalog.CommandOf(group, effect) is { } command) return SendAsync(command, cancellationToken);
+        if (catalog.CommandOf(group, effect) is { } command) return SendAsync(group, command, cancellationToken);
         return receivers.TryGetValue(parsed.Emitted, out var receiver)
             ? receiver.Deliver(services, catalog.Codec, parsed.Payload.Memory, effect.Id, cancellationToken)
             : throw new ActorDefinitionException(
                 $"Nobody receives the effect {parsed.Emitted}: call Deliver<{parsed.Emitted}>(…) in WithReplicatedActors.");
     }
 
-    private async Task SendAsync(ActorCommand command, CancellationToken cancellationToken)
+    private async Task SendAsync(int group, ActorCommand command, CancellationToken cancellationToken)
     {
-        var outcome = await client.SendAsync(command, cancellationToken).ConfigureAwait(false);
+        // A release does not wait for the actor that it names, so it says nothing about that actor.
+        var actor = ActorKey.Of(command.Call.Kind, command.Call.Name);
+        var outcome = await (command.Call.Released.Count > 0
+            ? client.SendAsync(command, cancellationToken)
+            : shares.SendAsync(group, actor, stop => client.SendAsync(command, stop), cancellationToken)).ConfigureAwait(false);
         var isDone = outcome.OutcomeCase == Outcome.OutcomeOneofCase.Result;
         if (!isDone && command.Call.IfRefused is null) onLost(command.Call, outcome.Refused + outcome.Failed);
     }

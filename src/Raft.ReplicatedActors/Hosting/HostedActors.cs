@@ -66,11 +66,13 @@ internal sealed class HostedActors : IExtension
             await new GroupCountGuard(actors, groups, _system.Scheduler).RequireAsync().ConfigureAwait(false);
             _ = StopOnMismatchAsync(actors, log, services.GetService<IHostApplicationLifetime>());
             _ = ObserveAsync(client.StartAsync(), actors.Name, log);
+            var share = Math.Max(1, groups[0].Settings.MaxEffectsInProgress / DeliveryShares.PerGroup);
             var effects = new ActorEffects(
                 actors.Catalog,
                 client,
                 actors.Receivers,
                 services,
+                new DeliveryShares(share, time => Pause.ForAsync(time)),
                 (call, why) => ActorLog.MessageLost(log, ActorKey.Of(call.Kind, call.Name), call.Type, why));
             foreach (var (number, group) in groups.Index())
             {

@@ -66,7 +66,12 @@ internal sealed class Bank : IRaftClient
         Inspector = new ActorInspector(
             _catalog, [group], [this], _ => Task.FromResult<IReadOnlyList<ProcessCalls>>([_meter.Report()]));
         _delivery = new ActorEffects(
-            _catalog, client, options.Receivers, services: null!, (call, why) => Lost.Add($"{call.Type}: {why}"));
+            _catalog,
+            client,
+            options.Receivers,
+            services: null!,
+            new DeliveryShares(share: int.MaxValue, _ => Task.CompletedTask),
+            (call, why) => Lost.Add($"{call.Type}: {why}"));
         Actors = client;
     }
 
