@@ -42,6 +42,9 @@ internal sealed class DecidingTerm(
     public int MaxDecisionBytes => settings.MaxEntryBytes;
 
     /// <inheritdoc/>
+    public long MaxStateBytes => settings.MaxStateBytes;
+
+    /// <inheritdoc/>
     public DecisionReaders Readers { get; private set; } = begin.Readers;
 
     /// <summary>Whether the state machine works on commands.</summary>

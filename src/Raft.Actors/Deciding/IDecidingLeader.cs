@@ -20,6 +20,9 @@ internal interface IDecidingLeader
     /// <summary>Maximum size of one decision or entry in bytes.</summary>
     int MaxDecisionBytes { get; }
 
+    /// <summary>The quota of the state in bytes; 0 for none. The leader checks it only for the commands of clients.</summary>
+    long MaxStateBytes { get; }
+
     /// <summary>Whether the other members can read decisions.</summary>
     DecisionReaders Readers { get; }
 

@@ -51,7 +51,9 @@ internal sealed class ActivationTimer(Decider decider, TimerChange change)
 
     private void Tick()
     {
-        if (decider.Submit(change.Call!, command: null, timer: this) is null) Await();
+        var call = change.Call!;
+        var lacksSpace = decider.IsFull && !decider.Place.Catalog.FreesSpace(call.Kind, call.Type);
+        if (lacksSpace || decider.Submit(call, command: null, timer: this) is null) Await();
     }
 
     private void Stop()

@@ -76,7 +76,7 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     /// <summary>Once the job has ended: its part of the decision.</summary>
     public ActorChange Change { get; private set; } = null!;
 
-    /// <summary>Once the job has ended: the actor, without its reminders; null if it does not exist.</summary>
+    /// <summary>Once the job has ended: the actor, whose reminders serve only to count; null if it does not exist.</summary>
     public ActorRecord? After { get; private set; }
 
     /// <summary>Whether the actor's next handler must wait until this job's decision is applied.</summary>
@@ -121,11 +121,12 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     {
         Outcome = handled.Outcome;
         Change = handled.Change ?? Changes.None(this, endsReminder: isHandled);
+        var state = handled.Change is null ? Before.GetValueOrDefault().State : handled.State;
         After = Change.StateCase switch
         {
             ActorChange.StateOneofCase.None => Before,
             ActorChange.StateOneofCase.IsDeleted => null,
-            _ => new ActorRecord(handled.Change is null ? Before!.Value.State : handled.State, Reminders: null)
+            _ => new ActorRecord(state, DatedReminders.After(this, Change))
             {
                 Revision = Change.BaseRevision + 1,
             },

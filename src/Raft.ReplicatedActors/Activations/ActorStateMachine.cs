@@ -79,7 +79,7 @@ internal sealed class ActorStateMachine
 
     /// <summary>A handler must declare that it frees space: once it has called others, it is too late to refuse.</summary>
     public bool NeedsSpace(ReadOnlyMemory<byte> command) => Entries.ParseCommand(command)?.Call is { Released.Count: 0 } call
-        && _catalog.Find(call.Kind)?.Find(call.Type) is not { FreesSpace: true };
+        && !_catalog.FreesSpace(call.Kind, call.Type);
 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)

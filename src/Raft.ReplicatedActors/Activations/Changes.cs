@@ -29,6 +29,7 @@ internal static class Changes
         for (var i = 0; i < actions?.Count; i++) Add(job, change, actions[i]);
         if (actions?.Count > 0) change.Events = job.Place.Catalog.Events.Write(job.Place.Catalog.Codec, actions);
         if (!change.IsDeleted) RequireRoom(job, state);
+        if (!change.IsDeleted && actions?.Count > 0) DatedReminders.RequireRoom(job, change);
         var isRevised = actions?.Count > (job.TimerChanges?.Count ?? 0) || change.Fired.Length > 0;
         if (!change.IsDeleted) SetState(job, change, state, isRevised);
         if (state.Length > MaxBytes || (actions?.Count > 0 && change.CalculateSize() > MaxBytes)) throw TooLarge(job);

@@ -1,3 +1,4 @@
+using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Activations;
@@ -5,6 +6,9 @@ namespace Raft.ReplicatedActors.Activations;
 /// <summary>Writes down reminders with a date as steps of a decision.</summary>
 internal static class DatedReminders
 {
+    /// <summary>The number of such reminders of one actor. Each change of one costs every node a copy of the list.</summary>
+    public const int MaxPerActor = 1000;
+
     private static readonly long LastDate = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
     /// <summary>The date is rounded up, so that the reminder never comes early.</summary>
@@ -24,6 +28,32 @@ internal static class DatedReminders
                 Message = call.Message,
             },
         };
+    }
+
+    /// <summary>Returns reminders among which are all those with a date that an actor has after a change.</summary>
+    public static IReadOnlyList<Reminder>? After(ActorJob job, ActorChange change)
+    {
+        var before = job.Before?.Reminders;
+        if (change.Fired.Length == 0 && change.Steps.Count == 0) return before;
+        if (before is null && change.Steps.All(step => step.RemindAt is null)) return null;
+        var dated = (before ?? []).Where(one => one.Dated is not null).ToDictionary(one => one.Name, StringComparer.Ordinal);
+        dated.Remove(change.Fired);
+        foreach (var step in change.Steps)
+        {
+            if (step.RemindAt is { } set) dated[set.Name] = new Reminder(set.Name, Guid.Empty, Due: null) { Dated = set };
+            else dated.Remove(step.Remind?.Reminder ?? step.CancelReminder);
+        }
+
+        return [.. dated.Values];
+    }
+
+    /// <exception cref="ActorDefinitionException">The change leaves the actor too many.</exception>
+    public static void RequireRoom(ActorJob job, ActorChange change)
+    {
+        if (change.Steps.Any(step => step.RemindAt is not null) && After(job, change)!.Count > MaxPerActor)
+            throw new ActorDefinitionException(
+                $"{job.Call.Type} would give {job.Call.Kind} more than {MaxPerActor} reminders with a date or a period; its "
+                + "state is unchanged. Keep the dates in the state, with one reminder for the next.");
     }
 
     /// <summary>

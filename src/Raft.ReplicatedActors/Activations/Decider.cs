@@ -54,6 +54,9 @@ internal sealed class Decider
     /// <summary>The newest result of <see cref="UtcNow"/>, in ticks.</summary>
     public long Date { get; private set; }
 
+    /// <summary>Whether the group exceeds its quota. Ticks and reminders with a date pass no other check of that.</summary>
+    public bool IsFull => _leader.MaxStateBytes > 0 && _store.Bytes > _leader.MaxStateBytes;
+
     public long NextNumber() => ++_jobs;
 
     /// <summary>Returns the date, which stands still while the clock is behind one that a handler has seen.</summary>

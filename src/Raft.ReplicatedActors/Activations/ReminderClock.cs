@@ -75,6 +75,7 @@ internal sealed class ReminderClock(Decider decider, StoredActors actors)
         var (now, date) = (Now, decider.UtcNow().ToUnixTimeMilliseconds());
         var room = Math.Min(Window - _underWay.Values.Count(at => now - at < Patience), MaxUnderWay - _underWay.Count);
         var (fired, wait, isAnyDue) = (new List<string>(), (TimeSpan?)null, false);
+        var isFull = decider.IsFull;
         foreach (var (due, key) in actors.Due.All)
         {
             if (due > date)
@@ -86,18 +87,22 @@ internal sealed class ReminderClock(Decider decider, StoredActors actors)
             (wait, isAnyDue) = (Patience, true);
             if (_underWay.ContainsKey(key) || (_putOff.TryGetValue(key, out var last) && now - last.At < Patience)) continue;
             if (fired.Count >= room) break;
-            fired.Add(key);
+            if (!isFull || DueOf(key, date, isFull).Any()) fired.Add(key);
         }
 
         if (!isAnyDue) _putOff.Clear();
         if (wait is { } time) Arm(now, time);
-        foreach (var key in fired) Fire(key, date);
+        foreach (var key in fired) Fire(key, date, isFull);
     }
 
+    /// <summary>Above the quota, only reminders that free space are due.</summary>
+    private IEnumerable<Reminder> DueOf(string key, long date, bool isFull) => actors.Find(key)!.Value.Reminders!.Where(one =>
+        one.Dated?.Due <= date && (!isFull || decider.Place.Catalog.FreesSpace(ActorKey.Parse(key).Kind, one.Dated.Type)));
+
     /// <summary>After a reminder that was put off, the actor's others get their turn.</summary>
-    private void Fire(string key, long date)
+    private void Fire(string key, long date, bool isFull)
     {
-        var due = actors.Find(key)!.Value.Reminders!.Where(one => one.Dated?.Due <= date).OrderBy(one => one.Dated!.Due).ToList();
+        var due = DueOf(key, date, isFull).OrderBy(one => one.Dated!.Due).ToList();
         var after = _putOff.Remove(key, out var last) ? due.FindIndex(one => one.Effect == last.Reminder) : -1;
         var (reminder, (kind, name)) = (due[(after + 1) % due.Count], ActorKey.Parse(key));
         var call = new Call

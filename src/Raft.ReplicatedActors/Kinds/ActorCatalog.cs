@@ -61,6 +61,9 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
     /// <summary>Returns a kind by its name in the log; null if this program does not have it.</summary>
     public ActorKind? Find(string name) => _byName.GetValueOrDefault(name);
 
+    /// <summary>Whether a command may run in a group that exceeds its quota.</summary>
+    public bool FreesSpace(string kind, string type) => Find(kind)?.Find(type) is { FreesSpace: true };
+
     /// <summary>Returns the handler of a message that a group of this version knows; null if there is none.</summary>
     public (ActorKind Kind, MessageHandler Handler)? FindHandler(Call call, bool isCommand, int groupVersion) =>
         Find(call.Kind) is { } kind && kind.Find(call.Type) is { } handler

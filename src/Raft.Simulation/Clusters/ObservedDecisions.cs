@@ -51,6 +51,8 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
 
         public int MaxDecisionBytes => leader.MaxDecisionBytes;
 
+        public long MaxStateBytes => leader.MaxStateBytes;
+
         public DecisionReaders Readers => leader.Readers;
 
         public void Append(ReadOnlyMemory<byte> entry)

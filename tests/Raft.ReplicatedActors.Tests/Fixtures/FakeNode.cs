@@ -42,6 +42,8 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public int MaxDecisionBytes { get; set; } = 384 << 10;
 
+    public long MaxStateBytes { get; set; }
+
     public DecisionReaders Readers { get; set; } = DecisionReaders.All;
 
     /// <summary>Whether entries wait for <see cref="Commit"/>.</summary>

@@ -14,6 +14,11 @@ public sealed record Silence(string Name) : ICommand;
 
 public sealed record Ring(string Sound) : ICommand;
 
+[FreesSpace]
+public sealed record Hush : ICommand;
+
+public sealed record HushAt(DateTimeOffset Date) : ICommand;
+
 public sealed record Forward(string To, string Sound) : ICommand;
 
 public sealed record GetRung : IQuery<string[]>;
@@ -38,6 +43,10 @@ public sealed class Alarm : ReplicatedActor<AlarmState>
     public void Handle(RingAfter set, ActorContext context) => context.Remind(set.Name, set.Delay, new Ring(set.Sound));
 
     public void Handle(TickEvery set, ActorContext context) => context.StartTimer(set.Name, set.Period, new Ring(set.Sound));
+
+    public void Handle(HushAt set, ActorContext context) => context.RemindAt("hush", set.Date, new Hush());
+
+    public void Handle(Hush hush) => State = new AlarmState();
 
     public void Handle(Forward forward, ActorContext context) =>
         context.Tell<Alarm>(forward.To, new Ring(forward.Sound), ifRefused: new Ring("back"));

@@ -15,6 +15,43 @@ public sealed class DatedReminderTests : IDisposable
     public void Dispose() => _bank.Dispose();
 
     [Fact]
+    public async Task A_reminder_beyond_the_limit_fails_its_command_also_on_uncommitted_state()
+    {
+        await _bank.TellAsync(new RingEvery("0", Ten));
+        _bank.Node.HoldsCommits = true;
+        Task[] calls =
+        [
+            .. Enumerable.Range(0, DatedReminders.MaxPerActor + 1).Select(i => _bank.TellAsync(new RingEvery($"{i}", Ten))),
+            _bank.TellAsync(new Silence("0")),
+            _bank.TellAsync(new RingEvery("next", Ten)),
+        ];
+
+        _bank.Node.Commit();
+
+        Assert.Equal([DatedReminders.MaxPerActor], calls.Index().Where(call => call.Item.IsFaulted).Select(call => call.Index));
+        var failed = await Assert.ThrowsAsync<ActorFailedException>(() => calls[DatedReminders.MaxPerActor]);
+        Assert.Contains("more than 1000 reminders", failed.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Above_the_quota_ticks_and_reminders_wait_unless_they_free_space()
+    {
+        await _bank.TellAsync(new TickEvery("tick", Ten, "tick"));
+        await _bank.TellAsync(new RingAt("bell", Start + Ten));
+        await _bank.TellAsync(new Ring("old"), "b");
+        await _bank.TellAsync(new RingAt("bell", Start + (Ten / 2)), "b");
+        await _bank.TellAsync(new HushAt(Start + Ten), "b");
+        _bank.Node.MaxStateBytes = 1;
+
+        _bank.At(10);
+
+        Assert.Empty((await _bank.RungAsync()).Concat(await _bank.RungAsync("b")));
+        _bank.Node.MaxStateBytes = 0;
+        _bank.At(20);
+        Assert.Equal(["ring 20", "tick 20"], (await _bank.RungAsync()).Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
     public async Task A_reminder_months_ahead_fires_once_at_its_date_and_writes_nothing_until_then()
     {
         const double Due = 200 * 86_400;
