@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Text.Json.Serialization;
 using Raft.ReplicatedActors.Inspection;
 
 namespace Raft.Actors.AspNetCore.Answers;
@@ -10,9 +11,23 @@ internal sealed record KindsAnswer(
     IReadOnlyList<BusyActorAnswer> Busiest,
     [property: Description("The nodes whose processes have reported their calls.")] IReadOnlyList<string> Processes)
 {
+    [Description("The groups whose upgrade from db5aba17 is not over in this process; absent if there are none.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<UnswitchedGroupAnswer>? Unswitched { get; init; }
+
     public static KindsAnswer Of(ActorsOverview overview) =>
-        new([.. overview.Kinds.Select(KindAnswer.Of)], [.. overview.Busiest.Select(BusyActorAnswer.Of)], overview.Processes);
+        new([.. overview.Kinds.Select(KindAnswer.Of)], [.. overview.Busiest.Select(BusyActorAnswer.Of)], overview.Processes)
+        {
+            Unswitched = overview.Unswitched.Count == 0
+                ? null
+                : [.. overview.Unswitched.Select(group => new UnswitchedGroupAnswer(group.Key, group.Value))],
+        };
 }
+
+/// <summary>A group in which every node still runs the handlers.</summary>
+internal sealed record UnswitchedGroupAnswer(
+    string Group,
+    [property: Description("The members that hold it up; empty unless this process leads it.")] IReadOnlyList<string> WaitsFor);
 
 /// <summary>A kind of replicated actors.</summary>
 internal sealed record KindAnswer(

@@ -45,7 +45,7 @@ internal sealed class CommandDecider(IDecidingStateMachine machine, IActorRef re
         {
             case DecideCommands decide: _term!.OnAdmitted(decide.Commands); return true;
             case BeginDeciding begin: _term = new DecidingTerm(machine, _state, _turns, settings, begin); return true;
-            case ReadersChanged changed: _term!.OnReaders(changed.Readers); return true;
+            case ReadersChanged changed: _term!.OnReaders(changed); return true;
             case EndDeciding: EndTerm(); return true;
             case SnapshotTaken taken: OnSnapshotTaken(taken.Index); return true;
             case SnapshotRefused: _turns.Schedule(settings.SnapshotRetryPause, RequestSnapshot); return true;

@@ -9,11 +9,14 @@ namespace Raft.Actors.Deciding;
 /// <param name="LogTime">The log time at the election.</param>
 /// <param name="ElectedAt">The monotonic clock at the election.</param>
 /// <param name="Readers">Whether the other members can read decisions.</param>
-internal sealed record BeginDeciding(Term Term, ClusterId Cluster, TimeSpan LogTime, TimeSpan ElectedAt, DecisionReaders Readers);
+/// <param name="NonReaders">Those that are not known to.</param>
+internal sealed record BeginDeciding(
+    Term Term, ClusterId Cluster, TimeSpan LogTime, TimeSpan ElectedAt, DecisionReaders Readers, NodeId[] NonReaders);
 
 /// <summary>The leader knows more about the other members.</summary>
 /// <param name="Readers">Whether they can read decisions.</param>
-internal sealed record ReadersChanged(DecisionReaders Readers);
+/// <param name="NonReaders">Those that are not known to.</param>
+internal sealed record ReadersChanged(DecisionReaders Readers, NodeId[] NonReaders);
 
 /// <summary>The leader has stepped down, and has answered the clients of all commands that are not in its log.</summary>
 internal sealed record EndDeciding

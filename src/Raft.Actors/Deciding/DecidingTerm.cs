@@ -47,13 +47,17 @@ internal sealed class DecidingTerm(
     /// <inheritdoc/>
     public DecisionReaders Readers { get; private set; } = begin.Readers;
 
+    /// <inheritdoc/>
+    public IReadOnlyList<NodeId> NonReaders { get; private set; } = begin.NonReaders;
+
     /// <summary>Whether the state machine works on commands.</summary>
     public bool IsWorking => _undecided.Count > 0;
 
-    public void OnReaders(DecisionReaders readers)
+    public void OnReaders(ReadersChanged changed)
     {
-        Readers = readers;
-        if (_hasBegun) machine.OnReadersChanged();
+        var isNews = Readers != changed.Readers;
+        (Readers, NonReaders) = (changed.Readers, changed.NonReaders);
+        if (_hasBegun && isNews) machine.OnReadersChanged();
     }
 
     public void OnAdmitted(IReadOnlyList<AdmittedCommand> commands)

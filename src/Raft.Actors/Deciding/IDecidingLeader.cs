@@ -26,6 +26,9 @@ internal interface IDecidingLeader
     /// <summary>Whether the other members can read decisions.</summary>
     DecisionReaders Readers { get; }
 
+    /// <summary>The members that can't, or have not said so in this term.</summary>
+    IReadOnlyList<NodeId> NonReaders { get; }
+
     /// <summary>Appends a command that has neither a client nor an origin.</summary>
     void Append(ReadOnlyMemory<byte> entry);
 }

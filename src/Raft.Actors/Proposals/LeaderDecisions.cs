@@ -24,6 +24,7 @@ internal sealed class LeaderDecisions
     private readonly Queue<Decided> _decided = new();
     private List<AdmittedCommand> _admitted = [];
     private DecisionReaders _readers;
+    private NodeId[] _nonReaders;
     private long _tickets;
     private bool _hasEnded;
 
@@ -33,9 +34,9 @@ internal sealed class LeaderDecisions
     {
         (_node, _leader, _queue, _machine, _transfer) = (node, leader, queue, machine, transfer);
         queue.Decide = OnAdmitted;
-        _readers = Readers();
+        (_readers, _nonReaders) = (Readers(), NonReaders());
         var now = node.Now;
-        machine.TellDecider(new BeginDeciding(leader.Term, cluster, leader.Clock.At(now), now, _readers));
+        machine.TellDecider(new BeginDeciding(leader.Term, cluster, leader.Clock.At(now), now, _readers, _nonReaders));
     }
 
     /// <summary>The number of commands that have neither a decision nor a reply yet.</summary>
@@ -53,8 +54,9 @@ internal sealed class LeaderDecisions
     /// <summary>Tells the state machine if the members, or what they read, have changed.</summary>
     public void CheckReaders()
     {
-        var readers = Readers();
-        if (readers != _readers) _machine.TellDecider(new ReadersChanged(_readers = readers));
+        var (readers, nonReaders) = (Readers(), NonReaders());
+        if (readers != _readers || !nonReaders.SequenceEqual(_nonReaders))
+            _machine.TellDecider(new ReadersChanged(_readers = readers, _nonReaders = nonReaders));
     }
 
     /// <summary>A decision of an earlier term rests on a state that other leaders may have changed since.</summary>
@@ -124,6 +126,9 @@ internal sealed class LeaderDecisions
 
         replies?.Send();
     }
+
+    private NodeId[] NonReaders() =>
+        [.. _leader.Followers.Where(one => one.Value is { Removed: null, ReadsDecisions: not true }).Select(one => one.Key)];
 
     private DecisionReaders Readers()
     {

@@ -34,6 +34,12 @@ internal static class KindsText
             Row(kind.Kind, "commands", kind.Commands), Row(kind.Kind, "queries", kind.Queries),
         ]));
         output.WriteLine($"since the start of {string.Join(", ", answer.Processes)}");
+        foreach (var (group, members) in answer.Unswitched ?? [])
+        {
+            var why = members.Count == 0 ? "its leader knows for whom it waits" : $"it waits for {string.Join(", ", members)}";
+            output.WriteLine(Terminal.Printable($"{group} has not switched from db5aba17: {why}"));
+        }
+
         if (answer.Busiest.Count == 0) return;
         output.WriteLine();
         Terminal.WriteTable(output, BusyHeadings, answer.Busiest.Select(actor => new TableRow(

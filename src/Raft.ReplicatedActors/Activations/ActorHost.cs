@@ -24,6 +24,9 @@ internal sealed record ActorHost
     /// <summary>Learns that a group with commands of an earlier release has applied the switch: its upgrade is over.</summary>
     public Action OnSwitched { get; init; } = () => { };
 
+    /// <summary>Learns, once in a leader's term, which members hold up the switch.</summary>
+    public Action<IReadOnlyList<string>> OnSwitchWaits { get; init; } = _ => { };
+
     /// <summary>Returns what sends the calls of handlers. It is called for each, from any thread.</summary>
     public Func<IActorCalls> Calls { get; init; } = () => throw new ActorDefinitionException("No other actors are hosted here.");
 

@@ -117,7 +117,7 @@ internal sealed class ActorStateMachine
         IMessage answer = parsed.QueryCase switch
         {
             ActorQuery.QueryOneofCase.Call => _replayed.Ask(parsed.Call),
-            ActorQuery.QueryOneofCase.Overview => reports.Overview(),
+            ActorQuery.QueryOneofCase.Overview => reports.Overview(_store.IsSwitched, _term?.Gate.WaitsFor ?? []),
             ActorQuery.QueryOneofCase.List => reports.List(parsed.List),
             ActorQuery.QueryOneofCase.Describe => reports.Describe(parsed.Describe, _store.Version, _node?.Place.Turns.UtcNow),
             ActorQuery.QueryOneofCase.Poll => _store.Events.Read(parsed.Poll),
@@ -188,6 +188,7 @@ internal sealed class ActorStateMachine
     public void EndTerm()
     {
         _term?.Decider.End();
+        _term?.Gate.End();
         _term = null;
     }
 

@@ -14,12 +14,20 @@ namespace Raft.ReplicatedActors.Activations;
 /// <param name="decider">Decides.</param>
 internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Decider decider)
 {
+    /// <summary>The time that members have to answer a new leader before it says that it waits for them.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
     /// <summary>The commands that wait for an entry of the gate. The leader's limit of pending proposals bounds them.</summary>
     private readonly Queue<IUndecidedCommand> _held = new();
 
     /// <summary>The version that the group has after that entry; null if none is under way.</summary>
     private int? _awaited;
     private bool _hasPassed;
+    private IDisposable? _report;
+
+    /// <summary>The members that hold up the switch.</summary>
+    public IReadOnlyList<string> WaitsFor =>
+        store.IsSwitched ? [] : [.. leader.NonReaders.Select(node => node.Value).Order(StringComparer.Ordinal)];
 
     public void Admit(IUndecidedCommand command)
     {
@@ -44,6 +52,7 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
     {
         if (store.IsSwitched || _awaited is not null) return;
         var isNew = store.Version == 0;
+        if (!isNew && leader.Readers is not DecisionReaders.All) _report ??= decider.Place.Turns.Schedule(Patience, Report);
         if (isNew && (first is null || _hasPassed || leader.Readers == DecisionReaders.SomeCannot)) return;
         if (!isNew && leader.Readers != DecisionReaders.All) return;
         _awaited = 1;
@@ -61,6 +70,14 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
     {
         if (_awaited is null) Review();
         else if (store.IsSwitched && store.Version >= _awaited) Open();
+    }
+
+    /// <summary>The term is over.</summary>
+    public void End() => _report?.Dispose();
+
+    private void Report()
+    {
+        if (WaitsFor is { Count: > 0 } members) decider.Place.Host.OnSwitchWaits(members);
     }
 
     private void Open()

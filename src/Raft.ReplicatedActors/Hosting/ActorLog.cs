@@ -24,6 +24,12 @@ internal static partial class ActorLog
         "The actors of {Group} have switched: only the leader runs their handlers, and earlier releases can't run this group.")]
     public static partial void Switched(ILogger log, string group);
 
+    [LoggerMessage(
+        5,
+        LogLevel.Warning,
+        "The actors of {Group} run as in db5aba17 until these members answer with this release, or are removed: {Members}")]
+    public static partial void SwitchWaits(ILogger log, string group, IReadOnlyList<string> members);
+
     [LoggerMessage(40, LogLevel.Warning, "This process can't use {Folder} to note a handler that ends it: {Why}")]
     public static partial void NoMarker(ILogger log, string folder, string why);
 

@@ -92,6 +92,7 @@ public static class ReplicatedActorsExtensions
             NotesAttempts = true,
             OnLost = (call, why) => ActorLog.MessageLost(log, ActorKey.Of(call.Kind, call.Name), call.Type, why),
             OnSwitched = () => ActorLog.Switched(log, actors.Groups.ElementAt(group)),
+            OnSwitchWaits = members => ActorLog.SwitchWaits(log, actors.Groups.ElementAt(group), members),
             Calls = () => HostedActors.Get(system).GetCalls(actors.Name),
             Hold = actors.Holds[group],
             Services = services,

@@ -64,7 +64,11 @@ public sealed class ActorInspector
                     .ThenBy(actor => actor.Name, StringComparer.Ordinal)
                     .Take(MaxBusiest),
             ],
-            [.. processes.Select(process => process.Node).Order(StringComparer.Ordinal)]);
+            [.. processes.Select(process => process.Node).Order(StringComparer.Ordinal)])
+        {
+            Unswitched = groups.Index().Where(group => !group.Item.IsSwitched).ToDictionary(
+                group => _names[group.Index], IReadOnlyList<string> (group) => [.. group.Item.WaitsFor], StringComparer.Ordinal),
+        };
     }
 
     /// <summary>Lists actors of a kind by their names, as this process's nodes see them.</summary>

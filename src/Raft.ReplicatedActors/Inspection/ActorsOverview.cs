@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Inspection;
@@ -7,7 +8,15 @@ namespace Raft.ReplicatedActors.Inspection;
 /// <param name="Busiest">The actors with the most commands in the last minute, the busiest first; at most 10.</param>
 /// <param name="Processes">The nodes whose processes have reported their calls.</param>
 public sealed record ActorsOverview(
-    IReadOnlyList<KindOverview> Kinds, IReadOnlyList<BusyActor> Busiest, IReadOnlyList<string> Processes);
+    IReadOnlyList<KindOverview> Kinds, IReadOnlyList<BusyActor> Busiest, IReadOnlyList<string> Processes)
+{
+    /// <summary>
+    /// The groups in which this process's node still runs every handler, because their upgrade from db5aba17 is not over. If the
+    /// node leads a group, the value has the members that hold it up.
+    /// </summary>
+    public IReadOnlyDictionary<string, IReadOnlyList<string>> Unswitched { get; init; } =
+        ReadOnlyDictionary<string, IReadOnlyList<string>>.Empty;
+}
 
 /// <summary>A kind of actors.</summary>
 /// <param name="Name">The name of the actors' class, or its <see cref="StoredNameAttribute"/>.</param>

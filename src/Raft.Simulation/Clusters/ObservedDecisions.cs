@@ -55,6 +55,8 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
 
         public DecisionReaders Readers => leader.Readers;
 
+        public IReadOnlyList<NodeId> NonReaders => leader.NonReaders;
+
         public void Append(ReadOnlyMemory<byte> entry)
         {
             OnDecided(origin: null, entry);

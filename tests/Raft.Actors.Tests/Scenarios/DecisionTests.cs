@@ -246,6 +246,7 @@ public sealed class DecisionTests : DecidingScenario
 
         N2.Sends(accepted with { ReadsDecisions = true });
         Assert.Equal([Begin], Calls);
+        Assert.Equal([N3.Id], Decider.Leader.NonReaders);
         N3.Sends(accepted with { From = N3.Id });
         N3.Sends(accepted with { From = N3.Id, ReadsDecisions = true });
 

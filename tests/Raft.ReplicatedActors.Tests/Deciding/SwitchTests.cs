@@ -46,6 +46,26 @@ public sealed class SwitchTests : WorkerTests
     }
 
     [Fact]
+    public void The_operator_learns_once_in_a_term_who_holds_up_the_switch_and_can_ask_until_it_is_done()
+    {
+        for (var i = 0; i < 2; i++)
+        {
+            Now(Get("ann").AskAsync(new Add(1)));
+            Pass(CommandGate.Patience);
+        }
+
+        Assert.Equal(["n3"], Bank.Awaited);
+        Assert.Equal(["n3"], Now(Bank.Inspector.GetOverviewAsync()).Unswitched["accounts-0"]);
+
+        Node.FailOver();
+        Learn(DecisionReaders.All);
+        Pass(CommandGate.Patience);
+
+        Assert.Single(Bank.Awaited);
+        Assert.Empty(Now(Bank.Inspector.GetOverviewAsync()).Unswitched);
+    }
+
+    [Fact]
     public void A_new_group_does_not_wait_for_a_member_that_is_silent()
     {
         Node.Readers = DecisionReaders.Unknown;

@@ -57,6 +57,7 @@ internal sealed class Bank : IRaftClient
             HandlerTimeout = options.HandlerTimeout,
             NotesAttempts = notesAttempts,
             OnSwitched = () => Switches++,
+            OnSwitchWaits = Awaited.AddRange,
             OnLost = (call, why) => Lost.Add($"{call.Type}: {why}"),
         };
         Machine = NewMachine();
@@ -92,6 +93,9 @@ internal sealed class Bank : IRaftClient
 
     /// <summary>The refused messages that nobody got back.</summary>
     public List<string> Lost { get; } = [];
+
+    /// <summary>The members of which the leader has said that they hold up the switch.</summary>
+    public List<string> Awaited { get; } = [];
 
     public int Switches { get; private set; }
 

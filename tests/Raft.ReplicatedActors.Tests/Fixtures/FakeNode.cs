@@ -46,6 +46,8 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public DecisionReaders Readers { get; set; } = DecisionReaders.All;
 
+    public IReadOnlyList<NodeId> NonReaders => Readers == DecisionReaders.All ? [] : [new NodeId("n3")];
+
     /// <summary>Whether entries wait for <see cref="Commit"/>.</summary>
     public bool HoldsCommits { get; set; }
 
