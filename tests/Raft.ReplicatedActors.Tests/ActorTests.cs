@@ -146,17 +146,6 @@ public class ActorTests : IDisposable
         Assert.Equal((16, 0), (await _bank.BalanceOfAsync("ann"), await _bank.BalanceOfAsync("bob")));
     }
 
-    /// <summary>The bank delivers each message twice.</summary>
-    [Fact]
-    public async Task A_message_that_an_operator_has_skipped_comes_back_and_its_repetition_reaches_no_handler()
-    {
-        await _bank["ann"].AskAsync(new Deposit(10));
-        await _bank["ann"].AskAsync(new Transfer("bob", 3));
-        _bank.SkipsNext = true;
-        await _bank.DeliverAsync();
-        Assert.Equal((10, 0), (await _bank.BalanceOfAsync("ann"), await _bank.BalanceOfAsync("bob")));
-    }
-
     [Fact]
     public async Task A_reminder_comes_at_its_time_also_after_a_restart()
     {

@@ -104,6 +104,18 @@ public sealed class SwitchTests : WorkerTests
         Assert.Equal((19, 4), (await Bank.BalanceOfAsync("ann"), await Bank.BalanceOfAsync("bob")));
     }
 
+    /// <summary>This bank has not switched, and delivers each message twice.</summary>
+    [Fact]
+    public async Task A_message_that_an_operator_has_skipped_comes_back_and_its_repetition_reaches_no_handler()
+    {
+        using var bank = new Bank();
+        await bank["ann"].AskAsync(new Deposit(10));
+        await bank["ann"].AskAsync(new Transfer("bob", 3));
+        bank.SkipsNext = true;
+        await bank.DeliverAsync();
+        Assert.Equal((10, 0), (await bank.BalanceOfAsync("ann"), await bank.BalanceOfAsync("bob")));
+    }
+
     /// <summary>It stops at a version above its own, in an entry with its number of groups and in a snapshot.</summary>
     [Fact]
     public void The_switch_and_later_snapshots_stop_an_earlier_release()
