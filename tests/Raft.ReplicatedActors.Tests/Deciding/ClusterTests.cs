@@ -75,7 +75,9 @@ public sealed class ClusterTests
         await host.StartAsync();
         var actors = host.Services.GetRequiredService<IActorClient>();
         var groups = RaftGroups.Get(host.Services.GetRequiredService<ActorSystem>());
-        await actors.Get<Cart>("stock").AskAsync(new Add(0)).WaitAsync(Patience);
+
+        // A hold lapses if it meets a node that is just becoming the leader.
+        foreach (var cart in new[] { "stock", "ann" }) await actors.Get<Cart>(cart).AskAsync(new Add(0)).WaitAsync(Patience);
         Task<string> order;
 
         await using (var hold = new EffectsHold([.. groups.Names.Select(groups.GetGroup)], Patience))
