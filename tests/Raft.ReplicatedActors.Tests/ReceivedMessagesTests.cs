@@ -30,7 +30,7 @@ public sealed class ReceivedMessagesTests
 
     /// <summary>The sender's outbox is restored with the message, and its cluster has a new id.</summary>
     [Fact]
-    public void A_message_that_its_sender_delivers_again_after_a_restore_is_not_new()
+    public void A_message_that_its_sender_delivers_again_after_a_restore_is_known()
     {
         Assert.True(_received.IsNew(Message(1, due: 10, deliveredBefore: 10, "0@old")));
         var restored = new ReceivedMessages();
@@ -38,9 +38,9 @@ public sealed class ReceivedMessagesTests
 
         Assert.All([_received, restored], received =>
         {
-            Assert.False(received.IsNew(Message(1, due: 10, deliveredBefore: 10, "0@new")));
-            Assert.True(received.IsNew(Message(2, due: 5, deliveredBefore: 5, "0@new")));
-            Assert.True(received.IsNew(Message(1, due: 10, deliveredBefore: 10, "1@new")));
+            Assert.True(received.Has(Message(1, due: 10, deliveredBefore: 10, "0@new")));
+            Assert.False(received.Has(Message(2, due: 5, deliveredBefore: 5, "0@new")));
+            Assert.False(received.Has(Message(1, due: 10, deliveredBefore: 10, "1@new")));
         });
     }
 

@@ -93,12 +93,17 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
             && decider.Place.Catalog.FindHandler(call, isCommand: true, int.MaxValue) is { Handler.IsAsynchronous: true };
         if (call?.Caller is not null || (isAsynchronous && call!.Source.Length > 0)) command.Overload();
         else if (isAsynchronous) command.Refuse(ActorContext.NotYet($"The asynchronous handler of {call!.Type}").Message);
+        else if (call is not null && store.Received.HasFromFormerCluster(call)) Ignore(command);
         else
         {
             _hasPassed = true;
             command.Pass();
         }
     }
+
+    /// <summary>A node of db5aba17 would handle the message again, so the log gets a command that does nothing.</summary>
+    private void Ignore(IUndecidedCommand command) =>
+        command.Append(new ActorCommand { Groups = store.Groups, Version = store.Version, Start = new Empty() }.ToByteArray());
 
     /// <summary>The version is raised in one group after the other. One that has it may send a new command already.</summary>
     private void RaiseVersionFor(IUndecidedCommand command, int version)

@@ -86,7 +86,7 @@ internal sealed class DecisionApplier(ActorStore store, ActorCatalog catalog)
     /// <returns>The answer if it has come before, or comes too late; otherwise null.</returns>
     private Outcome? Receive(CommandContext context, Call envelope, Decision decision)
     {
-        if (!store.Received.IsNew(envelope)) return Outcomes.Done(default);
+        if (store.Received.HasFromFormerCluster(envelope) || !store.Received.IsNew(envelope)) return Outcomes.Done(default);
         if (store.Calls.AnswerTo(envelope) is { } first) return first;
         if (envelope.Caller is not null) store.Calls.Add(envelope.CallId, decision.Outcome, context.Time);
         return null;

@@ -19,34 +19,38 @@ internal sealed class ReceivedMessages
     /// </summary>
     private readonly Dictionary<string, List<Source>> _ofGroup = new(StringComparer.Ordinal);
 
-    /// <summary>Whether the message has not come before; from now on it has.</summary>
+    /// <summary>Whether the message has not come from its source before, as db5aba17 decides it; from now on it has.</summary>
     public bool IsNew(Call call)
     {
         if (call.Source.Length == 0) return true;
         if (!_sources.TryGetValue(call.Source, out var source)) Add(call.Source, source = new Source());
-        foreach (var other in source.OfSameGroup)
+        return source.IsNew(call.Due, call.Effect, call.DeliveredBefore);
+    }
+
+    /// <summary>Whether the message has come when its group was another cluster. Changes nothing.</summary>
+    public bool HasFromFormerCluster(Call call)
+    {
+        if (call.Source.Length == 0 || !_ofGroup.TryGetValue(GroupOf(call.Source), out var sources)) return false;
+        var own = _sources.GetValueOrDefault(call.Source);
+        foreach (var other in sources)
         {
-            if (other != source && other.Remembers(call.Due, call.Effect)) return false;
+            if (other != own && other.Remembers(call.Due, call.Effect)) return true;
         }
 
-        return source.IsNew(call.Due, call.Effect, call.DeliveredBefore);
+        return false;
     }
 
     /// <summary>Whether the message has come before. Changes nothing.</summary>
     public bool Has(Call call)
     {
         if (call.Source.Length == 0) return false;
-        if (_sources.TryGetValue(call.Source, out var source) && source.WasDelivered(call.Due)) return true;
+        if (_sources.TryGetValue(call.Source, out var source)
+            && (source.WasDelivered(call.Due) || source.Remembers(call.Due, call.Effect)))
+            return true;
 
         // A recovered outbox can be older than this group, which has then forgotten the id. The due time is one of the origin.
         if (_sources.TryGetValue(call.Origin, out var origin) && origin.WasDelivered(call.Due)) return true;
-        if (!_ofGroup.TryGetValue(call.Source.Split('@')[0], out var sources)) return false;
-        foreach (var one in sources)
-        {
-            if (one.Remembers(call.Due, call.Effect)) return true;
-        }
-
-        return false;
+        return HasFromFormerCluster(call);
     }
 
     /// <summary>The state for a snapshot.</summary>
@@ -63,12 +67,14 @@ internal sealed class ReceivedMessages
     /// <summary>Returns the id of an effect; an empty one if the bytes are none.</summary>
     public static Guid IdOf(ByteString effect) => effect.Length == GuidBytes ? new Guid(effect.Span, bigEndian: true) : default;
 
+    private static string GroupOf(string source) => source.Split('@')[0];
+
     private void Add(string name, Source source)
     {
-        var group = name.Split('@')[0];
+        var group = GroupOf(name);
         if (!_ofGroup.TryGetValue(group, out var same)) _ofGroup[group] = same = [];
         same.Add(source);
-        (source.OfSameGroup, _sources[name]) = (same, source);
+        _sources[name] = source;
     }
 
     private sealed class Source
@@ -85,8 +91,6 @@ internal sealed class ReceivedMessages
             _deliveredBefore = state.DeliveredBefore;
             foreach (var (due, effect) in state.Dues.Zip(state.Effects)) _newest.Add((due, IdOf(effect)));
         }
-
-        public List<Source> OfSameGroup { get; set; } = [];
 
         /// <summary>Only the id counts, because the log times of two clusters can't be compared.</summary>
         public bool Remembers(long due, ByteString effect) => _newest.Contains((due, IdOf(effect)));

@@ -1,5 +1,7 @@
 using Google.Protobuf;
+using Raft.Actors.Deciding;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Tests.Fixtures;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Deciding;
@@ -55,6 +57,44 @@ public sealed class RepeatedMessageTests : WorkerTests
         Assert.Equal(11, CountOf("bob"));
     }
 
+    [Fact]
+    public void Before_the_switch_the_leader_keeps_a_message_that_comes_again_after_a_restore_out_of_the_log()
+    {
+        Node.Readers = DecisionReaders.SomeCannot;
+        var message = AddOne();
+
+        Deliver(message, Original, due: 10);
+        Deliver(message, Recovered, due: 10);
+
+        Assert.Equal(1, CountOf("bob"));
+        Assert.Single(Node.Log, entry => Entries.ParseCommand(entry.Command)!.Call is not null);
+    }
+
+    /// <summary>Its nodes have acknowledged what came of it, and those that are not upgraded yet have that state.</summary>
+    [Fact]
+    public void A_message_that_db5aba17_handled_twice_is_replayed_twice()
+    {
+        var (replica, message) = (new Bank(options => options.Add<Worker>()), AddOne());
+
+        foreach (var source in new[] { Original, Recovered })
+            Now(replica.ProposeAsync(CommandOf(message, source, due: 10), CancellationToken.None));
+
+        Assert.Equal(2, Now(replica.Actors.Get<Worker>("bob").AskAsync(new GetCount())));
+    }
+
+    private static Call AddOne() => new()
+    {
+        Kind = nameof(Worker),
+        Name = "bob",
+        Type = nameof(Add),
+        Message = ByteString.CopyFromUtf8("""{"Count":1}"""),
+        Effect = ActorKey.Bytes(Guid.NewGuid()),
+    };
+
+    private static byte[] CommandOf(Call call, string source, long due) =>
+        new ActorCommand { Groups = 1, Version = 1, Call = new Call(call) { Source = source, Due = due, DeliveredBefore = due } }
+            .ToByteArray();
+
     private static Call CallOf(ByteString effect) =>
         new(ActorEffect.Parser.ParseFrom(effect).Call) { Effect = ActorKey.Bytes(Guid.NewGuid()) };
 
@@ -76,9 +116,5 @@ public sealed class RepeatedMessageTests : WorkerTests
         return CallOf(Newest().Effects[0]);
     }
 
-    private void Deliver(Call call, string source, long due)
-    {
-        var sent = new Call(call) { Source = source, Due = due, DeliveredBefore = due };
-        Now(Node.ProposeAsync(new ActorCommand { Groups = 1, Version = 1, Call = sent }.ToByteArray()));
-    }
+    private void Deliver(Call call, string source, long due) => Now(Node.ProposeAsync(CommandOf(call, source, due)));
 }
