@@ -98,7 +98,7 @@ internal sealed class CommandDecider(IDecidingStateMachine machine, IActorRef re
     }
 
     private void RequestSnapshot() =>
-        _context.Parent.Tell(new TakeSnapshot { DropsTo = _snapshotWantedAt ?? LogIndex.Zero }, _context.Self);
+        _context.Parent.Tell(new ReplaceEntries(_snapshotWantedAt ?? LogIndex.Zero), _context.Self);
 
     /// <summary>The request may have joined a snapshot of an earlier state.</summary>
     private void OnSnapshotTaken(LogIndex index)

@@ -9,9 +9,6 @@ internal sealed record TakeSnapshot : IClusterRequest
     /// <summary>The message of a process that does not know its cluster.</summary>
     public static readonly TakeSnapshot Instance = new();
 
-    /// <summary>The snapshot keeps no entries up to this one. Only the node's own state machine asks for that.</summary>
-    public LogIndex DropsTo { get; init; }
-
     /// <inheritdoc/>
     public ClusterId? Cluster { get; init; }
 }
@@ -54,3 +51,7 @@ internal sealed record SnapshotBytes(
     /// <summary>The node's <c>raft.journal-cluster</c>; null for none, and from an earlier release.</summary>
     public ClusterId? JournalCluster { get; init; }
 }
+
+/// <summary>A <see cref="TakeSnapshot"/> of the node's state machine, after which the log keeps no old entries.</summary>
+/// <param name="To">The last entry that must go.</param>
+internal sealed record ReplaceEntries(LogIndex To);

@@ -23,7 +23,7 @@ internal static class UnavailableNode
             ClientQuery query => Redirect(query.Queries.Select(q => q.RequestId)),
             TransferLeadership => new TransferRefused(TransferRefusal.NoLeader, $"{node} is unavailable: {why}."),
             ChangeMembers => new MembersRefused(MembersRefusal.NoLeader, $"{node} is unavailable: {why}."),
-            TakeSnapshot or ReadSnapshot => new SnapshotRefused($"{node} is unavailable: {why}."),
+            TakeSnapshot or ReplaceEntries or ReadSnapshot => new SnapshotRefused($"{node} is unavailable: {why}."),
             RaftRpc or BootstrapMessage or HeadsSeen => null,
             _ => new NodeDown(node, why, isHalted),
         };

@@ -13,8 +13,8 @@ internal sealed class SnapshotRequests(NodeContext node, IRaftState state, Durab
     {
         switch (message)
         {
-            case TakeSnapshot take:
-                snapshots.DropsTo = LogIndex.Max(snapshots.DropsTo, take.DropsTo);
+            case TakeSnapshot or ReplaceEntries:
+                if (message is ReplaceEntries replace) snapshots.DropsTo = LogIndex.Max(snapshots.DropsTo, replace.To);
                 snapshots.OnTakeSnapshot(node.Sender, state.CommitIndex, node.Now);
                 return true;
             case ReadSnapshot read: OnReadSnapshot(read); return true;

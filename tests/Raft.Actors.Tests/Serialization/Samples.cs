@@ -55,20 +55,24 @@ internal static partial class Samples
 
     private static readonly JournalStamp Journal = new(1L << 51, Position: 812, AwaitsReadmission: true);
 
+    private static readonly Propose Repeated = new(
+    [
+        new Proposal(1, Bytes("put"))
+        {
+            Origin = new SessionCommand(new SessionId(250), Sequence: 9, Acknowledged: 7),
+            Trace = Trace,
+            IsRepeated = true,
+        },
+    ])
+    {
+        Cluster = Cluster,
+    };
+
     public static IReadOnlyList<object> All { get; } =
     [
-        new Propose(
-        [
-            new Proposal(1, Bytes("put"))
-            {
-                Origin = new SessionCommand(new SessionId(250), Sequence: 9, Acknowledged: 7),
-                Trace = Trace,
-                IsRepeated = true,
-            },
-        ])
-        {
-            Cluster = Cluster,
-        },
+        Repeated with { Proposals = [Repeated.Proposals[0] with { WasSent = true }] },
+        Repeated,
+        WithSignatures().OfType<SnapshotBytes>().First() with { JournalCluster = Cluster },
         new ClientQuery([new Query(2, Bytes("get")) { IsBarrier = true }], ReadConsistency.Stale) { Cluster = Cluster },
         .. WithDecisions(),
         .. WithComparisons(),
