@@ -44,6 +44,7 @@ public sealed class MotionTests(Dashboard dashboard) : IAsyncLifetime
     }
 
     [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task The_page_links_the_tour_which_it_serves_itself()
     {
         await using var page = await dashboard.OpenAsync(Animated);

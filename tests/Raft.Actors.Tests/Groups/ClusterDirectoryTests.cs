@@ -49,6 +49,7 @@ public sealed class ClusterDirectoryTests
     }
 
     [Fact]
+    [Trait(Lane.Name, Lane.CI)]
     public async Task A_reported_address_changes_only_when_its_process_has_left_the_Akka_cluster()
     {
         using var system = Start("n7");

@@ -69,7 +69,7 @@ public sealed class AddressTests
     }
 
     [Fact]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task A_process_that_is_not_told_its_address_says_which_one_it_takes()
     {
         using var data = new TempFolder();

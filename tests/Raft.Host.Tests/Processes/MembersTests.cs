@@ -19,6 +19,7 @@ public class MembersTests : IDisposable
     }
 
     [Fact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task A_cluster_grows_replaces_a_machine_and_shrinks_with_one_command_each_and_loses_no_write()
     {
         using var data = new TempFolder();

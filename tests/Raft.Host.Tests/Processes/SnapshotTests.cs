@@ -31,7 +31,7 @@ public class SnapshotTests : IDisposable
     /// </summary>
     [Theory]
     [OnSqlite]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task A_snapshot_takes_the_place_of_many_writes_on_disk_and_for_a_node_that_was_down(JournalKind kind)
     {
         using var data = new TempFolder();

@@ -26,7 +26,7 @@ public sealed class SignedLogTests : IDisposable
     public void Dispose() => _data.Dispose();
 
     [Fact]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task Journal_backup_and_receipt_verify_after_a_crash_and_a_change_of_the_CA_until_somebody_changes_them()
     {
         using var http = new HttpClient();

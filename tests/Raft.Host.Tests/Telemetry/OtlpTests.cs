@@ -11,7 +11,7 @@ public sealed class OtlpTests
 
     [Theory]
     [InlineData("/raft", "/v1")]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task A_collector_gets_the_spans_of_a_write_and_the_nodes_metrics_and_log(string basePath, string prefix)
     {
         using var data = new TempFolder();

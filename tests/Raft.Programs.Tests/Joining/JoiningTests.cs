@@ -78,6 +78,7 @@ public sealed class JoiningTests : IAsyncLifetime
     /// Like a replacement of all containers at the same time: the new processes hear of the old ones last.
     /// </summary>
     [Fact]
+    [Trait(Lane.Name, Lane.CI)]
     public async Task Processes_that_were_told_of_members_that_are_gone_do_not_keep_each_other_waiting()
     {
         var (a, b, gone) = (Free(), Free(), Free());

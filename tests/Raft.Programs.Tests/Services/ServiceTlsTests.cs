@@ -73,6 +73,7 @@ public sealed class ServiceTlsTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task Nodes_without_the_key_of_the_CA_go_on_while_it_and_their_certificates_change()
     {
         var authority = new CertificateFolder(Certs);
