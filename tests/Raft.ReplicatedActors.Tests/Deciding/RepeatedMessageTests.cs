@@ -74,7 +74,7 @@ public sealed class RepeatedMessageTests : WorkerTests
     [Fact]
     public void A_message_that_db5aba17_handled_twice_is_replayed_twice()
     {
-        var (replica, message) = (new Bank(options => options.Add<Worker>()), AddOne());
+        var (replica, message) = (new Bank(options => options.Add<Worker>().PlaceBy<Worker>(name => name)), AddOne());
 
         foreach (var source in new[] { Original, Recovered })
             Now(replica.ProposeAsync(CommandOf(message, source, due: 10), CancellationToken.None));
