@@ -1,7 +1,8 @@
 using Google.Protobuf;
 using Raft.Actors.Deciding;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Protocol;
-using Raft.ReplicatedActors.Tests.Fixtures;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Deciding;
@@ -74,12 +75,13 @@ public sealed class RepeatedMessageTests : WorkerTests
     [Fact]
     public void A_message_that_db5aba17_handled_twice_is_replayed_twice()
     {
-        var (replica, message) = (new Bank(options => options.Add<Worker>().PlaceBy<Worker>(name => name)), AddOne());
+        Node.Readers = DecisionReaders.SomeCannot;
+        var message = AddOne();
 
-        foreach (var source in new[] { Original, Recovered })
-            Now(replica.ProposeAsync(CommandOf(message, source, due: 10), CancellationToken.None));
+        Bank.Machine.Apply(new CommandContext(new LogIndex(1)), CommandOf(message, Original, due: 10));
+        Bank.Machine.Apply(new CommandContext(new LogIndex(2)), CommandOf(message, Recovered, due: 10));
 
-        Assert.Equal(2, Now(replica.Actors.Get<Worker>("bob").AskAsync(new GetCount())));
+        Assert.Equal(2, CountOf("bob"));
     }
 
     private static Call AddOne() => new()
