@@ -25,6 +25,7 @@ internal sealed class ActorStateMachine
     private readonly ActorStore _store;
     private readonly DecisionApplier _applier;
     private readonly ReplayedCalls _replayed;
+    private bool _restoresOverOldState;
 
     /// <summary>Null unless a node runs the state machine.</summary>
     private (Workplace Place, Queries Queries, EventPolls Polls)? _node;
@@ -151,7 +152,11 @@ internal sealed class ActorStateMachine
     {
         if (isFirst) _replayed.Clear();
         if (isFirst) _node?.Polls.Release();
+        if (isFirst) _restoresOverOldState = _store.Version > 0 && !_store.IsSwitched;
         _store.RestoreNext(ref snapshot, isFirst, isLast);
+
+        // The node that is upgraded last often gets the switch within the leader's snapshot.
+        if (isLast && _restoresOverOldState && _store.IsSwitched) _host.OnSwitched();
     }
 
     /// <inheritdoc/>

@@ -46,6 +46,20 @@ public sealed class SwitchTests : WorkerTests
     }
 
     [Fact]
+    public void The_operator_learns_it_from_a_node_that_gets_the_switch_in_a_snapshot_too()
+    {
+        using var behind = new Bank();
+        Assert.True(behind.StartAsync().IsCompletedSuccessfully);
+        Now(Get("ann").AskAsync(new Add(1)));
+        Learn(DecisionReaders.All);
+
+        behind.Machine.RestoreFrom(Bank);
+        behind.Machine.RestoreFrom(Bank);
+
+        Assert.Equal(1, behind.Switches);
+    }
+
+    [Fact]
     public void The_operator_learns_once_in_a_term_who_holds_up_the_switch_and_can_ask_until_it_is_done()
     {
         for (var i = 0; i < 2; i++)
