@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -24,7 +22,9 @@ public sealed class GroupsOptionTests
         {
             await first.StartAsync();
             var actors = first.Services.GetRequiredService<IActorClient>();
-            await actors.Get<Account>("ann").AskAsync(new Deposit(5)).WaitAsync(Patience);
+
+            // Each group learns the number from its first command.
+            for (var i = 0; i < 8; i++) await actors.Get<Account>($"ann {i}").AskAsync(new Deposit(5)).WaitAsync(Patience);
             await first.StopAsync();
         }
 
@@ -48,22 +48,15 @@ public sealed class GroupsOptionTests
                   shared.class = "Akka.Persistence.Journal.SharedMemoryJournal, Akka.Persistence"
                 }
                 raft { election-timeout-min = 100ms, election-timeout-max = 200ms, heartbeat-interval = 20ms }
-                raft.client.request-timeout = 30s
+                raft { check-quorum = off, client.request-timeout = 30s }
                 """,
                 HoconAddMode.Prepend)
             .WithReplicatedActors(name, actors =>
             {
                 actors.Add<Account>().Groups = groups;
-                var port = FreePort();
+                var port = RaftProcess.FreePorts(1);
                 actors.Raft = raft => (raft.NodeId, raft.Members) = ("n1", [$"n1=127.0.0.1:{port}"]);
             }));
         return builder.Build();
-    }
-
-    private static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 }

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using System.Net.Sockets;
 
 namespace Raft.Testing;
 
@@ -98,15 +97,8 @@ public sealed class ServiceProcesses : IDisposable
         return args;
     }
 
-    /// <summary>Returns ports that are free at the moment.</summary>
-    public static int[] FreePorts(int count)
-    {
-        var listeners = Enumerable.Range(0, count).Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToArray();
-        foreach (var listener in listeners) listener.Start();
-        var ports = listeners.Select(l => ((IPEndPoint)l.LocalEndpoint).Port).ToArray();
-        foreach (var listener in listeners) listener.Stop();
-        return ports;
-    }
+    /// <summary>Returns free ports, which the system gives to nobody who asks for any port.</summary>
+    public static int[] FreePorts(int count) => [.. Enumerable.Range(RaftProcess.FreePorts(count), count)];
 
     public void Dispose()
     {

@@ -21,6 +21,9 @@ internal sealed class WorkerRunner(int maxThreads, Action<string> endProcess) : 
 
     public AttemptMarker Marker { get; } = new();
 
+    /// <summary>Takes the stacks of the threads that are within a class.</summary>
+    public Func<Type, Task<IReadOnlyList<string>>> Stacks { get; set; } = ThreadStacks.WithinAsync;
+
     /// <summary>Commands were admitted by <see cref="RefusalFor"/> already.</summary>
     public void Run(HandlerJob job)
     {
@@ -65,13 +68,13 @@ internal sealed class WorkerRunner(int maxThreads, Action<string> endProcess) : 
         $"{culprit} has used more than {WorkerStack.Limit >> 20} MiB of stack and does not return. .NET can't stop an endless "
         + "recursion, so the process ends.");
 
-    private static async Task<string> SampleAsync()
+    private async Task<string> SampleAsync()
     {
         // The watchdog must not wait for the profiler.
         await Task.Yield();
         try
         {
-            var stacks = await ThreadStacks.WithinAsync(typeof(HandlerWork)).ConfigureAwait(false);
+            var stacks = await Stacks(typeof(HandlerWork)).ConfigureAwait(false);
             return $"The running handlers are here:\n{string.Join("\nand\n", stacks)}";
         }
         catch (IOException e)

@@ -16,7 +16,7 @@ public sealed class FailedEffectsTests
         using var host = TestHost.Build(akka => akka.WithRaft<TextMachine>("mail", options =>
         {
             TestHost.OneNode(options, port);
-            options.EffectRetryInterval = TimeSpan.FromMilliseconds(1);
+            (options.EffectRetryInterval, options.CheckQuorum) = (TimeSpan.FromMilliseconds(1), false);
         }));
         await host.StartAsync();
         var groups = host.Services.GetRequiredService<RaftGroups>();

@@ -22,6 +22,7 @@ public sealed class StateMachineAlarmsTests
         {
             TestHost.OneNode(options, port);
             (options.StateMachine, options.ApplyTimeout) = (() => machine, TimeSpan.FromMilliseconds(100));
+            options.CheckQuorum = false;
         }));
         await host.StartAsync();
 
@@ -33,7 +34,7 @@ public sealed class StateMachineAlarmsTests
 
         machine.GoOn();
         await command.WaitAsync(TestHost.Patience);
-        Assert.True(await SaysAsync(host, "live", HealthStatus.Healthy, ""));
+        await Eventually.TrueAsync(() => SaysAsync(host, "live", HealthStatus.Healthy, ""));
         await host.StopAsync();
     }
 

@@ -1,6 +1,3 @@
-using System.Collections.Concurrent;
-using System.Net;
-using System.Net.Sockets;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -14,8 +11,6 @@ namespace Raft.Actors.Tests.Hosting;
 internal static class TestHost
 {
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
-
-    private static readonly ConcurrentDictionary<int, bool> GivenPorts = new();
 
     /// <summary>
     /// Quick elections, and time for a busy machine to answer; the journal is in memory unless the test says otherwise.
@@ -46,15 +41,7 @@ internal static class TestHost
     }
 
     /// <summary>A free port.</summary>
-    public static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        var port = ((IPEndPoint)listener.LocalEndpoint).Port;
-
-        // The port of a node that has stopped or not started yet is free, but the other nodes of its test still call it.
-        return GivenPorts.TryAdd(port, true) ? port : FreePort();
-    }
+    public static int FreePort() => RaftProcess.FreePorts(1);
 
     /// <summary>Runs the health checks whose names start with a prefix.</summary>
     public static async Task<IReadOnlyDictionary<string, HealthReportEntry>> HealthOf(IHost host, string prefix) =>

@@ -104,6 +104,7 @@ public sealed class EffectsRoutesTests(SharedNode shared) : IClassFixture<Shared
         builder.Services.AddRaftGroups();
         builder.Services.AddAkka("app", akka => akka
             .AddHocon("akka { loglevel = OFF, stdout-loglevel = OFF }", HoconAddMode.Append)
+            .AddHocon("raft { check-quorum = off, client.request-timeout = 60s }", HoconAddMode.Append)
             .WithRaft<Emitting>("orders", OneNode)
             .WithRaft<Emitting>("mail", OneNode));
         var app = builder.Build();

@@ -111,7 +111,9 @@ public sealed class ServiceTlsTests : IAsyncLifetime
 
         foreach (var group in new[] { created, GroupOf(nodes[1]) })
         {
-            var log = await group.GetLogAsync(new LogIndex(1), 10, Patience);
+            // The other two nodes may have committed without this one.
+            var log = await Eventually.GetAsync(
+                () => group.GetLogAsync(new LogIndex(1), 10, Patience), page => page.Entries.Count > 0);
             Assert.NotNull(log.Entries[0].Link);
             Assert.Null((await group.GetStatusAsync(Patience)).TamperAlarm);
         }

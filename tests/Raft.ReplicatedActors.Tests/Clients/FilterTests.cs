@@ -10,6 +10,7 @@ namespace Raft.ReplicatedActors.Tests.Clients;
 /// <summary>Filters and traces around calls.</summary>
 public sealed class FilterTests
 {
+    private static readonly TimeSpan Silence = TimeSpan.FromSeconds(50);
     private static readonly ActorMessage Message = new(typeof(Room), "main", new CountLines());
 
     [Fact]
@@ -26,7 +27,13 @@ public sealed class FilterTests
         }
 
         Filter Numbered(int n) => new((m, next) => RecordAsync($"out{n}", m, next), (m, next) => RecordAsync($"in{n}", m, next));
-        await using var chat = new Chat { Filters = [Numbered(1), Numbered(2)] };
+
+        // A query that the client repeats would pass the filters twice.
+        await using var chat = new Chat
+        {
+            Filters = [Numbered(1), Numbered(2)],
+            Raft = raft => (raft.Client.SearchAfter, raft.Client.FailoverAfter) = (Silence, Silence),
+        };
         var room = (await chat.StartAsync()).Get<Room>("main");
 
         var refused = await Assert.ThrowsAsync<ActorRefusedException>(() => room.AskAsync(new SayLine("rude")));

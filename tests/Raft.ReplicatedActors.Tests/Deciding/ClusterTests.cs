@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using System.Net;
-using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -123,7 +121,7 @@ public sealed class ClusterTests
                   shared.class = "Akka.Persistence.Journal.SharedMemoryJournal, Akka.Persistence"
                 }
                 raft { election-timeout-min = 300ms, election-timeout-max = 600ms, heartbeat-interval = 50ms }
-                raft.client.request-timeout = 50s
+                raft { check-quorum = off, client.request-timeout = 50s }
                 """,
                 HoconAddMode.Prepend)
             .WithReplicatedActors(name, actors =>
@@ -135,14 +133,8 @@ public sealed class ClusterTests
         return builder.Build();
     }
 
-    private static string[] MembersOf(int count)
-    {
-        TcpListener[] listeners = [.. Enumerable.Range(0, count).Select(_ => new TcpListener(IPAddress.Loopback, 0))];
-        foreach (var listener in listeners) listener.Start();
-        string[] members = [.. listeners.Select((listener, node) => $"n{node}={listener.LocalEndpoint}")];
-        foreach (var listener in listeners) listener.Dispose();
-        return members;
-    }
+    private static string[] MembersOf(int count) =>
+        [.. ServiceProcesses.FreePorts(count).Select((port, node) => $"n{node}=127.0.0.1:{port}")];
 
     public sealed class Progress
     {

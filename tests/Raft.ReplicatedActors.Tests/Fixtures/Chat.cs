@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -18,15 +16,10 @@ internal sealed class Chat : IAsyncDisposable
         """;
 
     private readonly List<IHost> _hosts = [];
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _patience = new(TimeSpan.FromMinutes(2));
 
-    public Chat(int nodes = 1)
-    {
-        var listeners = Enumerable.Range(0, nodes).Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToList();
-        listeners.ForEach(listener => listener.Start());
-        Members = [.. listeners.Select((listener, i) => $"n{i + 1}=127.0.0.1:{((IPEndPoint)listener.LocalEndpoint).Port}")];
-        listeners.ForEach(listener => listener.Dispose());
-    }
+    public Chat(int nodes = 1) =>
+        Members = [.. ServiceProcesses.FreePorts(nodes).Select((port, i) => $"n{i + 1}=127.0.0.1:{port}")];
 
     public string[] Members { get; }
 

@@ -79,15 +79,27 @@ public sealed class WorkerRunnerTests : IDisposable
         Assert.Contains(nameof(WaitForEver), logged.ToString(), StringComparison.Ordinal);
     }
 
+    /// <summary>The profiler gives up on a machine that stalls, and then the log says so instead.</summary>
+    [Fact, Trait(Lane.Name, Lane.Soak)]
+    public async Task The_profiler_finds_a_handler_that_spins()
+    {
+        await TimeOutAsync(Spin, blocks: false);
+
+        await Eventually.TrueAsync(() => !_failures.IsEmpty);
+
+        Assert.Contains($".{nameof(Spin)}", Assert.Single(_failures).Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Handlers_that_spin_after_their_time_are_logged_with_their_stacks_and_their_actor_gets_no_more()
     {
+        _runner.Stacks = within => Task.FromResult<IReadOnlyList<string>>([$"   at {within.Name}"]);
         for (var i = 0; i < 2; i++) await TimeOutAsync(Spin, blocks: false);
 
         await Eventually.TrueAsync(() => _runner.RefusalFor("Doer/a") is not null);
 
         await Eventually.TrueAsync(() => _failures.Count == 2);
-        Assert.Contains(_failures, failure => failure.Message.Contains($".{nameof(Spin)}", StringComparison.Ordinal));
+        Assert.All(_failures, failure => Assert.EndsWith("here:\n   at HandlerWork", failure.Message, StringComparison.Ordinal));
         Assert.Null(_runner.RefusalFor("Doer/b"));
         Assert.True((await Start(() => { }).Ended).HasResult);
         _release.SetResult();
@@ -152,13 +164,13 @@ public sealed class WorkerRunnerTests : IDisposable
     {
         if (WorkerStack.Size == 0) return;
         _runner = new WorkerRunner(maxThreads: 1, _ => { });
-        var (first, second) = (0, 0);
+        Thread? first = null, second = null;
 
-        await Start(() => Recurse(WorkerStack.Limit * 5 / 4, () => first = Environment.CurrentManagedThreadId)).Ended;
-        var next = await Start(() => Recurse(WorkerStack.Limit / 2, () => second = Environment.CurrentManagedThreadId)).Ended;
+        await Start(() => Recurse(WorkerStack.Limit * 5 / 4, () => first = Thread.CurrentThread)).Ended;
+        var next = await Start(() => Recurse(WorkerStack.Limit / 2, () => second = Thread.CurrentThread)).Ended;
 
         Assert.True(next.HasResult);
-        Assert.NotEqual(first, second);
+        Assert.NotSame(first, second);
     }
 
     [Fact]
@@ -199,8 +211,9 @@ public sealed class WorkerRunnerTests : IDisposable
         return 0;
     }
 
+    /// <summary>A task's own wait spins first, and the watchdog interrupts only a thread that it finds waiting.</summary>
     [MethodImpl(MethodImplOptions.NoInlining | MethodImplOptions.NoOptimization)]
-    private void WaitForEver() => _release.Task.Wait();
+    private void WaitForEver() => ((IAsyncResult)_release.Task).AsyncWaitHandle.WaitOne();
 
     [MethodImpl(MethodImplOptions.NoInlining)]
     private void Spin()
