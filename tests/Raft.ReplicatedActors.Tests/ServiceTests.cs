@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -38,7 +36,7 @@ public sealed class ServiceTests : IAsyncLifetime
                     _receipt.TrySetResult(receipt);
                     return Task.CompletedTask;
                 });
-                var port = FreePort();
+                var port = RaftProcess.FreePorts(1);
                 actors.Raft = raft =>
                 {
                     raft.NodeId = "n1";
@@ -73,12 +71,5 @@ public sealed class ServiceTests : IAsyncLifetime
         }
 
         Assert.Equal(1000, await actors.Get<Account>(names[^1]).AskAsync(new GetBalance()));
-    }
-
-    private static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 }

@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using Akka.Hosting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -43,7 +41,7 @@ public sealed class ActorService : IAsyncLifetime
             {
                 actors.Groups = 2;
                 actors.Add<Account>();
-                var port = FreePort();
+                var port = RaftProcess.FreePorts(1);
                 actors.Raft = raft =>
                 {
                     raft.NodeId = "n1";
@@ -61,13 +59,6 @@ public sealed class ActorService : IAsyncLifetime
     }
 
     public async Task DisposeAsync() => await _app.DisposeAsync();
-
-    private static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
-    }
 }
 
 public sealed record Deposit(int Amount) : ICommand<int>;
