@@ -35,6 +35,7 @@ internal sealed class RoleAnnouncer(NodeContext node, IRaftState state, EventStr
     public void OnFindLeader()
     {
         if (_clients.Count < MaxClients) _clients.Add(node.Sender);
+        node.NoteClient();
         node.Answer(WhoLeads());
     }
 

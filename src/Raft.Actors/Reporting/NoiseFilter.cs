@@ -40,7 +40,7 @@ internal sealed partial class NoiseFilter : LogFilterBase
         system.Settings.Setup.Get<LogFilterSetup>().Value.Filters.OfType<NoiseFilter>().FirstOrDefault();
 
     /// <summary>Connects the filter to its ActorSystem, which is created after it.</summary>
-    /// <param name="isPeer">Whether another node of a group has an address.</param>
+    /// <param name="isPeer">Whether another node of a group, or a client, has an address.</param>
     /// <param name="isDebugging">Whether all lines are wanted.</param>
     public void Start(Func<Address, bool> isPeer, Func<bool> isDebugging) => (_isPeer, _isDebugging) = (isPeer, isDebugging);
 

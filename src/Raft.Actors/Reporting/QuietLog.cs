@@ -62,7 +62,7 @@ internal sealed class QuietLog(ExtendedActorSystem system, IActorRef deadLetterF
             var filter = system.SystemActorOf(ActorProps.Create(() => new DeadLetterFilter()), "raft-dead-letters");
             var log = new QuietLog(system, filter);
             NoiseFilter.Of(system)?.Start(
-                address => log.NodeAt(address) is { } node && node != log.Self,
+                address => log.NodeAt(address) is { } node ? node != log.Self : RemoteClients.Of(system).Contains(address),
                 () => system.EventStream.LogLevel == LogLevel.DebugLevel);
             var reporter = system.SystemActorOf(ActorProps.Create(() => new PeerReporter(log.NodeAt)), "raft-peers");
             system.EventStream.Subscribe(reporter, typeof(AssociationEvent));

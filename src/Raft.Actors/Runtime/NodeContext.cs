@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Configuration;
+using Raft.Actors.Links;
 using Raft.Actors.Protocol;
 using Raft.Actors.Telemetry;
 
@@ -74,4 +75,10 @@ internal sealed class NodeContext(IActorContext actor, IWithTimers timers, ILogg
     }
 
     public void Stop() => actor.Stop(actor.Self);
+
+    /// <summary>The sender is a client, which may leave at any time without a warning in the log.</summary>
+    public void NoteClient()
+    {
+        if (Sender.Path.Address.HasGlobalScope) RemoteClients.Of(actor.System).Add(Sender.Path.Address);
+    }
 }

@@ -1,7 +1,11 @@
+using Akka.Actor;
+using Akka.Event;
 using Akka.Hosting;
+using Akka.Remote;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
+using Raft.Actors.Reporting;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Tests.Fixtures;
@@ -49,6 +53,23 @@ public sealed class ClientTests
 
         await Assert.ThrowsAsync<ActorRefusedException>(() => client.Get<Room>("no tenant").AskAsync(new CountLines()));
         await Assert.ThrowsAsync<ActorDefinitionException>(() => client.Get<Account>("ann").AskAsync(new GetBalance()));
+    }
+
+    [Fact]
+    public async Task A_node_logs_no_failed_association_with_a_client_but_those_with_other_processes()
+    {
+        await using var chat = new Chat();
+        await chat.StartAsync();
+        var host = await chat.HostAsync(
+            isNode: false, akka => akka.WithReplicatedActorsClient("rooms", client => client.Contacts = chat.Members));
+        await host.Services.GetRequiredService<IActorClient>().Get<Room>("main").AskAsync(new CountLines());
+        var client = ((ExtendedActorSystem)host.Services.GetRequiredService<ActorSystem>()).Provider.DefaultAddress;
+        var filter = NoiseFilter.Of(chat.Nodes[0].Services.GetRequiredService<ActorSystem>())!;
+
+        LogFilterDecision Judge(Address other) => filter.ShouldKeepMessage(
+            new Warning("remoting", typeof(RemoteTransport), $"Association with remote system [{other}] has failed."));
+
+        Assert.Equal((LogFilterDecision.Drop, LogFilterDecision.Keep), (Judge(client), Judge(client.WithPort(1))));
     }
 
     [Theory]
