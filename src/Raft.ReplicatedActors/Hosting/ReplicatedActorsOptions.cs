@@ -98,7 +98,10 @@ public sealed class ReplicatedActorsOptions
     /// </summary>
     /// <example><code>actors.Add&lt;Account&gt;().PlaceBy&lt;Account&gt;(name =&gt; name.Split('/')[0]);</code></example>
     /// <typeparam name="TActor">A class that was added.</typeparam>
-    /// <param name="key">Returns the key of an actor's name, such as its tenant. It must depend on nothing else.</param>
+    /// <param name="key">
+    /// Returns the key of an actor's name, such as its tenant. It must depend on nothing else. If it throws, or returns null or
+    /// an empty string, calls to that name are refused.
+    /// </param>
     /// <exception cref="ActorDefinitionException">The class was not added, or has a placement.</exception>
     public ReplicatedActorsOptions PlaceBy<TActor>(Func<string, string> key)
         where TActor : ReplicatedActor

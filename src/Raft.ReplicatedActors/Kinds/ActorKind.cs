@@ -83,15 +83,21 @@ internal sealed class ActorKind
     public string? PlacementOf(string name)
     {
         if (Placement is null) return null;
+        string? key;
         try
         {
-            return Placement(name) ?? throw new ArgumentException("It returned null.");
+            key = Placement(name);
         }
         catch (Exception e) when (e is not (ActorRefusedException or OutOfMemoryException))
         {
-            throw new ActorRefusedException($"PlaceBy<{Actor.Name}> has no key for the name '{name}': {e.Message}");
+            throw NoKey(name, $"it threw {e.GetType().Name} ({e.Message.ReplaceLineEndings(" ").TrimEnd('.')})");
         }
+
+        return key is { Length: > 0 } ? key : throw NoKey(name, key is null ? "it returned null" : "it returned an empty string");
     }
+
+    private ActorRefusedException NoKey(string name, string why) =>
+        new($"PlaceBy<{Actor.Name}> has no key for the name '{name}': {why}.");
 
     /// <exception cref="ActorDefinitionException">The actor does not handle such messages.</exception>
     private MessageHandler HandlerOf(Type message) => _byType.TryGetValue(message, out var handler)

@@ -176,15 +176,19 @@ public sealed class TransactionTests : WorkerTests
             "same PlaceBy<Worker>.", new PlacementCheck(catalog, group + 1).ProblemOf(call), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_name_without_a_placement_key_is_refused_in_the_caller()
+    [Theory]
+    [InlineData("throws", "it threw FormatException (No tenant here)")]
+    [InlineData("null", "it returned null")]
+    [InlineData("empty", "it returned an empty string")]
+    public void A_name_without_a_placement_key_is_refused_in_the_caller(string name, string why)
     {
-        using var bank = Scripts.NewBank(
-            options => options.Add<HandlerTests.Quiet>().PlaceBy<HandlerTests.Quiet>(name => name[..4]));
+        static string KeyOf(string name) =>
+            name == "throws" ? throw new FormatException("No tenant\nhere.") : name == "null" ? null! : "";
+        using var bank = Scripts.NewBank(options => options.Add<HandlerTests.Quiet>().PlaceBy<HandlerTests.Quiet>(KeyOf));
 
-        var why = Thrown<ActorRefusedException>(bank.Actors.Get<HandlerTests.Quiet>("x").TellAsync(new Fill(1)));
+        var refusal = Thrown<ActorRefusedException>(bank.Actors.Get<HandlerTests.Quiet>(name).TellAsync(new Fill(1)));
 
-        Assert.StartsWith("PlaceBy<Quiet> has no key for the name 'x'", why, StringComparison.Ordinal);
+        Assert.Equal($"PlaceBy<Quiet> has no key for the name '{name}': {why}.", refusal);
     }
 
     private static async Task<string> MoveAsync(ActorContext context, string to) =>
