@@ -12,7 +12,7 @@ namespace Raft.Analyzers;
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class ReplicatedActorAnalyzer : DiagnosticAnalyzer
 {
-    private const string Actor = "Raft.ReplicatedActors.ReplicatedActor`1";
+    internal const string Actor = "Raft.ReplicatedActors.ReplicatedActor`1";
 
     /// <inheritdoc/>
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =

@@ -55,7 +55,16 @@ public sealed class ReplicatedActorAnalyzerTests
     [InlineData("public int Count;", "static void Do(ReplicatedActorsOptions all, IRaftCodec own) => all.Codec = own;")]
     public async Task What_loses_nothing_is_not(string state, string actor) => Assert.Empty(await WarningsAsync(state, actor));
 
-    private static async Task<IEnumerable<string>> WarningsAsync(string state, string actor)
+    [Fact]
+    public async Task Only_a_handler_is_spared_the_advice_to_be_static() => Assert.Equal(
+        ["CA1822: Cart.Help", "CA1822: CartState.Handle"],
+        (await WarningsAsync(
+            "public void Handle(Card card) { }",
+            "public void Handle(Card card) { } public void Help() { }",
+            new StaticAdviser(),
+            new HandlerSuppressor())).Order(StringComparer.Ordinal));
+
+    private static async Task<IEnumerable<string>> WarningsAsync(string state, string actor, params DiagnosticAnalyzer[] more)
     {
         var source = $$"""
             using System;
@@ -84,9 +93,34 @@ public sealed class ReplicatedActorAnalyzerTests
             [CSharpSyntaxTree.ParseText(source)],
             References,
             new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary));
-        var all = await compilation.WithAnalyzers([new ReplicatedActorAnalyzer(), new StateMachineAnalyzer()])
+        var all = await compilation.WithAnalyzers([new ReplicatedActorAnalyzer(), new StateMachineAnalyzer(), .. more])
             .GetAllDiagnosticsAsync();
         return all.Where(one => one.Severity == DiagnosticSeverity.Error || !one.Id.StartsWith("CS", StringComparison.Ordinal))
             .Select(one => $"{one.Id}: {one.GetMessage(CultureInfo.InvariantCulture)}");
+    }
+
+#pragma warning disable RS1001, RS1029, RS2008 // No compiler loads it.
+
+    /// <summary>Stands in for the analyzer of .NET, which reports at the name of a method.</summary>
+    private sealed class StaticAdviser : DiagnosticAnalyzer
+    {
+        private static readonly DiagnosticDescriptor Rule =
+            new("CA1822", "Static", "{0}.{1}", "Performance", DiagnosticSeverity.Warning, isEnabledByDefault: true);
+
+        public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics => [Rule];
+
+        public override void Initialize(AnalysisContext context)
+        {
+            context.EnableConcurrentExecution();
+            context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
+            context.RegisterSymbolAction(
+                found =>
+                {
+                    if (found.Symbol is IMethodSymbol { Name: "Handle" or "Help" } method)
+                        found.ReportDiagnostic(
+                            Diagnostic.Create(Rule, method.Locations[0], method.ContainingType.Name, method.Name));
+                },
+                SymbolKind.Method);
+        }
     }
 }
