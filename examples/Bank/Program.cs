@@ -4,7 +4,6 @@ using Bank.Hosting;
 using Bank.Http;
 using Examples.Shared;
 using Raft.Actors.AspNetCore;
-using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Remote;
 using Raft.Actors.Sqlite;
@@ -47,7 +46,7 @@ builder.Services.ConfigureHttpJsonOptions(json =>
     json.SerializerOptions.RespectNullableAnnotations = true;
     json.SerializerOptions.RespectRequiredConstructorParameters = true;
 });
-builder.Services.AddExceptionHandler<RefusalHandler>().AddRaftProblemDetails();
+builder.Services.AddRaftProblemDetails();
 
 var app = builder.Build();
 app.UseExceptionHandler();
@@ -56,14 +55,4 @@ app.MapOpenApi();
 app.MapAccounts();
 app.MapRaftHealthChecks();
 app.MapRaft("/raft", options => (options.AllGroups, options.Diagnostics, options.Actors) = (true, true, "bank"));
-app.EndWithParent();
-try
-{
-    await app.RunAsync();
-    return 0;
-}
-catch (RaftConfigurationException e)
-{
-    Console.Error.WriteLine(e.Message);
-    return 2;
-}
+return await app.RunNodeAsync();

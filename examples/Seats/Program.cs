@@ -1,7 +1,6 @@
 using Akka.Hosting;
 using Examples.Shared;
 using Raft.Actors.AspNetCore;
-using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Remote;
 using Raft.Actors.Sqlite;
@@ -49,14 +48,4 @@ app.MapOpenApi();
 app.MapSeats();
 app.MapRaft("/raft", options => (options.AllGroups, options.Diagnostics) = (true, true));
 app.MapRaftHealthChecks();
-app.EndWithParent();
-try
-{
-    await app.RunAsync();
-    return 0;
-}
-catch (RaftConfigurationException e)
-{
-    Console.Error.WriteLine(e.Message);
-    return 2;
-}
+return await app.RunNodeAsync();

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using Raft.Actors.Configuration;
 
 namespace Examples.Shared;
 
@@ -29,8 +30,24 @@ internal static class Instances
         }
     }
 
+    /// <summary>Runs the application of one node, and returns the exit code of its process.</summary>
+    public static async Task<int> RunNodeAsync(this WebApplication app)
+    {
+        EndWithParent(app);
+        try
+        {
+            await app.RunAsync();
+            return 0;
+        }
+        catch (RaftConfigurationException e)
+        {
+            Console.Error.WriteLine(e.Message);
+            return 2;
+        }
+    }
+
     /// <summary>Stops the application when the process that started it ends, if <see cref="RunAsync"/> did.</summary>
-    public static void EndWithParent(this WebApplication app)
+    private static void EndWithParent(WebApplication app)
     {
         if (!app.Configuration.GetValue<bool>(EndsWithInput)) return;
         _ = Task.Run(async () =>

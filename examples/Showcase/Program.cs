@@ -1,12 +1,10 @@
 using Akka.Hosting;
 using Examples.Shared;
 using Raft.Actors.AspNetCore;
-using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Remote;
 using Raft.Actors.Sqlite;
 using Raft.ReplicatedActors.Hosting;
-using Showcase;
 using Showcase.Chat;
 using Showcase.Game;
 using Showcase.Shop;
@@ -40,7 +38,7 @@ builder.Services.AddReplicatedActors();
 builder.Services.AddRaftGroups();
 builder.Services.AddHealthChecks();
 builder.Services.AddSignalR();
-builder.Services.AddExceptionHandler<RefusalHandler>().AddRaftProblemDetails();
+builder.Services.AddRaftProblemDetails();
 
 var app = builder.Build();
 app.UseExceptionHandler();
@@ -49,14 +47,4 @@ app.MapHub<ChatHub>("/chat");
 app.MapGame();
 app.MapRaftHealthChecks();
 app.MapRaft("/raft", options => (options.AllGroups, options.Diagnostics, options.Actors) = (true, true, "showcase"));
-app.EndWithParent();
-try
-{
-    await app.RunAsync();
-    return 0;
-}
-catch (RaftConfigurationException e)
-{
-    Console.Error.WriteLine(e.Message);
-    return 2;
-}
+return await app.RunNodeAsync();

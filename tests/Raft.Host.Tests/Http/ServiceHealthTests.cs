@@ -1,8 +1,11 @@
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Diagnostics;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors.AspNetCore;
 using Raft.Actors.Clients;
+using Raft.ReplicatedActors;
 using Xunit;
 
 namespace Raft.Host.Tests.Http;
@@ -47,5 +50,33 @@ public sealed class ServiceHealthTests(SharedNode shared) : IClassFixture<Shared
         Assert.Equal("It has enough to do.", await Problems.DetailOf(busy, 429));
         Assert.Equal(TimeSpan.FromSeconds(1), busy.Headers.RetryAfter?.Delta);
         Assert.Equal(500, (int)broken.StatusCode);
+    }
+
+    [Fact]
+    public async Task The_refusal_of_an_actor_is_a_conflict_unless_the_service_answers_it_itself()
+    {
+        await using var service = await TestService.StartAsync(
+            _node,
+            app =>
+            {
+                app.UseExceptionHandler();
+                app.MapGet("/{why}", string (string why) => throw new ActorRefusedException(why));
+            },
+            services => services.AddRaftProblemDetails().AddExceptionHandler<OwnAnswer>());
+
+        using var usual = await service.Http.GetAsync("/closed");
+        using var own = await service.Http.GetAsync("/own");
+
+        Assert.Equal("closed", await Problems.DetailOf(usual, 409));
+        Assert.Equal(422, (int)own.StatusCode);
+    }
+
+    public sealed class OwnAnswer : IExceptionHandler
+    {
+        public ValueTask<bool> TryHandleAsync(HttpContext httpContext, Exception exception, CancellationToken cancellationToken)
+        {
+            if (exception.Message == "own") httpContext.Response.StatusCode = 422;
+            return ValueTask.FromResult(exception.Message == "own");
+        }
     }
 }
