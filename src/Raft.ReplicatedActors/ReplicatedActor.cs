@@ -11,6 +11,9 @@ public abstract class ReplicatedActor
     /// <summary>Throws if a handler has changed a collection in a field, which would be lost; null if there is none.</summary>
     internal Action? RequireUnchangedFields { get; set; }
 
+    /// <summary>If set, it learns of such a change instead, and the command succeeds as it did in db5aba17.</summary>
+    internal Action<string>? OnChangedField { get; set; }
+
     /// <exception cref="ActorDefinitionException">The state of a new actor can't be created.</exception>
     internal abstract void RequireState();
 

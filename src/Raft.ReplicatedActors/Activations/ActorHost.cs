@@ -27,6 +27,15 @@ internal sealed record ActorHost
     /// <summary>Learns, once in a leader's term, which members hold up the switch.</summary>
     public Action<IReadOnlyList<string>> OnSwitchWaits { get; init; } = _ => { };
 
+    /// <summary>Learns why commands that succeed before the switch will fail after it.</summary>
+    public Action<string> OnWouldFail { get; init; } = _ => { };
+
+    /// <summary>Learns of a collection in a field that a command has changed, as db5aba17 allowed; on any thread.</summary>
+    public Action<string> OnUnstoredField { get; init; } = _ => { };
+
+    /// <summary>Learns of an actor that this node had stored differently than the leader until it was aligned.</summary>
+    public Action<string> OnDiffered { get; init; } = _ => { };
+
     /// <summary>Returns what sends the calls of handlers. It is called for each, from any thread.</summary>
     public Func<IActorCalls> Calls { get; init; } = () => throw new ActorDefinitionException("No other actors are hosted here.");
 

@@ -103,6 +103,7 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     protected override Handled Succeed(ReplicatedActor actor, ActorContext? context, ReadOnlyMemory<byte> result)
     {
         if (IsQuery) return new Handled(Outcomes.Done(result));
+        if (decider.IsUpgraded) actor.OnChangedField = Place.Host.OnUnstoredField;
         var state = actor.Save(Place.Catalog.Codec);
         return new Handled(Outcomes.Done(result), Changes.Of(this, state, context?.Actions), state);
     }

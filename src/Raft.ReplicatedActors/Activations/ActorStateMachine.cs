@@ -31,7 +31,7 @@ internal sealed class ActorStateMachine
     private (Workplace Place, Queries Queries, EventPolls Polls)? _node;
 
     /// <summary>Null unless that node leads.</summary>
-    private (Decider Decider, CommandGate Gate)? _term;
+    private (Decider Decider, CommandGate Gate, Aligner Aligner)? _term;
 
     /// <param name="catalog">The program's actors.</param>
     /// <param name="maxActive">The number of idle actors that are kept as objects.</param>
@@ -44,8 +44,12 @@ internal sealed class ActorStateMachine
         (_catalog, _maxActive, _onFailure, _host) = (catalog, maxActive, onFailure, host ?? new ActorHost());
         var placement = new PlacementCheck(catalog, _host.Group) { RunElsewhere = check => _host.Runner.Resume(check) };
         _store = new ActorStore(catalog, recent) { Placement = placement };
-        _applier = new DecisionApplier(_store, catalog);
-        _replayed = new ReplayedCalls(_store, catalog, maxActive, _host.Services, onFailure);
+        _applier = new DecisionApplier(_store, catalog, _host.OnDiffered);
+        _replayed = new ReplayedCalls(_store, catalog, maxActive, _host.Services, onFailure)
+        {
+            OnWouldFail = _host.OnWouldFail,
+            OnUnstoredField = _host.OnUnstoredField,
+        };
     }
 
     /// <inheritdoc cref="ActorStore.OnGroups"/>
@@ -182,7 +186,8 @@ internal sealed class ActorStateMachine
     public void BeginTerm(IDecidingLeader leader)
     {
         var decider = new Decider(_node!.Value.Place, _store, leader, _maxActive);
-        _term = (decider, new CommandGate(_store, leader, decider));
+        _term = (decider, new CommandGate(_store, leader, decider), new Aligner(_store, leader, decider));
+        _term.Value.Aligner.Review();
         OnReadersChanged();
     }
 
@@ -194,6 +199,7 @@ internal sealed class ActorStateMachine
     {
         _term?.Decider.End();
         _term?.Gate.End();
+        _term?.Aligner.End();
         _term = null;
     }
 
@@ -252,6 +258,8 @@ internal sealed class ActorStateMachine
         var isUpgrade = !_store.IsSwitched && _store.Version > 0;
         WantsSnapshot |= isUpgrade;
         if (isUpgrade) _host.OnSwitched();
+        if (isUpgrade) (_store.IsUpgraded, _store.Unaligned) = (true, "");
+        _term?.Aligner.Review();
         if (_store.Version == 0) _store.Begin(groups, version);
         _store.IsSwitched = true;
         _replayed.Clear();

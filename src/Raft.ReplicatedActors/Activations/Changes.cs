@@ -106,9 +106,7 @@ internal static class Changes
         if (job.Before is not { Revision: > 0 } before)
         {
             change.Whole = UnsafeByteOperations.UnsafeWrap(state);
-            foreach (var kept in job.Before?.Reminders ?? [])
-                change.Reminders.Add(
-                    new KeptReminder { Name = kept.Name, Effect = ActorKey.Bytes(kept.Effect), Due = kept.StoredDue });
+            if (job.Before is { Reminders: not null } old) change.Reminders.Add(old.KeptReminders);
         }
         else if (before.State.Span.SequenceEqual(state.Span))
         {

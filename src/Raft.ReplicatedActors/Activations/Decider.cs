@@ -57,7 +57,17 @@ internal sealed class Decider
     /// <summary>Whether the group exceeds its quota. Ticks and reminders with a date pass no other check of that.</summary>
     public bool IsFull => _leader.MaxStateBytes > 0 && _store.Bytes > _leader.MaxStateBytes;
 
+    /// <inheritdoc cref="ActorStore.IsUpgraded"/>
+    public bool IsUpgraded => _store.IsUpgraded;
+
     public long NextNumber() => ++_jobs;
+
+    /// <summary>Returns the keys of the actors whose deletion is appended but not applied.</summary>
+    public HashSet<string> Deleting() =>
+    [
+        .. _unsettled.Values.SelectMany(job => (job.Transaction?.Changes ?? []).Append(job.Change))
+            .Where(change => change.IsDeleted).Select(change => ActorKey.Of(change.Kind, change.Name)),
+    ];
 
     /// <summary>Returns the date, which stands still while the clock is behind one that a handler has seen.</summary>
     public DateTimeOffset UtcNow() => new(Date = ActorStore.Advance(Date, Place.Turns.UtcNow.UtcTicks), TimeSpan.Zero);

@@ -22,14 +22,17 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
 
     /// <summary>Appends the decision of a job, in parts if it is too large for an entry.</summary>
     /// <returns>Whether it has parts.</returns>
-    public bool Append(ActorJob job)
+    public bool Append(ActorJob job) => Append(DecisionOf(job), job.Command);
+
+    /// <summary>The same for any decision, which has its term and number.</summary>
+    public bool Append(Decision decision, IUndecidedCommand? command)
     {
         var entry = NewEntry();
-        entry.Decision = DecisionOf(job);
+        entry.Decision = decision;
         var bytes = entry.ToByteArray();
         var isLarge = bytes.Length > leader.MaxDecisionBytes;
-        if (isLarge) bytes = AppendParts(job, bytes);
-        if (job.Command is { } command) command.Append(bytes);
+        if (isLarge) bytes = AppendParts(decision.Number, bytes);
+        if (command is not null) command.Append(bytes);
         else leader.Append(bytes);
         return isLarge;
     }
@@ -94,17 +97,17 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
 
     /// <summary>Appends the bytes of an entry as parts.</summary>
     /// <returns>The entry that ends them.</returns>
-    private byte[] AppendParts(ActorJob job, byte[] whole)
+    private byte[] AppendParts(long number, byte[] whole)
     {
         var (entry, size) = (NewEntry(), Math.Max(leader.MaxDecisionBytes - PartOverhead, PartOverhead));
         for (var at = 0; at < whole.Length; at += size)
         {
             var bytes = UnsafeByteOperations.UnsafeWrap(whole.AsMemory(at, Math.Min(size, whole.Length - at)));
-            entry.Part = new DecisionPart { Term = leader.Term.Value, Number = job.Number, Bytes = bytes };
+            entry.Part = new DecisionPart { Term = leader.Term.Value, Number = number, Bytes = bytes };
             leader.Append(entry.ToByteArray());
         }
 
-        entry.Decision = new Decision { Term = leader.Term.Value, Number = job.Number, BytesInParts = whole.Length };
+        entry.Decision = new Decision { Term = leader.Term.Value, Number = number, BytesInParts = whole.Length };
         return entry.ToByteArray();
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -30,8 +31,31 @@ internal static partial class ActorLog
         "The actors of {Group} run as in db5aba17 until these members answer with this release, or are removed: {Members}")]
     public static partial void SwitchWaits(ILogger log, string group, IReadOnlyList<string> members);
 
+    [LoggerMessage(
+        6,
+        LogLevel.Warning,
+        "A command of {Group} has lost data, and will fail after the switch. Mend this before you upgrade the last node. {Why}")]
+    public static partial void WouldFail(ILogger log, string group, string why);
+
+    [LoggerMessage(7, LogLevel.Warning, "{Why} The command succeeds only because {Group} was upgraded from db5aba17.")]
+    public static partial void UnstoredField(ILogger log, string why, string group);
+
+    [LoggerMessage(8, LogLevel.Warning, "This node had stored {Actor} differently than the leader, whose copy it has now.")]
+    public static partial void Differed(ILogger log, string actor);
+
     [LoggerMessage(40, LogLevel.Warning, "This process can't use {Folder} to note a handler that ends it: {Why}")]
     public static partial void NoMarker(ILogger log, string folder, string why);
+
+    /// <summary>Returns a function that passes on each of the first hundred texts once. Thread-safe.</summary>
+    public static Action<string> OnceEach(Action<string> log)
+    {
+        const int MaxTexts = 100;
+        var seen = new ConcurrentDictionary<string, bool>(StringComparer.Ordinal);
+        return text =>
+        {
+            if (!seen.ContainsKey(text) && seen.Count < MaxTexts && seen.TryAdd(text, true)) log(text);
+        };
+    }
 
     /// <summary>Returns the log of replicated actors.</summary>
     public static ILogger Of(IServiceProvider services) =>

@@ -34,11 +34,13 @@ internal static class ActorFields
     private static Action Watch(ReplicatedActor actor, FieldInfo field, bool hasServices)
     {
         var initial = Fingerprint.Of(field.GetValue(actor), byIdentity: hasServices);
+        var isReported = false;
         return () =>
         {
-            if (Fingerprint.Of(field.GetValue(actor), byIdentity: hasServices) != initial)
-                throw new ActorDefinitionException(
-                    $"{actor.GetType().Name} changed its field {Fields.NameOf(field)}, which is not replicated: {Remedy}");
+            if (isReported || Fingerprint.Of(field.GetValue(actor), byIdentity: hasServices) == initial) return;
+            var why = $"{actor.GetType().Name} changed its field {Fields.NameOf(field)}, which is not replicated: {Remedy}";
+            (actor.OnChangedField ?? throw new ActorDefinitionException(why))(why);
+            isReported = true;
         };
     }
 

@@ -8,8 +8,12 @@ namespace Raft.ReplicatedActors.Machine;
 /// <param name="Reminders">The reminders; null for none, which most actors have.</param>
 internal readonly record struct ActorRecord(ReadOnlyMemory<byte> State, IReadOnlyList<Reminder>? Reminders)
 {
-    /// <summary>Counts the decisions that have changed the actor; 0 if none has, and then its replicas may differ.</summary>
+    /// <summary>Counts the decisions that have changed the actor; 0 if none has since the switch.</summary>
     public long Revision { get; init; }
+
+    /// <summary>The reminders of an actor of revision 0, as the log has them. None of those has a date.</summary>
+    public IEnumerable<KeptReminder> KeptReminders => (Reminders ?? [])
+        .Select(one => new KeptReminder { Name = one.Name, Effect = ActorKey.Bytes(one.Effect), Due = one.StoredDue });
 
     /// <summary>Returns the effect of a reminder; null if there is none.</summary>
     public Guid? EffectOf(string reminder)
@@ -49,4 +53,8 @@ internal readonly record struct Reminder(string Name, Guid Effect, TimeSpan? Due
 
     public static Reminder Of(string name, ByteString effect, long due) =>
         new(name, ReceivedMessages.IdOf(effect), due == 0 ? null : TimeSpan.FromMilliseconds(due));
+
+    /// <returns>Null for none.</returns>
+    public static IReadOnlyList<Reminder>? AllOf(IReadOnlyList<KeptReminder> kept) =>
+        kept.Count == 0 ? null : [.. kept.Select(one => Of(one.Name, one.Effect, one.Due))];
 }

@@ -53,6 +53,12 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
     /// <summary>Whether the log has decisions from here on; otherwise it has calls, whose handlers every node runs.</summary>
     public bool IsSwitched { get; set; }
 
+    /// <summary>Whether the group has switched after it had commands, so that its program may be one of db5aba17.</summary>
+    public bool IsUpgraded { get; set; }
+
+    /// <summary>The first key from which on replicas may differ since before the switch; null if there is none.</summary>
+    public string? Unaligned { get; set; }
+
     /// <summary>The log time of the newest command since this object exists.</summary>
     public TimeSpan Time { get; set; }
 
@@ -90,8 +96,8 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
 
     public IStateCapture Capture() => new ActorsCapture(Header(), Actors.Capture(Write), Events);
 
-    /// <summary>Captures what is equal on all replicas: not the actors that no decision has changed.</summary>
-    public IStateCapture CaptureDecided() => new ActorsCapture(
+    /// <summary>Captures what is equal on all replicas: actors that no decision has changed only once they are aligned.</summary>
+    public IStateCapture CaptureDecided() => Unaligned is null ? Capture() : new ActorsCapture(
         Header(),
         Actors.Capture(static (snapshot, key, record) => record.Revision == 0 ? key.Length : Write(snapshot, key, record)),
         Events);
@@ -137,6 +143,7 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
         if (Version == 0) return null;
         var header = new SnapshotHeader { Groups = Groups, Version = Version, Date = _date };
         if (IsSwitched) (header.Version, header.VersionAfterSwitch) = (int.MaxValue, Version);
+        (header.IsUpgraded, header.Unaligned) = (IsUpgraded, Unaligned is null ? null : new AlignedKeys { First = Unaligned });
         header.Received.Add(Received.State());
         header.Parts.Add(Parts);
         header.Attempts.Add(Attempts.All);
@@ -147,6 +154,7 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
     private void Restore(SnapshotHeader header)
     {
         IsSwitched = header.VersionAfterSwitch > 0;
+        (IsUpgraded, Unaligned) = (header.IsUpgraded, header.Unaligned?.First);
         Received.Restore(header.Received);
         Parts.Clear();
         Parts.AddRange(header.Parts);

@@ -9,7 +9,8 @@ namespace Raft.ReplicatedActors.Machine;
 /// <summary>Does what a leader has decided, on every node. No handler runs, so the program makes no difference.</summary>
 /// <param name="store">The group's state.</param>
 /// <param name="catalog">The program's actors, only for the names of their messages.</param>
-internal sealed class DecisionApplier(ActorStore store, ActorCatalog catalog)
+/// <param name="onDiffered">Gets the key of an actor that this replica had differently until it was aligned.</param>
+internal sealed class DecisionApplier(ActorStore store, ActorCatalog catalog, Action<string> onDiffered)
 {
     /// <summary>Keeps a part. Those of a decision follow each other, so any others are left from one that never ended.</summary>
     public void Stage(DecisionPart part)
@@ -30,6 +31,7 @@ internal sealed class DecisionApplier(ActorStore store, ActorCatalog catalog)
         store.Calls.Expire(context.Time);
         store.Events.Expire(context.Time);
         answer = default;
+        if (decision is { Aligned: not null }) return Align(context, decision);
         if (decision is not { Changes.Count: > 0 } || decision.Term != context.Term.Value || !HasBases(decision))
         {
             context.IsVoid = true;
@@ -55,6 +57,14 @@ internal sealed class DecisionApplier(ActorStore store, ActorCatalog catalog)
 
     /// <summary>Stands for the sender of a call within a transaction.</summary>
     private static Call InTransaction { get; } = new() { Caller = new Caller() };
+
+    /// <summary>Only its own leader knew which deletions precede the entry.</summary>
+    private bool Align(CommandContext context, Decision decision)
+    {
+        if (context.Term.Value != decision.Term || decision.Aligned.First != store.Unaligned) return false;
+        Alignment.Apply(store, decision, onDiffered);
+        return true;
+    }
 
     private Decision? Assemble(Decision end)
     {
@@ -132,13 +142,7 @@ internal sealed class DecisionApplier(ActorStore store, ActorCatalog catalog)
             _ => before.State,
         };
         var after = before with { State = state, Revision = change.BaseRevision + 1 };
-        if (change.BaseRevision > 0 || change.IsDeleted) return after;
-        return after with
-        {
-            Reminders = change.Reminders.Count == 0
-                ? null
-                : [.. change.Reminders.Select(kept => Reminder.Of(kept.Name, kept.Effect, kept.Due))],
-        };
+        return change.BaseRevision > 0 || change.IsDeleted ? after : after with { Reminders = Reminder.AllOf(change.Reminders) };
     }
 
     private static ActorRecord Perform(CommandContext context, ActorChange change, ActorRecord record)

@@ -19,6 +19,12 @@ internal sealed class ReplayedCalls(
 {
     private readonly ActiveActors _active = new(maxActive, instance => _ = instance.EndAsync(onFailure));
 
+    /// <summary>Learns why a command that has succeeded would fail after the switch.</summary>
+    public required Action<string> OnWouldFail { get; init; }
+
+    /// <summary>Learns of a collection in a field of an actor that a command has changed.</summary>
+    public required Action<string> OnUnstoredField { get; init; }
+
     /// <exception cref="InvalidOperationException">The handler is asynchronous; a refusal would undo its past work.</exception>
     public Outcome Handle(CommandContext context, Call call, bool isSkipped)
     {
@@ -49,6 +55,7 @@ internal sealed class ReplayedCalls(
                 var result = handler.Handle(catalog.LegacyCodec, actor, call.Message.Memory, work.Context);
                 if (work.End(actor.Save(catalog.LegacyCodec)) is { } kept) store.Actors.Set(kind.Name, key, kept);
                 else store.Actors.Remove(kind.Name, key);
+                Rehearse(actor);
                 return result;
             });
         store.Newest = (key, store.Actors.Find(key));
@@ -74,6 +81,22 @@ internal sealed class ReplayedCalls(
 
     /// <summary>Ends all objects.</summary>
     public void Clear() => _active.Clear();
+
+    /// <summary>Stores an actor as a leader will, so that the operator learns what is lost while there is a way back.</summary>
+    private void Rehearse(ReplicatedActor actor)
+    {
+        try
+        {
+            actor.OnChangedField = OnUnstoredField;
+            actor.Save(catalog.Codec);
+        }
+#pragma warning disable CA1031 // The user's code may throw anything, and nodes of db5aba17 don't run this.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            OnWouldFail(e.Message);
+        }
+    }
 
     /// <summary>Runs a handler. If it throws, the actor is read from its bytes the next time.</summary>
     private Outcome Run(

@@ -169,6 +169,7 @@ internal class ActorWorkload(ActorProgram program) : Workload, IHostedWorkload
     {
         { Call: { Released.Count: > 0 } call } => $"forget {call.Released.Count} calls",
         { Call: { } call } => $"{ActorKey.Of(call.Kind, call.Name)}: {call.Type} {call.Message.ToStringUtf8()}",
+        { Decision.Aligned: not null } => "align the replicas",
         { Decision.Changes: [.., var last] } => $"{ActorKey.Of(last.Kind, last.Name)}: outcome of {last.Type}",
         { Decision: not null } or { Part: not null } => "part of an outcome",
         { Switch: not null } => "switch to outcomes",

@@ -58,6 +58,8 @@ internal sealed class Bank : IRaftClient
             NotesAttempts = notesAttempts,
             OnSwitched = () => Switches++,
             OnSwitchWaits = Awaited.AddRange,
+            OnWouldFail = why => Warnings.Add($"would fail: {why}"),
+            OnUnstoredField = Warnings.Add,
             OnLost = (call, why) => Lost.Add($"{call.Type}: {why}"),
         };
         Machine = NewMachine();
@@ -96,6 +98,9 @@ internal sealed class Bank : IRaftClient
 
     /// <summary>The members of which the leader has said that they hold up the switch.</summary>
     public List<string> Awaited { get; } = [];
+
+    /// <summary>What the operator is told about data that is not stored.</summary>
+    public List<string> Warnings { get; } = [];
 
     public int Switches { get; private set; }
 

@@ -1,0 +1,42 @@
+using Raft.Actors.Deciding;
+using Raft.ReplicatedActors.Machine;
+
+namespace Raft.ReplicatedActors.Activations;
+
+/// <summary>
+/// Appends the <see cref="Alignment"/> of an upgraded group, one range of actors at a time, so that callers hardly notice. A new
+/// leader goes on where the log has got to. Used on the turn, for one term.
+/// </summary>
+/// <param name="store">The group's state.</param>
+/// <param name="leader">The leader.</param>
+/// <param name="decider">The decisions of the term.</param>
+internal sealed class Aligner(ActorStore store, IDecidingLeader leader, Decider decider)
+{
+    public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
+
+    private IDisposable? _timer;
+
+    /// <summary>The first key of the newest range that was appended.</summary>
+    private string? _appended;
+
+    /// <summary>Begins if there is anything to do.</summary>
+    public void Review()
+    {
+        if (store.Unaligned is not null) _timer ??= decider.Place.Turns.Schedule(Interval, AppendNext);
+    }
+
+    /// <summary>The term is over.</summary>
+    public void End() => _timer?.Dispose();
+
+    private void AppendNext()
+    {
+        _timer = null;
+        if (store.Unaligned is { } first && first != _appended && Alignment.Next(store, decider.Deleting()) is { } next)
+        {
+            (next.Term, next.Number, _appended) = (leader.Term.Value, decider.NextNumber(), first);
+            new DecisionWriter(store, leader).Append(next, command: null);
+        }
+
+        Review();
+    }
+}

@@ -1,0 +1,76 @@
+using Google.Protobuf;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Machine;
+
+/// <summary>
+/// Gives all replicas the leader's copy of the actors that no decision has changed. Before the switch every node ran the
+/// handlers, so they may differ. Revisions stay 0, so a handler that runs meanwhile is not disturbed: its decision has the whole
+/// actor anyway.
+/// </summary>
+internal static class Alignment
+{
+    /// <summary>With the limit of bytes, this keeps the turn of each node short.</summary>
+    public const int MaxKeys = 2048;
+
+    private const int MaxBytes = 256 << 10;
+
+    /// <summary>Writes down the next actors of the leader.</summary>
+    /// <param name="store">The leader's state, which has unaligned actors.</param>
+    /// <param name="deleted">The actors whose deletion is in the log but not applied. A copy would bring them back.</param>
+    /// <returns>Null if the next actor is one of those.</returns>
+    public static Decision? Next(ActorStore store, IReadOnlySet<string> deleted)
+    {
+        var decision = new Decision { Aligned = new AlignedKeys { First = store.Unaligned! } };
+        var (keys, bytes) = (0, 0L);
+        foreach (var (key, record) in store.Actors.From(decision.Aligned.First))
+        {
+            if (keys == MaxKeys || bytes >= MaxBytes || (record.Revision == 0 && deleted.Contains(key)))
+            {
+                decision.Aligned.Before = key;
+                return keys == 0 ? null : decision;
+            }
+
+            keys++;
+            if (record.Revision > 0) continue;
+            var (kind, name) = ActorKey.Parse(key);
+            var change = new ActorChange { Kind = kind, Name = name, Whole = UnsafeByteOperations.UnsafeWrap(record.State) };
+            change.Reminders.Add(record.KeptReminders);
+            decision.Changes.Add(change);
+            bytes += change.CalculateSize();
+        }
+
+        return decision;
+    }
+
+    /// <summary>Replaces the actors of a range, except those that a decision has changed meanwhile.</summary>
+    /// <param name="store">The group's state.</param>
+    /// <param name="decision">What <see cref="Next"/> has returned.</param>
+    /// <param name="onDiffered">Gets the key of each actor whose state was not the leader's.</param>
+    public static void Apply(ActorStore store, Decision decision, Action<string> onDiffered)
+    {
+        var (first, before) = (decision.Aligned.First, decision.Aligned.Before);
+        var surplus = store.Actors.From(first).TakeWhile(one => before.Length == 0 || string.CompareOrdinal(one.Key, before) < 0)
+            .Where(one => one.Record.Revision == 0).Select(one => one.Key).ToHashSet(StringComparer.Ordinal);
+        foreach (var change in decision.Changes)
+        {
+            var key = ActorKey.Of(change.Kind, change.Name);
+            var exists = store.Actors.TryGetValue(ref key, out var own);
+            if (own.Revision > 0) continue;
+            surplus.Remove(key);
+            var isSame = exists && own.State.Span.SequenceEqual(change.Whole.Span);
+            var state = isSame ? own.State : change.Whole.Memory;
+            store.Actors.Set(change.Kind, key, new ActorRecord(state, Reminder.AllOf(change.Reminders)));
+            if (!exists) store.OnCreated(change.Kind, change.Name);
+            if (!isSame) onDiffered(key);
+        }
+
+        foreach (var key in surplus.Order(StringComparer.Ordinal))
+        {
+            store.Actors.Remove(ActorKey.Parse(key).Kind, key);
+            onDiffered(key);
+        }
+
+        store.Unaligned = before.Length == 0 ? null : before;
+    }
+}

@@ -1,0 +1,189 @@
+using System.Buffers;
+using Raft.Actors.Deciding;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Hosting;
+using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Tests.Fixtures;
+using Xunit;
+
+namespace Raft.ReplicatedActors.Tests.Deciding;
+
+/// <summary>What becomes of programs and replicas of db5aba17 that the switch finds imperfect.</summary>
+public sealed class UpgradeTests : IDisposable
+{
+    private readonly List<string> _differed = [];
+    private readonly Bank _old = new(options => options.Add<Jar>(), decides: true);
+
+    public UpgradeTests() => _old.Node.Readers = DecisionReaders.SomeCannot;
+
+    public void Dispose() => _old.Dispose();
+
+    [Fact]
+    public void A_cache_in_a_field_is_named_and_keeps_working_also_after_a_restart()
+    {
+        Tell("ann", new Cache());
+        Switch();
+        _old.Restart();
+
+        Tell("ann", new Cache());
+        Tell("ann", new Cache());
+
+        Assert.Equal(3, CountOf("ann"));
+        Assert.Equal(2, _old.Warnings.Count);
+        Assert.All(_old.Warnings, why => Assert.StartsWith("Jar changed its field _cache", why, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void In_a_new_group_such_a_cache_fails_its_command()
+    {
+        _old.Node.Readers = DecisionReaders.All;
+
+        Assert.Contains("[NotStored]", FailureOf("ann", new Cache()), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_state_that_loses_data_is_named_before_the_switch_and_fails_its_command_only_after_it()
+    {
+        Tell("ann", new Put(1));
+        Assert.Empty(_old.Warnings);
+        Tell("ann", new Hide());
+        Assert.StartsWith("would fail: JSON does not keep JarState.Any", Assert.Single(_old.Warnings), StringComparison.Ordinal);
+
+        Switch();
+
+        Assert.Contains("JarState.Any", FailureOf("ann", new Hide()), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Replicas_that_differ_get_the_leaders_actors_without_any_command_and_are_compared_from_then_on()
+    {
+        foreach (var (name, count) in new[] { ("other", 1), ("missing", 2), ("surplus", 3), ("same", 4) })
+            Tell(name, new Put(count));
+        Switch();
+        Assert.NotEqual(BytesOf(_old.Machine.Capture()), BytesOf(Follower().Capture()));
+
+        Align();
+
+        Assert.Equal(BytesOf(_old.Machine.Capture()), BytesOf(Follower().CaptureCanonical()!));
+        Assert.Equal(["Jar/missing", "Jar/other", "Jar/surplus"], _differed);
+        var entries = _old.Node.Log.Count;
+        Align();
+        Assert.Equal(entries, _old.Node.Log.Count);
+    }
+
+    [Fact]
+    public void A_new_leader_goes_on_with_the_alignment_of_large_actors_after_a_restart()
+    {
+        foreach (var name in new[] { "a", "b", "c" }) Tell(name, new Fill(400_000));
+        Tell("c", new Put(1));
+        Switch();
+        Align();
+        _old.Restart();
+        Align();
+        Assert.NotEqual(BytesOf(_old.Machine.Capture()), BytesOf(Follower().Capture()));
+
+        Align();
+
+        Assert.Equal(BytesOf(_old.Machine.Capture()), BytesOf(Follower().CaptureCanonical()!));
+    }
+
+    [Fact]
+    public void The_alignment_undoes_no_decision_that_is_under_way()
+    {
+        foreach (var name in new[] { "changed", "deleted", "kept" }) Tell(name, new Put(1));
+        Switch();
+        _old.Node.HoldsCommits = true;
+        List<Task> underWay = [Send("changed", new Put(1)), Send("deleted", new Put(3))];
+        Align();
+        underWay.Add(Send("changed", new Put(1)));
+
+        _old.Node.HoldsCommits = false;
+        _old.Node.Run();
+        Align();
+
+        Assert.All(underWay, command => Assert.True(command.IsCompletedSuccessfully));
+        Assert.Equal(["Jar/changed", "Jar/kept"], _old.Machine.Actors.Select(actor => actor.Key));
+        Assert.Equal(3, CountOf("changed"));
+        Assert.Equal(BytesOf(_old.Machine.Capture()), BytesOf(Follower().CaptureCanonical()!));
+    }
+
+    private static byte[] BytesOf(IStateCapture capture)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        using (capture) capture.WriteNext(bytes, int.MaxValue);
+        return bytes.WrittenSpan.ToArray();
+    }
+
+    private Task Send(string name, ICommand command) => _old.Actors.Get<Jar>(name).TellAsync(command);
+
+    private void Tell(string name, ICommand command) => Assert.True(Send(name, command).IsCompletedSuccessfully);
+
+    private string FailureOf(string name, ICommand command) =>
+        Assert.IsType<ActorFailedException>(Send(name, command).Exception?.InnerException).Message;
+
+    private int CountOf(string name) => _old.Actors.Get<Jar>(name).AskAsync(new GetCount()).GetAwaiter().GetResult();
+
+    private void Switch()
+    {
+        _old.Node.Readers = DecisionReaders.All;
+        _old.Node.FailOver();
+    }
+
+    private void Align()
+    {
+        _old.Now += Aligner.Interval;
+        _old.Node.Run();
+    }
+
+    /// <summary>A replica whose handlers were changed too early.</summary>
+    private ActorStateMachine Follower()
+    {
+        var catalog = new ReplicatedActorsOptions { Groups = 1 }.Add<ChangedJar>().ToCatalog();
+        var host = new ActorHost { OnDiffered = _differed.Add };
+        var follower = new ActorStateMachine(catalog, 10, new RecentCommands(0, () => default), (e, _) => throw e, host);
+        foreach (var entry in _old.Node.Log)
+            follower.Apply(new CommandContext(entry.Index, entry.Term, entry.Time), entry.Command);
+        return follower;
+    }
+
+    public sealed record Put(int Count) : ICommand;
+
+    public sealed record Cache : ICommand;
+
+    public sealed record Hide : ICommand;
+
+    public sealed record JarState(int Count = 0, string Text = "", object? Any = null);
+
+    public sealed class Jar : ReplicatedActor<JarState>
+    {
+        private readonly List<int> _cache = [];
+
+        public void Handle(Put put, ActorContext context)
+        {
+            State = State with { Count = State.Count + put.Count };
+            if (put.Count == 3) context.Delete();
+            if (put.Count == 2) context.Remind("again", TimeSpan.FromDays(1), put);
+        }
+
+        public void Handle(Fill fill) => State = State with { Text = new string('x', fill.Length) };
+
+        public void Handle(Cache cache) => _cache.Add((State = State with { Count = State.Count + 1 }).Count);
+
+        public void Handle(Hide hide) => State = State with { Any = 7 };
+
+        public int Handle(GetCount query) => State.Count;
+    }
+
+    [StoredName(nameof(Jar))]
+    public sealed class ChangedJar : ReplicatedActor<JarState>
+    {
+        public void Handle(Put put, ActorContext context)
+        {
+            State = State with { Count = put.Count == 1 ? 10 : put.Count };
+            if (put.Count == 2) context.Delete();
+        }
+
+        public void Handle(Fill fill) => State = State with { Text = new string('x', fill.Length) };
+    }
+}
