@@ -30,7 +30,7 @@
       href: actors/reminders.md
     - name: Subscriptions
       href: actors/subscriptions.md
-    - name: A client that is no node
+    - name: A client that is not a node
       href: actors/clients.md
     - name: Change an actor in use
       href: actors/change.md

@@ -26,8 +26,9 @@ public sealed class RaftTlsOptions
     public bool AcceptOtherMessages { get; set; } = true;
 
     /// <summary>
-    /// For a process that is no node: its name in a certificate from <c>raft cert client NAME</c>, which allows only commands and
-    /// queries, though to all groups and actors. Without it the process needs that of a gateway, which also allows operations.
+    /// For a process that is not a node: its name in a certificate from <c>raft cert client NAME</c>, which allows only
+    /// commands and queries, though to all groups and actors. Without it the process needs that of a gateway, which also allows
+    /// operations.
     /// </summary>
     public string? ClientName { get; set; }
 

@@ -6,7 +6,7 @@ using Raft.ReplicatedActors.Hosting;
 
 namespace Showcase.Chat;
 
-/// <summary>A console program that is no node: it stores nothing, and talks to whichever node leads.</summary>
+/// <summary>A console program that is not a node: it stores nothing, and talks to whichever node leads.</summary>
 internal static class ChatConsole
 {
     public static async Task<int> RunAsync(string room, string name, string[] nodes, string certs)

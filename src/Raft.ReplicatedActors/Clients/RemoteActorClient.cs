@@ -11,7 +11,7 @@ using Raft.ReplicatedActors.Protocol;
 namespace Raft.ReplicatedActors.Clients;
 
 /// <summary>
-/// The client of a process that is no node. It learns each class of actors at its first use, without creating one, and its
+/// The client of a process that is not a node. It learns each class of actors at its first use, without creating one, and its
 /// commands have the nodes' number of groups and version, so it can't start a group with wrong ones.
 /// </summary>
 internal sealed class RemoteActorClient : IActorClient, IDisposable

@@ -3,7 +3,7 @@ using Raft.Actors.StateMachines;
 
 namespace Raft.ReplicatedActors.Hosting;
 
-/// <summary>The options of a process that uses replicated actors and is no node. HOCON sets <c>raft.client</c>.</summary>
+/// <summary>The options of a process that uses replicated actors and is not a node. HOCON sets <c>raft.client</c>.</summary>
 public sealed class ReplicatedActorsClientOptions
 {
     /// <summary>

@@ -45,7 +45,7 @@ internal sealed class PlacementCheck(ActorCatalog catalog, int? group)
             : $"The sender and the leader of group {group} place {ActorKey.Of(call.Kind, call.Name)} differently: all processes "
                 + $"need the same PlaceBy<{kind.Actor.Name}>.");
 
-    /// <summary>Tells a client that is no node where an actor is.</summary>
+    /// <summary>Tells a client that is not a node where an actor is.</summary>
     /// <param name="actor">The actor.</param>
     /// <param name="groups">The number of groups in the data; 0 if there is none yet.</param>
     /// <param name="version">The version of the group.</param>

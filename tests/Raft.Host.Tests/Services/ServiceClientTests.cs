@@ -14,7 +14,7 @@ using Xunit;
 
 namespace Raft.Host.Tests.Services;
 
-/// <summary>A web tier that is no node of its service.</summary>
+/// <summary>A web tier that is not a node of its service.</summary>
 public sealed class ServiceClientTests
 {
     [Fact, Trait(Lane.Name, Lane.CI)]

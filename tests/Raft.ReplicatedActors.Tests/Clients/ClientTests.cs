@@ -13,7 +13,7 @@ using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Clients;
 
-/// <summary>Clients that are no node, listing, and the limits of the state.</summary>
+/// <summary>Clients that are not nodes, listing, and the limits of the state.</summary>
 public sealed class ClientTests
 {
     [Fact]

@@ -53,7 +53,7 @@ internal sealed class Chat : IAsyncDisposable
         return Nodes[0].Services.GetRequiredService<IActorClient>();
     }
 
-    /// <summary>Starts a process that is no node.</summary>
+    /// <summary>Starts a process that is not a node.</summary>
     public async Task<IActorClient> ConnectAsync()
     {
         var host = await HostAsync(
