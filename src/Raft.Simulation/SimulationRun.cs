@@ -211,6 +211,7 @@ internal sealed record RunPlan(
             .. Apart(FaultKind.ClonedNode, "clones"),
             .. Apart(FaultKind.FullDisk, "full disks"),
             .. Apart(FaultKind.SlowStateMachine, "slow state machines"),
+            .. Apart(FaultKind.RolledBackJournal, "rollbacks"),
         ];
 
         IEnumerable<Fault> Apart(FaultKind kind, string source) =>

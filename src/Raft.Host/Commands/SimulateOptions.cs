@@ -23,7 +23,8 @@ internal sealed class SimulateOptions
         Text("--duration", "TIME", "60s", "Virtual time during which faults are injected, for example 90s or 5m.");
 
     private readonly Option<string> _faults = Text(
-        "--faults", "LIST", "all", "all, none, or a comma-separated list of network, crash, disk, clock, operator and members.");
+        "--faults", "LIST", "all", "all, none, or a comma-separated list of network, crash, disk, clock, operator, members and "
+        + "rollback, which all leaves out.");
 
     private readonly Option<string> _clients =
         Text("--clients", "N", "5", "Number of clients, each with one request in flight. From 1 to 1000.");

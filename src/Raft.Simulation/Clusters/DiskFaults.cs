@@ -1,4 +1,5 @@
 using Raft.Simulation.Disks;
+using Raft.Simulation.Engine;
 using Raft.Simulation.Faults;
 
 namespace Raft.Simulation.Clusters;
@@ -6,6 +7,8 @@ namespace Raft.Simulation.Clusters;
 /// <summary>Injects the faults of disks and ends them.</summary>
 internal sealed class DiskFaults(SimulatedWorld world)
 {
+    private readonly SeededRandom _random = world.Random("depths of rollbacks");
+
     /// <returns>An action that ends the fault.</returns>
     public Action Begin(Fault fault, SimulatedNode node)
     {
@@ -14,6 +17,7 @@ internal sealed class DiskFaults(SimulatedWorld world)
         {
             FaultKind.DamagedJournal => Damage(fault, node),
             FaultKind.BlankDisk or FaultKind.TruncatedJournal => Lose(fault, ofHost),
+            FaultKind.RolledBackJournal => RollBack(fault, ofHost),
             _ => ofHost.Select(each => Trouble(fault, each)).Aggregate((ends, end) => ends + end),
         };
     }
@@ -86,6 +90,25 @@ internal sealed class DiskFaults(SimulatedWorld world)
         }
 
         return () => host.Start("restart with the remaining data");
+    }
+
+    /// <summary>Most rollbacks lose a few events, and some hundreds.</summary>
+    private Action RollBack(Fault fault, SimulatedNode[] nodes)
+    {
+        const int Doublings = 9;
+        const string Why = "restart with a mark of loss";
+        var host = nodes[0].Host;
+        if (!nodes.All(MayLoseData)) return () => { };
+        host.Crash("crash; its journal is rolled back");
+        foreach (var node in nodes) node.RollBackJournal(events: 1 + _random.Next(1 << (int)(fault.Strength * Doublings)));
+        if (_random.Chance(0.5)) return () => host.Start(Why);
+
+        foreach (var node in nodes) node.Disk.Trouble.Failures++;
+        host.Start(Why);
+        return () =>
+        {
+            foreach (var node in nodes) node.Disk.Trouble.Failures--;
+        };
     }
 
     /// <summary>

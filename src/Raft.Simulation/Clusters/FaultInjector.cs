@@ -44,7 +44,7 @@ internal sealed class FaultInjector(SimulatedWorld world)
             FaultKind.ClonedNode => Clone(Victim(), isBlank: fault.Strength < Strangers),
             FaultKind.SlowDisk or FaultKind.StalledDisk or FaultKind.FailingWrites or FaultKind.RejectedWrites
                 or FaultKind.FalseFailures or FaultKind.FullDisk or FaultKind.UnreadableJournal or FaultKind.DamagedJournal
-                or FaultKind.BlankDisk or FaultKind.TruncatedJournal
+                or FaultKind.BlankDisk or FaultKind.TruncatedJournal or FaultKind.RolledBackJournal
                 => _disks.Begin(fault, Victim()),
             _ => _network.Begin(fault),
         };

@@ -70,9 +70,10 @@ internal sealed class MemberChanges(SimulatedGroup group)
 
     /// <summary>
     /// Whether the others still count the node. A clone can write more to its journal than the node has, which then counts for
-    /// nothing until it is readmitted.
+    /// nothing until it is readmitted. Nor does a node that restarts while its loss is still marked.
     /// </summary>
-    private bool Remembers(SimulatedNode node) => !node.View.HasLostData && group.Clone?.WasCloned(node) != true;
+    private bool Remembers(SimulatedNode node) =>
+        node.MarkedLoss is null && !node.View.HasLostData && group.Clone?.WasCloned(node) != true;
 
     private bool CanLose(NodeId[] voters, SimulatedNode node)
     {

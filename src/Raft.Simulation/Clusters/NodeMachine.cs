@@ -49,6 +49,9 @@ internal abstract class NodeMachine : Machine, IDisposable
 
     public SimulatedHost Host { get; }
 
+    /// <summary>The loss of which the next process tells the supervisor, which tells the node; null for none.</summary>
+    public virtual string? MarkedLoss => null;
+
     /// <summary>The node's supervisor; null while the host is down.</summary>
     public IActorRef? Supervisor { get; private set; }
 
@@ -77,8 +80,9 @@ internal abstract class NodeMachine : Machine, IDisposable
     public virtual void StartIn(HostProcess process, string why)
     {
         (Process, Changes) = (process, new ChangeLog(Settings.WatchBufferBytes));
+        var settings = MarkedLoss is { } loss ? Settings.With(loss) : Settings;
         Supervisor = process.StartSupervisor(
-            this, RaftNodeSupervisor.Props(Settings, _ => Props.CreateBy(new NodeProducer(this, process))));
+            this, RaftNodeSupervisor.Props(settings, told => Props.CreateBy(new NodeProducer(this, process, told.JournalLoss))));
     }
 
     /// <summary>The process of the host was killed.</summary>
@@ -97,12 +101,12 @@ internal abstract class NodeMachine : Machine, IDisposable
         return _child!;
     }
 
-    private RaftNode Produce(HostProcess process)
+    private RaftNode Produce(HostProcess process, string? loss)
     {
         var settings = OnStarting();
 #pragma warning disable AK1000 // This is how Props.CreateBy makes an actor.
         return Node = new RaftNode(
-            settings,
+            loss is null ? settings : settings.With(loss),
             new Peers(Group, this, process),
             NewStateMachine,
             Changes!,
@@ -119,11 +123,11 @@ internal abstract class NodeMachine : Machine, IDisposable
         OnStopped();
     }
 
-    private sealed class NodeProducer(NodeMachine machine, HostProcess process) : IIndirectActorProducer
+    private sealed class NodeProducer(NodeMachine machine, HostProcess process, string? loss) : IIndirectActorProducer
     {
         public Type ActorType => typeof(RaftNode);
 
-        public ActorBase Produce() => machine.Produce(process);
+        public ActorBase Produce() => machine.Produce(process, loss);
 
         public void Release(ActorBase actor) => machine.Release(process);
     }

@@ -13,6 +13,7 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
 {
     private static readonly ClusterId SimulatedClusterId = new("simulated");
 
+    private readonly LossMark _mark;
     private LogShadow _shadow;
     private string? _loss;
     private int _incarnations;
@@ -22,6 +23,7 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
         : base(group, group.World.Hosts[number], settings.NodeId.Value, number, settings)
     {
         _shadow = new LogShadow(group.Committed);
+        _mark = new LossMark(group.Loop);
         View = NewView(former: null);
         Disk = new SimulatedDisk(group.Loop, group.System.Serialization, group.Random($"disk {Name}"), this);
         Settings = settings.With(
@@ -36,6 +38,8 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
     public NodeView View { get; private set; }
 
     public override SimulatedDisk Disk { get; }
+
+    public override string? MarkedLoss => _mark.Loss;
 
     /// <summary>The tampering that the running node has found.</summary>
     public IReadOnlyList<Tampering> Findings => Node?.Findings ?? [];
@@ -69,7 +73,7 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
 
     /// <summary>Replaces the disk of a node that is down by a blank one.</summary>
     /// <param name="isNoticed">Whether its host notices that there was a journal.</param>
-    public void LoseDisk(bool isNoticed) => Lose(left: 0, isNoticed ? "its journal is gone" : null);
+    public void LoseDisk(bool isNoticed) => OnLost(Disk.Lose(left: 0), isNoticed ? "its journal is gone" : null);
 
     /// <summary>Removes the newest events from the disk of a node that is down; its host notices.</summary>
     /// <param name="left">The fraction of the events that remains, from 0 to 1.</param>
@@ -79,13 +83,24 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
         var rows = Math.Min(BootstrapEvents + (int)(left * Disk.Rows), Disk.Rows);
 
         // A database loses whole writes. Half of one would end without a signature, and the node would be right to halt.
-        Lose(Settings.Keys is null ? rows : Disk.WholeWrites(rows), "its journal is shorter than it was");
+        OnLost(Disk.Lose(Settings.Keys is null ? rows : Disk.WholeWrites(rows)), "its journal is shorter than it was");
+    }
+
+    /// <summary>Returns the disk of a node that is down to an earlier state; its host marks the loss.</summary>
+    /// <param name="events">The least number of events that are lost.</param>
+    public void RollBackJournal(int events)
+    {
+        var (written, deleted) = Disk.RollBack(events);
+        OnLost(written, loss: null);
+        if (deleted > 0) Group.Observer.OnDeleted(View, deleted);
+        _mark.Set("its write-ahead log is gone");
     }
 
     public override void StartIn(HostProcess process, string why)
     {
         var isMember = Group.Settings.Members.Any(m => m.Id == Settings.NodeId);
         if (Disk.IsNew && isMember && !Group.World.Options.StartsBlank) WriteBootstrap();
+        if (MarkedLoss is not null) View.HasLostData = true;
         _whyItStarts = why;
         base.StartIn(process, why);
         Group.Effects?.DeliverFrom(this);
@@ -121,7 +136,9 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
                 View.HasLostData = false;
 
             // The node has written what its host reported to its journal.
-            if (e is ReadmissionSought or JournalBegun { IsSuccessor: true }) _loss = null;
+            if (e is not (ReadmissionSought or JournalBegun { IsSuccessor: true })) continue;
+            _loss = null;
+            _mark.OnRecorded(Host.Process);
         }
 
         Group.Observer.OnWritten(View, events);
@@ -165,9 +182,8 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
             HasLostData = former is not null,
         };
 
-    private void Lose(int left, string? loss)
+    private void OnLost(IReadOnlyList<RaftEvent> events, string? loss)
     {
-        var events = Disk.Lose(left);
         _shadow = new LogShadow(Group.Committed);
         View = NewView(View);
         Group.Observer.OnDiskLost(this);

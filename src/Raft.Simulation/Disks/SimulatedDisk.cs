@@ -22,6 +22,10 @@ internal sealed class SimulatedDisk(EventLoop loop, Serialization serialization,
     private readonly List<Row> _rows = [];
     private readonly List<PendingWrite> _pending = [];
     private readonly List<DeleteMessagesTo> _deletions = [];
+    private readonly List<Row> _deletedRows = [];
+
+    /// <summary>The deletions that are done: the newest event at that time, and the number of deleted events since.</summary>
+    private readonly List<(long After, long Deleted)> _doneDeletions = [];
     private int _reads;
 
     /// <summary>The current faults.</summary>
@@ -74,8 +78,26 @@ internal sealed class SimulatedDisk(EventLoop loop, Serialization serialization,
     {
         if (_deleted > 0) left = 0;
         _rows.RemoveRange(left, _rows.Count - left);
+        _deletedRows.Clear();
+        _doneDeletions.Clear();
         (_deleted, _losses) = (0, _losses + 1);
-        return [.. _rows.Select(row => (RaftEvent)_serializer.FromBinary(row.Bytes, row.Manifest))];
+        return EventsOf(_rows);
+    }
+
+    /// <summary>Undoes the newest writes, and the deletions since the oldest of them.</summary>
+    /// <param name="events">The least number of events that are lost, as far as there are so many.</param>
+    /// <returns>The events that were written before, with the deleted ones; and the number of those.</returns>
+    public (IReadOnlyList<RaftEvent> Events, long Deleted) RollBack(int events)
+    {
+        _rows.InsertRange(0, _deletedRows);
+        _deletedRows.Clear();
+        var left = WholeWrites(Math.Max(_rows.Count - events, 0));
+        _rows.RemoveRange(left, _rows.Count - left);
+        var written = EventsOf(_rows);
+        _doneDeletions.RemoveAll(deletion => deletion.After >= left);
+        (_deleted, _losses) = (0, _losses + 1);
+        Drop(_doneDeletions.LastOrDefault().Deleted);
+        return (written, _deleted);
     }
 
     /// <summary>Replaces all events by those of another disk.</summary>
@@ -165,11 +187,21 @@ internal sealed class SimulatedDisk(EventLoop loop, Serialization serialization,
 
     private void Remove(long toSequenceNr)
     {
-        var count = (int)Math.Clamp(toSequenceNr - _deleted, 0, _rows.Count);
-        _rows.RemoveRange(0, count);
-        _deleted += count;
+        Drop(toSequenceNr);
+        _doneDeletions.Add((LastSequenceNr, _deleted));
         observer.OnDeleted(toSequenceNr);
     }
+
+    private void Drop(long toSequenceNr)
+    {
+        var count = (int)Math.Clamp(toSequenceNr - _deleted, 0, _rows.Count);
+        _deletedRows.AddRange(_rows[..count]);
+        _rows.RemoveRange(0, count);
+        _deleted += count;
+    }
+
+    private RaftEvent[] EventsOf(List<Row> rows) =>
+        [.. rows.Select(row => (RaftEvent)_serializer.FromBinary(row.Bytes, row.Manifest))];
 
     private WriteOutcome Outcome() =>
         random.Chance(Trouble.Failures) ? WriteOutcome.Failed

@@ -104,4 +104,11 @@ public enum FaultKind
 
     /// <summary>A node's state machine is slow.</summary>
     SlowStateMachine,
+
+    /// <summary>
+    /// A node's journal returns to an earlier state while the node is down, as when its write-ahead log is lost: deleted events
+    /// come back. Its host marks the loss, and removes the mark a second after the node has recorded it. In half the cases the
+    /// node's first writes fail.
+    /// </summary>
+    RolledBackJournal,
 }

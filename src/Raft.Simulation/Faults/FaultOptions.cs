@@ -59,7 +59,10 @@ public sealed record FaultOptions
     /// <summary>Changes of the members, which need nodes besides those of the first cluster.</summary>
     public static readonly FaultOptions Members = new() { MemberChange = 4 * Often };
 
-    /// <summary>All faults.</summary>
+    /// <summary>Journals that return to an earlier state.</summary>
+    public static readonly FaultOptions Rollbacks = new() { RolledBackJournal = 4 * Often };
+
+    /// <summary>All faults but <see cref="Rollbacks"/>, with which seeds would lead to other runs than before.</summary>
     public static readonly FaultOptions All = Network.And(Processes).And(Disks).And(Clocks).And(Operators).And(Members);
 
     /// <summary>See <see cref="FaultKind.Loss"/>.</summary>
@@ -131,6 +134,9 @@ public sealed record FaultOptions
     /// <summary>See <see cref="FaultKind.TruncatedJournal"/>.</summary>
     public double TruncatedJournal { get; init; }
 
+    /// <summary>See <see cref="FaultKind.RolledBackJournal"/>.</summary>
+    public double RolledBackJournal { get; init; }
+
     /// <summary>See <see cref="FaultKind.ClockDrift"/>.</summary>
     public double ClockDrift { get; init; }
 
@@ -173,6 +179,7 @@ public sealed record FaultOptions
         FaultKind.DamagedJournal => DamagedJournal,
         FaultKind.BlankDisk => BlankDisk,
         FaultKind.TruncatedJournal => TruncatedJournal,
+        FaultKind.RolledBackJournal => RolledBackJournal,
         FaultKind.ClockDrift => ClockDrift,
         FaultKind.ClockJump => ClockJump,
         FaultKind.LeadershipTransfer => LeadershipTransfer,
@@ -184,7 +191,7 @@ public sealed record FaultOptions
     /// <summary>Parses a list such as <c>network,crash</c>.</summary>
     /// <param name="text">
     /// <c>all</c>, <c>none</c>, or a comma-separated list of <c>network</c>, <c>crash</c>, <c>disk</c>, <c>clock</c>,
-    /// <c>operator</c> and <c>members</c>.
+    /// <c>operator</c>, <c>members</c> and <c>rollback</c>.
     /// </param>
     /// <exception cref="FormatException">A name is unknown. The message lists the valid names.</exception>
     public static FaultOptions Parse(string text) => text.Trim() switch
@@ -221,6 +228,7 @@ public sealed record FaultOptions
         DamagedJournal = Math.Max(DamagedJournal, other.DamagedJournal),
         BlankDisk = Math.Max(BlankDisk, other.BlankDisk),
         TruncatedJournal = Math.Max(TruncatedJournal, other.TruncatedJournal),
+        RolledBackJournal = Math.Max(RolledBackJournal, other.RolledBackJournal),
         ClockDrift = Math.Max(ClockDrift, other.ClockDrift),
         ClockJump = Math.Max(ClockJump, other.ClockJump),
         LeadershipTransfer = Math.Max(LeadershipTransfer, other.LeadershipTransfer),
@@ -236,8 +244,9 @@ public sealed record FaultOptions
         "clock" => Clocks,
         "operator" => Operators,
         "members" => Members,
+        "rollback" => Rollbacks,
         _ => throw new FormatException(
             $"'{name}' is not a kind of fault. Use all, none, or a comma-separated list of network, crash, disk, clock, "
-            + "operator and members."),
+            + "operator, members and rollback."),
     };
 }

@@ -41,7 +41,11 @@ internal static class FaultSchedule
 
     public static IReadOnlyList<Fault> Draw(FaultOptions options, SeededRandom random, int nodes, TimeSpan duration)
     {
-        FaultKind[] apart = [FaultKind.MemberChange, FaultKind.ClonedNode, FaultKind.FullDisk, FaultKind.SlowStateMachine];
+        FaultKind[] apart =
+        [
+            FaultKind.MemberChange, FaultKind.ClonedNode, FaultKind.FullDisk, FaultKind.SlowStateMachine,
+            FaultKind.RolledBackJournal,
+        ];
         var kinds = Enum.GetValues<FaultKind>().Except(apart);
         var faults = DrawEach(options, kinds, random, nodes, duration);
         if (options.Crash > 0) faults.AddRange(DrawLateStarts(random, nodes, duration));

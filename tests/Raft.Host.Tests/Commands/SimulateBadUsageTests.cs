@@ -9,7 +9,8 @@ public sealed class SimulateBadUsageTests : IDisposable
     private const string NoNodes = "is not a whole number from 1 to 9.";
     private const string NoDuration = "is not a duration. Use a value such as 500ms, 60s or 5m.";
     private const string NoFault =
-        "is not a kind of fault. Use all, none, or a comma-separated list of network, crash, disk, clock, operator and members.";
+        "is not a kind of fault. Use all, none, or a comma-separated list of network, crash, disk, clock, operator, "
+        + "members and rollback.";
 
     private readonly TempFolder _folder = new();
 

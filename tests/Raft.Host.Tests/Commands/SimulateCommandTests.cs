@@ -9,7 +9,7 @@ namespace Raft.Host.Tests.Commands;
 public sealed partial class SimulateCommandTests
 {
     private static readonly string[] Short = ["--seeds", "1..3", "--nodes", "3", "--duration", "5s"];
-    private static readonly string[] Groups = ["network", "crash", "disk", "clock", "operator", "members"];
+    private static readonly string[] Groups = ["network", "crash", "disk", "clock", "operator", "members", "rollback"];
     private static readonly Lazy<Task<string>> ShortHash = new(() => HashAsync(Short));
 
     [Fact]

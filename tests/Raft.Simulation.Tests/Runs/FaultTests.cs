@@ -11,6 +11,8 @@ public sealed class FaultTests
 
     public static TheoryData<FaultKind> Kinds => [.. Enum.GetValues<FaultKind>()];
 
+    private static IEnumerable<FaultKind> KindsOfAll => Enum.GetValues<FaultKind>().Except([FaultKind.RolledBackJournal]);
+
     /// <summary>The first seeds draw neither a bridge nor a one-way partition.</summary>
     [Theory]
     [MemberData(nameof(Kinds))]
@@ -40,7 +42,7 @@ public sealed class FaultTests
         var options = new SimulationOptions { Faults = FaultOptions.All, Duration = TimeSpan.FromSeconds(60) };
         var bootstrapped = new Simulator(options with { BootstrapExpect = 3 }).Run(new SeedRange(1, 3));
         var peace = new Simulator(options with { Faults = FaultOptions.None }).Run(1);
-        var kinds = Enum.GetValues<FaultKind>().ToHashSet();
+        var kinds = KindsOfAll.ToHashSet();
         var checks = peace.Checks.Keys.Where(name => bootstrapped.Checks[name] + peace.Checks[name] == 0).ToHashSet();
 
         for (var seed = 1; seed <= 40 && kinds.Count + checks.Count > 0; seed++)
@@ -74,6 +76,8 @@ public sealed class FaultTests
     [InlineData("clock", FaultKind.ClockDrift, FaultKind.SlowDisk)]
     [InlineData("operator", FaultKind.LeadershipTransfer, FaultKind.Crash)]
     [InlineData("members", FaultKind.MemberChange, FaultKind.LeadershipTransfer)]
+    [InlineData("rollback", FaultKind.RolledBackJournal, FaultKind.TruncatedJournal)]
+    [InlineData("all", FaultKind.TruncatedJournal, FaultKind.RolledBackJournal)]
     [InlineData("clock, disk", FaultKind.DamagedJournal, FaultKind.Pause)]
     public void A_list_of_names_asks_for_these_kinds_alone(string text, FaultKind asked, FaultKind notAsked)
     {
@@ -84,9 +88,9 @@ public sealed class FaultTests
     }
 
     [Fact]
-    public void All_means_every_kind_and_none_means_no_kind()
+    public void All_means_every_kind_but_rollbacks_and_none_means_no_kind()
     {
-        Assert.All(Enum.GetValues<FaultKind>(), kind => Assert.True(FaultOptions.Parse("all")[kind] > 0));
+        Assert.All(KindsOfAll, kind => Assert.True(FaultOptions.Parse("all")[kind] > 0));
         Assert.All(Enum.GetValues<FaultKind>(), kind => Assert.Equal(0, FaultOptions.Parse("none")[kind]));
     }
 
@@ -99,7 +103,7 @@ public sealed class FaultTests
     {
         var refusal = Assert.Throws<FormatException>(() => FaultOptions.Parse(text));
 
-        Assert.Contains("network, crash, disk, clock, operator and members", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("network, crash, disk, clock, operator, members and rollback", refusal.Message, StringComparison.Ordinal);
     }
 
     private static void RunAlone(FaultKind kind, SeedRange seeds)
@@ -136,6 +140,7 @@ public sealed class FaultTests
         FaultKind.DamagedJournal => new() { DamagedJournal = 0.3 },
         FaultKind.BlankDisk => new() { BlankDisk = 0.3 },
         FaultKind.TruncatedJournal => new() { TruncatedJournal = 0.3 },
+        FaultKind.RolledBackJournal => new() { RolledBackJournal = 0.3 },
         FaultKind.ClockDrift => new() { ClockDrift = 0.3 },
         FaultKind.ClockJump => new() { ClockJump = 0.3 },
         FaultKind.LeadershipTransfer => new() { LeadershipTransfer = 0.3 },
