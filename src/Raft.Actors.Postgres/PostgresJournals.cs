@@ -19,6 +19,21 @@ internal sealed class PostgresJournals(PostgresDatabase database, Func<NodeId, s
     public INodeJournal Open(string folder, NodeId node, bool wasThere) =>
         PostgresMonitor.Begin(database, nameOf(node), folder, host);
 
+    /// <summary>Refuses a database without events of a node. Opening it would mark them as lost in the node's folder.</summary>
+    /// <exception cref="UnusableJournalException">It has none, or can't be read.</exception>
+    public void RequireEventsOf(NodeId node)
+    {
+        var highest = database.Try(host, () =>
+        {
+            using var connection = database.OpenForReading();
+            return NodeRows.Highest(connection, [nameOf(node)]).Values.Sum();
+        });
+        if (highest == 0)
+            throw new UnusableJournalException(
+                $"There is no journal {nameOf(node)} in {database.Name}. Check {host.ConnectionSetting}, {host.ClusterSetting} "
+                + "and the group; nothing was changed.");
+    }
+
     /// <inheritdoc/>
     public IReadOnlyList<NodeId> SetAside(NodeId? kept, ClusterId successor) => database.Try<NodeId[]>(host, () =>
     {

@@ -46,7 +46,9 @@ internal sealed class ServiceFolder : IAsyncDisposable
             var journals = store.OwnersIn(path);
             NodeId[] nodes = [.. journals.Select(journal => journal.Node).OfType<NodeId>().Distinct()];
             return nodes is [var id] ? new ServiceFolder(path, id, node, journals) : throw new RaftConfigurationException(
-                $"{path} has the Raft groups of {(nodes.Length == 0 ? "no node" : string.Join(" and ", nodes))}, not of one.");
+                nodes.Length == 0
+                    ? $"The journal of {path} has the Raft groups of no node. If it is in a database, check the connection."
+                    : $"{path} has the Raft groups of {string.Join(" and ", nodes)}, not of one.");
         }
         catch (Exception e)
         {

@@ -4,11 +4,13 @@ using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
+using Raft.Actors.Postgres;
 using Raft.Actors.Protocol;
 using Raft.Actors.Remote.Security;
 using Raft.Actors.Remote.Signing;
 using Raft.Actors.Signing;
 using Raft.Actors.Sql;
+using Raft.Actors.Sqlite;
 using Raft.Host.Access;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
@@ -93,9 +95,22 @@ internal sealed class OfflineFolder(string folder, Variables variables)
                 $"{Path.GetFullPath(folder)} is not the data folder of a node. A folder that replicas share contains one folder "
                 + "for each node, such as n1.");
         var options = Options();
-        using var data = DataFolder.Open(folder, newNode, NodeConfig.Journals(options));
+        var journals = NodeConfig.Journals(options);
+        if (newNode is null) RequireJournalIn(journals);
+        using var data = DataFolder.Open(folder, newNode, journals);
         await using var node = await OpenAsync(options, data, verifier ?? KeysOf(data.Node, variables)).ConfigureAwait(false);
         return await use(node).ConfigureAwait(false);
+    }
+
+    /// <summary>With wrong variables, the folder would mark its journal as lost, and the node would lose its vote.</summary>
+    private void RequireJournalIn(INodeJournals journals)
+    {
+        if (journals is PostgresJournals postgres)
+            ProgramJournals.Try(() => postgres.RequireEventsOf(new NodeId(DataFolder.OwnersOf(folder)[0])));
+        else if (PostgresServiceJournals.AreIn(folder) && !SqliteServiceJournals.AreIn(folder))
+            throw new StartupException(
+                $"{Path.GetFullPath(folder)} belongs to a node with its journal in PostgreSQL. Set RAFT_JOURNAL=postgres and "
+                + "RAFT_JOURNAL_CONNECTION.");
     }
 
     private static async Task<RaftOfflineNode> OpenAsync(NodeOptions options, DataFolder data, INodeKeys? keys)

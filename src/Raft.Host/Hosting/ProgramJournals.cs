@@ -27,10 +27,13 @@ internal static class ProgramJournals
 
     /// <summary>Verifies that journals can be opened at all, before a node chooses its data folder.</summary>
     /// <exception cref="StartupException">They can't.</exception>
-    public static void Require(INodeJournals journals) => Try(() =>
+    public static void Require(INodeJournals journals) => Try(journals.Require);
+
+    /// <inheritdoc cref="Try{T}"/>
+    public static void Try(Action use) => Try(() =>
     {
-        journals.Require();
-        return journals;
+        use();
+        return use;
     });
 
     /// <summary>Uses a journal.</summary>
