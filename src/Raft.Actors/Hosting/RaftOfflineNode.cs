@@ -107,9 +107,8 @@ public sealed class RaftOfflineNode : IAsyncDisposable
             || !members.Contains(_node.Value))
             throw new ArgumentException(
                 $"Name up to {ClusterConfiguration.MaxMembers} members, each once, and {_node} among them.", nameof(members));
-        var only = group is null ? null : new GroupJournal(new GroupId(Checked(group, nameof(group))), JournalCluster: null);
         var keys = Keys ?? LogKeys.Of(_system).Keys;
-        var groups = await RaftServiceBackup.ReadAsync(backup, only, TrustsBackup ? null : keys, cancellationToken)
+        var groups = await RaftServiceBackup.ReadAsync(backup, Only(group), TrustsBackup ? null : keys, cancellationToken)
             .ConfigureAwait(false);
         var cluster = new ClusterRecovery(JournalImport.NewClusterId(), others);
         BeforeRestore?.Invoke([.. groups.Select(one => Configured(one.Journal))], cluster.Cluster);
@@ -117,11 +116,32 @@ public sealed class RaftOfflineNode : IAsyncDisposable
         return await restore.RunAsync(backup, groups, cluster, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Reads the journal of a group, and changes nothing. The status has the cluster and the end of the log.</summary>
+    /// <summary>Compares a backup with its signatures, as <c>raft verify</c> does, and changes nothing.</summary>
+    /// <param name="backup">The backup, from its first byte on.</param>
+    /// <param name="group">The group's name if this is the backup of one group; null for that of a service.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    /// <returns>The groups in the backup.</returns>
+    /// <exception cref="ArgumentException">The name is invalid.</exception>
+    /// <exception cref="InvalidDataException">The stream is not a backup, or not what the nodes have signed.</exception>
+    /// <exception cref="RaftConfigurationException">The node was opened without a signed log.</exception>
+    public async Task<IReadOnlyList<GroupId>> VerifyAsync(
+        Stream backup, string? group = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(backup);
+        var keys = LogKeys.Of(_system).Keys
+            ?? throw new RaftConfigurationException("Signatures need certificates: open the node with WithRaftTls and SignLog.");
+        var groups = await RaftServiceBackup.ReadAsync(backup, Only(group), keys, cancellationToken).ConfigureAwait(false);
+        return [.. groups.Select(one => one.Journal.Group)];
+    }
+
+    /// <summary>
+    /// Reads the journal of a group, and changes nothing. The status has the cluster and the end of the log. A node that was
+    /// opened with a signed log compares the journal with its signatures.
+    /// </summary>
     /// <param name="group">The group's id, which is its name unless it was created at run time.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <exception cref="ArgumentException">The name is invalid.</exception>
-    /// <exception cref="NodeDownException">The journal belongs to no cluster, or is damaged.</exception>
+    /// <exception cref="NodeDownException">The journal belongs to no cluster, or is damaged or forged.</exception>
     public Task<NodeStatus> GetStatusAsync(string group, CancellationToken cancellationToken = default) => ReadAsync(
         _node, new(new GroupId(Checked(group, nameof(group))), JournalCluster: null), verifier: null, cancellationToken);
 
@@ -204,6 +224,9 @@ public sealed class RaftOfflineNode : IAsyncDisposable
         JournalSetup.JournalOf(_system)?.Join(settings.PersistenceId);
         return settings;
     }
+
+    private static GroupJournal? Only(string? group) =>
+        group is null ? null : new GroupJournal(new GroupId(Checked(group, nameof(group))), JournalCluster: null);
 
     private static string Checked(string name, string parameter) => NameRule.IsValid(name)
         ? name

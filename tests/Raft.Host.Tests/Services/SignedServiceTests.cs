@@ -1,4 +1,5 @@
 using Akka.Hosting;
+using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Remote;
 using Raft.Actors.Sqlite;
@@ -46,7 +47,13 @@ public sealed class SignedServiceTests : IAsyncLifetime
         await using (var file = File.OpenRead(backup))
         await using (var node = await RaftOfflineNode.OpenAsync(
             "shop", "n1", akka => Sign(akka.WithSqliteJournal(_shop.PathOf("n1")))))
+        {
+            Assert.Equal(4, (await node.VerifyAsync(file)).Count);
+            file.Position = 0;
             await node.RestoreAsync(file, ["n1"]);
+            Assert.Equal("n1", (await node.GetStatusAsync("system")).NodeId.Value);
+        }
+
         await _shop.StartAsync("n1");
         Assert.Equal("tenant", await _shop.NameInAsync("tenant"));
 
@@ -54,6 +61,12 @@ public sealed class SignedServiceTests : IAsyncLifetime
         var foreign = await CommandLine.ExpectAsync(
             ExitCode.Failed, ["verify", _shop.PathOf("copy"), "--certs", _shop.PathOf("other")], Variables);
         Assert.Contains("group system: the journal of n1 fails verification", foreign, StringComparison.Ordinal);
+        await using var forged = File.OpenRead(backup);
+        await using var other = await RaftOfflineNode.OpenAsync("shop", "n1", akka => akka
+            .WithSqliteJournal(_shop.PathOf("copy")).WithRaftTls(_shop.PathOf("other"), tls => tls.SignLog = true));
+        await Assert.ThrowsAsync<InvalidDataException>(() => other.VerifyAsync(forged));
+        var refused = await Assert.ThrowsAsync<NodeDownException>(() => other.GetStatusAsync("system"));
+        Assert.Contains("fails verification", refused.Message, StringComparison.Ordinal);
     }
 
     private Task<string> RunAsync(params string[] args) => CommandLine.ExpectAsync(ExitCode.Done, args, Variables);
