@@ -21,7 +21,8 @@ internal sealed class RpcAdmission(
     public bool Admits(object message)
     {
         var rpc = message as RaftRpc;
-        if (IsForged(message) || (rpc is not null && !IsValid(rpc))) return false;
+        if (IsForged(message) || RepeatedRecovery.Refuses(node, state, message)) return false;
+        if (rpc is not null && !IsValid(rpc)) return false;
         hibernation.WakeUpFor(message);
         if (rpc is null) return !IsForAnotherCluster(message);
         node.Peers.Heard(rpc.From);

@@ -233,7 +233,7 @@ internal sealed class Bootstrapper(
     {
         EndNegotiation();
         node.Logger.Info("{Node} was added to cluster {Cluster} of {Members}", node.Id, cluster.Cluster, cluster.Members);
-        state.Members.Form(cluster.Cluster, cluster.Members!);
+        state.Members.Form(cluster.Cluster, cluster.Members!, cluster.RecoveryNumber);
         if (state.Members.Current.All.Any(member => member.Journal == 0))
             readmission.Seek("it is blank, and may have been a member before");
         else
@@ -248,7 +248,8 @@ internal sealed class Bootstrapper(
     private void Rejoin(ClusterExists cluster)
     {
         EndNegotiation();
-        state.Members.Form(cluster.Cluster, cluster.Members ?? ClusterConfiguration.First(cluster.Voters, []));
+        state.Members.Form(
+            cluster.Cluster, cluster.Members ?? ClusterConfiguration.First(cluster.Voters, []), cluster.RecoveryNumber);
         readmission.Seek($"cluster {cluster.Cluster} has this node as a member, but this journal has no data from it");
         roles.StartFollowing();
     }

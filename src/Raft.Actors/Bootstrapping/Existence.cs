@@ -17,6 +17,7 @@ internal static class Existence
             Incarnations = state.Members.Current.Incarnations,
             Members = members.IfChanged(),
             IsFromLeader = state.Role == RaftRole.Leader,
+            RecoveryNumber = state.Members.RecoveryNumber,
         };
     }
 }

@@ -61,7 +61,7 @@ internal sealed class ForcedNewCluster(
             "{Node} could not write a snapshot, so cluster {Cluster} uses indexes again that clients may know from before.",
             node.Id, recovery.Cluster);
         var command = MembersCodec.Encode(EnterCluster(recovery));
-        journal.Append(new ClusterRecovered(recovery.Cluster));
+        journal.Append(new ClusterRecovered(recovery.Cluster, state.DueRecoveryNumber));
         state.StartTerm(NewHistory.StartOf(state.Log.Last, state.Term, recovery.Cluster).Term, votedFor: null);
         state.CommitIndex = state.Log.LastIndex;
         var index = state.Log.LastIndex.Next();
@@ -77,7 +77,7 @@ internal sealed class ForcedNewCluster(
         node.Logger.Warning(
             "{Node} continues cluster {Former} as cluster {Cluster} of {Members}",
             node.Id, state.Cluster, recovery.Cluster, members);
-        state.Members.Recover(recovery.Cluster);
+        state.Members.Recover(recovery.Cluster, state.DueRecoveryNumber);
         return members;
     }
 }

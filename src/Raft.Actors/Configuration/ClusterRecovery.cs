@@ -8,7 +8,8 @@ namespace Raft.Actors.Configuration;
 /// Writes that the node lacks are lost (docs/design/lost-journals.md).
 /// </summary>
 /// <param name="Cluster">
-/// The id of the new cluster, never used before. A node that already belongs to it does nothing.
+/// The id of the new cluster, never used before. A node that already belongs to it does nothing. If an older copy of its data
+/// repeats the recovery, the members of the first one refuse that node, and it stops when it meets them.
 /// </param>
 /// <param name="Others">The nodes that get a vote as soon as they have caught up. They start with empty journals.</param>
 public sealed record ClusterRecovery(ClusterId Cluster, IReadOnlyList<NodeId> Others)

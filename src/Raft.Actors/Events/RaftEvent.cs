@@ -26,6 +26,9 @@ internal sealed record ClusterFormed(ClusterId Cluster, GroupId Group, NodeId No
     /// <see cref="Voters"/> is empty, so that an older version does not take part with outdated voters.
     /// </summary>
     public ClusterConfiguration? Members { get; init; }
+
+    /// <summary>See <see cref="JournalStamp.RecoveryNumber"/>.</summary>
+    public long RecoveryNumber { get; init; }
 }
 
 /// <summary>
@@ -57,7 +60,8 @@ internal sealed record Readmitted(LogIndex Index) : RaftEvent;
 /// with the new members follows.
 /// </summary>
 /// <param name="Cluster">The new cluster.</param>
-internal sealed record ClusterRecovered(ClusterId Cluster) : RaftEvent;
+/// <param name="RecoveryNumber">See <see cref="JournalStamp.RecoveryNumber"/>.</param>
+internal sealed record ClusterRecovered(ClusterId Cluster, long RecoveryNumber = 0) : RaftEvent;
 
 /// <summary>The node promised to join a plan. The promise replaces an earlier promise to a plan of its own.</summary>
 /// <param name="Plan">The plan.</param>

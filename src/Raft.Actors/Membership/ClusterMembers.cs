@@ -29,6 +29,9 @@ internal sealed class ClusterMembers(
     /// <summary>The cluster.</summary>
     public ClusterId Cluster { get; private set; }
 
+    /// <summary>See <see cref="JournalStamp.RecoveryNumber"/>.</summary>
+    public long RecoveryNumber { get; private set; }
+
     /// <summary>Who the members are as of each entry of the log.</summary>
     public MemberHistory History { get; } = new(ClusterConfiguration.First(configured, []), decode);
 
@@ -73,15 +76,21 @@ internal sealed class ClusterMembers(
     /// <summary>The node belongs to a cluster from now on.</summary>
     /// <param name="cluster">The cluster.</param>
     /// <param name="members">The members as of the start of the log.</param>
-    public void Form(ClusterId cluster, ClusterConfiguration members)
+    /// <param name="recoveryNumber">The number of the recovery with which the cluster began; 0 for none.</param>
+    public void Form(ClusterId cluster, ClusterConfiguration members, long recoveryNumber = 0)
     {
-        (Cluster, IsFormed) = (cluster, true);
+        (Cluster, RecoveryNumber, IsFormed) = (cluster, recoveryNumber, true);
         if (!members.IsChanged) _first = members.VoterIds;
         History.Restart(members);
     }
 
     /// <summary>The node's log continues as that of a new cluster, whatever the node has lost.</summary>
-    public void Recover(ClusterId cluster) => (Cluster, AwaitsReadmission) = (cluster, false);
+    public void Recover(ClusterId cluster, long recoveryNumber) =>
+        (Cluster, RecoveryNumber, AwaitsReadmission) = (cluster, recoveryNumber, false);
+
+    /// <summary>Whether another cluster has this one's id, because the recovery with that id was carried out twice.</summary>
+    public bool IsOfOtherRecovery(ClusterId cluster, long recoveryNumber) =>
+        recoveryNumber != RecoveryNumber && recoveryNumber != 0 && RecoveryNumber != 0 && cluster == Cluster;
 
     /// <summary>A snapshot replaces the whole log.</summary>
     /// <param name="changed">The members as of its last entry; null if they are those with which the cluster was formed.</param>
@@ -130,7 +139,7 @@ internal sealed class ClusterMembers(
 
     /// <summary>The journal stamp of this node's RPCs.</summary>
     /// <param name="durableSequenceNr">Sequence number of the newest event on disk.</param>
-    public JournalStamp Stamp(long durableSequenceNr) => new(Self.Journal, durableSequenceNr, AwaitsReadmission);
+    public JournalStamp Stamp(long durableSequenceNr) => new(Self.Journal, durableSequenceNr, AwaitsReadmission, RecoveryNumber);
 
     /// <summary>Whether a vote or acknowledgement counts, because its sender's journal is the one that the log names.</summary>
     public bool Counts(RaftRpc answer) => Current.Counts(answer.From, answer.Journal);

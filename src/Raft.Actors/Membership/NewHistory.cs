@@ -25,9 +25,11 @@ internal static class NewHistory
     /// <param name="last">The last entry of the old log.</param>
     /// <param name="term">The node's term in the old cluster.</param>
     /// <param name="cluster">The new cluster.</param>
-    public static LogPoint StartOf(LogPoint last, Term term, ClusterId cluster) => last with
+    /// <param name="recoveryNumber">The number of the recovery; 0 for a restore, whose cluster always has a new id.</param>
+    public static LogPoint StartOf(LogPoint last, Term term, ClusterId cluster, long recoveryNumber = 0) => last with
     {
-        Index = last.Index + IndexGap + (long)(XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(cluster.Value)) % IndexSpread),
+        Index = last.Index + IndexGap
+            + (long)(XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(cluster.Value), seed: recoveryNumber) % IndexSpread),
         Term = new Term(term.Value + TermGap),
     };
 }

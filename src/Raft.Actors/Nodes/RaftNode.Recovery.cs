@@ -75,13 +75,13 @@ internal sealed partial class RaftNode
                 break;
             case BootstrapPromised or BootstrapWithdrawn when _handlers.Bootstrap.TryReplay(e): break;
             case ClusterFormed formed when _replay.LastSequenceNr == 0 || _handlers.Bootstrap.IsNegotiating:
-                Replay(formed);
+                Replay(formed, formed.Participants);
                 break;
             case TermStarted started when _members.IsFormed && CanFollow(started):
                 (_state.Term, _state.VotedFor) = (started.Term, started.VotedFor);
                 break;
             case ReadmissionSought sought: Replay(sought); break;
-            case ClusterRecovered recovered when _members.IsFormed: _members.Recover(recovered.Cluster); break;
+            case ClusterRecovered(var cluster, var number) when _members.IsFormed: _members.Recover(cluster, number); break;
             case Readmitted when _members.AwaitsReadmission: _members.OnReadmitted(); break;
             case EntriesAppended appended when _members.IsFormed && appended.Entries.All(entry => entry.Term <= Term):
                 ReplayEntries(appended.Entries);
@@ -115,10 +115,11 @@ internal sealed partial class RaftNode
         _handlers.Bootstrap.BeginJournal(begun.Self, begun.IsSuccessor);
     }
 
-    private void Replay(ClusterFormed formed)
+    private void Replay(ClusterFormed formed, IReadOnlyList<Incarnation> journals)
     {
         Ownership.RequireOwn(formed.Group, formed.Node);
-        _members.Form(formed.Cluster, formed.Members ?? ClusterConfiguration.First(formed.Voters, formed.Participants));
+        var members = formed.Members ?? ClusterConfiguration.First(formed.Voters, journals);
+        _members.Form(formed.Cluster, members, formed.RecoveryNumber);
     }
 
     /// <summary>
@@ -126,7 +127,7 @@ internal sealed partial class RaftNode
     /// </summary>
     private void Replay(ReadmissionSought sought)
     {
-        if (!_members.IsFormed) Replay(sought.Formed);
+        if (!_members.IsFormed) Replay(sought.Formed, sought.Formed.Participants);
         _members.SeekReadmission(sought.Self);
     }
 
@@ -136,10 +137,7 @@ internal sealed partial class RaftNode
     /// </summary>
     private void Replay(SnapshotSaved saved)
     {
-        Ownership.RequireOwn(saved.Formed.Group, saved.Formed.Node);
-        _members.Form(
-            saved.Formed.Cluster,
-            saved.Formed.Members ?? ClusterConfiguration.First(saved.Formed.Voters, saved.Incarnations));
+        Replay(saved.Formed, saved.Incarnations);
         if (saved.Self is { } self) _handlers.Bootstrap.BeginJournal(self, isSuccessor: false);
         _members.Restore(saved.AwaitsReadmission);
         (_state.Term, _state.VotedFor) = (saved.Term, saved.VotedFor);

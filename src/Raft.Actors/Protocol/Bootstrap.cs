@@ -78,4 +78,7 @@ internal sealed record ClusterExists(ClusterId Cluster, NodeId From, IReadOnlyLi
     /// The address at which another process takes part under the receiver's name, according to the leader; empty if none does.
     /// </summary>
     public string NameTakenAt { get; init; } = "";
+
+    /// <summary>See <see cref="JournalStamp.RecoveryNumber"/>.</summary>
+    public long RecoveryNumber { get; init; }
 }

@@ -45,4 +45,6 @@ internal sealed record Incarnation(NodeId Node, long Journal)
 /// <param name="Position">Sequence number of the newest event on disk; 0 if the sender does not say.</param>
 /// <param name="AwaitsReadmission">Whether the journal lacks data that the node had acknowledged. Then none of the node's
 /// messages count for an election, a commit or a read.</param>
-internal readonly record struct JournalStamp(long Number, long Position, bool AwaitsReadmission = false);
+/// <param name="RecoveryNumber">The random number of the recovery with which the cluster began. If a recovery is carried out
+/// twice, it tells the two clusters apart. 0 if there was none, or an earlier version did not record it.</param>
+internal readonly record struct JournalStamp(long Number, long Position, bool AwaitsReadmission = false, long RecoveryNumber = 0);

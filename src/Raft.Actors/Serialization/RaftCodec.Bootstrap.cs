@@ -35,6 +35,7 @@ internal static partial class RaftCodec
             Members = ToProto(m.Members),
             IsFromLeader = m.IsFromLeader,
             NameTakenAt = m.NameTakenAt,
+            RecoveryNumber = m.RecoveryNumber,
         };
         foreach (var voter in m.Voters) proto.Voters.Add(voter.Value);
         foreach (var incarnation in m.Incarnations) proto.Incarnations.Add(ToProto(incarnation));
@@ -48,6 +49,7 @@ internal static partial class RaftCodec
             Members = FromProto(p.Members),
             IsFromLeader = p.IsFromLeader,
             NameTakenAt = p.NameTakenAt,
+            RecoveryNumber = p.RecoveryNumber,
         };
 
     private static JournalBegunEvent ToProto(JournalBegun e) =>

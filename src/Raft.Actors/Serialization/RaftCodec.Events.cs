@@ -13,6 +13,7 @@ internal static partial class RaftCodec
         foreach (var voter in e.Voters) proto.Voters.Add(voter.Value);
         foreach (var participant in e.Participants) proto.Participants.Add(ToProto(participant));
         proto.Members = ToProto(e.Members);
+        proto.RecoveryNumber = e.RecoveryNumber;
         return proto;
     }
 
@@ -21,11 +22,13 @@ internal static partial class RaftCodec
     {
         Participants = Map(p.Participants, Incarnation),
         Members = FromProto(p.Members),
+        RecoveryNumber = p.RecoveryNumber,
     };
 
-    private static ClusterRecoveredEvent ToProto(ClusterRecovered e) => new() { Cluster = e.Cluster.Value };
+    private static ClusterRecoveredEvent ToProto(ClusterRecovered e) =>
+        new() { Cluster = e.Cluster.Value, RecoveryNumber = e.RecoveryNumber };
 
-    private static ClusterRecovered FromProto(ClusterRecoveredEvent p) => new(new ClusterId(p.Cluster));
+    private static ClusterRecovered FromProto(ClusterRecoveredEvent p) => new(new ClusterId(p.Cluster), p.RecoveryNumber);
 
     private static TermStartedEvent ToProto(TermStarted e)
     {

@@ -14,6 +14,7 @@ internal static partial class RaftCodec
         Journal = rpc.Journal.Number,
         Position = rpc.Journal.Position,
         AwaitsReadmission = rpc.Journal.AwaitsReadmission,
+        RecoveryNumber = rpc.Journal.RecoveryNumber,
     };
 
     private static (ClusterId Cluster, NodeId From, Term Term) Header(Rpc? rpc) =>

@@ -8,7 +8,7 @@ namespace Raft.Actors.Serialization;
 internal static partial class RaftCodec
 {
     private static JournalStamp Journal(Rpc? rpc) =>
-        rpc is null ? default : new JournalStamp(rpc.Journal, rpc.Position, rpc.AwaitsReadmission);
+        rpc is null ? default : new JournalStamp(rpc.Journal, rpc.Position, rpc.AwaitsReadmission, rpc.RecoveryNumber);
 
     private static NodeIncarnation ToProto(Incarnation incarnation) =>
         new() { Node = incarnation.Node.Value, Journal = incarnation.Journal };

@@ -120,7 +120,7 @@ internal sealed class LogCompaction(
     private void OnSnapshotPart(SnapshotPart part)
     {
         LogPoint? moved = state.DueRecovery is { } recovery
-            ? NewHistory.StartOf(state.Log.Last, state.Term, recovery.Cluster)
+            ? NewHistory.StartOf(state.Log.Last, state.Term, recovery.Cluster, state.DueRecoveryNumber)
             : null;
         if (part.IsFirst && snapshots.OnCaptured(moved?.Index ?? part.Index))
             snapshots.Save(moved ?? state.Log.PointAt(part.Index), part.Capture);

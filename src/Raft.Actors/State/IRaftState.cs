@@ -32,6 +32,9 @@ internal interface IRaftState
     /// <summary>The recovery that the settings ask for, until the node belongs to its cluster.</summary>
     ClusterRecovery? DueRecovery { get; }
 
+    /// <summary>The random number with which this start of the node carries out <see cref="DueRecovery"/>.</summary>
+    long DueRecoveryNumber { get; }
+
     /// <summary>Whether the node still leads this term. What a leader began may end after it has stepped down.</summary>
     bool Leads(Term term);
 

@@ -41,6 +41,8 @@ internal sealed class RaftState(NodeContext node, DurableJournal journal) : IRaf
     public ClusterRecovery? DueRecovery =>
         node.Settings.Recovery is { Refusal: null } recovery && recovery.IsDue(node.Id, Cluster) ? recovery : null;
 
+    public long DueRecoveryNumber => field != 0 ? field : field = node.Numbers.Next() + 1;
+
     public bool Leads(Term term) => Role == RaftRole.Leader && Term == term;
 
     public void StartTerm(Term term, NodeId? votedFor)
@@ -75,6 +77,7 @@ internal sealed class RaftState(NodeContext node, DurableJournal journal) : IRaf
         return new(Cluster, node.Settings.Group, node.Id, members.IsChanged ? [] : members.VoterIds)
         {
             Members = members.IfChanged(),
+            RecoveryNumber = Members.RecoveryNumber,
         };
     }
 }

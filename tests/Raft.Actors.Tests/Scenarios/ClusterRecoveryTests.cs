@@ -1,5 +1,6 @@
 using Raft.Actors.Configuration;
 using Raft.Actors.Events;
+using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.Tests.Fixtures;
 using Xunit;
@@ -155,10 +156,72 @@ public sealed class ClusterRecoveryTests : RaftScenario
         Assert.Equal(before.Term, Status().Term);
     }
 
-    private void Recover()
+    /// <summary>A journal that went back to before the recovery can't tell the second time from the first.</summary>
+    [Fact]
+    public void A_repeated_recovery_has_a_number_and_indexes_of_its_own()
+    {
+        using var again = new ClusterRecoveryTests();
+        Recover();
+        again.Recover(new FixedRandom(0.25));
+
+        Assert.NotEqual(NumberInAppends(), again.NumberInAppends());
+        Assert.NotEqual(Status().SnapshotIndex, again.Status().SnapshotIndex);
+    }
+
+    [Theory]
+    [InlineData("1@1")]
+    [InlineData(TextMachine.Unwritable)]
+    public void The_only_voter_stops_when_it_meets_another_recovery_with_its_id_also_after_a_restart(string command)
+    {
+        Store([Entry(1, 1, command)], term: 1, votedFor: null, members: 3);
+        Start(recovery: Recovery);
+        var number = NumberInAppends();
+        CrashAndRestart();
+        Assert.Equal(number, NumberInAppends());
+
+        N4.Sends(new RpcRefused(Recovery.Cluster, N4.Id, Status().Term, "") { Journal = new(0, 0, RecoveryNumber: number + 1) });
+
+        NodeStops();
+        Assert.Contains("carried out twice", Down().Reason, StringComparison.Ordinal);
+    }
+
+    /// <summary>An earlier version sends no number.</summary>
+    [Theory]
+    [InlineData(7, true)]
+    [InlineData(0, true)]
+    [InlineData(8, false)]
+    public void A_node_that_has_joined_a_recovered_cluster_follows_no_leader_of_a_repetition(long number, bool follows)
+    {
+        Start();
+        N2.Sends(new ClusterExists(Cluster, N2.Id, [N2.Id])
+        {
+            Members = MembersPlan.Recover(new Incarnation(N2.Id, Journal: 5), [N1]),
+            RecoveryNumber = 7,
+        });
+        Settle();
+        CrashAndRestart();
+
+        N2.Sends(new AppendEntries(Cluster, N2.Id, new Term(3), LogIndex.Zero, Term.Zero, [], LogIndex.Zero, Round: 1)
+        {
+            Journal = new JournalStamp(Number: 5, Position: 1, RecoveryNumber: number),
+        });
+
+        Assert.Equal(follows, Status().LeaderId == N2.Id);
+        Assert.Equal(!follows, N2.TakeAll()[^1] is RpcRefused);
+        Assert.Equal(!follows, Warnings().Any(warning => warning.Contains("carried out twice", StringComparison.Ordinal)));
+    }
+
+    private long NumberInAppends()
+    {
+        N4.TakeAll();
+        Advance(ElectionTimeout);
+        return N4.ExpectsJournal<RaftRpc>().RecoveryNumber;
+    }
+
+    private void Recover(Random? random = null)
     {
         Store(Terms(1, 2), term: 2, votedFor: null, members: 3);
-        Start(recovery: Recovery);
+        Start(random: random, recovery: Recovery);
         Settle();
     }
 }

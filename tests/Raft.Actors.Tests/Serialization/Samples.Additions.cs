@@ -6,6 +6,27 @@ namespace Raft.Actors.Tests.Serialization;
 /// <summary>Samples with the fields that later versions added.</summary>
 internal static partial class Samples
 {
+    /// <summary>Puts a sample of each type that has the number of a recovery before the earlier ones.</summary>
+    private static object[] WithRecoveryNumbers(object[] earlier)
+    {
+        const long Number = 9;
+        static object? Numbered(object sample) => sample switch
+        {
+            RaftRpc rpc => rpc with { Journal = rpc.Journal with { RecoveryNumber = Number } },
+            RpcBatch batch => batch with
+            {
+                Messages = [.. batch.Messages.Select(one => one with { Message = (RaftRpc)Numbered(one.Message)! })],
+            },
+            ClusterExists exists => exists with { RecoveryNumber = Number },
+            ClusterFormed formed => formed with { RecoveryNumber = Number },
+            ClusterRecovered recovered => recovered with { RecoveryNumber = Number },
+            ReadmissionSought sought => sought with { Formed = sought.Formed with { RecoveryNumber = Number } },
+            SnapshotSaved saved => saved with { Formed = saved.Formed with { RecoveryNumber = Number } },
+            _ => null,
+        };
+        return [.. earlier.DistinctBy(sample => sample.GetType()).Select(Numbered).OfType<object>(), .. earlier];
+    }
+
     /// <summary>What a state machine that decides adds.</summary>
     private static IEnumerable<object> WithDecisions()
     {

@@ -68,7 +68,7 @@ internal static partial class Samples
         Cluster = Cluster,
     };
 
-    public static IReadOnlyList<object> All { get; } =
+    public static IReadOnlyList<object> All { get; } = WithRecoveryNumbers(
     [
         Repeated with { Proposals = [Repeated.Proposals[0] with { WasSent = true }] },
         Repeated,
@@ -100,7 +100,7 @@ internal static partial class Samples
         new ChangesPage(new LogIndex(300), new LogIndex(302), Bytes("changes")),
         new HoldEffects("n1", Milliseconds: 100),
         new EffectsHeld(WasHeld: true),
-    ];
+    ]);
 
     public static IEnumerable<RaftEvent> Events => All.OfType<RaftEvent>();
 

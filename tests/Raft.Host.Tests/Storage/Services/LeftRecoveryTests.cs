@@ -1,5 +1,6 @@
 using Akka.Hosting;
 using Raft.Actors.Configuration;
+using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sqlite;
@@ -56,6 +57,38 @@ public sealed class LeftRecoveryTests : IDisposable
     [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task An_older_copy_of_the_folder_does_not_recover_again_while_the_new_cluster_runs()
     {
+        var former = await RecoverAndRollBackAsync();
+        await using var n2 = await StartAsync("n2", recovery: null);
+
+        await using var older = await StartAsync("n1", recovery: null, listens: "60s");
+
+        Assert.Equal(former, await older.ClusterOfAsync("a"));
+    }
+
+    [Fact, Trait(Lane.Name, Lane.Soak)]
+    public async Task An_older_copy_that_has_recovered_again_alone_stops_when_it_meets_a_member_of_the_first_recovery()
+    {
+        await RecoverAndRollBackAsync();
+        await using var older = await StartAsync("n1", recovery: null);
+
+        // With a shorter journal than before, the node would learn that it has lost data.
+        for (var i = 0; i < 40; i++) await older.PutAsync("a", "second");
+        await using var n2 = await StartAsync("n2", recovery: null);
+        await n2.ClusterOfAsync("a");
+
+        static Task<NodeStatus> StatusAsync(JournalService node) =>
+            node.Groups.GetGroup("a").GetStatusAsync(JournalService.Patience);
+        await Eventually.TrueAsync(async () =>
+            await Record.ExceptionAsync(() => StatusAsync(older)) is not null || (await StatusAsync(n2)).LeaderId is not null);
+        Assert.Null((await StatusAsync(n2)).LeaderId);
+        var down = await Assert.ThrowsAsync<NodeDownException>(() => StatusAsync(older));
+        Assert.Contains("carried out twice", down.Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>Recovers n1, lets n2 join, stops both, and puts back the folder that n1 had before.</summary>
+    /// <returns>The cluster before the recovery.</returns>
+    private async Task<ClusterId> RecoverAndRollBackAsync()
+    {
         _members = JournalService.Members(2);
         ClusterId former;
         await using (JournalService n1 = await StartAsync("n1", recovery: null), lost = await StartAsync("n2", recovery: null))
@@ -67,14 +100,15 @@ public sealed class LeftRecoveryTests : IDisposable
         Directory.Delete(_root.File("n2"), recursive: true);
         await CommandLine.ExpectAsync(ExitCode.Done, ["recover", "--data", _root.File("n1"), "--members", "n1,n2", "--yes"]);
         Journals.CopyAsKilled(_root.File("n1"), _root.File("copy"));
-        await using var n2 = await StartAsync("n2", recovery: null);
-        await using (await StartAsync("n1", recovery: null)) await n2.UntilAsync("a", status => status.Members.Count == 2);
+        await using (JournalService n2 = await StartAsync("n2", recovery: null), n1 = await StartAsync("n1", recovery: null))
+        {
+            await n2.UntilAsync("a", status => status.Members.Count == 2);
+            await n1.PutAsync("a", "first");
+        }
+
         Directory.Delete(_root.File("n1"), recursive: true);
         Directory.Move(_root.File("copy"), _root.File("n1"));
-
-        await using var older = await StartAsync("n1", recovery: null, listens: "60s");
-
-        Assert.Equal(former, await older.ClusterOfAsync("a"));
+        return former;
     }
 
     private async Task<ClusterId> ClusterWithAsync(ClusterRecovery? recovery)
