@@ -219,13 +219,15 @@ internal sealed class Decider
         while (activation.Joining is { Count: > 0 } late && late.Peek().Transaction!.IsOver)
             Answer(late.Dequeue().Inner!.Value.Answer, Outcomes.Failed(Transaction.Ended));
         if (activation.Holder is not null) return activation.Joining is { Count: > 0 } joining ? joining.Dequeue() : null;
+
+        // This stops the object's timers, so it must come before a waiting tick is admitted.
+        if (activation.Unsettled == 0) DropIfSpoiled(activation);
         var queue = activation.Joining is { Count: > 0 } ? activation.Joining : activation.Waiting;
         if (queue == activation.Waiting && !IsAdmitted(queue)) return null;
         if (!queue.TryPeek(out var job) || !_locks.MayStart(job)) return null;
         if (activation.Unsettled == 0)
         {
             (activation.Tentative, activation.MustSettle) = (_store.Actors.Find(activation.Key), false);
-            DropIfSpoiled(activation);
         }
         else if (activation.MustSettle || job.NeedsCommitted || job.Inner is not null || _unsettledIds.Contains(job.RepeatableId))
         {

@@ -55,6 +55,22 @@ public sealed class TimerTests : IDisposable
     }
 
     [Fact]
+    public async Task A_waiting_tick_is_dropped_if_the_command_that_started_its_timer_takes_no_effect()
+    {
+        await _bank.TellAsync(new Ring("first"));
+        _bank.Node.HoldsCommits = true;
+        _ = _bank.TellAsync(new TickEvery("tick", Second, "tick"));
+        _ = _bank.TellAsync(new Ring("ring"));
+        _bank.Node.ExpireNext();
+        _bank.At(1);
+
+        _bank.Node.HoldsCommits = false;
+        _bank.Node.Run();
+
+        Assert.Equal(["first 0", "ring 0"], await _bank.RungAsync());
+    }
+
+    [Fact]
     public async Task A_timer_beyond_the_limit_is_logged_and_does_not_start()
     {
         for (var i = 0; i <= ActivationTimer.MaxPerActor; i++) await _bank.TellAsync(new TickEvery($"{i}", Second, "count"));
