@@ -131,6 +131,9 @@ internal sealed class ReadsAreConfirmed : Check
         private TimeSpan _confirmed = Never;
         private TimeSpan _kept = Never;
 
+        /// <summary>The last confirmation of an earlier term. A subscriber's query can wait until its node leads again.</summary>
+        private (Term Term, TimeSpan Confirmed) _former = (default, Never);
+
         public double SlowestRate { get; private set; } = 1;
 
         /// <summary>The newest term in which the node led and committed an entry of that term.</summary>
@@ -143,6 +146,7 @@ internal sealed class ReadsAreConfirmed : Check
             if (term < _term) return;
             if (term > _term)
             {
+                if (_term == Ready) _former = (_term, _confirmed);
                 _term = term;
                 _answered.Clear();
                 _keeping.Clear();
@@ -169,7 +173,7 @@ internal sealed class ReadsAreConfirmed : Check
         {
             if (term != Ready) return Never;
             if (cluster.MembersOf(leader) is { VoterIds: [var only], OutgoingIds: [] } && only == leader.Id) return cluster.Now;
-            if (term != _term) return Never;
+            if (term != _term) return term == _former.Term && !isLease ? _former.Confirmed : Never;
             Compute(cluster, leader);
             return isLease ? _kept : _confirmed;
         }

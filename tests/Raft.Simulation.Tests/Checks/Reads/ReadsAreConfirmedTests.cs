@@ -52,6 +52,18 @@ public sealed class ReadsAreConfirmedTests
     }
 
     [Fact]
+    public void A_confirmed_query_that_waits_for_an_event_stays_confirmed_when_its_node_is_elected_again()
+    {
+        Ask(1, ReadConsistency.Linearizable, at: 10);
+        Round(1, sent: 11, answered: 15);
+        _run.Lead(1, term: 3);
+        Round(1, sent: 900, answered: 905, term: 3);
+        Answer(1);
+
+        Assert.Equal(1, _run.Examined);
+    }
+
+    [Fact]
     public void One_follower_of_four_is_no_majority()
     {
         var run = new CheckedRun(new ReadsAreConfirmed(), nodes: 5);
