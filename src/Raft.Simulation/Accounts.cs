@@ -20,5 +20,5 @@ internal static class Accounts
     private static IEnumerable<AccountState> All(ActorStates states) => states.Of<Account, AccountState>().Values;
 
     private static ReplicatedActorsOptions Actors() => new ReplicatedActorsOptions { HandlerTimeout = Account.TimeLimit }
-        .Add<Account>().PlaceBy<Account>(Account.BranchOf).Add<Journal>();
+        .Add<Account>().PlaceBy<Account>(Account.BranchOf).Add<Journal>().Add<Card>().PlaceBy<Card>(Account.BranchOf);
 }

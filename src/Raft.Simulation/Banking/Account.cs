@@ -6,7 +6,13 @@ namespace Raft.Simulation.Banking;
 /// <param name="IsChanged">Whether it runs the changed program, which has another rule and uses what is new.</param>
 /// <param name="Audit">Learns what handlers see; null where no node runs them.</param>
 /// <param name="Time">The clock of the process.</param>
-internal sealed record Office(bool IsChanged, Audit? Audit, TimeProvider? Time);
+/// <param name="Cards">Learns what the handlers of cards see; null where no node runs them.</param>
+internal sealed record Office(bool IsChanged, Audit? Audit, TimeProvider? Time, CardAudit? Cards = null)
+{
+#pragma warning disable RS0030 // The time is that of the simulation.
+    public Task WaitAsync(TimeSpan time, CancellationToken stop) => Task.Delay(time, Time!, stop);
+#pragma warning restore RS0030
+}
 
 internal sealed record AccountState(int Balance = AccountState.Start, int Reserved = 0, int Limit = 0) : Trail
 {
@@ -99,7 +105,7 @@ internal sealed class Account(Office office) : ReplicatedActor<AccountState>
         var journal = context.Get<Journal>(report.Journal);
         var first = await journal.AskAsync(new Note(report.Number, Parts.First, State.Stamp())).ConfigureAwait(true);
         office.Audit?.OnSeen(first.Stamp, "the answer to a handler");
-        await WaitAsync(report.Pause, context.CancellationToken).ConfigureAwait(true);
+        await office.WaitAsync(report.Pause, context.CancellationToken).ConfigureAwait(true);
         await journal.AskAsync(new Note(report.Number, Parts.Second, State.Stamp())).ConfigureAwait(true);
         Change(context, report.Number, Parts.Own, amount: 0);
         return new Receipt(State.Stamp());
@@ -111,7 +117,7 @@ internal sealed class Account(Office office) : ReplicatedActor<AccountState>
         context.Tell<Account>(context.Name, new TakeMoney(bad.Number, Parts.Never, Amount: 1, State.Stamp()));
         await Task.Yield();
         if (!bad.Hangs) throw new PlannedFailureException();
-        await WaitAsync(TimeLimit * 1.5, bad.Listens ? context.CancellationToken : default).ConfigureAwait(true);
+        await office.WaitAsync(TimeLimit * 1.5, bad.Listens ? context.CancellationToken : default).ConfigureAwait(true);
 
         // The node has been too slow to look at the time.
         if (!context.CancellationToken.IsCancellationRequested) throw new PlannedFailureException();
@@ -120,10 +126,6 @@ internal sealed class Account(Office office) : ReplicatedActor<AccountState>
     }
 
     public Receipt Handle(Look _) => new(State.Stamp());
-
-#pragma warning disable RS0030 // The office's time is that of the simulation.
-    private Task WaitAsync(TimeSpan time, CancellationToken stop) => Task.Delay(time, office.Time!, stop);
-#pragma warning restore RS0030
 
     /// <summary>The state keeps the rule, so a replay with another program shows.</summary>
     private void Change(ActorContext context, int command, string part, int amount)

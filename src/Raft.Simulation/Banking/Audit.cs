@@ -26,7 +26,7 @@ internal sealed class Audit(SimulatedGroup group)
     private readonly WorkloadRule _events = new("events come once and in order", group);
     private readonly Dictionary<string, List<Step>> _published = [];
     private readonly SortedSet<int> _alarms = [];
-    private readonly Dictionary<string, List<(long Index, Step Step)>> _histories = [];
+    private readonly Dictionary<string, List<(long Index, Step? Step)>> _histories = [];
     private readonly Dictionary<(int Command, string Part), (long Index, int Stamp)> _effects = [];
     private readonly Dictionary<int, INumbered> _commands = [];
     private readonly HashSet<int> _stamps = [0];
@@ -55,9 +55,9 @@ internal sealed class Audit(SimulatedGroup group)
                 _base.Violated(
                     $"the last committed step of {key} is {before?.ToString() ?? "none"}",
                     $"after entry {index} its steps are {string.Join(", ", state.Steps)}");
-            history.AddRange(added.Select(step => (index, step)));
+            history.AddRange(added.Select(step => (index, (Step?)step)));
             steps.AddRange(added);
-            if (state is AccountState { Limit: AccountState.ChangedLimit }) EventsOf(key).AddRange(added);
+            if (state is AccountState { Limit: AccountState.ChangedLimit } or CardState) EventsOf(key).AddRange(added);
         }
 
         foreach (var step in steps) Count(index, step);
@@ -66,16 +66,23 @@ internal sealed class Audit(SimulatedGroup group)
             _atomic.Violated($"{move} has three steps or none", $"entry {index} has {string.Join(", ", steps)}");
     }
 
+    /// <summary>An entry has deleted the actor whose state had this stamp, so its next step follows none.</summary>
+    public void OnDeleted(long index, string key, int stamp)
+    {
+        _histories[key].Add((index, null));
+        EventsOf(key).Add(Step.Deletion(stamp));
+    }
+
     /// <summary>Something that rests on the state with this stamp has left its handler.</summary>
     public void OnSeen(int stamp, string what)
     {
         if (!_seen.Holds(_stamps.Contains(stamp))) _seen.Violated($"no committed state has the stamp {stamp}", $"{what} has it");
     }
 
-    /// <summary>Returns the events of an account's committed commands.</summary>
+    /// <summary>Returns the events of an actor's committed commands.</summary>
     public List<Step> EventsOf(string key) => _published.GetValueOrDefault(key) ?? (_published[key] = []);
 
-    /// <summary>A subscriber that has got so many events of an account gets the next one.</summary>
+    /// <summary>A subscriber that has got so many events of an actor gets the next one.</summary>
     public void OnEvent(string key, int count, Step step)
     {
         var expected = EventsOf(key).ElementAtOrDefault(count);
@@ -89,8 +96,14 @@ internal sealed class Audit(SimulatedGroup group)
     public void OnRinging(Ring ring, DateTimeOffset now)
     {
         OnSeen(ring.SentBy, "a reminder with a date");
-        if (!_dates.Holds(now >= ring.Date || ring.Date - now > WrongClock))
-            _dates.Violated($"the reminder of command {ring.Number} is due at {ring.Date:O}", $"it comes at {now:O}");
+        OnDue(ring.Number, ring.Date, now);
+    }
+
+    /// <summary>The reminder that a command has set for a date comes.</summary>
+    public void OnDue(int command, DateTimeOffset date, DateTimeOffset now)
+    {
+        if (!_dates.Holds(now >= date || date - now > WrongClock))
+            _dates.Violated($"the reminder of command {command} is due at {date:O}", $"it comes at {now:O}");
     }
 
     public void OnRefused(string why)

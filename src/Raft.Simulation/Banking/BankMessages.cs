@@ -12,7 +12,11 @@ internal interface INumbered : ICommand<Receipt>
 /// <param name="Stamp">Differs for each run of a handler, so it tells a committed run from one that was dropped.</param>
 /// <param name="Command">The number of the client's command that caused it.</param>
 /// <param name="Part">Which of that command's effects it is.</param>
-internal sealed record Step(int Stamp, int Command, string Part);
+internal sealed record Step(int Stamp, int Command, string Part)
+{
+    /// <summary>Returns the event of a handler that deletes the state with this stamp.</summary>
+    public static Step Deletion(int stamp) => new(stamp, Command: 0, "deletion");
+}
 
 /// <summary>An answer.</summary>
 /// <param name="Stamp">The stamp of the state that it rests on; 0 for an actor that does not exist.</param>

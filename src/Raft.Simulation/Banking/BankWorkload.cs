@@ -28,15 +28,17 @@ internal sealed class BankWorkload(ActorProgram program) : ActorWorkload(program
     private readonly List<Subscriber> _subscribers = [];
     private BankWorkload _first = null!;
     private Audit _audit = null!;
+    private CardAudit _cards = null!;
     private Rollout _rollout = null!;
     private int _commands;
 
     /// <inheritdoc/>
-    public override IEnumerable<WorkloadRule> Rules => [.. base.Rules, .. _audit.Rules, _rollout.Rule];
+    public override IEnumerable<WorkloadRule> Rules => [.. base.Rules, .. _audit.Rules, .. _cards.Rules, _rollout.Rule];
 
     /// <inheritdoc/>
     public override string? Unfinished => _audit.OpenAlarm is { } alarm
         ? $"the reminder of {alarm} has not come"
+        : _cards.Waiting is { } card ? $"a reminder of {card} has not come"
         : _subscribers.Find(subscriber => subscriber.IsBehind) is { } behind ? $"{behind} lacks events" : null;
 
     /// <inheritdoc/>
@@ -45,11 +47,13 @@ internal sealed class BankWorkload(ActorProgram program) : ActorWorkload(program
         base.Begin(group);
         _first = (BankWorkload)group.World.Groups[0].Workload;
         (_audit, _rollout) = (_first._audit ?? new Audit(group), _first._rollout ?? new Rollout(group.World));
+        _cards = _first._cards ?? new CardAudit(group, _audit);
         var random = group.Random("subscribers");
-        foreach (var name in Enumerable.Range(0, Accounts).Select(Account.NameOf))
+        var accounts = Enumerable.Range(0, Accounts).Select(number => (nameof(Account), Account.NameOf(number)));
+        foreach (var (kind, name) in accounts.Concat(Card.Names.Select(card => (nameof(Card), card))))
         {
-            if (Catalog.GroupOf(nameof(Account), name) != group.Number || !random.Chance(Watched)) continue;
-            _subscribers.Add(new Subscriber(group, name, Catalog.Codec, _audit, () => _rollout.IsSwitched));
+            if (Catalog.GroupOf(kind, name) != group.Number || !random.Chance(Watched)) continue;
+            _subscribers.Add(new Subscriber(group, kind, name, Catalog.Codec, _audit, () => _rollout.IsSwitched));
         }
     }
 
@@ -82,7 +86,8 @@ internal sealed class BankWorkload(ActorProgram program) : ActorWorkload(program
         _audit.OnRefused(outcome.Refused);
         if (outcome.OutcomeCase != Outcome.OutcomeOneofCase.Result) return;
         var stamp = Catalog.Codec.Read<Receipt>(new ReadOnlySequence<byte>(outcome.Result.Memory)).Stamp;
-        if (call.Message is INumbered command) _audit.OnSucceeded(command, stamp);
+        if (call.Message is Shred shred) _cards.OnShredded(shred, stamp);
+        else if (call.Message is INumbered command) _audit.OnSucceeded(command, stamp);
         else _audit.OnAnswered(ActorKey.Of(call.Actor.Name, call.Name), operation.Index, stamp);
     }
 
@@ -107,7 +112,8 @@ internal sealed class BankWorkload(ActorProgram program) : ActorWorkload(program
     protected override void AddServices(IServiceCollection services, HostProcess? process) => services.AddSingleton(provider =>
         process is null
             ? new Office(IsChanged: false, Audit: null, Time: null)
-            : new Office(_rollout.Of(process) == Deployment.Changed, _audit, provider.GetRequiredService<TimeProvider>()));
+            : new Office(
+                _rollout.Of(process) == Deployment.Changed, _audit, provider.GetRequiredService<TimeProvider>(), _cards));
 
     /// <inheritdoc/>
     protected override ActorStateMachine ActorsOf(IStateMachine machine) =>
@@ -121,9 +127,15 @@ internal sealed class BankWorkload(ActorProgram program) : ActorWorkload(program
         foreach (var (key, record) in machine.Actors)
         {
             if (_states.GetValueOrDefault(key).Span.SequenceEqual(record.State.Span)) continue;
-            var bytes = new ReadOnlySequence<byte>(_states[key] = record.State);
-            var isAccount = ActorKey.Parse(key).Kind == nameof(Account);
-            changed.Add((key, isAccount ? Catalog.Codec.Read<AccountState>(bytes) : Catalog.Codec.Read<JournalState>(bytes)));
+            changed.Add((key, StateOf(key, _states[key] = record.State)));
+        }
+
+        foreach (var name in Card.Names.Where(name => Catalog.GroupOf(nameof(Card), name) == Group.Number))
+        {
+            var key = ActorKey.Of(nameof(Card), name);
+            var (found, record) = machine.Actors.FirstOrDefault(actor => actor.Key == key);
+            var state = found is null ? null : (CardState)StateOf(key, record.State);
+            _cards.OnCommitted(context.Index.Value, key, state, record.Reminders ?? []);
         }
 
         _audit.OnCommitted(context.Index.Value, changed);
@@ -132,12 +144,33 @@ internal sealed class BankWorkload(ActorProgram program) : ActorWorkload(program
     /// <inheritdoc/>
     protected override bool IsExplained(Exception failure) => failure is PlannedFailureException || base.IsExplained(failure);
 
+    private static ActorCall NextCardCall(Random random, int number)
+    {
+        var (name, tick) = (Card.Names[random.Next(Card.Names.Count)], random.Next(20, 100));
+        return random.Next(20) switch
+        {
+            < 2 => ActorCall.To<Card, Receipt>(name, new Look()),
+            < 7 => ActorCall.To<Card>(name, new BillEvery(number, random.Next(5) == 0 ? 0 : random.Next(1000, 1200))),
+            < 10 => ActorCall.To<Card>(name, new ExpireAfter(number, random.Next(3000), IsDated: random.Next(2) == 0)),
+            < 15 => ActorCall.To<Card>(name, new TickEvery(number, random.Next(5) == 0 ? 0 : tick)),
+            < 17 => ActorCall.To<Card>(name, new Shred(number)),
+            _ => ActorCall.To<Card>(name, new Reissue(number, tick, Shreds: random.Next(2) == 0, Fails: random.Next(3) == 0)),
+        };
+    }
+
+    private Trail StateOf(string key, ReadOnlyMemory<byte> state) => ActorKey.Parse(key).Kind switch
+    {
+        nameof(Account) => Catalog.Codec.Read<AccountState>(new ReadOnlySequence<byte>(state)),
+        nameof(Card) => Catalog.Codec.Read<CardState>(new ReadOnlySequence<byte>(state)),
+        _ => Catalog.Codec.Read<JournalState>(new ReadOnlySequence<byte>(state)),
+    };
+
     private ActorCall NextCall(Random random, int number)
     {
         var (name, other) = (Account.NameOf(random.Next(Accounts)), Account.NameOf(random.Next(Accounts)));
         var (journal, amount) = ($"j{random.Next(Journals) + 1}", random.Next(AccountState.Start));
         var length = random.Next(Group.Settings.MaxEntryBytes < LongestText ? LongestText : LongestText / 5);
-        return random.Next(_rollout.IsSwitched ? 100 : 60) switch
+        return random.Next(_rollout.IsSwitched ? 130 : 60) switch
         {
             < 12 => ActorCall.To<Account, Receipt>(name, new Look()),
             < 20 => ActorCall.To<Account>(name, new SetMoneyAside(number, amount / 2)),
@@ -147,7 +180,8 @@ internal sealed class BankWorkload(ActorProgram program) : ActorWorkload(program
             < 69 => ActorCall.To<Account>(name, new SetAlarm(number, TimeSpan.FromMilliseconds(40 * amount))),
             < 81 => ActorCall.To<Account>(name, new MoveMoney(number, amount / 3, Fails: random.Next(5) == 0)),
             < 96 => ActorCall.To<Account>(name, new Report(number, journal, TimeSpan.FromMilliseconds(3 * amount))),
-            _ => ActorCall.To<Account>(name, new Misbehave(number, Hangs: random.Next(2) == 0, Listens: random.Next(2) == 0)),
+            < 100 => ActorCall.To<Account>(name, new Misbehave(number, Hangs: random.Next(2) == 0, Listens: random.Next(2) == 0)),
+            _ => NextCardCall(random, number),
         };
     }
 }

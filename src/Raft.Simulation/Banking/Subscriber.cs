@@ -11,7 +11,7 @@ using Raft.Simulation.Engine;
 namespace Raft.Simulation.Banking;
 
 /// <summary>
-/// Follows the events of an account with the real cursor, on the machine of the first client. Now and then it stops in the middle
+/// Follows the events of an actor with the real cursor, on the machine of the first client. Now and then it stops in the middle
 /// of an answer, and resumes from the text of a position.
 /// </summary>
 internal sealed class Subscriber : ClientMachine
@@ -21,7 +21,8 @@ internal sealed class Subscriber : ClientMachine
     private static readonly TimeSpan Wait = TimeSpan.FromSeconds(1.5);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(600);
 
-    private readonly string _account;
+    private readonly string _kind;
+    private readonly string _actor;
     private readonly IRaftCodec _codec;
     private readonly Audit _audit;
     private readonly Func<bool> _mayAsk;
@@ -30,11 +31,11 @@ internal sealed class Subscriber : ClientMachine
     private ClientRequest? _request;
     private int _count;
 
-    public Subscriber(SimulatedGroup group, string account, IRaftCodec codec, Audit audit, Func<bool> mayAsk)
-        : base(group, $"subscriber-of-{account}", group.Clients[0].Number, firstContact: 0)
+    public Subscriber(SimulatedGroup group, string kind, string actor, IRaftCodec codec, Audit audit, Func<bool> mayAsk)
+        : base(group, $"subscriber-of-{actor}", group.Clients[0].Number, firstContact: 0)
     {
-        (_account, _codec, _audit, _mayAsk, _random) = (account, codec, audit, mayAsk, group.Random(Name));
-        _cursor = new EventCursor(nameof(Account), account, EventPosition.Oldest);
+        (_kind, _actor, _codec, _audit, _mayAsk, _random) = (kind, actor, codec, audit, mayAsk, group.Random(Name));
+        _cursor = new EventCursor(kind, actor, EventPosition.Oldest);
         AskSoon();
     }
 
@@ -42,7 +43,7 @@ internal sealed class Subscriber : ClientMachine
 
     public bool IsBehind => _count < _audit.EventsOf(Key).Count;
 
-    private string Key => ActorKey.Of(nameof(Account), _account);
+    private string Key => ActorKey.Of(_kind, _actor);
 
     public override void Observe()
     {
@@ -74,7 +75,7 @@ internal sealed class Subscriber : ClientMachine
         {
             if (EventReader<Account, Step>.TryRead(_codec, stored.Event, out var step)) _audit.OnEvent(Key, _count++, step);
             if (!_random.Chance(Resuming)) continue;
-            _cursor = new EventCursor(nameof(Account), _account, EventPosition.Parse(stored.Mark.ToPosition().ToString()));
+            _cursor = new EventCursor(_kind, _actor, EventPosition.Parse(stored.Mark.ToPosition().ToString()));
             return;
         }
     }
