@@ -12,12 +12,17 @@ namespace Raft.Actors.Stacks;
 internal static class SampleSession
 {
     private const int HeaderBytes = 20;
-    private const int MaxTraceBytes = 128 << 20;
-    private const int BufferMegabytes = 16;
+    private const int MaxTraceBytes = 256 << 20;
     private const int NetTraceFormat = 1;
     private const byte EventPipeCommands = 2;
     private const byte StopTracing = 1;
     private const byte CollectTracing4 = 5;
+
+    /// <summary>
+    /// The runtime keeps the whole list of methods here before it sends any, and drops what does not fit; their frames have no
+    /// names then. It allocates only what it needs. A method takes some 500 bytes.
+    /// </summary>
+    private const int BufferMegabytes = 256;
 
     /// <summary>At its end the session lists the methods that have code, compiled at run time or ahead of it.</summary>
     private const long MethodsAtEnd = 0x10 | 0x20 | 0x100;

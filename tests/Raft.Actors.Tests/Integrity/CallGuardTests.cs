@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Reflection;
+using System.Reflection.Emit;
 using System.Runtime.CompilerServices;
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
@@ -75,8 +77,9 @@ public sealed class CallGuardTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task The_runtime_shows_where_a_command_waits_or_spins(bool spins)
+    public async Task The_runtime_shows_where_a_command_waits_or_spins_also_in_a_large_program(bool spins)
     {
+        var large = spins ? null : CompileMethodsWithNamesOf(megabytes: 20);
         using var stuck = new Stuck(spins);
         var applied = Task.Factory.StartNew(
             () => Apply(new TestGuards(), stuck.Stay), default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
@@ -89,6 +92,7 @@ public sealed class CallGuardTests : IDisposable
         var stack = Assert.Single(stacks, found => found.Contains("CallGuardTests+Stuck.Stay\n", StringComparison.Ordinal));
         Assert.EndsWith("   at Raft.Actors.StateMachines.CallGuard.Apply", stack);
         Assert.DoesNotContain("(unknown)", stack);
+        GC.KeepAlive(large);
     }
 
     [Fact]
@@ -180,6 +184,24 @@ public sealed class CallGuardTests : IDisposable
 
     private static void Apply(TestGuards test, Action within) =>
         test.Integrity.Guards.Calls.Apply(new Calling(within), new CommandContext(Entry.Index), Entry);
+
+    /// <summary>The runtime lists all compiled methods. A few with long names weigh as much as a large program's.</summary>
+    private static Type CompileMethodsWithNamesOf(int megabytes)
+    {
+        const int NameBytes = 32 << 10;
+        var name = new string('m', NameBytes / sizeof(char));
+        var builder = AssemblyBuilder.DefineDynamicAssembly(new AssemblyName("Large"), AssemblyBuilderAccess.RunAndCollect)
+            .DefineDynamicModule("Large").DefineType("Large");
+        for (var i = 0; i < (megabytes << 20) / NameBytes; i++)
+        {
+            var method = builder.DefineMethod($"{name}{i}", MethodAttributes.Public | MethodAttributes.Static);
+            method.GetILGenerator().Emit(OpCodes.Ret);
+        }
+
+        var type = builder.CreateType();
+        foreach (var method in type.GetMethods(BindingFlags.Public | BindingFlags.Static)) method.CreateDelegate<Action>()();
+        return type;
+    }
 
     private TestGuards Start()
     {
