@@ -1,10 +1,12 @@
 using Akka.Hosting;
 using Raft.Actors.Remote;
+using Raft.Actors.Sqlite;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Hosting;
 
 var builder = WebApplication.CreateBuilder(args);
 builder.Services.AddAkka("counters", akka => akka
+    .WithSqliteJournal("data/n1")
     .WithRaftTls("data/certs", tls => tls.CreateCertificates = true)
     .WithReplicatedActors("counters", actors =>
     {
@@ -13,7 +15,6 @@ builder.Services.AddAkka("counters", akka => akka
         {
             raft.NodeId = "n1";
             raft.Members = ["n1=127.0.0.1:4053"];
-            raft.AllowInMemoryJournal = true;
         };
     }));
 builder.Services.AddReplicatedActors();
