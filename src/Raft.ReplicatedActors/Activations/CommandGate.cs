@@ -15,7 +15,7 @@ namespace Raft.ReplicatedActors.Activations;
 internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Decider decider)
 {
     /// <summary>The time that members have to answer a new leader before it says that it waits for them.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan ReportDelay = TimeSpan.FromSeconds(5);
 
     /// <summary>The commands that wait for an entry of the gate. The leader's limit of pending proposals bounds them.</summary>
     private readonly Queue<IUndecidedCommand> _held = new();
@@ -52,7 +52,7 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
     {
         if (store.IsSwitched || _awaited is not null) return;
         var isNew = store.Version == 0;
-        if (!isNew && leader.Readers is not DecisionReaders.All) _report ??= decider.Place.Turns.Schedule(Patience, Report);
+        if (!isNew && leader.Readers is not DecisionReaders.All) _report ??= decider.Place.Turns.Schedule(ReportDelay, Report);
         if (isNew && (first is null || _hasPassed || leader.Readers == DecisionReaders.SomeCannot)) return;
         if (!isNew && leader.Readers != DecisionReaders.All) return;
         _awaited = 1;

@@ -18,7 +18,7 @@ internal sealed class ReminderClock(Decider decider, StoredActors actors)
     private const int MaxUnderWay = 4096;
 
     /// <summary>When a reminder counts as slow, and when one that was put off is tried again.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     /// <summary>The scheduler does not notice that the date is set, or that the machine has slept.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
@@ -73,7 +73,7 @@ internal sealed class ReminderClock(Decider decider, StoredActors actors)
         if (_isOver) return;
         actors.Due.HasChanged = false;
         var (now, date) = (Now, decider.UtcNow().ToUnixTimeMilliseconds());
-        var room = Math.Min(Window - _underWay.Values.Count(at => now - at < Patience), MaxUnderWay - _underWay.Count);
+        var room = Math.Min(Window - _underWay.Values.Count(at => now - at < Timeout), MaxUnderWay - _underWay.Count);
         var (fired, wait, isAnyDue) = (new List<string>(), (TimeSpan?)null, false);
         var isFull = decider.IsFull;
         foreach (var (due, key) in actors.Due.All)
@@ -84,8 +84,8 @@ internal sealed class ReminderClock(Decider decider, StoredActors actors)
                 break;
             }
 
-            (wait, isAnyDue) = (Patience, true);
-            if (_underWay.ContainsKey(key) || (_putOff.TryGetValue(key, out var last) && now - last.At < Patience)) continue;
+            (wait, isAnyDue) = (Timeout, true);
+            if (_underWay.ContainsKey(key) || (_putOff.TryGetValue(key, out var last) && now - last.At < Timeout)) continue;
             if (fired.Count >= room) break;
             if (!isFull || DueOf(key, date, isFull).Any()) fired.Add(key);
         }

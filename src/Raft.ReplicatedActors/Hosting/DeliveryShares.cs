@@ -14,7 +14,7 @@ internal sealed class DeliveryShares(int share, Func<TimeSpan, Task> pause)
     public const int PerGroup = 16;
 
     /// <summary>How long an actor may answer none of its messages.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<(int Group, string Actor), Receiver> _receivers = [];
@@ -72,7 +72,7 @@ internal sealed class DeliveryShares(int share, Func<TimeSpan, Task> pause)
         {
             long answers;
             lock (_lock) answers = receiver.Answers;
-            await pause(Patience).ConfigureAwait(false);
+            await pause(AnswerTimeout).ConfigureAwait(false);
             lock (_lock)
             {
                 receiver.IsStuck = receiver.Answers == answers;

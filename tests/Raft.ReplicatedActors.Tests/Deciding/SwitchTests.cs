@@ -65,7 +65,7 @@ public sealed class SwitchTests : WorkerTests
         for (var i = 0; i < 2; i++)
         {
             Now(Get("ann").AskAsync(new Add(1)));
-            Pass(CommandGate.Patience);
+            Pass(CommandGate.ReportDelay);
         }
 
         Assert.Equal(["n3"], Bank.Awaited);
@@ -73,7 +73,7 @@ public sealed class SwitchTests : WorkerTests
 
         Node.FailOver();
         Learn(DecisionReaders.All);
-        Pass(CommandGate.Patience);
+        Pass(CommandGate.ReportDelay);
 
         Assert.Single(Bank.Awaited);
         Assert.Empty(Now(Bank.Inspector.GetOverviewAsync()).Unswitched);
