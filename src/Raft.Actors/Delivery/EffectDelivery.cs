@@ -34,6 +34,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
     /// <summary>The effects that are in progress, have failed, or are about to be removed.</summary>
     private ImmutableHashSet<Guid> _taken = [];
     private bool _leads;
+    private TimeSpan _leadsSince;
     private bool _isAsking;
     private bool _mustAskAgain;
 
@@ -93,6 +94,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
     private void BeginToLead()
     {
         (_leads, _isAsking) = (true, false);
+        _leadsSince = Now;
         Ask();
     }
 
@@ -247,21 +249,34 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
 
     private void OnHold(HoldEffects hold)
     {
-        var answer = new EffectsHeld(_holders.Contains(hold.Holder));
-        var drained = Task.CompletedTask;
+        var answer = new EffectsHeld(_holders.Contains(hold.Holder)) { CoversCalls = _calls is not null };
         var ended = new HoldEnded(hold.Holder);
         if (hold.Milliseconds > 0 && (answer.WasHeld || _holders.Count < MaxHolds))
         {
-            if (_holders.Add(hold.Holder)) drained = _calls?.DrainAsync() ?? drained;
-            else _calls?.Freeze();
+            _holders.Add(hold.Holder);
+            if (_calls is not null) answer = HoldCalls(_calls, hold.Freezes, answer);
             Timers.StartSingleTimer(ended, ended, TimeSpan.FromMilliseconds(Math.Min(hold.Milliseconds, MaxHoldMilliseconds)));
         }
 
-        if (drained.IsCompleted) Sender.Tell(answer);
-        else _ = drained.PipeTo(Sender, success: () => answer);
+        Sender.Tell(answer);
         if (hold.Milliseconds > 0) return;
         Timers.Cancel(ended);
         EndHold(hold.Holder);
+    }
+
+    /// <summary>
+    /// A leader can't know which calls its predecessor has made. That one steps down within two election timeouts, and a request
+    /// timeout later its clients have sent their commands again, or have given up.
+    /// </summary>
+    private EffectsHeld HoldCalls(IHeldCalls calls, bool freezes, EffectsHeld answer)
+    {
+        answer = answer with { Obstacle = calls.Hold(freezes) ?? "" };
+        var left = _leadsSince + (2 * _settings.ElectionTimeoutMax) + _settings.Client.RequestTimeout - Now;
+        return left <= TimeSpan.Zero || !calls.MayHavePredecessor ? answer : answer with
+        {
+            Obstacle = "its leader is new, and clients may still repeat the commands that the former one began",
+            WaitMilliseconds = (long)Math.Ceiling(left.TotalMilliseconds),
+        };
     }
 
     private void EndHold(string holder)

@@ -6,12 +6,13 @@ namespace Raft.Actors.Delivery;
 /// </summary>
 internal interface IHeldCalls
 {
-    /// <summary>A hold begins: no further command begins to call.</summary>
-    /// <returns>Ends when the commands that have begun are applied, or after a short time. It does not fail.</returns>
-    Task DrainAsync();
+    /// <summary>Whether an earlier leader may have made calls for a command that its client sends again.</summary>
+    bool MayHavePredecessor { get; }
 
-    /// <summary>All groups are drained, and their snapshots follow: no answer gets through any more.</summary>
-    void Freeze();
+    /// <summary>A hold begins or goes on: no further command begins to call, and those that have begun may end.</summary>
+    /// <param name="freezes">Whether the snapshots follow. If all is finished, no call or answer gets through any more.</param>
+    /// <returns>What is unfinished, or has come since the freeze, as a clause; null for nothing.</returns>
+    string? Hold(bool freezes);
 
     /// <summary>The last hold has ended, if there was one.</summary>
     void Open();

@@ -3,34 +3,64 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Groups;
 
 /// <summary>
-/// Holds back the effects of several groups, so that their snapshots fit together. Whatever a receiver has got was emitted before
-/// the hold, and whatever a sender has removed was received before it (docs/design/snapshots.md).
+/// Holds back the effects and calls of several groups, so that their snapshots fit together. Whatever a receiver has got was
+/// emitted before the hold, whatever a sender has removed was received before it, and no call is half done
+/// (docs/design/snapshots.md).
 /// </summary>
-/// <param name="groups">This process's nodes of the groups.</param>
-/// <param name="timeout">The time to wait for each answer.</param>
-internal sealed class EffectsHold(IReadOnlyList<RaftGroup> groups, TimeSpan timeout) : IAsyncDisposable
+/// <param name="groups">The groups.</param>
+/// <param name="holder">A name that no other hold has.</param>
+/// <param name="pause">Waits.</param>
+internal sealed class EffectsHold(IReadOnlyList<IHeldGroup> groups, string holder, Func<TimeSpan, CancellationToken, Task> pause)
+    : IAsyncDisposable
 {
     private const long LeaseMilliseconds = 20_000;
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan DrainInterval = TimeSpan.FromMilliseconds(50);
 
-    private readonly string _holder = $"{groups[0].Self}-{groups[0].Inspection.System.Scheduler.HighResMonotonicClock.Ticks}";
     private readonly CancellationTokenSource _ended = new();
-    private (RaftGroup Group, NodeStatus Leader)[] _led = [];
+    private (IHeldGroup Group, (NodeId Node, Term Term) Leader)[] _led = [];
     private Task _renewals = Task.CompletedTask;
+    private bool _freezes;
     private volatile bool _hasLapsed;
 
-    /// <summary>Returns when all leaders hold their effects back.</summary>
+    /// <param name="groups">This process's nodes of the groups.</param>
+    /// <param name="timeout">The time to wait for each answer.</param>
+    public EffectsHold(IReadOnlyList<RaftGroup> groups, TimeSpan timeout)
+        : this(
+            [.. groups.Select(group => new HeldGroup(group, timeout))],
+            $"{groups[0].Self}-{groups[0].Inspection.System.Scheduler.HighResMonotonicClock.Ticks}",
+            Pause.ForAsync)
+    {
+    }
+
+    /// <summary>Which calls stand in the way, as a sentence; null if none do.</summary>
+    public string? Obstacle { get; private set; }
+
+    /// <summary>How long they will, with or without a hold; zero if that is not known.</summary>
+    public TimeSpan Wait { get; private set; }
+
+    /// <summary>Makes all leaders hold their effects and calls back.</summary>
+    /// <param name="drainTime">How long the commands that have begun to call may take.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>Whether the snapshots can follow.</returns>
     /// <exception cref="RaftGroupException">A group has no leader, or it does not answer.</exception>
-    public async Task BeginAsync(CancellationToken cancellationToken)
+    public async Task<bool> BeginAsync(TimeSpan drainTime, CancellationToken cancellationToken)
     {
         _led = await Task.WhenAll(groups.Select(async group =>
-            (group, await LeaderAsync(group, cancellationToken).ConfigureAwait(false)))).ConfigureAwait(false);
+            (group, await group.FindLeaderAsync(cancellationToken).ConfigureAwait(false)))).ConfigureAwait(false);
         try
         {
-            await SendAsync(LeaseMilliseconds, cancellationToken).ConfigureAwait(false);
+            await LookAsync(cancellationToken).ConfigureAwait(false);
+            for (var look = 0; Obstacle is not null; look++)
+            {
+                if (Wait > TimeSpan.Zero || look * DrainInterval >= drainTime) return false;
+                await pause(DrainInterval, cancellationToken).ConfigureAwait(false);
+                if (!await LookAsync(cancellationToken).ConfigureAwait(false)) return false;
+            }
 
-            // The first renewal stops the calls between the groups, which have had their time to end.
-            if (!await SendAsync(LeaseMilliseconds, cancellationToken).ConfigureAwait(false)) _hasLapsed = true;
+            // No group freezes earlier, because a handler of another one may still need it.
+            _freezes = true;
+            if (!await LookAsync(cancellationToken).ConfigureAwait(false) || Obstacle is not null) return false;
         }
         catch (NoAnswerException e)
         {
@@ -38,21 +68,22 @@ internal sealed class EffectsHold(IReadOnlyList<RaftGroup> groups, TimeSpan time
         }
 
         _renewals = RenewAsync(_ended.Token);
+        return true;
     }
 
-    /// <summary>Returns whether the same leaders have led, and held their effects back, from the beginning until now.</summary>
+    /// <summary>Returns whether the same leaders have led, and held everything back, from the beginning until now.</summary>
     public async Task<bool> HasLastedAsync(CancellationToken cancellationToken)
     {
         try
         {
-            var lead = await Task.WhenAll(_led.Select(led => StillLeadsAsync(led.Group, led.Leader, cancellationToken)))
+            var lead = await Task.WhenAll(_led.Select(led => led.Group.StillLeadsAsync(led.Leader, cancellationToken)))
                 .ConfigureAwait(false);
-            var isHeld = await SendAsync(LeaseMilliseconds, cancellationToken).ConfigureAwait(false);
+            var isHeld = await LookAsync(cancellationToken).ConfigureAwait(false);
 
             // A renewal that began a new hold after a gap may still be on its way back.
             await _ended.CancelAsync().ConfigureAwait(false);
             await _renewals.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            return isHeld && !lead.Contains(false) && !_hasLapsed;
+            return isHeld && !lead.Contains(false) && !_hasLapsed && Obstacle is null;
         }
         catch (RaftGroupException)
         {
@@ -69,41 +100,38 @@ internal sealed class EffectsHold(IReadOnlyList<RaftGroup> groups, TimeSpan time
         _ended.Dispose();
     }
 
-    private async Task<NodeStatus> LeaderAsync(RaftGroup group, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await group.GetMembersAsync(timeout, cancellationToken).ConfigureAwait(false);
-        }
-        catch (NoAnswerException e)
-        {
-            throw new NoAnswerException($"Group {group.Settings.Group}: {e.Message}");
-        }
-    }
-
-    private async Task<bool> StillLeadsAsync(RaftGroup group, NodeStatus leader, CancellationToken cancellationToken)
-    {
-        await group.Inspection.ReadIndexAsync(leader, timeout, cancellationToken).ConfigureAwait(false);
-        var now = await group.GetStatusAsync(timeout, leader.NodeId, cancellationToken).ConfigureAwait(false);
-        return (now.Role, now.Term) == (RaftRole.Leader, leader.Term);
-    }
-
     private async Task RenewAsync(CancellationToken ended)
     {
         while (true)
         {
-            await Pause.ForAsync(RenewalInterval, ended).ConfigureAwait(false);
+            await pause(RenewalInterval, ended).ConfigureAwait(false);
             var renewal = SendAsync(LeaseMilliseconds, CancellationToken.None);
             await ((Task)renewal).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (renewal is not { IsCompletedSuccessfully: true, Result: true }) _hasLapsed = true;
+            if (renewal is not { IsCompletedSuccessfully: true, Result: var all } || all.Any(answer => !answer.WasHeld))
+                _hasLapsed = true;
         }
     }
 
+    /// <summary>Begins or renews the hold, and learns what stands in the way.</summary>
     /// <returns>Whether all leaders had the hold.</returns>
-    private async Task<bool> SendAsync(long milliseconds, CancellationToken cancellationToken)
+    private async Task<bool> LookAsync(CancellationToken cancellationToken)
     {
-        var hold = new HoldEffects(_holder, milliseconds);
-        var answers = _led.Select(led => led.Group.HoldEffectsAsync(led.Leader.NodeId, hold, timeout, cancellationToken));
-        return (await Task.WhenAll(answers).ConfigureAwait(false)).All(answer => answer.WasHeld);
+        var answers = await SendAsync(LeaseMilliseconds, cancellationToken).ConfigureAwait(false);
+        (Obstacle, Wait) = (null, TimeSpan.FromMilliseconds(answers.Max(answer => answer.WaitMilliseconds)));
+        foreach (var (group, answer) in groups.Zip(answers))
+        {
+            var why = group.HasCalls && !answer.CoversCalls ? "the process of its leader is starting" : answer.Obstacle;
+            if (why.Length > 0)
+                Obstacle ??= $"Group {group.Id}: {why}, so a backup could have only a part of a call between actors.";
+        }
+
+        return answers.All(answer => answer.WasHeld);
+    }
+
+    private async Task<EffectsHeld[]> SendAsync(long milliseconds, CancellationToken cancellationToken)
+    {
+        var hold = new HoldEffects(holder, milliseconds) { Freezes = _freezes };
+        return await Task.WhenAll(_led.Select(led => led.Group.HoldAsync(led.Leader.Node, hold, cancellationToken)))
+            .ConfigureAwait(false);
     }
 }

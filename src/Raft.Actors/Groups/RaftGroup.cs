@@ -187,6 +187,7 @@ public sealed class RaftGroup : IRaftGroup
     /// <inheritdoc cref="DeliverEffects"/>
     internal async Task DeliverAsync(DeliverEffects effects, CancellationToken cancellationToken)
     {
+        if (effects.Calls is not null) HasCalls = true;
         var started = await Node.Ask<Status>(effects, cancellationToken).ConfigureAwait(false);
         if (started is Status.Failure { Cause: { } why }) throw why;
         var delivery = _delivery = (IActorRef)((Status.Success)started).Status;
@@ -270,6 +271,9 @@ public sealed class RaftGroup : IRaftGroup
 
     /// <summary>Whether something has asked for <see cref="Monitor"/>, which then watches for good.</summary>
     internal bool IsMonitored => _monitor.IsValueCreated;
+
+    /// <inheritdoc cref="IHeldGroup.HasCalls"/>
+    internal bool HasCalls { get; private set; }
 
     /// <inheritdoc cref="HoldEffects"/>
     internal Task<EffectsHeld> HoldEffectsAsync(

@@ -29,7 +29,9 @@ public static class RaftGroupsExtensions
     /// </summary>
     /// <param name="groups">The groups.</param>
     /// <param name="cancellationToken">Stops waiting, not the snapshots.</param>
-    /// <exception cref="RaftGroupException">A group has no leader, or took no snapshot; the message says which.</exception>
+    /// <exception cref="RaftGroupException">
+    /// A group has no leader or took no snapshot, or a handler that calls other actors takes too long; the message says which.
+    /// </exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public static Task<RaftServiceBackup> OpenBackupAsync(this RaftGroups groups, CancellationToken cancellationToken = default)
     {

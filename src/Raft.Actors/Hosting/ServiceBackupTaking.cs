@@ -7,8 +7,8 @@ using Raft.Actors.StateMachines;
 namespace Raft.Actors.Hosting;
 
 /// <summary>
-/// Takes the backup of all groups of a service (docs/design/snapshots.md). The snapshot of the catalogue comes first and says
-/// which groups were created; the others follow under an <see cref="EffectsHold"/>.
+/// Takes the backup of all groups of a service (docs/design/snapshots.md). A snapshot of the catalogue comes first and says
+/// which groups were created; the others follow under an <see cref="EffectsHold"/>, and then the catalogue must say the same.
 /// </summary>
 /// <param name="groups">The groups.</param>
 /// <param name="node">The node whose snapshots to take; null for this process's.</param>
@@ -20,38 +20,61 @@ internal sealed class ServiceBackupTaking(RaftGroups groups, NodeId? node, bool 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan MaxRetryPause = TimeSpan.FromMinutes(1);
 
     /// <summary>A third of the time for which a node keeps a snapshot that nobody reads.</summary>
     private static readonly TimeSpan KeepInterval = TimeSpan.FromSeconds(10);
 
+    /// <summary>Which calls stood in the way of the newest attempt, and for how long they will.</summary>
+    private (string? Obstacle, TimeSpan Wait) _calls;
+
+    /// <summary>How long handlers that have begun to call may take in the first attempt; twice as long in each next.</summary>
+    public TimeSpan DrainTime { get; init; } = TimeSpan.FromSeconds(2);
+
     /// <exception cref="RaftGroupException">A group can't be backed up; the message says why.</exception>
     public async Task<RaftServiceBackup> OpenAsync(CancellationToken cancellationToken)
     {
-        for (var attempt = 1; attempt <= MaxAttempts; attempt++)
+        for (var attempt = 0; attempt < MaxAttempts; attempt++)
         {
-            if (await TryAsync(cancellationToken).ConfigureAwait(false) is { } backup) return backup;
-            await Pause.ForAsync(RetryPause, cancellationToken).ConfigureAwait(false);
+            var pause = RetryPause + _calls.Wait;
+            if (pause > MaxRetryPause) break;
+            if (attempt > 0) await Pause.ForAsync(pause, cancellationToken).ConfigureAwait(false);
+            _calls = default;
+            if (await TryAsync(DrainTime * (1 << attempt), cancellationToken).ConfigureAwait(false) is { } backup) return backup;
         }
 
-        throw new SnapshotRefusedException(
-            $"Leaders or groups changed during each of {MaxAttempts} attempts, so the snapshots do not fit together. Try again.");
+        var why = _calls.Obstacle
+            ?? $"Leaders or groups changed during each of {MaxAttempts} attempts, so the snapshots do not fit together.";
+        throw new SnapshotRefusedException($"{why} Try again.");
     }
 
-    private async Task<RaftServiceBackup?> TryAsync(CancellationToken cancellationToken)
+    private async Task<RaftServiceBackup?> TryAsync(TimeSpan drainTime, CancellationToken cancellationToken)
     {
-        var system = groups.Catalog;
-        var catalog = system is null ? null : await TakeAsync(system, cancellationToken).ConfigureAwait(false);
-        var entries = catalog is null ? [] : await ReadAsync(catalog, cancellationToken).ConfigureAwait(false);
-        if (await ChooseAsync(entries, cancellationToken).ConfigureAwait(false) is not { } chosen) return null;
+        var (catalog, chosen) = await TakeCatalogAsync(cancellationToken).ConfigureAwait(false);
+        if (chosen is null) return null;
         var backups = isStale || chosen.Count < 2
             ? await TakeAllAsync(chosen, cancellationToken).ConfigureAwait(false)
-            : await TakeHeldAsync(chosen, cancellationToken).ConfigureAwait(false);
+            : await TakeHeldAsync(chosen, drainTime, cancellationToken).ConfigureAwait(false);
         if (backups is null) return null;
+        if (!isStale)
+        {
+            // Nothing has held a group that began meanwhile, and the snapshots may have what it sent or lack what it got.
+            (catalog, var now) = await TakeCatalogAsync(cancellationToken).ConfigureAwait(false);
+            if (now is null || !now.SequenceEqual(chosen)) return null;
+        }
+
         var all = chosen.Zip(backups).ToList();
-        if (catalog is not null) all.Insert(0, (system!, catalog));
+        if (catalog is not null) all.Insert(0, (groups.Catalog!, catalog));
         return new RaftServiceBackup(
             [.. all.Select(one => (new GroupJournal(one.First.Settings.Group, one.First.Settings.JournalCluster), one.Second))],
             done => Pause.ForAsync(KeepInterval, done));
+    }
+
+    private async Task<(RaftBackup? Catalog, List<RaftGroup>? Chosen)> TakeCatalogAsync(CancellationToken cancellationToken)
+    {
+        var catalog = groups.Catalog is { } system ? await TakeAsync(system, cancellationToken).ConfigureAwait(false) : null;
+        var entries = catalog is null ? [] : await ReadAsync(catalog, cancellationToken).ConfigureAwait(false);
+        return (catalog, await ChooseAsync(entries, cancellationToken).ConfigureAwait(false));
     }
 
     /// <returns>The groups besides the system group; null if this process has yet to start one, or has dropped it.</returns>
@@ -80,14 +103,18 @@ internal sealed class ServiceBackupTaking(RaftGroups groups, NodeId? node, bool 
         || (await groups.NodesOf(entry).AskAllAsync(StatusTimeout, cancellationToken).ConfigureAwait(false))
             .Any(view => view.Status?.LastLogIndex.Value > 0);
 
-    private async Task<RaftBackup[]?> TakeHeldAsync(List<RaftGroup> chosen, CancellationToken cancellationToken)
+    private async Task<RaftBackup[]?> TakeHeldAsync(
+        List<RaftGroup> chosen, TimeSpan drainTime, CancellationToken cancellationToken)
     {
         var hold = new EffectsHold(chosen, Timeout);
         await using (hold.ConfigureAwait(false))
         {
-            await hold.BeginAsync(cancellationToken).ConfigureAwait(false);
-            var backups = await TakeAllAsync(chosen, cancellationToken).ConfigureAwait(false);
-            return await hold.HasLastedAsync(cancellationToken).ConfigureAwait(false) ? backups : null;
+            var backups = await hold.BeginAsync(drainTime, cancellationToken).ConfigureAwait(false)
+                ? await TakeAllAsync(chosen, cancellationToken).ConfigureAwait(false)
+                : null;
+            if (backups is not null && await hold.HasLastedAsync(cancellationToken).ConfigureAwait(false)) return backups;
+            _calls = (hold.Obstacle, hold.Wait);
+            return null;
         }
     }
 

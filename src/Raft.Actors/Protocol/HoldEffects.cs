@@ -6,8 +6,22 @@ namespace Raft.Actors.Protocol;
 /// </summary>
 /// <param name="Holder">Names the hold. The same name renews it.</param>
 /// <param name="Milliseconds">How long it lasts from now on; 0 ends it.</param>
-internal sealed record HoldEffects(string Holder, long Milliseconds);
+internal sealed record HoldEffects(string Holder, long Milliseconds)
+{
+    /// <summary>Whether the calls between the groups have had their time to end, and the snapshots follow.</summary>
+    public bool Freezes { get; init; }
+}
 
 /// <summary>The answer to <see cref="HoldEffects"/>.</summary>
 /// <param name="WasHeld">Whether the hold has lasted since the holder's previous request.</param>
-internal sealed record EffectsHeld(bool WasHeld);
+internal sealed record EffectsHeld(bool WasHeld)
+{
+    /// <summary>Whether the hold covers calls to other groups. A process that is starting does not know of them yet.</summary>
+    public bool CoversCalls { get; init; }
+
+    /// <summary>Why a snapshot could have only a part of such calls, as a clause; empty if it can't.</summary>
+    public string Obstacle { get; init; } = "";
+
+    /// <summary>How long that obstacle lasts, with or without a hold; 0 if that is not known.</summary>
+    public long WaitMilliseconds { get; init; }
+}

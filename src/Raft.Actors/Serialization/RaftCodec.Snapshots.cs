@@ -128,13 +128,16 @@ internal static partial class RaftCodec
         JournalCluster = p.JournalCluster.Length == 0 ? null : ClusterId.Parse(p.JournalCluster),
     };
 
-    private static HoldEffectsMessage ToProto(HoldEffects m) => new() { Holder = m.Holder, Milliseconds = m.Milliseconds };
+    private static HoldEffectsMessage ToProto(HoldEffects m) =>
+        new() { Holder = m.Holder, Milliseconds = m.Milliseconds, Freezes = m.Freezes };
 
-    private static HoldEffects FromProto(HoldEffectsMessage p) => new(p.Holder, p.Milliseconds);
+    private static HoldEffects FromProto(HoldEffectsMessage p) => new(p.Holder, p.Milliseconds) { Freezes = p.Freezes };
 
-    private static EffectsHeldMessage ToProto(EffectsHeld m) => new() { WasHeld = m.WasHeld };
+    private static EffectsHeldMessage ToProto(EffectsHeld m) =>
+        new() { WasHeld = m.WasHeld, CoversCalls = m.CoversCalls, Obstacle = m.Obstacle, WaitMilliseconds = m.WaitMilliseconds };
 
-    private static EffectsHeld FromProto(EffectsHeldMessage p) => new(p.WasHeld);
+    private static EffectsHeld FromProto(EffectsHeldMessage p) =>
+        new(p.WasHeld) { CoversCalls = p.CoversCalls, Obstacle = p.Obstacle, WaitMilliseconds = p.WaitMilliseconds };
 
     private static SnapshotPartSavedEvent ToProto(SnapshotPartSaved e) =>
         new() { Index = e.Index.Value, Offset = e.Offset, Bytes = UnsafeByteOperations.UnsafeWrap(e.Bytes) };

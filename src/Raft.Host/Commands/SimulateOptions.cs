@@ -31,7 +31,7 @@ internal sealed class SimulateOptions
 
     private readonly Option<string> _workload = Text(
         "--workload", "NAME", SimulatePlan.KeyValue, "What the clients do: key-value; actors, which send each other messages; "
-        + "or catalog, to create and drop groups.");
+        + "backups, which are taken of such actors and restored; or catalog, to create and drop groups.");
 
     private readonly Option<bool> _adversary =
         new("--adversary") { Description = "Sign the log, and let one member forge, equivocate, replay or rewrite." };

@@ -20,6 +20,8 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
 
     private const string Actors = "actors";
 
+    private const string Backups = "backups";
+
     private const string Catalog = "catalog";
 
     /// <summary>The default folder for pages.</summary>
@@ -81,8 +83,9 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
     {
         KeyValue => standard.Workload,
         Actors => Accounts.Simulation.ToOptions().Workload,
+        Backups => Payments.Simulation.ToOptions().Workload,
         Catalog => CatalogWorkload.Create,
-        _ => throw new FormatException($"'{name}' is not a workload. Use {KeyValue}, {Actors} or {Catalog}."),
+        _ => throw new FormatException($"'{name}' is not a workload. Use {KeyValue}, {Actors}, {Backups} or {Catalog}."),
     };
 
     private static string Bootstrap(SimulationOptions options) =>

@@ -1,29 +1,34 @@
 using Raft.Actors.Delivery;
-using Raft.Actors.Groups;
+using Raft.ReplicatedActors.Kinds;
 
 namespace Raft.ReplicatedActors.Activations;
 
 /// <summary>
-/// Holds back the calls of a group's handlers during a backup. Handlers that have begun to call may end first, so that the backup
-/// has all of their work. One that takes longer gets no further answer, so that no snapshot has the outcome of a call that the
-/// receiver's snapshot lacks. Thread-safe.
+/// Holds back the calls of a group's handlers during a backup, and says which commands must end first, so that the backup has all
+/// of their work or none. Thread-safe.
 /// </summary>
 internal sealed class CallHold : IHeldCalls
 {
-    /// <summary>A handler may wait for an actor whose own handler is held, so the wait needs an end.</summary>
-    private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(2);
-
     private readonly Lock _lock = new();
 
-    /// <summary>The commands that have begun to call, and whose decisions are not applied.</summary>
-    private readonly HashSet<HandlerJob> _calling = [];
+    /// <summary>The commands that have called, may have on an earlier leader, or were called; until they are applied.</summary>
+    private readonly HashSet<HandlerJob> _unfinished = [];
+
+    /// <summary>Wakes the handlers that wait to begin, by their actors.</summary>
+    private readonly Dictionary<string, TaskCompletionSource> _waiting = [];
     private TaskCompletionSource? _opened;
-    private TaskCompletionSource? _drained;
     private bool _isFrozen;
+
+    /// <summary>The first command that has become unfinished since the freeze.</summary>
+    private HandlerJob? _late;
+    private bool _hasTerm;
+    private volatile bool _mayHavePredecessor;
 
     public bool IsOn => Volatile.Read(ref _opened) is not null;
 
-    /// <summary>Ends when an answer may reach its handler.</summary>
+    public bool MayHavePredecessor => _mayHavePredecessor;
+
+    /// <summary>Ends when an answer may reach its handler. That of a query could be newer than the receiver's snapshot.</summary>
     public Task Thawed
     {
         get
@@ -32,53 +37,73 @@ internal sealed class CallHold : IHeldCalls
         }
     }
 
-    /// <summary>A job is about to send a command. One that a handler has called is a part of that handler's work.</summary>
+    /// <summary>Whether the commands of a handler can take effect without its own.</summary>
+    public static bool CanCall(MessageHandler handler) =>
+        handler is { IsCommand: true, IsAsynchronous: true, IsTransaction: false };
+
+    /// <param name="mayHavePredecessor">Whether handlers may have called under an earlier leader.</param>
+    public void OnTermBegun(bool mayHavePredecessor)
+    {
+        lock (_lock) (_hasTerm, _mayHavePredecessor) = (true, mayHavePredecessor);
+    }
+
+    /// <summary>A command is queued. If its actor's handler waits for the hold, that one must now go on.</summary>
+    public void OnQueued(HandlerJob job)
+    {
+        if (job.Call.Chain.Count == 0 && !(job.IsRepeated && job.HasHandler && CanCall(job.Handler))) return;
+        lock (_lock)
+        {
+            _unfinished.Add(job);
+            if (_isFrozen) _late ??= job;
+            else if (_waiting.Remove(job.Key, out var waiting)) waiting.SetResult();
+        }
+    }
+
+    /// <summary>A job is about to send a command. Until the freeze it may if it is unfinished, or holds up such a job.</summary>
     /// <returns>Null if it may; otherwise it asks again after this task.</returns>
     public Task? Enter(HandlerJob job)
     {
-        if (job.Call.Chain.Count > 0) return null;
         lock (_lock)
         {
-            if (job.IsEnded || _calling.Contains(job)) return null;
-            if (_opened is null) _calling.Add(job);
-            return _opened?.Task;
+            if (job.IsEnded) return null;
+            if (_opened is null || (!_isFrozen && (_unfinished.Contains(job) || IsNeeded(job.Key))))
+            {
+                _unfinished.Add(job);
+                return null;
+            }
+
+            return (_waiting.GetValueOrDefault(job.Key) ?? (_waiting[job.Key] = NewSignal())).Task;
         }
     }
 
     /// <summary>The decision of a job is applied, or never will be.</summary>
     public void Leave(HandlerJob job)
     {
-        if (job.Calls is null) return;
-        lock (_lock)
-        {
-            if (_calling.Remove(job) && _calling.Count == 0) _drained?.TrySetResult();
-        }
+        if (job.Calls is null && job.Call.Chain.Count == 0 && !job.IsRepeated) return;
+        lock (_lock) _unfinished.Remove(job);
     }
 
     /// <summary>The term is over, and all its jobs have ended.</summary>
-    public void LeaveAll()
+    public void OnTermEnded()
     {
         lock (_lock)
         {
-            _calling.Clear();
-            _drained?.TrySetResult();
+            _unfinished.Clear();
+            (_hasTerm, _mayHavePredecessor) = (false, false);
         }
     }
 
-    public Task DrainAsync()
+    public string? Hold(bool freezes)
     {
         lock (_lock)
         {
             _opened ??= NewSignal();
-            return _calling.Count == 0
-                ? Task.CompletedTask
-                : Task.WhenAny((_drained ??= NewSignal()).Task, Pause.ForAsync(DrainTime));
+            if (!_hasTerm) return "its leader has yet to apply the log";
+            if ((_late ?? _unfinished.MinBy(one => one.Call.Chain.Count)) is { } job)
+                return $"{job.Key} has not finished {job.Call.Type} in time";
+            _isFrozen |= freezes;
+            return null;
         }
-    }
-
-    public void Freeze()
-    {
-        lock (_lock) _isFrozen = _opened is not null;
     }
 
     public void Open()
@@ -86,9 +111,13 @@ internal sealed class CallHold : IHeldCalls
         lock (_lock)
         {
             _opened?.SetResult();
-            (_opened, _drained, _isFrozen) = (null, null, false);
+            foreach (var waiting in _waiting.Values) waiting.SetResult();
+            _waiting.Clear();
+            (_opened, _isFrozen, _late) = (null, false, null);
         }
     }
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private bool IsNeeded(string actor) => _unfinished.Any(job => job.Key == actor);
 }

@@ -40,6 +40,7 @@ internal sealed class Decider
         Date = store.DateAt(place.Turns.UtcNow).UtcTicks;
         _reminders = new ReminderClock(this, store.Actors);
         _reminders.Begin();
+        place.Host.Hold.OnTermBegun(store.IsSwitched && place.Catalog.Kinds.Any(kind => kind.Handlers.Any(CallHold.CanCall)));
     }
 
     public Workplace Place { get; }
@@ -94,6 +95,7 @@ internal sealed class Decider
             UtcNow = new DateTimeOffset(Date, TimeSpan.Zero),
         };
         Admission.OnQueued(job);
+        Place.Host.Hold.OnQueued(job);
         activation.Waiting.Enqueue(job);
         Pump(activation);
         return job;
@@ -173,12 +175,18 @@ internal sealed class Decider
         }
 
         _activations.Clear();
-        Place.Host.Hold.LeaveAll();
+        Place.Host.Hold.OnTermEnded();
     }
 
     /// <summary>An asynchronous handler takes a commit at least, which is too slow for a longer queue.</summary>
     private bool TakesBurst(Activation activation) => activation.Running is not { Handler.IsAsynchronous: true }
-        && activation.Waiting.MayExceed(Place.Turns, static job => job.Command!.Overload());
+        && activation.Waiting.MayExceed(Place.Turns, GiveBack);
+
+    private static void GiveBack(ActorJob job)
+    {
+        job.Place.Host.Hold.Leave(job);
+        job.Command?.Overload();
+    }
 
     /// <summary>An actor without jobs may have been removed meanwhile.</summary>
     private void Wake(Activation activation)
@@ -246,7 +254,7 @@ internal sealed class Decider
         {
             var verdict = job.Timer is { IsStopped: true } ? Verdict.PutOff : Admission.Judge(job);
             if (verdict != Verdict.PutOff) return verdict == Verdict.GoOn;
-            queue.Dequeue().Command?.Overload();
+            GiveBack(queue.Dequeue());
             job.Timer?.Await();
             _reminders.OnSettled(job, isApplied: false);
         }

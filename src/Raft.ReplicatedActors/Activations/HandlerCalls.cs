@@ -77,7 +77,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
             : null;
         var stop = linked?.Token ?? job.CancellationToken;
         var hold = job.Place.Host.Hold;
-        while (isCommand && hold.Enter(job) is { } opened) await opened.ConfigureAwait(true);
+        while (isCommand && hold.Enter(job) is { } opened) await WaitForHoldAsync(opened).ConfigureAwait(true);
         RequireOpen();
         try
         {
@@ -87,7 +87,8 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
         }
         finally
         {
-            if (job is ActorJob) await hold.Thawed.ConfigureAwait(true);
+            if (job is ActorJob && hold.Thawed is { IsCompleted: false } frozen)
+                await WaitForHoldAsync(frozen).ConfigureAwait(true);
         }
     }
 
@@ -187,6 +188,13 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
             await PauseAsync(pause, stop).ConfigureAwait(true);
             RequireOpen();
         }
+    }
+
+    private async Task WaitForHoldAsync(Task over)
+    {
+        var endPause = job.Place.Host.Runner.BeginPause();
+        await over.ConfigureAwait(true);
+        endPause();
     }
 
     private async Task PauseAsync(TimeSpan time, CancellationToken stop)

@@ -20,7 +20,7 @@ internal interface IHandlerRunner
     /// <param name="key">The actor's key.</param>
     string? RefusalFor(string key) => null;
 
-    /// <summary>The calling handler pauses before it sends a call again. A simulation must know what it waits for.</summary>
+    /// <summary>The calling handler pauses around a call. A simulation must know what it waits for.</summary>
     /// <returns>Ends the pause.</returns>
     Action BeginPause() => static () => { };
 }

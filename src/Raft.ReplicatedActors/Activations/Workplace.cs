@@ -17,6 +17,7 @@ internal sealed class Workplace(
 
     private readonly Dictionary<HandlerJob, TimeSpan> _running = [];
     private IDisposable? _timer;
+    private TimeSpan _timerSetAt;
 
     public ActorCatalog Catalog => catalog;
 
@@ -36,7 +37,7 @@ internal sealed class Workplace(
     public void Watch(HandlerJob job)
     {
         _running[job] = turns.Now;
-        _timer ??= turns.Schedule(host.HandlerTimeout / LooksPerLimit, Look);
+        _timer ??= SetTimer();
     }
 
     /// <summary>The handler of an abandoned job may still have its thread, which it loses only when its time is up.</summary>
@@ -61,11 +62,18 @@ internal sealed class Workplace(
 
     private void EndElsewhere(ActorInstance instance) => host.Runner.Resume(() => _ = instance.EndAsync(onFailure));
 
+    private IDisposable SetTimer()
+    {
+        _timerSetAt = turns.Now;
+        return turns.Schedule(host.HandlerTimeout / LooksPerLimit, Look);
+    }
+
     private void Look()
     {
-        // A backup must fail no command, so the time of a handler that it may hold up begins anew.
+        // A backup must fail no command, so the time of a handler that it may hold up stands still. If it began anew, one backup
+        // after the other would keep a handler that hangs, and fail because of it.
         foreach (var job in host.Hold.IsOn ? _running.Keys.Where(job => job.Calls is not null).ToArray() : [])
-            _running[job] = turns.Now;
+            _running[job] = _running[job] < _timerSetAt ? _running[job] + (turns.Now - _timerSetAt) : turns.Now;
         var started = turns.Now - host.HandlerTimeout;
         foreach (var (job, _) in _running.Where(job => job.Value <= started).ToArray())
         {
@@ -84,6 +92,6 @@ internal sealed class Workplace(
             _running.Remove(job);
         }
 
-        _timer = _running.Count == 0 ? null : turns.Schedule(host.HandlerTimeout / LooksPerLimit, Look);
+        _timer = _running.Count == 0 ? null : SetTimer();
     }
 }

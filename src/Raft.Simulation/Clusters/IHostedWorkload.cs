@@ -1,3 +1,4 @@
+using Raft.Actors.Delivery;
 using Raft.Actors.StateMachines;
 using Raft.Simulation.Checks;
 
@@ -17,6 +18,9 @@ internal interface IHostedWorkload
 
     /// <summary>Creates an empty state machine for a node that starts.</summary>
     IStateMachine CreateStateMachine(NodeMachine node);
+
+    /// <summary>Returns what holds back the calls of that node's process during a backup.</summary>
+    IHeldCalls CallsOf(NodeMachine node);
 
     /// <summary>A state machine that it created has applied an entry.</summary>
     void OnApplied(NodeView node, CommandContext context, IStateMachine machine);

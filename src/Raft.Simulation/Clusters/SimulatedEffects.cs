@@ -36,7 +36,8 @@ internal sealed class SimulatedEffects : ClientMachine
     public void DeliverFrom(SimulatedNode node)
     {
         Func<Effect, CancellationToken, Task> deliver = (effect, _) => DeliverAsync(node, effect);
-        node.Supervisor!.Tell(new DeliverEffects(deliver), ActorRefs.NoSender);
+        var calls = (Group.Workload as IHostedWorkload)?.CallsOf(node);
+        node.Supervisor!.Tell(new DeliverEffects(deliver, calls), ActorRefs.NoSender);
     }
 
     public void OnApplied(CommandContext context)

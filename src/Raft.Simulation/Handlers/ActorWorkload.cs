@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Clients;
+using Raft.Actors.Delivery;
 using Raft.Actors.Effects;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors;
@@ -23,6 +24,7 @@ internal class ActorWorkload(ActorProgram program) : Workload, IHostedWorkload
 
     private readonly List<ActorStateMachine> _machines = [];
     private readonly Dictionary<HostProcess, ActorProcess> _processes = [];
+    private readonly Dictionary<HostProcess, CallHold> _holds = [];
     private ActorWorkload _first = null!;
     private HandlerWaits _waits = null!;
     private ReplicaComparison _replicas = null!;
@@ -60,9 +62,13 @@ internal class ActorWorkload(ActorProgram program) : Workload, IHostedWorkload
     {
         var process = ProcessOf(node.Host.Process!);
         var host = new ActorHost { Group = Group.Number, HandlerTimeout = program.Catalogs.Options.HandlerTimeout };
+        host = host with { Hold = HoldOf(node.Host.Process!) };
         _machines.Add(NewMachine(process.Complete(host), stored => process.Count.OnStored(Group.Number, stored)));
         return _machines[^1];
     }
+
+    /// <inheritdoc/>
+    public IHeldCalls CallsOf(NodeMachine node) => HoldOf((HostProcess)node.Process!);
 
     /// <inheritdoc/>
     public override Request NextRequest(int client, Random random) => RequestOf(program.Next(random));
@@ -154,6 +160,8 @@ internal class ActorWorkload(ActorProgram program) : Workload, IHostedWorkload
     {
         OnGroups = onGroups,
     };
+
+    private CallHold HoldOf(HostProcess process) => _holds.GetValueOrDefault(process) ?? (_holds[process] = new CallHold());
 
     private void OnFailure(Exception failure, string actor)
     {

@@ -13,7 +13,7 @@ namespace Raft.Actors.Tests.Nodes;
 /// <summary>The actor that delivers effects; the test is its node.</summary>
 public sealed class EffectDeliveryTests() : PatientTestKit(ConfigurationFactory.ParseString("""
     akka.remote.dot-netty.tcp.maximum-frame-size = 1MiB
-    raft { node-id = n1, bootstrap-expect = 1 }
+    raft { node-id = n1, bootstrap-expect = 1, client.request-timeout = 600s }
     """).WithFallback(RaftConfig.Reference))
 {
     [Fact]
@@ -64,20 +64,30 @@ public sealed class EffectDeliveryTests() : PatientTestKit(ConfigurationFactory.
     }
 
     [Fact]
-    public void A_hold_is_answered_when_the_calls_have_drained_and_its_renewal_stops_them()
+    public void A_hold_covers_the_calls_and_says_which_are_unfinished()
     {
         var calls = new HeldCalls();
         var delivery = Delivery(_ => Task.CompletedTask, calls);
+
         delivery.Tell(new HoldEffects("n1", 60_000), TestActor);
-        delivery.Tell(new GetFailedEffects(1));
-        ExpectMsg<FailedEffect[]>();
+        Assert.Equal(new EffectsHeld(WasHeld: false) { CoversCalls = true, Obstacle = "draining" }, ExpectMsg<EffectsHeld>());
+        delivery.Tell(new HoldEffects("n1", 60_000) { Freezes = true }, TestActor);
+        Assert.Equal(new EffectsHeld(WasHeld: true) { CoversCalls = true, Obstacle = "frozen" }, ExpectMsg<EffectsHeld>());
 
-        calls.Drained.SetResult();
-
-        Assert.Equal((false, "draining"), (ExpectMsg<EffectsHeld>().WasHeld, calls.State));
-        Assert.Equal((true, "frozen"), (Hold(delivery, 60_000), calls.State));
         delivery.Tell(new NodeHasRole(RaftRole.Follower));
         Assert.Equal((false, "open"), (Hold(delivery, 0), calls.State));
+    }
+
+    [Fact]
+    public void A_new_leader_makes_a_backup_wait_until_the_clients_of_its_predecessor_have_repeated_their_commands()
+    {
+        var delivery = Delivery(_ => Task.CompletedTask, new HeldCalls { MayHavePredecessor = true });
+
+        delivery.Tell(new HoldEffects("n1", 60_000), TestActor);
+
+        var answer = ExpectMsg<EffectsHeld>();
+        Assert.StartsWith("its leader is new", answer.Obstacle, StringComparison.Ordinal);
+        Assert.InRange(answer.WaitMilliseconds, 300_000, 660_000);
     }
 
     private IActorRef Delivery(Func<Effect, Task> deliver, IHeldCalls? calls = null)
@@ -96,17 +106,11 @@ public sealed class EffectDeliveryTests() : PatientTestKit(ConfigurationFactory.
 
     private sealed class HeldCalls : IHeldCalls
     {
-        public TaskCompletionSource Drained { get; } = new();
+        public bool MayHavePredecessor { get; init; }
 
         public string State { get; private set; } = "open";
 
-        public Task DrainAsync()
-        {
-            State = "draining";
-            return Drained.Task;
-        }
-
-        public void Freeze() => State = "frozen";
+        public string? Hold(bool freezes) => State = freezes ? "frozen" : "draining";
 
         public void Open() => State = "open";
     }

@@ -98,8 +98,8 @@ internal static partial class Samples
         .. InTheJournal(),
         new GetChanges(Cluster, new GroupId("orders"), new LogIndex(300), Offset: 512),
         new ChangesPage(new LogIndex(300), new LogIndex(302), Bytes("changes")),
-        new HoldEffects("n1", Milliseconds: 100),
-        new EffectsHeld(WasHeld: true),
+        new HoldEffects("n1", Milliseconds: 100) { Freezes = true },
+        new EffectsHeld(WasHeld: true) { CoversCalls = true, Obstacle = "x", WaitMilliseconds = 5 },
     ]);
 
     public static IEnumerable<RaftEvent> Events => All.OfType<RaftEvent>();

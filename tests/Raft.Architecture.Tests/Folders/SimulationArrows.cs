@@ -19,8 +19,12 @@ internal static class SimulationArrows
         ("Catalog", ["Engine", "Network", "Disks", "Faults", "Workloads", "Checks", "Clusters"]),
         ("Handlers", ["Engine", "Network", "Workloads", "Checks", "Clusters"]),
         ("Banking", ["Engine", "Network", "Faults", "Workloads", "Checks", "Clusters", "Handlers"]),
+        ("Backups", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers"]),
         (Arrows.Root,
-            ["Engine", "Traces", "Faults", "Workloads", "Checks", "Clusters", "Attacks", "Catalog", "Handlers", "Banking"]),
+        [
+            "Engine", "Traces", "Faults", "Workloads", "Checks", "Clusters", "Attacks", "Catalog", "Handlers", "Banking",
+            "Backups",
+        ]),
     ]);
 
     /// <summary>The folders of the checks: a subject sees what all checks share, and no other subject.</summary>

@@ -38,6 +38,9 @@ internal sealed class Shop : IAsyncDisposable
     /// <summary>Configures the ActorSystems further.</summary>
     public Action<AkkaConfigurationBuilder> More { get; set; } = _ => { };
 
+    /// <summary>Adds actors.</summary>
+    public Action<ReplicatedActorsOptions> MoreActors { get; set; } = _ => { };
+
     public RaftGroups this[string node] => _nodes[node].Services.GetRequiredService<RaftGroups>();
 
     public IActorClient Actors => _nodes["n1"].Services.GetRequiredService<IActorClient>();
@@ -137,7 +140,11 @@ internal sealed class Shop : IAsyncDisposable
                 HoconAddMode.Append)
             .WithSqliteJournal(PathOf(node))
             .WithRaftGroups(groups => groups.AddKind("store", () => new KeyValueStore()).Raft = Configure)
-            .WithReplicatedActors("tills", actors => (actors.Add<Till>().Groups, actors.Raft) = (2, Configure))));
+            .WithReplicatedActors("tills", actors =>
+            {
+                (actors.Add<Till>().Groups, actors.Raft) = (2, Configure);
+                MoreActors(actors);
+            })));
         var app = builder.Build();
         app.MapRaft("/raft", options => options.AllGroups = options.Diagnostics = options.AllowChanges = true);
         app.MapRaft("/one", options => (options.Group, options.AllowChanges) = ("tills-0", true));

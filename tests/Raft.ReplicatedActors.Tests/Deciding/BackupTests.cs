@@ -1,3 +1,5 @@
+using Google.Protobuf;
+using Raft.ReplicatedActors.Protocol;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Deciding;
@@ -16,34 +18,119 @@ public sealed class BackupTests : WorkerTests
             return await context.Get<Worker>("cat").AskAsync(onward);
         });
 
-        Assert.False(Bank.Hold.DrainAsync().IsCompleted);
+        Assert.Equal("Worker/ann has not finished Work in time", Bank.Hold.Hold(freezes: true));
         var later = WorkAsync("dan", (_, context) => AddAsync(context));
         OpenGate();
 
         Assert.Equal(("2", 2, false), (Now(begun), CountOf("bob"), later.IsCompleted));
-        Assert.True(Bank.Hold.DrainAsync().IsCompleted);
+        Assert.Null(Bank.Hold.Hold(freezes: true));
         EndHold();
         Assert.Equal("3", Now(later));
     }
 
     [Fact]
-    public void A_handler_gets_no_answer_while_the_snapshots_are_taken_and_its_time_stands_still()
+    public void A_held_handler_goes_on_when_one_that_has_begun_needs_its_actor()
     {
-        var slow = WorkAsync("ann", async (_, context) =>
+        var begun = WorkAsync("ann", async (_, context) =>
         {
             await AddAsync(context);
             await Gate.Task;
-            return await AddAsync(context);
+            return $"{await context.Get<Worker>("dan").AskAsync(new Add(7))}";
         });
-        _ = Bank.Hold.DrainAsync();
-        Bank.Hold.Freeze();
+        Bank.Hold.Hold(freezes: false);
+        var held = WorkAsync("dan", (_, context) => AddAsync(context));
+        Assert.False(held.IsCompleted);
 
         OpenGate();
+
+        Assert.Equal(("7", "2", null), (Now(begun), Now(held), Bank.Hold.Hold(freezes: true)));
+    }
+
+    [Fact]
+    public void A_handler_that_was_called_is_unfinished_although_its_caller_has_ended()
+    {
+        var onward = new Work(Script(async (_, context) =>
+        {
+            await AddAsync(context);
+            await Gate.Task;
+            return "";
+        }));
+        Now(WorkAsync("ann", (state, context) =>
+        {
+            _ = context.Get<Worker>("cat").AskAsync(onward);
+            return Task.FromResult(state.Text);
+        }));
+
+        Assert.Equal("Worker/cat has not finished Work in time", Bank.Hold.Hold(freezes: false));
+    }
+
+    [Fact]
+    public void A_command_that_an_earlier_leader_began_is_unfinished_before_it_calls_again()
+    {
+        var work = WorkAsync("ann", async (_, context) =>
+        {
+            if (Scripts.Seen.Contains("add 1")) await Gate.Task;
+            var count = await AddAsync(context);
+            await Gate.Task;
+            return count;
+        });
+        Assert.False(Bank.Hold.MayHavePredecessor);
+
+        Node.FailOver();
+
+        Assert.True(Bank.Hold.MayHavePredecessor);
+        Assert.Equal("Worker/ann has not finished Work in time", Bank.Hold.Hold(freezes: false));
+        OpenGate();
+        Assert.Equal(("1", null), (Now(work), Bank.Hold.Hold(freezes: true)));
+    }
+
+    [Fact]
+    public void A_call_that_arrives_while_the_snapshots_are_taken_spoils_the_backup()
+    {
+        Assert.Null(Bank.Hold.Hold(freezes: true));
+        var call = new Call { Kind = "Worker", Name = "bob", Type = "Add", Message = ByteString.CopyFromUtf8("{}") };
+        call.Chain.Add("Worker/on a former leader");
+
+        Now(Node.ProposeAsync(new ActorCommand { Groups = 1, Version = 1, Call = call }.ToByteArray()));
+
+        Assert.Equal("Worker/bob has not finished Add in time", Bank.Hold.Hold(freezes: true));
+        EndHold();
+        Assert.Null(Bank.Hold.Hold(freezes: true));
+    }
+
+    [Fact]
+    public void A_handler_gets_no_answer_while_the_snapshots_are_taken_and_its_time_stands_still()
+    {
+        Assert.Null(Bank.Hold.Hold(freezes: true));
+        var slow = WorkAsync("ann", async (_, context) => $"{await context.Get<Worker>("bob").AskAsync(new GetCount())}");
+
         Pass(TimeSpan.FromMinutes(1));
 
-        Assert.Equal((2, false), (CountOf("bob"), slow.IsCompleted));
+        Assert.False(slow.IsCompleted);
         EndHold();
-        Assert.Equal("2", Now(slow));
+        Assert.Equal("0", Now(slow));
+    }
+
+    [Fact]
+    public void Backups_that_fail_because_a_handler_hangs_do_not_give_it_its_time_again()
+    {
+        var hanging = WorkAsync("ann", async (_, context) =>
+        {
+            await AddAsync(context);
+            await Gate.Task;
+            return "";
+        });
+
+        for (var backup = 0; backup < 2; backup++)
+        {
+            Assert.NotNull(Bank.Hold.Hold(freezes: false));
+            Pass(TimeSpan.FromSeconds(10));
+            EndHold();
+            Pass(TimeSpan.FromSeconds(20));
+        }
+
+        Assert.Contains("HandlerTimeout", Thrown<ActorFailedException>(hanging), StringComparison.Ordinal);
+        Assert.Null(Bank.Hold.Hold(freezes: true));
     }
 
     private void EndHold()

@@ -80,7 +80,7 @@ public sealed class ClusterTests
 
         await using (var hold = new EffectsHold([.. groups.Names.Select(groups.GetGroup)], Patience))
         {
-            await hold.BeginAsync(CancellationToken.None);
+            await hold.BeginAsync(Patience, CancellationToken.None);
             order = actors.Get<Cart>("ann").AskAsync(new Work("stock"));
             await progress.HasCalled.Task.WaitAsync(Patience);
 
@@ -88,6 +88,25 @@ public sealed class ClusterTests
         }
 
         Assert.Equal("1 0", await order.WaitAsync(Patience));
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_backup_fails_and_names_the_actor_whose_handler_has_called_and_does_not_end()
+    {
+        var progress = new Progress();
+        using var host = Build($"{Guid.NewGuid():N}", 0, MembersOf(1), progress, _ => { });
+        await host.StartAsync();
+        var actors = host.Services.GetRequiredService<IActorClient>();
+        for (var i = 0; i < 8; i++) await actors.Get<Cart>($"cart {i}").AskAsync(new Add(0)).WaitAsync(Patience);
+        _ = actors.Get<Cart>("ann").AskAsync(new Work("stock"));
+        await progress.Waiting.Task.WaitAsync(Patience);
+        var groups = RaftGroups.Get(host.Services.GetRequiredService<ActorSystem>());
+        var taking = new ServiceBackupTaking(groups, node: null, isStale: false) { DrainTime = TimeSpan.Zero };
+
+        var refused = await Assert.ThrowsAsync<SnapshotRefusedException>(() => taking.OpenAsync(CancellationToken.None));
+
+        Assert.Contains("Cart/ann has not finished Work in time, so a backup", refused.Message, StringComparison.Ordinal);
         await host.StopAsync();
     }
 

@@ -114,7 +114,7 @@ public sealed class SqliteJournalTests : JournalSuite
         await service.PutAsync("a", "key");
         var group = service.Groups.GetGroup("a");
         await using var hold = new EffectsHold([group], JournalService.Patience);
-        await hold.BeginAsync(default);
+        await hold.BeginAsync(JournalService.Patience, default);
         var term = (await group.GetStatusAsync(JournalService.Patience)).Term;
         var node = await service.System.ActorSelection("/user/raft-a/node").ResolveOne(JournalService.Patience);
 

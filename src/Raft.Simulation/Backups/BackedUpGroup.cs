@@ -1,0 +1,77 @@
+using Akka.Actor;
+using Raft.Actors.Groups;
+using Raft.Actors.Protocol;
+using Raft.Simulation.Clusters;
+
+namespace Raft.Simulation.Backups;
+
+/// <summary>A group during one backup. The operator sees who leads, and its messages take a while but are not lost.</summary>
+/// <param name="group">The group.</param>
+/// <param name="holder">Takes the backup.</param>
+internal sealed class BackedUpGroup(SimulatedGroup group, BackupOperator holder) : IHeldGroup
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LongestWay = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>Long enough for a payment, or an election, between the snapshots of two groups.</summary>
+    private static readonly TimeSpan LatestSnapshot = TimeSpan.FromMilliseconds(800);
+
+    public GroupId Id => group.Settings.Group;
+
+    public bool HasCalls => true;
+
+    private (NodeId Node, Term Term)? Leader =>
+        group.Nodes.Where(node => node.View.State is { IsRunning: true, Role: RaftRole.Leader })
+            .MaxBy(node => node.View.State.Term.Value) is { } leader
+            ? (leader.View.Id, leader.View.State.Term)
+            : null;
+
+    public Task<(NodeId Node, Term Term)> FindLeaderAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(Leader ?? throw new NoAnswerException("No node leads."));
+
+    public Task<bool> StillLeadsAsync((NodeId Node, Term Term) leader, CancellationToken cancellationToken) =>
+        Task.FromResult(
+            Leader == leader && 2 * group.Members.Count(node => node.View.State.Term == leader.Term) > group.Members.Count);
+
+    public Task<EffectsHeld> HoldAsync(NodeId leader, HoldEffects hold, CancellationToken cancellationToken) =>
+        AskAsync<EffectsHeld>(leader, hold);
+
+    /// <summary>Returns the bytes of a snapshot with all that was committed before.</summary>
+    public async Task<ReadOnlyMemory<byte>> TakeSnapshotAsync()
+    {
+        await holder.AfterAsync(LatestSnapshot).ConfigureAwait(false);
+        var (needed, (node, _)) = (group.Observer.Committed, await FindLeaderAsync(default).ConfigureAwait(false));
+        var taken = await AskAsync<SnapshotTaken>(node, new TakeSnapshot()).ConfigureAwait(false);
+        if (taken.Index < needed) throw new SnapshotRefusedException("The snapshot was under way already.");
+        var (index, length, bytes) = (LogIndex.Zero, 1L, new List<byte>());
+        while (bytes.Count < length)
+        {
+            var part = await AskAsync<SnapshotBytes>(node, new ReadSnapshot(index, bytes.Count)).ConfigureAwait(false);
+            if (part.Last.Index < needed) throw new SnapshotRefusedException("The node has lost its snapshot.");
+            (index, length) = (part.Last.Index, part.Length);
+            bytes.AddRange(part.Bytes.Span);
+        }
+
+        return bytes.ToArray();
+    }
+
+    private async Task<T> AskAsync<T>(NodeId node, object message)
+        where T : class
+    {
+        await holder.AfterAsync(LongestWay).ConfigureAwait(false);
+        var answer = new TaskCompletionSource<object?>();
+        holder.Schedule(Timeout, () => answer.TrySetResult(null));
+        group.NodeOf(node).Supervisor?.Tell(
+            message, new Asker(group.System, reply => holder.Schedule(TimeSpan.Zero, () => answer.TrySetResult(reply))));
+        return await answer.Task.ConfigureAwait(false) as T ?? throw new NoAnswerException($"{node} is silent, or has refused.");
+    }
+
+    private sealed class Asker(ExtendedActorSystem system, Action<object> onAnswer) : MinimalActorRef
+    {
+        public override ActorPath Path { get; } = system.DeadLetters.Path.Root / "backup";
+
+        public override IActorRefProvider Provider => system.Provider;
+
+        protected override void TellInternal(object message, IActorRef sender) => onAnswer(message);
+    }
+}

@@ -1,0 +1,52 @@
+using Raft.ReplicatedActors;
+
+namespace Raft.Simulation.Backups;
+
+/// <summary>The numbers of the payments in which an actor has taken part.</summary>
+internal sealed record Ledger
+{
+    public IReadOnlyList<int> Payments { get; init; } = [];
+
+    public Ledger With(int payment) => new() { Payments = [.. Payments, payment] };
+}
+
+/// <summary>Pays by a message.</summary>
+internal sealed record Send(int Number, string To) : ICommand;
+
+/// <summary>Pays by an awaited call, perhaps through another payer, and then works for a while.</summary>
+internal sealed record Pay(int Number, string To, string? Via, TimeSpan Work) : ICommand;
+
+internal sealed record Take(int Number) : ICommand;
+
+internal sealed record CountPayments : IQuery<int>;
+
+/// <summary>The first actor of a payment, or the one in the middle.</summary>
+internal sealed class Payer(TimeProvider time) : ReplicatedActor<Ledger>
+{
+    public static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(3);
+
+    public void Handle(Send send, ActorContext context)
+    {
+        context.Tell<Payee>(send.To, new Take(send.Number));
+        State = State.With(send.Number);
+    }
+
+    public async Task Handle(Pay pay, ActorContext context)
+    {
+        await (pay.Via is { } via
+            ? context.Get<Payer>(via).TellAsync(pay with { Via = null, Work = pay.Work / 2 })
+            : context.Get<Payee>(pay.To).TellAsync(new Take(pay.Number))).ConfigureAwait(true);
+#pragma warning disable RS0030 // The time is that of the simulation.
+        await Task.Delay(pay.Work, time, context.CancellationToken).ConfigureAwait(true);
+#pragma warning restore RS0030
+        State = State.With(pay.Number);
+    }
+}
+
+/// <summary>The last actor of a payment.</summary>
+internal sealed class Payee : ReplicatedActor<Ledger>
+{
+    public void Handle(Take take) => State = State.With(take.Number);
+
+    public int Handle(CountPayments _) => State.Payments.Count;
+}

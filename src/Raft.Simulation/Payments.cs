@@ -1,0 +1,17 @@
+using Raft.ReplicatedActors.Hosting;
+using Raft.Simulation.Backups;
+
+namespace Raft.Simulation;
+
+/// <summary>
+/// The workload <c>backups</c> of <c>raft simulate</c>: actors that pay each other, while an operator takes backups of all
+/// groups. <see cref="BackupWorkload"/> has the clients and the check.
+/// </summary>
+internal static class Payments
+{
+    /// <summary>The simulation, without options.</summary>
+    public static ActorSimulation Simulation { get; } = new ActorSimulation(
+            new ReplicatedActorsOptions { HandlerTimeout = Payer.TimeLimit }.Add<Payer>().Add<Payee>(),
+            program => new BackupWorkload(program))
+        .Calls(_ => throw new NotSupportedException("The workload chooses the calls."));
+}
