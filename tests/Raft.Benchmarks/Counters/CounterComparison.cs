@@ -4,65 +4,61 @@ namespace Raft.Benchmarks.Counters;
 /// <param name="actors">Numbers of counters.</param>
 /// <param name="callers">Numbers of callers.</param>
 /// <param name="rounds">The number of times that each system is measured.</param>
-/// <param name="seconds">The length of each load.</param>
+/// <param name="seconds">The length of each warm load.</param>
 /// <param name="groups">The number of Raft groups.</param>
 internal sealed class CounterComparison(
     IReadOnlyList<int> actors, IReadOnlyList<int> callers, int rounds, int seconds, int groups)
 {
-    private readonly CounterReport _report = new();
+    private const int ColdSeconds = 10;
+    private static readonly string[] Names = [OrleansCounters.Name, ReplicatedCounters.Name];
+
+    private readonly CounterReport _report = new(peer: Names[0], own: Names[1]);
 
     /// <summary>Runs the comparison.</summary>
     /// <exception cref="InvalidOperationException">A node failed.</exception>
     /// <exception cref="TimeoutException">A node does not answer.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        for (var round = 1; round <= rounds; round++)
+        await MeasureWarmAsync(cancellationToken);
+        for (var round = 0; round < rounds; round++)
         {
-            await Console.Error.WriteLineAsync($"round {round}");
-            await MeasureOrleansAsync(cancellationToken);
-            await MeasureReplicatedAsync(cancellationToken);
+            foreach (var name in Names) await MeasureColdAsync(name, cancellationToken);
         }
 
         Console.WriteLine(Machine.Description);
-        Console.WriteLine($"Calls per second, and microseconds of processor time per call; medians of {rounds} rounds:");
-        _report.Print(OrleansCounters.Name, ReplicatedCounters.Name);
+        Console.WriteLine($"Calls per second, their ratio, and processor time per call; medians of {rounds} rounds:");
+        _report.Print();
     }
 
-    private async Task MeasureOrleansAsync(CancellationToken cancellationToken)
+    /// <summary>A machine's speed drifts within a minute, so both systems stay up and take turns at each load.</summary>
+    private async Task MeasureWarmAsync(CancellationToken cancellationToken)
     {
-        // Each silo keeps up to 100 connections, and the server's default is 100 in all.
-        await using var server = await PostgresServer.StartAsync("max_connections=320");
-        var database = await server.CreateDatabaseAsync();
-        await OrleansTables.CreateAsync(database, cancellationToken);
-        await MeasureAsync(OrleansCounters.Name, database, [server.ProcessId], cancellationToken);
-    }
-
-    /// <summary>The journals are in the temporary folder, as PostgreSQL's data is.</summary>
-    private async Task MeasureReplicatedAsync(CancellationToken cancellationToken)
-    {
-        var folder = Directory.CreateTempSubdirectory("raft-benchmarks-");
-        try
+        await using var peer = await CounterSystem.StartAsync(Names[0], actors.Max(), groups, cancellationToken);
+        await using var own = await CounterSystem.StartAsync(Names[1], actors.Max(), groups, cancellationToken);
+        CounterSystem[] systems = [peer, own];
+        foreach (var system in systems)
         {
-            await MeasureAsync(ReplicatedCounters.Name, folder.FullName, [], cancellationToken);
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
-        }
-    }
-
-    private async Task MeasureAsync(string system, string data, int[] servers, CancellationToken cancellationToken)
-    {
-        await using var cluster = await CounterCluster.StartAsync(system, data, groups, servers, cancellationToken);
-        await cluster.CreateAsync(actors.Max(), cancellationToken);
-        var warming = await cluster.WarmAsync(actors.Max(), cancellationToken);
-        await Console.Error.WriteLineAsync($"{system,-9} is warm after {(int)warming.TotalSeconds} s");
-        foreach (var count in actors)
-        {
-            foreach (var n in callers)
-                _report.Add(system, count, n, await cluster.MeasureAsync(count, n, seconds, cancellationToken));
+            var warming = await system.Cluster.WarmAsync(actors.Max(), cancellationToken);
+            await Console.Error.WriteLineAsync($"{system.Name,-9} is warm after {(int)warming.TotalSeconds} s");
         }
 
-        _report.Add(system, await cluster.KillOwnerAsync(cancellationToken));
+        CounterCase[] cases = [.. actors.SelectMany(count => callers.Select(n => new CounterCase(count, n, IsWarm: true)))];
+        for (var round = 0; round < rounds; round++)
+        {
+            foreach (var load in cases)
+            {
+                foreach (var system in systems) await MeasureAsync(system, load, seconds, cancellationToken);
+            }
+        }
     }
+
+    private async Task MeasureColdAsync(string name, CancellationToken cancellationToken)
+    {
+        await using var system = await CounterSystem.StartAsync(name, actors.Max(), groups, cancellationToken);
+        await MeasureAsync(system, new CounterCase(actors.Max(), callers.Max(), IsWarm: false), ColdSeconds, cancellationToken);
+        _report.Add(name, await system.Cluster.KillOwnerAsync(cancellationToken));
+    }
+
+    private async Task MeasureAsync(CounterSystem system, CounterCase load, int length, CancellationToken cancellationToken) =>
+        _report.Add(system.Name, load, await system.Cluster.MeasureAsync(load.Actors, load.Callers, length, cancellationToken));
 }

@@ -17,16 +17,16 @@ internal static class OrleansCommand
         var actors = NumbersOption.Create("--actors", "Numbers of counters", MaxActors, 1, 1_000, 100_000);
         var callers = NumbersOption.Create("--callers", "Numbers of callers", MaxCallers, 1, 16, 128, 512);
         var rounds = NumberOption.Create(
-            "--rounds", "How often both are measured, in turn; the table shows medians.", 3, 1, 1000);
-        var seconds = NumberOption.Create("--seconds", "The length of each load in seconds.", 3, 1, 3600);
+            "--rounds", "How often both are measured, in turn; the table shows medians.", 5, 1, 1000);
+        var seconds = NumberOption.Create("--seconds", "The length of each warm load in seconds.", 3, 1, 3600);
         var groups = NumberOption.Create(
             "--groups", "Number of Raft groups over which the replicated actors are spread.", DefaultGroups, 1, 256);
         var command = new Command(
             "orleans",
             "Durable counters on three processes, as grains of Microsoft Orleans with their state in a PostgreSQL server that "
-            + "the command starts, and as replicated actors with SQLite journals, in turn. At the end of each turn, the process "
-            + "that has a counter is killed. All data is in the temporary folder, which must be on a disk; TMPDIR names another "
-            + "one. PostgreSQL must be installed.")
+            + "the command starts, and as replicated actors with SQLite journals, in turn: first warm, then just after "
+            + "a start, and then the process that has a counter is killed. All data is in the temporary folder, which must be on "
+            + "a disk; TMPDIR names another one. PostgreSQL must be installed.")
         {
             actors, callers, rounds, seconds, groups,
         };
