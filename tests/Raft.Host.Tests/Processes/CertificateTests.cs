@@ -50,7 +50,7 @@ public sealed class CertificateTests : IDisposable
     }
 
     [Fact]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task On_a_network_the_API_has_HTTPS_and_tokens_which_outlive_a_crash()
     {
         var root = OnAllAddresses("RAFT_CERTS", _data.File("certs"));

@@ -50,7 +50,7 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
         Every_acknowledged_write_is_there_after_all_nodes_are_killed_at_a_random_moment_and_started_again(kind, rounds);
 
     [Fact]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task Two_of_three_nodes_go_on_without_the_killed_leader_and_it_catches_up_when_it_is_back()
     {
         using var data = new TempFolder();
