@@ -17,7 +17,7 @@ internal static class ActorRefusals
         options.StatusCodeSelector ??= static exception =>
             exception is ActorRefusedException ? StatusCodes.Status409Conflict : StatusCodes.Status500InternalServerError;
 
-        // A refusal is no error for the log. The second condition is the default.
+        // A refusal is not an error for the log. The second condition is the default.
         options.SuppressDiagnosticsCallback ??= static handled => handled.Exception is ActorRefusedException
             || handled.ExceptionHandledBy == ExceptionHandledType.ExceptionHandlerService;
     }
