@@ -77,9 +77,8 @@ public sealed class CallGuardTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task The_runtime_shows_where_a_command_waits_or_spins_also_in_a_large_program(bool spins)
+    public async Task The_runtime_shows_where_a_command_waits_or_spins(bool spins)
     {
-        var large = spins ? null : CompileMethodsWithNamesOf(megabytes: 20);
         using var stuck = new Stuck(spins);
         var applied = Task.Factory.StartNew(
             () => Apply(new TestGuards(), stuck.Stay), default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
@@ -92,7 +91,15 @@ public sealed class CallGuardTests : IDisposable
         var stack = Assert.Single(stacks, found => found.Contains("CallGuardTests+Stuck.Stay\n", StringComparison.Ordinal));
         Assert.EndsWith("   at Raft.Actors.StateMachines.CallGuard.Apply", stack);
         Assert.DoesNotContain("(unknown)", stack);
-        GC.KeepAlive(large);
+    }
+
+    /// <summary>The methods stay in the process, and would slow down every later sample.</summary>
+    [Fact]
+    [Trait(Lane.Name, Lane.Soak)]
+    public Task It_does_so_in_a_large_program_too()
+    {
+        CompileMethodsWithNamesOf(megabytes: 20);
+        return The_runtime_shows_where_a_command_waits_or_spins(spins: false);
     }
 
     [Fact]
@@ -186,11 +193,13 @@ public sealed class CallGuardTests : IDisposable
         test.Integrity.Guards.Calls.Apply(new Calling(within), new CommandContext(Entry.Index), Entry);
 
     /// <summary>The runtime lists all compiled methods. A few with long names weigh as much as a large program's.</summary>
-    private static Type CompileMethodsWithNamesOf(int megabytes)
+    private static void CompileMethodsWithNamesOf(int megabytes)
     {
         const int NameBytes = 32 << 10;
         var name = new string('m', NameBytes / sizeof(char));
-        var builder = AssemblyBuilder.DefineDynamicAssembly(new AssemblyName("Large"), AssemblyBuilderAccess.RunAndCollect)
+
+        // The runtime can crash if it unloads an assembly while it lists its methods.
+        var builder = AssemblyBuilder.DefineDynamicAssembly(new AssemblyName("Large"), AssemblyBuilderAccess.Run)
             .DefineDynamicModule("Large").DefineType("Large");
         for (var i = 0; i < (megabytes << 20) / NameBytes; i++)
         {
@@ -200,7 +209,6 @@ public sealed class CallGuardTests : IDisposable
 
         var type = builder.CreateType();
         foreach (var method in type.GetMethods(BindingFlags.Public | BindingFlags.Static)) method.CreateDelegate<Action>()();
-        return type;
     }
 
     private TestGuards Start()
