@@ -124,9 +124,10 @@ public sealed class ServiceTlsTests : IAsyncLifetime
     [Fact]
     public async Task A_node_that_does_not_sign_like_its_leader_names_the_option()
     {
+        // The shortest timeout stays, because it is also the interval at which lost messages of the bootstrap are repeated.
         const string Follower = """
             akka { loglevel = WARNING, loggers = [] }
-            raft { election-timeout-min = 10m, election-timeout-max = 20m }
+            raft.election-timeout-max = 12h
             """;
         Inbox warnings = null!;
 
