@@ -1,13 +1,19 @@
+using Raft.Host.Commands;
+
 namespace Raft.Benchmarks;
 
-/// <summary>A kind of request that is measured.</summary>
-/// <param name="Name">The name under which the figures are printed.</param>
-/// <param name="SendAsync">
-/// Sends one request and completes when it is acknowledged. It gets the number of the client and that of the request, both from
-/// 0, and a token that cancels the wait; then it is unknown whether a write was committed.
-/// </param>
-internal sealed record Load(string Name, Func<int, int, CancellationToken, Task> SendAsync)
+/// <summary>A load that is measured.</summary>
+/// <param name="Name">The kind of request, as it is printed.</param>
+/// <param name="Clients">The number of clients, each with one request in flight.</param>
+/// <param name="Actors">The number of actors that are called; 0 for a load of keys.</param>
+internal sealed record Load(string Name, int Clients, int Actors = 0)
 {
+    /// <summary>The name of writes of keys.</summary>
+    public const string Writes = "writes";
+
+    /// <summary>The name of linearizable reads of keys.</summary>
+    public const string Reads = "reads";
+
     /// <summary>The number of keys that the requests use in turn.</summary>
     public const int Keys = 1000;
 
@@ -16,4 +22,15 @@ internal sealed record Load(string Name, Func<int, int, CancellationToken, Task>
 
     /// <summary>The key of a request.</summary>
     public static string KeyOf(int number) => $"key-{number % Keys}";
+
+    /// <summary>Returns the loads of a kind of request with each number of clients.</summary>
+    public static Load[] Of(string name, IEnumerable<int> clients) => [.. clients.Select(n => new Load(name, n))];
+
+    /// <summary>Writes each key once, so that reads find it.</summary>
+    /// <exception cref="InvalidOperationException">A write failed.</exception>
+    public static async Task WriteKeysAsync(int clients, Func<int, int, Task> write, CancellationToken cancellationToken)
+    {
+        var result = await LoadGenerator.RunAsync(clients, number => number < Keys, write, cancellationToken);
+        if (result.FirstError is { } error) throw new InvalidOperationException($"A first write failed: {error.Message}");
+    }
 }

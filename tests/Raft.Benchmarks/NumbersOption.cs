@@ -19,7 +19,7 @@ internal static class NumbersOption
         {
             var numbers = result.Tokens[0].Value.Split(',').Select(part =>
                 int.TryParse(part, NumberStyles.None, CultureInfo.InvariantCulture, out var n) && n <= max ? n : 0).ToArray();
-            if (!numbers.Contains(0)) return numbers;
+            if (!numbers.Contains(0)) return [.. numbers.Distinct()];
             result.AddError($"{name} must be whole numbers from 1 to {max}, separated by commas.");
             return [];
         },

@@ -1,31 +1,23 @@
 using System.CommandLine;
-using Raft.Benchmarks;
 using Raft.Benchmarks.Counters;
-using Raft.Benchmarks.DotNext;
 using Raft.Benchmarks.Etcd;
 using Raft.Benchmarks.Failover;
 using Raft.Benchmarks.Groups;
-using Raft.Benchmarks.Postgres;
-using Raft.Benchmarks.Security;
+using Raft.Benchmarks.Http;
+using Raft.Benchmarks.Writes;
 
-var command = new RootCommand(
-    "Writes of 256 bytes to three nodes in one process, on Raft.Akka and on DotNext.Net.Cluster, in turn.")
-{
-    FailoverCommand.Create(),
-    EtcdCommand.Create(),
-    PostgresCommand.Create(),
-    SecurityCommand.Create(),
-    OrleansCommand.Create(),
-    CounterNodeCommand.Create(),
-    GroupsCommand.Create(),
-    GroupsNode.Create(),
-};
-ComparisonOptions.AddTo(command, (options, _, cancellationToken) => new Comparison(options).RunAsync(
-    [
-        DotNextCluster.StartAsync,
-        RaftAkkaCluster.StartAsync,
-    ],
-    cancellationToken));
+var command = WritesCommands.Root();
+command.Add(FailoverCommand.Create());
+command.Add(EtcdCommand.Create());
+command.Add(WritesCommands.Postgres());
+command.Add(WritesCommands.Security());
+command.Add(EmbeddedWorker.Create());
+command.Add(HttpCommand.Create());
+command.Add(RestartCommand.Create());
+command.Add(OrleansCommand.Create());
+command.Add(CounterNodeCommand.Create());
+command.Add(GroupsCommand.Create());
+command.Add(GroupsNode.Create());
 return await command.Parse(args).InvokeAsync(new InvocationConfiguration
 {
     ProcessTerminationTimeout = TimeSpan.FromSeconds(30),

@@ -20,7 +20,7 @@ internal sealed class NodeApi : IDisposable
     /// <summary>How long a connection may take while there is another node to try.</summary>
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly Variables _variables = new(Environment.GetEnvironmentVariable);
+    private readonly Variables _variables;
     private readonly string _prefix;
     private readonly string _option;
     private readonly Failover _nodes;
@@ -39,8 +39,10 @@ internal sealed class NodeApi : IDisposable
     /// <param name="nodes">The URLs of dashboards. All requests go to the first one that answers.</param>
     /// <param name="prefix">The path prefix of the API, relative to the dashboard.</param>
     /// <param name="option">The option that names the nodes.</param>
-    public NodeApi(IReadOnlyList<Uri> nodes, string prefix, string option = "--node")
+    /// <param name="variables">The certificates and the token; null for those of the environment.</param>
+    public NodeApi(IReadOnlyList<Uri> nodes, string prefix, string option = "--node", Variables? variables = null)
     {
+        _variables = variables ?? new Variables(Environment.GetEnvironmentVariable);
         _prefix = prefix;
         _option = option;
         _untried = nodes.Count - 1;

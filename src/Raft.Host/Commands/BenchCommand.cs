@@ -23,7 +23,8 @@ internal static class BenchCommand
         var count = NumberOption.Create("--count", "Number of measured requests.", 20_000, 1, 100_000_000);
         var size = NumberOption.Create("--size", "Size of each value in bytes.", 256, 0, MaxValueBytes);
         var warmup = NumberOption.Create(
-            "--warmup", "Number of requests before the measurement, to compile code and warm up files.", 20_000, 0, 100_000_000);
+            "--warmup", "Number of unmeasured requests. Default: until the JIT compiler is quiet.", 0, 0, 100_000_000);
+        warmup.DefaultValueFactory = null;
         var urls = NodeOption.OfBench();
         var data = new Option<string?>("--data")
         {
@@ -62,7 +63,7 @@ internal static class BenchCommand
                 parsed.GetValue(clients),
                 parsed.GetValue(count),
                 parsed.GetValue(size),
-                parsed.GetValue(warmup));
+                parsed.GetResult(warmup) is null ? null : parsed.GetValue(warmup));
             var run = new BenchRun(load, parsed.GetValue(json), console);
             return ClientCommand.ReportAsync(
                 console,

@@ -5,8 +5,8 @@ namespace Raft.Host.Commands;
 /// <param name="Clients">The number of clients, each with one request in flight.</param>
 /// <param name="Count">The number of measured requests.</param>
 /// <param name="Size">The size of each value in bytes.</param>
-/// <param name="Warmup">The number of requests before the measurement.</param>
-internal sealed record BenchLoad(string Mode, int Clients, int Count, int Size, int Warmup)
+/// <param name="Warmup">The number of requests before the measurement; null to go on until the JIT compiler is quiet.</param>
+internal sealed record BenchLoad(string Mode, int Clients, int Count, int Size, int? Warmup)
 {
     /// <summary>Measure writes, each synced to disk on a majority.</summary>
     public const string Write = "write";

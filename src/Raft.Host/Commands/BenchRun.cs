@@ -13,6 +13,8 @@ namespace Raft.Host.Commands;
 /// <param name="console">The output of the command.</param>
 internal sealed class BenchRun(BenchLoad load, bool isJson, InvocationConfiguration console)
 {
+    private static readonly TimeSpan WarmupLimit = TimeSpan.FromSeconds(60);
+
     /// <summary>Measures three nodes in this process.</summary>
     /// <param name="data">The folder for the journals, which must not exist.</param>
     /// <param name="hasTls">Whether the nodes connect with TLS.</param>
@@ -21,7 +23,7 @@ internal sealed class BenchRun(BenchLoad load, bool isJson, InvocationConfigurat
     public async Task<int> EmbeddedAsync(string data, bool hasTls, CancellationToken cancellationToken)
     {
         await using var target = await EmbeddedBenchTarget.StartAsync(data, hasTls, cancellationToken);
-        return await RunAsync(target, sharesProcess: true, cancellationToken);
+        return await RunAsync(target, data, cancellationToken);
     }
 
     /// <summary>Measures a running cluster, and removes the keys afterwards.</summary>
@@ -36,7 +38,7 @@ internal sealed class BenchRun(BenchLoad load, bool isJson, InvocationConfigurat
         await target.CheckAsync(cancellationToken);
         try
         {
-            return await RunAsync(target, sharesProcess: false, cancellationToken);
+            return await RunAsync(target, data: null, cancellationToken);
         }
         finally
         {
@@ -44,11 +46,12 @@ internal sealed class BenchRun(BenchLoad load, bool isJson, InvocationConfigurat
         }
     }
 
-    private async Task<int> RunAsync(IBenchTarget target, bool sharesProcess, CancellationToken cancellationToken)
+    /// <summary>Only nodes in this process have a folder. The disk and the allocations of others are out of reach.</summary>
+    private async Task<int> RunAsync(IBenchTarget target, string? data, CancellationToken cancellationToken)
     {
         await load.PrepareAsync(target, cancellationToken);
         var result = await MeasureAsync(target, cancellationToken);
-        Print(result, sharesProcess);
+        Print(result, data is null ? null : Floor.Measure(data));
         if (result.FirstError is null) return ExitCode.Done;
         Complain($"{result.Errors} of {load.Count} requests failed. The first failure: {result.FirstError.Message}");
         return ExitCode.Failed;
@@ -56,39 +59,70 @@ internal sealed class BenchRun(BenchLoad load, bool isJson, InvocationConfigurat
 
     private async Task<LoadResult> MeasureAsync(IBenchTarget target, CancellationToken cancellationToken)
     {
-        Task Request(int client, int number) => load.RequestAsync(target, client, number);
-
-        Task<LoadResult> LoadAsync(int count, Action<int>? progress) =>
-            LoadGenerator.RunAsync(load.Clients, count, Request, progress, cancellationToken);
-
         if (isJson)
         {
-            if (load.Warmup > 0) await LoadAsync(load.Warmup, progress: null);
-            return await LoadAsync(load.Count, progress: null);
+            await WarmAsync(target, progress: null, cancellationToken);
+            return await SendAsync(target, load.Count, progress: null, cancellationToken);
         }
 
         LoadResult? result = null;
         var progressBars = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(console.Error) });
         await progressBars.Progress().StartAsync(async progress =>
         {
-            var warmup = progress.AddTask("warming up", maxValue: Math.Max(1, load.Warmup));
-            if (load.Warmup > 0) await LoadAsync(load.Warmup, done => warmup.Value = done);
+            var warmup = progress.AddTask("warming up", maxValue: Math.Max(1, load.Warmup ?? WarmupLimit.TotalSeconds));
+            await WarmAsync(target, warmup, cancellationToken);
             warmup.Value = warmup.MaxValue;
             var requests = progress.AddTask("measuring", maxValue: load.Count);
-            result = await LoadAsync(load.Count, done => requests.Value = done);
+            result = await SendAsync(target, load.Count, requests, cancellationToken);
+            requests.Value = requests.MaxValue;
         });
         return result!;
     }
 
-    private void Print(LoadResult result, bool sharesProcess)
+    private async Task WarmAsync(IBenchTarget target, ProgressTask? progress, CancellationToken cancellationToken)
     {
+        if (load.Warmup is { } count)
+        {
+            await SendAsync(target, count, progress, cancellationToken);
+            return;
+        }
+
+        var warmup = await Warmup.RunAsync(StepAsync, () => target.CompiledAsync(cancellationToken), WarmupLimit);
+        if (!warmup.IsQuiet) Complain($"{warmup}, so the figures are not those of a warm process.");
+
+        async Task<TimeSpan> StepAsync()
+        {
+            var result = await LoadGenerator.RunAsync(
+                load.Clients, Warmup.Step, (client, number) => load.RequestAsync(target, client, number), cancellationToken);
+            progress?.Increment(result.Elapsed.TotalSeconds);
+            return result.Elapsed;
+        }
+    }
+
+    private Task<LoadResult> SendAsync(IBenchTarget target, int count, ProgressTask? progress, CancellationToken token) =>
+        LoadGenerator.RunAsync(
+            load.Clients,
+            number => number < count,
+            (client, number) =>
+            {
+                progress?.Value = number;
+                return load.RequestAsync(target, client, number);
+            },
+            token);
+
+    private void Print(LoadResult result, TimeSpan? floor)
+    {
+        (string Name, double Value)[] ofThisProcess = floor is { TotalMilliseconds: var floorMs }
+            ? [("floorMs", Math.Round(floorMs, 3)), ("allocatedBytes", result.AllocatedBytes / load.Count)]
+            : [];
         (string Name, double Value)[] figures =
         [
-            ("opsPerSecond", Math.Round(result.OpsPerSecond)),
-            ("p50Ms", Math.Round(result.P50Ms, 3)),
-            ("p99Ms", Math.Round(result.P99Ms, 3)),
-            ("maxMs", Math.Round(result.MaxMs, 3)),
-            .. sharesProcess ? [("allocatedBytes", Math.Round(result.AllocatedBytes))] : Array.Empty<(string, double)>(),
+            ("opsPerSecond", Math.Round(load.Count / result.Elapsed.TotalSeconds)),
+            ("p50Ms", Math.Round(result.Latencies.PercentileMs(0.5), 3)),
+            ("p99Ms", Math.Round(result.Latencies.PercentileMs(0.99), 3)),
+            ("p999Ms", Math.Round(result.Latencies.PercentileMs(0.999), 3)),
+            ("maxMs", Math.Round(result.Latencies.MaxMs, 3)),
+            .. ofThisProcess,
             ("errors", result.Errors),
             ("clients", load.Clients),
             ("count", load.Count),

@@ -1,3 +1,4 @@
+using System.Runtime;
 using Raft.Actors.Clients;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Hosting;
@@ -56,6 +57,9 @@ internal sealed class EmbeddedBenchTarget : IBenchTarget, IAsyncDisposable
 
     /// <inheritdoc/>
     public async Task<long?> GetAsync(int client, string key) => (await _store.GetAsync(key).ConfigureAwait(false)).Value?.Length;
+
+    /// <inheritdoc/>
+    public Task<TimeSpan> CompiledAsync(CancellationToken cancellationToken) => Task.FromResult(JitInfo.GetCompilationTime());
 
     /// <summary>Stops the nodes and deletes their journals.</summary>
     public ValueTask DisposeAsync() => EndAsync(_cluster, _data);

@@ -1,6 +1,8 @@
+using System.Runtime;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Host.Client;
+using Raft.Programs.Configuration;
 
 namespace Raft.Host.Commands;
 
@@ -22,13 +24,14 @@ internal sealed class HttpBenchTarget : IBenchTarget, IDisposable
     /// <param name="urls">The URLs of nodes or gateways. The clients use them in turn.</param>
     /// <param name="clients">The number of clients.</param>
     /// <param name="apiPrefix">The path prefix of the API, relative to the URLs.</param>
-    public HttpBenchTarget(IReadOnlyList<Uri> urls, int clients, string apiPrefix)
+    /// <param name="variables">The certificates and the token; null for those of the environment.</param>
+    public HttpBenchTarget(IReadOnlyList<Uri> urls, int clients, string apiPrefix, Variables? variables = null)
     {
         _urls = urls;
         _clients =
         [
             .. Enumerable.Range(0, Math.Max(clients, urls.Count))
-                .Select(i => new NodeApi(urls[i % urls.Count], apiPrefix, NodeOption.Urls)),
+                .Select(i => new NodeApi([urls[i % urls.Count]], apiPrefix, NodeOption.Urls, variables)),
         ];
     }
 
@@ -73,6 +76,26 @@ internal sealed class HttpBenchTarget : IBenchTarget, IDisposable
         using var request = new HttpRequestMessage(HttpMethod.Get, PathOf(key));
         using var answer = await _clients[client].SendAsync(request, CancellationToken.None).ConfigureAwait(false);
         return answer.Content.Headers.ContentLength;
+    }
+
+    /// <inheritdoc/>
+    public async Task<TimeSpan> CompiledAsync(CancellationToken cancellationToken)
+    {
+        var compiled = JitInfo.GetCompilationTime();
+        foreach (var node in _clients.Take(_urls.Count))
+        {
+            try
+            {
+                var metrics = await node.GetTextAsync("/metrics", cancellationToken).ConfigureAwait(false);
+                compiled += Warmup.CompiledIn(metrics) ?? TimeSpan.Zero;
+            }
+            catch (CommandFailedException)
+            {
+                // A service need not serve metrics.
+            }
+        }
+
+        return compiled;
     }
 
     /// <summary>Deletes all keys of this run.</summary>

@@ -13,4 +13,8 @@ internal interface IBenchTarget
     /// <param name="client">The number of the client, from 0.</param>
     /// <param name="key">The key.</param>
     Task<long?> GetAsync(int client, string key);
+
+    /// <summary>Returns how long the JIT compilers of this process and of the nodes have worked, as far as known.</summary>
+    /// <param name="cancellationToken">Stops asking.</param>
+    Task<TimeSpan> CompiledAsync(CancellationToken cancellationToken);
 }

@@ -5,28 +5,37 @@ namespace Raft.Host.Commands;
 /// <summary>Runs a fixed number of concurrent clients and measures the latency of each request.</summary>
 internal static class LoadGenerator
 {
+    /// <summary>Sends requests for some time, and at least one.</summary>
     /// <param name="clients">The number of clients, each with one request in flight.</param>
-    /// <param name="count">The total number of requests; at least 1.</param>
+    /// <param name="time">How long requests begin.</param>
     /// <param name="request">Sends one request, given the number of its client and its own number, both from 0.</param>
-    /// <param name="progress">Receives the number of completed requests from time to time.</param>
+    /// <param name="cancellationToken">Ends the load; requests in flight still complete.</param>
+    /// <exception cref="OperationCanceledException">The load was ended.</exception>
+    public static Task<LoadResult> RunAsync(
+        int clients, TimeSpan time, Func<int, int, Task> request, CancellationToken cancellationToken = default)
+    {
+        var begun = Stopwatch.GetTimestamp();
+        return RunAsync(clients, number => number == 0 || Stopwatch.GetElapsedTime(begun) < time, request, cancellationToken);
+    }
+
+    /// <summary>Sends requests as long as a condition holds.</summary>
+    /// <param name="clients">The number of clients, each with one request in flight.</param>
+    /// <param name="sends">Whether the request with a number is sent. Otherwise its client ends.</param>
+    /// <param name="request">Sends one request, given the number of its client and its own number, both from 0.</param>
     /// <param name="cancellationToken">Ends the load; requests in flight still complete.</param>
     /// <exception cref="OperationCanceledException">The load was ended.</exception>
     public static async Task<LoadResult> RunAsync(
-        int clients,
-        int count,
-        Func<int, int, Task> request,
-        Action<int>? progress = null,
-        CancellationToken cancellationToken = default)
+        int clients, Func<int, bool> sends, Func<int, int, Task> request, CancellationToken cancellationToken = default)
     {
-        var latencies = new double[count];
-        int next = 0, done = 0, errors = 0;
+        var latencies = new Latencies();
+        int next = -1, errors = 0;
         Exception? firstError = null;
         var allocated = GC.GetTotalAllocatedBytes(precise: true);
         var clock = Stopwatch.StartNew();
 
         async Task ClientAsync(int client)
         {
-            for (var i = Interlocked.Increment(ref next) - 1; i < count; i = Interlocked.Increment(ref next) - 1)
+            for (var i = Interlocked.Increment(ref next); sends(i); i = Interlocked.Increment(ref next))
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 var begun = Stopwatch.GetTimestamp();
@@ -42,37 +51,21 @@ internal static class LoadGenerator
                     Interlocked.Increment(ref errors);
                 }
 
-                latencies[i] = Stopwatch.GetElapsedTime(begun).TotalMilliseconds;
-                progress?.Invoke(Interlocked.Increment(ref done));
+                latencies.Add(Stopwatch.GetElapsedTime(begun));
             }
         }
 
         await Task.WhenAll(Enumerable.Range(0, clients).Select(i => Task.Run(() => ClientAsync(i), CancellationToken.None)))
             .ConfigureAwait(false);
         var elapsed = clock.Elapsed;
-        allocated = GC.GetTotalAllocatedBytes(precise: true) - allocated;
-        Array.Sort(latencies);
-        return new LoadResult(
-            count / elapsed.TotalSeconds,
-            Percentile(latencies, 0.5),
-            Percentile(latencies, 0.99),
-            latencies[^1],
-            allocated / (double)count,
-            errors,
-            firstError);
+        return new LoadResult(latencies, elapsed, GC.GetTotalAllocatedBytes(precise: true) - allocated, errors, firstError);
     }
-
-    private static double Percentile(double[] sorted, double share) =>
-        sorted[Math.Clamp((int)Math.Ceiling(share * sorted.Length) - 1, 0, sorted.Length - 1)];
 }
 
 /// <summary>The result of a load run.</summary>
-/// <param name="OpsPerSecond">Requests per second.</param>
-/// <param name="P50Ms">Median latency in milliseconds.</param>
-/// <param name="P99Ms">99th percentile of the latency in milliseconds.</param>
-/// <param name="MaxMs">Maximum latency in milliseconds.</param>
-/// <param name="AllocatedBytes">Bytes that this process allocated per request.</param>
+/// <param name="Latencies">The time of each request, also of those that failed.</param>
+/// <param name="Elapsed">The time until the last request ended.</param>
+/// <param name="AllocatedBytes">Bytes that the process allocated meanwhile.</param>
 /// <param name="Errors">The number of failed requests.</param>
 /// <param name="FirstError">Why the first of them failed; null if none did.</param>
-internal sealed record LoadResult(
-    double OpsPerSecond, double P50Ms, double P99Ms, double MaxMs, double AllocatedBytes, int Errors, Exception? FirstError);
+internal sealed record LoadResult(Latencies Latencies, TimeSpan Elapsed, long AllocatedBytes, int Errors, Exception? FirstError);

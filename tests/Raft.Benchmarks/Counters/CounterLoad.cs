@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Raft.Host.Commands;
 
 namespace Raft.Benchmarks.Counters;
 
@@ -10,20 +11,15 @@ internal sealed class CounterLoad(ICounters counters)
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 
     /// <summary>Calls each counter of a range once.</summary>
-    /// <returns>The number of calls.</returns>
-    public Task<long> CallEachAsync(int callers, int from, int to)
+    /// <exception cref="InvalidOperationException">A call failed.</exception>
+    public async Task CallEachAsync(int callers, int from, int to)
     {
-        var next = from - 1;
-        return RunAsync(callers, () => Interlocked.Increment(ref next) is var number && number < to ? number : null);
+        var result = await LoadGenerator.RunAsync(callers, i => from + i < to, (_, i) => counters.AddAsync(NameOf(from + i)));
+        if (result.FirstError is { } error) throw new InvalidOperationException(error.Message, error);
     }
 
-    /// <summary>Calls random counters for some time.</summary>
-    /// <returns>The number of calls.</returns>
-    public Task<long> CallRandomAsync(int callers, int actors, TimeSpan time)
-    {
-        var begun = Stopwatch.GetTimestamp();
-        return RunAsync(callers, () => Stopwatch.GetElapsedTime(begun) < time ? Random.Shared.Next(actors) : null);
-    }
+    /// <summary>Calls a random one of some counters.</summary>
+    public Task CallRandomAsync(int actors) => counters.AddAsync(NameOf(Random.Shared.Next(actors)));
 
     /// <summary>
     /// Calls a counter every 10 ms, whether or not it answered before, until it answers. So it finds the first call that is
@@ -62,16 +58,4 @@ internal sealed class CounterLoad(ICounters counters)
 
     /// <summary>The name of a counter.</summary>
     public static string NameOf(int number) => $"counter {number}";
-
-    /// <summary>Each caller has one call in progress.</summary>
-    private async Task<long> RunAsync(int callers, Func<int?> next)
-    {
-        var calls = await Task.WhenAll(Enumerable.Range(0, callers).Select(_ => Task.Run(async () =>
-        {
-            var count = 0L;
-            for (; next() is { } number; count++) await counters.AddAsync(NameOf(number)).ConfigureAwait(false);
-            return count;
-        })));
-        return calls.Sum();
-    }
 }

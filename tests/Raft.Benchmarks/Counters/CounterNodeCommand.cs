@@ -1,13 +1,9 @@
 using System.CommandLine;
-using System.Globalization;
-using System.Runtime;
+using Raft.Benchmarks.Processes;
 
 namespace Raft.Benchmarks.Counters;
 
-/// <summary>
-/// <c>counter-node</c>: one node, which <see cref="CounterProcess"/> starts. Each line of its input is an order, and each line of
-/// its output the answer to one: a number, or why the order failed. It ends with its input.
-/// </summary>
+/// <summary><c>counter-node</c>: one node of <see cref="CounterCluster"/>. It is a <see cref="Worker"/>.</summary>
 internal static class CounterNodeCommand
 {
     /// <summary>The name of the command.</summary>
@@ -35,41 +31,22 @@ internal static class CounterNodeCommand
         {
             await using var counters = await Systems[parsed.GetValue(system)!](new CounterNode(
                 parsed.GetValue(node), parsed.GetValue(firstPort), parsed.GetValue(data)!, parsed.GetValue(groups)));
-            while (await Console.In.ReadLineAsync(CancellationToken.None) is { } order)
-                Console.WriteLine(await AnswerAsync(counters, order.Split(' ')));
-            return 0;
+            var load = new CounterLoad(counters);
+            await Worker.ServeAsync(
+                (actors, _) => load.CallRandomAsync(actors), (order, numbers) => ObeyAsync(counters, load, order, numbers));
         });
         return command;
     }
 
-    private static async Task<string> AnswerAsync(ICounters counters, string[] order)
+    private static async Task<long[]> ObeyAsync(ICounters counters, CounterLoad load, string order, int[] numbers)
     {
-        var load = new CounterLoad(counters);
-        int[] numbers = [.. order.Skip(1).Select(word => int.Parse(word, CultureInfo.InvariantCulture))];
-        try
+        if (order == CounterOrder.Has) return [await counters.HasAsync(CounterLoad.NameOf(numbers[0])) ? 1 : 0];
+        await (order switch
         {
-            var answer = order[0] switch
-            {
-                CounterOrder.Each => await load.CallEachAsync(numbers[0], numbers[1], numbers[2]),
-                CounterOrder.Random => await load.CallRandomAsync(numbers[0], numbers[1], TimeSpan.FromSeconds(numbers[2])),
-                CounterOrder.Has => await counters.HasAsync(CounterLoad.NameOf(numbers[0])) ? 1 : 0,
-                CounterOrder.UntilAnswered => await AnsweredAsync(load, numbers[0]),
-                CounterOrder.Compiled => (long)JitInfo.GetCompilationTime().TotalMilliseconds,
-                _ => throw new ArgumentException($"'{order[0]}' is no order."),
-            };
-            return answer.ToString(CultureInfo.InvariantCulture);
-        }
-#pragma warning disable CA1031 // Whatever it is: the process that gave the order reports it.
-        catch (Exception e)
-#pragma warning restore CA1031
-        {
-            return $"{e.GetType().Name}: {e.Message}".ReplaceLineEndings(" ");
-        }
-    }
-
-    private static async Task<long> AnsweredAsync(CounterLoad load, int number)
-    {
-        await load.CallUntilAnsweredAsync(number);
-        return 1;
+            CounterOrder.Each => load.CallEachAsync(numbers[0], numbers[1], numbers[2]),
+            CounterOrder.UntilAnswered => load.CallUntilAnsweredAsync(numbers[0]),
+            _ => throw Worker.NoOrder(order),
+        });
+        return [];
     }
 }

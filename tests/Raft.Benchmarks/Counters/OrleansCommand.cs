@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.Globalization;
+using Raft.Benchmarks.Method;
 using Raft.Host.Commands;
 using Raft.ReplicatedActors.Hosting;
 
@@ -16,52 +18,45 @@ internal static class OrleansCommand
     {
         var actors = NumbersOption.Create("--actors", "Numbers of counters", MaxActors, 1, 1_000, 100_000);
         var callers = NumbersOption.Create("--callers", "Numbers of callers", MaxCallers, 1, 16, 128, 512);
-        var rounds = NumberOption.Create(
-            "--rounds", "How often both are measured, in turn; the table shows medians.", 5, 1, 1000);
-        var seconds = NumberOption.Create("--seconds", "The length of each warm load in seconds.", 3, 1, 3600);
         var groups = NumberOption.Create(
             "--groups", "Number of Raft groups over which the replicated actors are spread.", DefaultGroups, 1, 256);
         var command = new Command(
             "orleans",
             "Durable counters on three processes, as grains of Microsoft Orleans with their state in a PostgreSQL server that "
-            + "the command starts, and as replicated actors with SQLite journals, in turn: first warm, then just after "
-            + "a start, and then the process that has a counter is killed. All data is in the temporary folder, which must be on "
+            + "the command starts, and as replicated actors with SQLite journals, in turn: just after a start and "
+            + "warm, and then the process that has a counter is killed. All data is in the temporary folder, which must be on "
             + "a disk; TMPDIR names another one. PostgreSQL must be installed.")
         {
-            actors, callers, rounds, seconds, groups,
+            actors, callers, groups,
         };
-        command.SetAction((parsed, cancellationToken) => RunAsync(
-            new CounterComparison(
-                parsed.GetValue(actors)!,
-                parsed.GetValue(callers)!,
-                parsed.GetValue(rounds),
-                parsed.GetValue(seconds),
-                parsed.GetValue(groups)),
-            cancellationToken));
-        return command;
+        return ComparisonOptions.AddTo(
+            command,
+            (options, parsed, cancellationToken) =>
+            {
+                Load[] loads = [.. parsed.GetValue(actors)!.SelectMany(n => parsed.GetValue(callers)!.Select(c => LoadOf(n, c)))];
+                var largest = LoadOf(parsed.GetValue(actors)!.Max(), parsed.GetValue(callers)!.Max());
+                var starts = new[] { OrleansCounters.Name, ReplicatedCounters.Name }
+                    .Select(system => CounterCluster.Of(system, largest.Actors, parsed.GetValue(groups)));
+                return new ClusterComparison<CounterCluster>(options, loads)
+                {
+                    ColdLoads = [largest],
+                    AtTheEnd = KillOwnersAsync,
+                }.RunAsync([.. starts], cancellationToken);
+            },
+            coldRounds: 5,
+            warmupSeconds: 600,
+            parent: Path.GetTempPath());
     }
 
-    private static async Task<int> RunAsync(CounterComparison comparison, CancellationToken cancellationToken)
-    {
-        if (PostgresServer.Programs is null)
-        {
-            await Console.Error.WriteLineAsync("PostgreSQL is not installed: apt-get install postgresql");
-            return 1;
-        }
+    private static Load LoadOf(int actors, int callers) =>
+        new(actors == 1 ? "1 actor" : string.Create(CultureInfo.InvariantCulture, $"{actors:#,0} actors"), callers, actors);
 
-        try
+    private static async Task KillOwnersAsync(IReadOnlyList<CounterCluster> clusters, Report report, CancellationToken token)
+    {
+        foreach (var cluster in clusters)
         {
-            await comparison.RunAsync(cancellationToken);
-            return 0;
-        }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-        {
-            return 1;
-        }
-        catch (Exception e) when (e is TimeoutException or InvalidOperationException)
-        {
-            await Console.Error.WriteLineAsync(e.Message);
-            return 1;
+            var time = await cluster.KillOwnerAsync(token);
+            report.Add($"{cluster.Name}: an actor answers", time.TotalMilliseconds, "#,0", "ms after SIGKILL of its process");
         }
     }
 }

@@ -1,11 +1,9 @@
 using Akka.Actor;
-using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
-using Raft.Actors.Remote;
-using Raft.Actors.Sqlite;
+using Raft.Benchmarks.Processes;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Protocol;
@@ -36,25 +34,13 @@ internal sealed class ReplicatedCounters : ICounters
     /// <param name="node">The node.</param>
     public static async Task<ICounters> StartAsync(CounterNode node)
     {
-        var id = $"n{node.Number + 1}";
-        var members = Enumerable.Range(0, CounterCluster.Size).Select(i => $"n{i + 1}=127.0.0.1:{node.FirstPort + i}");
-        var builder = new HostApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
-        builder.Services.AddHealthChecks();
-        builder.Services.AddReplicatedActors();
-        builder.Services.AddAkka(Actors, akka => akka
-            .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
-            .WithSqliteJournal(Path.Combine(node.Data, id))
-            .WithRaftTls(Path.Combine(node.Data, "certs"), tls => tls.CreateCertificates = true)
+        var builder = ServiceHost.Builder(node.Number, node.FirstPort, node.Data, (akka, join) => akka
             .WithReplicatedActors(Actors, actors =>
             {
-                actors.Groups = node.Groups;
+                (actors.Groups, actors.Raft) = (node.Groups, join);
                 actors.Add<Counter>();
-                actors.Raft = raft =>
-                {
-                    raft.NodeId = id;
-                    raft.Members = [.. members];
-                };
             }));
+        builder.Services.AddReplicatedActors();
         var host = builder.Build();
         await host.StartAsync();
         return new ReplicatedCounters(host, node.Groups);

@@ -1,9 +1,10 @@
 using System.Globalization;
+using Raft.Benchmarks.Writes;
 
 namespace Raft.Benchmarks.DotNext;
 
 /// <summary>Three DotNext nodes in this process, each with a log on disk, connected by TCP on loopback.</summary>
-internal sealed class DotNextCluster : IBenchmarkedCluster
+internal sealed class DotNextCluster : IEmbeddedCluster
 {
     private const int Size = 3;
 
@@ -16,16 +17,10 @@ internal sealed class DotNextCluster : IBenchmarkedCluster
         _nodes = [.. members.Select((self, i) => new DotNextNode(self, members, FolderOf(dataFolder, i)))];
     }
 
-    /// <inheritdoc />
-    public string Name => "DotNext";
-
-    /// <inheritdoc />
-    public IReadOnlyList<Load> Loads => [new("writes", (_, _, token) => WriteAsync(token))];
-
     /// <summary>Starts the nodes and completes when one of them leads.</summary>
     /// <param name="dataFolder">An empty or missing folder; every node writes its log to its own folder below it.</param>
     /// <param name="token">Cancels the start and stops what was started.</param>
-    public static async Task<IBenchmarkedCluster> StartAsync(string dataFolder, CancellationToken token)
+    public static async Task<IEmbeddedCluster> StartAsync(string dataFolder, CancellationToken token)
     {
         var cluster = new DotNextCluster(dataFolder);
         try
@@ -53,9 +48,9 @@ internal sealed class DotNextCluster : IBenchmarkedCluster
     /// has synced the entry only when it replies to the message that commits it.
     /// </remarks>
     /// <exception cref="InvalidOperationException">The leader was deposed.</exception>
-    private Task WriteAsync(CancellationToken token) =>
+    public Task WriteAsync(int number) =>
         _leader is { } leader
-            ? leader.ReplicateAsync(Load.Payload, token)
+            ? leader.ReplicateAsync(Load.Payload, CancellationToken.None)
             : throw new InvalidOperationException("No node leads.");
 
     private async Task ElectAsync(CancellationToken token)

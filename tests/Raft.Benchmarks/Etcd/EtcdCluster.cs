@@ -1,8 +1,12 @@
 using System.Net.Http.Json;
+using System.Runtime;
 using System.Text;
 using System.Text.Json;
 using Google.Protobuf;
 using Grpc.Net.Client;
+using Raft.Benchmarks.Method;
+using Raft.Benchmarks.Processes;
+using Raft.Host.Commands;
 
 namespace Raft.Benchmarks.Etcd;
 
@@ -31,9 +35,9 @@ internal sealed class EtcdCluster : IBenchmarkedCluster
     public string Name { get; }
 
     /// <inheritdoc/>
-    public IReadOnlyList<Load> Loads => [new("writes", PutAsync), new("reads", GetAsync)];
+    public IReadOnlyCollection<int> Processes => [.. _members.Select(member => member.Id)];
 
-    /// <summary>Starts the members and waits until all of them know their leader.</summary>
+    /// <summary>Starts the members, waits until all of them know their leader, and writes all keys.</summary>
     /// <param name="data">Folder of the members' data.</param>
     /// <param name="clients">The number of clients.</param>
     /// <param name="route">The members that the clients send to.</param>
@@ -48,6 +52,7 @@ internal sealed class EtcdCluster : IBenchmarkedCluster
         {
             for (var i = 0; i < Size; i++) cluster._members.Add(EtcdProcess.Start(cluster.Arguments(data, i)));
             cluster.Connect(Route.Choose(route, cluster.Urls, await cluster.LeaderAsync(cancellationToken)), clients);
+            await Load.WriteKeysAsync(clients, cluster.PutAsync, cancellationToken);
             return cluster;
         }
         catch
@@ -56,6 +61,13 @@ internal sealed class EtcdCluster : IBenchmarkedCluster
             throw;
         }
     }
+
+    /// <inheritdoc/>
+    public Task<LoadResult> RunAsync(Load load, TimeSpan time, CancellationToken cancellationToken) =>
+        LoadGenerator.RunAsync(load.Clients, time, load.Name == Load.Reads ? GetAsync : PutAsync, cancellationToken);
+
+    /// <summary>etcd has no JIT compiler, but its clients in this process have.</summary>
+    public Task<TimeSpan> CompiledAsync(CancellationToken cancellationToken) => Task.FromResult(JitInfo.GetCompilationTime());
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -91,18 +103,14 @@ internal sealed class EtcdCluster : IBenchmarkedCluster
         _clients = [.. _channels.Select(channel => new KV.KVClient(channel))];
     }
 
-    private async Task PutAsync(int client, int number, CancellationToken token) =>
+    private async Task PutAsync(int client, int number) =>
         await _clients[client].PutAsync(
-            new PutRequest { Key = _keys[number % Load.Keys], Value = _value },
-            deadline: DateTime.UtcNow + RequestTimeout,
-            cancellationToken: token);
+            new PutRequest { Key = _keys[number % Load.Keys], Value = _value }, deadline: DateTime.UtcNow + RequestTimeout);
 
-    private async Task GetAsync(int client, int number, CancellationToken token)
+    private async Task GetAsync(int client, int number)
     {
         var range = await _clients[client].RangeAsync(
-            new RangeRequest { Key = _keys[number % Load.Keys] },
-            deadline: DateTime.UtcNow + RequestTimeout,
-            cancellationToken: token);
+            new RangeRequest { Key = _keys[number % Load.Keys] }, deadline: DateTime.UtcNow + RequestTimeout);
         if (range.Kvs is not [{ Value.Length: var length }] || length != Load.Payload.Length)
             throw new InvalidOperationException($"{Load.KeyOf(number)} does not have the value that was written.");
     }

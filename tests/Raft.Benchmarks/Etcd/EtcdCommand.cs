@@ -1,4 +1,6 @@
 using System.CommandLine;
+using Raft.Benchmarks.Method;
+using Raft.Benchmarks.Processes;
 using Raft.Host.Commands;
 
 namespace Raft.Benchmarks.Etcd;
@@ -9,6 +11,7 @@ internal static class EtcdCommand
     /// <summary>Creates the command.</summary>
     public static Command Create()
     {
+        var (clients, builds) = (ComparisonOptions.Clients(1, 16, 128, 512), Build.Option());
         var through = ChoiceOption.Create(
             "--through",
             "The nodes that the clients send to: the leader, the followers, which forward to it, or all.",
@@ -20,19 +23,17 @@ internal static class EtcdCommand
             "Writes of 256 bytes and linearizable reads, on three etcd processes through gRPC and on three raft node processes "
             + "through HTTP, in turn. Each client has a connection of its own. etcd must be installed.")
         {
-            through,
+            clients, through, builds,
         };
-        ComparisonOptions.AddTo(command, (options, parsed, cancellationToken) =>
+        return ComparisonOptions.AddTo(command, (options, parsed, cancellationToken) =>
         {
-            var clients = options.Clients.Max();
-            var route = parsed.GetValue(through)!;
-            return new Comparison(options).RunAsync(
-                [
-                    (data, token) => EtcdCluster.StartAsync(data, clients, route, token),
-                    (data, token) => RaftNodeCluster.StartAsync(data, clients, route, token),
-                ],
-                cancellationToken);
+            var (numbers, route) = (parsed.GetValue(clients)!, parsed.GetValue(through)!);
+            var own = parsed.GetValue(builds)!
+                .Select(build => RaftNodeCluster.Of(new RaftNodeSetup("Raft.Akka", build, numbers.Max()) { Through = route }))
+                .Select(Start<IBenchmarkedCluster> (start) => async (data, token) => await start(data, token));
+            Load[] loads = [.. Load.Of(Load.Writes, numbers), .. Load.Of(Load.Reads, numbers)];
+            return new ClusterComparison<IBenchmarkedCluster>(options, loads).RunAsync(
+                [(data, token) => EtcdCluster.StartAsync(data, numbers.Max(), route, token), .. own], cancellationToken);
         });
-        return command;
     }
 }

@@ -15,6 +15,9 @@ internal sealed class EtcdProcess : IAsyncDisposable
 
     private EtcdProcess(Process process) => _process = process;
 
+    /// <summary>The process id.</summary>
+    public int Id => _process.Id;
+
     /// <summary>Whether the process has ended by itself.</summary>
     public bool HasExited => _process.HasExited;
 

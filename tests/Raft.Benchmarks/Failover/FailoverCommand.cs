@@ -19,64 +19,39 @@ internal static class FailoverCommand
         var trials = NumberOption.Create("--trials", "How often the leader is killed.", 100, 1, 10_000);
         var min = Duration($"--{Min}");
         var max = Duration($"--{Max}");
-        var data = new Option<string>("--data")
-        {
-            Description = "Folder for the journals; it must be on a disk and not exist. It is deleted afterwards.",
-            DefaultValueFactory = _ => $"raft-benchmarks-{Guid.NewGuid():N}",
-        };
+        var (data, builds) = (DataFolder.Option(), Build.Option());
         var json = new Option<bool>("--json") { Description = "Prints one JSON object on standard output and nothing else." };
         var command = new Command(
             "failover",
             "Three raft node processes on loopback. Kills the leader with SIGKILL, again and again, and measures the time until "
             + "the next write is acknowledged.")
         {
-            trials, min, max, data, json,
+            trials, min, max, data, json, builds,
         };
-        command.SetAction((parsed, cancellationToken) => RunAsync(
-            parsed.GetValue(trials),
-            Timing(parsed.GetValue(min), parsed.GetValue(max)),
-            parsed.GetValue(data)!,
-            parsed.GetValue(json),
-            cancellationToken));
+        command.SetAction((parsed, cancellationToken) =>
+        {
+            var (folder, timing) = (parsed.GetValue(data)!, Timing(parsed.GetValue(min), parsed.GetValue(max)));
+            return DataFolder.RunAsync(folder, MeasureAllAsync, cancellationToken);
+
+            async Task MeasureAllAsync()
+            {
+                foreach (var (i, build) in parsed.GetValue(builds)!.Index())
+                {
+                    var own = Path.Combine(folder, $"{i}");
+                    var report = await MeasureAsync(parsed.GetValue(trials), timing, own, build, cancellationToken);
+                    if (parsed.GetValue(json)) Console.WriteLine(report.ToJson());
+                    else report.WriteText(Console.Out);
+                }
+            }
+        });
         return command;
     }
 
-    private static async Task<int> RunAsync(
-        int count, Dictionary<string, string> timing, string data, bool json, CancellationToken cancellationToken)
-    {
-        if (Directory.Exists(data))
-        {
-            await Console.Error.WriteLineAsync($"{Path.GetFullPath(data)} exists. Name a new folder: it is deleted afterwards.");
-            return 1;
-        }
-
-        try
-        {
-            var report = await MeasureAsync(count, timing, data, cancellationToken);
-            if (json) Console.WriteLine(report.ToJson());
-            else report.WriteText(Console.Out);
-            return 0;
-        }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-        {
-            return 1;
-        }
-        catch (Exception e) when (e is TimeoutException or InvalidOperationException)
-        {
-            await Console.Error.WriteLineAsync(e.Message);
-            return 1;
-        }
-        finally
-        {
-            if (Directory.Exists(data)) Directory.Delete(data, recursive: true);
-        }
-    }
-
     private static async Task<FailoverReport> MeasureAsync(
-        int count, Dictionary<string, string> timing, string data, CancellationToken cancellationToken)
+        int count, Dictionary<string, string> timing, string data, Build build, CancellationToken cancellationToken)
     {
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
-        await using var cluster = new RaftNodes(http, data, timing);
+        await using var cluster = new RaftNodes(http, data, timing) { Build = build };
         await cluster.StartAsync();
         var trials = new FailoverTrials(http, cluster);
         var done = new List<FailoverTrial>();

@@ -1,129 +1,125 @@
 using System.CommandLine;
-using System.Diagnostics;
-using System.Globalization;
-using Akka.Cluster;
-using Akka.Configuration;
+using Akka.Actor;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Raft.Actors.Clients;
-using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
+using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue;
-using Raft.Host.Commands;
-using Raft.Host.Hosting;
-using Raft.Programs.Addresses;
+using Raft.Benchmarks.Processes;
 
 namespace Raft.Benchmarks.Groups;
 
-/// <summary>
-/// <c>groups-node</c>: a process with a node of each group, in one ActorSystem with one journal, as <c>raft node</c> has them. It
-/// reads requests from standard input, a line each, and answers each with a line on standard output.
-/// </summary>
+/// <summary><c>groups-node</c>: a process of a service with a node of each group. It is a <see cref="Worker"/>.</summary>
 internal sealed class GroupsNode
 {
     /// <summary>The name of the command.</summary>
     public const string Name = "groups-node";
 
-    /// <summary>What each line of an answer begins with; other lines are those of the log.</summary>
-    public const string Mark = "= ";
+    /// <summary>The order to list the numbers of the groups that this process leads.</summary>
+    public const string Leads = "leads";
 
-    /// <summary>The number of processes.</summary>
-    public const int Processes = 3;
+    /// <summary>The order to give each process a third of the leaderships. The answer is the number of failures.</summary>
+    public const string Spread = "spread";
 
+    /// <summary>The order to write to the groups with some numbers, or to all, until each acknowledges.</summary>
+    public const string Write = "write";
+
+    /// <summary>Far below the default: the heartbeats of groups that wait for their turn would slow down the others.</summary>
+    public static readonly TimeSpan HibernateAfter = TimeSpan.FromMilliseconds(500);
+
+    private const int TransfersAtOnce = 16;
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(10);
 
     private readonly RaftGroup[] _groups;
     private readonly KeyValueClient[] _stores;
 
-    private GroupsNode(NodeHost host, int groups, string members)
+    private GroupsNode(RaftGroups groups, string[] names)
     {
-        var config = ConfigurationFactory.ParseString($"raft.members = [{members}]").WithFallback(host.System.Settings.Config);
-        _groups = [.. Enumerable.Range(1, groups).Select(i => RaftGroup.Start(
-            host.System, new RaftSettings(RaftConfig.ForGroup(config, new GroupId($"g{i}"))), () => new KeyValueStore()))];
-        _stores = [.. _groups.Select(g => new KeyValueClient(g.CreateClient()))];
+        _groups = [.. names.Select(groups.GetGroup)];
+        _stores = [.. names.Select(name => new KeyValueClient(groups.GetClient(name)))];
     }
 
     /// <summary>Creates the command.</summary>
     public static Command Create()
     {
-        var data = new Option<string>("--data") { Required = true };
-        var number = NumberOption.Create("--number", "The number of the process.", 1, 1, Processes);
-        var port = NumberOption.Create("--port", "The first port of the processes.", 0, 0, ushort.MaxValue);
-        var groups = NumberOption.Create("--groups", "The number of groups.", 1, 1, 100_000);
-        var command = new Command(Name, "A process of the command groups, which starts it.")
-        {
-            data, number, port, groups,
-        };
+        var (number, port) = (new Argument<int>("node"), new Argument<int>("first-port"));
+        var (data, groups) = (new Argument<string>("data"), new Argument<int>("groups"));
+        var command = new Command(Name, "A process of the command groups, which starts it.") { number, port, data, groups };
         command.Hidden = true;
         command.SetAction((parsed, _) => RunAsync(
-            parsed.GetValue(data)!, parsed.GetValue(number), parsed.GetValue(port), parsed.GetValue(groups)));
+            parsed.GetValue(number), parsed.GetValue(port), parsed.GetValue(data)!, parsed.GetValue(groups)));
         return command;
     }
 
-    private static async Task<int> RunAsync(string data, int number, int port, int groups)
+    private static async Task RunAsync(int number, int port, string data, int groups)
     {
-        HostPort Address(int node) => new("127.0.0.1", port + node - 1);
-        var options = BenchNode.Options(data, number) with { Remote = new OwnAddress(Address(number)) };
-        await using var host = NodeHost.Prepare(options);
-        var seed = Cluster.Get(host.System).SelfAddress.WithPort(port);
-        Cluster.Get(host.System).JoinSeedNodes([seed]);
-        var members = Enumerable.Range(1, Processes).Select(i => $"\"n{i}={Address(i)}\"");
-        var node = new GroupsNode(host, groups, string.Join(", ", members));
-        while (await Console.In.ReadLineAsync() is { } line) Console.WriteLine(Mark + await node.AnswerAsync(line.Split(' ')));
-        return 0;
+        string[] names = [.. Enumerable.Range(1, groups).Select(i => $"g{i}")];
+        using var host = ServiceHost.Builder(number, port, data, (akka, join) =>
+        {
+            foreach (var name in names)
+                akka.WithRaft<KeyValueStore>(name, raft =>
+                {
+                    join(raft);
+                    (raft.HibernateAfter, raft.BootstrapDelay) = (HibernateAfter, TimeSpan.Zero);
+                });
+        }).Build();
+        await host.StartAsync();
+        var node = new GroupsNode(RaftGroups.Get(host.Services.GetRequiredService<ActorSystem>()), names);
+        await Worker.ServeAsync((_, request) => node.PutAsync(request), node.ObeyAsync);
+        await host.StopAsync();
     }
 
-    private Task<string> AnswerAsync(string[] request) => request switch
+    /// <summary>Consecutive writes go to different groups, and the groups together have about as many keys as one.</summary>
+    private Task PutAsync(int number) => _stores[number % _stores.Length].PutAsync(
+        Load.KeyOf(number / _stores.Length % Math.Max(1, Load.Keys / _stores.Length)), Load.Payload, WriteCondition.None);
+
+    private Task<long[]> ObeyAsync(string order, int[] numbers) => order switch
     {
-        ["leads"] => LeadsAsync(),
-        ["spread"] => SpreadAsync(),
-        ["write"] => WriteAsync(_stores),
-        ["write", .. var groups] => WriteAsync(groups.Select(group => _stores[Number(group)])),
-        ["load", var groups, var clients, var count] => LoadAsync(Number(groups), Number(clients), Number(count)),
-        _ => throw new ArgumentException($"There is no request '{string.Join(' ', request)}'."),
+        Leads => LeadsAsync(),
+        Spread => SpreadAsync(),
+        Write => WriteAsync(numbers is [] ? _stores : numbers.Select(group => _stores[group])),
+        _ => throw Worker.NoOrder(order),
     };
 
-    private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
-
-    /// <summary>Lists the numbers of the groups that this process leads.</summary>
-    private async Task<string> LeadsAsync()
+    private async Task<long[]> LeadsAsync()
     {
         var all = await Task.WhenAll(_groups.Select(g => g.GetStatusAsync(StatusTimeout)));
-        return string.Join(' ', all.Index().Where(s => s.Item.Role == RaftRole.Leader).Select(s => s.Index));
+        return [.. all.Index().Where(s => s.Item.Role == RaftRole.Leader).Select(s => s.Index)];
     }
 
-    /// <summary>Gives each process a third of the leaderships, as the balancer does in time. Counts the failures.</summary>
-    private async Task<string> SpreadAsync()
+    /// <summary>The balancer does the same, but only in time.</summary>
+    private async Task<long[]> SpreadAsync()
     {
-        var failed = 0;
-        foreach (var (i, group) in _groups.Index())
+        var failed = 0L;
+        var atOnce = new ParallelOptions { MaxDegreeOfParallelism = TransfersAtOnce };
+        await Parallel.ForAsync(0, _groups.Length, atOnce, async (i, token) =>
         {
             try
             {
-                var target = new NodeId($"n{(i % Processes) + 1}");
-                var status = await group.GetStatusAsync(StatusTimeout);
-                if (status.LeaderId != target) await group.TransferLeadershipAsync(target, StatusTimeout);
+                var target = new NodeId($"n{(i % ServiceHost.Count) + 1}");
+                var status = await _groups[i].GetStatusAsync(StatusTimeout, cancellationToken: token);
+                if (status.LeaderId != target) await _groups[i].TransferLeadershipAsync(target, StatusTimeout, token);
             }
             catch (RaftGroupException)
             {
-                failed++;
+                Interlocked.Increment(ref failed);
             }
-        }
-
-        return $"{failed}";
+        });
+        return [failed];
     }
 
-    /// <summary>Writes to each group until it acknowledges. Answers when all did.</summary>
-    private static async Task<string> WriteAsync(IEnumerable<KeyValueClient> stores)
+    private static async Task<long[]> WriteAsync(IEnumerable<KeyValueClient> stores)
     {
-        var began = Stopwatch.GetTimestamp();
-        var times = await Task.WhenAll(stores.Select(async store =>
+        await Task.WhenAll(stores.Select(async store =>
         {
             while (true)
             {
                 try
                 {
                     await store.PutAsync("served", Load.Payload, WriteCondition.None);
-                    return Stopwatch.GetElapsedTime(began).TotalMilliseconds;
+                    return;
                 }
                 catch (RaftClientException)
                 {
@@ -131,15 +127,6 @@ internal sealed class GroupsNode
                 }
             }
         }));
-        return string.Create(CultureInfo.InvariantCulture, $"{times.Max():0}");
-    }
-
-    private async Task<string> LoadAsync(int groups, int clients, int count)
-    {
-        var result = await LoadGenerator.RunAsync(
-            clients,
-            count,
-            (client, number) => _stores[client % groups].PutAsync(Load.KeyOf(number), Load.Payload, WriteCondition.None));
-        return string.Create(CultureInfo.InvariantCulture, $"{result.OpsPerSecond:0} {result.P50Ms:0.00} {result.Errors}");
+        return [];
     }
 }

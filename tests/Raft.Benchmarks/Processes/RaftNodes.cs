@@ -3,35 +3,48 @@ using System.Text.Json;
 
 namespace Raft.Benchmarks.Processes;
 
-/// <summary>Three <c>raft node</c> processes on loopback. Disposal kills them.</summary>
+/// <summary><c>raft node</c> processes on loopback. Disposal kills them.</summary>
 /// <param name="http">Sends requests to the nodes.</param>
 /// <param name="data">Folder of the journals.</param>
-/// <param name="timing">Variables that override the program's defaults.</param>
-internal sealed class RaftNodes(HttpClient http, string data, IReadOnlyDictionary<string, string> timing) : IAsyncDisposable
+/// <param name="variables">Variables that override the program's defaults.</param>
+/// <param name="count">The number of nodes.</param>
+internal sealed class RaftNodes(HttpClient http, string data, IReadOnlyDictionary<string, string> variables, int count = 3)
+    : IAsyncDisposable
 {
-    private const int Count = 3;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
-    private readonly int _firstPort = RaftProcess.FreePorts(2 * Count);
-    private readonly RaftProcess?[] _nodes = new RaftProcess?[Count];
+    private readonly int _firstPort = RaftProcess.FreePorts(2 * count);
+    private readonly RaftProcess?[] _nodes = new RaftProcess?[count];
+
+    /// <summary>The program.</summary>
+    public Build Build { get; init; } = Build.Own;
+
+    /// <summary>The scheme of the nodes' HTTP servers.</summary>
+    public string Scheme { get; init; } = Uri.UriSchemeHttp;
+
+    /// <summary>The ids of the processes that run.</summary>
+    public IReadOnlyList<int> Processes => [.. _nodes.OfType<RaftProcess>().Select(node => node.Id)];
 
     /// <summary>The addresses of the nodes' HTTP servers.</summary>
-    public IReadOnlyList<string> Urls => [.. Enumerable.Range(0, Count).Select(i => $"http://127.0.0.1:{_firstPort + i}")];
+    public IReadOnlyList<string> Urls => [.. Enumerable.Range(0, count).Select(i => $"{Scheme}://127.0.0.1:{_firstPort + i}")];
 
     /// <summary>Starts all nodes.</summary>
-    public Task StartAsync() => Task.WhenAll(Enumerable.Range(0, Count).Select(StartAsync));
+    public Task StartAsync() => Task.WhenAll(Enumerable.Range(0, count).Select(StartAsync));
 
     /// <summary>Starts a node, which may have been killed before.</summary>
-    public async Task StartAsync(int node) =>
-        _nodes[node] = await RaftProcess.StartAsync("listens on", ["node"], new(timing)
+    public async Task StartAsync(int node)
+    {
+        var environment = new Dictionary<string, string>(variables)
         {
             ["RAFT_NODE_ID"] = $"n{node + 1}",
             ["RAFT_DATA"] = Path.Combine(data, $"n{node + 1}"),
             ["RAFT_HTTP"] = $"127.0.0.1:{_firstPort + node}",
-            ["RAFT_MEMBERS"] = string.Join(',', Enumerable.Range(0, Count).Select(
-                i => $"n{i + 1}=127.0.0.1:{_firstPort + Count + i}")),
-        });
+            ["RAFT_MEMBERS"] = string.Join(',', Enumerable.Range(0, count).Select(
+                i => $"n{i + 1}=127.0.0.1:{_firstPort + count + i}")),
+        };
+        _nodes[node] = await RaftProcess.StartAsync("listens on", ["node"], environment, program: Build.Program);
+    }
 
     /// <summary>Kills a node with SIGKILL, and returns when its process has ended.</summary>
     public async Task KillAsync(int node)
@@ -83,7 +96,7 @@ internal sealed class RaftNodes(HttpClient http, string data, IReadOnlyDictionar
     }
 
     /// <summary>Ends all nodes.</summary>
-    public async ValueTask DisposeAsync() => await Task.WhenAll(Enumerable.Range(0, Count).Select(KillAsync));
+    public async ValueTask DisposeAsync() => await Task.WhenAll(Enumerable.Range(0, count).Select(KillAsync));
 
     private static string LastLines(string output) => string.Join('\n', output.TrimEnd().Split('\n').TakeLast(5));
 }

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Raft.Actors.AspNetCore;
 using Raft.Host.Client;
+using Raft.Host.Commands;
 using Raft.Host.Tests.Http;
 using Xunit;
 
@@ -23,7 +24,7 @@ public sealed class BenchOverHttpTests(CommandCluster cluster) : IClassFixture<C
 
         Assert.Equal((0, ""), (run.ExitCode, run.Error));
         var result = JsonSerializer.Deserialize<JsonElement>(run.Output);
-        string[] names = ["opsPerSecond", "p50Ms", "p99Ms", "maxMs", "errors", "clients", "count", "size", "mode"];
+        string[] names = ["opsPerSecond", "p50Ms", "p99Ms", "p999Ms", "maxMs", "errors", "clients", "count", "size", "mode"];
         Assert.Equal(names, result.EnumerateObject().Select(p => p.Name));
         Assert.Equal(mode, result.GetProperty("mode").GetString());
         Assert.True(result.GetProperty("opsPerSecond").GetDouble() > 0);
@@ -37,8 +38,16 @@ public sealed class BenchOverHttpTests(CommandCluster cluster) : IClassFixture<C
         var run = await CommandLine.RunAsync([], ["bench", .. Small, "--url", cluster.Urls[0]]);
 
         Assert.Equal(0, run.ExitCode);
-        string[] names = ["opsPerSecond", "p50Ms", "p99Ms", "maxMs", "errors", "clients", "count", "size", "mode"];
+        string[] names = ["opsPerSecond", "p50Ms", "p99Ms", "p999Ms", "maxMs", "errors", "clients", "count", "size", "mode"];
         Assert.Equal(names, run.Lines.Select(line => line.Split(' ')[0]));
+    }
+
+    [Fact]
+    public async Task The_warm_up_learns_from_the_metrics_of_a_node_how_long_it_has_compiled()
+    {
+        using var node = new NodeApi(new Uri(cluster.Urls[0]));
+
+        Assert.NotNull(Warmup.CompiledIn(await node.GetTextAsync("/metrics", CancellationToken.None)));
     }
 
     [Theory]

@@ -19,11 +19,15 @@ public sealed class BenchTests
 
         var result = JsonSerializer.Deserialize<JsonElement>(output);
         string[] names =
-            ["opsPerSecond", "p50Ms", "p99Ms", "maxMs", "allocatedBytes", "errors", "clients", "count", "size", "mode"];
+        [
+            "opsPerSecond", "p50Ms", "p99Ms", "p999Ms", "maxMs", "floorMs", "allocatedBytes", "errors", "clients", "count",
+            "size", "mode",
+        ];
         Assert.Equal(names, result.EnumerateObject().Select(p => p.Name));
         Assert.Equal(mode, result.GetProperty("mode").GetString());
         Assert.Equal(0, result.GetProperty("errors").GetInt32());
         Assert.True(result.GetProperty("opsPerSecond").GetDouble() > 0);
+        Assert.True(result.GetProperty("floorMs").GetDouble() > 0);
         Assert.Empty(Directory.GetFileSystemEntries(data.Path));
     }
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Raft.Benchmarks.Counters;
+namespace Raft.Benchmarks.Method;
 
 /// <summary>The processor time that processes have used, from <c>/proc</c>.</summary>
 internal static class ProcessorTime

@@ -1,4 +1,4 @@
-namespace Raft.Benchmarks.Etcd;
+namespace Raft.Benchmarks.Processes;
 
 /// <summary>Which nodes the clients send to.</summary>
 internal static class Route
