@@ -1,6 +1,4 @@
 using System.Buffers;
-using System.Diagnostics.CodeAnalysis;
-using System.Runtime.InteropServices;
 
 namespace Raft.Actors.StateMachines;
 
@@ -12,48 +10,36 @@ namespace Raft.Actors.StateMachines;
 internal sealed class CapturableMap<TValue>
     where TValue : struct
 {
-    private readonly Dictionary<string, TValue> _values = new(StringComparer.Ordinal);
-    private readonly SortedSet<string> _keys = new(StringComparer.Ordinal);
+    private readonly OrderedMap<TValue> _values = new();
 
     /// <summary>What the capture that is being written needs of former values; null if there is none.</summary>
     private FormerValues? _former;
 
     public int Count => _values.Count;
 
-    public TValue this[string key] => _values[key];
+    public TValue this[string key] => TryGetValue(key, out var value) ? value : throw new KeyNotFoundException();
 
-    public bool TryGetValue(string key, [MaybeNullWhen(false)] out TValue value) => _values.TryGetValue(key, out value);
+    public bool TryGetValue(string key, out TValue value) => _values.TryGetValue(ref key, out value);
 
     /// <summary>Finds a value, and replaces the key by the equal one that the map holds, so that no second one is kept.</summary>
-    public bool TryGetValue(ref string key, out TValue value)
-    {
-        if (!_values.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(key, out var held, out value)) return false;
-        key = held;
-        return true;
-    }
+    public bool TryGetValue(ref string key, out TValue value) => _values.TryGetValue(ref key, out value);
 
     public void Set(string key, TValue value)
     {
         _former?.OnChanging(key);
-        CollectionsMarshal.GetValueRefOrAddDefault(_values, key, out var isThere) = value;
-        if (!isThere) _keys.Add(key);
+        _values.Set(key, value);
     }
 
     public void Remove(string key)
     {
         _former?.OnChanging(key);
-        if (_values.Remove(key)) _keys.Remove(key);
+        _values.Remove(key);
     }
 
-    public void Clear()
-    {
-        _values.Clear();
-        _keys.Clear();
-    }
+    public void Clear() => _values.Clear();
 
     /// <summary>The keys from <paramref name="first"/> on, in order.</summary>
-    public IEnumerable<string> KeysFrom(string first) =>
-        _keys.Count == 0 || string.CompareOrdinal(first, _keys.Max) > 0 ? [] : _keys.GetViewBetween(first, _keys.Max);
+    public IEnumerable<string> KeysFrom(string first) => _values.KeysFrom(first);
 
     /// <summary>Captures the map as it is now. There is one capture at a time.</summary>
     /// <param name="write">Writes a key and its value to a snapshot, and returns about how many bytes these were.</param>
@@ -91,7 +77,7 @@ internal sealed class CapturableMap<TValue>
     }
 
     /// <summary>The former values of keys that have changed since the capture and are not written yet.</summary>
-    private sealed class FormerValues(Dictionary<string, TValue> current)
+    private sealed class FormerValues(OrderedMap<TValue> current)
     {
         /// <summary>Null for a key that did not exist.</summary>
         private readonly SortedDictionary<string, TValue?> _changed = new(StringComparer.Ordinal);
@@ -118,6 +104,6 @@ internal sealed class CapturableMap<TValue>
             return key is not null && (next is null || string.CompareOrdinal(key, next) < 0) && _changed.Remove(key);
         }
 
-        private TValue? CurrentOf(string key) => current.TryGetValue(key, out var value) ? value : null;
+        private TValue? CurrentOf(string key) => current.TryGetValue(ref key, out var value) ? value : null;
     }
 }

@@ -1,0 +1,88 @@
+using Raft.Actors.StateMachines;
+using Xunit;
+
+namespace Raft.Actors.Tests.StateMachines;
+
+/// <summary>The map in sorted pages that holds the keys of the store and the replicated actors.</summary>
+public sealed class OrderedMapTests
+{
+    private const int Keys = 2000;
+
+    private readonly OrderedMap<int> _map = new();
+    private readonly SortedDictionary<string, int> _model = new(StringComparer.Ordinal);
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(1, Keys - 1)]
+    [InlineData(Keys - 1, 1)]
+    [InlineData(777, 1231)]
+    public void It_has_what_a_sorted_dictionary_has_in_whatever_order_keys_come_and_go(int addingStep, int removingStep)
+    {
+        for (var round = 0; round < 2; round++)
+        {
+            for (var i = 0; i < Keys; i++) Change(i * addingStep, value: i, isChecked: i % 400 == 0);
+            for (var i = 0; i < Keys; i++) Change(i * removingStep, value: null, isChecked: i % 400 == 0);
+            AssertSame();
+        }
+    }
+
+    [Fact]
+    public void Keys_return_to_the_ranges_of_pages_that_were_emptied()
+    {
+        var random = new Random(1);
+        for (var run = 0; run < 60; run++)
+        {
+            var (first, count) = (random.Next(Keys), random.Next(600));
+            for (var i = 0; i < count; i++) Change(first + i, run % 2 == 0 ? run : null, isChecked: i == 0 && run % 5 == 0);
+        }
+
+        AssertSame();
+        _map.Clear();
+        _model.Clear();
+        AssertSame();
+    }
+
+    [Fact]
+    public void A_key_that_is_found_becomes_the_one_that_the_map_holds()
+    {
+        var (held, equal) = (KeyOf(1), KeyOf(1));
+        _map.Set(held, 1);
+        _map.Set(equal, 2);
+
+        Assert.True(_map.TryGetValue(ref equal, out var value));
+
+        Assert.Same(held, equal);
+        Assert.Equal(2, value);
+    }
+
+    private static string KeyOf(int number) => $"k{number % Keys:0000}";
+
+    private void Change(int number, int? value, bool isChecked)
+    {
+        var key = KeyOf(number);
+        if (value is { } set)
+        {
+            _map.Set(key, set);
+            _model[key] = set;
+        }
+        else
+        {
+            _map.Remove(key);
+            _model.Remove(key);
+        }
+
+        if (isChecked) AssertSame();
+    }
+
+    private void AssertSame()
+    {
+        Assert.Equal(_model.Count, _map.Count);
+        foreach (var first in new[] { "", KeyOf(128), KeyOf(255) + "x", KeyOf(1500), "z" })
+            Assert.True(_model.Keys.Where(key => string.CompareOrdinal(key, first) >= 0).SequenceEqual(_map.KeysFrom(first)));
+        for (var i = 0; i < Keys; i++)
+        {
+            var key = KeyOf(i);
+            Assert.True((_model.TryGetValue(key, out var expected), expected) == (_map.TryGetValue(ref key, out var held), held));
+        }
+    }
+}
