@@ -174,7 +174,7 @@ public sealed partial class RaftOptions
     /// <summary>Maximum encoded size of those appends in bytes; at least <see cref="MaxAppendBytes"/>. Default 16 MiB.</summary>
     public int? MaxInflightBytes { get; set; }
 
-    /// <summary>Encoded size of the newest log entries that a node keeps in memory, in bytes. Default 64 MiB.</summary>
+    /// <summary>Encoded size of the newest log entries that a node keeps in memory, in bytes. Default 8 MiB.</summary>
     public int? LogCacheBytes { get; set; }
 
     /// <summary>
