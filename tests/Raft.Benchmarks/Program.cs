@@ -4,6 +4,7 @@ using Raft.Benchmarks.Etcd;
 using Raft.Benchmarks.Failover;
 using Raft.Benchmarks.Groups;
 using Raft.Benchmarks.Http;
+using Raft.Benchmarks.Memory;
 using Raft.Benchmarks.Writes;
 
 var command = WritesCommands.Root();
@@ -18,6 +19,7 @@ command.Add(OrleansCommand.Create());
 command.Add(CounterNodeCommand.Create());
 command.Add(GroupsCommand.Create());
 command.Add(GroupsNode.Create());
+command.Add(MemoryCommand.Create());
 return await command.Parse(args).InvokeAsync(new InvocationConfiguration
 {
     ProcessTerminationTimeout = TimeSpan.FromSeconds(30),
