@@ -3,6 +3,7 @@ using Akka.Event;
 using Raft.Actors.Deciding;
 using Raft.Actors.Links;
 using Raft.Actors.Protocol;
+using Raft.Actors.Quorums;
 using Raft.Actors.Reads;
 using Raft.Actors.Replication;
 using Raft.Actors.Runtime;
@@ -13,7 +14,10 @@ using Raft.Actors.Transfers;
 
 namespace Raft.Actors.Hibernation;
 
-/// <summary>The leader of an idle group proposes to hibernate, and wakes the group when it is used.</summary>
+/// <summary>
+/// The leader of an idle group proposes to hibernate, and wakes the group when it is used. Members that are absent need not
+/// agree; the group wakes when one of them returns.
+/// </summary>
 internal sealed class LeaderHibernation(
     NodeContext node, IRaftState state, LeaderState leader, IHeartbeats heartbeats, NodeHibernation own,
     LeadershipTransfer transfer, SnapshotSender snapshots)
@@ -26,17 +30,20 @@ internal sealed class LeaderHibernation(
     /// </summary>
     private TimeSpan _usedAt = node.Now - node.Settings.HibernateAfter;
 
-    /// <summary>The followers' processes, if all followers have answered the proposal by hibernating; otherwise null.</summary>
-    private IReadOnlyList<(NodeId Node, long Epoch)>? Agreement =>
-        _proposal is { } proposal && leader.Followers.Values.All(f => f.Hibernates.Round >= proposal.Round)
-            ? [.. leader.Followers.Select(f => (f.Key, f.Value.Hibernates.Epoch))]
-            : null;
+    /// <summary>Whether nothing is under way, and the members that are present have everything and are a majority.</summary>
+    private bool IsSettled =>
+        own.MayHibernate && !transfer.IsUnderWay && snapshots.Outgoing is null && !state.Members.Current.IsChanging
+        && leader.Followers.All(f => f.Value is { CatchUp: null, Removed: null } && (IsAbsent(f.Key) || IsReady(f.Key, f.Value)))
+        && IsMajorityPresent;
+
+    private bool IsMajorityPresent => state.Members.Current.VoterIds is var voters
+        && voters.Count(voter => voter == node.Id || !IsAbsent(voter)) >= Majority.Of(voters.Length);
 
     /// <summary>Notes whether a message uses the group.</summary>
     /// <returns>Whether it has woken the group, so that heartbeats are due.</returns>
     public bool WakesUpFor(object message)
     {
-        if (!IsUse(message)) return false;
+        if (!IsUse(message) && !IsFromAbsent(message)) return false;
         OnUsed();
         if (!leader.IsHibernating) return false;
         node.Logger.Debug("{Node} term {Term}: wakes its group up", node.Id, state.Term.Value);
@@ -45,31 +52,39 @@ internal sealed class LeaderHibernation(
     }
 
     /// <summary>
-    /// Proposes to hibernate with the next heartbeats, if the group is idle and every follower has everything. Followers that do
-    /// not agree in time get heartbeats again, which also wakes the others.
+    /// Proposes to hibernate with the next heartbeats, if the group is idle and settled. Followers that do not agree in time get
+    /// heartbeats again, which also wakes the others.
     /// </summary>
     /// <returns>The epoch of this process; 0 if the group does not hibernate now.</returns>
     public long Propose()
     {
-        if (node.Now - _usedAt < node.Settings.HibernateAfter || !own.MayHibernate) return 0;
-        var isReady = !transfer.IsUnderWay && snapshots.Outgoing is null && !state.Members.Current.IsChanging
-            && leader.Followers.All(f => IsReady(f.Key, f.Value));
-        if (!isReady) return 0;
+        if (node.Now - _usedAt < node.Settings.HibernateAfter || !IsSettled) return 0;
         _proposal ??= (leader.Rounds.Newest, node.Now);
         if (node.Now - _proposal.Value.At <= node.Settings.ElectionTimeoutMin) return node.Peers.Signals.Epoch;
         OnUsed();
         return 0;
     }
 
-    /// <summary>A follower hibernates. If all do, the leader does, too.</summary>
+    /// <summary>A follower hibernates. If all do that are present, the leader does, too.</summary>
     public void OnHibernates(Progress progress, AppendAccepted reply)
     {
         progress.Hibernates = (reply.Round, reply.HibernationEpoch);
-        if (!own.MayHibernate || Agreement is not { } others) return;
+        if (_proposal is not { } proposal || !IsSettled) return;
+        NodeId[] absent = [.. leader.Followers.Keys.Where(IsAbsent)];
+        if (leader.Followers.Any(f => f.Value.Hibernates.Round < proposal.Round && !absent.Contains(f.Key))) return;
         (leader.IsHibernating, _proposal) = (true, null);
         heartbeats.StopHeartbeatTimer();
-        foreach (var (peer, epoch) in others)
-            node.Peers.Signals.Monitor.Tell(new HibernatesWith(node.Parent, peer, epoch, node.Settings.ElectionTimeoutMin));
+        foreach (var (peer, follower) in leader.Followers)
+        {
+            follower.IsHibernating = !absent.Contains(peer);
+            node.Peers.Signals.Monitor.Tell(follower.IsHibernating
+                ? new HibernatesWith(node.Parent, peer, follower.Hibernates.Epoch, node.Settings.ElectionTimeoutMin)
+                : new HibernatesWithout(node.Parent, peer));
+        }
+
+        AwaitDeadNodeTimeout(absent, proposal.At);
+        var since = node.Now;
+        node.Telemetry.Gauges?.OnHibernates(() => node.Now - since);
         node.Logger.Debug("{Node} term {Term}: its group hibernates", node.Id, state.Term.Value);
     }
 
@@ -89,20 +104,47 @@ internal sealed class LeaderHibernation(
         or RaftRpc and not (AppendAccepted or VoteGranted or PreVoteGranted)
         or BootstrapPresence or Links.WakeUp or Decided;
 
+    /// <summary>An answer shows that a member is back, also if its process sends no signals.</summary>
+    private bool IsFromAbsent(object message) => leader.IsHibernating && message is AppendAccepted reply
+        && leader.Followers.GetValueOrDefault(reply.From) is { IsHibernating: false };
+
     private void OnUsed() => (_usedAt, _proposal) = (node.Now, null);
 
     private bool IsReady(NodeId follower, Progress progress) =>
-        progress is { Counts: true, CatchUp: null, Removed: null } && progress.Match == state.Log.LastIndex
+        progress.Counts && progress.Match == state.Log.LastIndex
         && node.Peers.Signals.Hears(follower, node.Settings.ElectionTimeoutMin, node.Now);
 
     /// <summary>
-    /// The leader sends heartbeats again. Its followers' processes were heard until now. What they promised in their last answers
-    /// has expired, so there is no lease before the next round.
+    /// Whether both a member and its process are silent. No signal would announce the return of a node whose process runs, and a
+    /// process with one group answers without sending signals.
+    /// </summary>
+    private bool IsAbsent(NodeId member) =>
+        !leader.IsHeard(member, node.Now) && !node.Peers.Signals.Hears(member, node.Settings.ElectionTimeoutMin, node.Now);
+
+    /// <summary>The leader replaces members that are gone only while it sends heartbeats, so it wakes up for the next.</summary>
+    /// <param name="absent">The absent members.</param>
+    /// <param name="lookedAt">The time of a heartbeat, which has dealt with those that were gone by then.</param>
+    private void AwaitDeadNodeTimeout(NodeId[] absent, TimeSpan lookedAt)
+    {
+        var timeout = node.Settings.DeadNodeTimeout;
+        TimeSpan[] silences = [.. absent.Select(member => leader.SilenceOf(member, lookedAt)).Where(s => s <= timeout)];
+        if (timeout > TimeSpan.Zero && silences.Length > 0)
+            node.Schedule(Links.WakeUp.Instance, timeout - silences.Max() + node.Settings.HeartbeatInterval);
+    }
+
+    /// <summary>
+    /// The leader sends heartbeats again. The processes of the followers that hibernated were heard until now. What they promised
+    /// in their last answers has expired, so there is no lease before the next round.
     /// </summary>
     private void WakeUp(TimeSpan now)
     {
         leader.IsHibernating = false;
         leader.Rounds.OnPauseEnded(now);
-        foreach (var progress in leader.Followers.Values) progress.OnRound(progress.Round, now);
+        node.Timers.Cancel(Links.WakeUp.Instance);
+        foreach (var progress in leader.Followers.Values)
+        {
+            if (progress.IsHibernating) progress.OnRound(progress.Round, now);
+            progress.IsHibernating = false;
+        }
     }
 }

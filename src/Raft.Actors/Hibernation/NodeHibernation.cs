@@ -38,6 +38,12 @@ internal sealed class NodeHibernation(
         return signals.Epoch;
     }
 
+    /// <summary>The signals no longer stand for the answers of this follower, which its leader may need for a majority.</summary>
+    public void OnStopping()
+    {
+        if (election.IsSuspended) node.Peers.Signals.BeginEpoch();
+    }
+
     /// <summary>
     /// A hibernating follower wakes up for messages between nodes, for requests, and if the signals of its leader's process end.
     /// Then it needs its leader, so it makes the leader confirm that it leads, which wakes all nodes.

@@ -20,7 +20,7 @@ internal sealed class ProcessSignals(long epoch)
     public IActorRef Monitor { get; set; } = ActorRefs.Nobody;
 
     /// <summary>
-    /// A node of this process that led has stopped, so the signals no longer stand for its heartbeats. Nodes that
+    /// A node of this process that led or hibernated has stopped, so the signals no longer stand for its messages. Nodes that
     /// hibernate with it wake up.
     /// </summary>
     public void BeginEpoch() => Interlocked.Increment(ref _epoch);

@@ -5,7 +5,8 @@ namespace Raft.Actors.Links;
 
 /// <summary>
 /// Sends the signals of this process to the others at each heartbeat interval, and receives theirs. It wakes nodes that hibernate
-/// when the signals of the process with which they do so end, or are of another epoch (docs/design/groups.md).
+/// when the signals of the process with which they do so end, or are of another epoch, and when a process without which they do
+/// so is heard again (docs/design/groups.md).
 /// </summary>
 internal sealed class SignalMonitor : ReceiveActor, IWithTimers
 {
@@ -18,6 +19,9 @@ internal sealed class SignalMonitor : ReceiveActor, IWithTimers
     /// <summary>The nodes by the signals that they rely on, so that a check costs the same however many there are.</summary>
     private readonly Dictionary<(NodeId With, long Epoch, TimeSpan Timeout), HashSet<IActorRef>> _hibernating = [];
 
+    /// <summary>The leaders by the absent member for which they wait.</summary>
+    private readonly Dictionary<NodeId, HashSet<IActorRef>> _waiting = [];
+
     /// <param name="self">The name of this process's nodes.</param>
     /// <param name="interval">The interval between two signals.</param>
     /// <param name="signals">Knows which signals have arrived.</param>
@@ -28,6 +32,7 @@ internal sealed class SignalMonitor : ReceiveActor, IWithTimers
         signals.Monitor = Self;
         Receive<ProcessSignal>(OnSignal);
         Receive<HibernatesWith>(OnHibernates);
+        Receive<HibernatesWithout>(OnHibernates);
         Receive<SignalDue>(_ => OnSignalDue());
     }
 
@@ -39,7 +44,10 @@ internal sealed class SignalMonitor : ReceiveActor, IWithTimers
 
     private void OnSignal(ProcessSignal signal)
     {
-        if (_proofs.Is(Sender.Path.Address, signal.From)) _signals.OnSignal(signal, Now);
+        if (!_proofs.Is(Sender.Path.Address, signal.From)) return;
+        _signals.OnSignal(signal, Now);
+        if (!_waiting.Remove(signal.From, out var leaders)) return;
+        foreach (var leader in leaders) leader.Tell(WakeUp.Instance);
     }
 
     private void OnHibernates(HibernatesWith node)
@@ -47,6 +55,12 @@ internal sealed class SignalMonitor : ReceiveActor, IWithTimers
         var signals = (node.With, node.Epoch, node.Timeout);
         if (!_hibernating.TryGetValue(signals, out var nodes)) _hibernating[signals] = nodes = [];
         nodes.Add(node.Node);
+    }
+
+    private void OnHibernates(HibernatesWithout leader)
+    {
+        if (!_waiting.TryGetValue(leader.Absent, out var leaders)) _waiting[leader.Absent] = leaders = [];
+        leaders.Add(leader.Node);
     }
 
     private void OnSignalDue()
@@ -76,7 +90,12 @@ internal sealed class SignalMonitor : ReceiveActor, IWithTimers
 /// <param name="Timeout">How long the other process may be silent.</param>
 internal sealed record HibernatesWith(IActorRef Node, NodeId With, long Epoch, TimeSpan Timeout);
 
-/// <summary>The signals for which a node hibernates have ended. A node that does not hibernate ignores it.</summary>
+/// <summary>Tells the <see cref="SignalMonitor"/> that a leader hibernates while another process is silent.</summary>
+/// <param name="Node">The leader, which gets <see cref="WakeUp"/>.</param>
+/// <param name="Absent">The node of the other process.</param>
+internal sealed record HibernatesWithout(IActorRef Node, NodeId Absent);
+
+/// <summary>A condition of a node's hibernation has ended. A node that does not hibernate ignores it.</summary>
 internal sealed record WakeUp
 {
     public static readonly WakeUp Instance = new();

@@ -126,6 +126,7 @@ internal sealed class NodeHandlers
     {
         TransferHandler.EndTransfer(isStopping: true);
         Snapshots.OnStopping();
+        Hibernation.OnStopping();
         Bootstrap.OnStopping();
     }
 

@@ -54,8 +54,11 @@ internal sealed class Replicator(
         foreach (var (id, progress) in leader.Followers)
         {
             progress.Observe(state.CommitIndex, node.Now);
+
+            // An absent member that hears the leader stays awake, so it calls for a leader even if its process sends no signals.
+            var proposal = leader.IsHeard(id, node.Now) ? hibernation : 0;
             if (progress.CanSend && progress.Next <= state.Log.LastIndex) Replicate(id, progress);
-            else Send(id, progress, entries: [], node.Peers.Heartbeats(id), hibernation, comparison);
+            else Send(id, progress, entries: [], node.Peers.Heartbeats(id), proposal, comparison);
         }
     }
 

@@ -6,6 +6,7 @@ namespace Raft.Actors.Protocol;
 /// </summary>
 /// <param name="From">The node whose process sends it.</param>
 /// <param name="Epoch">
-/// A number that is new when the process starts, and when a node of it that leads stops. No two processes have the same.
+/// A number that is new when the process starts, and when a node of it that leads or hibernates stops. No two processes have
+/// the same.
 /// </param>
 internal sealed record ProcessSignal(NodeId From, long Epoch);

@@ -97,6 +97,9 @@ internal sealed class Progress
     /// </summary>
     public (long Round, long Epoch) Hibernates { get; set; }
 
+    /// <summary>Whether the leader hibernates with this follower, so that signals stand for its answers.</summary>
+    public bool IsHibernating { get; set; }
+
     /// <summary>
     /// When the follower last answered, on the leader's clock; the time of the election before its first answer.
     /// </summary>

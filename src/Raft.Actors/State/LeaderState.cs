@@ -60,7 +60,7 @@ internal sealed class LeaderState
     /// <summary>Measures proposals and appends.</summary>
     public required LeaderTelemetry Telemetry { get; init; }
 
-    /// <summary>Whether the leader and all followers hibernate.</summary>
+    /// <summary>Whether the leader and all followers that are present hibernate.</summary>
     public bool IsHibernating { get; set; }
 
     /// <summary>Starts a heartbeat round.</summary>
@@ -181,7 +181,7 @@ internal sealed class LeaderState
 
     /// <summary>Whether a follower has answered within an election timeout.</summary>
     public bool IsHeard(NodeId follower, TimeSpan now) =>
-        IsHibernating || now - Followers[follower].HeardAt <= _settings.ElectionTimeoutMax;
+        Followers[follower] is var progress && (progress.IsHibernating || now - progress.HeardAt <= _settings.ElectionTimeoutMax);
 
     /// <summary>Whether the follower has answered in this term, and recently, and counts.</summary>
     public bool IsReachable(NodeId follower, TimeSpan now) =>

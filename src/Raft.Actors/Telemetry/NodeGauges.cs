@@ -38,7 +38,7 @@ internal sealed class NodeGauges
             "raft.peer.lag", () => PerPeer(peer => peer.Lag), "{entry}", "Entries of the leader's log that the peer lacks.");
         meter.CreateObservableGauge(
             "raft.peer.stalled",
-            () => PerPeer(peer => (long)peer.Stalled.TotalSeconds),
+            () => PerPeer(peer => (long)Stalled(peer).TotalSeconds),
             "s",
             "How long the peer has lacked committed entries without receiving any, whether it answers or not.");
     }
@@ -68,6 +68,16 @@ internal sealed class NodeGauges
     {
         set => Volatile.Write(ref _leader, value);
     }
+
+    /// <summary>The leader publishes nothing until it wakes up, and absent members stay stalled meanwhile.</summary>
+    /// <param name="elapsed">Returns the time since this call, on any thread.</param>
+    public void OnHibernates(Func<TimeSpan> elapsed)
+    {
+        if (Volatile.Read(ref _leader) is { } leader) Leader = leader with { Hibernated = elapsed };
+    }
+
+    private TimeSpan Stalled(PeerReading peer) =>
+        peer.Lag > 0 && Volatile.Read(ref _leader)?.Hibernated is { } elapsed ? peer.Stalled + elapsed() : peer.Stalled;
 
     private ObservableGauge<long> Observe(
         Meter meter, string name, string? unit, string description, Func<NodeReading, long> value) =>
@@ -133,7 +143,11 @@ internal sealed record NodeReading(
 /// <param name="Proposals">Accepted commands that are not applied.</param>
 /// <param name="Reads">Linearizable reads that are not confirmed.</param>
 /// <param name="Peers">The state of its followers.</param>
-internal sealed record LeaderReading(int Proposals, int Reads, IReadOnlyList<PeerReading> Peers);
+internal sealed record LeaderReading(int Proposals, int Reads, IReadOnlyList<PeerReading> Peers)
+{
+    /// <summary>Returns for how long the leader has hibernated since; null if it is awake.</summary>
+    public Func<TimeSpan>? Hibernated { get; init; }
+}
 
 /// <summary>A leader's view of one follower at one moment.</summary>
 /// <param name="Peer">The follower.</param>

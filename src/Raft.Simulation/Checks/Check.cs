@@ -38,6 +38,9 @@ internal abstract class Check
     /// <summary>A message from another node arrived; the node has not handled it yet.</summary>
     public virtual void OnRpcDelivered(ClusterView cluster, NodeView receiver, NodeId sender, RaftRpc rpc) { }
 
+    /// <summary>A signal of another process arrived at a node's process, which has not handled it yet.</summary>
+    public virtual void OnSignalDelivered(NodeView receiver, NodeId sender) { }
+
     /// <summary>A message was encoded in order to be sent, between any two machines.</summary>
     public virtual void OnEncoded(string sender, string receiver, object message, int bytes) { }
 

@@ -16,6 +16,8 @@ internal sealed class CheckList(IReadOnlyList<Check> all)
 
     public Check[] OnEncoded { get; } = Overriding(all, nameof(Check.OnEncoded));
 
+    public Check[] OnSignalDelivered { get; } = Overriding(all, nameof(Check.OnSignalDelivered));
+
     public Check[] OnRpcSent { get; } = Overriding(all, nameof(Check.OnRpcSent));
 
     public Check[] OnReplySent { get; } = Overriding(all, nameof(Check.OnReplySent));

@@ -139,6 +139,10 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
             var sender = ((NodeMachine)packet.From.Machine).Settings.NodeId;
             foreach (var check in _checks.OnRpcDelivered) check.OnRpcDelivered(cluster, node.View, sender, rpc);
         }
+        else if (message is ProcessSignal signal)
+        {
+            foreach (var check in _checks.OnSignalDelivered) check.OnSignalDelivered(node.View, signal.From);
+        }
         else if (RequestIds(message) is { } ids)
         {
             var client = packet.From.Machine.Name;

@@ -108,6 +108,7 @@ internal static class StandardChecks
         new LeadersWithoutQuorumStepDown(),
         new ProposalsMoveOn(),
         new HibernationEnds(),
+        new ReturnsEndHibernation(),
         new PromptAnswers(),
         new FrameLimit(),
         new AppendLimits(),

@@ -144,6 +144,32 @@ public sealed class NodeMetricsTests : RaftScenario
     }
 
     [Fact]
+    public void A_leader_that_hibernates_shows_only_the_absent_member_as_down_until_it_answers()
+    {
+        Node(term: 1, settings: "raft { pre-vote = on, check-quorum = off, hibernate-after = 1s }");
+        N2.Heartbeats(term: 1);
+        N2.Sends(new TimeoutNow(Cluster, N2.Id, new Term(1)));
+        var term = Status().Term;
+        N2.Votes(term.Value);
+        Advance(TimeSpan.FromSeconds(5));
+        N2.Accepts(term.Value, match: 1);
+        N2.TakeAll();
+        Signals.OnSignal(new ProcessSignal(N2.Id, Epoch: 1), Sys.Scheduler.MonotonicClock);
+        HeartbeatIntervalPasses();
+        var round = N2.Expects<AppendEntries>().Round;
+        N2.Sends(new AppendAccepted(Cluster, N2.Id, term, new LogIndex(1), round) { HibernationEpoch = 1 });
+
+        Advance(TimeSpan.FromMinutes(1));
+
+        Assert.True(Status().IsHibernating);
+        Assert.Equal([(true, 0d), (false, 60d)], Status().Followers.Select(f => (f.IsReached, f.Stalled.TotalSeconds)));
+        Assert.Equal(["0 raft.peer=n2", "60 raft.peer=n3"], _told.Now("raft.peer.stalled"));
+        N3.Accepts(term.Value, match: 0);
+        Assert.False(Status().IsHibernating);
+        Assert.Equal([true, true], Status().Followers.Select(f => f.IsReached));
+    }
+
+    [Fact]
     public void The_gauges_show_the_node_as_it_is()
     {
         var term = EstablishedLeader(settings: "raft.check-quorum = off");

@@ -98,19 +98,6 @@ public sealed class HibernationTests
         read.ExpectUnderWay();
     }
 
-    [Fact]
-    public void A_group_stays_awake_while_a_member_is_down()
-    {
-        using var cluster = new SimulatedCluster(3, 1, Hibernating).Start("n1 n2");
-        cluster.AwaitLeader(TimeSpan.FromSeconds(5));
-        cluster.Run(TimeSpan.FromSeconds(10));
-        cluster.ForgetSent();
-
-        cluster.Run(TimeSpan.FromSeconds(1));
-
-        Assert.NotEmpty(cluster.Sent<AppendEntries>());
-    }
-
     [Theory]
     [ClassData(typeof(ScheduleSeeds))]
     public void The_next_leader_counts_the_time_for_which_the_group_hibernated(long seed)

@@ -3,8 +3,8 @@ using Raft.Actors.Protocol;
 namespace Raft.Simulation.Checks.Liveness;
 
 /// <summary>
-/// A leader hibernates only when all members have its log. A follower whose leader is down wakes up within the shortest election
-/// timeout, which is counted in the signals that its own process sends meanwhile.
+/// A leader proposes hibernation only to members that have its log. A follower whose leader is down wakes up within the shortest
+/// election timeout, which is counted in the signals that its own process sends meanwhile.
 /// </summary>
 internal sealed class HibernationEnds : Check
 {
@@ -24,18 +24,19 @@ internal sealed class HibernationEnds : Check
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)
     {
         _cluster = cluster;
-        var (before, after) = (change.Before, change.After);
-        if (!after.IsHibernating) _sleeps[change.Node].SignalsWithoutLeader = 0;
-        if (!after.IsHibernating || before.IsHibernating || after.Role != RaftRole.Leader) return;
+        if (!change.After.IsHibernating) _sleeps[change.Node].SignalsWithoutLeader = 0;
+    }
+
+    /// <inheritdoc/>
+    public override void OnRpcSent(ClusterView cluster, NodeView sender, NodeId receiver, RaftRpc rpc)
+    {
+        if (rpc is not AppendEntries { HibernationEpoch: not 0 }) return;
         Examine();
-        foreach (var member in cluster.MembersOf(change.Node).All)
-        {
-            var other = cluster[member.Node];
-            if (other.HasLostData || !other.State.IsRunning || other.Log.LastIndex >= after.LastIndex) continue;
-            throw Violated(
-                $"{change.Node}, leader of term {after.Term}, hibernates with entry {after.LastIndex}",
-                $"the log of {other} ends at {other.Log.LastIndex}");
-        }
+        var other = cluster[receiver];
+        if (other.HasLostData || !other.State.IsRunning || other.Log.LastIndex >= sender.State.CommitIndex) return;
+        throw Violated(
+            $"{sender}, leader of term {rpc.Term}, proposes to hibernate with entry {sender.State.CommitIndex}",
+            $"the log of {other} ends at {other.Log.LastIndex}");
     }
 
     /// <inheritdoc/>
