@@ -29,6 +29,9 @@ internal sealed partial class RaftNode
     /// <summary>Proposals that are not in the log yet.</summary>
     public int PendingProposals => _state.Current.PendingProposals();
 
+    /// <summary>Whether they wait until the batch before them is committed.</summary>
+    public bool AwaitsCommit => _state.Current.AwaitsCommit();
+
     /// <summary>Commands that the state machine has yet to decide.</summary>
     public int UndecidedCommands => _state.Current.UndecidedCommands();
 

@@ -32,6 +32,7 @@ internal sealed partial class RaftNode
             Leave = leaving => StepDown(leader, leaving),
             AppendBatch = () => AppendBatch(leader),
             PendingProposals = () => proposals.PendingProposals,
+            AwaitsCommit = () => state.Pace.Waits(CommitIndex),
             UndecidedCommands = () => leader.Decisions?.Undecided ?? 0,
             IsHibernating = () => state.IsHibernating,
             OutgoingSnapshot = () => leader.Snapshots.Outgoing?.Snapshot,
@@ -85,12 +86,15 @@ internal sealed partial class RaftNode
     /// </summary>
     private void AppendBatch(Leadership leader)
     {
+        if (leader.State.Pace.Waits(CommitIndex)) return;
         var room = (long)DurableJournal.MaxAppendsPerWrite * _settings.MaxAppendBytes;
         while (room > 0 && leader.Proposals.PendingProposals > 0 && !IsTransferring)
         {
             var batch = leader.Proposals.DrainBatch(_log.LastIndex, Now);
             leader.Replicator.Append(batch);
             room -= batch.EncodedBytes;
+            if (leader.Proposals.PendingProposals == 0 && leader.State.HasNearQuorum(CommitIndex))
+                leader.State.Pace.OnAppended(batch);
         }
     }
 
@@ -135,6 +139,7 @@ internal sealed partial class RaftNode
         progress.OnAccepted(reply.MatchIndex, leader.State.Rounds.Newest);
         if (transfer is not null && progress.Transfer is null) _context.Telemetry.SnapshotEnds("send", transfer.Began);
         leader.State.Telemetry.Accepted(reply);
+        leader.State.Pace.OnAnswer(progress, reply.Round, Now);
         _machine.Integrity.Comparison.OnAnswer(reply.From, reply.Report);
         (progress.Preference, progress.ReadsMembers) = (reply.Preference, reply.ReadsMembers);
         leader.Decisions?.OnAccepted(reply);

@@ -51,6 +51,8 @@ internal sealed class LeaderState
     /// <summary>The same rounds, confirmed only by followers that keep the leader for as long as the lease assumes.</summary>
     public HeartbeatRounds Lease { get; }
 
+    public BatchPace Pace { get; } = new();
+
     /// <summary>The end of the newest lease that work of this process has.</summary>
     public TimeSpan LeasedUntil { get; set; } = TimeSpan.MinValue;
 
@@ -68,6 +70,7 @@ internal sealed class LeaderState
     {
         Rounds.Begin(now);
         Lease.Begin(now);
+        Pace.OnRound(Rounds.Newest, now);
     }
 
     /// <summary>The members have changed; the newest entry of the log counts, committed or not.</summary>
@@ -131,6 +134,10 @@ internal sealed class LeaderState
     /// <param name="ownDurableIndex">The last index on the leader's own disk.</param>
     public LogIndex MajorityMatch(LogIndex ownDurableIndex) =>
         new(ReachedByQuorum(ownDurableIndex.Value, static progress => progress.Match.Value));
+
+    /// <summary>Whether the leader and the near followers that have all committed entries are a quorum.</summary>
+    public bool HasNearQuorum(LogIndex commitIndex) =>
+        ReachedByQuorum(long.MaxValue, static progress => progress.IsNear ? progress.Match.Value : -1) >= commitIndex.Value;
 
     /// <summary>The newest heartbeat round that a quorum has answered; the leader itself answers every round.</summary>
     public long MajorityRound() => ReachedByQuorum(long.MaxValue, static progress => progress.Round);

@@ -22,6 +22,9 @@ internal sealed record RoleState(RaftRole Role)
     /// <summary>The number of proposals that are not in the log yet.</summary>
     public Func<int> PendingProposals { get; init; } = () => 0;
 
+    /// <summary>Whether they wait until the batch before them is committed.</summary>
+    public Func<bool> AwaitsCommit { get; init; } = () => false;
+
     /// <summary>The number of commands that the state machine has yet to decide.</summary>
     public Func<int> UndecidedCommands { get; init; } = () => 0;
 

@@ -27,6 +27,7 @@ namespace Raft.Simulation.Checks;
 /// <param name="IsHibernating">Whether it hibernates.</param>
 /// <param name="Members">The members that it uses.</param>
 /// <param name="UndecidedCommands">The commands that its state machine has yet to decide.</param>
+/// <param name="AwaitsCommit">Whether its next batch waits until the one before is committed.</param>
 internal sealed record NodeState(
     int Incarnation,
     bool IsRunning,
@@ -47,7 +48,8 @@ internal sealed record NodeState(
     bool IsTransferring = false,
     bool IsHibernating = false,
     ClusterConfiguration? Members = null,
-    int UndecidedCommands = 0)
+    int UndecidedCommands = 0,
+    bool AwaitsCommit = false)
 {
     /// <summary>The state of a node that has never run.</summary>
     public static readonly NodeState Initial = new(
@@ -86,7 +88,8 @@ internal sealed record NodeState(
             node.IsTransferring,
             node.IsHibernating,
             node.Members,
-            node.UndecidedCommands);
+            node.UndecidedCommands,
+            node.AwaitsCommit);
 
     /// <summary>
     /// Compares field by field, because most steps change nothing and need no object. A new field must be compared here, too:
@@ -109,6 +112,7 @@ internal sealed record NodeState(
         && StartIndex == node.Entries.Start.Index
         && PendingProposals == node.PendingProposals
         && UndecidedCommands == node.UndecidedCommands
+        && AwaitsCommit == node.AwaitsCommit
         && IsDeleting == node.IsDeleting
         && IsTransferring == node.IsTransferring
         && IsHibernating == node.IsHibernating
