@@ -123,6 +123,9 @@ internal static class RaftApi
             kestrel.Limits.MaxConcurrentConnections = ServerLimits.MaxConnections;
             Listeners.Add(kestrel, listener, options);
         });
+
+        // A socket's events already arrive on the thread pool. Kestrel would wake one more thread for the route, one to send.
+        builder.WebHost.UseSockets(sockets => sockets.UnsafePreferInlineScheduling = true);
         builder.Services.AddSingleton(ProgramLog.Factory);
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = StopTimeout);
         builder.Services.AddSingleton<IHostLifetime, CallersLifetime>();
