@@ -22,6 +22,7 @@ COPY src/Raft.Analyzers/Raft.Analyzers.csproj src/Raft.Analyzers/packages.lock.j
 COPY src/Raft.Actors.AspNetCore/Raft.Actors.AspNetCore.csproj src/Raft.Actors.AspNetCore/packages.lock.json src/Raft.Actors.AspNetCore/
 COPY src/Raft.Actors.Remote/Raft.Actors.Remote.csproj src/Raft.Actors.Remote/packages.lock.json src/Raft.Actors.Remote/
 COPY src/Raft.Actors.Sql/Raft.Actors.Sql.csproj src/Raft.Actors.Sql/packages.lock.json src/Raft.Actors.Sql/
+COPY src/Raft.Actors.Sql/buildTransitive src/Raft.Actors.Sql/buildTransitive
 COPY src/Raft.Actors.Sqlite/Raft.Actors.Sqlite.csproj src/Raft.Actors.Sqlite/packages.lock.json src/Raft.Actors.Sqlite/
 COPY src/Raft.Actors.Postgres/Raft.Actors.Postgres.csproj src/Raft.Actors.Postgres/packages.lock.json src/Raft.Actors.Postgres/
 COPY src/Raft.ReplicatedActors/Raft.ReplicatedActors.csproj src/Raft.ReplicatedActors/packages.lock.json src/Raft.ReplicatedActors/

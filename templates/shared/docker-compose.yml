@@ -1,4 +1,4 @@
-# dotnet publish Service -o publish && docker compose up -d --build
+# dotnet publish Service --os linux -o publish && docker compose up -d --build
 x-node: &node
   build: .
   restart: unless-stopped
