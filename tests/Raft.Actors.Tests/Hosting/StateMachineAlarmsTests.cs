@@ -34,7 +34,7 @@ public sealed class StateMachineAlarmsTests
 
         machine.GoOn();
         await command.WaitAsync(TestHost.Patience);
-        await Eventually.TrueAsync(() => SaysAsync(host, "live", HealthStatus.Healthy, ""));
+        Assert.True(await SaysAsync(host, "live", HealthStatus.Healthy, ""));
         await host.StopAsync();
     }
 
