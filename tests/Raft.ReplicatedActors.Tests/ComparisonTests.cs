@@ -14,24 +14,14 @@ namespace Raft.ReplicatedActors.Tests;
 /// <summary>A replica whose hash of results differs is taken out of service, so only real differences may count.</summary>
 public sealed class ComparisonTests
 {
+    /// <summary>The switch compares their states instead, and mends them.</summary>
     [Fact]
-    public void Replicas_agree_although_the_order_of_a_dictionary_depends_on_when_its_actor_was_loaded()
+    public void Replicas_whose_programs_answer_differently_before_the_switch_stay_in_service()
     {
-        ICommand[] commands = [new Put("a", 1), new Put("b", 2), new Take("a"), new Put("c", 3)];
+        var (old, mended) = (Apply<Basket>(new Take("b")), Apply<NewBasket>(new Take("b")));
 
-        var (active, loaded) = (Apply<Basket>(commands), Apply<Basket>(commands, maxActive: 0));
-
-        Assert.NotEqual(active.LastResult, loaded.LastResult);
-        Assert.Equal(active.Hash, loaded.Hash);
-    }
-
-    [Fact]
-    public void Replicas_agree_although_a_new_program_words_a_refusal_differently()
-    {
-        var (old, reworded) = (Apply<Basket>([new Take("a")]), Apply<NewBasket>([new Take("a")]));
-
-        Assert.NotEqual(old.LastResult, reworded.LastResult);
-        Assert.Equal(old.Hash, reworded.Hash);
+        Assert.NotEqual(old.Result, mended.Result);
+        Assert.Equal(old.Hash, mended.Hash);
     }
 
     [Theory]
@@ -48,33 +38,22 @@ public sealed class ComparisonTests
         Assert.Equal(isSame, HashOf(one) == HashOf(other));
     }
 
-    [Fact]
-    public void Replicas_differ_if_only_one_refuses_a_command() =>
-        Assert.NotEqual(Apply<Basket>([new Take("b")]).Hash, Apply<NewBasket>([new Take("b")]).Hash);
-
-    private static (ulong Hash, byte[] LastResult) Apply<TActor>(ICommand[] commands, int maxActive = 10)
+    private static (ulong Hash, byte[] Result) Apply<TActor>(ICommand message)
         where TActor : ReplicatedActor, new()
     {
         var catalog = new ReplicatedActorsOptions { Groups = 1 }.Add<TActor>().ToCatalog();
-        var machine = new ActorStateMachine(catalog, maxActive, new RecentCommands(max: 0, () => default), (e, _) => throw e);
+        var machine = new ActorStateMachine(catalog, 10, new RecentCommands(max: 0, () => default), (e, _) => throw e);
         var hashes = new ReplicaHashes(version: 1);
         var group = new GroupId("baskets");
         var calls = new CallGuard(new CallLimits(new NodeId("n1"), group, TimeSpan.Zero, "", []), null!, NoLogger.Instance);
         var state = new GroupState(machine, group, new ChangeLog(0), new StateMachineGuards(calls, hashes, TimeSpan.Zero));
-        var (index, result) = (LogIndex.Zero, Array.Empty<byte>());
-        foreach (var message in commands)
-        {
-            var command = catalog.NewCommand();
-            command.Call = catalog.KindOf(typeof(TActor)).CallOf(catalog.Codec, "ann", message);
-            var entry = new LogEntry(index = index.Next(), new Term(1), EntryKind.Command, command.ToByteArray());
-            result = Assert.IsType<CommandApplied>(state.Apply(entry)).Result.ToArray();
-        }
-
+        var (index, command) = (new LogIndex(1), catalog.NewCommand());
+        command.Call = catalog.KindOf(typeof(TActor)).CallOf(catalog.Codec, "ann", message);
+        var entry = new LogEntry(index, new Term(1), EntryKind.Command, command.ToByteArray());
+        var result = Assert.IsType<CommandApplied>(state.Apply(entry)).Result.ToArray();
         hashes.OnApplied(index);
         return (hashes.At(index)!.Results, result);
     }
-
-    internal sealed record Put(string Item, int Count) : ICommand<Contents>;
 
     internal sealed record Take(string Item) : ICommand;
 
@@ -85,12 +64,6 @@ public sealed class ComparisonTests
 
     internal sealed class Basket : ReplicatedActor<Contents>
     {
-        public Contents Handle(Put put)
-        {
-            State.Items[put.Item] = put.Count;
-            return State;
-        }
-
         public void Handle(Take take)
         {
             if (!State.Items.Remove(take.Item)) throw new ActorRefusedException("No such item.");

@@ -21,6 +21,8 @@ internal enum RequestKind
 /// <summary>A request from its submission to its completion. Only the client's actor changes it.</summary>
 internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> payload)
 {
+    private const int AgeBytes = 16;
+
     private readonly TaskCompletionSource<ClientReply> _reply =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -75,7 +77,7 @@ internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> paylo
     public bool NeedsSession => Kind == RequestKind.Command && Key is null && Session is null;
 
     public int EncodedBytes => Payload.Length + ClientSettings.RequestOverhead + (Origin()?.EncodedBytes ?? 0)
-        + (Trace is null ? 0 : TraceParent.EncodedBytes);
+        + (Trace is null ? 0 : TraceParent.EncodedBytes) + (WasSent ? AgeBytes : 0);
 
     /// <summary>Whether a node may have accepted an attempt, or may accept it later.</summary>
     public bool MayBeDone => _open > 0;
@@ -85,6 +87,12 @@ internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> paylo
 
     /// <summary>The number of attempts that were sent, whatever became of them.</summary>
     public int Attempts { get; private set; }
+
+    /// <summary>Whether this is a command, and the attempt that was just sent is not its first.</summary>
+    public bool WasSent => Kind == RequestKind.Command && Attempts > 1;
+
+    /// <summary>Returns when the timeout last began: with the request, or with news that a node works on it.</summary>
+    public TimeSpan NewsAt(ClientSettings settings) => Deadline - settings.RequestTimeout;
 
     /// <summary>Makes the node's spans children of a command's span.</summary>
     public void TraceFrom(Activity? span)

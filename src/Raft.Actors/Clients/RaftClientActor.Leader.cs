@@ -75,7 +75,7 @@ internal sealed partial class RaftClientActor
         {
             // A leader of a newer term has none of what waits at the one before.
             if (answer.Term > _leaderTerm) SendAllAgain();
-            if (_leader is null || answer.Term > _leaderTerm || Sender.Equals(_leader)) Follow(answer.Term);
+            if (_leader is null || answer.Term > _leaderTerm || Sender.Equals(_leader)) Follow(answer.Term, answer.LogTime);
         }
         else
         {
@@ -130,8 +130,9 @@ internal sealed partial class RaftClientActor
             + "address that leads there", Sender.Path.Address, other, own);
     }
 
-    private void Follow(Term term)
+    private void Follow(Term term, TimeSpan? logTime)
     {
+        _batches.LogTimeOffset = logTime - Now;
         if (_leader is null || term > _leaderTerm) _searchedAt = null;
         _leader = Sender;
         _leaderTerm = term;

@@ -15,6 +15,9 @@ internal sealed class RequestBatches(ClientSettings settings, OwnCluster cluster
     private readonly Batch _commands = new(null);
     private readonly Batch[] _queries = [.. Enum.GetValues<ReadConsistency>().Select(consistency => new Batch(consistency))];
 
+    /// <summary>How far the leader's log time is at least ahead of the client's clock; null if it has not said.</summary>
+    public TimeSpan? LogTimeOffset { get; set; }
+
     /// <summary>Adds a request; if its message is full, sends that one first.</summary>
     /// <param name="request">The request.</param>
     /// <param name="target">The receiver, the same for all requests of one kind and consistency.</param>
@@ -57,14 +60,19 @@ internal sealed class RequestBatches(ClientSettings settings, OwnCluster cluster
         return new Propose(proposals) { Cluster = cluster.Id };
     }
 
-    private static Proposal Proposal(ClientRequest request) => new(request.Id, request.Payload)
+    private Proposal Proposal(ClientRequest request) => new(request.Id, request.Payload)
     {
         Kind = request.Kind == RequestKind.OpenSession ? EntryKind.OpenSession : EntryKind.Command,
         Origin = request.Origin(),
         Trace = request.Trace,
         IsRepeated = request.Session is not null && request.IsRepeated,
-        WasSent = request.Kind == RequestKind.Command && request.Attempts > 1,
+        WasSent = request.WasSent,
+        AgeMilliseconds = request.WasSent ? AgeOf(request) : 0,
+        NewsAt = request.WasSent ? request.NewsAt(settings) + LogTimeOffset : null,
     };
+
+    private int AgeOf(ClientRequest request) =>
+        (int)Math.Min((request.SentAt!.Value - request.NewsAt(settings)).TotalMilliseconds, int.MaxValue);
 
     private sealed class Batch(ReadConsistency? consistency)
     {

@@ -11,12 +11,20 @@ namespace Raft.Actors.Deciding;
 /// <param name="Readers">Whether the other members can read decisions.</param>
 /// <param name="NonReaders">Those that are not known to.</param>
 internal sealed record BeginDeciding(
-    Term Term, ClusterId Cluster, TimeSpan LogTime, TimeSpan ElectedAt, DecisionReaders Readers, NodeId[] NonReaders);
+    Term Term, ClusterId Cluster, TimeSpan LogTime, TimeSpan ElectedAt, DecisionReaders Readers, NodeId[] NonReaders)
+{
+    /// <inheritdoc cref="IDecidingLeader.IsConfirmed"/>
+    public bool IsConfirmed { get; init; }
+}
 
 /// <summary>The leader knows more about the other members.</summary>
 /// <param name="Readers">Whether they can read decisions.</param>
 /// <param name="NonReaders">Those that are not known to.</param>
-internal sealed record ReadersChanged(DecisionReaders Readers, NodeId[] NonReaders);
+internal sealed record ReadersChanged(DecisionReaders Readers, NodeId[] NonReaders)
+{
+    /// <inheritdoc cref="IDecidingLeader.IsConfirmed"/>
+    public bool IsConfirmed { get; init; }
+}
 
 /// <summary>The leader has stepped down, and has answered the clients of all commands that are not in its log.</summary>
 internal sealed record EndDeciding

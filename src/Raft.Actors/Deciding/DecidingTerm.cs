@@ -50,13 +50,16 @@ internal sealed class DecidingTerm(
     /// <inheritdoc/>
     public IReadOnlyList<NodeId> NonReaders { get; private set; } = begin.NonReaders;
 
+    /// <inheritdoc/>
+    public bool IsConfirmed { get; private set; } = begin.IsConfirmed;
+
     /// <summary>Whether the state machine works on commands.</summary>
     public bool IsWorking => _undecided.Count > 0;
 
     public void OnReaders(ReadersChanged changed)
     {
-        var isNews = Readers != changed.Readers;
-        (Readers, NonReaders) = (changed.Readers, changed.NonReaders);
+        var isNews = Readers != changed.Readers || IsConfirmed != changed.IsConfirmed;
+        (Readers, NonReaders, IsConfirmed) = (changed.Readers, changed.NonReaders, changed.IsConfirmed);
         if (_hasBegun && isNews) machine.OnReadersChanged();
     }
 

@@ -29,6 +29,9 @@ internal interface IDecidingLeader
     /// <summary>The members that can't, or have not said so in this term.</summary>
     IReadOnlyList<NodeId> NonReaders { get; }
 
+    /// <summary>Whether the replicas have compared their states in this term, and no majority has another one.</summary>
+    bool IsConfirmed { get; }
+
     /// <summary>Appends a command that has neither a client nor an origin.</summary>
     void Append(ReadOnlyMemory<byte> entry);
 }

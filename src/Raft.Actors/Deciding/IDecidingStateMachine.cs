@@ -26,7 +26,7 @@ internal interface IDecidingStateMachine : IStateMachine
     /// <summary>This node leads, and has applied everything up to the first entry of its term.</summary>
     void BeginTerm(IDecidingLeader leader);
 
-    /// <summary><see cref="IDecidingLeader.Readers"/> has changed.</summary>
+    /// <summary><see cref="IDecidingLeader.Readers"/> or <see cref="IDecidingLeader.IsConfirmed"/> has changed.</summary>
     void OnReadersChanged();
 
     /// <summary>

@@ -2,7 +2,7 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Deciding;
 
-/// <summary>A command that a leader has admitted. Exactly one of the four methods is called, at once or later.</summary>
+/// <summary>A command that a leader has admitted. Exactly one of the five methods is called, at once or later.</summary>
 internal interface IUndecidedCommand
 {
     /// <summary>The client's bytes.</summary>
@@ -16,6 +16,9 @@ internal interface IUndecidedCommand
 
     /// <summary>Whether the client says that a node may have begun to decide an earlier attempt.</summary>
     bool IsRepeated { get; }
+
+    /// <summary>If so: how long ago the client got the command, or last heard that a node works on it.</summary>
+    TimeSpan Age { get; }
 
     /// <summary>The span of the client's request; null if it is not traced.</summary>
     TraceParent? Trace { get; }
@@ -33,4 +36,8 @@ internal interface IUndecidedCommand
     /// <summary>The command has no effect, and the client gives up.</summary>
     /// <param name="why">What to change, as a sentence.</param>
     void Refuse(string why);
+
+    /// <summary>This attempt has no effect, an earlier one may have had some, and the client gives up.</summary>
+    /// <param name="why">The reason, as a sentence.</param>
+    void GiveUp(string why);
 }

@@ -36,6 +36,10 @@ internal sealed class UndecidedCommand(DecidingTerm term, AdmittedCommand admitt
     /// <inheritdoc/>
     public bool IsRepeated => admitted.Proposal.IsRepeated || admitted.Proposal.WasSent;
 
+    /// <summary>The client's own count omits the time on the wire, and its log time may be that of an earlier term.</summary>
+    public TimeSpan Age => TimeSpan.FromTicks(Math.Max(
+        admitted.Proposal.AgeMilliseconds * TimeSpan.TicksPerMillisecond, (term.LogTime - admitted.Proposal.NewsAt)?.Ticks ?? 0));
+
     /// <inheritdoc/>
     public TraceParent? Trace => admitted.Proposal.Trace;
 
@@ -51,4 +55,7 @@ internal sealed class UndecidedCommand(DecidingTerm term, AdmittedCommand admitt
 
     /// <inheritdoc/>
     public void Refuse(string why) => term.Decline(this, new RequestRefused(RequestId: 0, why));
+
+    /// <inheritdoc/>
+    public void GiveUp(string why) => term.Decline(this, new OutcomeUnknown(RequestId: 0, why) { IsFinal = true });
 }

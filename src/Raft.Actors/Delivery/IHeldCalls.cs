@@ -14,6 +14,13 @@ internal interface IHeldCalls
     /// <returns>What is unfinished, or has come since the freeze, as a clause; null for nothing.</returns>
     string? Hold(bool freezes);
 
+    /// <summary>
+    /// Has the log say, once in a term, that a command which can call is not run again if it is this old now. A backup may have
+    /// only a part of its work, so it must not succeed later.
+    /// </summary>
+    /// <returns>Whether that is applied; until then the caller asks again.</returns>
+    bool Fence(TimeSpan age);
+
     /// <summary>The last hold has ended, if there was one.</summary>
     void Open();
 }

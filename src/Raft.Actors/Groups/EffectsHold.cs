@@ -43,7 +43,7 @@ internal sealed class EffectsHold(IReadOnlyList<IHeldGroup> groups, string holde
     /// <param name="drainTime">How long the commands that have begun to call may take.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>Whether the snapshots can follow.</returns>
-    /// <exception cref="RaftGroupException">A group has no leader, or it does not answer.</exception>
+    /// <exception cref="RaftGroupException">A group has no leader, or it does not answer, or refuses.</exception>
     public async Task<bool> BeginAsync(TimeSpan drainTime, CancellationToken cancellationToken)
     {
         _led = await Task.WhenAll(groups.Select(async group =>
@@ -121,8 +121,10 @@ internal sealed class EffectsHold(IReadOnlyList<IHeldGroup> groups, string holde
         foreach (var (group, answer) in groups.Zip(answers))
         {
             var why = group.HasCalls && !answer.CoversCalls ? "the process of its leader is starting" : answer.Obstacle;
-            if (why.Length > 0)
-                Obstacle ??= $"Group {group.Id}: {why}, so a backup could have only a part of a call between actors.";
+            if (why.Length == 0) continue;
+            var obstacle = $"Group {group.Id}: {why}, so a backup could have only a part of a call between actors.";
+            if (answer.WaitMilliseconds == EffectsHeld.ForEver) throw new SnapshotRefusedException(obstacle);
+            Obstacle ??= obstacle;
         }
 
         return answers.All(answer => answer.WasHeld);

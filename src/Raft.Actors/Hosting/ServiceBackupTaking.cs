@@ -45,7 +45,8 @@ internal sealed class ServiceBackupTaking(RaftGroups groups, NodeId? node, bool 
 
         var why = _calls.Obstacle
             ?? $"Leaders or groups changed during each of {MaxAttempts} attempts, so the snapshots do not fit together.";
-        throw new SnapshotRefusedException($"{why} Try again.");
+        var when = _calls.Wait > TimeSpan.Zero ? $" in {(long)Math.Ceiling(_calls.Wait.TotalSeconds)} s" : "";
+        throw new SnapshotRefusedException($"{why} Try again{when}.");
     }
 
     private async Task<RaftServiceBackup?> TryAsync(TimeSpan drainTime, CancellationToken cancellationToken)

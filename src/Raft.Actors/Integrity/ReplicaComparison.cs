@@ -31,6 +31,12 @@ internal sealed class ReplicaComparison(NodeId self, ReplicaHashes hashes, ILogg
     /// <summary>Whether this node's replica differs from that of a majority.</summary>
     public bool HasDiverged { get; private set; }
 
+    /// <summary>The newest index at which this node, as a leader, has found that no majority outvotes its state.</summary>
+    public LogIndex ConfirmedAt { get; private set; }
+
+    /// <summary>Whether this node leads, and a majority has another state, whatever their comparison versions are.</summary>
+    public bool IsStateOutvoted { get; private set; }
+
     /// <summary>The members that differ, for any thread.</summary>
     public IReadOnlyList<Difference> Differences => _differences;
 
@@ -67,6 +73,7 @@ internal sealed class ReplicaComparison(NodeId self, ReplicaHashes hashes, ILogg
         // What it has collected as a leader is outdated when it leads again.
         if (_round.Index > LogIndex.Zero) _round = new Comparison(LogIndex.Zero, [], LogIndex.Zero);
         _reports.Clear();
+        IsStateOutvoted = false;
         if (comparison.Reports.Count > 0) Judge(comparison.Reports, comparison.AgreedAt, members);
         return Report(comparison.Index);
     }
@@ -79,11 +86,24 @@ internal sealed class ReplicaComparison(NodeId self, ReplicaHashes hashes, ILogg
         ReplicaReport[] reports = [.. _reports];
         _reports.Clear();
         _heartbeats = 0;
+        JudgeOwnState(reports, members);
         var isUnanimous = Array.TrueForAll(reports, report => report.Fingerprint == reports[0].Fingerprint);
         var isCalm = isUnanimous && Alarm is null && !Array.Exists(reports, report => report.HasAlarm);
         if (!isCalm) Judge(reports, _round.AgreedAt, members);
         var agreedAt = isUnanimous && reports.Length >= members.All.Count ? _round.Index : _round.AgreedAt;
         return new Comparison(_round.Index, isCalm ? [] : reports, agreedAt);
+    }
+
+    /// <summary>Without a majority for one hash, all voters must have reported: a silent one could complete one.</summary>
+    private void JudgeOwnState(ReplicaReport[] reports, ClusterConfiguration members)
+    {
+        if (reports is not [{ Fingerprint: var own } first, ..] || first.Node != self || own.StateIndex <= ConfirmedAt) return;
+        var hashed = reports.Where(report => report.Fingerprint.StateIndex == own.StateIndex).ToArray();
+        var majority = hashed.GroupBy(report => report.Fingerprint.State, report => report.Node)
+            .FirstOrDefault(party => Verdicts.IsMajority(party, members));
+        if (majority is null && members.VoterIds.Except(hashed.Select(report => report.Node)).Any()) return;
+        IsStateOutvoted = majority is not null && majority.Key != own.State;
+        if (!IsStateOutvoted) ConfirmedAt = own.StateIndex;
     }
 
     private void Judge(IReadOnlyList<ReplicaReport> all, LogIndex agreedAt, ClusterConfiguration members)

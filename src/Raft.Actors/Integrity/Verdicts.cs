@@ -97,7 +97,7 @@ internal sealed class Verdicts
     private static bool IsReplaced(Difference known, IReadOnlyList<ReplicaReport> reports) =>
         known.Aspect == Aspect.State && reports.Any(r => r.Node == known.Node && r.Fingerprint.StateIndex < known.Index);
 
-    private static bool IsMajority(IEnumerable<NodeId> party, ClusterConfiguration members) =>
+    public static bool IsMajority(IEnumerable<NodeId> party, ClusterConfiguration members) =>
         members.VoterIds.Intersect(party).Count() >= Majority.Of(members.VoterIds.Length)
         && (!members.IsJoint || members.OutgoingIds.Intersect(party).Count() >= Majority.Of(members.OutgoingIds.Length));
 

@@ -45,6 +45,7 @@ internal sealed class Leadership
         Lease = new LeaderLease(node, state, leader, Transfer);
         Reads = new LeaderReads(node, state, leader, Replicator, machine, handlers.Queries, Lease);
         Decisions = machine.Decides ? new LeaderDecisions(node, state.Cluster, leader, proposals, machine, transfer) : null;
+        handlers.Announcer.Clock = machine.Decides ? leader.Clock : null;
         Intake = new ProposalIntake(node, state, leader, proposals, machine, Reads, transfer, Decisions);
         Changes = new MemberChanges(node, state, leader, Replicator, Transfer, handlers.Inspector);
     }
@@ -141,6 +142,7 @@ internal sealed class Leadership
         Replicator.StopHeartbeatTimer();
         Effects.OnSteppedDown();
         Decisions?.OnSteppedDown(leaving);
+        _handlers.Announcer.Clock = null;
         Proposals.AnswerAll(_node.Parent, leaving, Reads.Waiting);
         Changes.OnSteppedDown();
         if (leaving == Leaving.Node) _node.Peers.Signals.BeginEpoch();

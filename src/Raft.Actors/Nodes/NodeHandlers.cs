@@ -41,7 +41,7 @@ internal sealed class NodeHandlers
         var (node, state, journal, send, election, machine, shared) = parts;
         Announcer = new RoleAnnouncer(node, state, events);
         Signed = node.Settings.Keys is { } keys ? new SignedLog(node, state, keys) : null;
-        Transfer = new LeadershipTransfer(node.Settings, () => machine.Integrity.IsUnfit);
+        Transfer = new LeadershipTransfer(node.Settings, () => machine.IsUnfit);
         TransferHandler = new TransferHandler(node, state, Transfer);
         Readmission = new NodeReadmission(node, state, journal, send, roles);
         Reader = new LogReader(node, state.Log, journal, Signed);

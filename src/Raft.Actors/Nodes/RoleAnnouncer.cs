@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Protocol;
+using Raft.Actors.Replication;
 using Raft.Actors.Runtime;
 using Raft.Actors.State;
 
@@ -17,6 +18,9 @@ internal sealed class RoleAnnouncer(NodeContext node, IRaftState state, EventStr
 
     private readonly HashSet<IActorRef> _clients = [];
     private RoleChanged? _announced;
+
+    /// <summary>The log time while the node leads a state machine that decides; otherwise null.</summary>
+    public LogClock? Clock { get; set; }
 
     /// <summary>Announces what has changed since the last time, if anything has.</summary>
     public void Publish()
@@ -39,8 +43,12 @@ internal sealed class RoleAnnouncer(NodeContext node, IRaftState state, EventStr
         node.Answer(WhoLeads());
     }
 
-    private LeaderIs WhoLeads() =>
-        new(state.Leader == node.Id, LeaderPath(), state.Term) { Cluster = state.Cluster, Voters = state.Members.Voters.Length };
+    private LeaderIs WhoLeads() => new(state.Leader == node.Id, LeaderPath(), state.Term)
+    {
+        Cluster = state.Cluster,
+        Voters = state.Members.Voters.Length,
+        LogTime = Clock?.At(node.Now),
+    };
 
     private string? LeaderPath() =>
         state.Leader is { } leader && leader != node.Id && node.Peers[leader] is var peer && !peer.IsNobody()

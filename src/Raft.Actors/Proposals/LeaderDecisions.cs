@@ -26,6 +26,7 @@ internal sealed class LeaderDecisions
     private DecisionReaders _readers;
     private NodeId[] _nonReaders;
     private long _tickets;
+    private bool _isConfirmed;
     private bool _hasEnded;
 
     public LeaderDecisions(
@@ -34,9 +35,12 @@ internal sealed class LeaderDecisions
     {
         (_node, _leader, _queue, _machine, _transfer) = (node, leader, queue, machine, transfer);
         queue.Decide = OnAdmitted;
-        (_readers, _nonReaders) = (Readers(), NonReaders());
+        (_readers, _nonReaders, _isConfirmed) = (Readers(), NonReaders(), leader.Followers.Count == 0);
         var now = node.Now;
-        machine.TellDecider(new BeginDeciding(leader.Term, cluster, leader.Clock.At(now), now, _readers, _nonReaders));
+        machine.TellDecider(new BeginDeciding(leader.Term, cluster, leader.Clock.At(now), now, _readers, _nonReaders)
+        {
+            IsConfirmed = _isConfirmed,
+        });
     }
 
     /// <summary>The number of commands that have neither a decision nor a reply yet.</summary>
@@ -51,12 +55,14 @@ internal sealed class LeaderDecisions
         CheckReaders();
     }
 
-    /// <summary>Tells the state machine if the members, or what they read, have changed.</summary>
+    /// <summary>Tells the state machine if the members or what they read have changed, or they have confirmed it.</summary>
     public void CheckReaders()
     {
         var (readers, nonReaders) = (Readers(), NonReaders());
-        if (readers != _readers || !nonReaders.SequenceEqual(_nonReaders))
-            _machine.TellDecider(new ReadersChanged(_readers = readers, _nonReaders = nonReaders));
+        var isConfirmed = _isConfirmed || _machine.Integrity.Comparison.ConfirmedAt >= _leader.FirstIndexOfTerm;
+        if (readers == _readers && nonReaders.SequenceEqual(_nonReaders) && isConfirmed == _isConfirmed) return;
+        (_readers, _nonReaders, _isConfirmed) = (readers, nonReaders, isConfirmed);
+        _machine.TellDecider(new ReadersChanged(readers, nonReaders) { IsConfirmed = isConfirmed });
     }
 
     /// <summary>A decision of an earlier term rests on a state that other leaders may have changed since.</summary>

@@ -19,6 +19,12 @@ internal sealed record Proposal(long RequestId, ReadOnlyMemory<byte> Command)
 
     /// <summary>Whether the command was sent before. A leader that has rejected it may have begun to decide it.</summary>
     public bool WasSent { get; init; }
+
+    /// <summary>If so: how long ago the client got the command, or last heard that a node works on it.</summary>
+    public int AgeMilliseconds { get; init; }
+
+    /// <summary>That moment in log time, which no delay of this message shifts; null if the leader has named none.</summary>
+    public TimeSpan? NewsAt { get; init; }
 }
 
 /// <summary>A client's query.</summary>
@@ -99,6 +105,9 @@ internal sealed record LeaderIs(bool IsSelf, string? Path, Term Term)
 
     /// <summary>The number of voting members of that cluster; 0 if <see cref="Cluster"/> is null.</summary>
     public int Voters { get; init; }
+
+    /// <summary>The log time of a leader whose state machine decides; null for other nodes.</summary>
+    public TimeSpan? LogTime { get; init; }
 }
 
 /// <summary>Answers to requests of one client.</summary>

@@ -16,6 +16,9 @@ internal sealed record HoldEffects(string Holder, long Milliseconds)
 /// <param name="WasHeld">Whether the hold has lasted since the holder's previous request.</param>
 internal sealed record EffectsHeld(bool WasHeld)
 {
+    /// <summary>The <see cref="WaitMilliseconds"/> of an obstacle that only an operator can remove.</summary>
+    public const long ForEver = -1;
+
     /// <summary>Whether the hold covers calls to other groups. A process that is starting does not know of them yet.</summary>
     public bool CoversCalls { get; init; }
 

@@ -31,8 +31,10 @@ internal static partial class RaftCodec
             OpensSession = m.Kind == EntryKind.OpenSession,
             IsRepeated = m.IsRepeated,
             WasSent = m.WasSent,
+            AgeMilliseconds = m.AgeMilliseconds,
         };
         if (m.Trace is { } trace) proto.TraceParent = trace.Value;
+        if (m.NewsAt is { } news) proto.NewsAt = (long)news.TotalMilliseconds;
         switch (m.Origin)
         {
             case SessionCommand origin:
@@ -56,6 +58,8 @@ internal static partial class RaftCodec
         Trace = p.HasTraceParent ? new TraceParent(p.TraceParent) : null,
         IsRepeated = p.IsRepeated,
         WasSent = p.WasSent,
+        AgeMilliseconds = p.AgeMilliseconds,
+        NewsAt = LogTimeOf(p.HasNewsAt, p.NewsAt),
     };
 
     private static ClientQueryMessage ToProto(ClientQuery m)
@@ -157,6 +161,7 @@ internal static partial class RaftCodec
     {
         var proto = new LeaderIsMessage { IsSelf = m.IsSelf, Term = m.Term.Value, Voters = m.Voters };
         if (m.Path is { } path) proto.Path = path;
+        if (m.LogTime is { } time) proto.LogTime = (long)time.TotalMilliseconds;
         if (m.Cluster is { } cluster) proto.Cluster = cluster.Value;
         return proto;
     }
@@ -165,7 +170,12 @@ internal static partial class RaftCodec
     {
         Cluster = ClusterOf(p.HasCluster, p.Cluster),
         Voters = p.Voters,
+        LogTime = LogTimeOf(p.HasLogTime, p.LogTime),
     };
+
+    /// <summary>The limit leaves room to calculate with any number that arrives.</summary>
+    private static TimeSpan? LogTimeOf(bool isKnown, long milliseconds) =>
+        isKnown ? TimeSpan.FromMilliseconds(Math.Clamp(milliseconds, -(1L << 47), 1L << 47)) : null;
 
     private static FindLeaderMessage ToProto(FindLeader m)
     {

@@ -128,8 +128,8 @@ public sealed class CommandContext(LogIndex index, Term term = default, TimeSpan
     /// <summary>The command's type or its name, for the same messages; null if the state machine does not tell it.</summary>
     internal object? CommandType { get; set; }
 
-    /// <summary>Whether the result is only a reason for people. Replicas don't compare it: a new program may reword it.</summary>
-    internal bool IsRefusal { get; set; }
+    /// <summary>Whether replicas don't compare the result, because another program may give another one.</summary>
+    internal bool MayDiffer { get; set; }
 
     /// <summary>
     /// Whether the entry is a decision that does not fit the state, and has changed nothing. The session table then records

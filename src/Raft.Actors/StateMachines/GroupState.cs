@@ -116,7 +116,7 @@ internal sealed class GroupState
             return default;
         }
 
-        _guards.Hashes.AddResult(entry.Index, context.IsRefusal ? [] : result.Span);
+        _guards.Hashes.AddResult(entry.Index, context.MayDiffer ? [] : result.Span);
         if (context.HasEffects) KeepEffects(context);
         return result;
     }

@@ -15,6 +15,7 @@ internal sealed class StateChecks(
 {
     private readonly TimeSpan _interval =
         machine is ICanonicalStateMachine or IPartlyCanonicalStateMachine ? guards.StateCheckInterval : TimeSpan.Zero;
+    private readonly IPartlyCanonicalStateMachine? _partly = machine as IPartlyCanonicalStateMachine;
     private StateCheck? _current;
 
     /// <summary>
@@ -27,12 +28,15 @@ internal sealed class StateChecks(
     public bool IsDue(TimeSpan before, LogEntry entry, LogEntry last) =>
         ReplicaHashes.Passes(before, entry.Time, _interval) && !ReplicaHashes.Passes(entry.Time, last.Time, _interval);
 
+    /// <summary>Whether the state machine wants its state hashed after the entry that it has just applied.</summary>
+    public bool IsWanted(LogIndex applied) => _partly?.ComparesAt == applied;
+
     public void Begin(LogIndex lastApplied)
     {
         End();
         Attempt(() =>
         {
-            var state = machine is IPartlyCanonicalStateMachine part ? part.CaptureCanonical() : WholeState.CaptureOf(machine);
+            var state = _partly is not null ? _partly.CaptureCanonical() : WholeState.CaptureOf(machine);
             if (state is not null) actor.Tell(_current = new StateCheck(lastApplied, state, partBytes));
         });
     }

@@ -89,6 +89,7 @@ internal sealed class StateMachineActor(
             var span = isAwaited ? telemetry.Span("raft.apply", ActivityKind.Internal, waiting.Current.Accepted.Parent) : null;
             var reply = Apply(entry, apply.HasDiverged);
             Spans.End(span);
+            if (_writing is null && _checks.IsWanted(_lastApplied)) _checks.Begin(_lastApplied);
             if (!isAwaited || reply is null) continue;
             replies.Add(waiting.Current.Client, reply with { RequestId = waiting.Current.RequestId });
             isWaiting = waiting.MoveNext();

@@ -1,5 +1,6 @@
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Activations;
@@ -33,8 +34,8 @@ internal sealed record ActorHost
     /// <summary>Learns of a collection in a field that a command has changed, as db5aba17 allowed; on any thread.</summary>
     public Action<string> OnUnstoredField { get; init; } = _ => { };
 
-    /// <summary>Learns of an actor that this node had stored differently than the leader until it was aligned.</summary>
-    public Action<string> OnDiffered { get; init; } = _ => { };
+    /// <summary>Gets this node's copies of actors that the leader's have replaced, before any snapshot lacks them.</summary>
+    public Action<IReadOnlyList<(string Key, ActorRecord Record)>> OnReplaced { get; init; } = _ => { };
 
     /// <summary>Returns what sends the calls of handlers. It is called for each, from any thread.</summary>
     public Func<IActorCalls> Calls { get; init; } = () => throw new ActorDefinitionException("No other actors are hosted here.");

@@ -27,6 +27,9 @@ internal sealed class ActorStateMachine
     private readonly ReplayedCalls _replayed;
     private bool _restoresOverOldState;
 
+    /// <summary>While a snapshot is restored: this replica's own copies that it replaces.</summary>
+    private List<(string Key, ActorRecord Record)>? _doubtful;
+
     /// <summary>Null unless a node runs the state machine.</summary>
     private (Workplace Place, Queries Queries, EventPolls Polls)? _node;
 
@@ -44,7 +47,7 @@ internal sealed class ActorStateMachine
         (_catalog, _maxActive, _onFailure, _host) = (catalog, maxActive, onFailure, host ?? new ActorHost());
         var placement = new PlacementCheck(catalog, _host.Group) { RunElsewhere = check => _host.Runner.Resume(check) };
         _store = new ActorStore(catalog, recent) { Placement = placement };
-        _applier = new DecisionApplier(_store, catalog, _host.OnDiffered);
+        _applier = new DecisionApplier(_store, catalog, _host.OnReplaced);
         _replayed = new ReplayedCalls(_store, catalog, maxActive, _host.Services, onFailure)
         {
             OnWouldFail = _host.OnWouldFail,
@@ -74,6 +77,9 @@ internal sealed class ActorStateMachine
     public IEnumerable<(string Key, ActorRecord Record)> Actors => _store.Actors.All;
 
     /// <inheritdoc/>
+    public LogIndex ComparesAt { get; private set; }
+
+    /// <inheritdoc/>
     public bool WantsSnapshot { get; set; }
 
     /// <inheritdoc/>
@@ -81,6 +87,8 @@ internal sealed class ActorStateMachine
 
     /// <summary>A decision runs no handler, and without it all later ones of its actor would be void.</summary>
     public bool CanSkip => !_store.IsSwitched;
+
+    private bool IsCompared => ComparesAt > LogIndex.Zero && ComparesAt == LastApplied;
 
     /// <summary>A handler must declare that it frees space: once it has called others, it is too late to refuse.</summary>
     public bool NeedsSpace(ReadOnlyMemory<byte> command) => Entries.ParseCommand(command)?.Call is { Released.Count: 0 } call
@@ -93,13 +101,19 @@ internal sealed class ActorStateMachine
         var parsed = Entries.ParseCommand(command);
         if (_store.IsSwitched && parsed?.Decision is { } decision)
         {
+            var wasUnaligned = _store.Unaligned is not null;
             var isApplied = _applier.Apply(context, decision, out var answer);
             OnSettled(decision, isApplied);
+
+            // The end of the alignment ends the alarm about replicas that differed.
+            if (wasUnaligned && _store.Unaligned is null) ComparesAt = context.Index;
             return answer;
         }
 
         var outcome = Apply(context, parsed, isSkipped: false);
-        context.IsRefusal = outcome.OutcomeCase != Outcome.OutcomeOneofCase.Result;
+
+        // The switch mends replicas whose handlers gave different results, but a sum of those would differ for good.
+        context.MayDiffer = !_store.IsSwitched || outcome.OutcomeCase != Outcome.OutcomeOneofCase.Result;
         _term?.Gate.OnApplied();
         return outcome.ToByteArray();
     }
@@ -148,7 +162,7 @@ internal sealed class ActorStateMachine
     public IStateCapture Capture() => _store.Capture();
 
     /// <inheritdoc/>
-    public IStateCapture? CaptureCanonical() => _store.IsSwitched ? _store.CaptureDecided() : null;
+    public IStateCapture? CaptureCanonical() => _store.IsSwitched || IsCompared ? _store.Capture() : null;
 
     /// <inheritdoc/>
     /// <exception cref="FormatException">The bytes are no snapshot of actors.</exception>
@@ -157,7 +171,9 @@ internal sealed class ActorStateMachine
         if (isFirst) _replayed.Clear();
         if (isFirst) _node?.Polls.Release();
         if (isFirst) _restoresOverOldState = _store.Version > 0 && !_store.IsSwitched;
+        if (isFirst) _doubtful ??= Alignment.Doubtful(_store);
         _store.RestoreNext(ref snapshot, isFirst, isLast);
+        if (isLast) ReportReplaced();
 
         // The node that is upgraded last often gets the switch within the leader's snapshot.
         if (isLast && _restoresOverOldState && _store.IsSwitched) _host.OnSwitched();
@@ -186,13 +202,20 @@ internal sealed class ActorStateMachine
     public void BeginTerm(IDecidingLeader leader)
     {
         var decider = new Decider(_node!.Value.Place, _store, leader, _maxActive);
-        _term = (decider, new CommandGate(_store, leader, decider), new Aligner(_store, leader, decider));
-        _term.Value.Aligner.Review();
+        var gate = new CommandGate(_store, leader, decider);
+        _term = (decider, gate, new Aligner(_store, leader, decider));
+        _host.Hold.OnTermBegun(
+            mayHavePredecessor: _store.IsSwitched && _catalog.Kinds.Any(kind => kind.Handlers.Any(CallHold.CanCall)),
+            age => decider.Place.Turns.Post(() => gate.Fence(age)));
         OnReadersChanged();
     }
 
     /// <inheritdoc/>
-    public void OnReadersChanged() => _term?.Gate.Review();
+    public void OnReadersChanged()
+    {
+        _term?.Aligner.Review();
+        _term?.Gate.OnReadersChanged();
+    }
 
     /// <inheritdoc/>
     public void EndTerm()
@@ -200,6 +223,7 @@ internal sealed class ActorStateMachine
         _term?.Decider.End();
         _term?.Gate.End();
         _term?.Aligner.End();
+        if (_term is not null) _host.Hold.OnTermEnded();
         _term = null;
     }
 
@@ -210,6 +234,14 @@ internal sealed class ActorStateMachine
     public void OnNotApplied(ReadOnlyMemory<byte> decision)
     {
         if (Entries.ParseCommand(decision)?.Decision is { } lost) OnSettled(lost, isApplied: false);
+    }
+
+    /// <summary>Nothing tells a copy that differed from one that is only outdated, so both are kept.</summary>
+    private void ReportReplaced()
+    {
+        var replaced = _doubtful?.FindAll(own => _store.Actors.Find(own.Key)?.Hash() != own.Record.Hash());
+        _doubtful = null;
+        if (replaced is { Count: > 0 }) _host.OnReplaced(replaced);
     }
 
     private void OnSettled(Decision decision, bool isApplied)
@@ -242,9 +274,14 @@ internal sealed class ActorStateMachine
                 _store.Attempts.OnEnded(command.Ended);
                 _term?.Decider.Admission.OnNews(command.Ended);
                 break;
+            case ActorCommand.CommandOneofCase.Fence when _store.IsSwitched:
+                _store.Calls.OnFence(command.Fence);
+                if (_term?.Decider.Term == context.Term) _host.Hold.OnFenced();
+                break;
             case ActorCommand.CommandOneofCase.RaiseVersion:
                 _store.Begin(_store.Groups, Math.Max(_store.Version, command.Version));
                 break;
+            case ActorCommand.CommandOneofCase.Compare: ComparesAt = context.Index; break;
             case ActorCommand.CommandOneofCase.Start: break;
             default: return Outcomes.Refused("The command is empty, or of a newer version.");
         }

@@ -19,10 +19,10 @@ internal sealed class Aligner(ActorStore store, IDecidingLeader leader, Decider 
     /// <summary>The first key of the newest range that was appended.</summary>
     private string? _appended;
 
-    /// <summary>Begins if there is anything to do.</summary>
+    /// <summary>Begins if there is anything to do, and no majority outvotes the leader's copy.</summary>
     public void Review()
     {
-        if (store.Unaligned is not null) _timer ??= decider.Place.Turns.Schedule(Interval, AppendNext);
+        if (store.Unaligned is not null && leader.IsConfirmed) _timer ??= decider.Place.Turns.Schedule(Interval, AppendNext);
     }
 
     /// <summary>The term is over.</summary>
@@ -33,8 +33,8 @@ internal sealed class Aligner(ActorStore store, IDecidingLeader leader, Decider 
         _timer = null;
         if (store.Unaligned is { } first && first != _appended && Alignment.Next(store, decider.Deleting()) is { } next)
         {
-            (next.Term, next.Number, _appended) = (leader.Term.Value, decider.NextNumber(), first);
-            new DecisionWriter(store, leader).Append(next, command: null);
+            _appended = first;
+            decider.Append(next);
         }
 
         Review();

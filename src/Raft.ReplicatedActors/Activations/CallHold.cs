@@ -23,6 +23,8 @@ internal sealed class CallHold : IHeldCalls
     private HandlerJob? _late;
     private bool _hasTerm;
     private volatile bool _mayHavePredecessor;
+    private volatile bool _isFenced;
+    private volatile Action<TimeSpan>? _fence;
 
     public bool IsOn => Volatile.Read(ref _opened) is not null;
 
@@ -42,10 +44,14 @@ internal sealed class CallHold : IHeldCalls
         handler is { IsCommand: true, IsAsynchronous: true, IsTransaction: false };
 
     /// <param name="mayHavePredecessor">Whether handlers may have called under an earlier leader.</param>
-    public void OnTermBegun(bool mayHavePredecessor)
+    /// <param name="fence">Asks the leader of this term for the entry of <see cref="Fence"/>, from any thread.</param>
+    public void OnTermBegun(bool mayHavePredecessor, Action<TimeSpan> fence)
     {
-        lock (_lock) (_hasTerm, _mayHavePredecessor) = (true, mayHavePredecessor);
+        lock (_lock) (_hasTerm, _mayHavePredecessor, _fence) = (true, mayHavePredecessor, fence);
     }
+
+    /// <summary>That entry is applied.</summary>
+    public void OnFenced() => _isFenced = true;
 
     /// <summary>A command is queued. If its actor's handler waits for the hold, that one must now go on.</summary>
     public void OnQueued(HandlerJob job)
@@ -89,7 +95,7 @@ internal sealed class CallHold : IHeldCalls
         lock (_lock)
         {
             _unfinished.Clear();
-            (_hasTerm, _mayHavePredecessor) = (false, false);
+            (_hasTerm, _mayHavePredecessor, _isFenced, _fence) = (false, false, false, null);
         }
     }
 
@@ -104,6 +110,13 @@ internal sealed class CallHold : IHeldCalls
             _isFrozen |= freezes;
             return null;
         }
+    }
+
+    public bool Fence(TimeSpan age)
+    {
+        if (_isFenced) return true;
+        _fence?.Invoke(age);
+        return false;
     }
 
     public void Open()

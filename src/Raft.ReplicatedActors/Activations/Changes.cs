@@ -63,8 +63,14 @@ internal static class Changes
                 + $"{limit}; it is unchanged. Spread the data over several actors.");
     }
 
-    private static ActorChange Begin(ActorJob job) =>
-        new() { Kind = job.Call.Kind, Name = job.Call.Name, Type = job.Call.Type, BaseRevision = job.Before?.Revision ?? 0 };
+    private static ActorChange Begin(ActorJob job) => new()
+    {
+        Kind = job.Call.Kind,
+        Name = job.Call.Name,
+        Type = job.Call.Type,
+        BaseRevision = job.Before?.Revision ?? 0,
+        BaseHash = job.Before is { Revision: 0 } unaligned ? unaligned.Hash() : 0,
+    };
 
     private static void Add(ActorJob job, ActorChange change, ActorAction action)
     {

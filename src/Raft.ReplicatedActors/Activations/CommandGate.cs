@@ -7,7 +7,8 @@ namespace Raft.ReplicatedActors.Activations;
 
 /// <summary>
 /// Sorts the commands that a leader gets: it passes them to the log until all members can read decisions, then appends the
-/// switch, and from there on has them decided. Used on the turn, for one term.
+/// switch, and from there on has them decided. A decision gives the leader's copy of an actor to all replicas, so while those may
+/// differ, they are compared first. Used on the turn, for one term.
 /// </summary>
 /// <param name="store">The group's state.</param>
 /// <param name="leader">The leader.</param>
@@ -17,44 +18,64 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
     /// <summary>The time that members have to answer a new leader before it says that it waits for them.</summary>
     public static readonly TimeSpan ReportDelay = TimeSpan.FromSeconds(5);
 
+    private static readonly TimeSpan MaxComparisonTime = TimeSpan.FromMinutes(5);
+
+    private const string TooLate = "The command was interrupted and is not run again, because a backup has begun since; the "
+        + "commands that its handler awaited may have taken effect.";
+
     /// <summary>The commands that wait for an entry of the gate. The leader's limit of pending proposals bounds them.</summary>
     private readonly Queue<IUndecidedCommand> _held = new();
 
     /// <summary>The version that the group has after that entry; null if none is under way.</summary>
     private int? _awaited;
     private bool _hasPassed;
+    private bool _hasFenced;
+    private bool _isOver;
     private IDisposable? _report;
+    private IDisposable? _comparison;
+    private TimeSpan _comparisonTime = TimeSpan.FromSeconds(1);
 
     /// <summary>The members that hold up the switch.</summary>
     public IReadOnlyList<string> WaitsFor =>
         store.IsSwitched ? [] : [.. leader.NonReaders.Select(node => node.Value).Order(StringComparer.Ordinal)];
 
+    private bool AwaitsComparison => store.Unaligned is not null && !leader.IsConfirmed;
+
     public void Admit(IUndecidedCommand command)
     {
         if (Entries.ParseCommand(command.Command) is not { Groups: > 0, Version: > 0, Switch: null, Attempt: null } parsed
-            || parsed.CommandCase is ActorCommand.CommandOneofCase.Decision or ActorCommand.CommandOneofCase.Part)
+            || parsed.CommandCase is ActorCommand.CommandOneofCase.Decision or ActorCommand.CommandOneofCase.Part
+                or ActorCommand.CommandOneofCase.Fence or ActorCommand.CommandOneofCase.Compare)
         {
             command.Refuse("The command is not one of actors.");
             return;
         }
 
         Review(parsed);
-        if (_awaited is not null) _held.Enqueue(command);
+        if (_awaited is not null || AwaitsComparison) _held.Enqueue(command);
         else if (!store.IsSwitched) AdmitBeforeSwitch(command, parsed.Call);
         else if (parsed.Call is not { Released.Count: 0 } call || parsed.Groups != store.Groups) command.Pass();
         else if (call.Version > store.Version) RaiseVersionFor(command, call.Version);
+        else if (command.IsRepeated && IsFenced(command, call)) command.GiveUp(TooLate);
         else if (IsPlacedHere(command, call) && (IsFull(call) || decider.Submit(call, command) is null)) command.Overload();
     }
 
-    /// <summary>Appends the switch if its time has come.</summary>
+    /// <summary>Appends a comparison or the switch if its time has come.</summary>
     /// <param name="first">A command from which a new group gets its options; null if there is none.</param>
     public void Review(ActorCommand? first = null)
     {
+        if (AwaitsComparison) Compare();
         if (store.IsSwitched || _awaited is not null) return;
         var isNew = store.Version == 0;
         if (!isNew && leader.Readers is not DecisionReaders.All) _report ??= decider.Place.Turns.Schedule(ReportDelay, Report);
         if (isNew && (first is null || _hasPassed || leader.Readers == DecisionReaders.SomeCannot)) return;
         if (!isNew && leader.Readers != DecisionReaders.All) return;
+        if (!isNew && !leader.IsConfirmed)
+        {
+            Compare();
+            return;
+        }
+
         _awaited = 1;
         leader.Append(new ActorCommand
         {
@@ -65,6 +86,13 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
         }.ToByteArray());
     }
 
+    /// <summary>The leader knows more about the other members.</summary>
+    public void OnReadersChanged()
+    {
+        Review();
+        if (_awaited is null) Open();
+    }
+
     /// <summary>An entry that is no decision was applied.</summary>
     public void OnApplied()
     {
@@ -72,8 +100,35 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
         else if (store.IsSwitched && store.Version >= _awaited) Open();
     }
 
+    /// <summary>Appends the entry of <see cref="CallHold.Fence"/>, but not while commands wait that have come in time.</summary>
+    public void Fence(TimeSpan age)
+    {
+        if (_hasFenced || _isOver || _held.Count > 0) return;
+        _hasFenced = true;
+        var time = (long)(leader.LogTime - age).TotalMilliseconds;
+        leader.Append(new ActorCommand { Groups = store.Groups, Version = store.Version, Fence = time }.ToByteArray());
+    }
+
     /// <summary>The term is over.</summary>
-    public void End() => _report?.Dispose();
+    public void End()
+    {
+        _isOver = true;
+        _report?.Dispose();
+        _comparison?.Dispose();
+    }
+
+    /// <summary>A snapshot or a restart ends a node's hashing, and so does the next comparison, so each waits longer.</summary>
+    private void Compare()
+    {
+        if (_comparison is not null) return;
+        leader.Append(new ActorCommand { Groups = store.Groups, Version = store.Version, Compare = new Empty() }.ToByteArray());
+        _comparison = decider.Place.Turns.Schedule(_comparisonTime, () =>
+        {
+            _comparison = null;
+            Review();
+        });
+        if (_comparisonTime < MaxComparisonTime) _comparisonTime *= 2;
+    }
 
     private void Report()
     {
@@ -112,6 +167,13 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
         _held.Enqueue(command);
         leader.Append(new ActorCommand { Groups = store.Groups, Version = version, RaiseVersion = new Empty() }.ToByteArray());
     }
+
+    /// <summary>A backup has a message or a reminder with its sender, and waits for the handler that makes a call.</summary>
+    private bool IsFenced(IUndecidedCommand command, Call call) =>
+        store.Calls.Fence > 0 && (leader.LogTime - command.Age).TotalMilliseconds < store.Calls.Fence
+        && call is { Source.Length: 0, Reminder.Length: 0, Chain.Count: 0 }
+        && decider.Place.Catalog.FindHandler(call, isCommand: true, store.Version) is (_, var handler)
+        && CallHold.CanCall(handler);
 
     private bool IsFull(Call call) => call.Caller is not null && store.Calls.IsFullFor(call, leader.LogTime);
 

@@ -40,7 +40,6 @@ internal sealed class Decider
         Date = store.DateAt(place.Turns.UtcNow).UtcTicks;
         _reminders = new ReminderClock(this, store.Actors);
         _reminders.Begin();
-        place.Host.Hold.OnTermBegun(store.IsSwitched && place.Catalog.Kinds.Any(kind => kind.Handlers.Any(CallHold.CanCall)));
     }
 
     public Workplace Place { get; }
@@ -62,6 +61,13 @@ internal sealed class Decider
     public bool IsUpgraded => _store.IsUpgraded;
 
     public long NextNumber() => ++_jobs;
+
+    /// <summary>Appends a decision that no handler has made.</summary>
+    public void Append(Decision decision)
+    {
+        (decision.Term, decision.Number) = (Term.Value, NextNumber());
+        _writer.Append(decision, command: null);
+    }
 
     /// <summary>Returns the keys of the actors whose deletion is appended but not applied.</summary>
     public HashSet<string> Deleting() =>
@@ -175,7 +181,6 @@ internal sealed class Decider
         }
 
         _activations.Clear();
-        Place.Host.Hold.OnTermEnded();
     }
 
     /// <summary>An asynchronous handler takes a commit at least, which is too slow for a longer queue.</summary>

@@ -40,8 +40,17 @@ internal static partial class ActorLog
     [LoggerMessage(7, LogLevel.Warning, "{Why} The command succeeds only because {Group} was upgraded from db5aba17.")]
     public static partial void UnstoredField(ILogger log, string why, string group);
 
-    [LoggerMessage(8, LogLevel.Warning, "This node had stored {Actor} differently than the leader, whose copy it has now.")]
-    public static partial void Differed(ILogger log, string actor);
+    [LoggerMessage(
+        8,
+        LogLevel.Warning,
+        "This node had stored {Actor} and {Others} more actors differently than the leader. Its copies are now in {Path}.")]
+    public static partial void Replaced(ILogger log, string actor, int others, string path);
+
+    [LoggerMessage(
+        9,
+        LogLevel.Error,
+        "This node had stored {Actor} differently than the leader, and could not keep its copy (hash {Hash:x16}): {Why}")]
+    public static partial void ReplacedAndLost(ILogger log, string actor, ulong hash, string why);
 
     [LoggerMessage(40, LogLevel.Warning, "This process can't use {Folder} to note a handler that ends it: {Why}")]
     public static partial void NoMarker(ILogger log, string folder, string why);

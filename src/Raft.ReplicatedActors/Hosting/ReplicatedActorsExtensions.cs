@@ -95,7 +95,8 @@ public static class ReplicatedActorsExtensions
             OnSwitchWaits = members => ActorLog.SwitchWaits(log, actors.Groups.ElementAt(group), members),
             OnWouldFail = ActorLog.OnceEach(why => ActorLog.WouldFail(log, actors.Groups.ElementAt(group), why)),
             OnUnstoredField = ActorLog.OnceEach(why => ActorLog.UnstoredField(log, why, actors.Groups.ElementAt(group))),
-            OnDiffered = ActorLog.OnceEach(actor => ActorLog.Differed(log, actor)),
+            OnReplaced = copies =>
+                ReplacedCopies.Keep(RaftGroups.Get(system).GetGroup(actors.Groups.ElementAt(group)).Settings, copies, log),
             Calls = () => HostedActors.Get(system).GetCalls(actors.Name),
             Hold = actors.Holds[group],
             Services = services,

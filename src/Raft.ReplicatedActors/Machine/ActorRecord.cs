@@ -1,3 +1,4 @@
+using System.IO.Hashing;
 using Google.Protobuf;
 using Raft.ReplicatedActors.Protocol;
 
@@ -14,6 +15,10 @@ internal readonly record struct ActorRecord(ReadOnlyMemory<byte> State, IReadOnl
     /// <summary>The reminders of an actor of revision 0, as the log has them. None of those has a date.</summary>
     public IEnumerable<KeptReminder> KeptReminders => (Reminders ?? [])
         .Select(one => new KeptReminder { Name = one.Name, Effect = ActorKey.Bytes(one.Effect), Due = one.StoredDue });
+
+    /// <summary>Returns a hash of the state and of which reminders there are.</summary>
+    public ulong Hash() => (Reminders ?? []).Aggregate(
+        XxHash3.HashToUInt64(State.Span), (sum, one) => sum + XxHash3.HashToUInt64(one.Effect.ToByteArray()));
 
     /// <summary>Returns the effect of a reminder; null if there is none.</summary>
     public Guid? EffectOf(string reminder)

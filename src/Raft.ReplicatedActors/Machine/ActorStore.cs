@@ -96,12 +96,6 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
 
     public IStateCapture Capture() => new ActorsCapture(Header(), Actors.Capture(Write), Events);
 
-    /// <summary>Captures what is equal on all replicas: actors that no decision has changed only once they are aligned.</summary>
-    public IStateCapture CaptureDecided() => Unaligned is null ? Capture() : new ActorsCapture(
-        Header(),
-        Actors.Capture(static (snapshot, key, record) => record.Revision == 0 ? key.Length : Write(snapshot, key, record)),
-        Events);
-
     /// <inheritdoc cref="ICapturingStateMachine.RestoreNext"/>
     /// <exception cref="FormatException">The bytes are no snapshot of actors.</exception>
     public void RestoreNext(ref ReadOnlySequence<byte> snapshot, bool isFirst, bool isLast)

@@ -15,6 +15,12 @@ internal static class Alignment
 
     private const int MaxBytes = 256 << 10;
 
+    /// <summary>Returns the actors that this replica may have differently than the others.</summary>
+    public static List<(string Key, ActorRecord Record)> Doubtful(ActorStore store) =>
+        (store.IsSwitched ? store.Unaligned : "") is { } first
+            ? [.. store.Actors.From(first).Where(one => one.Record.Revision == 0)]
+            : [];
+
     /// <summary>Writes down the next actors of the leader.</summary>
     /// <param name="store">The leader's state, which has unaligned actors.</param>
     /// <param name="deleted">The actors whose deletion is in the log but not applied. A copy would bring them back.</param>
@@ -46,9 +52,10 @@ internal static class Alignment
     /// <summary>Replaces the actors of a range, except those that a decision has changed meanwhile.</summary>
     /// <param name="store">The group's state.</param>
     /// <param name="decision">What <see cref="Next"/> has returned.</param>
-    /// <param name="onDiffered">Gets the key of each actor whose state was not the leader's.</param>
-    public static void Apply(ActorStore store, Decision decision, Action<string> onDiffered)
+    /// <returns>This replica's copies that were not the leader's.</returns>
+    public static List<(string Key, ActorRecord Record)> Apply(ActorStore store, Decision decision)
     {
+        List<(string Key, ActorRecord Record)> replaced = [];
         var (first, before) = (decision.Aligned.First, decision.Aligned.Before);
         var surplus = store.Actors.From(first).TakeWhile(one => before.Length == 0 || string.CompareOrdinal(one.Key, before) < 0)
             .Where(one => one.Record.Revision == 0).Select(one => one.Key).ToHashSet(StringComparer.Ordinal);
@@ -59,18 +66,19 @@ internal static class Alignment
             if (own.Revision > 0) continue;
             surplus.Remove(key);
             var isSame = exists && own.State.Span.SequenceEqual(change.Whole.Span);
-            var state = isSame ? own.State : change.Whole.Memory;
-            store.Actors.Set(change.Kind, key, new ActorRecord(state, Reminder.AllOf(change.Reminders)));
+            var leaders = new ActorRecord(isSame ? own.State : change.Whole.Memory, Reminder.AllOf(change.Reminders));
+            store.Actors.Set(change.Kind, key, leaders);
             if (!exists) store.OnCreated(change.Kind, change.Name);
-            if (!isSame) onDiffered(key);
+            else if (!isSame || own.Hash() != leaders.Hash()) replaced.Add((key, own));
         }
 
         foreach (var key in surplus.Order(StringComparer.Ordinal))
         {
+            replaced.Add((key, store.Actors.Find(key)!.Value));
             store.Actors.Remove(ActorKey.Parse(key).Kind, key);
-            onDiffered(key);
         }
 
         store.Unaligned = before.Length == 0 ? null : before;
+        return replaced;
     }
 }

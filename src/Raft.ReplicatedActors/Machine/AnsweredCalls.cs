@@ -24,6 +24,11 @@ internal sealed class AnsweredCalls
 
     public int Count => _byId.Count;
 
+    /// <summary>The log time in milliseconds before which interrupted commands stay as they are; 0 if there is none.</summary>
+    public long Fence { get; private set; }
+
+    public void OnFence(long time) => Fence = Math.Max(Fence, time);
+
     /// <summary>Returns the answer to a call whose handler must not run; null for a new call.</summary>
     public Outcome? AnswerTo(Call call) =>
         call.Caller is not { } caller ? null
@@ -52,6 +57,7 @@ internal sealed class AnsweredCalls
 
     public void WriteTo(SnapshotHeader header)
     {
+        header.Fence = Fence;
         header.Calls.Add(_byAge);
         header.Callers.Add(_terms.Select(term => new Caller { Source = term.Key, Term = term.Value }));
     }
@@ -61,7 +67,7 @@ internal sealed class AnsweredCalls
         _byId.Clear();
         _byAge.Clear();
         _terms.Clear();
-        _bytes = 0;
+        (_bytes, Fence) = (0, header.Fence);
         foreach (var call in header.Calls) Add(call);
         foreach (var caller in header.Callers) _terms[caller.Source] = caller.Term;
     }

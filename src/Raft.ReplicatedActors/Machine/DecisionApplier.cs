@@ -9,8 +9,9 @@ namespace Raft.ReplicatedActors.Machine;
 /// <summary>Does what a leader has decided, on every node. No handler runs, so the program makes no difference.</summary>
 /// <param name="store">The group's state.</param>
 /// <param name="catalog">The program's actors, only for the names of their messages.</param>
-/// <param name="onDiffered">Gets the key of an actor that this replica had differently until it was aligned.</param>
-internal sealed class DecisionApplier(ActorStore store, ActorCatalog catalog, Action<string> onDiffered)
+/// <param name="onReplaced">Gets this replica's copies from before the switch that an entry replaces by different ones.</param>
+internal sealed class DecisionApplier(
+    ActorStore store, ActorCatalog catalog, Action<IReadOnlyList<(string Key, ActorRecord Record)>> onReplaced)
 {
     /// <summary>Keeps a part. Those of a decision follow each other, so any others are left from one that never ended.</summary>
     public void Stage(DecisionPart part)
@@ -62,7 +63,7 @@ internal sealed class DecisionApplier(ActorStore store, ActorCatalog catalog, Ac
     private bool Align(CommandContext context, Decision decision)
     {
         if (context.Term.Value != decision.Term || decision.Aligned.First != store.Unaligned) return false;
-        Alignment.Apply(store, decision, onDiffered);
+        if (Alignment.Apply(store, decision) is { Count: > 0 } replaced) onReplaced(replaced);
         return true;
     }
 
@@ -118,6 +119,7 @@ internal sealed class DecisionApplier(ActorStore store, ActorCatalog catalog, Ac
             return;
         }
 
+        if (exists && record.Revision == 0 && record.Hash() != change.BaseHash) onReplaced([(key, record)]);
         record = Perform(context, change, Revise(change, record));
         if (change.Events is { } events) store.Events.Publish(key, events, context);
         store.Newest = (key, change.IsDeleted ? null : record);

@@ -20,7 +20,7 @@ internal sealed class BackupOperator(SimulatedWorld world, Action<IReadOnlyList<
 
     private readonly SeededRandom _random = world.Random("backups");
 
-    /// <summary>Ends with the first backup that succeeds after the clients have stopped.</summary>
+    /// <summary>Ends with the first backup that succeeds, or is rightly refused, after the clients have stopped.</summary>
     public async Task RunAsync()
     {
         for (var number = 1; ; number++)
@@ -29,6 +29,10 @@ internal sealed class BackupOperator(SimulatedWorld world, Action<IReadOnlyList<
             try
             {
                 if (await TryAsync($"backup-{number}").ConfigureAwait(false) && !world.IsLoaded) return;
+            }
+            catch (SnapshotRefusedException) when (!world.IsLoaded && !world.Groups[0].Settings.IsCheckQuorumOn)
+            {
+                return;
             }
             catch (RaftGroupException)
             {

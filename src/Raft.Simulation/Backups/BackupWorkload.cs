@@ -1,3 +1,5 @@
+using Akka.Configuration;
+using Raft.Actors.Configuration;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations;
 using Raft.Simulation.Clusters;
@@ -38,6 +40,20 @@ internal sealed class BackupWorkload(ActorProgram program) : ActorWorkload(progr
         _first = (BackupWorkload)group.World.Groups[0].Workload;
         _whole = _first._whole ?? new WorkloadRule(Whole, group);
         if (_first == this) _backups = new BackupOperator(group.World, Restore).RunAsync();
+    }
+
+    /// <summary>The first client waits longer than the nodes, and repeats a command only when a backup may have begun.</summary>
+    public override ClientSettings SettingsOf(int client)
+    {
+        var usual = base.SettingsOf(client);
+        return client > 0 ? usual : new ClientSettings(ConfigurationFactory.ParseString($$"""
+            raft.client { request-timeout = 30s, search-after = 9s, failover-after = 9s }
+            raft.client.retry-interval = {{(long)usual.RetryInterval.TotalMilliseconds}}ms
+            raft.client.max-batch-bytes = {{usual.MaxBatchBytes}}
+            raft.max-command-bytes = {{usual.MaxCommandBytes}}
+            raft.max-session-replies = {{usual.MaxSessionReplies}}
+            raft.session-timeout = {{(long)usual.SessionTimeout.TotalMilliseconds}}ms
+            """).WithFallback(RaftConfig.Reference));
     }
 
     /// <summary>Payers await only those with higher numbers, so no two wait for each other.</summary>

@@ -50,11 +50,15 @@ internal sealed class RestoredGroup : IStateMachineTurns, IDecidingLeader, IHand
 
     public IReadOnlyList<NodeId> NonReaders => [];
 
+    public bool IsConfirmed => true;
+
     public ReadOnlyMemory<byte> Command { get; private set; }
 
     public string? Identity => null;
 
     public bool IsRepeated => false;
+
+    public TimeSpan Age => TimeSpan.Zero;
 
     public TraceParent? Trace => null;
 
@@ -83,6 +87,8 @@ internal sealed class RestoredGroup : IStateMachineTurns, IDecidingLeader, IHand
     public void Overload() => Refuse("The group is overloaded.");
 
     public void Refuse(string why) => throw new InvalidOperationException($"A message failed after a restore: {why}");
+
+    public void GiveUp(string why) => Refuse(why);
 
     public void Post(Action action) => _work.Enqueue(action);
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Raft.Actors.Clients;
+using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 using Raft.Simulation.Network;
 
@@ -26,6 +27,8 @@ internal abstract class ClientMachine : Machine
 
     protected virtual IActorRef Actor => Process!.Root;
 
+    protected virtual ClientSettings Settings => Group.Settings.Client;
+
     private int FirstContact { get; }
 
     public override Endpoint EndpointOf(IActorRef actor) => _endpoint;
@@ -45,7 +48,7 @@ internal abstract class ClientMachine : Machine
     {
         Func<string, IActorRef> resolve = path =>
             Group.Network.Find(path) is { } endpoint ? process.RefTo(endpoint) : ActorRefs.Nobody;
-        var settings = Group.Settings.Client;
+        var settings = Settings;
         (SimulatedNode Node, IActorRef Ref)[] nodes =
         [
             .. Group.Nodes.Skip(FirstContact % Group.Nodes.Count).Concat(Group.Nodes.Take(FirstContact % Group.Nodes.Count))

@@ -1,3 +1,4 @@
+using Raft.Actors.Configuration;
 using Raft.Actors.Delivery;
 using Raft.Actors.StateMachines;
 using Raft.Simulation.Checks;
@@ -21,6 +22,9 @@ internal interface IHostedWorkload
 
     /// <summary>Returns what holds back the calls of that node's process during a backup.</summary>
     IHeldCalls CallsOf(NodeMachine node);
+
+    /// <summary>Returns the settings of one of the group's clients.</summary>
+    ClientSettings SettingsOf(int client);
 
     /// <summary>A state machine that it created has applied an entry.</summary>
     void OnApplied(NodeView node, CommandContext context, IStateMachine machine);

@@ -18,6 +18,8 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
         set => _machine.WantsSnapshot = value;
     }
 
+    public LogIndex ComparesAt => (_machine as IPartlyCanonicalStateMachine)?.ComparesAt ?? LogIndex.Zero;
+
     public IStateCapture? CaptureCanonical() => (_machine as IPartlyCanonicalStateMachine)?.CaptureCanonical();
 
     public void Attach(IStateMachineTurns turns) => _machine.Attach(turns);
@@ -57,6 +59,8 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
 
         public IReadOnlyList<NodeId> NonReaders => leader.NonReaders;
 
+        public bool IsConfirmed => leader.IsConfirmed;
+
         public void Append(ReadOnlyMemory<byte> entry)
         {
             OnDecided(origin: null, entry);
@@ -75,6 +79,8 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
 
         public bool IsRepeated => command.IsRepeated;
 
+        public TimeSpan Age => command.Age;
+
         public TraceParent? Trace => command.Trace;
 
         public void Append(ReadOnlyMemory<byte> decision)
@@ -92,5 +98,7 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
         public void Overload() => command.Overload();
 
         public void Refuse(string why) => command.Refuse(why);
+
+        public void GiveUp(string why) => command.GiveUp(why);
     }
 }

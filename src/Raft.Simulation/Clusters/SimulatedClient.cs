@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Raft.Actors.Clients;
+using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 using Raft.Simulation.Workloads;
 
@@ -16,6 +17,8 @@ internal sealed class SimulatedClient(SimulatedGroup group, int client, int numb
 
     /// <summary>Whether a request is in flight.</summary>
     public bool IsWaiting => _operation is not null;
+
+    protected override ClientSettings Settings => (Group.Workload as IHostedWorkload)?.SettingsOf(Index) ?? base.Settings;
 
     public Operation Invoke(Request request)
     {

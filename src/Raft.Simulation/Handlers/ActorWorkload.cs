@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Clients;
+using Raft.Actors.Configuration;
 using Raft.Actors.Delivery;
 using Raft.Actors.Effects;
 using Raft.Actors.StateMachines;
@@ -69,6 +70,9 @@ internal class ActorWorkload(ActorProgram program) : Workload, IHostedWorkload
 
     /// <inheritdoc/>
     public IHeldCalls CallsOf(NodeMachine node) => HoldOf((HostProcess)node.Process!);
+
+    /// <inheritdoc/>
+    public virtual ClientSettings SettingsOf(int client) => Group.Settings.Client;
 
     /// <inheritdoc/>
     public override Request NextRequest(int client, Random random) => RequestOf(program.Next(random));
@@ -182,6 +186,8 @@ internal class ActorWorkload(ActorProgram program) : Workload, IHostedWorkload
         { Decision: not null } or { Part: not null } => "part of an outcome",
         { Switch: not null } => "switch to outcomes",
         { Start: not null } => "start",
+        { Compare: not null } => "compare the replicas",
+        { HasFence: true } => "shut out interrupted commands",
         _ => "raise the version",
     };
 }

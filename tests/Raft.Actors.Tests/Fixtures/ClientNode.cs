@@ -35,6 +35,9 @@ internal sealed class ClientNode(TestProbe probe)
     /// <summary>Whether the last commands say that they were sent before.</summary>
     public bool WereSent => _proposals.All(p => p.WasSent);
 
+    /// <summary>The age that the last command names, and the log time at which that began.</summary>
+    public (TimeSpan, TimeSpan?) Age => (TimeSpan.FromMilliseconds(_proposals[^1].AgeMilliseconds), _proposals[^1].NewsAt);
+
     /// <summary>Ignores the messages that it got.</summary>
     public void ForgetsAll()
     {
@@ -90,8 +93,9 @@ internal sealed class ClientNode(TestProbe probe)
     public void HasNothing() => Assert.False(probe.HasMessages, "The client sent something.");
 
     /// <summary>Says that it leads, without naming a cluster, like an older version.</summary>
-    public void Leads(long term = 1, string? cluster = null) =>
-        Client.Tell(new LeaderIs(IsSelf: true, Path: null, new Term(term)) { Cluster = Of(cluster), Voters = ClusterSize }, Ref);
+    public void Leads(long term = 1, string? cluster = null, TimeSpan? logTime = null) => Client.Tell(
+        new LeaderIs(IsSelf: true, Path: null, new Term(term)) { Cluster = Of(cluster), Voters = ClusterSize, LogTime = logTime },
+        Ref);
 
     /// <summary>Names its cluster, and says that it knows no leader.</summary>
     public void IsOf(string? cluster) =>

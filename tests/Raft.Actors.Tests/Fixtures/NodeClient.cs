@@ -49,11 +49,15 @@ internal sealed class NodeClient(RaftScenario scenario, TestProbe probe)
     /// <summary>Queries the node for the leader.</summary>
     public void SearchesLeader() => scenario.Tell(FindLeader.Instance, probe.Ref);
 
+    /// <summary>Sends a proposal as it is.</summary>
+    public void Proposes(Proposal proposal) => scenario.Tell(new Propose([proposal]), probe.Ref);
+
     /// <summary>Expects this answer as the next message.</summary>
-    public void ExpectsLeaderIs(bool isSelf, string? path)
+    public LeaderIs ExpectsLeaderIs(bool isSelf, string? path)
     {
         var answer = probe.ExpectMsg<LeaderIs>();
         Assert.Equal((isSelf, path), (answer.IsSelf, answer.Path));
+        return answer;
     }
 
     /// <summary>Expects an answer of this type.</summary>

@@ -97,6 +97,28 @@ public sealed class ReplicaComparisonTests
         Assert.False(Comparison.HasDiverged);
     }
 
+    [Theory]
+    [InlineData(1, null, true, false)]
+    [InlineData(2, null, false, false)]
+    [InlineData(2, 2, false, true)]
+    [InlineData(2, 3, true, false)]
+    public void A_leaders_state_is_confirmed_when_no_majority_can_have_another(int n2, int? n3, bool isConfirmed, bool isOutvoted)
+    {
+        Hashes.OnStateHashed(Nine, 1);
+
+        for (var i = 0; i < 3 * ReplicaComparison.HeartbeatsPerRound; i++)
+        {
+            Comparison.OnHeartbeat(Three);
+            Answer("n2", n2);
+            if (n3 is { } state) Answer("n3", state);
+        }
+
+        Assert.Equal((isConfirmed, isOutvoted), (Comparison.ConfirmedAt == Nine, Comparison.IsStateOutvoted));
+    }
+
+    private void Answer(string node, int state) =>
+        Comparison.OnAnswer(new NodeId(node), new ReplicaReport(new NodeId(node), Own with { State = (ulong)state }, false));
+
     private void Judge(params (string Node, Fingerprint Hashes)[] reports) => Comparison.Answer(
         new Comparison(Nine, [.. reports.Select(r => new ReplicaReport(new NodeId(r.Node), r.Hashes, false))], LogIndex.Zero),
         Three);

@@ -81,13 +81,15 @@ public sealed class EffectDeliveryTests() : PatientTestKit(ConfigurationFactory.
     [Fact]
     public void A_new_leader_makes_a_backup_wait_until_the_clients_of_its_predecessor_have_repeated_their_commands()
     {
-        var delivery = Delivery(_ => Task.CompletedTask, new HeldCalls { MayHavePredecessor = true });
+        var calls = new HeldCalls { MayHavePredecessor = true };
+        var delivery = Delivery(_ => Task.CompletedTask, calls);
 
         delivery.Tell(new HoldEffects("n1", 60_000), TestActor);
 
         var answer = ExpectMsg<EffectsHeld>();
         Assert.StartsWith("its leader is new", answer.Obstacle, StringComparison.Ordinal);
         Assert.InRange(answer.WaitMilliseconds, 300_000, 660_000);
+        Assert.Null(calls.Fenced);
     }
 
     private IActorRef Delivery(Func<Effect, Task> deliver, IHeldCalls? calls = null)
@@ -102,16 +104,5 @@ public sealed class EffectDeliveryTests() : PatientTestKit(ConfigurationFactory.
     {
         delivery.Tell(new HoldEffects("n1", milliseconds), TestActor);
         return ExpectMsg<EffectsHeld>().WasHeld;
-    }
-
-    private sealed class HeldCalls : IHeldCalls
-    {
-        public bool MayHavePredecessor { get; init; }
-
-        public string State { get; private set; } = "open";
-
-        public string? Hold(bool freezes) => State = freezes ? "frozen" : "draining";
-
-        public void Open() => State = "open";
     }
 }

@@ -55,6 +55,23 @@ public sealed class ClientOutcomeTests : ClientScenario
         Assert.Equal((true, false), (B.WereSent, B.AreRepeated));
     }
 
+    [Fact]
+    public void A_repetition_says_how_long_its_client_has_had_no_news_of_it()
+    {
+        var client = ClientOfA();
+        _ = Propose(client, "x");
+        A.ExpectsCommands("x");
+        Advance(A, RetryInterval);
+        A.StillWorks();
+        Advance(A, 2 * RetryInterval);
+        A.LosesOffice();
+        AllAreAsked();
+        B.Leads(term: 2, logTime: 10 * RetryInterval);
+        B.ExpectsCommands("x");
+        Assert.Equal((TimeSpan.Zero, null), A.Age);
+        Assert.Equal((2 * RetryInterval, 8 * RetryInterval), B.Age);
+    }
+
     /// <summary>The second refusal says nothing about the first attempt.</summary>
     [Fact]
     public async Task A_command_that_was_given_back_after_an_attempt_without_an_answer_has_an_unknown_outcome()

@@ -32,6 +32,23 @@ public sealed class DecisionTests : DecidingScenario
     }
 
     [Fact]
+    public void A_repetition_that_the_network_has_delayed_is_as_old_as_the_log_time_says()
+    {
+        EstablishedLeader();
+        Client.SearchesLeader();
+        var (named, minute) = (Client.ExpectsLeaderIs(isSelf: true, path: null).LogTime!.Value, TimeSpan.FromMinutes(1));
+        var delayed = new Proposal(1, TextMachine.Bytes("slow")) { WasSent = true, AgeMilliseconds = 1, NewsAt = named - minute };
+        Client.Proposes(delayed);
+
+        var age = TimeSpan.Zero;
+        OnTurn(() => age = Decider.Commands[0].Age);
+        OnTurn(() => Decider.Commands[0].GiveUp("Too late."));
+
+        Assert.True(age >= minute);
+        Assert.Equal(new OutcomeUnknown(1, "Too late.") { IsFinal = true }, Client.Expects<OutcomeUnknown>());
+    }
+
+    [Fact]
     public void A_leader_decides_nothing_before_it_has_applied_the_first_entry_of_its_term()
     {
         var term = Leader(Terms(1, 1));

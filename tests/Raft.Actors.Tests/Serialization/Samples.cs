@@ -55,6 +55,8 @@ internal static partial class Samples
 
     private static readonly JournalStamp Journal = new(1L << 51, Position: 812, AwaitsReadmission: true);
 
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
     private static readonly Propose Repeated = new(
     [
         new Proposal(1, Bytes("put"))
@@ -70,6 +72,11 @@ internal static partial class Samples
 
     public static IReadOnlyList<object> All { get; } = WithRecoveryNumbers(
     [
+        new LeaderIs(IsSelf: true, Path: "a", Term7) { Cluster = Cluster, Voters = 3, LogTime = 1.5 * Second },
+        Repeated with
+        {
+            Proposals = [Repeated.Proposals[0] with { WasSent = true, AgeMilliseconds = 1500, NewsAt = -Second }],
+        },
         Repeated with { Proposals = [Repeated.Proposals[0] with { WasSent = true }] },
         Repeated,
         WithSignatures().OfType<SnapshotBytes>().First() with { JournalCluster = Cluster },

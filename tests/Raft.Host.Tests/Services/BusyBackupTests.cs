@@ -123,6 +123,8 @@ public sealed class BusyBackupTests
             return Passed.Task.IsCompleted ? null : "the gate is closed";
         }
 
+        public bool Fence(TimeSpan age) => true;
+
         public void Open()
         {
         }

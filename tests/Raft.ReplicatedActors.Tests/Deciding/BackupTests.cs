@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Raft.Actors.Clients;
 using Raft.ReplicatedActors.Protocol;
 using Xunit;
 
@@ -82,6 +83,41 @@ public sealed class BackupTests : WorkerTests
         Assert.Equal("Worker/ann has not finished Work in time", Bank.Hold.Hold(freezes: false));
         OpenGate();
         Assert.Equal(("1", null), (Now(work), Bank.Hold.Hold(freezes: true)));
+    }
+
+    [Fact]
+    public void After_a_backup_no_leader_runs_an_interrupted_command_that_comes_later_than_the_backup_has_waited()
+    {
+        Pass(TimeSpan.FromSeconds(1));
+        Assert.Equal(1, Now(Get("bob").AskAsync(new Add(1))));
+        Node.HoldsHandlers = true;
+        var (late, plain) = (WorkAsync("ann", (_, context) => AddAsync(context)), Get("cat").AskAsync(new Add(1)));
+        Pass(TimeSpan.FromSeconds(2));
+        var timely = WorkAsync("dan", (_, context) => AddAsync(context));
+        Pass(TimeSpan.FromSeconds(4));
+
+        Assert.False(Bank.Hold.Fence(TimeSpan.FromSeconds(5)));
+        Node.Run();
+        Assert.True(Bank.Hold.Fence(TimeSpan.FromSeconds(5)));
+        Node.HoldsHandlers = false;
+        Bank.Restart();
+
+        Assert.Contains("a backup has begun since", Thrown<OutcomeUnknownException>(late), StringComparison.Ordinal);
+        Assert.Equal((1, "2"), (Now(plain), Now(timely)));
+        Assert.False(Bank.Hold.Fence(TimeSpan.FromSeconds(5)));
+    }
+
+    [Fact]
+    public void Without_a_backup_an_interrupted_command_is_run_however_late_it_comes()
+    {
+        Node.HoldsHandlers = true;
+        var late = WorkAsync("ann", (_, context) => AddAsync(context));
+        Node.HoldsHandlers = false;
+        Bank.Now += TimeSpan.FromMinutes(1);
+
+        Node.FailOver();
+
+        Assert.Equal("1", Now(late));
     }
 
     [Fact]

@@ -172,7 +172,7 @@ public sealed class SwitchTests : WorkerTests
     }
 
     [Fact]
-    public void Replicas_that_differed_are_not_compared_in_that_and_are_healed_by_the_next_command()
+    public void Replicas_that_differed_are_healed_by_the_next_command()
     {
         using var leader = new Bank(options => options.Add<Doubling>(), decides: true);
         var purse = leader.Actors.Get<Doubling>("ann");
@@ -182,8 +182,7 @@ public sealed class SwitchTests : WorkerTests
         leader.Node.Readers = DecisionReaders.All;
         leader.Node.FailOver();
 
-        Assert.NotEqual(BytesOf(leader.Machine.Capture()), BytesOf(FollowerOf(leader).Capture()));
-        Assert.Equal(BytesOf(leader.Machine.CaptureCanonical()!), BytesOf(FollowerOf(leader).CaptureCanonical()!));
+        Assert.NotEqual(BytesOf(leader.Machine.CaptureCanonical()!), BytesOf(FollowerOf(leader).CaptureCanonical()!));
         Now(purse.AskAsync(new Add(0)));
         Assert.Equal(BytesOf(leader.Machine.Capture()), BytesOf(FollowerOf(leader).CaptureCanonical()!));
     }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using Raft.Actors.Deciding;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations;
@@ -12,7 +13,7 @@ namespace Raft.ReplicatedActors.Tests.Deciding;
 /// <summary>What becomes of programs and replicas of db5aba17 that the switch finds imperfect.</summary>
 public sealed class UpgradeTests : IDisposable
 {
-    private readonly List<string> _differed = [];
+    private readonly List<(string Key, ActorRecord Record)> _replaced = [];
     private readonly Bank _old = new(options => options.Add<Jar>(), decides: true);
 
     public UpgradeTests() => _old.Node.Readers = DecisionReaders.SomeCannot;
@@ -66,10 +67,71 @@ public sealed class UpgradeTests : IDisposable
         Align();
 
         Assert.Equal(BytesOf(_old.Machine.Capture()), BytesOf(Follower().CaptureCanonical()!));
-        Assert.Equal(["Jar/missing", "Jar/other", "Jar/surplus"], _differed);
+        Assert.Equal(["Jar/other", "Jar/surplus"], _replaced.Select(copy => copy.Key));
+        Assert.Contains(":10,", Encoding.UTF8.GetString(_replaced[0].Record.State.Span), StringComparison.Ordinal);
         var entries = _old.Node.Log.Count;
         Align();
         Assert.Equal(entries, _old.Node.Log.Count);
+    }
+
+    [Fact]
+    public void A_copy_that_an_actors_first_decision_replaces_is_reported_only_if_it_differed()
+    {
+        foreach (var (name, count) in new[] { ("changed", 1), ("deleted", 1), ("surplus", 3), ("same", 4) })
+            Tell(name, new Put(count));
+        Switch();
+
+        foreach (var (name, count) in new[] { ("changed", 5), ("deleted", 3), ("surplus", 5), ("same", 5), ("new", 5) })
+            Tell(name, new Put(count));
+
+        Follower();
+        Assert.Equal(["Jar/changed", "Jar/deleted", "Jar/surplus"], _replaced.Select(copy => copy.Key));
+    }
+
+    [Fact]
+    public void A_copy_that_the_leaders_snapshot_replaces_is_reported_too()
+    {
+        foreach (var (name, count) in new[] { ("other", 1), ("surplus", 3), ("same", 4) }) Tell(name, new Put(count));
+        var follower = Follower();
+        Switch();
+
+        follower.RestoreFrom(_old);
+
+        Assert.Equal(["Jar/other", "Jar/surplus"], _replaced.Select(copy => copy.Key));
+    }
+
+    [Fact]
+    public void A_leader_that_the_replicas_have_not_confirmed_serves_as_before_and_asks_again_instead_of_switching()
+    {
+        Tell("ann", new Put(1));
+        _old.Node.IsConfirmed = false;
+        Switch();
+        var first = _old.Machine.ComparesAt;
+        Assert.NotNull(_old.Machine.CaptureCanonical());
+
+        Tell("ann", new Put(1));
+        _old.Now += TimeSpan.FromSeconds(1);
+        _old.Node.Run();
+
+        Assert.Equal((false, first + 2), (_old.Machine.IsSwitched, _old.Machine.ComparesAt));
+        Confirm();
+        Assert.True(_old.Machine.IsSwitched);
+    }
+
+    [Fact]
+    public void A_later_leader_neither_decides_nor_aligns_until_the_replicas_have_confirmed_it()
+    {
+        Tell("ann", new Put(1));
+        Switch();
+        _old.Node.IsConfirmed = false;
+        _old.Restart();
+
+        var waiting = Send("ann", new Put(1));
+        Align();
+
+        Assert.Equal((false, _old.Node.Log[^1].Index), (waiting.IsCompleted, _old.Machine.ComparesAt));
+        Confirm();
+        Assert.True(waiting.IsCompletedSuccessfully);
     }
 
     [Fact]
@@ -130,6 +192,13 @@ public sealed class UpgradeTests : IDisposable
         _old.Node.FailOver();
     }
 
+    private void Confirm()
+    {
+        _old.Node.IsConfirmed = true;
+        _old.Machine.OnReadersChanged();
+        _old.Node.Run();
+    }
+
     private void Align()
     {
         _old.Now += Aligner.Interval;
@@ -140,7 +209,7 @@ public sealed class UpgradeTests : IDisposable
     private ActorStateMachine Follower()
     {
         var catalog = new ReplicatedActorsOptions { Groups = 1 }.Add<ChangedJar>().ToCatalog();
-        var host = new ActorHost { OnDiffered = _differed.Add };
+        var host = new ActorHost { OnReplaced = _replaced.AddRange };
         var follower = new ActorStateMachine(catalog, 10, new RecentCommands(0, () => default), (e, _) => throw e, host);
         foreach (var entry in _old.Node.Log)
             follower.Apply(new CommandContext(entry.Index, entry.Term, entry.Time), entry.Command);

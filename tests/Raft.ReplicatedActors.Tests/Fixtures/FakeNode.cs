@@ -48,6 +48,8 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public IReadOnlyList<NodeId> NonReaders => Readers == DecisionReaders.All ? [] : [new NodeId("n3")];
 
+    public bool IsConfirmed { get; set; } = true;
+
     /// <summary>Whether entries wait for <see cref="Commit"/>.</summary>
     public bool HoldsCommits { get; set; }
 
@@ -215,6 +217,8 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     private sealed class Command(FakeNode node, ReadOnlyMemory<byte> bytes, string identity) : IUndecidedCommand
     {
+        private readonly TimeSpan _beganAt = node.Now;
+
         public TaskCompletionSource<Applied<ReadOnlyMemory<byte>>> Reply { get; } = new();
 
         public ReadOnlyMemory<byte> Bytes => bytes;
@@ -225,6 +229,8 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
         public bool IsRepeated { get; set; }
 
+        public TimeSpan Age => node.Now - _beganAt;
+
         public TraceParent? Trace => null;
 
         public void Append(ReadOnlyMemory<byte> decision) => node.Append(decision, this);
@@ -234,6 +240,8 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
         public void Overload() => Fail(new OverloadedException("The group is overloaded."));
 
         public void Refuse(string why) => Fail(new RequestRefusedException(why));
+
+        public void GiveUp(string why) => Fail(new OutcomeUnknownException(why));
 
         public void Succeed(Applied<ReadOnlyMemory<byte>> applied)
         {
