@@ -15,13 +15,13 @@ namespace Raft.Actors.Admission;
 /// </summary>
 internal sealed class RpcAdmission(
     NodeContext node, IRaftState state, Bootstrapper bootstrap, OwnMembership membership, NameConflicts names,
-    NodeReadmission readmission, NodeHibernation hibernation, SignedLog? signed)
+    NodeReadmission readmission, NodeHibernation hibernation, RepeatedRecovery repetition, SignedLog? signed)
 {
     /// <summary>Whether a node with a cluster may handle a message. One that is admitted can end its hibernation.</summary>
     public bool Admits(object message)
     {
         var rpc = message as RaftRpc;
-        if (IsForged(message) || RepeatedRecovery.Refuses(node, state, message)) return false;
+        if (IsForged(message) || repetition.Refuses(message)) return false;
         if (rpc is not null && !IsValid(rpc)) return false;
         hibernation.WakeUpFor(message);
         if (rpc is null) return !IsForAnotherCluster(message);
@@ -134,7 +134,7 @@ internal sealed class RpcAdmission(
     /// <summary>Refuses a request for another cluster, which came through a wrong address.</summary>
     private bool IsForAnotherCluster(object message)
     {
-        if (message is not IClusterRequest { Cluster: { } wanted } || wanted == state.Cluster) return false;
+        if (message is not IClusterRequest { Cluster: { } wanted } || wanted.Covers(state.Cluster)) return false;
         node.WarnOnce(
             $"A {message.GetType().Name} for cluster {wanted} from {node.Sender.Path.Address} was refused by {node.Id} of "
             + $"cluster {state.Cluster}: a list of addresses or seed nodes there names this node.");

@@ -61,7 +61,7 @@ internal sealed class ForcedNewCluster(
             "{Node} could not write a snapshot, so cluster {Cluster} uses indexes again that clients may know from before.",
             node.Id, recovery.Cluster);
         var command = MembersCodec.Encode(EnterCluster(recovery));
-        journal.Append(new ClusterRecovered(recovery.Cluster, state.DueRecoveryNumber));
+        journal.Append(new ClusterRecovered(state.Cluster, state.DueRecoveryNumber));
         state.StartTerm(NewHistory.StartOf(state.Log.Last, state.Term, recovery.Cluster).Term, votedFor: null);
         state.CommitIndex = state.Log.LastIndex;
         var index = state.Log.LastIndex.Next();
@@ -73,11 +73,11 @@ internal sealed class ForcedNewCluster(
 
     private ClusterConfiguration EnterCluster(ClusterRecovery recovery)
     {
+        var cluster = recovery.IdOf(state.DueRecoveryNumber);
         var members = MembersPlan.Recover(state.Members.Self, recovery.Others.Where(other => other != node.Id));
         node.Logger.Warning(
-            "{Node} continues cluster {Former} as cluster {Cluster} of {Members}",
-            node.Id, state.Cluster, recovery.Cluster, members);
-        state.Members.Recover(recovery.Cluster, state.DueRecoveryNumber);
+            "{Node} continues cluster {Former} as cluster {Cluster} of {Members}", node.Id, state.Cluster, cluster, members);
+        state.Members.Recover(cluster, state.DueRecoveryNumber);
         return members;
     }
 }

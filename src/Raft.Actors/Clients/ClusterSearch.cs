@@ -33,7 +33,7 @@ internal sealed class ClusterSearch(OwnCluster own, ContactKind contacts)
         {
             _heard.Remove(node);
         }
-        else if (own.Id is null && (_heard.Count < MaxHeard || _heard.ContainsKey(node)))
+        else if (own.MayLearn(answer.Cluster.Value) && (_heard.Count < MaxHeard || _heard.ContainsKey(node)))
         {
             _heard[node] = answer;
             Decide(known);
@@ -51,6 +51,6 @@ internal sealed class ClusterSearch(OwnCluster own, ContactKind contacts)
             if (clusters.Count(cluster => cluster == leader.Cluster) >= needed) own.Learn(leader.Cluster!.Value);
         }
 
-        if (own.Id is not null) _heard.Clear();
+        if (!_heard.Values.Any(answer => own.MayLearn(answer.Cluster!.Value))) _heard.Clear();
     }
 }

@@ -14,9 +14,22 @@ internal sealed class OwnCluster(ClusterId? configured = null)
     /// <summary>The cluster; null until it is certain.</summary>
     public ClusterId? Id => _id is { } id ? new ClusterId(id) : null;
 
-    /// <summary>A leader and enough other nodes reported the cluster. A cluster that is known already stays.</summary>
-    public void Learn(ClusterId cluster) => Interlocked.CompareExchange(ref _id, cluster.Value, null);
+    /// <summary>Whether no cluster is known yet, or only the name of the recovery that began this one.</summary>
+    public bool MayLearn(ClusterId cluster) => Id is not { } id || (id != cluster && id.Covers(cluster));
 
-    /// <summary>The process's own node reported its cluster, which it knows from its disk.</summary>
-    public void LearnFromOwnNode(ClusterId cluster) => _id = cluster.Value;
+    /// <summary>A leader and enough other nodes reported the cluster. A cluster that is known already stays.</summary>
+    public void Learn(ClusterId cluster)
+    {
+        var known = _id;
+        if (MayLearn(cluster)) Interlocked.CompareExchange(ref _id, cluster.Value, known);
+    }
+
+    /// <summary>
+    /// The process's own node reported its cluster, which it knows from its disk. The process does not follow a node whose
+    /// database went back and which has repeated its recovery.
+    /// </summary>
+    public void LearnFromOwnNode(ClusterId cluster)
+    {
+        if (Id?.IsRivalOf(cluster) != true) _id = cluster.Value;
+    }
 }

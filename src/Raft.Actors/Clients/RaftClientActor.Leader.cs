@@ -64,7 +64,7 @@ internal sealed partial class RaftClientActor
         _search.Hear(Sender.Path, answer, _contacts());
         NoticeCluster();
         if (answer.Cluster is null || answer.Cluster == _cluster.Id) OnLeaderIsOfCluster(answer);
-        else if (_cluster.Id is { } own) WarnOfOther(answer.Cluster.Value, own);
+        else if (_cluster.Id is { } own && !_cluster.MayLearn(answer.Cluster.Value)) WarnOfOther(answer.Cluster.Value, own);
         else AskNamed(answer);
     }
 

@@ -8,8 +8,9 @@ namespace Raft.Actors.Configuration;
 /// Writes that the node lacks are lost (docs/design/lost-journals.md).
 /// </summary>
 /// <param name="Cluster">
-/// The id of the new cluster, never used before. A node that already belongs to it does nothing. If an older copy of its data
-/// repeats the recovery, the members of the first one refuse that node, and it stops when it meets them.
+/// The id of the new cluster, never used before. A node that already belongs to it does nothing. With a
+/// <see cref="DecidedAt"/>, it has up to 48 characters and the node appends a random number, so that clients notice if an older
+/// copy of its data repeats the recovery; <c>raft.cluster-id</c> may omit the number.
 /// </param>
 /// <param name="Others">The nodes that get a vote as soon as they have caught up. They start with empty journals.</param>
 public sealed record ClusterRecovery(ClusterId Cluster, IReadOnlyList<NodeId> Others)
@@ -34,7 +35,14 @@ public sealed record ClusterRecovery(ClusterId Cluster, IReadOnlyList<NodeId> Ot
 
     /// <summary>Returns whether a node that belongs to a cluster has yet to do the recovery.</summary>
     internal bool IsDue(NodeId node, ClusterId cluster) =>
-        cluster != Cluster && (Node ?? node) == node && Former?.Contains(cluster) != false;
+        (Node ?? node) == node && Replaces(cluster);
+
+    /// <summary>Returns whether a cluster is one from before the recovery.</summary>
+    internal bool Replaces(ClusterId cluster) =>
+        !Cluster.Covers(cluster) && Former?.Any(former => former.Covers(cluster)) != false;
+
+    /// <summary>Returns the id of one execution. Programs of db5aba17 set no date, and rely on their own id.</summary>
+    internal ClusterId IdOf(long number) => DecidedAt is null ? Cluster : RecoveryIds.Of(Cluster, number);
 
     /// <summary>Returns why a service must not keep this recovery in its options, as a sentence; null if it may.</summary>
     internal string? WhyUnsafe() =>
@@ -43,7 +51,10 @@ public sealed record ClusterRecovery(ClusterId Cluster, IReadOnlyList<NodeId> Ot
                 + "them it would apply again, or on every node."
         : !NameRule.IsValid(Cluster.Value) || !Others.Append(Node.Value).All(node => NameRule.IsValid(node.Value))
             ? "Recovery has an invalid name: use 1 to 64 letters, digits, dots, dashes and underscores."
-        : Former.Contains(Cluster) ? $"Recovery needs a new id, but {Cluster} is that of a cluster that it replaces."
+        : Cluster.Value.Length > RecoveryIds.MaxNameLength
+            ? $"Recovery needs an id of at most {RecoveryIds.MaxNameLength} characters."
+        : Former.Any(former => Cluster.Covers(former))
+            ? $"Recovery needs a new id, but {Cluster} is that of a cluster that it replaces."
         : Others.Distinct().Count() < Others.Count || Others.Count >= ClusterConfiguration.MaxMembers
             ? $"Recovery needs fewer than {ClusterConfiguration.MaxMembers} other nodes, each named once."
         : DecidedAt is not { } date || date.Ticks % TimeSpan.TicksPerSecond != 0

@@ -63,6 +63,13 @@ internal sealed record Readmitted(LogIndex Index) : RaftEvent;
 /// <param name="RecoveryNumber">See <see cref="JournalStamp.RecoveryNumber"/>.</param>
 internal sealed record ClusterRecovered(ClusterId Cluster, long RecoveryNumber = 0) : RaftEvent;
 
+/// <summary>
+/// The node has met another execution of its cluster's recovery, and serves that cluster no more (docs/design/lost-journals.md).
+/// </summary>
+/// <param name="Cluster">The node's cluster.</param>
+/// <param name="Other">The node that it met.</param>
+internal sealed record RecoveryRepeated(ClusterId Cluster, NodeId Other) : RaftEvent;
+
 /// <summary>The node promised to join a plan. The promise replaces an earlier promise to a plan of its own.</summary>
 /// <param name="Plan">The plan.</param>
 internal sealed record BootstrapPromised(BootstrapPlan Plan) : RaftEvent;

@@ -269,6 +269,9 @@ public sealed class RaftGroup : IRaftGroup
                 AskAsync<SnapshotBytes>(node, read with { Cluster = _nodes.Cluster.Id }, timeout, cancelled),
             cancellationToken);
 
+    /// <summary>The cluster to which this process's clients send requests; null until they know it.</summary>
+    internal ClusterId? Cluster => _nodes.Cluster.Id;
+
     /// <summary>Whether something has asked for <see cref="Monitor"/>, which then watches for good.</summary>
     internal bool IsMonitored => _monitor.IsValueCreated;
 

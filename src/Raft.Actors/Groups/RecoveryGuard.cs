@@ -27,6 +27,8 @@ internal sealed class RecoveryGuard(ITimeProvider clock, Func<TimeSpan, Task<IRe
         var age = clock.Now - date;
         var refusal = age > Lifetime ? $"it was decided at {date:u}, more than an hour ago"
             : age < -ClockError ? $"it is dated {date:u}, and the time is {clock.Now:u}"
+            : recovery.Cluster.Value.Length > RecoveryIds.MaxNameLength
+                ? $"that id has more than {RecoveryIds.MaxNameLength} characters"
             : await AskOthersAsync(settings, recovery).ConfigureAwait(false);
         return refusal is null ? settings : settings.WithRecovery(recovery with { Refusal = refusal });
     }
@@ -48,8 +50,7 @@ internal sealed class RecoveryGuard(ITimeProvider clock, Func<TimeSpan, Task<IRe
 
     private static string? Objection(NodeStatus? other, ClusterRecovery recovery) =>
         other is null ? null
-        : other.ClusterId == recovery.Cluster || recovery.Former?.Contains(other.ClusterId) == false
-            ? $"{other.NodeId} already belongs to cluster {other.ClusterId}"
+        : !recovery.Replaces(other.ClusterId) ? $"{other.NodeId} already belongs to cluster {other.ClusterId}"
         : other.Role == RaftRole.Leader ? $"{other.NodeId} leads the old cluster"
         : null;
 }

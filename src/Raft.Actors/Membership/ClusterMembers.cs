@@ -88,9 +88,10 @@ internal sealed class ClusterMembers(
     public void Recover(ClusterId cluster, long recoveryNumber) =>
         (Cluster, RecoveryNumber, AwaitsReadmission) = (cluster, recoveryNumber, false);
 
-    /// <summary>Whether another cluster has this one's id, because the recovery with that id was carried out twice.</summary>
+    /// <summary>Whether a cluster is another execution of the recovery with which this one began.</summary>
     public bool IsOfOtherRecovery(ClusterId cluster, long recoveryNumber) =>
-        recoveryNumber != RecoveryNumber && recoveryNumber != 0 && RecoveryNumber != 0 && cluster == Cluster;
+        recoveryNumber != RecoveryNumber
+        && (cluster == Cluster ? recoveryNumber != 0 && RecoveryNumber != 0 : cluster.IsRivalOf(Cluster));
 
     /// <summary>A snapshot replaces the whole log.</summary>
     /// <param name="changed">The members as of its last entry; null if they are those with which the cluster was formed.</param>

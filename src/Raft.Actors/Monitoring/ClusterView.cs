@@ -20,7 +20,7 @@ public static class ClusterView
     public static NodeStatus? FindLeader(IReadOnlyCollection<NodeView> views, ClusterId? cluster)
     {
         var leaders = views.Select(s => s.Status).OfType<NodeStatus>()
-            .Where(s => cluster is null || s.ClusterId == cluster)
+            .Where(s => cluster is null || cluster.Value.Covers(s.ClusterId))
             .GroupBy(s => s.ClusterId).Select(LeaderOf).OfType<NodeStatus>().ToArray();
         return leaders is [var leader] ? leader : null;
     }

@@ -16,7 +16,7 @@ internal sealed class JournalOwnership(RaftSettings settings, IRaftState state)
     /// <summary>Only the journal's last cluster counts: a recovery has changed the id, or is about to.</summary>
     public void RequireOwnCluster() => RequireOwn(
         settings.ConfiguredClusterId is { } configured && settings.Recovery is not { Former: null }
-            && (state.DueRecovery?.Cluster ?? state.Cluster) is var own && own != configured
+            && (state.DueRecovery?.Cluster ?? state.Cluster) is var own && !configured.Covers(own)
             ? $"cluster {own}, but raft.cluster-id is {configured}"
             : null);
 

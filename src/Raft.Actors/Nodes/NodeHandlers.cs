@@ -57,7 +57,8 @@ internal sealed class NodeHandlers
         Names = new NameConflicts(node, state, send);
         NewCluster = new ForcedNewCluster(node, state, journal, machine, Snapshots, Compaction, Signed, serve);
         Compaction.BeginNewLog = NewCluster.BeginNewLog;
-        Admission = new RpcAdmission(node, state, Bootstrap, Membership, Names, Readmission, Hibernation, Signed);
+        Repetition = new RepeatedRecovery(node, state, journal, roles);
+        Admission = new RpcAdmission(node, state, Bootstrap, Membership, Names, Readmission, Hibernation, Repetition, Signed);
     }
 
     public NodeParts Parts { get; }
@@ -96,6 +97,8 @@ internal sealed class NodeHandlers
     public NameConflicts Names { get; }
 
     public ForcedNewCluster NewCluster { get; }
+
+    public RepeatedRecovery Repetition { get; }
 
     /// <summary>The reads of a node that becomes a follower.</summary>
     public FollowerReader NewFollowerReader() => new(Parts.Context, Parts.State, Parts.Send, Parts.Machine, Queries);

@@ -50,7 +50,9 @@ internal sealed partial class RaftNode
             throw Damaged(_replay.LastSequenceNr + 1, $"it is missing; the next one is event {LastSequenceNr}");
         try
         {
-            if (!_replay.IsReplaced(e, Term)) Replay(e, LastSequenceNr);
+            // A snapshot does not contain this event.
+            if (e is RecoveryRepeated met) _handlers.Repetition.OnReplayed(met);
+            else if (!_replay.IsReplaced(e, Term)) Replay(e, LastSequenceNr);
         }
         catch (Exception impossible) when (impossible is InvalidOperationException or ArgumentOutOfRangeException)
         {

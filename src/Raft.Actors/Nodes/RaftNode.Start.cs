@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Bootstrapping;
 using Raft.Actors.Protocol;
+using Raft.Actors.Runtime;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Storage;
 
@@ -27,8 +28,28 @@ internal sealed partial class RaftNode
         return follower;
     }
 
+    /// <inheritdoc/>
+    public void StopServing(string reason)
+    {
+        // A halt may end the process, so it waits for the disk. If the write fails, the node stays down nevertheless.
+        Context.Parent.Tell(new StayDown(reason));
+        Become(message =>
+        {
+            if (message is IClusterRequest or GetStatus) UnavailableNode.Answer(message, Sender, Context.Parent, Id, reason);
+            else FromJournal(message);
+        });
+        _journal.WhenDurable(() =>
+        {
+            Context.Parent.Tell(new NodeHaltedException($"{reason}."));
+            Context.Stop(Self);
+        });
+        _journal.Flush();
+    }
+
     private void Start()
     {
+        if (_members.IsFormed) _handlers.NewCluster.WarnIfRefused();
+        if (_handlers.Repetition.WhyStopped is { } reason) throw new NodeHaltedException($"{reason}.");
         _machine.Start(Context);
         _handlers.Compaction.OnRecovered(_replay.ReplacedTo);
         _journal.OnRecovered(_log.LastIndex, _replay.DeletedTo);
@@ -43,7 +64,6 @@ internal sealed partial class RaftNode
         Ownership.RequireFirstMembers();
         if (_settings.JournalLoss is { } loss) _handlers.Readmission.Seek(loss);
         else if (_handlers.Readmission.IsReplaced) _handlers.Readmission.Seek("the log names a newer journal of this node");
-        _handlers.NewCluster.WarnIfRefused();
         if (_state.DueRecovery is null) StartFollowing();
         else BeginNewCluster();
         _journal.Flush();

@@ -36,4 +36,7 @@ internal sealed record RpcRefused(ClusterId Cluster, NodeId From, Term Term, str
     /// Whether the sender is a cluster of one, or about to bootstrap one. A leader that has it as a member tells it so.
     /// </summary>
     public bool IsAlone { get; init; }
+
+    /// <summary>Whether the sender belongs to another execution of the receiver's recovery, which has several voters.</summary>
+    public bool HasSeveralVoters { get; init; }
 }

@@ -30,6 +30,11 @@ internal static partial class RaftCodec
 
     private static ClusterRecovered FromProto(ClusterRecoveredEvent p) => new(new ClusterId(p.Cluster), p.RecoveryNumber);
 
+    private static RecoveryRepeatedEvent ToProto(RecoveryRepeated e) =>
+        new() { Cluster = e.Cluster.Value, Other = e.Other.Value };
+
+    private static RecoveryRepeated FromProto(RecoveryRepeatedEvent p) => new(new ClusterId(p.Cluster), new NodeId(p.Other));
+
     private static TermStartedEvent ToProto(TermStarted e)
     {
         var proto = new TermStartedEvent { Term = e.Term.Value };

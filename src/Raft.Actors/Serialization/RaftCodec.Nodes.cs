@@ -152,12 +152,23 @@ internal static partial class RaftCodec
         return new AppendOutdated(cluster, from, term);
     }
 
-    private static RpcRefusedRpc ToProto(RpcRefused m) =>
-        new() { Rpc = Header(m), Reason = m.Reason, IsRemoved = m.IsRemoved, IsAlone = m.IsAlone };
+    private static RpcRefusedRpc ToProto(RpcRefused m) => new()
+    {
+        Rpc = Header(m),
+        Reason = m.Reason,
+        IsRemoved = m.IsRemoved,
+        IsAlone = m.IsAlone,
+        HasSeveralVoters = m.HasSeveralVoters,
+    };
 
     private static RpcRefused FromProto(RpcRefusedRpc p)
     {
         var (cluster, from, term) = Header(p.Rpc);
-        return new RpcRefused(cluster, from, term, p.Reason) { IsRemoved = p.IsRemoved, IsAlone = p.IsAlone };
+        return new RpcRefused(cluster, from, term, p.Reason)
+        {
+            IsRemoved = p.IsRemoved,
+            IsAlone = p.IsAlone,
+            HasSeveralVoters = p.HasSeveralVoters,
+        };
     }
 }

@@ -89,6 +89,7 @@ internal static partial class RaftCodec
         Format.Of<ReadmissionSought, ReadmissionSoughtEvent>("EA", ToProto, ReadmissionSoughtEvent.Parser, FromProto),
         Format.Of<Readmitted, ReadmittedEvent>("EB", ToProto, ReadmittedEvent.Parser, FromProto),
         Format.Of<ClusterRecovered, ClusterRecoveredEvent>("ED", ToProto, ClusterRecoveredEvent.Parser, FromProto),
+        Format.Of<RecoveryRepeated, RecoveryRepeatedEvent>("EE", ToProto, RecoveryRepeatedEvent.Parser, FromProto),
     ];
 
     private static readonly FrozenDictionary<Type, Format> ByType = Formats.ToFrozenDictionary(f => f.Type);

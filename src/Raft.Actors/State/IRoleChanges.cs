@@ -12,4 +12,8 @@ internal interface IRoleChanges
     /// <summary>Becomes a follower that knows no leader, with a new election timeout.</summary>
     /// <param name="why">The reason for the log line and the status; null logs nothing.</param>
     void WaitForLeader(string? why);
+
+    /// <summary>Serves no more, and halts once its journal has all changes so far.</summary>
+    /// <param name="reason">The reason for the operator, as a clause.</param>
+    void StopServing(string reason);
 }

@@ -69,7 +69,8 @@ internal static class ServiceFolderCommands
             old.SetAside(folder.JournalsOf(usable), kept: folder.Node, recovery.Cluster);
             folder.Request(recovery);
             old.WriteDone(
-                $"If it starts within an hour, {folder.Node} becomes the only voter of cluster {recovery.Cluster}.",
+                $"If it starts within an hour, {folder.Node} becomes the only voter of cluster {recovery.Cluster}. Each group "
+                    + "appends a random number to that id.",
                 folder.Node,
                 others,
                 usable.SelectMany(group => group.Members).Select(member => member.NodeId));

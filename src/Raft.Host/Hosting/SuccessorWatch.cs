@@ -10,7 +10,8 @@ namespace Raft.Host.Hosting;
 /// <summary>
 /// Watches whether another cluster has taken the place of the gateway's: because the nodes' data was deleted, or because <c>raft
 /// recover</c> began a new one. Only the same nodes at the same addresses count, and a majority of them. So a cluster that the
-/// gateway meets through a shared lighthouse or one wrong address never gets its requests (docs/design/bootstrap.md).
+/// gateway meets through a shared lighthouse or one wrong address never gets its requests (docs/design/bootstrap.md). Nor does a
+/// repetition of the recovery that began its cluster.
 /// </summary>
 /// <param name="gateway">The gateway.</param>
 /// <param name="own">Returns the cluster that the gateway has learned; null until then.</param>
@@ -52,7 +53,7 @@ internal sealed class SuccessorWatch(IRaftGroup gateway, Func<ClusterId?> own)
             _members = member.Status!.Members.ToDictionary(m => m.NodeId, m => m.Address);
         else if (answers.Where(n => _members.GetValueOrDefault(n.Node.NodeId) == n.Node.Address)
             .GroupBy(n => n.Status!.ClusterId)
-            .FirstOrDefault(g => g.Count() >= Majority.Of(_members.Count)) is { } successors)
+            .FirstOrDefault(g => g.Count() >= Majority.Of(_members.Count) && !g.Key.IsRivalOf(cluster)) is { } successors)
         {
             _goneSince ??= now;
             return now - _goneSince >= Timeout ? successors.Key : null;

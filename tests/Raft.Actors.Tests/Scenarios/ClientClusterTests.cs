@@ -7,6 +7,9 @@ namespace Raft.Actors.Tests.Scenarios;
 /// <summary>A client belongs to one cluster, and a node of another one gets none of its requests.</summary>
 public sealed class ClientClusterTests : ClientScenario
 {
+    private const string Execution = "rescue.r00000000000001";
+    private const string Repetition = "rescue.r00000000000002";
+
     [Fact]
     public void A_named_contact_of_another_cluster_gets_no_commands()
     {
@@ -35,6 +38,38 @@ public sealed class ClientClusterTests : ClientScenario
         _ = Ask(client, "q");
         A.ExpectsQueries("q");
         Assert.Equal("a", A.Cluster);
+    }
+
+    [Fact]
+    public void A_client_that_is_given_the_name_of_a_recovery_holds_to_the_execution_that_it_finds()
+    {
+        Propose(Client("raft.cluster-id = rescue"), "x");
+        AllAreAskedFor("rescue");
+        C.Leads(term: 9, cluster: Repetition);
+        A.Leads(cluster: Execution);
+        B.IsOf(Execution);
+        AllAreAskedFor(Execution);
+        C.Leads(term: 9, cluster: Repetition);
+        B.Leads(term: 9, cluster: Repetition);
+        A.Leads(cluster: Execution);
+        A.OpensSession();
+        A.ExpectsCommands("x");
+        B.HasNothing();
+        C.HasNothing();
+    }
+
+    [Fact]
+    public void A_client_does_not_follow_its_own_node_into_a_repeated_recovery()
+    {
+        Propose(ClientBesideA(), "x");
+        AllAreAsked();
+        A.IsOf(Execution);
+        AllAreAskedFor(Execution);
+        A.Leads(term: 9, cluster: Repetition);
+        B.Leads(cluster: Execution);
+        B.OpensSession();
+        B.ExpectsCommands("x");
+        A.HasNothing();
     }
 
     [Fact]

@@ -11,6 +11,7 @@ namespace Raft.Actors.Tests.Scenarios;
 public sealed class ClusterRecoveryTests : RaftScenario
 {
     private static readonly ClusterRecovery Recovery = new(new ClusterId("recovered"), [new NodeId("n4"), new NodeId("n5")]);
+    private static readonly ClusterRecovery Dated = Recovery with { DecidedAt = DateTimeOffset.UnixEpoch };
 
     [Fact]
     public void The_node_leads_a_new_cluster_alone_and_commits_its_whole_log()
@@ -171,6 +172,72 @@ public sealed class ClusterRecoveryTests : RaftScenario
     [Theory]
     [InlineData("1@1")]
     [InlineData(TextMachine.Unwritable)]
+    public void Each_execution_of_a_dated_recovery_has_its_own_id_and_serves_no_client_of_another(string command)
+    {
+        using var again = new ClusterRecoveryTests();
+        foreach (var (node, draw) in new[] { (this, 0.5), (again, 0.25) })
+        {
+            node.Store([Entry(1, 1, command)], term: 1, votedFor: null, members: 3);
+            node.Start(settings: "raft.cluster-id = recovered", random: new FixedRandom(draw), recovery: Dated);
+            node.Settle();
+        }
+
+        var own = Status().ClusterId;
+        CrashAndRestart();
+
+        Assert.Equal(own, Status().ClusterId);
+        Assert.Matches(@"^recovered\.r[0-9a-f]{14}$", own.Value);
+        Assert.Equal([own, own, null], new[] { own, Dated.Cluster, again.Status().ClusterId }.Select(ClusterThatAnswers));
+    }
+
+    [Fact]
+    public void A_node_that_has_stopped_for_a_repetition_halts_at_its_next_start()
+    {
+        Store(Terms(1, 2), term: 2, votedFor: null, members: 3);
+        Disk.Store(new RecoveryRepeated(Cluster, N2.Id));
+
+        Start();
+
+        Assert.Contains("carried out twice", HaltReason(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_node_that_has_stopped_for_a_repetition_serves_again_after_another_recovery()
+    {
+        Store(Terms(1, 2), term: 2, votedFor: null, members: 3);
+        Disk.Store(new RecoveryRepeated(Cluster, N2.Id));
+
+        Start(recovery: Recovery);
+        Settle();
+        CrashAndRestart();
+
+        Assert.Equal(Recovery.Cluster, Status().ClusterId);
+    }
+
+    /// <summary>A cluster with several voters goes on if the other one is a single node, which stops.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void If_both_executions_have_several_voters_a_node_that_learns_it_tells_the_other_and_stops(bool hasSeveral)
+    {
+        Store(Terms(1, 2), term: 2, votedFor: null, members: 3);
+        Disk.Store(new ClusterRecovered(Cluster, RecoveryNumber: 7));
+        Start();
+        var stamp = new JournalStamp(0, 0, RecoveryNumber: 8);
+        N2.Sends(new RequestVote(Cluster, N2.Id, new Term(9), new LogIndex(9), new Term(9)) { Journal = stamp });
+        Assert.Equal(new Term(2), Status().Term);
+        Assert.True(Assert.IsType<RpcRefused>(N2.TakeAll()[^1]).HasSeveralVoters);
+
+        N2.Sends(new RpcRefused(Cluster, N2.Id, new Term(9), "") { Journal = stamp, HasSeveralVoters = hasSeveral });
+
+        if (hasSeveral) Assert.Contains("carried out twice", HaltReason(), StringComparison.Ordinal);
+        else Assert.Equal(new Term(2), Status().Term);
+        Assert.Equal(hasSeveral, N2.TakeAll() is [RpcRefused { HasSeveralVoters: true }]);
+    }
+
+    [Theory]
+    [InlineData("1@1")]
+    [InlineData(TextMachine.Unwritable)]
     public void The_only_voter_stops_when_it_meets_another_recovery_with_its_id_also_after_a_restart(string command)
     {
         Store([Entry(1, 1, command)], term: 1, votedFor: null, members: 3);
@@ -209,6 +276,13 @@ public sealed class ClusterRecoveryTests : RaftScenario
         Assert.Equal(follows, Status().LeaderId == N2.Id);
         Assert.Equal(!follows, N2.TakeAll()[^1] is RpcRefused);
         Assert.Equal(!follows, Warnings().Any(warning => warning.Contains("carried out twice", StringComparison.Ordinal)));
+    }
+
+    private ClusterId? ClusterThatAnswers(ClusterId wanted)
+    {
+        var client = CreateTestProbe();
+        Tell(new FindLeader { Cluster = wanted }, client.Ref);
+        return client.ExpectMsg<LeaderIs>().Cluster;
     }
 
     private long NumberInAppends()

@@ -46,6 +46,16 @@ public sealed class SuccessorWatchTests
         Assert.Null(See(Later, Node(1, New)));
     }
 
+    [Fact]
+    public void A_repetition_of_the_recovery_that_began_its_cluster_is_no_successor()
+    {
+        var (own, repetition) = (RecoveryIds.Of(New, 1), RecoveryIds.Of(New, 2));
+        Assert.Null(_watch.Successor(own, [Node(1, own)], TimeSpan.Zero));
+
+        Assert.Null(_watch.Successor(own, [Node(1, repetition), Node(2, repetition)], TimeSpan.Zero));
+        Assert.Null(_watch.Successor(own, [Node(1, repetition), Node(2, repetition)], Later));
+    }
+
     private ClusterId? See(TimeSpan now, params NodeView[] nodes) => _watch.Successor(Old, nodes, now);
 
     private static NodeView Node(int number, ClusterId cluster, string host = "a")

@@ -26,7 +26,8 @@ public sealed class LeftRecoveryTests : IDisposable
 
         Assert.Equal(former, await ClusterWithAsync(JournalService.Recovery("old", [former], minutesAgo: 61)));
         Assert.Equal(former, await ClusterWithAsync(JournalService.Recovery("future", [former], minutesAgo: -61)));
-        Assert.Equal("recent", (await ClusterWithAsync(JournalService.Recovery("recent", [former], minutesAgo: 45))).Value);
+        var recent = await ClusterWithAsync(JournalService.Recovery("recent", [former], minutesAgo: 45));
+        Assert.StartsWith("recent.r", recent.Value, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -43,6 +44,18 @@ public sealed class LeftRecoveryTests : IDisposable
     }
 
     [Theory]
+    [InlineData("a-name-that-leaves-no-room-for-the-drawn-number-x", "at most 48")]
+    [InlineData("rescue", "a new id")]
+    public async Task A_recovery_whose_name_is_too_long_or_was_used_before_is_refused(string name, string why)
+    {
+        var recovery = JournalService.Recovery(name, [RecoveryIds.Of(new("rescue"), 1)]);
+
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync("n1", recovery));
+
+        Assert.Contains(why, refused.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("")]
     [InlineData("decided 2020-01-01T00:00:00Z\n")]
     public async Task An_old_file_is_not_carried_out_and_hides_no_later_option(string date)
@@ -51,7 +64,8 @@ public sealed class LeftRecoveryTests : IDisposable
         await File.WriteAllTextAsync(_root.File("n1/recovery"), $"cluster old\nnode n1\nothers\nformer {former}\n{date}");
 
         Assert.Equal(former, await ClusterWithAsync(recovery: null));
-        Assert.Equal("later", (await ClusterWithAsync(JournalService.Recovery("later", [former]))).Value);
+        var later = await ClusterWithAsync(JournalService.Recovery("later", [former]));
+        Assert.StartsWith("later.r", later.Value, StringComparison.Ordinal);
     }
 
     [Fact, Trait(Lane.Name, Lane.CI)]
