@@ -30,11 +30,17 @@ internal static class ProgramJournals
     public static void Require(INodeJournals journals) => Try(journals.Require);
 
     /// <inheritdoc cref="Try{T}"/>
-    public static void Try(Action use) => Try(() =>
+    public static void Try(Action use)
     {
-        use();
-        return use;
-    });
+        try
+        {
+            use();
+        }
+        catch (UnusableJournalException e)
+        {
+            throw Refusal(e);
+        }
+    }
 
     /// <summary>Uses a journal.</summary>
     /// <exception cref="StartupException">It can't be used.</exception>
