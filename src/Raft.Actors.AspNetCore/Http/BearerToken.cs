@@ -23,7 +23,7 @@ internal static class BearerToken
             StatusCodes.Status401Unauthorized,
             "Unauthorized",
             Of(context.Request).Length == 0
-                ? "The request has no token. Send Authorization: Bearer TOKEN, or set RAFT_TOKEN for the raft program."
+                ? "The request has no token. Send the header Authorization: Bearer TOKEN."
                 : ifWrong);
     }
 }

@@ -205,6 +205,8 @@ internal sealed class NodeApi : IDisposable
             return new CommandFailedException($"{Node} runs an earlier release, which can't do this; upgrade all nodes first.");
         if (status == StatusCodes.Status401Unauthorized && ClientCredentials.TokenProblem(_variables) is { } ignored)
             return new CommandFailedException(ignored);
+        if (status == StatusCodes.Status401Unauthorized && _variables["RAFT_TOKEN"] is null)
+            return new CommandFailedException($"{problem.Detail} This command sends the token in RAFT_TOKEN.".TrimStart());
         return new CommandFailedException(
             problem.Detail ?? problem.Title ?? $"the node responded with status {status}",
             problem.Title == ApiNames.OutcomeUnknown ? ExitCode.OutcomeUnknown : CodeOf(status))
