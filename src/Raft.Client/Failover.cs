@@ -6,7 +6,13 @@ internal sealed record NodeEndpoint(Uri Url, HttpClient Http);
 /// <summary>Sends a request to one node after the other, as long as its <see cref="IAttempts{T}"/> say. Thread-safe.</summary>
 internal sealed class Failover(IReadOnlyList<NodeEndpoint> nodes, TimeProvider time) : IDisposable
 {
+    /// <summary>
+    /// A recovered cluster names itself in this header, and a repetition of that recovery refuses requests that have it.
+    /// </summary>
+    private const string ClusterHeader = "Raft-Cluster";
+
     private int _current;
+    private string? _cluster;
 
     /// <summary>The node at which the next request starts.</summary>
     public Uri Current => nodes[Volatile.Read(ref _current)].Url;
@@ -52,7 +58,11 @@ internal sealed class Failover(IReadOnlyList<NodeEndpoint> nodes, TimeProvider t
         try
         {
             var request = attempts.NewRequest(node.Url);
+            var cluster = Volatile.Read(ref _cluster);
+            if (cluster is not null) request.Headers.TryAddWithoutValidation(ClusterHeader, cluster);
             var response = await node.Http.SendAsync(request, attempts.Completion, either.Token).ConfigureAwait(false);
+            if (response.Headers.TryGetValues(ClusterHeader, out var named))
+                Interlocked.CompareExchange(ref _cluster, named.First(), cluster);
             return await attempts.ReadAsync(response, either.Token).ConfigureAwait(false);
         }
         catch (HttpRequestException e)

@@ -9,6 +9,9 @@ internal static class ApiNames
     /// <summary>The header that tells the last log index that a response reflects.</summary>
     public const string IndexHeader = "Raft-Index";
 
+    /// <summary>The header with which a recovered cluster names itself, and which a client repeats.</summary>
+    public const string ClusterHeader = "Raft-Cluster";
+
     /// <summary>The header that makes all requests with the same key one write.</summary>
     public const string IdempotencyKeyHeader = "Idempotency-Key";
 

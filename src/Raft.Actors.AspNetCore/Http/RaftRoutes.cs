@@ -61,7 +61,8 @@ internal sealed class RaftRoutes
         lifetime.ApplicationStarted.Register(() => _ = StartMonitorAsync(stopping));
         if (Store is not null)
         {
-            var store = AllGroups ? routes.MapGroup("").AddEndpointFilter(RequireStore) : routes;
+            var store = routes.MapGroup("").AddEndpointFilter(new RecoveredCluster(Group).RequireSameAsync);
+            if (AllGroups) store.AddEndpointFilter(RequireStore);
             new KeyValueRoutes(Store).Map(store, AllowChanges);
             var watches = new EventStreams(stopping) { Limit = MaxWatches.Limit, Kind = "watches", Setting = MaxWatches.Setting };
             new ChangeRoutes(Group, Store, watches).Map(store);
