@@ -42,6 +42,12 @@ public sealed record SimulationOptions
     public FaultOptions Faults { get; init; } = FaultOptions.None;
 
     /// <summary>
+    /// How a seed becomes a run. Use <see cref="SearchStrategy.Targeted"/> to look for bugs; <see cref="Nodes"/>,
+    /// <see cref="Duration"/> and <see cref="ThinkTime"/> are then upper limits. The default keeps the runs of recorded seeds.
+    /// </summary>
+    public SearchStrategy Search { get; init; }
+
+    /// <summary>
     /// Whether the nodes sign their logs, and an adversary takes over one of them at the end of each run. Its attack must be
     /// detected, and no honest node may be accused. It needs one group with at least three nodes.
     /// </summary>
@@ -97,5 +103,6 @@ public sealed record SimulationOptions
             ? throw new ArgumentException($"A run of {Duration.TotalSeconds} s can't be simulated. Use 1 second to 1 day.")
         : Clients is < 1 or > 1000 ? throw new ArgumentException($"{Clients} clients can't be simulated. Use 1 to 1000.")
         : ThinkTime <= TimeSpan.Zero ? throw new ArgumentException("ThinkTime must be positive.")
+        : !Enum.IsDefined(Search) ? throw new ArgumentException($"{Search} is no search. Use Uniform or Targeted.")
         : this;
 }

@@ -43,6 +43,8 @@ internal sealed class SimulationRun
         var options = _plan.Options;
         var draws = new SeededRandom(_plan.ScheduleSeed, "world");
         var limits = options.DrawLimits ? SimulatedSettings.Draw(draws, options.Settings) : "";
+        if (options.DrawLimits && _plan.Focus is { } focus && _plan.Faults.Count > 0)
+            limits += $"\n{SimulatedSettings.DrawForTargets(draws, limits, options.Settings, focus.NeedsSnapshots)}";
         var startsBlank = options.BootstrapExpect == 0 && draws.Chance(BlankStart);
         var fastest = TimeSpan.FromMicroseconds(100 + draws.Next(2000));
 
@@ -117,7 +119,7 @@ internal sealed class SimulationRun
     /// <summary>Some runs of the key-value store have room for two keys. Another workload might never delete anything.</summary>
     private string QuotaSetting(SimulationOptions options) =>
         options.DrawLimits && options.Workload == SimulationOptions.KeyValue
-        && new SeededRandom(_plan.ScheduleSeed, "quota").Chance(0.06)
+        && new SeededRandom(_plan.ScheduleSeed, "quota").Chance(_plan.Focus is null ? 0.06 : 0.12)
             ? "\nraft.max-state-bytes = 300"
             : "";
 
@@ -131,7 +133,7 @@ internal sealed class SimulationRun
         foreach (var client in world.Groups.SelectMany(group => group.Clients)) client.Start();
         foreach (var caller in world.Callers) caller.Work();
         foreach (var group in world.Groups) group.Effects?.Start();
-        new FaultInjector(world).Arm(_plan.Faults);
+        new FaultInjector(world).Arm(_plan.Faults, _plan.Options.Duration);
         foreach (var group in world.Groups) new LeaderWork(group).Begin();
         world.RunUntil(_plan.Options.Duration);
     }
@@ -166,55 +168,5 @@ internal sealed class SimulationRun
         {
             FailedGroup = failed?.Number ?? 0,
         };
-    }
-}
-
-/// <summary>
-/// The plan of a run. It is drawn from a seed; for a failing seed, it is then reduced step by step.
-/// </summary>
-/// <param name="Options">The options of the simulation.</param>
-/// <param name="Seed">The original seed.</param>
-/// <param name="ScheduleSeed">
-/// The seed of the schedule: the seed itself, unless a smaller plan fails only with another one.
-/// </param>
-/// <param name="Faults">The faults.</param>
-/// <param name="MaxOperations">The maximum number of client requests.</param>
-internal sealed record RunPlan(
-    SimulationOptions Options, long Seed, long ScheduleSeed, IReadOnlyList<Fault> Faults, int MaxOperations)
-{
-    /// <summary>
-    /// The number of nodes that wait outside of the cluster, so that its members can change. In a cluster that is bootstrapped in
-    /// the run, those that come too late wait.
-    /// </summary>
-    public static int NonMembersOf(SimulationOptions options)
-    {
-        const int Most = 2;
-        return options.Faults.MemberChange == 0 || options.BootstrapExpect > 0
-            ? 0
-            : Math.Min(Most, SimulationOptions.MaxNodes - options.Nodes);
-    }
-
-    /// <summary>Draws the plan of a seed.</summary>
-    public static RunPlan Of(SimulationOptions options, long seed)
-    {
-        // A node that is removed from the system group follows the catalogue no more.
-        if (options.CreatesGroups) options = options with { Faults = options.Faults with { MemberChange = 0 } };
-        return new RunPlan(options, seed, seed, Faults(), int.MaxValue);
-
-        IReadOnlyList<Fault> Faults() =>
-        [
-            .. FaultSchedule.Draw(options.Faults, new SeededRandom(seed, "faults"), options.Nodes, options.Duration),
-            .. options.BootstrapExpect == 0 ? [] : FaultSchedule.DrawBootstrap(
-                options.Faults, new SeededRandom(seed, "founding"), options.Nodes, options.Duration),
-            .. FaultSchedule.DrawMemberChanges(
-                options.Faults, new SeededRandom(seed, "members"), options.Nodes, NonMembersOf(options), options.Duration),
-            .. Apart(FaultKind.ClonedNode, "clones"),
-            .. Apart(FaultKind.FullDisk, "full disks"),
-            .. Apart(FaultKind.SlowStateMachine, "slow state machines"),
-            .. Apart(FaultKind.RolledBackJournal, "rollbacks"),
-        ];
-
-        IEnumerable<Fault> Apart(FaultKind kind, string source) =>
-            FaultSchedule.DrawApart(kind, options.Faults, new SeededRandom(seed, source), options.Nodes, options.Duration);
     }
 }

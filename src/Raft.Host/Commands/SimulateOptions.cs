@@ -24,7 +24,11 @@ internal sealed class SimulateOptions
 
     private readonly Option<string> _faults = Text(
         "--faults", "LIST", "all", "all, none, or a comma-separated list of network, crash, disk, clock, operator, members and "
-        + "rollback, which all leaves out.");
+        + "rollback. A uniform search has rollback only if it is named.");
+
+    private readonly Option<string> _search = Text(
+        "--search", "NAME", SimulatePlan.Uniform, "uniform, with faults at any time; or targeted, which finds bugs sooner: it "
+        + "aims faults at changes of roles, members and snapshots, in runs of at most --nodes and --duration.");
 
     private readonly Option<string> _clients =
         Text("--clients", "N", "5", "Number of clients, each with one request in flight. From 1 to 1000.");
@@ -57,8 +61,8 @@ internal sealed class SimulateOptions
     {
         Option[] options =
         [
-            _seeds, _nodes, _groups, _bootstrap, _duration, _faults, _clients, _workload, _adversary, _folder, _parallel, Json,
-            Stop,
+            _seeds, _nodes, _groups, _bootstrap, _duration, _faults, _search, _clients, _workload, _adversary, _folder,
+            _parallel, Json, Stop,
         ];
         foreach (var option in options) command.Add(option);
     }
@@ -74,6 +78,7 @@ internal sealed class SimulateOptions
         parsed.GetRequiredValue(_bootstrap),
         parsed.GetRequiredValue(_duration),
         parsed.GetRequiredValue(_faults),
+        parsed.GetRequiredValue(_search),
         parsed.GetRequiredValue(_clients),
         parsed.GetRequiredValue(_workload),
         parsed.GetValue(_folder),

@@ -18,6 +18,12 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
     /// <summary>The name of the default workload.</summary>
     public const string KeyValue = "key-value";
 
+    /// <summary>The name of the default search.</summary>
+    public const string Uniform = "uniform";
+
+    /// <summary>The name of the search that aims its faults.</summary>
+    public const string Targeted = "targeted";
+
     private const string Actors = "actors";
 
     private const string Backups = "backups";
@@ -42,6 +48,7 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
         string bootstrap,
         string duration,
         string faults,
+        string search,
         string clients,
         string workload,
         string? folder,
@@ -56,6 +63,7 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
             BootstrapExpect = Named("--bootstrap", () => Number(bootstrap, 0, SimulationOptions.MaxNodes)),
             Duration = Named("--duration", () => Duration(duration)),
             Faults = Named("--faults", () => FaultOptions.Parse(faults)),
+            Search = Named("--search", () => Search(search)),
             Clients = Named("--clients", () => Number(clients, 1, 1000)),
             Workload = Named("--workload", () => Workload(workload, standard)),
         };
@@ -73,6 +81,7 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
             $"--nodes {options.Nodes}{Bootstrap(options)} --duration {Bare(duration)} --faults {Bare(faults)} "
             + $"--clients {options.Clients}{(workload == KeyValue ? "" : $" --workload {workload}")}"
             + (options.Groups == 1 ? "" : $" --groups {options.Groups}")
+            + (search == Uniform ? "" : $" --search {search}")
             + (options.HasAdversary ? " --adversary" : ""));
     }
 
@@ -86,6 +95,13 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
         Backups => Payments.Simulation.ToOptions().Workload,
         Catalog => CatalogWorkload.Create,
         _ => throw new FormatException($"'{name}' is not a workload. Use {KeyValue}, {Actors}, {Backups} or {Catalog}."),
+    };
+
+    private static SearchStrategy Search(string name) => name switch
+    {
+        Uniform => SearchStrategy.Uniform,
+        Targeted => SearchStrategy.Targeted,
+        _ => throw new FormatException($"'{name}' is not a search. Use {Uniform} or {Targeted}."),
     };
 
     private static string Bootstrap(SimulationOptions options) =>

@@ -21,15 +21,23 @@ internal sealed class FaultInjector(SimulatedWorld world)
     private readonly NetworkFaults _network = new(world.Groups[0]);
     private readonly SeededRandom _groups = world.Random("groups of faults");
 
-    public void Arm(IReadOnlyList<Fault> faults)
+    /// <param name="faults">The faults.</param>
+    /// <param name="end">When aimed faults must have ended.</param>
+    public void Arm(IReadOnlyList<Fault> faults, TimeSpan end)
     {
-        foreach (var fault in faults) world.Loop.Schedule(fault.At, () => Begin(fault));
+        foreach (var fault in faults)
+        {
+            world.Loop.Schedule(fault.At, () =>
+            {
+                if (fault.Aim is null) Begin(fault, world.Groups[_groups.Next(world.Groups.Count)]);
+                else (world.Ambush ??= new Ambush(world, end, Begin)).Add(fault);
+            });
+        }
     }
 
-    private void Begin(Fault fault)
+    private void Begin(Fault fault, SimulatedGroup group)
     {
         foreach (var each in world.Groups) each.Observer.OnFault(fault);
-        var group = world.Groups[_groups.Next(world.Groups.Count)];
         SimulatedNode Victim() => group.Nodes[fault.Nodes[0]];
         var end = fault.Kind switch
         {

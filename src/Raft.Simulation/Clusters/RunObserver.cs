@@ -92,6 +92,7 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
         group.Loop.Record(change.After.Term.Value);
         group.Loop.Record(change.After.CommitIndex.Value);
         recorder?.OnNodeChanged(group, change);
+        group.World.Ambush?.OnNodeChanged(group, change);
         var cluster = Cluster;
         foreach (var check in _checks.OnNodeChanged) check.OnNodeChanged(cluster, change);
     }
@@ -133,6 +134,7 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
     {
         recorder?.OnMessage(packet, MessageFate.Delivered, group.Loop.Now);
         if (packet.To.Machine is not SimulatedNode node) return;
+        group.World.Ambush?.OnDelivered(node, message);
         var cluster = Cluster;
         if (message is RaftRpc rpc)
         {
@@ -166,6 +168,7 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
         var cluster = Cluster;
         if (!cluster.IsFormed && events.OfType<ClusterFormed>().FirstOrDefault(formed => formed.Voters.Count > 0) is { } first)
             (cluster.IsFormed, cluster.FirstMembers) = (true, ClusterConfiguration.First(first.Voters, []));
+        group.World.Ambush?.OnWritten(group, node, events);
         foreach (var check in _checks.OnWritten) check.OnWritten(cluster, node, events);
     }
 

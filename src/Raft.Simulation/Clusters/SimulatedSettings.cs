@@ -107,6 +107,25 @@ internal static class SimulatedSettings
         return SaysHowToLead(given) ? drawn : $"{drawn}\n{leadership}";
     }
 
+    /// <summary>
+    /// Returns the settings that a targeted run also draws. It spends fewer steps on heartbeats and on searches for a leader,
+    /// and some clients give up sooner.
+    /// </summary>
+    /// <param name="random">The source of randomness.</param>
+    /// <param name="drawn">The settings that <see cref="Draw"/> returned.</param>
+    /// <param name="given">Settings that are fixed. If they have times, other times stay as they are, so that all fit.</param>
+    /// <param name="needsSnapshots">Whether snapshots must be frequent.</param>
+    public static string DrawForTargets(SeededRandom random, string drawn, string given, bool needsSnapshots)
+    {
+        var keepsClients = given.Contains("client", StringComparison.Ordinal);
+        return string.Join(
+            '\n',
+            $"{drawn}{given}".Contains("election-timeout", StringComparison.Ordinal) ? "" : "raft.heartbeat-interval = 200ms",
+            keepsClients ? "" : "raft.client { retry-interval = 400ms, search-after = 500ms }",
+            keepsClients || random.Chance(0.5) ? "" : "raft.client.request-timeout = 2s",
+            needsSnapshots ? Snapshots[random.Next(2)] : "");
+    }
+
     /// <summary>Returns the settings that a run with several groups also draws.</summary>
     public static string DrawForProcess(SeededRandom random) => ProcessLimits[random.Next(ProcessLimits.Length)];
 

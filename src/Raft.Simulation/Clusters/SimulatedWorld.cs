@@ -50,6 +50,9 @@ internal sealed class SimulatedWorld : IDisposable
 
     public IReadOnlyList<Caller> Callers { get; }
 
+    /// <summary>The aimed faults that wait; null until there is one.</summary>
+    public Ambush? Ambush { get; set; }
+
     /// <summary>Whether callers continue to work.</summary>
     public bool IsLoaded { get; set; } = true;
 

@@ -14,12 +14,16 @@ namespace Raft.Simulation.Faults;
 /// <param name="Strength">The severity: a probability, milliseconds, steps, or a clock's rate, depending on the kind.</param>
 internal sealed record Fault(FaultKind Kind, TimeSpan At, TimeSpan Duration, IReadOnlyList<int> Nodes, double Strength)
 {
+    /// <summary>What it waits for from <see cref="At"/> on; null if it starts then.</summary>
+    public Aim? Aim { get; init; }
+
     /// <summary>When it ends.</summary>
     public TimeSpan End => At + Duration;
 
     /// <summary>Describes the fault, for example <c>12.400 s to 14.100 s: partition of n1, n3</c>.</summary>
     public override string ToString()
     {
+        if (Aim is { } aim) return $"after {Seconds(At)}, when a node {Name(aim.Trigger)}: {Aimed()}";
         if (Kind == FaultKind.LeadershipTransfer) return $"{Seconds(At)}: leadership transfer requested from {Transfer()}";
         if (Kind == FaultKind.MemberChange)
             return $"{Seconds(At)}: change of the members requested from {Node(Nodes[0])}, for {Node(Nodes[1])}";
@@ -27,13 +31,21 @@ internal sealed record Fault(FaultKind Kind, TimeSpan At, TimeSpan Duration, IRe
         return $"{Seconds(At)} to {Seconds(End)}: {Name(Kind)}{nodes}{Measure()}";
     }
 
+    private string Aimed() => Kind switch
+    {
+        FaultKind.LeadershipTransfer => "leadership transfer requested from it",
+        FaultKind.MemberChange => "change of the members requested from it",
+        _ => Name(Kind) + (Nodes.Count == 0 ? "" : " of it") + (Nodes.Count > 1 ? $" and {Nodes.Count - 1} more" : "")
+            + $" for {Seconds(Duration)}{Measure()}",
+    };
+
     private string Transfer() => Node(Nodes[0]) + (Nodes.Count > 1 ? $", to {Node(Nodes[1])}" : ", to any node");
 
     private static string Node(int number) => $"n{number + 1}";
 
     /// <summary>Turns <c>FailingWrites</c> into <c>failing writes</c>.</summary>
-    private static string Name(FaultKind kind) =>
-        string.Concat(kind.ToString().Select((c, i) =>
+    private static string Name(Enum value) =>
+        string.Concat(value.ToString().Select((c, i) =>
             i > 0 && char.IsUpper(c) ? $" {char.ToLowerInvariant(c)}" : $"{char.ToLowerInvariant(c)}"));
 
     private string Measure() => Kind switch

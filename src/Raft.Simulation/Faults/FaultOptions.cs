@@ -62,7 +62,9 @@ public sealed record FaultOptions
     /// <summary>Journals that return to an earlier state.</summary>
     public static readonly FaultOptions Rollbacks = new() { RolledBackJournal = 4 * Often };
 
-    /// <summary>All faults but <see cref="Rollbacks"/>, with which seeds would lead to other runs than before.</summary>
+    /// <summary>
+    /// All faults. Only a targeted search adds <see cref="Rollbacks"/>, with which recorded seeds would lead to other runs.
+    /// </summary>
     public static readonly FaultOptions All = Network.And(Processes).And(Disks).And(Clocks).And(Operators).And(Members);
 
     /// <summary>See <see cref="FaultKind.Loss"/>.</summary>

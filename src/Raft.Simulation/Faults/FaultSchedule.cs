@@ -8,6 +8,9 @@ namespace Raft.Simulation.Faults;
 /// </summary>
 internal static class FaultSchedule
 {
+    /// <summary>A change of the members names the node that is asked, and two others.</summary>
+    public const int NodesOfMemberChange = 3;
+
     private const double LateStart = 0.1;
     private static readonly TimeSpan AtOnce = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan LatestStart = TimeSpan.FromSeconds(5);
@@ -26,8 +29,7 @@ internal static class FaultSchedule
     public static IEnumerable<Fault> DrawMemberChanges(
         FaultOptions options, SeededRandom random, int nodes, int nonMembers, TimeSpan duration)
     {
-        const int Needed = 3;
-        if (options.MemberChange == 0 || nodes + nonMembers < Needed) return [];
+        if (options.MemberChange == 0 || nodes + nonMembers < NodesOfMemberChange) return [];
         var changes = DrawEach(options, [FaultKind.MemberChange], random, nodes + nonMembers, duration);
         FaultKind[] own = [FaultKind.Crash, FaultKind.Pause, FaultKind.StalledDisk, FaultKind.BlankDisk];
         var outside = nonMembers == 0 ? [] : DrawEach(options, own, random, nonMembers, duration);
@@ -124,7 +126,7 @@ internal static class FaultSchedule
         return TimeSpan.FromSeconds(shortest * (1 << random.Next(doublings)) * (1 + random.NextDouble()));
     }
 
-    private static int[] Whom(FaultKind kind, SeededRandom random, int nodes)
+    public static int[] Whom(FaultKind kind, SeededRandom random, int nodes)
     {
         var order = Enumerable.Range(0, nodes).ToArray();
         for (var i = nodes - 1; i > 0; i--)
@@ -140,7 +142,7 @@ internal static class FaultSchedule
             FaultKind.Bridge => 1 + ((nodes - 1) / 2),
             FaultKind.SlowLink => 2,
             FaultKind.LeadershipTransfer => 1 + random.Next(2),
-            FaultKind.MemberChange => 3,
+            FaultKind.MemberChange => NodesOfMemberChange,
             FaultKind.Loss or FaultKind.Duplication or FaultKind.Delay or FaultKind.Reordering =>
                 random.Chance(0.5) ? 0 : 1 + random.Next(nodes),
             _ => 1,
@@ -148,7 +150,7 @@ internal static class FaultSchedule
         return order[..Math.Min(count, nodes)];
     }
 
-    private static double Strength(FaultKind kind, SeededRandom random) => kind switch
+    public static double Strength(FaultKind kind, SeededRandom random) => kind switch
     {
         FaultKind.Loss or FaultKind.Duplication or FaultKind.Delay or FaultKind.Reordering => 0.02 + (0.5 * random.NextDouble()),
         FaultKind.FailingWrites or FaultKind.RejectedWrites or FaultKind.FalseFailures => 0.1 + (0.7 * random.NextDouble()),

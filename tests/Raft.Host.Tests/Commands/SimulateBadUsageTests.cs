@@ -40,6 +40,7 @@ public sealed class SimulateBadUsageTests : IDisposable
     [InlineData("--duration", "5s\"", $"'5s\"' {NoDuration}")]
     [InlineData("--duration", "", $"'' {NoDuration}")]
     [InlineData("--faults", "earthquake", $"'earthquake' {NoFault}")]
+    [InlineData("--search", "clever", "'clever' is not a search. Use uniform or targeted.")]
     [InlineData("--faults", "network,earthquake", $"'earthquake' {NoFault}")]
     [InlineData("--faults", "network,", $"'' {NoFault}")]
     [InlineData("--faults", "", $"'' {NoFault}")]

@@ -68,6 +68,7 @@ public sealed partial class SimulateCommandTests
     [InlineData("--nodes", "5")]
     [InlineData("--duration", "6s")]
     [InlineData("--faults", "none")]
+    [InlineData("--search", "targeted")]
     [Trait(Lane.Name, Lane.Soak)]
     public async Task Other_arguments_give_another_hash(string option, string value)
     {
