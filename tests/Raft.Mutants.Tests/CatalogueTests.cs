@@ -38,6 +38,15 @@ public sealed class CatalogueTests
     }
 
     [Fact]
+    public void A_seed_of_the_targeted_search_is_read_as_one()
+    {
+        var mutant = Catalogue.Parse(Two)[1];
+
+        Assert.False(mutant.IsTargeted);
+        Assert.True(Catalogue.Parse(Catalogue.WithSeed(Two, mutant, 12, isTargeted: true))[1] is { Seed: 12, IsTargeted: true });
+    }
+
+    [Fact]
     public void A_mutant_is_chosen_by_its_number_or_its_name()
     {
         var mutants = Catalogue.Parse(Two);

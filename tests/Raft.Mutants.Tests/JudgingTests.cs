@@ -16,8 +16,37 @@ public sealed class JudgingTests
     [Fact]
     public async Task A_seed_that_has_shifted_is_searched_past_other_checks() =>
         Assert.Equal(
-            new Verdict(true, "named, seed 9 (recorded: 7)", NewSeed: 9),
+            new Verdict(true, "named, seed 9 targeted (recorded: 7)", NewSeed: 9, IsTargeted: true),
             await JudgeAsync(trial => trial switch { (1, _, 2) => "other", (1, _, 9) => "named", _ => null }));
+
+    [Fact]
+    public async Task The_uniform_search_follows_if_other_checks_end_the_targeted_one() =>
+        Assert.Equal(
+            new Verdict(true, "named, seed 9 (recorded: 7)", NewSeed: 9),
+            await JudgeAsync(trial => trial switch { (1, "--search targeted", _) => "other", (1, "", 9) => "named", _ => null }));
+
+    [Theory]
+    [InlineData(102, 3, "other")]
+    [InlineData(200, 5, null)]
+    public async Task A_measurement_adds_up_the_runs_until_any_check_fails_or_the_cap_is_reached(
+        long failing, int seconds, string? check) =>
+        Assert.Equal(
+            new Cost(Recorded, "targeted", TimeSpan.FromSeconds(seconds), Seeds: seconds, check),
+            await MeasureAsync(trial => trial == new Trial(1, "--search targeted", failing) ? "other" : null));
+
+    [Fact]
+    public async Task A_run_that_does_not_end_costs_the_cap() =>
+        Assert.Equal(
+            new Cost(Recorded, "targeted", TimeSpan.FromSeconds(5), Seeds: 1, Check: null),
+            await MeasureAsync(trial => trial.Mutant == 0 ? null : throw new TrialException("hangs")));
+
+    [Fact]
+    public async Task A_measurement_ends_at_a_seed_that_fails_without_the_mutant()
+    {
+        var refusal = await Assert.ThrowsAsync<MutantsException>(() => MeasureAsync(trial => trial.Seed == 103 ? "named" : null));
+
+        Assert.Equal("'--seeds 103 --search targeted' violates 'named' without a mutant.", refusal.Message);
+    }
 
     [Fact]
     public async Task A_search_ends_with_its_last_seed() =>
@@ -82,6 +111,10 @@ public sealed class JudgingTests
     }
 
     private static ProcessStartInfo Shell(string script) => new("bash", ["-c", script]);
+
+    private static Task<Cost> MeasureAsync(Func<Trial, string?> check) =>
+        new Measurement(firstSeed: 100, cap: TimeSpan.FromSeconds(5)).MeasureAsync(
+            Recorded, "targeted", trial => Task.FromResult(new Outcome(check(trial), ProcessorTime: TimeSpan.FromSeconds(1))));
 
     private static Task<Verdict> JudgeAsync(Func<Trial, string?> check) =>
         new SeedSearch(lastSeed: 20).JudgeAsync(Recorded, trial => Task.FromResult(new Outcome(check(trial))));

@@ -58,6 +58,23 @@ internal sealed class MutantsRun(WorkingCopy workingCopy, RunOptions options, Re
         }));
     }
 
+    /// <summary>Measures one mutant after the other. Standard error gets a line for each.</summary>
+    /// <exception cref="MutantsException">The mutants don't compile, or a seed fails without them.</exception>
+    public async Task<IReadOnlyList<Cost>> MeasureAsync(
+        IReadOnlyList<Mutant> all, IEnumerable<Mutant> chosen, Measurement measurement)
+    {
+        await _build.CompileAsync(all);
+        using var worker = new Worker(Worker.Command(_build.Install("Raft.Mutants")), TrialLimit);
+        List<Cost> costs = [];
+        foreach (var (mutant, search) in chosen.SelectMany(_ => Measurement.Searches, (mutant, search) => (mutant, search)))
+        {
+            costs.Add(await measurement.MeasureAsync(mutant, search, worker.RunAsync));
+            await Console.Error.WriteLineAsync($"{search,-8} {costs[^1]}");
+        }
+
+        return costs;
+    }
+
     /// <summary>Builds are deterministic, so the identifier of a module changes only with its inputs.</summary>
     private static string BuildId() => string.Join(
         ' ', WorkingCopy.Libraries.Append("Raft.Simulation").Select(name => Assembly.Load(name).ManifestModule.ModuleVersionId));
@@ -65,7 +82,8 @@ internal sealed class MutantsRun(WorkingCopy workingCopy, RunOptions options, Re
     /// <summary>With no mutant active, the mutated libraries must take the very steps that the ordinary ones take.</summary>
     private async Task CompareAsync(Trial trial, Outcome ordinary, Worker worker)
     {
-        if (await _search.UnmutatedAsync(trial.Options, trial.Seed, worker.RunAsync) == ordinary) return;
+        var mutated = await _search.UnmutatedAsync(trial.Options, trial.Seed, worker.RunAsync);
+        if ((mutated.Check, mutated.TraceHash) == (ordinary.Check, ordinary.TraceHash)) return;
         throw new MutantsException(
             $"With no mutant active, '{$"--seeds {trial.Seed} {trial.Options}".Trim()}' has another trace hash than in the "
             + "ordinary build. That build is out of date, or a member that a mutant adds has an effect of its own.");
@@ -79,9 +97,9 @@ internal sealed class MutantsRun(WorkingCopy workingCopy, RunOptions options, Re
             if (options.Records && verdict.NewSeed is { } seed)
             {
                 var path = workingCopy.Catalogue;
-                File.WriteAllText($"{path}.new", Catalogue.WithSeed(File.ReadAllText(path), mutant, seed));
+                File.WriteAllText($"{path}.new", Catalogue.WithSeed(File.ReadAllText(path), mutant, seed, verdict.IsTargeted));
                 File.Move($"{path}.new", path, overwrite: true);
-                _passed.Note(mutant with { Seed = seed }, verdict with { NewSeed = null });
+                _passed.Note(mutant with { Seed = seed, IsTargeted = verdict.IsTargeted }, verdict with { NewSeed = null });
             }
 
             report.Add(mutant, verdict, took, options.Records);

@@ -18,9 +18,13 @@ var jobs = NumberOption.Create("--jobs", "Mutants at a time.", Math.Min(Environm
 var resume = new Option<bool>("--resume") { Description = "Skip the mutants that have passed with this build." };
 var record = new Option<bool>("--record") { Description = "Write the seeds that a search finds into the catalogue." };
 var noBuild = new Option<bool>("--no-build") { Description = "Use the existing build of the solution." };
+var measure = NumberOption.Create(
+    "--measure", "Time both searches for each mutant from this seed on, in place of judging it.", 0, 0, int.MaxValue);
+var cap = NumberOption.Create("--cap", "The processor seconds after which --measure gives a mutant up.", 20, 1, 3600);
+var every = NumberOption.Create("--every", "Measure only the mutants whose number is a multiple of this.", 1, 1, 1000);
 var command = new RootCommand("Puts known bugs into the libraries, and checks that the simulation or a test catches each.")
 {
-    names, slice, seeds, jobs, resume, record, noBuild,
+    names, slice, seeds, jobs, resume, record, noBuild, measure, cap, every,
 };
 command.SetAction(async (parsed, _) =>
 {
@@ -36,7 +40,16 @@ command.SetAction(async (parsed, _) =>
             parsed.GetValue(seeds), parsed.GetValue(jobs), parsed.GetValue(resume), parsed.GetValue(record),
             Builds: !parsed.GetValue(noBuild));
         using var exclusive = Lock(workingCopy);
-        await new MutantsRun(workingCopy, options, report).RunAsync(all, chosen);
+        var run = new MutantsRun(workingCopy, options, report);
+        if (parsed.GetValue(measure) is > 0 and var first)
+        {
+            var measurement = new Measurement(first, TimeSpan.FromSeconds(parsed.GetValue(cap)));
+            var sample = chosen.Where(mutant => mutant.Test is null && mutant.Number % parsed.GetValue(every) == 0);
+            foreach (var line in measurement.Summary(await run.MeasureAsync(all, sample, measurement))) Console.WriteLine(line);
+            return 0;
+        }
+
+        await run.RunAsync(all, chosen);
         report.End();
         return report.Failed == 0 ? 0 : 1;
     }

@@ -6,6 +6,9 @@ namespace Raft.Mutants.Catalogues;
 /// <summary>The format of tests/mutants/catalogue.txt.</summary>
 internal static partial class Catalogue
 {
+    /// <summary>Follows a seed of the targeted search.</summary>
+    private const string Targeted = " targeted";
+
     /// <exception cref="MutantsException">The text is no catalogue.</exception>
     public static IReadOnlyList<Mutant> Parse(string text)
     {
@@ -32,7 +35,7 @@ internal static partial class Catalogue
     }
 
     /// <summary>Returns the catalogue with another seed for one mutant, and otherwise unchanged.</summary>
-    public static string WithSeed(string text, Mutant mutant, long seed)
+    public static string WithSeed(string text, Mutant mutant, long seed, bool isTargeted = false)
     {
         var lines = text.ReplaceLineEndings("\n").Split('\n').ToList();
         var first = lines.IndexOf($"[{mutant.Name}]");
@@ -40,8 +43,9 @@ internal static partial class Catalogue
         var last = lines.Index().Skip(first + 1)
             .TakeWhile(line => !line.Item.StartsWith('['))
             .Last(line => !string.IsNullOrWhiteSpace(line.Item) && !line.Item.StartsWith('#'));
-        if (last.Item.StartsWith("seed:", StringComparison.Ordinal)) lines[last.Index] = $"seed: {seed}";
-        else lines.Insert(last.Index + 1, $"seed: {seed}");
+        var field = $"seed: {seed}{(isTargeted ? Targeted : "")}";
+        if (last.Item.StartsWith("seed:", StringComparison.Ordinal)) lines[last.Index] = field;
+        else lines.Insert(last.Index + 1, field);
         return string.Join('\n', lines);
     }
 
@@ -67,13 +71,15 @@ internal static partial class Catalogue
         {
             for (var check = Required("check"); check is not null; check = Optional("check"))
                 mutant = mutant with { Checks = [.. mutant.Checks, check] };
-            mutant = mutant with
+            mutant = mutant with { Options = Optional("options") ?? "" };
+            if (Optional("seed") is { } text)
             {
-                Options = Optional("options") ?? "",
-                Seed = Optional("seed") is not { } text ? null
-                    : long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seed) ? seed
-                    : throw Wrong($"'{text}' is not a seed"),
-            };
+                var isTargeted = text.EndsWith(Targeted, StringComparison.Ordinal);
+                var digits = isTargeted ? text[..^Targeted.Length] : text;
+                mutant = long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var seed)
+                    ? mutant with { Seed = seed, IsTargeted = isTargeted }
+                    : throw Wrong($"'{text}' is not a seed");
+            }
         }
 
         return fields.TryPeek(out var extra) ? throw Wrong($"'{extra.Key}' does not belong there") : mutant;

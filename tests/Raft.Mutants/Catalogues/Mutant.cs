@@ -15,6 +15,9 @@ internal sealed record Mutant(int Number, string Name)
 
     public long? Seed { get; init; }
 
+    /// <summary>Whether that is a seed of the targeted search.</summary>
+    public bool IsTargeted { get; init; }
+
     /// <summary>The test that must fail, as <c>Class.Method</c>.</summary>
     public string? Test { get; init; }
 }

@@ -3,25 +3,30 @@ using Raft.Mutants.Catalogues;
 
 namespace Raft.Mutants.Judging;
 
-/// <summary>Judges mutants by the simulation: the recorded seed first, and if that has shifted, the seeds from 1 on.</summary>
+/// <summary>
+/// Judges mutants by the simulation: the recorded seed first, and if that has shifted, the seeds from 1 on, of the targeted
+/// search and then of the uniform one.
+/// </summary>
 /// <param name="lastSeed">Where a search ends.</param>
 internal sealed class SeedSearch(int lastSeed)
 {
-    /// <summary>If other checks catch a mutant this often, the named ones are unlikely to get their turn.</summary>
+    /// <summary>If other checks catch a mutant this often in a search, the named ones are unlikely to get their turn.</summary>
     public const int MaxOtherCatches = 10;
 
     private readonly ConcurrentDictionary<Trial, Outcome> _unmutated = [];
 
     public async Task<Verdict> JudgeAsync(Mutant mutant, Func<Trial, Task<Outcome>> run)
     {
-        List<(string Check, long Seed)> others = [];
+        List<(string Check, Seed Seed)> others = [];
         try
         {
-            foreach (var seed in Seeds(mutant).TakeWhile(_ => others.Count < MaxOtherCatches))
+            foreach (var seed in Seeds(mutant))
             {
-                if ((await run(new Trial(mutant.Number, mutant.Options, seed))).Check is not { } check) continue;
+                if (others.Count(other => other.Seed.IsTargeted == seed.IsTargeted) >= MaxOtherCatches) continue;
+                var options = seed.IsTargeted ? $"{mutant.Options} --search targeted".Trim() : mutant.Options;
+                if ((await run(new Trial(mutant.Number, options, seed.Number))).Check is not { } check) continue;
                 if (!mutant.Checks.Contains(check)) others.Add((check, seed));
-                else if ((await UnmutatedAsync(mutant.Options, seed, run)).Check is { } violated)
+                else if ((await UnmutatedAsync(options, seed.Number, run)).Check is { } violated)
                     return new Verdict(false, $"seed {seed} violates '{violated}' without the mutant");
                 else return Caught(mutant, check, seed);
             }
@@ -44,16 +49,22 @@ internal sealed class SeedSearch(int lastSeed)
         return _unmutated.TryGetValue(trial, out var outcome) ? outcome : _unmutated[trial] = await run(trial);
     }
 
-    private static Verdict Caught(Mutant mutant, string check, long seed) =>
-        seed == mutant.Seed ? new Verdict(true, $"{check}, seed {seed}")
-        : new Verdict(true, $"{check}, seed {seed} (recorded: {(object?)mutant.Seed ?? "none"})", seed);
+    private static Seed? Recorded(Mutant mutant) => mutant.Seed is { } number ? new Seed(number, mutant.IsTargeted) : null;
 
-    private IEnumerable<long> Seeds(Mutant mutant)
+    private static Verdict Caught(Mutant mutant, string check, Seed seed) => seed == Recorded(mutant)
+        ? new Verdict(true, $"{check}, seed {seed}")
+        : new Verdict(
+            true, $"{check}, seed {seed} (recorded: {Recorded(mutant)?.ToString() ?? "none"})", seed.Number, seed.IsTargeted);
+
+    private IEnumerable<Seed> Seeds(Mutant mutant)
     {
-        if (mutant.Seed is { } recorded) yield return recorded;
-        for (long seed = 1; seed <= lastSeed; seed++)
-        {
-            if (seed != mutant.Seed) yield return seed;
-        }
+        IEnumerable<Seed> Search(bool isTargeted) => Enumerable.Range(1, lastSeed).Select(number => new Seed(number, isTargeted));
+        Seed[] first = Recorded(mutant) is { } recorded ? [recorded] : [];
+        return first.Union(Search(isTargeted: true)).Union(Search(isTargeted: false));
+    }
+
+    private sealed record Seed(long Number, bool IsTargeted)
+    {
+        public override string ToString() => IsTargeted ? $"{Number} targeted" : $"{Number}";
     }
 }

@@ -33,15 +33,18 @@ internal sealed record Trial(int Mutant, string Options, long Seed)
     /// <summary>Runs the seed with the libraries of this process, as they are.</summary>
     public Outcome Run()
     {
-        var result = SimulatorOf(Options).Run(Seed);
-        return new Outcome(result.Violation?.Check, result.TraceHash);
+        var simulator = SimulatorOf(Options);
+        var before = Environment.CpuUsage.TotalTime;
+        var result = simulator.Run(Seed);
+        return new Outcome(result.Violation?.Check, result.TraceHash, Environment.CpuUsage.TotalTime - before);
     }
 }
 
 /// <summary>The result of a trial.</summary>
 /// <param name="Check">The violated check; null if there is none.</param>
 /// <param name="TraceHash">The hash of all steps.</param>
-internal sealed record Outcome(string? Check, ulong TraceHash = 0);
+/// <param name="ProcessorTime">The processor time that the whole process used meanwhile.</param>
+internal sealed record Outcome(string? Check, ulong TraceHash = 0, TimeSpan ProcessorTime = default);
 
 /// <summary>A trial has no result: it did not end, or it ended its process.</summary>
 internal sealed class TrialException(string message) : Exception(message);

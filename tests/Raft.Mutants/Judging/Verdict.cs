@@ -4,4 +4,5 @@ namespace Raft.Mutants.Judging;
 /// <param name="Passed">Whether it has.</param>
 /// <param name="Text">What caught the mutant, or what happened instead.</param>
 /// <param name="NewSeed">The seed that caught it, if that is not the recorded one.</param>
-internal sealed record Verdict(bool Passed, string Text, long? NewSeed = null);
+/// <param name="IsTargeted">Whether the new seed is one of the targeted search.</param>
+internal sealed record Verdict(bool Passed, string Text, long? NewSeed = null, bool IsTargeted = false);

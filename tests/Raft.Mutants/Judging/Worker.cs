@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Reflection;
 using System.Text.Json;
@@ -24,6 +25,7 @@ internal sealed class Worker(ProcessStartInfo start, TimeSpan limit) : IDisposab
         Environment =
         {
             ["DOTNET_GCgen0size"] = "0x4000000",
+            ["DOTNET_TC_QuickJit"] = "0",
             ["DOTNET_GCHeapHardLimit"] = "0x80000000",
         },
     };
@@ -31,12 +33,9 @@ internal sealed class Worker(ProcessStartInfo start, TimeSpan limit) : IDisposab
     /// <summary>The worker's side. It ends with its input, even during a trial, so that it never outlives its parent.</summary>
     public static void Serve()
     {
-        while (Console.ReadLine() is { } line)
-        {
-            var trial = JsonSerializer.Deserialize<Trial>(line)!;
-            foreach (var library in WorkingCopy.Libraries) Schemata.Activate(Assembly.Load(library), trial.Mutant);
-            new Thread(() => Console.WriteLine(JsonSerializer.Serialize(trial.Run()))) { IsBackground = true }.Start();
-        }
+        var trials = new BlockingCollection<Trial>();
+        StartThread(trials);
+        while (Console.ReadLine() is { } line) trials.Add(JsonSerializer.Deserialize<Trial>(line)!);
     }
 
     /// <exception cref="TrialException">The trial has no result.</exception>
@@ -65,5 +64,30 @@ internal sealed class Worker(ProcessStartInfo start, TimeSpan limit) : IDisposab
         _process?.WaitForExit();
         _process?.Dispose();
         _process = null;
+    }
+
+    /// <summary>
+    /// The runs of a thread share an ActorSystem, which its first run creates outside of any trial. A violation may leave
+    /// anything behind in it, so a new thread takes over.
+    /// </summary>
+    private static void StartThread(BlockingCollection<Trial> trials) => new Thread(() =>
+    {
+        Run(new Trial(0, "--nodes 1 --duration 1s --faults none", 1));
+        Outcome outcome;
+        do
+        {
+            outcome = Run(trials.Take());
+            Console.WriteLine(JsonSerializer.Serialize(outcome));
+        }
+        while (outcome.Check is null);
+
+        StartThread(trials);
+    })
+    { IsBackground = true }.Start();
+
+    private static Outcome Run(Trial trial)
+    {
+        foreach (var library in WorkingCopy.Libraries) Schemata.Activate(Assembly.Load(library), trial.Mutant);
+        return trial.Run();
     }
 }
