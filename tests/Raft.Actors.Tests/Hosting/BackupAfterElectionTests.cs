@@ -25,7 +25,7 @@ public sealed class BackupAfterElectionTests
         var port = TestHost.FreePort();
         using var host = TestHost.Build(akka =>
         {
-            foreach (var name in new[] { "carts", "stock" })
+            foreach (var name in (string[])["carts", "stock"])
             {
                 akka.WithRaft(name, options =>
                 {

@@ -65,7 +65,7 @@ public sealed class BatchPaceTests : RaftScenario
 
         N3.Heartbeats(term + 1);
 
-        Assert.Contains(new NotLeader(waiting), Client.Expects<ClientReplies>().Replies);
+        Assert.Equal(waiting, Client.Expects<NotLeader>().RequestId);
         Assert.Equal(5, Status().LastLogIndex.Value);
     }
 
