@@ -41,11 +41,14 @@ public sealed class JudgingTests
             await MeasureAsync(trial => trial.Mutant == 0 ? null : throw new TrialException("hangs")));
 
     [Fact]
-    public async Task A_measurement_ends_at_a_seed_that_fails_without_the_mutant()
+    public async Task A_measurement_reports_a_seed_that_fails_without_the_mutant_and_goes_on()
     {
-        var refusal = await Assert.ThrowsAsync<MutantsException>(() => MeasureAsync(trial => trial.Seed == 103 ? "named" : null));
+        List<string> warnings = [];
 
-        Assert.Equal("'--seeds 103 --search targeted' violates 'named' without a mutant.", refusal.Message);
+        var cost = await MeasureAsync(trial => trial.Seed == 103 ? "named" : null, warnings.Add);
+
+        Assert.Equal("'--seeds 103 --search targeted' violates 'named' without a mutant.", Assert.Single(warnings));
+        Assert.Equal((5, null), (cost.Seeds, cost.Check));
     }
 
     [Fact]
@@ -112,8 +115,8 @@ public sealed class JudgingTests
 
     private static ProcessStartInfo Shell(string script) => new("bash", ["-c", script]);
 
-    private static Task<Cost> MeasureAsync(Func<Trial, string?> check) =>
-        new Measurement(firstSeed: 100, cap: TimeSpan.FromSeconds(5)).MeasureAsync(
+    private static Task<Cost> MeasureAsync(Func<Trial, string?> check, Action<string>? warn = null) =>
+        new Measurement(firstSeed: 100, cap: TimeSpan.FromSeconds(5), warn ?? Assert.Fail).MeasureAsync(
             Recorded, "targeted", trial => Task.FromResult(new Outcome(check(trial), ProcessorTime: TimeSpan.FromSeconds(1))));
 
     private static Task<Verdict> JudgeAsync(Func<Trial, string?> check) =>

@@ -59,7 +59,7 @@ internal sealed class MutantsRun(WorkingCopy workingCopy, RunOptions options, Re
     }
 
     /// <summary>Measures one mutant after the other. Standard error gets a line for each.</summary>
-    /// <exception cref="MutantsException">The mutants don't compile, or a seed fails without them.</exception>
+    /// <exception cref="MutantsException">The mutants don't compile.</exception>
     public async Task<IReadOnlyList<Cost>> MeasureAsync(
         IReadOnlyList<Mutant> all, IEnumerable<Mutant> chosen, Measurement measurement)
     {

@@ -43,7 +43,7 @@ command.SetAction(async (parsed, _) =>
         var run = new MutantsRun(workingCopy, options, report);
         if (parsed.GetValue(measure) is > 0 and var first)
         {
-            var measurement = new Measurement(first, TimeSpan.FromSeconds(parsed.GetValue(cap)));
+            var measurement = new Measurement(first, TimeSpan.FromSeconds(parsed.GetValue(cap)), Console.Error.WriteLine);
             var sample = chosen.Where(mutant => mutant.Test is null && mutant.Number % parsed.GetValue(every) == 0);
             foreach (var line in measurement.Summary(await run.MeasureAsync(all, sample, measurement))) Console.WriteLine(line);
             return 0;

@@ -19,7 +19,8 @@ internal sealed record Cost(Mutant Mutant, string Search, TimeSpan Time, int See
 /// </summary>
 /// <param name="firstSeed">The seed with which the search for each mutant begins.</param>
 /// <param name="cap">The processor time after which a mutant is given up.</param>
-internal sealed class Measurement(long firstSeed, TimeSpan cap)
+/// <param name="warn">Is told of a seed that fails without a mutant, and so catches none.</param>
+internal sealed class Measurement(long firstSeed, TimeSpan cap, Action<string> warn)
 {
     private const int Dearest = 10;
     private const int WarmUpSeeds = 3;
@@ -28,14 +29,13 @@ internal sealed class Measurement(long firstSeed, TimeSpan cap)
 
     public static IReadOnlyList<string> Searches { get; } = ["uniform", "targeted"];
 
-    /// <exception cref="MutantsException">A seed fails without a mutant.</exception>
     /// <exception cref="TrialException">A trial without a mutant has no result.</exception>
     public async Task<Cost> MeasureAsync(Mutant mutant, string search, Func<Trial, Task<Outcome>> run)
     {
         var options = $"{mutant.Options} --search {search}".Trim();
 
         // These runs compile the code that the options need.
-        for (var i = 0; i < WarmUpSeeds; i++) await ExpectCleanAsync(new Trial(0, options, firstSeed + i), run);
+        for (var i = 0; i < WarmUpSeeds; i++) await IsCleanAsync(new Trial(0, options, firstSeed + i), run);
         var time = TimeSpan.Zero;
         for (var seeds = 1; ; seeds++)
         {
@@ -43,9 +43,8 @@ internal sealed class Measurement(long firstSeed, TimeSpan cap)
             var outcome = await RunAsync(trial, run);
             time += outcome.ProcessorTime;
             if (time >= cap) return new Cost(mutant, search, cap, seeds, Check: null);
-            if (outcome.Check is null) continue;
-            await ExpectCleanAsync(trial with { Mutant = 0 }, run);
-            return new Cost(mutant, search, time, seeds, outcome.Check);
+            if (outcome.Check is not null && await IsCleanAsync(trial with { Mutant = 0 }, run))
+                return new Cost(mutant, search, time, seeds, outcome.Check);
         }
     }
 
@@ -69,10 +68,10 @@ internal sealed class Measurement(long firstSeed, TimeSpan cap)
         }
     }
 
-    private async Task ExpectCleanAsync(Trial trial, Func<Trial, Task<Outcome>> run)
+    private async Task<bool> IsCleanAsync(Trial trial, Func<Trial, Task<Outcome>> run)
     {
         if (!_unmutated.TryGetValue(trial, out var outcome)) _unmutated[trial] = outcome = await run(trial);
-        if (outcome.Check is { } check)
-            throw new MutantsException($"'--seeds {trial.Seed} {trial.Options}' violates '{check}' without a mutant.");
+        if (outcome.Check is { } check) warn($"'--seeds {trial.Seed} {trial.Options}' violates '{check}' without a mutant.");
+        return outcome.Check is null;
     }
 }
