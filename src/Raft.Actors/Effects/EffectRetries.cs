@@ -1,3 +1,5 @@
+using System.IO.Hashing;
+
 namespace Raft.Actors.Effects;
 
 /// <summary>The effects whose delivery has failed: when each is tried again, and how long it may take then. Pure.</summary>
@@ -39,8 +41,9 @@ internal sealed class EffectRetries(TimeSpan firstPause, TimeSpan maxPause, Time
         var doubled = before is null ? firstPause : 2 * before.Pause;
         var pause = TimeSpan.FromTicks(Math.Max(firstPause.Ticks, Math.Min(doubled.Ticks, maxPause.Ticks)));
         var failure = new FailedEffect(effect, (before?.Failure.Attempts ?? 0) + 1, reason);
-        _failed[effect.Id] = new Retry(failure, (before?.Timeouts ?? 0) + (isTimeout ? 1 : 0), pause, now + pause);
-        _waiting.Add((now + pause, effect.Id));
+        var at = now + (before is null || _failed.Count == 1 ? pause : Spread(pause, effect.Id));
+        _failed[effect.Id] = new Retry(failure, (before?.Timeouts ?? 0) + (isTimeout ? 1 : 0), pause, at);
+        _waiting.Add((at, effect.Id));
         return failure;
     }
 
@@ -55,6 +58,13 @@ internal sealed class EffectRetries(TimeSpan firstPause, TimeSpan maxPause, Time
         _failed.Clear();
         _waiting.Clear();
     }
+
+    /// <summary>
+    /// Shortens a pause by up to half. Effects that a busy receiver has refused together would otherwise return together, and be
+    /// refused again. The id is the only source of chance that repeats in a simulation.
+    /// </summary>
+    private static TimeSpan Spread(TimeSpan pause, Guid id) =>
+        pause * (1 - (0.5 * XxHash32.HashToUInt32(id.ToByteArray()) / uint.MaxValue));
 
     private sealed record Retry(FailedEffect Failure, int Timeouts, TimeSpan Pause, TimeSpan At);
 }

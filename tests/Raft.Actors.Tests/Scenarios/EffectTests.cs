@@ -175,6 +175,28 @@ public sealed class EffectTests : RaftScenario
     }
 
     [Fact]
+    public void Effects_that_keep_failing_together_are_not_tried_again_together()
+    {
+        EstablishedLeader(members: 1);
+        Deliver();
+        _isReceiverDown = true;
+        Client.Proposes([.. Enumerable.Range(1, 8).Select(number => $"emit mail{number}")]);
+        Assert.Equal(8, Delivered().Count);
+        Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal(8, Delivered().Count);
+
+        var counts = new List<int>();
+        for (var tenth = 0; tenth < 20; tenth++)
+        {
+            Advance(TimeSpan.FromMilliseconds(100));
+            counts.Add(Delivered().Count);
+        }
+
+        Assert.Equal(8, counts.Sum());
+        Assert.InRange(counts.Max(), 1, 4);
+    }
+
+    [Fact]
     public void A_delivery_that_hangs_gives_up_its_place_and_gets_twice_the_time_at_its_next_attempt()
     {
         EstablishedLeader(members: 1, settings: "raft { max-effects-in-progress = 1, effect-timeout = 5s }");

@@ -4,7 +4,6 @@ using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Raft.Actors.Configuration;
-using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
 using Raft.Actors.Remote;
