@@ -60,6 +60,9 @@ internal sealed class StateMachineLink(
     /// <summary>Whether the other members have outvoted this replica.</summary>
     public bool HasDiverged => integrity.Comparison.HasDiverged;
 
+    /// <inheritdoc cref="ReplicaComparison.ConfirmedAt"/>
+    public LogIndex ConfirmedAt => integrity.Comparison.ConfirmedAt;
+
     /// <summary>Whether another node should lead. A leader that decides would give its state to all replicas.</summary>
     public bool IsUnfit => integrity.IsUnfit || (Decides && integrity.Comparison.IsStateOutvoted);
 

@@ -59,7 +59,7 @@ internal sealed class LeaderDecisions
     public void CheckReaders()
     {
         var (readers, nonReaders) = (Readers(), NonReaders());
-        var isConfirmed = _isConfirmed || _machine.Integrity.Comparison.ConfirmedAt >= _leader.FirstIndexOfTerm;
+        var isConfirmed = _isConfirmed || _machine.ConfirmedAt >= _leader.FirstIndexOfTerm;
         if (readers == _readers && nonReaders.SequenceEqual(_nonReaders) && isConfirmed == _isConfirmed) return;
         (_readers, _nonReaders, _isConfirmed) = (readers, nonReaders, isConfirmed);
         _machine.TellDecider(new ReadersChanged(readers, nonReaders) { IsConfirmed = isConfirmed });
