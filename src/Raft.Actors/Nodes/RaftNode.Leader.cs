@@ -93,8 +93,8 @@ internal sealed partial class RaftNode
             var batch = leader.Proposals.DrainBatch(_log.LastIndex, Now);
             leader.Replicator.Append(batch);
             room -= batch.EncodedBytes;
-            if (leader.Proposals.PendingProposals == 0 && leader.State.HasNearQuorum(CommitIndex))
-                leader.State.Pace.OnAppended(batch);
+            var mayWait = leader.Proposals.PendingProposals == 0 && leader.State.HasNearQuorum(CommitIndex);
+            leader.State.Pace.OnAppended(batch, mayWait, Now);
         }
     }
 
@@ -139,7 +139,7 @@ internal sealed partial class RaftNode
         progress.OnAccepted(reply.MatchIndex, leader.State.Rounds.Newest);
         if (transfer is not null && progress.Transfer is null) _context.Telemetry.SnapshotEnds("send", transfer.Began);
         leader.State.Telemetry.Accepted(reply);
-        leader.State.Pace.OnAnswer(progress, reply.Round, Now);
+        leader.State.Pace.OnAccepted(progress, Now);
         _machine.Integrity.Comparison.OnAnswer(reply.From, reply.Report);
         (progress.Preference, progress.ReadsMembers) = (reply.Preference, reply.ReadsMembers);
         leader.Decisions?.OnAccepted(reply);

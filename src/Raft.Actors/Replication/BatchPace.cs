@@ -9,27 +9,31 @@ namespace Raft.Actors.Replication;
 internal sealed class BatchPace
 {
     /// <summary>After a smaller batch, too few proposals would arrive during the wait to repay it.</summary>
-    public const int MinEntries = 4;
+    private const int MinEntries = 4;
 
-    /// <summary>More than a round trip within a region, and less than one between regions.</summary>
-    public static readonly TimeSpan MaxRoundTrip = TimeSpan.FromMilliseconds(2);
+    /// <summary>More than a sync and a round trip within a region, and less than a round trip between regions.</summary>
+    private static readonly TimeSpan MaxRoundTrip = TimeSpan.FromMilliseconds(5);
 
-    private (long Number, TimeSpan BeganAt) _round;
+    private (LogIndex Last, TimeSpan At)? _newest;
     private LogIndex _awaited = LogIndex.Zero;
 
     /// <summary>Returns whether the next batch has to wait.</summary>
     public bool Waits(LogIndex commitIndex) => commitIndex < _awaited;
 
-    /// <summary>A heartbeat round begins.</summary>
-    public void OnRound(long round, TimeSpan now) => _round = (round, now);
-
-    /// <summary>A follower answers. One quick answer is enough, because a busy node is slow however near it is.</summary>
-    public void OnAnswer(Progress follower, long round, TimeSpan now) =>
-        follower.IsNear |= round == _round.Number && now - _round.BeganAt <= MaxRoundTrip;
-
-    /// <summary>The leader has appended all its proposals, and has a quorum nearby.</summary>
-    public void OnAppended(EntryBatch batch)
+    /// <summary>The leader has appended a batch.</summary>
+    /// <param name="batch">The batch.</param>
+    /// <param name="mayWait">Whether no proposal is left, and a quorum is near.</param>
+    /// <param name="now">The current time.</param>
+    public void OnAppended(EntryBatch batch, bool mayWait, TimeSpan now)
     {
-        if (batch.Count >= MinEntries) _awaited = batch[^1].Index;
+        _newest = (batch[^1].Index, now);
+        if (mayWait && batch.Count >= MinEntries) _awaited = _newest.Value.Last;
     }
+
+    /// <summary>
+    /// A follower has acknowledged entries. Once in time is enough, because a busy node is slow however near it is. Heartbeats
+    /// would not tell: they wait for those of other groups.
+    /// </summary>
+    public void OnAccepted(Progress follower, TimeSpan now) =>
+        follower.IsNear |= _newest is var (last, at) && follower.Match >= last && now - at <= MaxRoundTrip;
 }

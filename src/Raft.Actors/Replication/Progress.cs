@@ -66,7 +66,7 @@ internal sealed class Progress
     /// <summary>Whether the follower is one of the old voters, which still decide, too (§6).</summary>
     public bool IsOutgoing { get; set; }
 
-    /// <summary>Whether the follower has answered a round quickly (<see cref="BatchPace"/>).</summary>
+    /// <summary>Whether the follower has acknowledged a batch quickly (<see cref="BatchPace"/>).</summary>
     public bool IsNear { get; set; }
 
     /// <summary>Whether the follower can read entries that change the members.</summary>

@@ -70,7 +70,6 @@ internal sealed class LeaderState
     {
         Rounds.Begin(now);
         Lease.Begin(now);
-        Pace.OnRound(Rounds.Newest, now);
     }
 
     /// <summary>The members have changed; the newest entry of the log counts, committed or not.</summary>
