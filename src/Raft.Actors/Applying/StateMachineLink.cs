@@ -29,6 +29,7 @@ internal sealed class StateMachineLink(
     private SnapshotRestoring? _restoring;
     private StoredSnapshot? _toRestore;
     private EntriesReapplying? _reapplying;
+    private IDecidingStateMachine? _deciding;
     private Exception? _failure;
 
     /// <summary>The newest entry that the state machine has applied.</summary>
@@ -38,7 +39,7 @@ internal sealed class StateMachineLink(
     public bool HasTimers { get; private set; }
 
     /// <summary>Whether the state machine decides commands before the log.</summary>
-    public bool Decides { get; private set; }
+    public bool Decides => _deciding is not null;
 
     /// <summary>Whether there is space for more commands.</summary>
     public SpaceQuota Quota { get; } = new(settings);
@@ -88,6 +89,9 @@ internal sealed class StateMachineLink(
     public IReadOnlyList<LogIndex> WithoutChanges(IEnumerable<LogEntry> entries) =>
         changes.WithoutChanges(entries.Where(e => e.Kind == EntryKind.Command && e.Index <= LastApplied).Select(e => e.Index));
 
+    /// <inheritdoc cref="IDecidingStateMachine.IsAwaited"/>
+    public bool IsAwaited(ReadOnlyMemory<byte> command) => _deciding?.IsAwaited(command) == true;
+
     /// <summary>Starts the state machine's actor as a child of the node.</summary>
     public void Start(IActorContext context)
     {
@@ -96,8 +100,8 @@ internal sealed class StateMachineLink(
         var empty = machine();
         Quota.Machine = empty as ISizedStateMachine;
         telemetry.Gauges.Alarms = integrity;
-        var decider = empty is IDecidingStateMachine deciding ? new CommandDecider(deciding, context.Parent, settings) : null;
-        Decides = decider is not null;
+        _deciding = empty as IDecidingStateMachine;
+        var decider = _deciding is null ? null : new CommandDecider(_deciding, context.Parent, settings);
         var actor = StateMachineActor.Props(
             empty, settings.Group, context.Parent, settings.MaxAppendBytes, partBytes, telemetry, changes, integrity.Guards,
             decider);

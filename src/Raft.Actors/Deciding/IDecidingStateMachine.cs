@@ -36,6 +36,12 @@ internal interface IDecidingStateMachine : IStateMachine
     void EndTerm();
 
     /// <summary>
+    /// Returns whether an undecided command, of any group, waits for this one. Unlike the other members it is called on the
+    /// node's thread, so it must look only at the bytes, which may be invalid.
+    /// </summary>
+    bool IsAwaited(ReadOnlyMemory<byte> command);
+
+    /// <summary>
     /// Decides a command, at once or later. Called only between <see cref="BeginTerm"/> and <see cref="EndTerm"/>, and never for
     /// a repetition of a command that is applied or pending.
     /// </summary>

@@ -34,7 +34,7 @@ internal sealed class LeaderDecisions
         LeadershipTransfer transfer)
     {
         (_node, _leader, _queue, _machine, _transfer) = (node, leader, queue, machine, transfer);
-        queue.Decide = OnAdmitted;
+        (queue.Decide, queue.IsAwaited) = (OnAdmitted, machine.IsAwaited);
         (_readers, _nonReaders, _isConfirmed) = (Readers(), NonReaders(), leader.Followers.Count == 0);
         var now = node.Now;
         machine.TellDecider(new BeginDeciding(leader.Term, cluster, leader.Clock.At(now), now, _readers, _nonReaders)

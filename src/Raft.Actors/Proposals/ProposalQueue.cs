@@ -23,6 +23,7 @@ internal sealed class ProposalQueue
     private readonly Queue<WaitingClient> _applying = new();
     private bool _areLimitsInLog;
     private int _unapplied;
+    private int _undecided;
     private long _unappliedBytes;
     private long _inheritedBytes;
 
@@ -51,6 +52,9 @@ internal sealed class ProposalQueue
     /// </summary>
     public Action<PendingProposal>? Decide { get; set; }
 
+    /// <summary>Returns whether an undecided command waits for this one.</summary>
+    public Predicate<ReadOnlyMemory<byte>> IsAwaited { get; set; } = _ => false;
+
     /// <summary>Proposals that are not in the log yet.</summary>
     public int PendingProposals => _pending.Count;
 
@@ -66,7 +70,7 @@ internal sealed class ProposalQueue
     {
         // A group has room for one command in any case; otherwise a few stalled groups would stop all others of the process.
         var maxOfProcess = _unapplied == 0 ? long.MaxValue : _settings.MaxPendingBytesOfProcess;
-        if (_unapplied >= _settings.MaxPendingProposals
+        if (!HasPlaceFor(proposal)
             || _inheritedBytes + _unappliedBytes + proposal.Command.Length > _settings.MaxPendingBytes
             || !_ofProcess.TryAdd(proposal.Command.Length, maxOfProcess))
             return false;
@@ -74,14 +78,30 @@ internal sealed class ProposalQueue
         _unapplied++;
         _unappliedBytes += proposal.Command.Length;
         var pending = new PendingProposal(client, proposal, _leader.Telemetry.Accepted(proposal));
-        if (Decide is not null && proposal.Kind == EntryKind.Command) Decide(pending);
-        else _pending.Enqueue(pending);
+        if (Decide is null || proposal.Kind != EntryKind.Command)
+        {
+            _pending.Enqueue(pending);
+            return true;
+        }
+
+        _undecided++;
+        Decide(pending);
         return true;
     }
+
+    /// <summary>
+    /// Undecided commands keep no place from a command that they await, or from the session that it needs. Otherwise a full
+    /// queue would stand still until their time is up.
+    /// </summary>
+    private bool HasPlaceFor(Proposal proposal) =>
+        _unapplied < _settings.MaxPendingProposals
+        || (_unapplied - _undecided < _settings.MaxPendingProposals
+            && (proposal.Kind == EntryKind.OpenSession || IsAwaited(proposal.Command)));
 
     /// <summary>Adds a decision in its command's place, whatever the limits: later decisions may build on it.</summary>
     public void EnqueueDecided(PendingProposal command, ReadOnlyMemory<byte> decision, CommandOrigin? origin)
     {
+        _undecided--;
         Count(proposals: 0, decision.Length - command.Proposal.Command.Length);
         _pending.Enqueue(command with { Proposal = command.Proposal with { Command = decision, Origin = origin } });
     }
@@ -94,7 +114,11 @@ internal sealed class ProposalQueue
     }
 
     /// <summary>A command was answered without an entry, which makes room.</summary>
-    public void Release(PendingProposal command) => Count(proposals: -1, -command.Proposal.Command.Length);
+    public void Release(PendingProposal command)
+    {
+        _undecided--;
+        Count(proposals: -1, -command.Proposal.Command.Length);
+    }
 
     /// <summary>
     /// Turns pending proposals into entries, as many as one append carries. Their clients wait from now on for the result. The

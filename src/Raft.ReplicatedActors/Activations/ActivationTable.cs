@@ -18,7 +18,9 @@ internal sealed class ActivationTable(Workplace place, int maxIdle)
     public IEnumerable<Activation> All => _all.Values;
 
     /// <summary>Returns the activation of an actor that gets work; null if too many others have some.</summary>
-    public Activation? Wake(string key)
+    /// <param name="key">The actor.</param>
+    /// <param name="isAwaited">Whether a busy actor waits for the work. Such work has as much room again.</param>
+    public Activation? Wake(string key, bool isAwaited)
     {
         if (_all.TryGetValue(key, out var activation))
         {
@@ -26,7 +28,7 @@ internal sealed class ActivationTable(Workplace place, int maxIdle)
             return activation;
         }
 
-        return _all.Count - _idle.Count < MaxBusy ? _all[key] = new Activation(key) : null;
+        return _all.Count - _idle.Count < (isAwaited ? 2 * MaxBusy : MaxBusy) ? _all[key] = new Activation(key) : null;
     }
 
     /// <summary>An activation has nothing to do, and all its decisions are applied.</summary>

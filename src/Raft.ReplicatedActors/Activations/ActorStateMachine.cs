@@ -95,6 +95,9 @@ internal sealed class ActorStateMachine
         && !_catalog.FreesSpace(call.Kind, call.Type);
 
     /// <inheritdoc/>
+    public bool IsAwaited(ReadOnlyMemory<byte> command) => Entries.ParseCommand(command)?.Call is { Chain.Count: > 0 };
+
+    /// <inheritdoc/>
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
         (LastApplied, _store.Time, _store.Newest) = (context.Index, context.Time, default);

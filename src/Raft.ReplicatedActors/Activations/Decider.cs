@@ -87,7 +87,7 @@ internal sealed class Decider
     /// <returns>The job; null if a limit is reached, and then the command is not answered.</returns>
     public ActorJob? Submit(Call call, IUndecidedCommand? command, DatedReminder? dated = null, ActivationTimer? timer = null)
     {
-        var activation = _activations.Wake(ActorKey.Of(call.Kind, call.Name));
+        var activation = _activations.Wake(ActorKey.Of(call.Kind, call.Name), isAwaited: call.Chain.Count > 0);
         var found = Place.Catalog.FindHandler(call, isCommand: true, _store.Version);
         var isQuick = command is not null && found is { Handler.IsAsynchronous: false };
         if (activation is null || (activation.Waiting.IsFull && !(isQuick && TakesBurst(activation)))) return null;
@@ -112,7 +112,7 @@ internal sealed class Decider
     {
         var transaction = caller.Transaction!;
         var isOpen = !_isOver && !transaction.IsOver && caller.Activation.Running == caller;
-        if (!isOpen || _activations.Wake(ActorKey.Of(call.Kind, call.Name)) is not { } activation)
+        if (!isOpen || _activations.Wake(ActorKey.Of(call.Kind, call.Name), isAwaited: true) is not { } activation)
         {
             Answer(answer, Outcomes.Failed(isOpen ? "Too many actors of the group are busy." : Transaction.Ended));
             return;

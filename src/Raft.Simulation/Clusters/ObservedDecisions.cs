@@ -24,6 +24,8 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
 
     public void Attach(IStateMachineTurns turns) => _machine.Attach(turns);
 
+    public bool IsAwaited(ReadOnlyMemory<byte> command) => _machine.IsAwaited(command);
+
     public void Detach() => _machine.Detach();
 
     public void BeginTerm(IDecidingLeader leader) => _machine.BeginTerm(_leader = new Leader(_node, leader));

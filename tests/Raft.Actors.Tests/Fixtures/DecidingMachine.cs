@@ -33,6 +33,8 @@ internal sealed class DecidingMachine(TextMachine texts) : IDecidingStateMachine
 
     public void Attach(IStateMachineTurns turns) => Turns = turns;
 
+    public bool IsAwaited(ReadOnlyMemory<byte> command) => false;
+
     public void Detach() => _calls.Enqueue("detach");
 
     public void BeginTerm(IDecidingLeader leader)

@@ -42,6 +42,24 @@ public sealed class ProposalQueueTests
     }
 
     [Fact]
+    public void Undecided_commands_leave_room_for_what_they_await_and_for_its_session()
+    {
+        var (leader, undecided) = (Leader(), new List<PendingProposal>());
+        (leader.Decide, leader.IsAwaited) = (undecided.Add, command => command.Length == 2);
+        Assert.All([1L, 2, 3], id => Assert.True(leader.TryEnqueue(Proposal(id), _ann)));
+
+        Assert.False(leader.TryEnqueue(Proposal(4), _ann));
+        Assert.True(leader.TryEnqueue(Proposal(5, bytes: 0) with { Kind = EntryKind.OpenSession }, _bob));
+        Assert.True(leader.TryEnqueue(Proposal(6, bytes: 2), _bob));
+
+        leader.Release(undecided[0]);
+        leader.EnqueueDecided(undecided[1], decision: default, origin: null);
+        Assert.True(leader.TryEnqueue(Proposal(7, bytes: 2), _bob));
+        leader.EnqueueDecided(undecided[2], decision: default, origin: null);
+        Assert.False(leader.TryEnqueue(Proposal(8, bytes: 2), _bob));
+    }
+
+    [Fact]
     public void The_leaders_of_a_process_share_a_limit_until_they_end()
     {
         var settings = TestSettings.With("""

@@ -42,6 +42,17 @@ public sealed class BurstTests : WorkerTests
         Assert.Equal(running + Decider.MaxWaiting, calls.Count(call => call.IsCompletedSuccessfully));
     }
 
+    [Fact]
+    public void Busy_actors_leave_room_for_those_that_they_await()
+    {
+        var table = new ActivationTable(place: null!, maxIdle: 0);
+        int Woken(string prefix, bool isAwaited) =>
+            Enumerable.Range(0, ActivationTable.MaxBusy + 1).Count(i => table.Wake($"{prefix}{i}", isAwaited) is not null);
+
+        Assert.Equal(ActivationTable.MaxBusy, Woken("caller", isAwaited: false));
+        Assert.Equal(ActivationTable.MaxBusy, Woken("callee", isAwaited: true));
+    }
+
     private Task<int> Send(bool isCommand) => isCommand ? Get("ann").AskAsync(new Add(1)) : Get("ann").AskAsync(new GetCount());
 
     private Task<int>[] Burst(bool areCommands) => [.. Enumerable.Range(0, Size).Select(_ => Send(areCommands))];
