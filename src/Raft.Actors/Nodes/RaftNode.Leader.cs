@@ -139,7 +139,8 @@ internal sealed partial class RaftNode
         progress.OnAccepted(reply.MatchIndex, leader.State.Rounds.Newest);
         if (transfer is not null && progress.Transfer is null) _context.Telemetry.SnapshotEnds("send", transfer.Began);
         leader.State.Telemetry.Accepted(reply);
-        leader.State.Pace.OnAccepted(progress, Now);
+        progress.IsNear = progress.IsNear || _handlers.Parts.Shared.Near.Learn(
+            reply.From, _context.Peers.AddressOf(reply.From), leader.State.Pace.IsInTime(progress, Now));
         _machine.Integrity.Comparison.OnAnswer(reply.From, reply.Report);
         (progress.Preference, progress.ReadsMembers) = (reply.Preference, reply.ReadsMembers);
         leader.Decisions?.OnAccepted(reply);

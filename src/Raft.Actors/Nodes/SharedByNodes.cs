@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Raft.Actors.Bootstrapping;
 using Raft.Actors.Proposals;
+using Raft.Actors.Replication;
 using Raft.Actors.Snapshots;
 
 namespace Raft.Actors.Nodes;
@@ -13,6 +14,9 @@ internal sealed class SharedByNodes : IExtension
 
     /// <summary>The size of the commands that the leaders among them have accepted.</summary>
     public PendingBytes Pending { get; } = new();
+
+    /// <summary>The nodes that the leaders among them have found near.</summary>
+    public NearNodes Near { get; } = new();
 
     /// <summary>How often those without a cluster repeat their messages.</summary>
     public BootstrapPace Bootstraps { get; } = new();

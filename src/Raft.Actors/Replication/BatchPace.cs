@@ -31,9 +31,9 @@ internal sealed class BatchPace
     }
 
     /// <summary>
-    /// A follower has acknowledged entries. Once in time is enough, because a busy node is slow however near it is. Heartbeats
-    /// would not tell: they wait for those of other groups.
+    /// Returns whether the acknowledgement of a follower shows that it is near. Heartbeats would not tell: they wait for those of
+    /// other groups.
     /// </summary>
-    public void OnAccepted(Progress follower, TimeSpan now) =>
-        follower.IsNear |= _newest is var (last, at) && follower.Match >= last && now - at <= MaxRoundTrip;
+    public bool IsInTime(Progress follower, TimeSpan now) =>
+        _newest is var (last, at) && follower.Match >= last && now - at <= MaxRoundTrip;
 }

@@ -1,4 +1,5 @@
 using Raft.Actors.Protocol;
+using Raft.Actors.Replication;
 using Raft.Actors.Tests.Fixtures;
 using Xunit;
 
@@ -37,6 +38,17 @@ public sealed class BatchPaceTests : RaftScenario
         Commits(N2, EstablishedLeader(), index: 2, afterMilliseconds: 6);
 
         AssertPipelined(first: 3, "a", "b", "c", "d");
+    }
+
+    [Fact]
+    public void A_node_that_one_leader_of_the_process_has_found_near_is_near_for_all_until_it_moves()
+    {
+        var (near, node) = (new NearNodes(), new NodeId("n2"));
+
+        Assert.False(near.Learn(node, "here:4053", isInTime: false));
+        Assert.True(near.Learn(node, "here:4053", isInTime: true));
+        Assert.True(near.Learn(node, "here:4053", isInTime: false));
+        Assert.False(near.Learn(node, "there:4053", isInTime: false));
     }
 
     [Fact]
