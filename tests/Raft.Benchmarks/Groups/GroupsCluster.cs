@@ -9,8 +9,8 @@ internal sealed class GroupsCluster : WorkerCluster, IBenchmarkedCluster
 {
     private const double Mebi = 1024 * 1024;
 
-    /// <summary>Longer than it takes until idle groups hibernate, also without one of their members.</summary>
-    private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(5);
+    /// <summary>Until idle groups hibernate, and the code that reconnects to a missing member is compiled.</summary>
+    private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(20);
 
     private readonly int _groups;
 
