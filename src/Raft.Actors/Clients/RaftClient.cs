@@ -53,19 +53,19 @@ public sealed class RaftClient : IRaftClient
     /// <param name="settings">Timeouts and limits.</param>
     /// <param name="kind">Where the contacts come from.</param>
     /// <param name="cluster">The process's cluster, which the client learns if it is not known yet.</param>
+    /// <param name="via">Returns the reference by which requests reach a node; null for the node's own.</param>
     internal static RaftClient Create(
         ActorSystem system,
         Func<IReadOnlyList<IActorRef>> contacts,
         ClientSettings settings,
         ContactKind kind,
-        OwnCluster cluster)
+        OwnCluster cluster,
+        Func<IActorRef, IActorRef>? via = null)
     {
         Func<string, IActorRef> resolve = ((ExtendedActorSystem)system).Provider.ResolveActorRef;
-        var actor = ActorProps.Create(() => new RaftClientActor(contacts, resolve, settings, kind, cluster))
+        var actor = ActorProps.Create(() => new RaftClientActor(contacts, resolve, settings, kind, cluster, via))
             .WithDispatcher(RaftDispatchers.Nodes);
-
-        // By this prefix a transport knows the actor as one of Raft's.
-        return new RaftClient(system, system.ActorOf(actor, $"raft.client-{Interlocked.Increment(ref _count)}"));
+        return new RaftClient(system, system.ActorOf(actor, $"{ActorName.OfClients}{Interlocked.Increment(ref _count)}"));
     }
 
     /// <inheritdoc/>

@@ -31,12 +31,14 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
     /// <param name="settings">Timeouts and limits.</param>
     /// <param name="kind">Where the contacts come from.</param>
     /// <param name="cluster">The process's cluster, which the client learns if it is not known yet.</param>
+    /// <param name="via">Returns the reference by which requests reach a node; null for the node's own.</param>
     public RaftClientActor(
         Func<IReadOnlyList<IActorRef>> contacts,
         Func<string, IActorRef> resolve,
         ClientSettings settings,
         ContactKind kind,
-        OwnCluster cluster)
+        OwnCluster cluster,
+        Func<IActorRef, IActorRef>? via)
     {
         _contacts = contacts;
         _resolve = resolve;
@@ -44,7 +46,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
         _kind = kind;
         (_cluster, _followed) = (cluster, cluster.Id);
         _search = new ClusterSearch(cluster, kind);
-        _batches = new RequestBatches(settings, cluster);
+        _batches = new RequestBatches(settings, cluster, via);
         _resting = new RestingSessions(settings);
     }
 

@@ -10,7 +10,8 @@ namespace Raft.Actors.Clients;
 /// </summary>
 /// <param name="settings">The limits of a message.</param>
 /// <param name="cluster">The cluster that the messages name.</param>
-internal sealed class RequestBatches(ClientSettings settings, OwnCluster cluster)
+/// <param name="via">Returns the reference by which to reach a node; null for the node's own.</param>
+internal sealed class RequestBatches(ClientSettings settings, OwnCluster cluster, Func<IActorRef, IActorRef>? via)
 {
     private readonly Batch _commands = new(null);
     private readonly Batch[] _queries = [.. Enum.GetValues<ReadConsistency>().Select(consistency => new Batch(consistency))];
@@ -41,7 +42,8 @@ internal sealed class RequestBatches(ClientSettings settings, OwnCluster cluster
     private void Send(Batch batch)
     {
         if (batch.Requests.Count == 0) return;
-        batch.Target.Tell(batch.Consistency is { } consistency ? Query(batch.Requests, consistency) : Propose(batch.Requests));
+        var target = via?.Invoke(batch.Target) ?? batch.Target;
+        target.Tell(batch.Consistency is { } consistency ? Query(batch.Requests, consistency) : Propose(batch.Requests));
         batch.Requests.Clear();
         batch.Bytes = 0;
     }

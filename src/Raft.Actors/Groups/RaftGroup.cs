@@ -144,9 +144,13 @@ public sealed class RaftGroup : IRaftGroup
     /// <summary>
     /// Creates a client that contacts this node first and the other nodes after it. The caller disposes of it.
     /// </summary>
-    public IRaftClient CreateClient() =>
-        RaftClient.Create(
-            _system, () => [Node, .. _nodes.Others(Settings.NodeId)], Settings.Client, ContactKind.OwnNodeFirst, _nodes.Cluster);
+    public IRaftClient CreateClient() => RaftClient.Create(
+        _system,
+        () => [Node, .. _nodes.Others(Settings.NodeId)],
+        Settings.Client,
+        ContactKind.OwnNodeFirst,
+        _nodes.Cluster,
+        SharedLinks.Of(_system).Clients.Via);
 
     /// <summary>
     /// Runs work only on the leader: waits until this process's node leads, and cancels the work before another node can lead.

@@ -1,6 +1,8 @@
 using Akka.Actor;
+using Akka.Dispatch;
 using Akka.Event;
 using Raft.Actors.Configuration;
+using Raft.Actors.Dispatching;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 
@@ -21,7 +23,7 @@ internal sealed class LinkMonitor : ReceiveActor, IWithTimers
     private readonly PeerLinks _peers;
     private readonly OpenLinks _open = OpenLinks.Of(Context.System);
     private readonly Dictionary<NodeId, LinkWatch> _watches = [];
-    private readonly Dictionary<NodeId, bool> _told = [];
+    private readonly Dictionary<NodeId, LinkProbe> _told = [];
 
     /// <param name="settings">The node's name and <c>raft.silent-link-timeout</c>.</param>
     /// <param name="links">The nodes of all groups, and the state of the connections to them.</param>
@@ -33,7 +35,7 @@ internal sealed class LinkMonitor : ReceiveActor, IWithTimers
         Receive<LinkProbe>(OnProbe);
         Receive<LookNow>(_ => LookAtAll());
         Receive<RpcBatch>(batch => _links.Deliver(batch, Sender.Path.Address));
-        Receive<BatchDue>(due => due.Batcher.Send());
+        Receive<BatchDue>(due => Send(due.Batcher));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -49,11 +51,18 @@ internal sealed class LinkMonitor : ReceiveActor, IWithTimers
         LookAtAll();
     }
 
+    /// <summary>Under load, a batch also waits for the work of other threads. Otherwise it saves waking one.</summary>
+    private static void Send(RpcBatcher batcher)
+    {
+        if (batcher.IsBusy) RunBatch.Queue(new ActionRunnable(batcher.Send));
+        else batcher.Send();
+    }
+
     private void OnProbe(LinkProbe probe)
     {
         if (!_links.IsKnown(probe.From) || !PeerProofs.Of(Context.System).Is(Sender.Path.Address, probe.From)) return;
         _peers.Heard(probe.From);
-        _told[probe.From] = probe.HearsNothing;
+        _told[probe.From] = probe;
     }
 
     private void LookAtAll()
@@ -76,7 +85,7 @@ internal sealed class LinkMonitor : ReceiveActor, IWithTimers
     private void LookAt(RaftMember member)
     {
         var isHeard = _peers.HeardSinceLastCheck(member.Id);
-        bool? hearsNothing = _told.Remove(member.Id, out var told) ? told : null;
+        bool? hearsNothing = _told.Remove(member.Id, out var probe) ? probe.HearsNothing : null;
         var link = _open.Find(member.Host, member.Port);
         if (!_watches.TryGetValue(member.Id, out var watch)) _watches[member.Id] = watch = new LinkWatch();
         _peers.Watched(member.Id);
@@ -88,8 +97,9 @@ internal sealed class LinkMonitor : ReceiveActor, IWithTimers
             case LinkVerdict.Keep: break;
         }
 
+        if (probe is not null) _links.To(member).OnProbe(probe);
         _links.To(member).Check(isProbed: hearsNothing is not null, _links.HasSeveralGroups);
-        _links.MonitorOf(member).Tell(new LinkProbe(_settings.NodeId, !isHeard));
+        _links.MonitorOf(member).Tell(new LinkProbe(_settings.NodeId, !isHeard) { TakesClientMessages = true });
     }
 
     private void Renew(NodeId peer, Link link, string why, int rest)

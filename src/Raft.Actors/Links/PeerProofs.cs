@@ -22,6 +22,9 @@ internal sealed class PeerProofs : IExtension
     /// <summary>Returns whether the process at an address may act as a node.</summary>
     public bool Is(Address process, NodeId node) => !AreRequired || Transport!.NodeAt(process) == node.Value;
 
+    /// <summary>Returns whether the process at an address may act as some node.</summary>
+    public bool IsNode(Address process) => !AreRequired || Transport!.NodeAt(process) is not null;
+
     private sealed class Provider : ExtensionIdProvider<PeerProofs>
     {
         public override PeerProofs CreateExtension(ExtendedActorSystem system) => new();

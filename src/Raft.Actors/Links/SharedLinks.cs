@@ -30,6 +30,7 @@ internal sealed class SharedLinks : IExtension
     private SharedLinks(ExtendedActorSystem system)
     {
         _system = system;
+        Clients = new ClientLinks(system, process => _processes.GetValueOrDefault((process.Host ?? "", process.Port ?? 0)));
 
         // Akka.Remote draws this number for each ActorSystem, to tell a process from its predecessor at the same address.
         Signals = new ProcessSignals((long)AddressUidExtension.Uid(system) << EpochBits);
@@ -37,6 +38,9 @@ internal sealed class SharedLinks : IExtension
 
     /// <summary>The state of the connections.</summary>
     public PeerLinks Peers { get; } = new();
+
+    /// <summary>The ways between clients and nodes.</summary>
+    public ClientLinks Clients { get; }
 
     /// <summary>The signals of the processes, which stand for the heartbeats of groups that hibernate.</summary>
     public ProcessSignals Signals { get; }
@@ -129,6 +133,8 @@ internal sealed class SharedLinks : IExtension
                 : _system.Provider.ResolveActorRef(new RootActorPath(from) / "user" / name);
             node.Supervisor.Tell(message, sender);
         }
+
+        Clients.Deliver(batch.ClientMessages, from);
     }
 
     private IActorRef Resolve(string name, RaftMember member) =>

@@ -6,4 +6,8 @@ namespace Raft.Actors.Protocol;
 /// </summary>
 /// <param name="From">The node whose process sends it.</param>
 /// <param name="HearsNothing">Whether the sender has heard nothing from the receiver since its last probe.</param>
-internal sealed record LinkProbe(NodeId From, bool HearsNothing);
+internal sealed record LinkProbe(NodeId From, bool HearsNothing)
+{
+    /// <summary>Whether the sender reads <see cref="RpcBatch.ClientMessages"/>.</summary>
+    public bool TakesClientMessages { get; init; }
+}

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Google.Protobuf;
 using Raft.Actors.Protocol;
 using Raft.Actors.Serialization.Proto;
@@ -7,10 +8,34 @@ namespace Raft.Actors.Serialization;
 /// <summary>Messages of several groups in one.</summary>
 internal static partial class RaftCodec
 {
-    private static RpcBatchMessage ToProto(RpcBatch m) =>
-        new() { Messages = { m.Messages.Select(ToProto) }, IsUrgent = m.IsUrgent };
+    private static RpcBatchMessage ToProto(RpcBatch m) => new()
+    {
+        Messages = { m.Messages.Select(ToProto) },
+        IsUrgent = m.IsUrgent,
+        ClientMessages = { m.ClientMessages.Select(ToProto) },
+    };
 
-    private static RpcBatch FromProto(RpcBatchMessage p) => new([.. p.Messages.Select(FromProto)]) { IsUrgent = p.IsUrgent };
+    private static RpcBatch FromProto(RpcBatchMessage p) =>
+        new(Map(p.Messages, FromProto)) { IsUrgent = p.IsUrgent, ClientMessages = Map(p.ClientMessages, FromProto) };
+
+    private static ClientMessageMessage ToProto(ClientMessage m) => new()
+    {
+        From = m.From.Name,
+        FromUid = m.From.Uid,
+        To = m.To.Name,
+        ToUid = m.To.Uid,
+        Manifest = Manifest(m.Message),
+        Message = ToProto(m.Message).ToByteString(),
+    };
+
+    private static ClientMessage FromProto(ClientMessageMessage p) =>
+        ByManifest.TryGetValue(p.Manifest, out var format) && ClientMessage.Carries(format.Type)
+            ? new ClientMessage(NameOf(p.From, p.FromUid), NameOf(p.To, p.ToUid), format.Decode(p.Message.Span))
+            : throw new FormatException($"'{p.Manifest}' is not a message between a client and a node.");
+
+    private static ActorName NameOf(string name, long uid) => ActorPath.IsValidPathElement(name)
+        ? new ActorName(name, uid)
+        : throw new FormatException("A message between a client and a node names an actor that can't exist.");
 
     private static GroupMessageMessage ToProto(GroupMessage m) => new()
     {

@@ -159,7 +159,7 @@ internal sealed class CatalogProcess : IGroupProcess<CreatedNode>, IBalancedGrou
         var (settings, cluster) = (own.Settings.Client, new OwnCluster());
         IActorRef client = ActorRefs.Nobody;
         return client = _machine.Start(
-            Props.Create(() => new RaftClientActor(contacts, resolve, settings, ContactKind.OwnNodeFirst, cluster)),
+            Props.Create(() => new RaftClientActor(contacts, resolve, settings, ContactKind.OwnNodeFirst, cluster, null)),
             _machine.NewEndpoint(() => client),
             disk: null);
     }

@@ -68,6 +68,6 @@ internal abstract class ClientMachine : Machine
         // Props compiles the expression of an argument at run time, unless it is a variable.
         Func<IReadOnlyList<IActorRef>> contacts = Contacts;
         var cluster = new OwnCluster();
-        return Props.Create(() => new RaftClientActor(contacts, resolve, settings, ContactKind.Named, cluster));
+        return Props.Create(() => new RaftClientActor(contacts, resolve, settings, ContactKind.Named, cluster, null));
     }
 }

@@ -6,6 +6,17 @@ namespace Raft.Actors.Tests.Serialization;
 /// <summary>Samples with the fields that later versions added.</summary>
 internal static partial class Samples
 {
+    /// <summary>Puts a batch with a client's message, and the probe that allows it, before the earlier samples.</summary>
+    private static object[] WithClientMessages(object[] earlier) =>
+    [
+        earlier.OfType<LinkProbe>().First() with { TakesClientMessages = true },
+        earlier.OfType<RpcBatch>().First() with
+        {
+            ClientMessages = [new(new("raft.client-1", 7), new("raft-orders", 8), earlier.OfType<ClientQuery>().First())],
+        },
+        .. earlier,
+    ];
+
     /// <summary>Puts a sample of each type that has the number of a recovery before the earlier ones.</summary>
     private static object[] WithRecoveryNumbers(object[] earlier)
     {

@@ -33,7 +33,7 @@ internal static class ActorsArrows
         ("Deciding", ["Protocol", "Replication", "Sessions", "StateMachines", "Configuration"]),
         ("Integrity", ["Protocol", "Quorums", "Configuration", "StateMachines", "Telemetry"]),
         ("Serialization", ["Protocol", "Events"]),
-        ("Links", ["Protocol", "Membership", "Configuration"]),
+        ("Links", ["Protocol", "Membership", "Configuration", "Dispatching"]),
         ("Reporting", ["Protocol", "Membership", "Configuration", "Links"]),
         ("Runtime", ["Protocol", "Membership", "Configuration", "Telemetry", "Links"]),
         ("State", [.. Pure, "Configuration", "Serialization", "Telemetry", "Runtime"]),
