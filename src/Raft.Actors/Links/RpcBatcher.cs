@@ -20,6 +20,9 @@ internal sealed class RpcBatcher(IActorRef own, IActorRef other, int maxBytes, I
     /// <summary>More than the numbers and the trace of a request or a reply take.</summary>
     private const long RequestBytes = 128;
 
+    /// <summary>With fewer groups, too few messages meet to repay a detour of requests or a wait for other threads.</summary>
+    private const int ManyGroups = 8;
+
     /// <summary>A single client causes smaller batches.</summary>
     private const int MinBusyMessages = 3;
 
@@ -40,8 +43,11 @@ internal sealed class RpcBatcher(IActorRef own, IActorRef other, int maxBytes, I
     /// </summary>
     public bool IsOpen { get; private set; }
 
+    /// <summary>The number of groups of this process.</summary>
+    public int Groups { get; set; }
+
     /// <summary>Whether the messages between clients and nodes take this way too.</summary>
-    public bool TakesClientMessages => IsOpen && _readsClientMessages;
+    public bool TakesClientMessages => IsOpen && _readsClientMessages && Groups >= ManyGroups;
 
     /// <summary>Whether the last batch had several messages, so that more are likely to join the next.</summary>
     public bool IsBusy { get; private set; }
@@ -86,7 +92,7 @@ internal sealed class RpcBatcher(IActorRef own, IActorRef other, int maxBytes, I
         lock (_lock)
         {
             if (_bytes == 0) return;
-            IsBusy = _waiting.Count + _ofClients.Count >= MinBusyMessages;
+            IsBusy = Groups >= ManyGroups && _waiting.Count + _ofClients.Count >= MinBusyMessages;
             other.Tell(new RpcBatch(_waiting) { IsUrgent = _isUrgent, ClientMessages = _ofClients }, own);
             (_waiting, _ofClients, _bytes, _isUrgent) = ([], [], 0, false);
         }

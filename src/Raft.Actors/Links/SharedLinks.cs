@@ -55,6 +55,9 @@ internal sealed class SharedLinks : IExtension
     /// <summary>Whether RPCs of one group can travel with those of another.</summary>
     public bool HasSeveralGroups => _nodes.Count > 1;
 
+    /// <summary>The number of groups.</summary>
+    public int Groups => _nodes.Count;
+
     /// <summary>The links of an ActorSystem.</summary>
     public static SharedLinks Of(ActorSystem system) => system.WithExtension<SharedLinks, Provider>();
 

@@ -38,7 +38,7 @@ public sealed class ClientLinksTests : TestKit
         : base(Remote, "raft")
     {
         var time = new VirtualTime(RaftConfig.Reference, NoLogger.Instance);
-        _toN2 = new RpcBatcher(new RecordingRef("own"), _monitor, MaxBytes, time);
+        _toN2 = new RpcBatcher(new RecordingRef("own"), _monitor, MaxBytes, time) { Groups = 16 };
         _toN2.Check(isProbed: true, hasSeveralGroups: true);
         Probe(takesClientMessages: true);
         _links = new ClientLinks((ExtendedActorSystem)Sys, process => process == ProcessOfN2 ? _toN2 : null);
@@ -110,6 +110,16 @@ public sealed class ClientLinksTests : TestKit
         var node = Resolve(OrdersOfN2);
 
         Probe(takesClientMessages: false);
+
+        Assert.Same(node, _links.Via(node));
+    }
+
+    [Fact]
+    public void Requests_go_directly_from_a_process_with_few_groups()
+    {
+        var node = Resolve(OrdersOfN2);
+
+        _toN2.Groups = 4;
 
         Assert.Same(node, _links.Via(node));
     }
