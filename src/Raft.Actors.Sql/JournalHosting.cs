@@ -14,10 +14,11 @@ internal static class JournalHosting
     /// <param name="folder">The full path of the folder to lock; null for none.</param>
     /// <param name="opened">The journal, if the caller has opened it and will close it; otherwise null.</param>
     /// <param name="open">Opens the journal.</param>
+    /// <param name="held">The lock of the folder, if the caller has taken it; the journal releases it.</param>
     public static AkkaConfigurationBuilder WithJournal(
         this AkkaConfigurationBuilder builder, string? folder, INodeJournal? opened,
-        Func<ActorSystem, JournalHost, INodeJournal> open) =>
-        builder.With(new JournalSetup(system => opened ?? Open(system, folder, open), folder));
+        Func<ActorSystem, JournalHost, INodeJournal> open, FileStream? held = null) =>
+        builder.With(new JournalSetup(system => opened ?? Open(system, folder, held, open), folder));
 
     /// <summary>The last call counts, as it does in the configuration.</summary>
     private static AkkaConfigurationBuilder With(this AkkaConfigurationBuilder builder, JournalSetup setup)
@@ -26,7 +27,8 @@ internal static class JournalHosting
         return builder.AddSetup(setup).StartActors((system, _) => { JournalSetup.JournalOf(system); });
     }
 
-    private static INodeJournal Open(ActorSystem system, string? folder, Func<ActorSystem, JournalHost, INodeJournal> open)
+    private static INodeJournal Open(
+        ActorSystem system, string? folder, FileStream? held, Func<ActorSystem, JournalHost, INodeJournal> open)
     {
         var log = Logging.GetLogger(system, "Journal");
         var host = new JournalHost { Info = text => log.Info("{0}", text), Warn = text => log.Warning("{0}", text) };
@@ -34,7 +36,7 @@ internal static class JournalHosting
         INodeJournal? journal = null;
         try
         {
-            locked = folder is null ? null : Lock(folder);
+            locked = held ?? (folder is null ? null : Lock(folder));
             journal = open(system, host);
             CloseAtEnd(system, () => Close(journal, locked));
             return journal;

@@ -5,6 +5,8 @@ using Akka.Persistence.Sql.Config;
 using LinqToDB;
 using Microsoft.Data.Sqlite;
 using Raft.Actors.Configuration;
+using Raft.Actors.Hosting;
+using Raft.Actors.Inspection;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sql;
 
@@ -53,9 +55,42 @@ public static class SqliteHostingExtensions
         this AkkaConfigurationBuilder builder, string folder, Action<SqliteJournalOptions> configure)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(folder);
+        return builder.WithFolder(Path.GetFullPath(folder), held: null, configure);
+    }
+
+    /// <summary>
+    /// For replicas that share a volume, such as those of a Compose service: takes a folder <c>n1</c>, <c>n2</c>, … in it that no
+    /// other process holds, keeps the journal there, and makes its name the node id. So a new container continues an existing
+    /// node, whatever it is called. Call it before the groups are added, and give those no <c>NodeId</c>.
+    /// </summary>
+    /// <remarks>
+    /// Of the free folders it takes the one that was held last, and it creates the next if none is free. The folder is locked
+    /// from this call until the ActorSystem terminates. Only n1 begins a cluster, so no number of new replicas forms a second.
+    /// </remarks>
+    /// <param name="builder">The ActorSystem's builder.</param>
+    /// <param name="sharedFolder">A folder for all replicas, on a local disk. It is created if it does not exist.</param>
+    /// <param name="configure">Sets the options; null for the defaults.</param>
+    /// <exception cref="ArgumentException"><paramref name="sharedFolder"/> is empty.</exception>
+    /// <exception cref="RaftConfigurationException">A group was added before, or the folder can't be used.</exception>
+    public static AkkaConfigurationBuilder WithSqliteJournalOfReplica(
+        this AkkaConfigurationBuilder builder, string sharedFolder, Action<SqliteJournalOptions>? configure = null)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(sharedFolder);
+        if (builder.Setups.Any(setup => setup is RaftSetup or JournalSetup))
+            throw new RaftConfigurationException(
+                "WithSqliteJournalOfReplica chooses the node id: call it before the groups are added, and add no other journal.");
+        if (SqliteServiceJournals.AreIn(sharedFolder))
+            throw new RaftConfigurationException(
+                $"{sharedFolder} is the folder of one node. Pass the folder that contains those of all: n1, n2 and so on.");
+        var claim = ReplicaClaim.Take(sharedFolder);
+        return claim.AddTo(builder).WithFolder(claim.Folder, claim.Held, configure);
+    }
+
+    private static AkkaConfigurationBuilder WithFolder(
+        this AkkaConfigurationBuilder builder, string path, FileStream? held, Action<SqliteJournalOptions>? configure)
+    {
         var options = new SqliteJournalOptions();
-        configure(options);
-        var path = Path.GetFullPath(folder);
+        configure?.Invoke(options);
         var file = new JournalFile(Path.Combine(path, SqliteJournals.FileName));
         CreateEarly(path);
         ServiceFolder.AddTo(builder, path);
@@ -66,7 +101,7 @@ public static class SqliteHostingExtensions
             .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
             .WithJournal(path, options.Opened, (system, host) =>
                 new SqliteJournals(host with { EndsAfterFailedSync = options.EndProcessAfterFailedSync })
-                    .Open(path, NodeOf(system.Settings.Config), wasThere: false));
+                    .Open(path, NodeOf(system.Settings.Config), wasThere: false), held);
     }
 
     /// <summary>A service may put files of its own there, such as a snapshot store, before its ActorSystem starts.</summary>

@@ -1,8 +1,8 @@
 using Akka.Actor;
+using Raft.Actors.Remote.Joining;
 using Raft.Actors.Remote.Security;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
-using Raft.Programs.Joining;
 
 namespace Raft.Lighthouse;
 

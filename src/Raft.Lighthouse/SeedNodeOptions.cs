@@ -1,3 +1,4 @@
+using Raft.Actors.Remote.Addresses;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
 using Raft.Programs.Logging;

@@ -11,7 +11,7 @@ namespace Raft.Actors.Groups;
 /// <summary>
 /// Fills a <see cref="NodeDirectory"/> from Akka.Cluster, where a role of each member names its Raft node. A node that left or is
 /// unreachable keeps its last address: Raft finds out by itself which nodes answer. The address changes only when the process at
-/// the old address has been removed from the Akka cluster: until then, a process that joins under the same name does not replace
+/// the old address is down or has left the Akka cluster: until then, a process that joins under the same name does not replace
 /// it. With TLS, a role counts only once the process at that address has proven the name.
 /// </summary>
 internal static class ClusterDirectory
@@ -134,7 +134,7 @@ internal static class ClusterDirectory
         /// </summary>
         private void Update(NodeId node)
         {
-            var processes = _members.Values.Where(m => ProvenNodeOf(Context.System, m) == node)
+            var processes = _members.Values.Where(m => m.Status != ClusterStatus.Down && ProvenNodeOf(Context.System, m) == node)
                 .Order(Akka.Cluster.Member.AgeOrdering).ToArray();
             var known = _directory.Find(node);
             if (processes.Any(m => AddressOf(node, m) is { } address && address == known)) return;

@@ -19,6 +19,7 @@ internal sealed class GroupContext
         _cluster = Cluster.Get(system);
         _directory = ClusterDirectory.Start(system, known: []);
         if (_cluster.Settings.SeedNodes.Any(seed => seed != _cluster.SelfAddress)) _directory.Discovery = Discovery.AskingSeeds;
+        DiscoverySetup.Apply(system, _directory);
     }
 
     /// <summary>Returns the addresses of a group's nodes: from the Akka cluster, or from the members without one.</summary>
@@ -45,8 +46,8 @@ internal sealed class GroupContext
     {
         if (settings.BootstrapExpect > 0)
             throw new RaftConfigurationException(
-                "raft.bootstrap-expect needs Akka.Cluster, through which nodes find each other: call WithClustering, or name the "
-                + "members.");
+                "raft.bootstrap-expect needs Akka.Cluster, through which nodes find each other: call WithClustering or "
+                + "WithRaftDiscovery, or name the members.");
         var self = settings.Members.Single(m => m.Id == settings.NodeId);
         return string.Equals(self.Host, _address.Host, StringComparison.OrdinalIgnoreCase) && self.Port == _address.Port
             ? new NodeDirectory(settings.Members)

@@ -210,7 +210,9 @@ public sealed class RaftGroups : IExtension
             var services = Services;
             var config = RaftConfig.ForGroup(_system.Settings.Config, named.Id);
             var settings = new RaftSettings(config) { Recovery = RecoveryOf(named) };
-            if (named.Options.WhyNoBootstrap is { } whyNoBootstrap)
+            if (settings.BootstrapExpect > 0 && BootstrapGuardSetup.WhyOf(_system) is { } why)
+                settings = settings.Attach(settings.Attached with { WhyNoBootstrap = () => why });
+            else if (named.Options.WhyNoBootstrap is { } whyNoBootstrap)
                 settings = settings.Attach(settings.Attached with { WhyNoBootstrap = whyNoBootstrap });
             var directory = _context.Value.DirectoryFor(settings, named.Options);
             IStateMachine NewMachine() => named.StateMachine(services);

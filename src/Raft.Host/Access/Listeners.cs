@@ -4,9 +4,9 @@ using System.Security.Authentication;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Raft.Actors.Remote.Addresses;
 using Raft.Actors.Remote.Security;
 using Raft.Host.Api;
-using Raft.Programs.Addresses;
 
 namespace Raft.Host.Access;
 

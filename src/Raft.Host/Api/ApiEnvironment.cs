@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Net.Mail;
 using System.Text.RegularExpressions;
 using Microsoft.OpenApi;
-using Raft.Programs.Addresses;
+using Raft.Actors.Remote.Addresses;
 using Raft.Programs.Configuration;
 using Raft.Programs.Security;
 

@@ -1,7 +1,7 @@
 using Microsoft.OpenApi;
 using Raft.Actors.AspNetCore.Api;
+using Raft.Actors.Remote.Addresses;
 using Raft.Actors.Remote.Security;
-using Raft.Programs.Addresses;
 
 namespace Raft.Host.Api;
 

@@ -1,4 +1,5 @@
 using Raft.Actors.Protocol;
+using Raft.Actors.Remote.Addresses;
 using Raft.Host.Hosting;
 using Raft.Programs.Addresses;
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remote.Addresses;
 using Raft.Host.Api;
 using Raft.Host.Dev;
 using Raft.Host.Hooks;

@@ -3,6 +3,7 @@ using Akka.Cluster;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remote.Addresses;
 using Raft.Host.Hosting;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Raft.Actors.Clients;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remote.Addresses;
 using Raft.Host.Hosting;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;

@@ -2,9 +2,9 @@ using Akka.Actor;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remote.Joining;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
-using Raft.Programs.Joining;
 
 namespace Raft.Host.Hosting;
 

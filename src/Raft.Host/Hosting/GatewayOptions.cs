@@ -1,4 +1,5 @@
 using Raft.Actors.Protocol;
+using Raft.Actors.Remote.Addresses;
 using Raft.Host.Api;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;

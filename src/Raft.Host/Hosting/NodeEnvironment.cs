@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Raft.Actors.Configuration;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remote.Addresses;
 using Raft.Host.Api;
 using Raft.Host.Hooks;
 using Raft.Programs.Addresses;

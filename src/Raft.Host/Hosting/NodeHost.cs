@@ -5,12 +5,13 @@ using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remote.Joining;
 using Raft.Actors.Sql;
 using Raft.Host.Access;
 using Raft.Host.Hooks;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
-using Raft.Programs.Joining;
+using Raft.Programs.Logging;
 
 namespace Raft.Host.Hosting;
 
@@ -33,7 +34,7 @@ internal sealed class NodeHost : IAsyncDisposable
         _options = options;
         Journals = journals;
         _data = data;
-        KnownMembers = KnownMembers.Read(Path.Combine(data.Folder, "known-members"));
+        KnownMembers = KnownMembers.Read(Path.Combine(data.Folder, KnownMembers.FileName), ProgramLog.Warn);
         var config = NodeConfig.Build(options, data);
         _groupId = new SettingsReader(config).Parsed("raft.group", GroupId.Parse);
         _hosted = new HostedSystem(

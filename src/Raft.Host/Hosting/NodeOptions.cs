@@ -1,5 +1,6 @@
 using Raft.Actors.Postgres;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remote.Addresses;
 using Raft.Host.Api;
 using Raft.Host.Hooks;
 using Raft.Programs.Addresses;

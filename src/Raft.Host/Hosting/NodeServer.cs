@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Raft.Actors.Clients;
 using Raft.Actors.Groups;
+using Raft.Actors.Remote.Addresses;
 using Raft.Host.Api;
 using Raft.Host.Http;
 using Raft.Programs.Addresses;

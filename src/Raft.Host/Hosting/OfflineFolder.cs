@@ -6,6 +6,7 @@ using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Postgres;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remote.Addresses;
 using Raft.Actors.Remote.Security;
 using Raft.Actors.Remote.Signing;
 using Raft.Actors.Signing;

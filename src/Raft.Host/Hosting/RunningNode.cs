@@ -2,9 +2,9 @@ using Akka.Actor;
 using Raft.Actors.Groups;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remote.Joining;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
-using Raft.Programs.Joining;
 
 namespace Raft.Host.Hosting;
 
@@ -78,7 +78,7 @@ internal sealed class RunningNode : IRunningSystem
     private static JoiningOptions Joining(NodeHost node, RestartInfo former)
     {
         node.System.ActorOf(Props.Create(() => new KnownMembersWriter(node.KnownMembers)), "known-members");
-        node.System.ActorOf(Props.Create(() => new DepartedMembers()), "departed-members");
+        node.System.ActorOf(Props.Create(() => new DepartedMembers(null)), "departed-members");
         return new JoiningOptions
         {
             Seeds = node.Options.Seeds,

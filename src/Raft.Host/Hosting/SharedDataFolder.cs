@@ -1,4 +1,3 @@
-using System.Globalization;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sql;
 using Raft.Programs.Configuration;
@@ -7,8 +6,7 @@ using Raft.Programs.Logging;
 namespace Raft.Host.Hosting;
 
 /// <summary>
-/// A folder that replicas share, such as the volume of a service: each replica takes a folder in it that no other process holds,
-/// and its node id with it. So a replica is the same node as before, whatever its container is called.
+/// The <see cref="ReplicaFolders"/> of the program. Replicas prefer the folders of voters, and skip those that they can't use.
 /// </summary>
 internal static class SharedDataFolder
 {
@@ -22,14 +20,12 @@ internal static class SharedDataFolder
     /// <exception cref="StartupException">The shared folder can't be used. The message says why and what to do.</exception>
     public static DataFolder Claim(string root, NodeId? before, INodeJournals? journals = null)
     {
-        var numbers = Numbers(Path.GetFullPath(root));
         var voters = new VotersFile(root).Read();
-        var existing = numbers.Select(NameOf)
-            .OrderBy(node => voters.Contains(node.Value) ? 0 : 1)
-            .ThenBy(node => node == before ? 0 : 1)
-            .Select(node => OpenUsable(root, node, journals, ProgramLog.Warn))
-            .FirstOrDefault(folder => folder is not null);
-        return existing ?? MakeNext(root, numbers.DefaultIfEmpty(0).Max() + 1, journals);
+        return ProgramJournals.Try(() => ReplicaFolders.Claim(
+            root,
+            nodes => nodes.OrderBy(node => voters.Contains(node.Value) ? 0 : 1).ThenBy(node => node == before ? 0 : 1),
+            node => OpenUsable(root, node, journals, ProgramLog.Warn),
+            node => DataFolder.OpenIfFree(Path.Combine(root, node.Value), node, journals)));
     }
 
     /// <summary>
@@ -44,7 +40,7 @@ internal static class SharedDataFolder
     {
         var voters = new VotersFile(root).Read();
         if (voters.Count == 0 || voters.Contains(self.Value)) return null;
-        foreach (var node in Numbers(Path.GetFullPath(root)).Select(NameOf).Where(node => voters.Contains(node.Value)))
+        foreach (var node in Nodes(root).Where(node => voters.Contains(node.Value)))
         {
             using var folder = OpenUsable(root, node, journals, warn);
             if (folder is not null) return node;
@@ -57,7 +53,7 @@ internal static class SharedDataFolder
     /// <param name="root">The shared folder.</param>
     /// <exception cref="StartupException">The shared folder can't be used.</exception>
     public static IReadOnlyList<NodeId> NodesWithoutProcess(string root) =>
-        [.. Numbers(Path.GetFullPath(root)).Select(NameOf).Where(node => !IsHeld(Path.Combine(root, node.Value)))];
+        [.. Nodes(root).Where(node => !IsHeld(Path.Combine(root, node.Value)))];
 
     private static bool IsHeld(string folder)
     {
@@ -73,15 +69,6 @@ internal static class SharedDataFolder
         }
     }
 
-    /// <summary>
-    /// A missing number is never created again: that node had votes and entries which a new one would not know.
-    /// </summary>
-    private static DataFolder MakeNext(string root, int number, INodeJournals? journals) =>
-        Enumerable.Range(number, int.MaxValue - number)
-            .Select(NameOf)
-            .Select(node => DataFolder.OpenIfFree(Path.Combine(root, node.Value), node, journals))
-            .First(folder => folder is not null)!;
-
     private static DataFolder? OpenUsable(string root, NodeId node, INodeJournals? journals, Action<string> warn)
     {
         try
@@ -95,28 +82,5 @@ internal static class SharedDataFolder
         }
     }
 
-    private static NodeId NameOf(int number) => new($"n{number.ToString(CultureInfo.InvariantCulture)}");
-
-    private static int[] Numbers(string root)
-    {
-        try
-        {
-            var names = Directory.CreateDirectory(root).EnumerateDirectories("n*").Select(d => d.Name);
-            return [.. names.Select(Number).Where(n => n > 0).Order()];
-        }
-        catch (IOException e) when (DiskFull.IsCause(e))
-        {
-            throw ProgramJournals.Refusal(DiskFull.Refuse(root, e));
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new StartupException($"The data folder {root} can't be used: {e.Message}", e);
-        }
-    }
-
-    private static int Number(string name) =>
-        name is ['n', >= '1' and <= '9', ..]
-        && int.TryParse(name.AsSpan(1), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            ? number
-            : 0;
+    private static IEnumerable<NodeId> Nodes(string root) => ProgramJournals.Try(() => ReplicaFolders.In(root));
 }

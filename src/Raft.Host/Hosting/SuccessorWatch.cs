@@ -3,7 +3,7 @@ using Raft.Actors.Groups;
 using Raft.Actors.Monitoring;
 using Raft.Actors.Protocol;
 using Raft.Actors.Quorums;
-using Raft.Programs.Hosting;
+using Raft.Actors.Remote.Joining;
 
 namespace Raft.Host.Hosting;
 

@@ -1,8 +1,8 @@
 using Akka.Cluster;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remote.Joining;
 using Raft.Programs.Configuration;
-using Raft.Programs.Hosting;
 using Raft.Programs.Logging;
 
 namespace Raft.Host.Hosting;

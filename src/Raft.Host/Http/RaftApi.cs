@@ -4,10 +4,10 @@ using Raft.Actors.AspNetCore.Health;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Actors.Clients;
 using Raft.Actors.Groups;
+using Raft.Actors.Remote.Addresses;
 using Raft.Host.Access;
 using Raft.Host.Api;
 using Raft.Host.Telemetry;
-using Raft.Programs.Addresses;
 using Raft.Programs.Logging;
 
 namespace Raft.Host.Http;

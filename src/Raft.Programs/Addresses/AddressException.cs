@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Raft.Actors.Remote.Addresses;
 using Raft.Programs.Configuration;
 
 namespace Raft.Programs.Addresses;

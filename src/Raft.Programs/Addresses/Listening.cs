@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Raft.Actors.Remote.Addresses;
 
 namespace Raft.Programs.Addresses;
 

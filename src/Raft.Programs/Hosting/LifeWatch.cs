@@ -1,3 +1,4 @@
+using Raft.Actors.Remote.Joining;
 using Raft.Programs.Configuration;
 
 namespace Raft.Programs.Hosting;

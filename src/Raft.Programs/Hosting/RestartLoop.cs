@@ -1,14 +1,10 @@
 using System.Diagnostics;
-using Raft.Programs.Addresses;
+using Raft.Actors.Remote.Addresses;
+using Raft.Actors.Remote.Joining;
 using Raft.Programs.Configuration;
 using Raft.Programs.Logging;
 
 namespace Raft.Programs.Hosting;
-
-/// <summary>Why an ActorSystem must be replaced by a new one.</summary>
-/// <param name="Reason">A sentence for the log.</param>
-/// <param name="Through">Processes to join through first; none if the usual ones suffice.</param>
-internal sealed record Ending(string Reason, IReadOnlyList<HostPort> Through);
 
 /// <summary>The state that a new ActorSystem takes over from earlier ones of its process.</summary>
 /// <param name="Through">Processes to join through first; none at the first start.</param>

@@ -14,19 +14,22 @@ internal static class Node
     public static WebApplication Build(WebApplicationBuilder builder, NodeSettings node)
     {
         builder.WebHost.UseUrls(node.Http);
-        builder.Services.AddAkka(NodeSettings.SystemName, akka => akka
-            .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
-            .WithSqliteJournal(node.Folder)
-            .WithRaftTls(node.Certs, tls => tls.CreateCertificates = node.CreatesCerts)
-            .WithReplicatedActors("stock", actors =>
+        builder.Services.AddAkka(NodeSettings.SystemName, akka =>
+        {
+            akka.ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
+                .WithRaftTls(node.Certs, tls => tls.CreateCertificates = node.CreatesCerts);
+            if (node.Discovery is { } name) akka.WithRaftDiscovery(name).WithSqliteJournalOfReplica(node.Folder);
+            else akka.WithSqliteJournal(node.Folder);
+            akka.WithReplicatedActors("stock", actors =>
             {
                 actors.Add<Stock>();
                 actors.Raft = raft =>
                 {
-                    raft.NodeId = node.Id;
-                    raft.Members = node.Members;
+                    if (node.Discovery is null) (raft.NodeId, raft.Members) = (node.Id, node.Members);
+                    else (raft.BootstrapExpect, raft.Join, raft.DeadNodeTimeout) = (3, true, TimeSpan.FromMinutes(1));
                 };
-            }));
+            });
+        });
         builder.Services.AddRaftGroups();
         builder.Services.AddReplicatedActors();
         builder.Services.AddRaftProblemDetails();

@@ -11,6 +11,5 @@ internal static class ProgramsArrows
         ("Logging", ["Configuration"]),
         ("Security", ["Configuration", "Addresses", "Logging"]),
         ("Hosting", ["Configuration", "Addresses", "Logging", "Security"]),
-        ("Joining", ["Addresses", "Logging", "Hosting"]),
     ]);
 }

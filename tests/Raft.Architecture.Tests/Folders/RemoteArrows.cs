@@ -5,10 +5,12 @@ internal static class RemoteArrows
 {
     public static readonly Arrows Table = Arrows.Of("src/Raft.Actors.Remote",
     [
+        ("Addresses", []),
+        ("Joining", ["Addresses"]),
         ("Dispatching", []),
         ("Security", []),
         ("Signing", ["Security"]),
         ("Tcp", ["Dispatching", "Security", "Signing"]),
-        (Arrows.Root, ["Security", "Tcp"]),
+        (Arrows.Root, ["Addresses", "Joining", "Security", "Tcp"]),
     ]);
 }

@@ -7,6 +7,7 @@ using Raft.Actors.Groups;
 using Raft.Actors.Inspection;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remote.Addresses;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Hosting;
 using Raft.Programs.Addresses;

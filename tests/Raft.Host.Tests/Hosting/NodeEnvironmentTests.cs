@@ -1,5 +1,5 @@
+using Raft.Actors.Remote.Addresses;
 using Raft.Host.Hosting;
-using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
 using Xunit;
 

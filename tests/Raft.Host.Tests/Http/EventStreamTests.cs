@@ -4,6 +4,7 @@ using Akka.Actor;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Groups;
 using Raft.Actors.Membership;
+using Raft.Actors.Remote.Addresses;
 using Raft.Host.Api;
 using Raft.Host.Hosting;
 using Raft.Programs.Addresses;

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
+using Raft.Actors.Remote.Addresses;
 using Raft.Host.Api;
 using Raft.Host.Hosting;
 using Raft.Host.Tests.Commands;

@@ -1,7 +1,7 @@
 using System.Net.Http.Json;
 using System.Text.Json;
+using Raft.Actors.Remote.Addresses;
 using Raft.Host.Hosting;
-using Raft.Programs.Addresses;
 using Xunit;
 
 namespace Raft.Host.Tests.Http;

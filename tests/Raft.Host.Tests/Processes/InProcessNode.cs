@@ -1,7 +1,7 @@
 using System.Net.Sockets;
+using Raft.Actors.Remote.Addresses;
 using Raft.Host.Client;
 using Raft.Host.Tests.Commands;
-using Raft.Programs.Addresses;
 using Xunit;
 
 namespace Raft.Host.Tests.Processes;

@@ -9,6 +9,7 @@ using Raft.Actors.Groups;
 using Raft.Actors.Links;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remote.Addresses;
 using Raft.Actors.Remote.Security;
 using Raft.Actors.Remote.Signing;
 using Raft.Actors.Remote.Tcp;

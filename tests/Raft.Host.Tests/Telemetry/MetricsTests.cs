@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using Akka.Actor;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remote.Addresses;
 using Raft.Host.Api;
 using Raft.Host.Hosting;
 using Raft.Host.Tests.Http;

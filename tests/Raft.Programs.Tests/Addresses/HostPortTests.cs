@@ -1,4 +1,4 @@
-using Raft.Programs.Addresses;
+using Raft.Actors.Remote.Addresses;
 using Xunit;
 
 namespace Raft.Programs.Tests.Addresses;

@@ -1,5 +1,5 @@
 using System.Net;
-using Raft.Programs.Addresses;
+using Raft.Actors.Remote.Addresses;
 using Xunit;
 
 namespace Raft.Programs.Tests.Addresses;

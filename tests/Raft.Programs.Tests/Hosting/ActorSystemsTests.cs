@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Raft.Actors.Remote.Addresses;
 using Raft.Actors.Remote.Security;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;

@@ -1,4 +1,4 @@
-using Raft.Programs.Hosting;
+using Raft.Actors.Remote.Joining;
 using Xunit;
 
 namespace Raft.Programs.Tests.Hosting;

@@ -1,4 +1,5 @@
-using Raft.Programs.Addresses;
+using Raft.Actors.Remote.Addresses;
+using Raft.Actors.Remote.Joining;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
 using Xunit;

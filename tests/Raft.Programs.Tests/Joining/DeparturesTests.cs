@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Raft.Actors.Protocol;
-using Raft.Programs.Joining;
+using Raft.Actors.Remote.Addresses;
+using Raft.Actors.Remote.Joining;
 using Xunit;
 using MemberStatus = Akka.Cluster.MemberStatus;
 
@@ -66,6 +67,26 @@ public sealed class DeparturesTests
     [Fact]
     public void A_successor_of_a_silent_process_is_no_second_one() =>
         Assert.Empty(Departures.Duplicates([Node("n1", 1, Long), Node("n1", 2)]));
+
+    [Fact]
+    public void A_silent_node_goes_when_it_is_no_longer_listed() =>
+        Assert.Equal([AddressOf(3)], Unlisted([1, 2], Node("n1", 1), Node("n2", 2), Node("n3", 3, Long)));
+
+    [Fact]
+    public void A_node_stays_while_it_is_listed_or_answers_or_has_just_fallen_silent() => Assert.Empty(Unlisted(
+        [1, 2, 4], Node("n1", 1), Node("n2", 2), Node("n3", 3), Node("n4", 4, Long), Node("n5", 5, TimeSpan.FromSeconds(9))));
+
+    [Fact]
+    public void A_side_without_a_majority_removes_nobody_whatever_its_list_says() =>
+        Assert.Empty(Unlisted([1, 2], Node("n1", 1), Node("n2", 2), Node("n3", 3, Long), Node("n4", 4, Long)));
+
+    [Fact]
+    public void A_successor_that_waits_at_a_listed_address_counts_for_the_majority() => Assert.Equal(
+        [AddressOf(3)],
+        Unlisted([1, 2], Node("n1", 1), Node("n2", 2, Long) with { Status = MemberStatus.Down }, Node("n3", 3, Long)));
+
+    private static Address[] Unlisted(int[] listed, params AkkaMember[] members) =>
+        [.. Departures.Unlisted(members, [.. listed.Select(AddressOf).Select(HostPort.Of)]).Select(member => member.Address)];
 
     private static void Stay(params AkkaMember[] members) => Assert.Empty(Departures.Find(members));
 

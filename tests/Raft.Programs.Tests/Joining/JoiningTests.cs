@@ -2,10 +2,11 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Cluster;
+using Raft.Actors.Remote.Addresses;
+using Raft.Actors.Remote.Joining;
 using Raft.Actors.Remote.Security;
 using Raft.Programs.Addresses;
 using Raft.Programs.Hosting;
-using Raft.Programs.Joining;
 using Raft.Programs.Security;
 using Xunit;
 

@@ -1,6 +1,6 @@
 using Raft.Actors.Membership;
-using Raft.Programs.Addresses;
-using Raft.Programs.Joining;
+using Raft.Actors.Remote.Addresses;
+using Raft.Actors.Remote.Joining;
 using Xunit;
 
 namespace Raft.Programs.Tests.Joining;

@@ -2,9 +2,9 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Configuration;
 using Akka.Event;
-using Raft.Programs.Addresses;
+using Raft.Actors.Remote.Addresses;
+using Raft.Actors.Remote.Joining;
 using Raft.Programs.Hosting;
-using Raft.Programs.Joining;
 using Raft.Programs.Logging;
 using Raft.Programs.Tests.Logging;
 using Xunit;
@@ -38,7 +38,8 @@ public sealed class MembershipLogTests : IAsyncLifetime, IDisposable
     {
         var cluster = Start();
         HostPort[] seeds = [new("127.0.0.1", 2)];
-        var reporter = cluster.System.ActorOf(Props.Create(() => new MembershipReporter(seeds)));
+        var options = new JoiningOptions { Seeds = seeds };
+        var reporter = cluster.System.ActorOf(Props.Create(() => new MembershipReporter(options)));
         var warned = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         cluster.System.EventStream.Subscribe(cluster.System.ActorOf(Props.Create(() => new SeedWatch(warned))), typeof(Warning));
 
@@ -53,7 +54,8 @@ public sealed class MembershipLogTests : IAsyncLifetime, IDisposable
     public async Task A_process_that_ends_without_leaving_is_reported_in_a_sentence()
     {
         var (stays, ends) = (Start(), Start());
-        stays.System.ActorOf(Props.Create(() => new MembershipReporter(Array.Empty<HostPort>())));
+        var options = new JoiningOptions { Seeds = [] };
+        stays.System.ActorOf(Props.Create(() => new MembershipReporter(options)));
         await stays.JoinAsync(stays.SelfAddress).WaitAsync(Patience);
         await ends.JoinAsync(stays.SelfAddress).WaitAsync(Patience);
 

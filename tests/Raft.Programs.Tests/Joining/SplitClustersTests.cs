@@ -1,4 +1,4 @@
-using Raft.Programs.Joining;
+using Raft.Actors.Remote.Joining;
 using Xunit;
 
 namespace Raft.Programs.Tests.Joining;

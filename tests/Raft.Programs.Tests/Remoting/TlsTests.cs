@@ -6,6 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote.Transport;
+using Raft.Actors.Remote.Addresses;
 using Raft.Actors.Remote.Security;
 using Raft.Actors.Remote.Tcp;
 using Raft.Programs.Addresses;

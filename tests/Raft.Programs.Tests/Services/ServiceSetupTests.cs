@@ -38,9 +38,7 @@ public sealed class ServiceSetupTests : IAsyncLifetime
         var service = Leaves(RaftTlsExtensions.Defaults.Root, "").ToArray();
 
         Assert.Empty(service.Except(program));
-        Assert.All(
-            program.Except(service).Where(leaf => leaf.Contains("accepted-messages", StringComparison.Ordinal)),
-            leaf => Assert.Contains(".joining.", leaf, StringComparison.Ordinal));
+        Assert.DoesNotContain(program.Except(service), leaf => leaf.Contains("accepted-messages", StringComparison.Ordinal));
     }
 
     [Theory]

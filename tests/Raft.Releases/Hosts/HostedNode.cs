@@ -1,4 +1,5 @@
 using Raft.Actors.Groups;
+using Raft.Actors.Remote.Addresses;
 using Raft.Host.Dev;
 using Raft.Host.Hosting;
 using Raft.Programs.Addresses;

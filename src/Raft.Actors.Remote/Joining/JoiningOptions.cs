@@ -1,13 +1,15 @@
-using Raft.Programs.Addresses;
-using Raft.Programs.Hosting;
+using Raft.Actors.Remote.Addresses;
 
-namespace Raft.Programs.Joining;
+namespace Raft.Actors.Remote.Joining;
 
 /// <summary>What a process knows about other processes before it joins.</summary>
 internal sealed record JoiningOptions
 {
     /// <summary>The seed nodes as configured. The first one may form the Akka cluster if none replies.</summary>
     public required IReadOnlyList<HostPort> Seeds { get; init; }
+
+    /// <summary>The processes of a service, which take the place of seed nodes; null for a process that has those.</summary>
+    public DiscoveredProcesses? Discovered { get; init; }
 
     /// <summary>
     /// Addresses that members advertise exactly like this, possibly with names, which are therefore not resolved. Any other name
@@ -35,4 +37,7 @@ internal sealed record JoiningOptions
 
     /// <summary>Processes of the cluster for which the previous ActorSystem was replaced. They are contacted first.</summary>
     public IReadOnlyList<HostPort> Through { get; init; } = [];
+
+    /// <summary>Returns the current addresses of the processes to join through.</summary>
+    public Task<IReadOnlyList<Seed>> LookUpAsync() => Discovered?.LookUpAsync() ?? Seed.LookUpAsync(Seeds, Advertised);
 }

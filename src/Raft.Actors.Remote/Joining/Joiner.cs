@@ -3,10 +3,9 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
 using Akka.Remote;
-using Raft.Programs.Addresses;
-using Raft.Programs.Hosting;
+using Raft.Actors.Remote.Addresses;
 
-namespace Raft.Programs.Joining;
+namespace Raft.Actors.Remote.Joining;
 
 /// <summary>
 /// Joins the process to the Akka cluster and keeps it there. It asks the seed nodes until one replies, and resolves their names
@@ -43,6 +42,7 @@ internal sealed class Joiner : ReceiveActor, IWithTimers
     private readonly JoiningOptions _options;
     private readonly TaskCompletionSource<Ending> _ended;
     private readonly HostPort _self;
+    private readonly Founding? _founding;
     private IReadOnlyList<Seed> _seeds = [];
     private HashSet<string> _unresolved = [];
     private IReadOnlyList<string> _told;
@@ -58,6 +58,7 @@ internal sealed class Joiner : ReceiveActor, IWithTimers
         _options = options;
         _ended = ended;
         _self = HostPort.Of(_cluster.SelfAddress);
+        _founding = options.Discovered is null ? null : new Founding(_self);
         _told = [.. options.Through.Select(t => $"{t}#0")];
         Receive<Tick>(_ => OnTick());
         Receive<LookedUp>(message => OnLookedUp(message.Seeds));
@@ -88,7 +89,7 @@ internal sealed class Joiner : ReceiveActor, IWithTimers
         TellMembers();
         if (_ticks - _toldAt > TicksOfTold) _told = [];
         if (!isMember || _ticks % TicksBetweenLookUps == 0)
-            Seed.LookUpAsync(_options.Seeds, _options.Advertised).PipeTo(Self, success: seeds => new LookedUp(seeds));
+            _options.LookUpAsync().PipeTo(Self, success: seeds => new LookedUp(seeds));
         else
             OnLookedUp(_seeds);
     }
@@ -96,6 +97,7 @@ internal sealed class Joiner : ReceiveActor, IWithTimers
     private void OnLookedUp(IReadOnlyList<Seed> seeds)
     {
         _seeds = seeds;
+        _founding?.OnListed(Seed.InOrder(seeds), _ticks);
         var unresolved = seeds.Where(s => s.Addresses.Count == 0).Select(s => s.Written.Host).ToHashSet();
         foreach (var name in unresolved.Except(_unresolved))
             _log.Warning("{Name} in RAFT_SEED_NODES does not resolve. Retrying until it does", name);
@@ -141,7 +143,10 @@ internal sealed class Joiner : ReceiveActor, IWithTimers
         if (!_knowsCluster || Timers.IsTimerActive(nameof(Asked))) return;
         if (_toldBy is { } teller && IsForeign(AkkaClusterView.AddressOf(teller))) _told = [];
         var told = _told.Select(AkkaClusterView.AddressOf).Concat(_options.Known()).Where(m => m != _self);
-        var inOrder = Seed.InOrder(_seeds);
+        var inOrder = Seed.InOrder(_seeds).ToList();
+
+        // Akka lets a process form a cluster only if it is the first of its seed nodes.
+        if (_founding is not null && inOrder.Remove(_self) && _founding.IsFounder(_ticks)) inOrder.Insert(0, _self);
         IReadOnlyList<HostPort> others = [.. told];
         var all = (_told.Count > 0 ? others.Concat(inOrder) : inOrder.Concat(others)).Distinct()
             .Where(s => !IsForeign(s)).ToArray();
@@ -202,6 +207,7 @@ internal sealed class Joiner : ReceiveActor, IWithTimers
     {
         var mine = Mine(isRequest: false);
         if (IsForeign(theirs, mine)) return;
+        _founding?.OnAnswer(AkkaClusterView.AddressOf(theirs.Self), _ticks);
         if (!mine.IsMember && theirs.Members.Count > 0) OnTold(theirs);
         if (_split.HasToYield(mine, theirs))
             Move(

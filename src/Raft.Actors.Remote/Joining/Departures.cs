@@ -1,8 +1,9 @@
 using Akka.Actor;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remote.Addresses;
 using MemberStatus = Akka.Cluster.MemberStatus;
 
-namespace Raft.Programs.Joining;
+namespace Raft.Actors.Remote.Joining;
 
 /// <summary>A process of the Akka cluster, as <see cref="Departures"/> sees it.</summary>
 /// <param name="Address">Its address.</param>
@@ -23,6 +24,9 @@ internal static class Departures
     /// </summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
+    /// <summary>How long a process that is no longer listed may be unreachable. Longer than the pause between look-ups.</summary>
+    private static readonly TimeSpan UnlistedTimeout = TimeSpan.FromSeconds(10);
+
     /// <summary>
     /// Returns the processes that are gone: they left, have a successor of the same name, or run no Raft node and were silent for
     /// long.
@@ -37,6 +41,21 @@ internal static class Departures
                 members.Skip(age + 1).Any(younger => younger.Node == node) || members.Any(other => KeepsOut(other, node)),
             _ => silence >= Timeout,
         });
+
+    /// <summary>
+    /// Returns the silent processes that Akka.Discovery no longer lists. Only a majority decides that: a process that is cut off
+    /// may see a list without the others, and would quarantine them all. A listed process that is down counts for the majority,
+    /// because its successor waits there.
+    /// </summary>
+    /// <param name="members">All processes.</param>
+    /// <param name="listed">The addresses that Akka.Discovery lists.</param>
+    public static IEnumerable<AkkaMember> Unlisted(IReadOnlyList<AkkaMember> members, IReadOnlyList<HostPort> listed)
+    {
+        bool IsListed(AkkaMember member) => listed.Contains(HostPort.Of(member.Address));
+        var present = members.Count(member => member.Status == MemberStatus.Down ? IsListed(member) : member.Silence is null);
+        var silent = members.Where(member => member.Status != MemberStatus.Down && member.Silence is not null).ToArray();
+        return present > silent.Length ? silent.Where(member => member.Silence >= UnlistedTimeout && !IsListed(member)) : [];
+    }
 
     /// <summary>Returns the Raft nodes that are reachable at two addresses, which are two processes with one node id.</summary>
     /// <param name="members">All processes, oldest first.</param>

@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace Raft.Programs.Joining;
+namespace Raft.Actors.Remote.Joining;
 
 /// <summary>
 /// One request to one address, and the actor that expects the reply. Only the process at that address learns the random name of

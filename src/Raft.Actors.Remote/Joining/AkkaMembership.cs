@@ -1,7 +1,6 @@
 using Akka.Actor;
-using Raft.Programs.Hosting;
 
-namespace Raft.Programs.Joining;
+namespace Raft.Actors.Remote.Joining;
 
 /// <summary>
 /// Keeps the process in the Akka cluster, through which processes find each other. The members of the Raft group are independent
@@ -18,7 +17,7 @@ internal static class AkkaMembership
         var ended = new TaskCompletionSource<Ending>(TaskCreationOptions.RunContinuationsAsynchronously);
         system.WhenTerminated.ContinueWith(_ => ended.TrySetResult(new Ending(WhyItEnded(system), [])), TaskScheduler.Default);
         system.ActorOf(Props.Create(() => new Joiner(options, ended)), Joiner.Name);
-        ((ExtendedActorSystem)system).SystemActorOf(Props.Create(() => new MembershipReporter(options.Seeds)), "membership");
+        ((ExtendedActorSystem)system).SystemActorOf(Props.Create(() => new MembershipReporter(options)), "membership");
         return ended.Task;
     }
 

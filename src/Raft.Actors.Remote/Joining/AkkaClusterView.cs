@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
 using Akka.Cluster;
-using Raft.Programs.Addresses;
+using Raft.Actors.Remote.Addresses;
 
-namespace Raft.Programs.Joining;
+namespace Raft.Actors.Remote.Joining;
 
 /// <summary>
 /// A message in which a process describes its Akka cluster: who it is, and which members it sees. It is sent as text, for which

@@ -1,9 +1,8 @@
 using System.Collections.Immutable;
 using Raft.Actors.Membership;
-using Raft.Programs.Addresses;
-using Raft.Programs.Logging;
+using Raft.Actors.Remote.Addresses;
 
-namespace Raft.Programs.Joining;
+namespace Raft.Actors.Remote.Joining;
 
 /// <summary>
 /// The last known addresses of the processes of the Akka cluster, in a file in the data folder. Each line is an address:
@@ -12,6 +11,9 @@ namespace Raft.Programs.Joining;
 /// </summary>
 internal sealed class KnownMembers
 {
+    /// <summary>The name of the file.</summary>
+    public const string FileName = "known-members";
+
     private readonly string _file;
     private volatile Content _content = new([], []);
 
@@ -25,7 +27,7 @@ internal sealed class KnownMembers
         [.. _content.Nodes.Select(n => new HostPort(n.Host, n.Port)).Concat(_content.Others).Distinct()];
 
     /// <summary>Reads the file. A missing or damaged file counts as empty, because it only saves time.</summary>
-    public static KnownMembers Read(string file)
+    public static KnownMembers Read(string file, Action<string>? warn = null)
     {
         var known = new KnownMembers(file);
         try
@@ -37,7 +39,7 @@ internal sealed class KnownMembers
         }
         catch (Exception e) when (e is FormatException or IOException or UnauthorizedAccessException)
         {
-            ProgramLog.Warn($"Ignoring {file}: {e.Message}");
+            warn?.Invoke($"Ignoring {file}: {e.Message}");
         }
 
         return known;

@@ -1,4 +1,4 @@
-namespace Raft.Programs.Hosting;
+namespace Raft.Actors.Remote.Joining;
 
 /// <summary>
 /// Counts how often this process has moved to another Akka cluster. Each move costs it its ActorSystem, so the pauses between

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Raft.Actors.Membership;
 
-namespace Raft.Programs.Addresses;
+namespace Raft.Actors.Remote.Addresses;
 
 /// <summary>A seed node as configured, and the addresses to which its name currently resolves.</summary>
 /// <param name="Written">The address as configured.</param>

@@ -1,4 +1,4 @@
-namespace Raft.Programs.Joining;
+namespace Raft.Actors.Remote.Joining;
 
 /// <summary>
 /// Decides when a process must leave its Akka cluster for another one. Gossip takes a moment to reach all processes, so a single

@@ -3,10 +3,10 @@ using Akka.Cluster;
 using Akka.Event;
 using Raft.Actors.Groups;
 using Raft.Actors.Membership;
-using Raft.Programs.Addresses;
+using Raft.Actors.Remote.Addresses;
 using Member = Akka.Cluster.Member;
 
-namespace Raft.Programs.Joining;
+namespace Raft.Actors.Remote.Joining;
 
 /// <summary>Keeps <see cref="KnownMembers"/> in step with the Akka cluster.</summary>
 internal sealed class KnownMembersWriter : ReceiveActor

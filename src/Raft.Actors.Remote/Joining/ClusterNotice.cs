@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Raft.Programs.Joining;
+namespace Raft.Actors.Remote.Joining;
 
 /// <summary>
 /// A message that a process sends before its view: the Raft cluster of the nodes in its Akka cluster. Versions that do not

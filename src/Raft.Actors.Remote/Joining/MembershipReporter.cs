@@ -1,9 +1,9 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
-using Raft.Programs.Addresses;
+using Raft.Actors.Remote.Addresses;
 
-namespace Raft.Programs.Joining;
+namespace Raft.Actors.Remote.Joining;
 
 /// <summary>
 /// Logs that this process waits for its seed nodes, and that another process is silent. Akka.Cluster warns of both in its own
@@ -18,10 +18,15 @@ internal sealed class MembershipReporter : ReceiveActor, IWithTimers
     private readonly Cluster _cluster = Cluster.Get(Context.System);
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly string _seeds;
+    private readonly string _advice;
 
-    public MembershipReporter(IReadOnlyList<HostPort> seeds)
+    public MembershipReporter(JoiningOptions options)
     {
-        _seeds = string.Join(", ", seeds);
+        _seeds = options.Discovered?.Name ?? string.Join(", ", options.Seeds);
+        _advice = options.Discovered is null
+            ? "Check that the first of them is running, and that RAFT_SEED_NODES or RAFT_MEMBERS has the right addresses"
+            : "Check that the name lists all processes, also those that are not ready, this one as "
+                + $"{HostPort.Of(_cluster.SelfAddress)}, and that they reach each other";
         Receive<Waited>(OnWaited);
         Receive<ClusterEvent.ReachabilityEvent>(OnReachability);
     }
@@ -44,10 +49,7 @@ internal sealed class MembershipReporter : ReceiveActor, IWithTimers
     {
         if (IsStopping || _cluster.State.Members.Count > 0) return;
         if (waited.IsLong)
-            _log.Warning(
-                "Still waiting to join the Akka cluster through {Seeds}. Check that the first of them is running, and that "
-                + "RAFT_SEED_NODES or RAFT_MEMBERS has the right addresses",
-                _seeds);
+            _log.Warning("Still waiting to join the Akka cluster through {Seeds}. {Advice}", _seeds, _advice);
         else
             _log.Info("Waiting to join the Akka cluster through {Seeds}", _seeds);
     }

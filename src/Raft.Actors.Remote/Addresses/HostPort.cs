@@ -2,7 +2,7 @@ using System.Net;
 using Akka.Actor;
 using Raft.Actors.Membership;
 
-namespace Raft.Programs.Addresses;
+namespace Raft.Actors.Remote.Addresses;
 
 /// <summary>A host name or IP address with a TCP port.</summary>
 /// <param name="Host">Host name or IP address; an IPv6 address has brackets.</param>

@@ -1,6 +1,6 @@
-using Raft.Programs.Addresses;
+using Raft.Actors.Remote.Addresses;
 
-namespace Raft.Programs.Joining;
+namespace Raft.Actors.Remote.Joining;
 
 /// <summary>
 /// The Raft clusters of other processes, as they report them. Two clusters with mixed-up addresses must not become one Akka

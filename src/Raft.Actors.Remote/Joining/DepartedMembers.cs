@@ -4,9 +4,9 @@ using Akka.Event;
 using Raft.Actors.Groups;
 using Raft.Actors.Links;
 using Raft.Actors.Protocol;
-using Raft.Programs.Addresses;
+using Raft.Actors.Remote.Addresses;
 
-namespace Raft.Programs.Joining;
+namespace Raft.Actors.Remote.Joining;
 
 /// <summary>
 /// Removes processes that are gone for good from the Akka cluster, because while they are unreachable no other process can join
@@ -22,14 +22,15 @@ internal sealed class DepartedMembers : ReceiveActor, IWithTimers
     private readonly Dictionary<Member, DateTimeOffset> _unreachableSince = [];
     private readonly HashSet<NodeId> _duplicates = [];
 
-    public DepartedMembers() => Receive<Tick>(_ => Look());
+    /// <param name="discovered">The processes of a service; null for a process that has seed nodes.</param>
+    public DepartedMembers(DiscoveredProcesses? discovered) => Receive<Tick>(_ => Look(discovered?.Listed));
 
     /// <summary>Set by Akka.NET.</summary>
     public ITimerScheduler Timers { get; set; } = null!;
 
     protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, Interval);
 
-    private void Look()
+    private void Look(IReadOnlyList<HostPort>? listed)
     {
         var state = _cluster.State;
         var now = Context.System.Scheduler.Now;
@@ -37,7 +38,7 @@ internal sealed class DepartedMembers : ReceiveActor, IWithTimers
         foreach (var member in state.Unreachable) _unreachableSince.TryAdd(member, now);
 
         AkkaMember[] members = [.. state.Members.Order(Member.AgeOrdering).Select(m => Of(m, now))];
-        foreach (var gone in Departures.Find(members))
+        foreach (var gone in Departures.Find(members).Union(listed is null ? [] : Departures.Unlisted(members, listed)))
         {
             _log.Info("{Address} is gone and is removed from the Akka cluster", HostPort.Of(gone.Address));
             _cluster.Down(gone.Address);

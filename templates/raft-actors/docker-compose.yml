@@ -1,0 +1,31 @@
+# dotnet publish Service --os linux -o publish && docker compose up -d --build
+services:
+  # Only this container has the key of the CA. Each "up" renews the certificates of n1 to n64, which are valid for a year.
+  ca:
+    build: .
+    command: --IssueTo /certs --Discovery node
+    network_mode: none
+    volumes: ["ca:/data", "certs:/certs"]
+
+  # The replicas find each other under the name "node". Each takes a folder of the volume "data", and with it its node id.
+  node:
+    build: .
+    command: --Discovery node --Certs /certs
+    depends_on:
+      ca: {condition: service_completed_successfully}
+    environment:
+      # Without it, the dashboard and the API below /raft answer nobody outside the container.
+      OperatorToken: ${OPERATOR_TOKEN:-}
+    # Each replica gets a free port: docker compose port node 8080
+    ports: ["127.0.0.1::8080"]
+    volumes: ["data:/data", "certs:/certs:ro"]
+    deploy:
+      replicas: 3
+    # A replica that was removed from the Akka cluster exits, and rejoins when it is restarted.
+    restart: unless-stopped
+    stop_grace_period: 30s
+
+volumes:
+  ca:
+  certs:
+  data:
