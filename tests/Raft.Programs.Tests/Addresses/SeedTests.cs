@@ -16,7 +16,7 @@ public sealed class SeedTests
     public void Names_keep_the_order_in_which_they_are_written_whatever_their_addresses_are() =>
         Assert.Equal(
             "10.0.0.9:4053 10.0.0.1:4054",
-            Order(Seed("10.0.0.9"), Raft.Programs.Addresses.Seed.Of(new("b", 4054), [IPAddress.Parse("10.0.0.1")])));
+            Order(Seed("10.0.0.9"), Actors.Remote.Addresses.Seed.Of(new("b", 4054), [IPAddress.Parse("10.0.0.1")])));
 
     [Fact]
     public void A_name_that_does_not_resolve_is_left_out_while_others_do() =>
@@ -37,7 +37,7 @@ public sealed class SeedTests
     [Fact]
     public async Task An_IPv6_address_stands_for_itself()
     {
-        var seeds = await Raft.Programs.Addresses.Seed.LookUpAsync([new("[::1]", 4053)], advertised: []);
+        var seeds = await Actors.Remote.Addresses.Seed.LookUpAsync([new("[::1]", 4053)], advertised: []);
 
         Assert.Equal([new HostPort("[::1]", 4053)], seeds[0].Addresses);
     }
@@ -45,7 +45,7 @@ public sealed class SeedTests
     [Fact]
     public async Task An_address_stands_for_itself_and_a_name_that_nobody_has_for_nothing()
     {
-        var seeds = await Raft.Programs.Addresses.Seed.LookUpAsync(
+        var seeds = await Actors.Remote.Addresses.Seed.LookUpAsync(
             [new("127.0.0.1", 4053), new("nobody.invalid", 4053)], advertised: []);
 
         Assert.Equal([new HostPort("127.0.0.1", 4053)], seeds[0].Addresses);
@@ -57,15 +57,15 @@ public sealed class SeedTests
     {
         var written = new HostPort("localhost", 4053);
 
-        var seeds = await Raft.Programs.Addresses.Seed.LookUpAsync([written, new("localhost", 4054)], advertised: [written]);
+        var seeds = await Actors.Remote.Addresses.Seed.LookUpAsync([written, new("localhost", 4054)], advertised: [written]);
 
         Assert.Equal([written], seeds[0].Addresses);
         Assert.Equal([new HostPort("127.0.0.1", 4054)], seeds[1].Addresses);
     }
 
     private static Seed Seed(params string[] addresses) =>
-        Raft.Programs.Addresses.Seed.Of(Lighthouse, addresses.Select(IPAddress.Parse));
+        Actors.Remote.Addresses.Seed.Of(Lighthouse, addresses.Select(IPAddress.Parse));
 
     private static string Order(params Seed[] seeds) =>
-        string.Join(' ', Raft.Programs.Addresses.Seed.InOrder(seeds));
+        string.Join(' ', Actors.Remote.Addresses.Seed.InOrder(seeds));
 }

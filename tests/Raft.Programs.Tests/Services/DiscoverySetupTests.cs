@@ -24,6 +24,7 @@ public sealed class DiscoverySetupTests
             .WithClustering());
 
         await TestServices.WriteAsync(system);
+        await Eventually.TrueAsync(() => Cluster.Get(system).State.Members.Count > 0);
         var member = Assert.Single(Cluster.Get(system).State.Members);
         Assert.Equal($"akka.tcp://shop@127.0.0.1:{services.Ports[0]}", $"{member.Address}");
         Assert.IsType<NoDowning>(Cluster.Get(system).DowningProvider);
