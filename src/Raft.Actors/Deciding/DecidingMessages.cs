@@ -15,6 +15,9 @@ internal sealed record BeginDeciding(
 {
     /// <inheritdoc cref="IDecidingLeader.IsConfirmed"/>
     public bool IsConfirmed { get; init; }
+
+    /// <inheritdoc cref="IDecidingLeader.AllReadMoves"/>
+    public bool AllReadMoves { get; init; }
 }
 
 /// <summary>The leader knows more about the other members.</summary>
@@ -24,6 +27,9 @@ internal sealed record ReadersChanged(DecisionReaders Readers, NodeId[] NonReade
 {
     /// <inheritdoc cref="IDecidingLeader.IsConfirmed"/>
     public bool IsConfirmed { get; init; }
+
+    /// <inheritdoc cref="IDecidingLeader.AllReadMoves"/>
+    public bool AllReadMoves { get; init; }
 }
 
 /// <summary>The leader has stepped down, and has answered the clients of all commands that are not in its log.</summary>

@@ -53,6 +53,9 @@ internal sealed class DecidingTerm(
     /// <inheritdoc/>
     public bool IsConfirmed { get; private set; } = begin.IsConfirmed;
 
+    /// <inheritdoc/>
+    public bool AllReadMoves { get; private set; } = begin.AllReadMoves;
+
     /// <summary>Whether the state machine works on commands.</summary>
     public bool IsWorking => _undecided.Count > 0;
 
@@ -60,8 +63,12 @@ internal sealed class DecidingTerm(
     {
         var isNews = Readers != changed.Readers || IsConfirmed != changed.IsConfirmed;
         (Readers, NonReaders, IsConfirmed) = (changed.Readers, changed.NonReaders, changed.IsConfirmed);
+        AllReadMoves = changed.AllReadMoves;
         if (_hasBegun && isNews) machine.OnReadersChanged();
     }
+
+    /// <inheritdoc/>
+    public bool KeepsKeysFrom(TimeSpan time) => state.Sessions.KeepsKeysFrom(time, LogTime);
 
     public void OnAdmitted(IReadOnlyList<AdmittedCommand> commands)
     {

@@ -32,6 +32,12 @@ internal interface IDecidingLeader
     /// <summary>Whether the replicas have compared their states in this term, and no majority has another one.</summary>
     bool IsConfirmed { get; }
 
+    /// <summary>Whether all other members have said in this term that they can apply moves.</summary>
+    bool AllReadMoves { get; }
+
+    /// <summary>Whether the group may still remember an idempotency key that was used at this log time or before.</summary>
+    bool KeepsKeysFrom(TimeSpan time);
+
     /// <summary>Appends a command that has neither a client nor an origin.</summary>
     void Append(ReadOnlyMemory<byte> entry);
 }

@@ -34,6 +34,9 @@ internal sealed class UndecidedCommand(DecidingTerm term, AdmittedCommand admitt
     };
 
     /// <inheritdoc/>
+    public bool HasKey => Origin is KeyedCommand;
+
+    /// <inheritdoc/>
     public bool IsRepeated => admitted.Proposal.IsRepeated || admitted.Proposal.WasSent;
 
     /// <summary>The client's own count omits the time on the wire, and its log time may be that of an earlier term.</summary>

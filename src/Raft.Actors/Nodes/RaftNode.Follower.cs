@@ -119,6 +119,7 @@ internal sealed partial class RaftNode
         {
             ReadsMembers = true,
             ReadsDecisions = _machine.Decides,
+            ReadsMoves = _machine.Decides,
             KeepsLeaderFor = _settings.IsPreVoteOn ? _settings.ElectionTimeoutMin : TimeSpan.Zero,
         };
 

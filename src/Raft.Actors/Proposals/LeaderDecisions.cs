@@ -27,6 +27,7 @@ internal sealed class LeaderDecisions
     private NodeId[] _nonReaders;
     private long _tickets;
     private bool _isConfirmed;
+    private bool _allReadMoves;
     private bool _hasEnded;
 
     public LeaderDecisions(
@@ -36,10 +37,11 @@ internal sealed class LeaderDecisions
         (_node, _leader, _queue, _machine, _transfer) = (node, leader, queue, machine, transfer);
         (queue.Decide, queue.IsAwaited) = (OnAdmitted, machine.IsAwaited);
         (_readers, _nonReaders, _isConfirmed) = (Readers(), NonReaders(), leader.Followers.Count == 0);
-        var now = node.Now;
+        (var now, _allReadMoves) = (node.Now, AllReadMoves());
         machine.TellDecider(new BeginDeciding(leader.Term, cluster, leader.Clock.At(now), now, _readers, _nonReaders)
         {
             IsConfirmed = _isConfirmed,
+            AllReadMoves = _allReadMoves,
         });
     }
 
@@ -50,7 +52,9 @@ internal sealed class LeaderDecisions
     public void OnAccepted(AppendAccepted reply)
     {
         var progress = _leader.Followers[reply.From];
-        if (!reply.ReadsMembers || progress.ReadsDecisions == reply.ReadsDecisions) return;
+        if (!reply.ReadsMembers || (progress.ReadsDecisions, progress.ReadsMoves) == (reply.ReadsDecisions, reply.ReadsMoves))
+            return;
+        progress.ReadsMoves = reply.ReadsMoves;
         progress.ReadsDecisions = reply.ReadsDecisions;
         CheckReaders();
     }
@@ -58,11 +62,13 @@ internal sealed class LeaderDecisions
     /// <summary>Tells the state machine if the members or what they read have changed, or they have confirmed it.</summary>
     public void CheckReaders()
     {
-        var (readers, nonReaders) = (Readers(), NonReaders());
+        var (readers, nonReaders, allReadMoves) = (Readers(), NonReaders(), AllReadMoves());
         var isConfirmed = _isConfirmed || _machine.ConfirmedAt >= _leader.FirstIndexOfTerm;
-        if (readers == _readers && nonReaders.SequenceEqual(_nonReaders) && isConfirmed == _isConfirmed) return;
-        (_readers, _nonReaders, _isConfirmed) = (readers, nonReaders, isConfirmed);
-        _machine.TellDecider(new ReadersChanged(readers, nonReaders) { IsConfirmed = isConfirmed });
+        if (readers == _readers && nonReaders.SequenceEqual(_nonReaders) && isConfirmed == _isConfirmed
+            && allReadMoves == _allReadMoves)
+            return;
+        (_readers, _nonReaders, _isConfirmed, _allReadMoves) = (readers, nonReaders, isConfirmed, allReadMoves);
+        _machine.TellDecider(new ReadersChanged(readers, nonReaders) { IsConfirmed = isConfirmed, AllReadMoves = allReadMoves });
     }
 
     /// <summary>A decision of an earlier term rests on a state that other leaders may have changed since.</summary>
@@ -135,6 +141,8 @@ internal sealed class LeaderDecisions
 
     private NodeId[] NonReaders() =>
         [.. _leader.Followers.Where(one => one.Value is { Removed: null, ReadsDecisions: not true }).Select(one => one.Key)];
+
+    private bool AllReadMoves() => _leader.Followers.Values.All(progress => progress.Removed is not null || progress.ReadsMoves);
 
     private DecisionReaders Readers()
     {

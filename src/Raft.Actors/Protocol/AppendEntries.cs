@@ -66,6 +66,9 @@ internal sealed record AppendAccepted(
     /// <summary>Whether the follower's state machine can apply decisions; false if it has an older version.</summary>
     public bool ReadsDecisions { get; init; }
 
+    /// <summary>Whether it can also apply the entries that move actors to another group.</summary>
+    public bool ReadsMoves { get; init; }
+
     /// <summary>
     /// How long the follower votes for no other candidate after it has heard the leader: its shortest election timeout. Zero if
     /// it does not keep its leader in this way, or has an older version. A lease rests on this.

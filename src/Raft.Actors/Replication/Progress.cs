@@ -75,6 +75,9 @@ internal sealed class Progress
     /// <summary>Whether the follower's state machine can apply decisions; null until it has said so or not.</summary>
     public bool? ReadsDecisions { get; set; }
 
+    /// <summary>Whether it has said that it can also apply moves.</summary>
+    public bool ReadsMoves { get; set; }
+
     /// <summary>For a learner that gets a vote: whether it has caught up; otherwise null.</summary>
     public CatchUp? CatchUp { get; set; }
 

@@ -99,6 +99,7 @@ internal static partial class RaftCodec
         Preference = (int)m.Preference,
         ReadsMembers = m.ReadsMembers,
         ReadsDecisions = m.ReadsDecisions,
+        ReadsMoves = m.ReadsMoves,
         KeepsLeaderTicks = m.KeepsLeaderFor.Ticks,
         Report = ComparisonCodec.ToProto(m.Report),
         HibernationEpoch = m.HibernationEpoch,
@@ -112,6 +113,7 @@ internal static partial class RaftCodec
         {
             ReadsMembers = p.ReadsMembers,
             ReadsDecisions = p.ReadsDecisions,
+            ReadsMoves = p.ReadsMoves,
             KeepsLeaderFor = new TimeSpan(p.KeepsLeaderTicks),
             Report = ComparisonCodec.FromProto(p.Report),
             HibernationEpoch = p.HibernationEpoch,

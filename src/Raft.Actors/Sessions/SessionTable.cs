@@ -93,6 +93,9 @@ internal sealed class SessionTable
     public bool HasRoomForKey(int others, TimeSpan time) =>
         _keys.Count + others < _limits.MaxSessions || _keys.OldestUse <= time - _limits.Retention;
 
+    /// <summary>Whether a key that was used by one log time may not have expired at another.</summary>
+    public bool KeepsKeysFrom(TimeSpan time, TimeSpan now) => _keys.OldestUse <= time && now - time < _limits.KeyTimeout;
+
     /// <summary>The table's state for a snapshot.</summary>
     public SessionsState State() => new(
         _now,

@@ -35,6 +35,9 @@ internal sealed class Activation
     /// <summary>Whether the object has seen a command that took no effect, and so must not be used again.</summary>
     public bool IsSpoiled { get; set; }
 
+    /// <summary>Whether its slot is leaving the group, so that nothing that its handlers do counts.</summary>
+    public bool IsEvicted { get; set; }
+
     /// <summary>The timers of the object, by their names; null for none.</summary>
     public Dictionary<string, ActivationTimer>? Timers { get; set; }
 
@@ -44,4 +47,23 @@ internal sealed class Activation
 
     public bool IsIdle =>
         Running is null && Holder is null && Unsettled == 0 && Waiting.Count == 0 && Joining is not { Count: > 0 };
+
+    /// <summary>Stops waiting for all its jobs.</summary>
+    public void Abandon(string why)
+    {
+        // From the last one on, so that none is started by its predecessor after that has been passed.
+        foreach (var job in Waiting.Reverse()) job.Abandon(why);
+        foreach (var job in Joining ?? []) job.Abandon(why);
+        Running?.Abandon(why);
+    }
+
+    /// <summary>Abandons all its jobs, and returns them in their order.</summary>
+    public List<ActorJob> Evict()
+    {
+        Abandon("The actor moves to another group.");
+        List<ActorJob> jobs = Running is null ? [.. Waiting] : [Running, .. Waiting];
+        (IsEvicted, Running, Joining) = (true, null, null);
+        Waiting.Clear();
+        return jobs;
+    }
 }

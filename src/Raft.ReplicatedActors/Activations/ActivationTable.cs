@@ -17,6 +17,9 @@ internal sealed class ActivationTable(Workplace place, int maxIdle)
 
     public IEnumerable<Activation> All => _all.Values;
 
+    /// <summary>Learns the key of each new activation; null for nobody.</summary>
+    public Action<string>? OnActivated { get; set; }
+
     /// <summary>Returns the activation of an actor that gets work; null if too many others have some.</summary>
     /// <param name="key">The actor.</param>
     /// <param name="isAwaited">Whether a busy actor waits for the work. Such work has as much room again.</param>
@@ -28,7 +31,9 @@ internal sealed class ActivationTable(Workplace place, int maxIdle)
             return activation;
         }
 
-        return _all.Count - _idle.Count < (isAwaited ? 2 * MaxBusy : MaxBusy) ? _all[key] = new Activation(key) : null;
+        if (_all.Count - _idle.Count >= (isAwaited ? 2 * MaxBusy : MaxBusy)) return null;
+        OnActivated?.Invoke(key);
+        return _all[key] = new Activation(key);
     }
 
     /// <summary>An activation has nothing to do, and all its decisions are applied.</summary>
@@ -50,7 +55,7 @@ internal sealed class ActivationTable(Workplace place, int maxIdle)
         foreach (var activation in _all.Values.ToArray()) Remove(activation);
     }
 
-    private void Remove(Activation activation)
+    public void Remove(Activation activation)
     {
         if (activation.IdleNode.List is not null) _idle.Remove(activation.IdleNode);
         _all.Remove(activation.Key);

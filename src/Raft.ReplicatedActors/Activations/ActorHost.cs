@@ -43,6 +43,17 @@ internal sealed record ActorHost
     /// <summary>Holds back those calls during a backup.</summary>
     public CallHold Hold { get; init; } = new();
 
+    /// <summary>Takes slots that have left the group to their target, without blocking; null if no slots can move.</summary>
+    public Action<Shipment>? Carry { get; init; }
+
+    /// <summary>What the process knows of the owners of slots; null if no slots can move.</summary>
+    public SlotRoutes? Routes { get; init; }
+
+    /// <summary>Returns the name of one of the first groups; null if no slots can move.</summary>
+    public Func<int, string>? NameOfGroup { get; init; }
+
+    public MoveLimits MoveLimits { get; init; } = MoveLimits.Default;
+
     /// <summary>The services for the constructors of actors.</summary>
     public IServiceProvider? Services { get; init; }
 

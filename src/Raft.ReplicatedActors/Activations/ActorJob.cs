@@ -53,6 +53,16 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     /// <summary>The same for each run of the command, on any leader. The ids of its calls derive from it.</summary>
     public string? Identity { get; set; }
 
+    /// <summary>The actor's slot. It runs the program's function.</summary>
+    public int Slot => Place.Catalog.SlotOf(Call.Kind, Call.Name);
+
+    /// <summary>The identity that the command has had, or would have had, in the groups that its actor has left; or null.</summary>
+    public string? FormerIdentity =>
+        Call.Identity.Length > 0 ? Call.Identity
+        : Command is { HasKey: true, Identity: { } own } && Place.Host.NameOfGroup is { } nameOf
+            ? nameOf(Protocol.Slot.FirstOwnerOf(Slot)) + own[own.IndexOf('/', StringComparison.Ordinal)..]
+        : null;
+
     public TimeSpan Time { get; set; }
 
     /// <summary>
@@ -98,6 +108,13 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     {
         IsIgnored = !isHandled;
         Keep(new Handled(outcome), isHandled);
+    }
+
+    /// <summary>Ends a call from a group that its caller has left. The same call may yet come from the new one, so it is not noted.</summary>
+    public void ShutOut()
+    {
+        Call.Caller = null;
+        Conclude(Outcomes.Failed("The caller has moved to another group."), isHandled: false);
     }
 
     protected override Handled Succeed(ReplicatedActor actor, ActorContext? context, ReadOnlyMemory<byte> result)

@@ -31,10 +31,10 @@ internal sealed class ActorStateMachine
     private List<(string Key, ActorRecord Record)>? _doubtful;
 
     /// <summary>Null unless a node runs the state machine.</summary>
-    private (Workplace Place, Queries Queries, EventPolls Polls)? _node;
+    private (Workplace Place, Queries Queries, EventPolls Polls, SlotGate Slots)? _node;
 
     /// <summary>Null unless that node leads.</summary>
-    private (Decider Decider, CommandGate Gate, Aligner Aligner)? _term;
+    private (Decider Decider, CommandGate Gate, Aligner Aligner, LeaderMoves Moves)? _term;
 
     /// <param name="catalog">The program's actors.</param>
     /// <param name="maxActive">The number of idle actors that are kept as objects.</param>
@@ -47,7 +47,10 @@ internal sealed class ActorStateMachine
         (_catalog, _maxActive, _onFailure, _host) = (catalog, maxActive, onFailure, host ?? new ActorHost());
         var placement = new PlacementCheck(catalog, _host.Group) { RunElsewhere = check => _host.Runner.Resume(check) };
         _store = new ActorStore(catalog, recent) { Placement = placement };
-        _applier = new DecisionApplier(_store, catalog, _host.OnReplaced);
+        _applier = new DecisionApplier(_store, catalog, _host.OnReplaced)
+        {
+            Moves = new MoveApplier(_store) { OnLeft = OnLeft, OnArrived = OnArrived, OnFinished = () => _term?.Moves.OnFinished() },
+        };
         _replayed = new ReplayedCalls(_store, catalog, maxActive, _host.Services, onFailure)
         {
             OnWouldFail = _host.OnWouldFail,
@@ -66,6 +69,9 @@ internal sealed class ActorStateMachine
 
     /// <inheritdoc cref="ActorStore.IsSwitched"/>
     public bool IsSwitched => _store.IsSwitched;
+
+    /// <summary>Which slots the group has.</summary>
+    public GroupSlots Slots => _store.Slots.Describe(_store.Version);
 
     /// <summary>The index of the newest command since this object exists.</summary>
     public LogIndex LastApplied { get; private set; }
@@ -91,11 +97,15 @@ internal sealed class ActorStateMachine
     private bool IsCompared => ComparesAt > LogIndex.Zero && ComparesAt == LastApplied;
 
     /// <summary>A handler must declare that it frees space: once it has called others, it is too late to refuse.</summary>
-    public bool NeedsSpace(ReadOnlyMemory<byte> command) => Entries.ParseCommand(command)?.Call is { Released.Count: 0 } call
-        && !_catalog.FreesSpace(call.Kind, call.Type);
+    public bool NeedsSpace(ReadOnlyMemory<byte> command) => Entries.ParseCommand(command) switch
+    {
+        { Call: { Released.Count: 0 } call } => !_catalog.FreesSpace(call.Kind, call.Type),
+        var other => other?.Move?.Prepare is { IsTarget: true },
+    };
 
-    /// <inheritdoc/>
-    public bool IsAwaited(ReadOnlyMemory<byte> command) => Entries.ParseCommand(command)?.Call is { Chain.Count: > 0 };
+    /// <summary>The callers of slots that are under way wait for the steps of their move.</summary>
+    public bool IsAwaited(ReadOnlyMemory<byte> command) =>
+        Entries.ParseCommand(command) is { Call.Chain.Count: > 0 } or { Move.Part: not null } or { Move.Finish: not null };
 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
@@ -140,10 +150,11 @@ internal sealed class ActorStateMachine
         {
             ActorQuery.QueryOneofCase.Call => _replayed.Ask(parsed.Call),
             ActorQuery.QueryOneofCase.Overview => reports.Overview(_store.IsSwitched, _term?.Gate.WaitsFor ?? []),
-            ActorQuery.QueryOneofCase.List => reports.List(parsed.List),
+            ActorQuery.QueryOneofCase.List => reports.List(parsed.List, _store.Slots.IsPrepared ? Slots : null),
             ActorQuery.QueryOneofCase.Describe => reports.Describe(parsed.Describe, _store.Version, _node?.Place.Turns.UtcNow),
             ActorQuery.QueryOneofCase.Poll => _store.Events.Read(parsed.Poll),
             ActorQuery.QueryOneofCase.Locate => _store.Placement.Locate(parsed.Locate, _store.Groups, _store.Version),
+            ActorQuery.QueryOneofCase.Slots => Slots,
             _ => throw new FormatException("The query is empty, or of a newer version."),
         };
         return answer.ToByteArray();
@@ -154,9 +165,10 @@ internal sealed class ActorStateMachine
     {
         if (_node is not { } node || Entries.ParseQuery(query) is not { } parsed) return false;
         var call = parsed.Poll is { } poll ? new Call { Kind = poll.Kind, Name = poll.Name } : parsed.Call;
-        if (call is null) return false;
+        if (call is null) return !node.Slots.Admits(pending, parsed);
         if (_store.Groups == _catalog.Groups && _store.Placement.ProblemOf(call) is { } problem) pending.Refuse(problem);
-        else if (parsed.Poll is not null) node.Polls.Begin(parsed.Poll, pending);
+        else if (!node.Slots.Admits(pending, call.Kind, call.Name)) return true;
+        else if (parsed.Poll is not null) node.Polls.Begin(parsed.Poll, pending, node.Slots.SlotOf(call.Kind, call.Name));
         else node.Queries.Begin(call, pending);
         return true;
     }
@@ -186,7 +198,7 @@ internal sealed class ActorStateMachine
     public void Attach(IStateMachineTurns turns)
     {
         var place = new Workplace(_catalog, _host, turns, _onFailure);
-        _node = (place, new Queries(place, _store, _maxActive), new EventPolls(_store.Events, turns));
+        _node = (place, new Queries(place, _store, _maxActive), new EventPolls(_store.Events, turns), new SlotGate(place, _store));
         _store.Events.OnPublished = _node.Value.Polls.OnPublished;
     }
 
@@ -205,10 +217,12 @@ internal sealed class ActorStateMachine
     public void BeginTerm(IDecidingLeader leader)
     {
         var decider = new Decider(_node!.Value.Place, _store, leader, _maxActive);
-        var gate = new CommandGate(_store, leader, decider);
-        _term = (decider, gate, new Aligner(_store, leader, decider));
+        var moves = new LeaderMoves(_store, leader, decider);
+        var gate = new CommandGate(_store, leader, decider, moves);
+        _term = (decider, gate, new Aligner(_store, leader, decider), moves);
+        moves.Begin();
         _host.Hold.OnTermBegun(
-            mayHavePredecessor: _store.IsSwitched && _catalog.Kinds.Any(kind => kind.Handlers.Any(CallHold.CanCall)),
+            mayHavePredecessor: _store.IsSwitched && CallHold.CanCall(_catalog),
             age => decider.Place.Turns.Post(() => gate.Fence(age)));
         OnReadersChanged();
     }
@@ -226,6 +240,7 @@ internal sealed class ActorStateMachine
         _term?.Decider.End();
         _term?.Gate.End();
         _term?.Aligner.End();
+        _term?.Moves.End();
         if (_term is not null) _host.Hold.OnTermEnded();
         _term = null;
     }
@@ -247,6 +262,18 @@ internal sealed class ActorStateMachine
         if (replaced is { Count: > 0 }) _host.OnReplaced(replaced);
     }
 
+    private void OnLeft(SlotRange slots)
+    {
+        _node?.Polls.Release(slots);
+        _term?.Moves.OnLeft();
+    }
+
+    private void OnArrived()
+    {
+        _term?.Gate.OnArrived();
+        _term?.Moves.OnArrived();
+    }
+
     private void OnSettled(Decision decision, bool isApplied)
     {
         if (_term?.Decider is { } decider && decider.Term.Value == decision.Term) decider.OnSettled(decision.Number, isApplied);
@@ -256,6 +283,7 @@ internal sealed class ActorStateMachine
     {
         if (command is not { Groups: > 0, Version: > 0 }) return Outcomes.Refused("The command is not one of actors.");
         if (command.Switch is { Version: > 0 } begun) return Switch(command.Groups, begun.Version);
+        if (command.Prepared is { } prepared) return Prepare(prepared.Group);
         if (_store.Version == 0) _store.Begin(command.Groups, command.Version);
         if (command.Groups != _store.Groups) return Outcomes.Refused(GroupCount.Refusal(_store.Groups, command.Groups));
         switch (command.CommandCase)
@@ -264,6 +292,7 @@ internal sealed class ActorStateMachine
                 return _replayed.Handle(context, command.Call, isSkipped);
             case ActorCommand.CommandOneofCase.Call when command.Call.Released.Count > 0:
                 _store.Calls.Release(command.Call);
+                if (_store.Slots.IsPrepared) _store.Calls.ShutOutFormerOwners(command.Call);
                 break;
 
             // Only a leader of an earlier release appends it, before it stops at the switch. The client sends it again.
@@ -279,17 +308,25 @@ internal sealed class ActorStateMachine
                 break;
             case ActorCommand.CommandOneofCase.Fence when _store.IsSwitched:
                 _store.Calls.OnFence(command.Fence);
+                _store.Slots.OnFence();
                 if (_term?.Decider.Term == context.Term) _host.Hold.OnFenced();
                 break;
             case ActorCommand.CommandOneofCase.RaiseVersion:
                 _store.Begin(_store.Groups, Math.Max(_store.Version, command.Version));
-                break;
+                return Outcomes.Done(_store.Slots.IsPrepared ? Slots.ToByteArray() : default);
+            case ActorCommand.CommandOneofCase.Move when _store.Slots.IsPrepared: return _applier.Moves.Apply(context, command.Move);
             case ActorCommand.CommandOneofCase.Compare: ComparesAt = context.Index; break;
             case ActorCommand.CommandOneofCase.Start: break;
             default: return Outcomes.Refused("The command is empty, or of a newer version.");
         }
 
         return Outcomes.Done(default);
+    }
+
+    private Outcome Prepare(int group)
+    {
+        _store.Slots.Prepare(group);
+        return Outcomes.Done(Slots.ToByteArray());
     }
 
     /// <summary>A snapshot follows, so that no later program runs the handlers of the earlier entries again.</summary>

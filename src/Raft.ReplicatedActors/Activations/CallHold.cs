@@ -22,6 +22,8 @@ internal sealed class CallHold : IHeldCalls
     /// <summary>The first command that has become unfinished since the freeze.</summary>
     private HandlerJob? _late;
     private bool _hasTerm;
+    private volatile bool _isMoving;
+    private volatile bool _isSettling;
     private volatile bool _mayHavePredecessor;
     private volatile bool _isFenced;
     private volatile Action<TimeSpan>? _fence;
@@ -29,6 +31,12 @@ internal sealed class CallHold : IHeldCalls
     public bool IsOn => Volatile.Read(ref _opened) is not null;
 
     public bool MayHavePredecessor => _mayHavePredecessor;
+
+    /// <summary>Whether slots are leaving the group. Snapshots of two groups could then have them twice, or not at all.</summary>
+    public bool IsMoving
+    {
+        set => _isMoving = value;
+    }
 
     /// <summary>Ends when an answer may reach its handler. That of a query could be newer than the receiver's snapshot.</summary>
     public Task Thawed
@@ -42,6 +50,22 @@ internal sealed class CallHold : IHeldCalls
     /// <summary>Whether the commands of a handler can take effect without its own.</summary>
     public static bool CanCall(MessageHandler handler) =>
         handler is { IsCommand: true, IsAsynchronous: true, IsTransaction: false };
+
+    /// <summary>Whether any handler of a program can.</summary>
+    public static bool CanCall(ActorCatalog catalog) => catalog.Kinds.Any(kind => kind.Handlers.Any(CanCall));
+
+    /// <summary>Slots are about to leave.</summary>
+    /// <returns>False if they must wait for the end of a backup.</returns>
+    public bool TryBeginMove()
+    {
+        lock (_lock) return _opened is null && (_isMoving = true);
+    }
+
+    /// <summary>Slots have arrived, whose handlers may have called in their former group.</summary>
+    public void OnArrived() => (_isSettling, _mayHavePredecessor, _isFenced) = (true, true, false);
+
+    /// <summary>The commands that the move has interrupted have had time to come again.</summary>
+    public void OnSettled() => _isSettling = false;
 
     /// <param name="mayHavePredecessor">Whether handlers may have called under an earlier leader.</param>
     /// <param name="fence">Asks the leader of this term for the entry of <see cref="Fence"/>, from any thread.</param>
@@ -96,6 +120,7 @@ internal sealed class CallHold : IHeldCalls
         {
             _unfinished.Clear();
             (_hasTerm, _mayHavePredecessor, _isFenced, _fence) = (false, false, false, null);
+            (_isMoving, _isSettling) = (false, false);
         }
     }
 
@@ -105,6 +130,7 @@ internal sealed class CallHold : IHeldCalls
         {
             _opened ??= NewSignal();
             if (!_hasTerm) return "its leader has yet to apply the log";
+            if (_isMoving || _isSettling) return "slots are moving";
             if ((_late ?? _unfinished.MinBy(one => one.Call.Chain.Count)) is { } job)
                 return $"{job.Key} has not finished {job.Call.Type} in time";
             _isFrozen |= freezes;
@@ -115,7 +141,7 @@ internal sealed class CallHold : IHeldCalls
     public bool Fence(TimeSpan age)
     {
         if (_isFenced) return true;
-        _fence?.Invoke(age);
+        if (!_isSettling) _fence?.Invoke(age);
         return false;
     }
 

@@ -28,6 +28,7 @@ internal static class Changes
         DatedReminders.Renew(job, change);
         for (var i = 0; i < actions?.Count; i++) Add(job, change, actions[i]);
         if (actions?.Count > 0) change.Events = job.Place.Catalog.Events.Write(job.Place.Catalog.Codec, actions);
+        if (change.Events is { } events && job.Place.Host.Group >= job.Place.Catalog.Groups) events.Slot = job.Slot;
         if (!change.IsDeleted) RequireRoom(job, state);
         if (!change.IsDeleted && actions?.Count > 0) DatedReminders.RequireRoom(job, change);
         var isRevised = actions?.Count > (job.TimerChanges?.Count ?? 0) || change.Fired.Length > 0;

@@ -13,7 +13,8 @@ namespace Raft.ReplicatedActors.Activations;
 /// <param name="store">The group's state.</param>
 /// <param name="leader">The leader.</param>
 /// <param name="decider">Decides.</param>
-internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Decider decider)
+/// <param name="moves">Moves slots.</param>
+internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Decider decider, LeaderMoves moves)
 {
     /// <summary>The time that members have to answer a new leader before it says that it waits for them.</summary>
     public static readonly TimeSpan ReportDelay = TimeSpan.FromSeconds(5);
@@ -44,6 +45,7 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
     public void Admit(IUndecidedCommand command)
     {
         if (Entries.ParseCommand(command.Command) is not { Groups: > 0, Version: > 0, Switch: null, Attempt: null } parsed
+            || parsed.Prepared is not null
             || parsed.CommandCase is ActorCommand.CommandOneofCase.Decision or ActorCommand.CommandOneofCase.Part
                 or ActorCommand.CommandOneofCase.Fence or ActorCommand.CommandOneofCase.Compare)
         {
@@ -53,11 +55,14 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
 
         Review(parsed);
         if (_awaited is not null || AwaitsComparison) _held.Enqueue(command);
+        else if (parsed.Move is { } step && (parsed.Groups == store.Groups || !store.IsSwitched)) moves.OnStep(command, step);
         else if (!store.IsSwitched) AdmitBeforeSwitch(command, parsed.Call);
-        else if (parsed.Call is not { Released.Count: 0 } call || parsed.Groups != store.Groups) command.Pass();
+        else if (parsed.Call is not { } call || parsed.Groups != store.Groups) command.Pass();
+        else if (call.Released.Count > 0) AdmitRelease(command, call);
         else if (call.Version > store.Version) RaiseVersionFor(command, call.Version);
         else if (command.IsRepeated && IsFenced(command, call)) command.GiveUp(TooLate);
-        else if (IsPlacedHere(command, call) && (IsFull(call) || decider.Submit(call, command) is null)) command.Overload();
+        else if (!IsPlacedHere(command, call) || !moves.Admits(command, call)) return;
+        else if (IsFull(call) || decider.Submit(call, command) is null) command.Overload();
     }
 
     /// <summary>Appends a comparison or the switch if its time has come.</summary>
@@ -109,6 +114,9 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
         leader.Append(new ActorCommand { Groups = store.Groups, Version = store.Version, Fence = time }.ToByteArray());
     }
 
+    /// <summary>Slots have arrived, so the next backup needs another fence.</summary>
+    public void OnArrived() => _hasFenced = false;
+
     /// <summary>The term is over.</summary>
     public void End()
     {
@@ -139,6 +147,12 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
     {
         _awaited = null;
         for (var count = _held.Count; count > 0; count--) Admit(_held.Dequeue());
+    }
+
+    /// <summary>A release follows the actor that it names. Answers that have gone another way expire.</summary>
+    private void AdmitRelease(IUndecidedCommand command, Call release)
+    {
+        if (moves.Admits(command, release)) command.Pass();
     }
 
     /// <summary>Every node will run the handler, so what only a leader can run must not reach the log.</summary>

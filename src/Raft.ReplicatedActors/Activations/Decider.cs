@@ -60,6 +60,11 @@ internal sealed class Decider
     /// <inheritdoc cref="ActorStore.IsUpgraded"/>
     public bool IsUpgraded => _store.IsUpgraded;
 
+    public ActivationTable Activations => _activations;
+
+    /// <summary>Says whether the slot of a message is leaving; null while none is.</summary>
+    public Func<Call, bool>? IsLeaving { get; set; }
+
     public long NextNumber() => ++_jobs;
 
     /// <summary>Appends a decision that no handler has made.</summary>
@@ -87,6 +92,7 @@ internal sealed class Decider
     /// <returns>The job; null if a limit is reached, and then the command is not answered.</returns>
     public ActorJob? Submit(Call call, IUndecidedCommand? command, DatedReminder? dated = null, ActivationTimer? timer = null)
     {
+        if (IsLeaving?.Invoke(call) == true) return null;
         var activation = _activations.Wake(ActorKey.Of(call.Kind, call.Name), isAwaited: call.Chain.Count > 0);
         var found = Place.Catalog.FindHandler(call, isCommand: true, _store.Version);
         var isQuick = command is not null && found is { Handler.IsAsynchronous: false };
@@ -136,7 +142,7 @@ internal sealed class Decider
     {
         Place.OnEnded(job);
         var activation = job.Activation;
-        if (_isOver)
+        if (_isOver || activation.IsEvicted)
         {
             Place.End(job.Kept);
             if (job.Inner is { } inner) Answer(inner.Answer, Outcomes.Failed(Transaction.Ended));
@@ -168,19 +174,34 @@ internal sealed class Decider
     /// <summary>The term is over: nothing that was not applied counts.</summary>
     public void End()
     {
-        const string Why = "The node is no longer the leader.";
         _isOver = true;
         _reminders.End();
         Admission.End();
-        foreach (var activation in _activations.All)
+        foreach (var activation in _activations.All) activation.Abandon("The node is no longer the leader.");
+        _activations.Clear();
+    }
+
+    /// <summary>An actor leaves the group. Its decisions that are appended count, and nothing else.</summary>
+    /// <returns>The jobs that have got no decision.</returns>
+    public List<ActorJob> Evict(Activation activation)
+    {
+        var jobs = activation.Evict();
+        foreach (var job in jobs)
         {
-            // From the last one on, so that none is started by its predecessor after that has been passed.
-            foreach (var job in activation.Waiting.Reverse()) job.Abandon(Why);
-            foreach (var job in activation.Joining ?? []) job.Abandon(Why);
-            activation.Running?.Abandon(Why);
+            if (job.Transaction is { } transaction) _locks.Forget(transaction);
+            _reminders.OnSettled(job, isApplied: false);
+            Place.Host.Hold.Leave(job);
         }
 
-        _activations.Clear();
+        _activations.Remove(activation);
+        return jobs;
+    }
+
+    /// <summary>Actors have arrived, with their reminders and the date that they have seen.</summary>
+    public void OnArrived()
+    {
+        Date = Math.Max(Date, _store.DateAt(Place.Turns.UtcNow).UtcTicks);
+        _reminders.Begin();
     }
 
     /// <summary>An asynchronous handler takes a commit at least, which is too slow for a longer queue.</summary>
@@ -203,7 +224,7 @@ internal sealed class Decider
     {
         activation.Unsettled--;
         if (!isApplied) activation.MustSettle = activation.IsSpoiled = true;
-        Pump(activation);
+        if (!activation.IsEvicted) Pump(activation);
     }
 
     /// <summary>Starts the actor's next job if it can start, after answering those that need no handler.</summary>
@@ -271,7 +292,8 @@ internal sealed class Decider
     private bool IsAnswered(ActorJob job)
     {
         var call = job.Call;
-        if (_store.AnswerToRepetition(call) is { } first) job.Conclude(first, isHandled: false);
+        if (_store.Calls.IsOfFormerOwner(call)) job.ShutOut();
+        else if (_store.AnswerToRepetition(call) is { } first) job.Conclude(first, isHandled: false);
         else if (call.Reminder.Length > 0 && job.Before?.EffectOf(call.Reminder) != ReceivedMessages.IdOf(call.Effect))
             job.Conclude(Outcomes.Done(default), isHandled: false);
         else if (!job.HasHandler) job.Conclude(Outcomes.Unknown(call, job.Version), isHandled: true);
@@ -304,7 +326,7 @@ internal sealed class Decider
 
     private string IdentityOf(ActorJob job) => job.RepeatableId != Guid.Empty
         ? job.RepeatableId.ToString()
-        : job.Command?.Identity ?? $"{Source}/{Term.Value}/{job.Number}";
+        : job.FormerIdentity ?? job.Command?.Identity ?? $"{Source}/{Term.Value}/{job.Number}";
 
     /// <summary>Appends the decision of a job that has ended, or gives its answer to its caller within a transaction.</summary>
     private void Finish(ActorJob job)

@@ -82,13 +82,17 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
     private void AddReleases(ActorJob job, IReadOnlyList<SentCall> calls, Decision decision)
     {
         if (calls.Count == 0 || _doubtful.Count >= AnsweredCalls.MaxCalls) return;
-        foreach (var ofGroup in calls.Where(call => call.IsAnswered && !_doubtful.Contains(call.Id)).GroupBy(call => call.Group))
+        var (owners, own) = (job.Place.Host.Routes?.Owners, store.Slots.Owners);
+        var slots = store.Slots.Group >= store.Groups ? own.RunAround(job.Slot).ToSpan() : null;
+        var answered = calls.Where(call => call.IsAnswered && !_doubtful.Contains(call.Id));
+        foreach (var ofGroup in answered.GroupBy(call => owners?.OwnerOf(call.Slot) ?? Slot.FirstOwnerOf(call.Slot)))
         {
             var release = new Call
             {
                 Kind = ofGroup.First().Kind,
                 Name = ofGroup.First().Name,
                 Caller = new Caller { Source = job.Decider.Source, Term = decision.Term },
+                CallerSlots = slots,
             };
             release.Released.Add(ofGroup.Select(call => ActorKey.Bytes(call.Id)));
             decision.Effects.Add(new ActorEffect { Call = release }.ToByteString());

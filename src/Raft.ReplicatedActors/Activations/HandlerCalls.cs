@@ -218,7 +218,8 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
     /// </summary>
     private int Register(ActorJob caller, Call call)
     {
-        var (key, group) = (ActorKey.Of(call.Kind, call.Name), job.Place.Catalog.GroupOf(call.Kind, call.Name));
+        var (key, slot) = (ActorKey.Of(call.Kind, call.Name), job.Place.Catalog.SlotOf(call.Kind, call.Name));
+        call.CallerSlot = caller.Slot;
         lock (_lock)
         {
             RequireOpen();
@@ -230,7 +231,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
             var id = new Guid(XxHash128.Hash(Encoding.UTF8.GetBytes(text)), bigEndian: true);
             (call.CallId, call.IsRepeated) = (ActorKey.Bytes(id), job.IsRepeated);
             call.Caller = new Caller { Source = caller.Decider.Source, Term = caller.Decider.Term.Value };
-            _sent.Add(new SentCall(id, group, call.Kind, call.Name, IsAnswered: false));
+            _sent.Add(new SentCall(id, slot, call.Kind, call.Name, IsAnswered: false));
             return _sent.Count - 1;
         }
     }
@@ -244,8 +245,8 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
 
 /// <summary>A command that a handler has sent.</summary>
 /// <param name="Id">Its id.</param>
-/// <param name="Group">The number of the receiver's group.</param>
+/// <param name="Slot">The receiver's slot.</param>
 /// <param name="Kind">The receiver's kind.</param>
 /// <param name="Name">The receiver's name.</param>
 /// <param name="IsAnswered">Whether it was answered, and no other attempt is on its way.</param>
-internal readonly record struct SentCall(Guid Id, int Group, string Kind, string Name, bool IsAnswered);
+internal readonly record struct SentCall(Guid Id, int Slot, string Kind, string Name, bool IsAnswered);

@@ -32,6 +32,7 @@ internal sealed class ReminderClock(Decider decider, StoredActors actors)
 
     private TimeSpan Now => decider.Place.Turns.Now;
 
+    /// <summary>The term begins, or actors have arrived.</summary>
     public void Begin()
     {
         if (actors.Due.All.Any()) LookSoon();

@@ -119,6 +119,9 @@ internal sealed class TransactionLocks
         return _ofKey[job.Transaction.Key].Peek() == job.Transaction;
     }
 
+    /// <summary>The actors of a transaction's placement key have left the group.</summary>
+    public void Forget(Transaction transaction) => _ofKey.Remove(transaction.Key);
+
     /// <summary>A transaction has ended.</summary>
     /// <returns>The job that may start now; null if none waits.</returns>
     public ActorJob? Release(Transaction transaction)

@@ -11,20 +11,25 @@ namespace Raft.ReplicatedActors.Clients;
 
 /// <summary>Sends each message to the group that has the actor.</summary>
 /// <param name="catalog">The program's actors.</param>
-/// <param name="groups">The client of each group.</param>
+/// <param name="router">Reaches the groups.</param>
 /// <param name="meter">Measures the calls.</param>
 /// <param name="count">Knows which groups have the number of groups that this process has.</param>
-internal sealed class ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClient> groups, CallMeter meter, GroupCount count)
-    : IActorClient, IActorCalls
+internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter meter, GroupCount count) : IActorClient, IActorCalls
 {
     /// <summary>No handler has a type that ends like this, so every version refuses it.</summary>
     private const string TooLarge = "(too large)";
+
+    /// <summary>A client that reaches only the first groups.</summary>
+    public ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClient> groups, CallMeter meter, GroupCount count)
+        : this(catalog, Router.Of(groups), meter, count)
+    {
+    }
 
     public ActorWatches Watches { get; init; } = new(int.MaxValue, () => TimeSpan.Zero);
 
     public ActorFilters Filters { get; init; } = ActorFilters.None;
 
-    /// <summary>The group of all actors that this client is used for; null if the catalog knows where they are.</summary>
+    /// <summary>The slot of all actors that this client is used for; null if the catalog knows their slots.</summary>
     public int? Located { get; init; }
 
     /// <summary>A handler's calls continue in the synchronization context of its runner.</summary>
@@ -69,7 +74,8 @@ internal sealed class ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClien
 
     public IAsyncEnumerable<string> ListAsync<TActor>(string prefix, string after, CancellationToken cancellationToken)
         where TActor : ReplicatedActor => ActorListing.ListAsync(
-            Enumerable.Range(0, groups.Count).Select(Asking),
+            router,
+            Asking,
             new ListActors { Kind = catalog.KindOf(typeof(TActor)).Name, Prefix = prefix, After = after },
             cancellationToken);
 
@@ -78,8 +84,14 @@ internal sealed class ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClien
         await ConfirmAsync(group: 0, cancellationToken).ConfigureAwait(false);
         var command = catalog.NewCommand();
         command.RaiseVersion = new Empty();
-        await Task.WhenAll(groups.Select(group => group.ProposeAsync(command.ToByteArray(), cancellationToken)))
-            .ConfigureAwait(false);
+        async Task<(int, GroupSlots?)> RaiseAsync(int group)
+        {
+            var applied = await router.ClientOf(group).ProposeAsync(command.ToByteArray(), cancellationToken).ConfigureAwait(false);
+            return (group, GroupSlots.Parser.ParseFrom(Outcome.Parser.ParseFrom(applied.Result.Span).Result));
+        }
+
+        // Slots that move afterwards take the version along.
+        await router.CoverAsync([SlotRange.All(router.Groups)], RaiseAsync, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -87,7 +99,7 @@ internal sealed class ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClien
     /// the first program that uses it. During an upgrade that may be the new one, and nodes with the old one would stop.
     /// </summary>
     /// <exception cref="ActorRefusedException">The groups were made with other options.</exception>
-    public Task StartAsync() => Task.WhenAll(Enumerable.Range(0, groups.Count).Select(StartAsync));
+    public Task StartAsync() => Task.WhenAll(Enumerable.Range(0, router.Groups).Select(StartAsync));
 
     private async Task StartAsync(int group)
     {
@@ -113,10 +125,10 @@ internal sealed class ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClien
     private async ValueTask ConfirmAsync(int group, CancellationToken cancellationToken)
     {
         if (group > 0) await ConfirmAsync(group: 0, cancellationToken).ConfigureAwait(false);
-        if (count.Agrees(group)) return;
+        if (group >= router.Groups || count.Agrees(group)) return;
         var command = catalog.NewCommand();
         command.Start = new Empty();
-        var applied = await groups[group].ProposeAsync(command.ToByteArray(), cancellationToken).ConfigureAwait(false);
+        var applied = await router.ClientOf(group).ProposeAsync(command.ToByteArray(), cancellationToken).ConfigureAwait(false);
         _ = Outcomes.ResultOf(applied.Result);
         count.OnStored(group, catalog.Groups);
     }
@@ -129,17 +141,17 @@ internal sealed class ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClien
     /// <exception cref="ActorRefusedException">The group would refuse the command before the actor has it.</exception>
     public async Task<Outcome> SendAsync(ActorCommand command, CancellationToken cancellationToken)
     {
-        var group = GroupOf(command.Call);
-        await ConfirmAsync(group, cancellationToken).ConfigureAwait(false);
+        var slot = SlotOf(command.Call);
+        await ConfirmAsync(Slot.FirstOwnerOf(slot), cancellationToken).ConfigureAwait(false);
         Applied<ReadOnlyMemory<byte>> applied;
         try
         {
-            applied = await groups[group].ProposeAsync(command.ToByteArray(), cancellationToken).ConfigureAwait(false);
+            applied = await router.ProposeAsync(slot, command, key: null, cancellationToken).ConfigureAwait(false);
         }
-        catch (RequestRefusedException) when (command.Call.IfRefused is not null)
+        catch (RequestRefusedException e) when (command.Call.IfRefused is not null && Redirects.Read(e.Message) is null)
         {
             (command.Call.Type, command.Call.Message) = ($"{command.Call.Type} {TooLarge}", ByteString.Empty);
-            applied = await groups[group].ProposeAsync(command.ToByteArray(), cancellationToken).ConfigureAwait(false);
+            applied = await router.ProposeAsync(slot, command, key: null, cancellationToken).ConfigureAwait(false);
         }
 
         return Outcome.Parser.ParseFrom(applied.Result.Span);
@@ -170,16 +182,16 @@ internal sealed class ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClien
         CancellationToken cancellationToken)
     {
         var kind = catalog.Find(call.Kind)!;
-        var group = GroupOf(call);
-        var started = meter.Begin(kind, call, group, isCommand: consistency is null);
+        var slot = SlotOf(call);
+        var started = meter.Begin(kind, call, router.Routes.Owners.OwnerOf(slot), isCommand: consistency is null);
         if (consistency is not null && started.Span is { } span) call.Trace = Spans.ParentOf(span).Value;
         T result;
         try
         {
-            await ConfirmAsync(group, cancellationToken).ConfigureAwait(false);
+            await ConfirmAsync(Slot.FirstOwnerOf(slot), cancellationToken).ConfigureAwait(false);
             var answer = consistency is { } recent
-                ? (await QueryAsync(groups[group], call, recent, cancellationToken).ConfigureAwait(false)).Answer
-                : (await ProposeAsync(groups[group], call, key, cancellationToken).ConfigureAwait(false)).Result;
+                ? (await QueryAsync(slot, call, recent, cancellationToken).ConfigureAwait(false)).Answer
+                : (await ProposeAsync(slot, call, key, cancellationToken).ConfigureAwait(false)).Result;
             var outcome = Outcome.Parser.ParseFrom(answer.Span);
             result = pick(outcome, Outcomes.ResultOf(outcome));
         }
@@ -193,37 +205,42 @@ internal sealed class ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClien
         return result;
     }
 
-    private static Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(
-        IRaftClient group, Call call, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        group.QueryAsync(new ActorQuery { Call = call }.ToByteArray(), consistency, cancellationToken);
+    private Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(
+        int slot, Call call, ReadConsistency consistency, CancellationToken cancellationToken) =>
+        router.QueryAsync(slot, new ActorQuery { Call = call }.ToByteArray(), consistency, cancellationToken);
 
     private Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
-        IRaftClient group, Call call, IdempotencyKey? key, CancellationToken cancellationToken)
+        int slot, Call call, IdempotencyKey? key, CancellationToken cancellationToken)
     {
         var command = catalog.NewCommand();
         command.Call = call;
-        return key is { } repeatable
-            ? group.ProposeAsync(command.ToByteArray(), repeatable, cancellationToken)
-            : group.ProposeAsync(command.ToByteArray(), cancellationToken);
+        return router.ProposeAsync(slot, command, key, cancellationToken);
     }
 
     private EventCursor CursorOf<TActor>(string name, EventPosition? after) =>
         new(catalog.KindOf(typeof(TActor)).Name, name, after);
 
-    private AskGroup AskingFor<TActor>(string name) =>
-        Asking(GroupOf(new Call { Kind = catalog.KindOf(typeof(TActor)).Name, Name = name }));
+    private AskGroup AskingFor<TActor>(string name)
+    {
+        var slot = SlotOf(new Call { Kind = catalog.KindOf(typeof(TActor)).Name, Name = name });
+        return async (query, stop) =>
+        {
+            await ConfirmAsync(Slot.FirstOwnerOf(slot), stop).ConfigureAwait(false);
+            return (await router.QueryAsync(slot, query, ReadConsistency.Linearizable, stop).ConfigureAwait(false)).Answer;
+        };
+    }
 
     private AskGroup Asking(int group) => async (query, stop) =>
     {
         await ConfirmAsync(group, stop).ConfigureAwait(false);
-        return (await groups[group].QueryAsync(query, ReadConsistency.Linearizable, stop).ConfigureAwait(false)).Answer;
+        return (await router.ClientOf(group).QueryAsync(query, ReadConsistency.Linearizable, stop).ConfigureAwait(false)).Answer;
     };
 
     /// <summary>With another number of groups than the data has, the first group refuses.</summary>
     /// <exception cref="ActorDefinitionException">This process would look for such actors in the wrong groups.</exception>
-    private int GroupOf(Call call) => catalog.Find(call.Kind)?.Misplaced is { } problem
+    private int SlotOf(Call call) => catalog.Find(call.Kind)?.Misplaced is { } problem
         ? throw new ActorDefinitionException(problem)
-        : Located ?? (catalog.GroupOf(call.Kind, call.Name) % groups.Count);
+        : Located ?? (catalog.SlotOf(call.Kind, call.Name) % SlotRange.All(router.Groups).End);
 
     private T Read<T>(ReadOnlyMemory<byte> bytes) => catalog.Codec.Read<T>(new ReadOnlySequence<byte>(bytes));
 }

@@ -4,49 +4,53 @@ using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Clients;
 
-/// <summary>Merges the names that the groups list, page by page.</summary>
-internal static class ActorListing
+/// <summary>
+/// Merges the names that the groups list, page by page. If slots have left a group since its last page, their new owner goes on
+/// from the same name.
+/// </summary>
+/// <param name="router">Finds the groups.</param>
+/// <param name="asking">Returns what asks a group.</param>
+/// <param name="list">The kind and the prefix, and the name after which the listing begins.</param>
+internal sealed class ActorListing(Router router, Func<int, AskGroup> asking, ListActors list)
 {
     /// <summary>So many of the longest names fit into a message.</summary>
     public const int PageSize = 256;
 
+    private readonly PriorityQueue<Page, string> _pages = new(StringComparer.Ordinal);
+
     /// <inheritdoc cref="IActorClient.ListAsync{TActor}"/>
     public static async IAsyncEnumerable<string> ListAsync(
-        IEnumerable<AskGroup> groups, ListActors list, [EnumeratorCancellation] CancellationToken cancellationToken)
+        Router router, Func<int, AskGroup> asking, ListActors list, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var next = new PriorityQueue<GroupNames, string>(StringComparer.Ordinal);
-        var all = groups.Select(ask => new GroupNames(ask, list.Clone())).ToArray();
-        var firsts = await Task.WhenAll(all.Select(names => names.NextAsync(cancellationToken))).ConfigureAwait(false);
-        foreach (var (names, first) in all.Zip(firsts))
+        var (listing, last) = (new ActorListing(router, asking, list), list.After);
+        await listing.FetchAsync([SlotRange.All(router.Groups)], last, cancellationToken).ConfigureAwait(false);
+        while (listing._pages.TryDequeue(out var page, out var name))
         {
-            if (first is not null) next.Enqueue(names, first);
-        }
-
-        while (next.TryDequeue(out var names, out var name))
-        {
-            yield return name;
-            if (await names.NextAsync(cancellationToken).ConfigureAwait(false) is { } following) next.Enqueue(names, following);
-        }
-    }
-
-    private sealed class GroupNames(AskGroup ask, ListActors list)
-    {
-        private readonly Queue<string> _page = new();
-        private bool _hasMore = true;
-
-        /// <summary>Returns the group's next name; null after the last.</summary>
-        public async Task<string?> NextAsync(CancellationToken cancellationToken)
-        {
+            // An actor that has moved can be in the pages of two groups.
+            if (name != last) yield return last = name;
             cancellationToken.ThrowIfCancellationRequested();
-            if (_page.Count == 0 && _hasMore)
-            {
-                list.Limit = PageSize;
-                var answer = await ask(new ActorQuery { List = list }.ToByteArray(), cancellationToken).ConfigureAwait(false);
-                foreach (var actor in ActorList.Parser.ParseFrom(answer.Span).Actors) _page.Enqueue(list.After = actor.Name);
-                _hasMore = _page.Count == PageSize;
-            }
-
-            return _page.TryDequeue(out var name) ? name : null;
+            if (page.Names.TryDequeue(out var next)) listing._pages.Enqueue(page, next);
+            else if (page.IsFull) await listing.FetchAsync(page.Slots, name, cancellationToken).ConfigureAwait(false);
         }
     }
+
+    /// <summary>Gets the next page of each group that has some of the slots.</summary>
+    private async Task FetchAsync(List<SlotRange> slots, string after, CancellationToken cancellationToken)
+    {
+        var query = new ActorQuery { List = new ListActors(list) { After = after, Limit = PageSize, FollowsMoves = true } };
+        async Task<(ActorList, GroupSlots?)> AskAsync(int group)
+        {
+            var answer = await asking(group)(query.ToByteArray(), cancellationToken).ConfigureAwait(false);
+            var actors = ActorList.Parser.ParseFrom(answer.Span);
+            return (actors, actors.Slots);
+        }
+
+        foreach (var (_, answer, here) in await router.CoverAsync(slots, AskAsync, cancellationToken).ConfigureAwait(false))
+        {
+            var page = new Page(new Queue<string>(answer.Actors.Select(one => one.Name)), answer.Actors.Count == PageSize, here);
+            if (page.Names.TryDequeue(out var first)) _pages.Enqueue(page, first);
+        }
+    }
+
+    private sealed record Page(Queue<string> Names, bool IsFull, List<SlotRange> Slots);
 }

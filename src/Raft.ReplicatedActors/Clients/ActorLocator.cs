@@ -7,7 +7,7 @@ using Raft.ReplicatedActors.Protocol;
 namespace Raft.ReplicatedActors.Clients;
 
 /// <summary>
-/// Learns from the first group where the actors are. So a client that is not a node needs neither the number of groups nor the
+/// Learns from the first group which slots the actors have. So a client that is not a node needs neither the option Groups nor the
 /// placement, and can't get them wrong. Neither ever changes. Thread-safe.
 /// </summary>
 /// <param name="service">The name of the replicated actors.</param>
@@ -31,18 +31,19 @@ internal sealed class ActorLocator(string service, AskGroup ask, TimeSpan startT
             ? known
             : _kinds[kind] = await LocateAsync(kind, name: "", cancellationToken).ConfigureAwait(false);
 
-    /// <summary>Returns the number of the group that has an actor.</summary>
+    /// <summary>Returns the slot of an actor.</summary>
     /// <exception cref="ActorDefinitionException">The nodes don't have the kind.</exception>
     /// <exception cref="ActorRefusedException">The name has no placement key.</exception>
-    public async ValueTask<int> GroupOfAsync(string kind, string name, CancellationToken cancellationToken)
+    public async ValueTask<int> SlotOfAsync(string kind, string name, CancellationToken cancellationToken)
     {
         var layout = await LayoutOfAsync(kind, cancellationToken).ConfigureAwait(false);
-        if (!layout.IsPlaced) return ActorKey.GroupOf(kind, name, layout.Groups);
-        if (_placed.TryGetValue((kind, name), out var group)) return group;
+        if (!layout.IsPlaced) return Slot.Of(ActorKey.Of(kind, name), layout.Groups);
+        if (_placed.TryGetValue((kind, name), out var slot)) return slot;
         var location = await LocateAsync(kind, name, cancellationToken).ConfigureAwait(false);
         if (location.Refused.Length > 0) throw new ActorRefusedException(location.Refused);
+        if (!location.HasSlot) return SlotRange.OfFirstGroup(location.Group).First;
         if (Interlocked.Increment(ref _added) % MaxPlaced == 0) _placed.Clear();
-        return _placed[(kind, name)] = location.Group;
+        return _placed[(kind, name)] = location.Slot;
     }
 
     private async Task<ActorLocation> LocateAsync(string kind, string name, CancellationToken cancellationToken)

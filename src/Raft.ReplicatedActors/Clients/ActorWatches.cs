@@ -26,6 +26,9 @@ internal sealed class ActorWatches(int max, Func<TimeSpan> clock)
 
     private int _open;
 
+    /// <summary>Waits before a query is repeated.</summary>
+    public Func<TimeSpan, CancellationToken, Task> PauseAsync { get; init; } = Pause.ForAsync;
+
     /// <summary>Subscriptions leave half of a client's requests to calls.</summary>
     public static ActorWatches For(ClientSettings client, Func<TimeSpan> clock) =>
         new(Math.Max(1, client.MaxPendingRequests / 2), clock);
@@ -76,7 +79,7 @@ internal sealed class ActorWatches(int max, Func<TimeSpan> clock)
             catch (RaftClientException e)
                 when (e is not RequestRefusedException && cursor.Position is not null && clock() - began < MaxOutage)
             {
-                await Pause.ForAsync(RetryPause, cancellationToken).ConfigureAwait(false);
+                await PauseAsync(RetryPause, cancellationToken).ConfigureAwait(false);
             }
         }
     }

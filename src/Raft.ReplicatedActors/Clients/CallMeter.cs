@@ -20,7 +20,7 @@ internal sealed class CallMeter : IDisposable
     private readonly Histogram<double> _duration;
 
     /// <param name="catalog">The program's actors.</param>
-    /// <param name="groups">The names of the Raft groups.</param>
+    /// <param name="groups">The names of the first groups.</param>
     /// <param name="node">The name of this process's node.</param>
     /// <param name="clock">A clock of this process that never goes back.</param>
     public CallMeter(ActorCatalog catalog, IReadOnlyList<string> groups, string node, Func<TimeSpan> clock)
@@ -52,7 +52,7 @@ internal sealed class CallMeter : IDisposable
     public StartedCall Begin(ActorKind kind, Call call, int group, bool isCommand)
     {
         var span = Spans.Request("raft.actor.call");
-        span?.SetTag(RaftTelemetry.GroupTag, _groups[group])
+        span?.SetTag(RaftTelemetry.GroupTag, _groups.NameOf(group))
             .SetTag(RaftTelemetry.NodeTag, _node)
             .SetTag("raft.actor.kind", kind.Name)
             .SetTag("raft.actor.message", call.Type);
@@ -73,7 +73,7 @@ internal sealed class CallMeter : IDisposable
         _duration.Record(
             duration.TotalSeconds,
             [
-                new(RaftTelemetry.GroupTag, _groups[call.Group]),
+                new(RaftTelemetry.GroupTag, _groups.NameOf(call.Group)),
                 new(RaftTelemetry.NodeTag, _node),
                 new("raft.actor.kind", call.Kind.Name),
                 new("raft.actor.request", call.IsCommand ? "command" : "query"),

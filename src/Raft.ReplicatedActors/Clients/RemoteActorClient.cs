@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
+using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Events;
@@ -23,6 +24,8 @@ internal sealed class RemoteActorClient : IActorClient, IDisposable
     private readonly Func<TimeSpan> _clock;
     private readonly ActorLocator _locator;
     private readonly ActorWatches _watches;
+    private readonly Patience _patience;
+    private readonly SlotRoutes _routes = new();
 
     /// <param name="service">The name of the replicated actors.</param>
     /// <param name="connect">Creates the client of the Raft group with a name.</param>
@@ -33,6 +36,7 @@ internal sealed class RemoteActorClient : IActorClient, IDisposable
         (_service, _connect, _clock) = (service, connect, clock);
         _locator = new ActorLocator(service, Asking(group: 0), settings.RequestTimeout, clock);
         _watches = ActorWatches.For(settings, clock);
+        _patience = new Patience(settings.RequestTimeout, clock, Pause.ForAsync);
     }
 
     public required IRaftCodec Codec { get; init; }
@@ -88,7 +92,7 @@ internal sealed class RemoteActorClient : IActorClient, IDisposable
     {
         var layout = await _locator.LayoutOfAsync(Kind<TActor>.Name, cancellationToken).ConfigureAwait(false);
         var list = new ListActors { Kind = Kind<TActor>.Name, Prefix = prefix, After = after };
-        var names = ActorListing.ListAsync(Enumerable.Range(0, layout.Groups).Select(Asking), list, cancellationToken);
+        var names = ActorListing.ListAsync(RouterOf(layout), Asking, list, cancellationToken);
         await foreach (var name in names.ConfigureAwait(false)) yield return name;
     }
 
@@ -107,34 +111,39 @@ internal sealed class RemoteActorClient : IActorClient, IDisposable
     /// <summary>A subscription repeats its query, and so also waits for a service that is not reachable yet.</summary>
     private AskGroup AskingFor<TActor>(string name) => async (query, cancellationToken) =>
     {
-        var group = await _locator.GroupOfAsync(Kind<TActor>.Name, name, cancellationToken).ConfigureAwait(false);
-        return await Asking(group)(query, cancellationToken).ConfigureAwait(false);
+        var router = RouterOf(await _locator.LayoutOfAsync(Kind<TActor>.Name, cancellationToken).ConfigureAwait(false));
+        var slot = await _locator.SlotOfAsync(Kind<TActor>.Name, name, cancellationToken).ConfigureAwait(false);
+        return (await router.QueryAsync(slot, query, ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false)).Answer;
     };
 
     private async ValueTask<ActorClient> ClientOfAsync<TActor>(string name, CancellationToken cancellationToken)
     {
         var layout = await _locator.LayoutOfAsync(Kind<TActor>.Name, cancellationToken).ConfigureAwait(false);
-        var group = await _locator.GroupOfAsync(Kind<TActor>.Name, name, cancellationToken).ConfigureAwait(false);
-        return _kinds.GetOrAdd(typeof(TActor), (actor, known) => new(() => Open(actor, known)), layout).Value.OfGroups[group];
+        var kind = _kinds.GetOrAdd(typeof(TActor), (actor, known) => new(() => Open(actor, known)), layout).Value;
+        return layout.IsPlaced
+            ? kind.OfSlot(await _locator.SlotOfAsync(Kind<TActor>.Name, name, cancellationToken).ConfigureAwait(false))
+            : kind.OfAll;
     }
 
     private KindClients Open(Type actor, ActorLocation layout)
     {
         var catalog = new ActorCatalog([ActorKind.ForClient(actor)], Codec, layout.Groups, layout.Version);
         int[] numbers = [.. Enumerable.Range(0, layout.Groups)];
-        IRaftClient[] groups = [.. numbers.Select(Group)];
+        var router = RouterOf(layout);
         var count = new GroupCount(layout.Groups);
         foreach (var group in numbers) count.OnStored(group, layout.Groups);
         var meter = new CallMeter(catalog, [.. numbers.Select(NameOf)], node: "", _clock);
-        ActorClient ClientOf(int group) => new(catalog, groups, meter, count) { Located = group, Filters = Filters };
-        return new KindClients([.. numbers.Select(ClientOf)], meter);
+        ActorClient ClientOf(int? slot) => new(catalog, router, meter, count) { Located = slot, Filters = Filters };
+        return new KindClients(ClientOf(slot: null), ClientOf, meter);
     }
+
+    private Router RouterOf(ActorLocation layout) => new(layout.Groups, Group, _patience) { Routes = _routes };
 
     private string NameOf(int group) => $"{_service}-{group}";
 
     private IRaftClient Group(int group) => _groups.GetOrAdd(group, number => new(() => _connect(NameOf(number)))).Value;
 
-    private sealed record KindClients(ActorClient[] OfGroups, CallMeter Meter);
+    private sealed record KindClients(ActorClient OfAll, Func<int?, ActorClient> OfSlot, CallMeter Meter);
 
     private static class Kind<TActor>
     {

@@ -12,14 +12,25 @@ internal readonly record struct EventLog(EventPosition Floor, ImmutableList<Kept
     private static readonly Comparer<KeptEvent> ByNumber =
         Comparer<KeptEvent>.Create((left, right) => left.Position.Number.CompareTo(right.Position.Number));
 
+    /// <summary>The actor's slot; null in one of the first groups.</summary>
+    public int? Slot { get; init; }
+
     /// <summary>The position after the newest event.</summary>
     public EventPosition End => Events.IsEmpty ? Floor : Events[^1].Position;
 
     public static EventLog From(EventPosition floor) => new(floor, [], 0);
 
-    public EventLog With(KeptEvent next) => new(Floor, Events.Add(next), Bytes + next.Bytes);
+    public EventLog With(KeptEvent next) => this with { Events = Events.Add(next), Bytes = Bytes + next.Bytes };
 
-    public EventLog WithoutOldest() => new(Events[0].Position, Events.RemoveAt(0), Bytes - Events[0].Bytes);
+    public EventLog WithoutOldest() =>
+        this with { Floor = Events[0].Position, Events = Events.RemoveAt(0), Bytes = Bytes - Events[0].Bytes };
+
+    public StoredEvents ToStored()
+    {
+        var stored = new StoredEvents { Floor = Floor.ToMark(), Events = { Events.Select(kept => kept.ToStored()) } };
+        if (Slot is { } slot) stored.Slot = slot;
+        return stored;
+    }
 
     /// <summary>Returns the index of the event that follows a position; null if that event is gone or unknown.</summary>
     public int? IndexAfter(EventPosition position)

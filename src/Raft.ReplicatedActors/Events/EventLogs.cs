@@ -21,16 +21,21 @@ internal sealed class EventLogs(Func<string, bool> exists)
 
     private readonly CapturableMap<EventLog> _logs = new();
 
-    /// <summary>The oldest event of each log. Its number is unique, so the order is the same on all nodes.</summary>
+    /// <summary>The oldest event of each log. Those that came from other groups can have the same number.</summary>
     private readonly SortedSet<(long Expires, long Number, string Key)> _oldest = new(
         Comparer<(long Expires, long Number, string Key)>.Create(
-            (left, right) => (left.Expires, left.Number).CompareTo((right.Expires, right.Number))));
+            (left, right) => (left.Expires, left.Number).CompareTo((right.Expires, right.Number)) is var order and not 0
+                ? order
+                : string.CompareOrdinal(left.Key, right.Key)));
 
-    /// <summary>The number of events that the group has ever published.</summary>
+    /// <summary>The highest number of an event, also of the groups from which slots have come.</summary>
     private long _published;
 
     /// <summary>The number of the newest event of a log that was removed. An earlier position may have missed it.</summary>
     private long _forgotten;
+
+    /// <summary>The same for each slot of an added group, whose slots have brought numbers that can't be compared.</summary>
+    private SlotMap _forgottenOfSlots = new();
 
     /// <summary>The size of all events.</summary>
     public long Bytes { get; private set; }
@@ -45,7 +50,8 @@ internal sealed class EventLogs(Func<string, bool> exists)
     public void Publish(string key, PublishedEvents published, CommandContext command)
     {
         if (published.Events.Count == 0) return;
-        if (!_logs.TryGetValue(key, out var log)) log = EventLog.From(new EventPosition(_forgotten, 0));
+        int? slot = published.HasSlot ? published.Slot : null;
+        if (!_logs.TryGetValue(key, out var log)) log = EventLog.From(new EventPosition(ForgottenOf(slot), 0)) with { Slot = slot };
         var expires = MillisecondsOf(command.Time) + published.MaxAge;
         foreach (var next in published.Events)
             log = log.With(new KeptEvent(new EventPosition(++_published, TagOf(log.End, next, command)), next, expires));
@@ -76,13 +82,15 @@ internal sealed class EventLogs(Func<string, bool> exists)
     }
 
     /// <summary>Returns the events that follow a position.</summary>
-    public EventPage Read(PollEvents poll)
+    /// <param name="poll">The actor and the position.</param>
+    /// <param name="slot">The actor's slot; null will do in one of the first groups.</param>
+    public EventPage Read(PollEvents poll, int? slot = null)
     {
         var key = ActorKey.Of(poll.Kind, poll.Name);
         var after = poll.After?.ToPosition() ?? EndOf(key);
         if (!_logs.TryGetValue(key, out var log))
         {
-            var missesNothing = after.Tag == 0 && _forgotten <= after.Number && after.Number <= _published;
+            var missesNothing = after.Tag == 0 && ForgottenOf(slot) <= after.Number && after.Number <= _published;
             return new EventPage { Next = missesNothing || after == EventPosition.Oldest ? EndOf(key).ToMark() : null };
         }
 
@@ -104,6 +112,7 @@ internal sealed class EventLogs(Func<string, bool> exists)
     public IStateCapture Capture(SnapshotHeader? header)
     {
         if (header is not null) (header.EventsPublished, header.EventsForgotten) = (_published, _forgotten);
+        header?.ForgottenOfSlots = _forgottenOfSlots.ToRuns();
         return _logs.Capture(Write);
     }
 
@@ -114,15 +123,48 @@ internal sealed class EventLogs(Func<string, bool> exists)
         (_published, _forgotten, Bytes) = (0, 0, 0);
     }
 
-    public void Restore(SnapshotHeader header) => (_published, _forgotten) = (header.EventsPublished, header.EventsForgotten);
+    public void Restore(SnapshotHeader header)
+    {
+        (_published, _forgotten) = (header.EventsPublished, header.EventsForgotten);
+        _forgottenOfSlots = SlotMap.Of(header.ForgottenOfSlots);
+    }
 
-    public void Restore(string key, StoredEvents stored) => Set(
-        key, stored.Events.Aggregate(EventLog.From(stored.Floor.ToPosition()), (log, next) => log.With(KeptEvent.Of(next))));
+    public void Restore(string key, StoredEvents stored) => Set(key, stored.Events.Aggregate(
+        EventLog.From(stored.Floor.ToPosition()) with { Slot = stored.HasSlot ? stored.Slot : null },
+        (log, next) => log.With(KeptEvent.Of(next))));
+
+    /// <summary>The keys of the actors that have a log, from one on, in order.</summary>
+    public IEnumerable<string> KeysFrom(string first) => _logs.KeysFrom(first);
+
+    public long BytesOf(string key) => _logs.TryGetValue(key, out var log) ? log.Bytes : 0;
+
+    /// <summary>Removes the log of an actor that moves to another group, and returns it; null if it has none.</summary>
+    public StoredEvents? Take(string key, int slot)
+    {
+        if (!_logs.TryGetValue(key, out var log)) return null;
+        Set(key, EventLog.From(log.End));
+        _logs.Remove(key);
+        return (log with { Slot = slot }).ToStored();
+    }
+
+    /// <summary>Writes down which positions are valid for those actors of some slots that have no log.</summary>
+    public void Export(SnapshotHeader shared, SlotRange slots)
+    {
+        var forgotten = new SlotMap();
+        foreach (var (run, number) in _forgottenOfSlots.RunsIn(slots)) forgotten.Raise(run, Math.Max(number, _forgotten));
+        (shared.EventsPublished, shared.ForgottenOfSlots) = (_published, forgotten.ToRuns());
+    }
+
+    /// <summary>Slots arrive. Their next events get higher numbers than all of their positions have.</summary>
+    public void Import(SnapshotHeader shared)
+    {
+        _published = Math.Max(_published, shared.EventsPublished);
+        _forgottenOfSlots.Raise(shared.ForgottenOfSlots);
+    }
 
     private static int Write(IBufferWriter<byte> snapshot, string key, EventLog log)
     {
-        var stored = new StoredEvents { Floor = log.Floor.ToMark(), Events = { log.Events.Select(kept => kept.ToStored()) } };
-        SnapshotRecords.Write(snapshot, new StoredActor { Key = key, Events = stored });
+        SnapshotRecords.Write(snapshot, new StoredActor { Key = key, Events = log.ToStored() });
         return key.Length + (int)log.Bytes;
     }
 
@@ -155,9 +197,12 @@ internal sealed class EventLogs(Func<string, bool> exists)
         _logs.Set(key, log);
     }
 
+    private long ForgottenOf(int? slot) => slot is { } known ? Math.Max(_forgotten, _forgottenOfSlots[known]) : _forgotten;
+
     private void Forget(string key, EventLog log)
     {
-        _forgotten = Math.Max(_forgotten, log.End.Number);
+        if (log.Slot is { } slot) _forgottenOfSlots.Raise(new SlotRange(slot, slot + 1), log.End.Number);
+        else _forgotten = Math.Max(_forgotten, log.End.Number);
         _logs.Remove(key);
     }
 }

@@ -20,9 +20,12 @@ internal sealed class EventPolls(EventLogs logs, IStateMachineTurns turns)
     private int _count;
 
     /// <summary>Answers a poll as soon as there is an event for it, or when it has waited long enough.</summary>
-    public void Begin(PollEvents poll, IPendingQuery pending)
+    /// <param name="poll">The poll.</param>
+    /// <param name="pending">Gets the answer.</param>
+    /// <param name="slot">The actor's slot; null if no slots move.</param>
+    public void Begin(PollEvents poll, IPendingQuery pending, int? slot)
     {
-        var page = logs.Read(poll);
+        var page = logs.Read(poll, slot);
         if (page is not { Events.Count: 0, Next: not null } || poll.Wait <= 0)
         {
             pending.Answer(page.ToByteArray());
@@ -38,7 +41,7 @@ internal sealed class EventPolls(EventLogs logs, IStateMachineTurns turns)
         poll.After = page.Next;
         var key = ActorKey.Of(poll.Kind, poll.Name);
         if (!_waiting.TryGetValue(key, out var waiters)) _waiting[key] = waiters = new LinkedList<Waiter>();
-        var place = waiters.AddLast(new Waiter(poll, pending));
+        var place = waiters.AddLast(new Waiter(poll, pending, slot));
         var wait = TimeSpan.FromMilliseconds(Math.Min(poll.Wait, MaxWait.TotalMilliseconds));
         place.Value.Timer = turns.Schedule(wait, () => OnWaited(key, place));
         _count++;
@@ -54,12 +57,16 @@ internal sealed class EventPolls(EventLogs logs, IStateMachineTurns turns)
         turns.Post(() => Wake(key));
     }
 
-    /// <summary>Sends all subscribers away with their positions, because the state is being replaced or the node stops.</summary>
-    public void Release()
+    /// <summary>Sends subscribers away with their positions, because slots leave, the state is replaced or the node stops.</summary>
+    /// <param name="slots">The slots that leave; null for all.</param>
+    public void Release(SlotRange? slots = null)
     {
-        foreach (var waiters in _waiting.Values)
+        foreach (var (key, waiters) in _waiting)
+        {
+            if (slots is { } leaving && waiters.First!.Value.Slot is { } slot && !leaving.Contains(slot)) continue;
             Answer(waiters, poll => new EventPage { Next = poll.After }.ToByteArray());
-        _waiting.Clear();
+            _waiting.Remove(key);
+        }
     }
 
     private void Wake(string key)
@@ -89,10 +96,10 @@ internal sealed class EventPolls(EventLogs logs, IStateMachineTurns turns)
         waiters.Remove(place);
         if (waiters.Count == 0) _waiting.Remove(key);
         _count--;
-        place.Value.Pending.Answer(logs.Read(place.Value.Poll).ToByteArray());
+        place.Value.Pending.Answer(logs.Read(place.Value.Poll, place.Value.Slot).ToByteArray());
     }
 
-    private sealed record Waiter(PollEvents Poll, IPendingQuery Pending)
+    private sealed record Waiter(PollEvents Poll, IPendingQuery Pending, int? Slot)
     {
         public IDisposable? Timer { get; set; }
 

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
+using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
@@ -24,19 +25,29 @@ public sealed class ActorInspector
 
     private readonly ActorCatalog _catalog;
     private readonly IReadOnlyList<string> _names;
-    private readonly IReadOnlyList<IRaftClient> _groups;
+    private readonly Router _router;
     private readonly Func<CancellationToken, Task<IReadOnlyList<ProcessCalls>>> _calls;
 
     /// <param name="catalog">The program's actors.</param>
-    /// <param name="names">The names of the Raft groups.</param>
-    /// <param name="groups">The client of each group.</param>
+    /// <param name="names">The names of the first groups.</param>
+    /// <param name="router">Reaches the groups.</param>
     /// <param name="calls">Returns the calls of the processes that answer.</param>
     internal ActorInspector(
         ActorCatalog catalog,
         IReadOnlyList<string> names,
-        IReadOnlyList<IRaftClient> groups,
+        Router router,
         Func<CancellationToken, Task<IReadOnlyList<ProcessCalls>>> calls) =>
-        (_catalog, _names, _groups, _calls) = (catalog, names, groups, calls);
+        (_catalog, _names, _router, _calls) = (catalog, names, router, calls);
+
+    /// <summary>An inspector that reaches only the first groups.</summary>
+    internal ActorInspector(
+        ActorCatalog catalog,
+        IReadOnlyList<string> names,
+        IReadOnlyList<IRaftClient> groups,
+        Func<CancellationToken, Task<IReadOnlyList<ProcessCalls>>> calls)
+        : this(catalog, names, Router.Of(groups), calls)
+    {
+    }
 
     /// <summary>
     /// Gets all kinds of actors and the busiest actors, as this process's nodes see them; and the calls of all processes that
@@ -47,12 +58,15 @@ public sealed class ActorInspector
     public async Task<ActorsOverview> GetOverviewAsync(CancellationToken cancellationToken = default)
     {
         var asked = _calls(cancellationToken);
-        var answers = await AskAllAsync(new ActorQuery { Overview = new Empty() }, cancellationToken).ConfigureAwait(false);
+        int[] numbers = [.. _router.Owners];
+        string[] names = [.. numbers.Select(_names.NameOf)];
+        var query = new ActorQuery { Overview = new Empty() };
+        var answers = await Task.WhenAll(numbers.Select(group => AskAsync(group, query, cancellationToken))).ConfigureAwait(false);
         var processes = await asked.ConfigureAwait(false);
         var groups = answers.Select(GroupOverview.Parser.ParseFrom).ToArray();
         var kinds = groups.SelectMany(group => group.Kinds).ToLookup(kind => kind.Kind, StringComparer.Ordinal);
         var calls = processes.SelectMany(process => process.Kinds).ToLookup(kind => kind.Kind, StringComparer.Ordinal);
-        var busiest = groups.SelectMany((group, i) => group.Busiest.Select(actor => BusyActor.Of(actor, _names[i])));
+        var busiest = groups.SelectMany((group, i) => group.Busiest.Select(actor => BusyActor.Of(actor, names[i])));
         return new ActorsOverview(
             [
                 .. _catalog.Kinds.Select(kind => kind.Name).Union(kinds.Select(kind => kind.Key))
@@ -67,7 +81,7 @@ public sealed class ActorInspector
             [.. processes.Select(process => process.Node).Order(StringComparer.Ordinal)])
         {
             Unswitched = groups.Index().Where(group => !group.Item.IsSwitched).ToDictionary(
-                group => _names[group.Index], IReadOnlyList<string> (group) => [.. group.Item.WaitsFor], StringComparer.Ordinal),
+                group => names[group.Index], IReadOnlyList<string> (group) => [.. group.Item.WaitsFor], StringComparer.Ordinal),
         };
     }
 
@@ -86,11 +100,18 @@ public sealed class ActorInspector
         ArgumentOutOfRangeException.ThrowIfGreaterThan(limit, MaxPage);
 
         // One more tells whether there is another page.
-        var list = new ListActors { Kind = kind, Prefix = prefix, After = after, Limit = limit + 1 };
-        var answers = await AskAllAsync(new ActorQuery { List = list }, cancellationToken).ConfigureAwait(false);
+        var list = new ListActors { Kind = kind, Prefix = prefix, After = after, Limit = limit + 1, FollowsMoves = true };
+        async Task<(ActorList, GroupSlots?)> ListInAsync(int group)
+        {
+            var answer = await AskAsync(group, new ActorQuery { List = list }, cancellationToken).ConfigureAwait(false);
+            var actors = ActorList.Parser.ParseFrom(answer);
+            return (actors, actors.Slots);
+        }
+
+        var answers = await _router.CoverAsync([SlotRange.All(_router.Groups)], ListInAsync, cancellationToken).ConfigureAwait(false);
         var found = answers
-            .SelectMany((answer, i) => ActorList.Parser.ParseFrom(answer).Actors
-                .Select(actor => new ListedActor(actor.Name, _names[i], actor.Bytes)))
+            .SelectMany(one => one.Answer.Actors.Select(actor => new ListedActor(actor.Name, _names.NameOf(one.Group), actor.Bytes)))
+            .DistinctBy(actor => actor.Name)
             .OrderBy(actor => actor.Name, StringComparer.Ordinal)
             .Take(limit + 1)
             .ToArray();
@@ -119,11 +140,11 @@ public sealed class ActorInspector
         ReadConsistency consistency = ReadConsistency.Linearizable,
         CancellationToken cancellationToken = default)
     {
-        var group = _catalog.GroupOf(kind, name);
+        var slot = _catalog.SlotOf(kind, name);
         var query = new ActorQuery { Describe = new DescribeActor { Kind = kind, Name = name } };
-        var answered = await _groups[group].QueryAsync(query.ToByteArray(), consistency, cancellationToken).ConfigureAwait(false);
+        var (group, answered) = await _router.LocateAsync(slot, query, consistency, cancellationToken).ConfigureAwait(false);
         var actor = InspectedActor.Of(
-            kind, name, _names[group], answered.AppliedIndex, ActorDescription.Parser.ParseFrom(answered.Answer.Span));
+            kind, name, _names.NameOf(group), answered.AppliedIndex, ActorDescription.Parser.ParseFrom(answered.Answer.Span));
         if (actor.State is null) await RequireAsync(kind, cancellationToken).ConfigureAwait(false);
         return actor;
     }
@@ -137,13 +158,9 @@ public sealed class ActorInspector
             throw new ActorDefinitionException($"There are no actors of the kind {kind}. There are {string.Join(", ", kinds)}.");
     }
 
-    private Task<byte[][]> AskAllAsync(ActorQuery query, CancellationToken cancellationToken)
+    private async Task<byte[]> AskAsync(int group, ActorQuery query, CancellationToken cancellationToken)
     {
-        var bytes = query.ToByteArray();
-        return Task.WhenAll(_groups.Select(async group =>
-        {
-            var answered = await group.QueryAsync(bytes, ReadConsistency.Stale, cancellationToken).ConfigureAwait(false);
-            return answered.Answer.ToArray();
-        }));
+        var asked = _router.ClientOf(group).QueryAsync(query.ToByteArray(), ReadConsistency.Stale, cancellationToken);
+        return (await asked.ConfigureAwait(false)).Answer.ToArray();
     }
 }

@@ -71,9 +71,23 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
             ? (kind, handler)
             : null;
 
-    /// <summary>The number of the group that has an actor.</summary>
+    /// <summary>The number of the first group that has an actor.</summary>
     /// <exception cref="ActorRefusedException">The name has no placement key.</exception>
-    public int GroupOf(string kind, string name) => Find(kind)?.PlacementOf(name) is { } key
-        ? ActorKey.GroupOf(key, groups)
-        : ActorKey.GroupOf(kind, name, groups);
+    public int GroupOf(string kind, string name) => Slot.FirstOwnerOf(SlotOf(kind, name));
+
+    /// <exception cref="ActorRefusedException">The name has no placement key.</exception>
+    public int SlotOf(string kind, string name) => Slot.Of(Find(kind)?.PlacementOf(name) ?? ActorKey.Of(kind, name), groups);
+
+    /// <summary>Returns the slot of an actor; null if the name has no placement key.</summary>
+    public int? FindSlotOf(string kind, string name)
+    {
+        try
+        {
+            return SlotOf(kind, name);
+        }
+        catch (ActorRefusedException)
+        {
+            return null;
+        }
+    }
 }

@@ -16,6 +16,31 @@ internal readonly record struct ActorRecord(ReadOnlyMemory<byte> State, IReadOnl
     public IEnumerable<KeptReminder> KeptReminders => (Reminders ?? [])
         .Select(one => new KeptReminder { Name = one.Name, Effect = ActorKey.Bytes(one.Effect), Due = one.StoredDue });
 
+    /// <summary>About what the state and the reminders take in a snapshot.</summary>
+    public long Bytes => State.Length + (Reminders?.Sum(one => one.Name.Length + (one.Dated?.CalculateSize() ?? 0L)) ?? 0);
+
+    public static ActorRecord Of(StoredActor actor)
+    {
+        Reminder[]? reminders = actor.Reminders.Count == 0
+            ? null
+            : [.. actor.Reminders.Select(one => Reminder.Of(one.Name, one.Effect, one.Due) with { Dated = one.Dated })];
+        return new ActorRecord(actor.State.Memory, reminders) { Revision = actor.Revision };
+    }
+
+    public StoredActor ToStored(string key)
+    {
+        var actor = new StoredActor { Key = key, State = UnsafeByteOperations.UnsafeWrap(State), Revision = Revision };
+        foreach (var one in Reminders ?? [])
+            actor.Reminders.Add(new StoredReminder
+            {
+                Name = one.Name,
+                Effect = ActorKey.Bytes(one.Effect),
+                Due = one.StoredDue,
+                Dated = one.Dated,
+            });
+        return actor;
+    }
+
     /// <summary>Returns a hash of the state and of which reminders there are.</summary>
     public ulong Hash() => (Reminders ?? []).Aggregate(
         XxHash3.HashToUInt64(State.Span), (sum, one) => sum + XxHash3.HashToUInt64(one.Effect.ToByteArray()));

@@ -1,5 +1,4 @@
 using System.Buffers;
-using Google.Protobuf;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Kinds;
@@ -34,6 +33,11 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
     public ReceivedMessages Received { get; } = new();
 
     public AnsweredCalls Calls { get; } = new();
+
+    public SlotOwnership Slots { get; } = new();
+
+    /// <summary>The date of the newest decision that has one, in ticks.</summary>
+    public long Date => _date;
 
     /// <summary>The parts of the decision whose last entry comes next.</summary>
     public List<DecisionPart> Parts { get; } = [];
@@ -91,7 +95,7 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
     /// <summary>The group has an actor that it did not have before.</summary>
     public void OnCreated(string kind, string name)
     {
-        if (Groups == catalog.Groups) Placement.OnStored(kind, name);
+        if (Groups == catalog.Groups) Placement.OnStored(kind, name, Slots.Owners);
     }
 
     public IStateCapture Capture() => new ActorsCapture(Header(), Actors.Capture(Write), Events);
@@ -112,24 +116,26 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
         if (Version == 0 && SnapshotRecords.TryRead(SnapshotHeader.Parser, ref snapshot, out var header))
         {
             Restore(header);
-            Begin(header.Groups, IsSwitched ? header.VersionAfterSwitch : header.Version);
+            Begin(header.Groups, header.Slots?.Slots.Version ?? (IsSwitched ? header.VersionAfterSwitch : header.Version));
         }
 
-        while (Version > 0 && SnapshotRecords.TryRead(StoredActor.Parser, ref snapshot, out var actor))
-        {
-            if (actor.Events is { } events)
-            {
-                Events.Restore(actor.Key, events);
-                continue;
-            }
-
-            var (kind, name) = ActorKey.Parse(actor.Key);
-            Actors.Set(kind, actor.Key, RecordOf(actor));
-            OnCreated(kind, name);
-        }
-
+        while (Version > 0 && SnapshotRecords.TryRead(StoredActor.Parser, ref snapshot, out var actor)) Restore(actor);
         if (isLast && !snapshot.IsEmpty)
             throw new FormatException($"The snapshot of the actors ends within one: {snapshot.Length} bytes are left.");
+    }
+
+    /// <summary>Adds an actor, or its events, from a snapshot or a cargo.</summary>
+    public void Restore(StoredActor actor)
+    {
+        if (actor.Events is { } events)
+        {
+            Events.Restore(actor.Key, events);
+            return;
+        }
+
+        var (kind, name) = ActorKey.Parse(actor.Key);
+        Actors.Set(kind, actor.Key, ActorRecord.Of(actor));
+        OnCreated(kind, name);
     }
 
     private SnapshotHeader? Header()
@@ -138,6 +144,7 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
         var header = new SnapshotHeader { Groups = Groups, Version = Version, Date = _date };
         if (IsSwitched) (header.Version, header.VersionAfterSwitch) = (int.MaxValue, Version);
         (header.IsUpgraded, header.Unaligned) = (IsUpgraded, Unaligned is null ? null : new AlignedKeys { First = Unaligned });
+        if (Slots.ToStored(Version) is { } slots) (header.Slots, header.VersionAfterSwitch) = (slots, int.MaxValue);
         header.Received.Add(Received.State());
         header.Parts.Add(Parts);
         header.Attempts.Add(Attempts.All);
@@ -149,6 +156,7 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
     {
         IsSwitched = header.VersionAfterSwitch > 0;
         (IsUpgraded, Unaligned) = (header.IsUpgraded, header.Unaligned?.First);
+        Slots.Restore(header.Slots);
         Received.Restore(header.Received);
         Parts.Clear();
         Parts.AddRange(header.Parts);
@@ -160,26 +168,8 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
 
     private static int Write(IBufferWriter<byte> snapshot, string key, ActorRecord record)
     {
-        var state = UnsafeByteOperations.UnsafeWrap(record.State);
-        var actor = new StoredActor { Key = key, State = state, Revision = record.Revision };
-        foreach (var one in record.Reminders ?? [])
-            actor.Reminders.Add(new StoredReminder
-            {
-                Name = one.Name,
-                Effect = ActorKey.Bytes(one.Effect),
-                Due = one.StoredDue,
-                Dated = one.Dated,
-            });
-        SnapshotRecords.Write(snapshot, actor);
+        SnapshotRecords.Write(snapshot, record.ToStored(key));
         return key.Length + record.State.Length;
-    }
-
-    private static ActorRecord RecordOf(StoredActor actor)
-    {
-        Reminder[]? reminders = actor.Reminders.Count == 0
-            ? null
-            : [.. actor.Reminders.Select(one => Reminder.Of(one.Name, one.Effect, one.Due) with { Dated = one.Dated })];
-        return new ActorRecord(actor.State.Memory, reminders) { Revision = actor.Revision };
     }
 
     /// <summary>The header, the actors, and their events.</summary>

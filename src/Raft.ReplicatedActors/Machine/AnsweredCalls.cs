@@ -1,3 +1,4 @@
+using System.Globalization;
 using Google.Protobuf;
 using Raft.ReplicatedActors.Protocol;
 
@@ -20,6 +21,10 @@ internal sealed class AnsweredCalls
     private readonly Dictionary<ByteString, LinkedListNode<AnsweredCall>> _byId = [];
     private readonly LinkedList<AnsweredCall> _byAge = new();
     private readonly SortedDictionary<string, long> _terms = new(StringComparer.Ordinal);
+
+    /// <summary>For the slots of callers, the newest added group that has released calls.</summary>
+    private SlotMap _groups = new();
+
     private long _bytes;
 
     public int Count => _byId.Count;
@@ -40,8 +45,39 @@ internal sealed class AnsweredCalls
     public bool IsFullFor(Call call, TimeSpan now) =>
         (Count >= MaxCalls || _bytes >= MaxBytes) && !HasExpired(_byAge.First!.Value, now) && !_byId.ContainsKey(call.CallId);
 
-    public void Add(ByteString id, ByteString outcome, TimeSpan now) =>
-        Add(new AnsweredCall { Id = id, Outcome = outcome, Time = (long)now.TotalMilliseconds });
+    /// <summary>Whether a call comes from a group that its actor has left, and where its handler may have ended since.</summary>
+    public bool IsOfFormerOwner(Call call) =>
+        call is { Caller: { } caller, HasCallerSlot: true } && _groups[call.CallerSlot] is > 0 and var owner
+        && GroupOf(caller) < owner;
+
+    /// <param name="id">The call.</param>
+    /// <param name="outcome">Its answer.</param>
+    /// <param name="now">The log time.</param>
+    /// <param name="actor">The key of the actor with which the answer moves; empty if it goes along with all.</param>
+    public void Add(ByteString id, ByteString outcome, TimeSpan now, string actor = "") =>
+        Add(new AnsweredCall { Id = id, Outcome = outcome, Time = (long)now.TotalMilliseconds, Actor = actor });
+
+    /// <summary>Shuts out the groups that have had the slots of a release's sender before it.</summary>
+    public void ShutOutFormerOwners(Call release)
+    {
+        if (release.Caller is { } caller) _groups.Raise(SlotRange.Of(release.CallerSlots), GroupOf(caller));
+    }
+
+    /// <summary>Hands over the answers of actors that leave, and says who is shut out.</summary>
+    public void Export(SnapshotHeader shared, IReadOnlySet<string> actors)
+    {
+        shared.Calls.Add(_byAge.Where(call => call.Actor.Length == 0 || actors.Contains(call.Actor)));
+        foreach (var call in shared.Calls.Where(call => call.Actor.Length > 0)) Remove(call.Id);
+        WriteCallers(shared);
+    }
+
+    /// <summary>Adds what another group has exported. The time of its answers begins anew.</summary>
+    public void Import(SnapshotHeader shared, TimeSpan now)
+    {
+        foreach (var call in shared.Calls.Where(call => !_byId.ContainsKey(call.Id))) Add(call.Id, call.Outcome, now, call.Actor);
+        foreach (var caller in shared.Callers) _terms[caller.Source] = Math.Max(caller.Term, _terms.GetValueOrDefault(caller.Source));
+        _groups.Raise(shared.CallerGroups);
+    }
 
     public void Release(Call release)
     {
@@ -59,7 +95,7 @@ internal sealed class AnsweredCalls
     {
         header.Fence = Fence;
         header.Calls.Add(_byAge);
-        header.Callers.Add(_terms.Select(term => new Caller { Source = term.Key, Term = term.Value }));
+        WriteCallers(header);
     }
 
     public void Restore(SnapshotHeader header)
@@ -67,12 +103,21 @@ internal sealed class AnsweredCalls
         _byId.Clear();
         _byAge.Clear();
         _terms.Clear();
-        (_bytes, Fence) = (0, header.Fence);
+        (_bytes, Fence, _groups) = (0, header.Fence, SlotMap.Of(header.CallerGroups));
         foreach (var call in header.Calls) Add(call);
         foreach (var caller in header.Callers) _terms[caller.Source] = caller.Term;
     }
 
     private static bool HasExpired(AnsweredCall call, TimeSpan now) => now - TimeSpan.FromMilliseconds(call.Time) >= Retention;
+
+    private static int GroupOf(Caller caller) =>
+        int.TryParse(caller.Source.Split('@')[0], NumberStyles.None, CultureInfo.InvariantCulture, out var group) ? group : 0;
+
+    private void WriteCallers(SnapshotHeader header)
+    {
+        header.Callers.Add(_terms.Select(term => new Caller { Source = term.Key, Term = term.Value }));
+        header.CallerGroups = _groups.ToRuns();
+    }
 
     private void Add(AnsweredCall call)
     {

@@ -45,6 +45,13 @@ internal sealed class Attempts
         foreach (var attempt in attempts) Set(attempt);
     }
 
+    /// <summary>Adds attempts of another group, whose terms mean nothing here.</summary>
+    public void Import(IEnumerable<Attempt> attempts)
+    {
+        foreach (var attempt in attempts.Where(attempt => Find(ReceivedMessages.IdOf(attempt.Id)) is null))
+            Set(new Attempt(attempt) { Term = 0 });
+    }
+
     private void Set(Attempt attempt)
     {
         var id = ReceivedMessages.IdOf(attempt.Id);

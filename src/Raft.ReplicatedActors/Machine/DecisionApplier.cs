@@ -13,6 +13,8 @@ namespace Raft.ReplicatedActors.Machine;
 internal sealed class DecisionApplier(
     ActorStore store, ActorCatalog catalog, Action<IReadOnlyList<(string Key, ActorRecord Record)>> onReplaced)
 {
+    public required MoveApplier Moves { get; init; }
+
     /// <summary>Keeps a part. Those of a decision follow each other, so any others are left from one that never ended.</summary>
     public void Stage(DecisionPart part)
     {
@@ -33,6 +35,7 @@ internal sealed class DecisionApplier(
         store.Events.Expire(context.Time);
         answer = default;
         if (decision is { Aligned: not null }) return Align(context, decision);
+        if (decision is { Cut: not null }) return Cut(context, decision);
         if (decision is not { Changes.Count: > 0 } || decision.Term != context.Term.Value || !HasBases(decision))
         {
             context.IsVoid = true;
@@ -64,6 +67,14 @@ internal sealed class DecisionApplier(
     {
         if (context.Term.Value != decision.Term || decision.Aligned.First != store.Unaligned) return false;
         if (Alignment.Apply(store, decision) is { Count: > 0 } replaced) onReplaced(replaced);
+        return true;
+    }
+
+    /// <summary>Only its own leader knew which actors the entries before it create.</summary>
+    private bool Cut(CommandContext context, Decision decision)
+    {
+        if (context.Term.Value != decision.Term) return false;
+        Moves.Cut(context, decision.Cut);
         return true;
     }
 
@@ -99,7 +110,8 @@ internal sealed class DecisionApplier(
     {
         if (store.Received.HasFromFormerCluster(envelope) || !store.Received.IsNew(envelope)) return Outcomes.Done(default);
         if (store.Calls.AnswerTo(envelope) is { } first) return first;
-        if (envelope.Caller is not null) store.Calls.Add(envelope.CallId, decision.Outcome, context.Time);
+        var actor = store.Slots.IsPrepared ? ActorKey.Of(decision.Changes[^1].Kind, decision.Changes[^1].Name) : "";
+        if (envelope.Caller is not null) store.Calls.Add(envelope.CallId, decision.Outcome, context.Time, actor);
         return null;
     }
 

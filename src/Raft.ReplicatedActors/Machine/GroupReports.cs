@@ -35,12 +35,14 @@ internal sealed class GroupReports(StoredActors actors, RecentCommands recent)
     }
 
     /// <summary>Returns the next actors of a kind, ordered by their names.</summary>
-    public ActorList List(ListActors list)
+    /// <param name="list">Which ones.</param>
+    /// <param name="slots">The slots of the group; null unless it takes part in moves.</param>
+    public ActorList List(ListActors list, GroupSlots? slots)
     {
         var prefix = ActorKey.Of(list.Kind, list.Prefix);
         var after = ActorKey.Of(list.Kind, list.After);
         var first = string.CompareOrdinal(after, prefix) > 0 ? after : prefix;
-        var page = new ActorList();
+        var page = new ActorList { Slots = slots };
         page.Actors.Add(actors.From(first)
             .TakeWhile(actor => actor.Key.StartsWith(prefix, StringComparison.Ordinal))
             .Where(actor => list.After.Length == 0 || actor.Key != after)

@@ -15,24 +15,24 @@ internal sealed class PlacementCheck(ActorCatalog catalog, int? group)
     /// <summary>If the program's function is this far behind, further actors are not checked.</summary>
     private const int MaxUnchecked = 1 << 20;
 
-    private readonly ConcurrentQueue<(ActorKind Kind, string Name)> _unchecked = new();
+    private readonly ConcurrentQueue<(ActorKind Kind, string Name, SlotMap Owners)> _unchecked = new();
     private int _count;
 
     /// <summary>Runs the program's function away from the turn, so that it can't hold up the log.</summary>
     public Action<Action> RunElsewhere { get; init; } = static check => check();
 
-    /// <summary>The group has got an actor.</summary>
-    public void OnStored(string kind, string name)
+    /// <summary>The group has got an actor, while it has the slots that a map says.</summary>
+    public void OnStored(string kind, string name, SlotMap owners)
     {
         if (group is null || catalog.Find(kind) is not { Misplaced: null } known) return;
         if (known.Placement is null)
         {
-            Check(known, name);
+            Check(known, name, owners);
         }
         else if (Volatile.Read(ref _count) < MaxUnchecked)
         {
             known.CountUnchecked(1);
-            _unchecked.Enqueue((known, name));
+            _unchecked.Enqueue((known, name, owners));
             if (Interlocked.Increment(ref _count) == 1) RunElsewhere(CheckAll);
         }
     }
@@ -40,7 +40,7 @@ internal sealed class PlacementCheck(ActorCatalog catalog, int? group)
     /// <summary>Says why this node must not handle a message; null if it may.</summary>
     public string? ProblemOf(Call call) => catalog.Find(call.Kind) is not { } kind
         ? null
-        : kind.Misplaced ?? (IsHere(call.Kind, call.Name)
+        : kind.Misplaced ?? (MayBeHere(call.Kind, call.Name)
             ? null
             : $"The sender and the leader of group {group} place {ActorKey.Of(call.Kind, call.Name)} differently: all processes "
                 + $"need the same PlaceBy<{kind.Actor.Name}>.");
@@ -61,7 +61,7 @@ internal sealed class PlacementCheck(ActorCatalog catalog, int? group)
         };
         try
         {
-            if (actor.Name.Length > 0) location.Group = catalog.GroupOf(actor.Kind, actor.Name);
+            if (actor.Name.Length > 0) location.Group = Slot.FirstOwnerOf(location.Slot = catalog.SlotOf(actor.Kind, actor.Name));
         }
         catch (ActorRefusedException e)
         {
@@ -75,31 +75,22 @@ internal sealed class PlacementCheck(ActorCatalog catalog, int? group)
     {
         while (_unchecked.TryDequeue(out var actor))
         {
-            Check(actor.Kind, actor.Name);
+            Check(actor.Kind, actor.Name, actor.Owners);
             actor.Kind.CountUnchecked(-1);
             if (Interlocked.Decrement(ref _count) == 0) return;
         }
     }
 
-    private void Check(ActorKind known, string name)
+    private void Check(ActorKind known, string name, SlotMap owners)
     {
         var kind = known.Name;
-        if (known.Misplaced is not null || IsHere(kind, name)) return;
+        if (known.Misplaced is not null || (catalog.FindSlotOf(kind, name) is { } slot && owners.OwnerOf(slot) == group)) return;
         known.Misplaced = $"{ActorKey.Of(kind, name)} is stored in group {group}, where this program would not look for it. The "
             + $"placement of a kind that has actors can't change: restore PlaceBy<{known.Actor.Name}> as it was, and copy the "
             + "actors to a new kind.";
     }
 
-    private bool IsHere(string kind, string name)
-    {
-        try
-        {
-            var own = catalog.GroupOf(kind, name);
-            return group is null || own == group;
-        }
-        catch (ActorRefusedException)
-        {
-            return false;
-        }
-    }
+    /// <summary>A sender begins with the first owner of a slot, and any slot can come to an added group.</summary>
+    private bool MayBeHere(string kind, string name) =>
+        catalog.FindSlotOf(kind, name) is { } slot && (group is null || group >= catalog.Groups || Slot.FirstOwnerOf(slot) == group);
 }

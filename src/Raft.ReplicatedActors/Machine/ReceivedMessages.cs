@@ -64,6 +64,16 @@ internal sealed class ReceivedMessages
         foreach (var source in state) Add(source.Source, new Source(source));
     }
 
+    /// <summary>Adds what another group has received. What a sender has delivered, it has delivered to all groups.</summary>
+    public void Import(IEnumerable<ReceivedFrom> state)
+    {
+        foreach (var from in state)
+        {
+            if (_sources.TryGetValue(from.Source, out var source)) source.Import(from);
+            else Add(from.Source, new Source(from));
+        }
+    }
+
     /// <summary>Returns the id of an effect; an empty one if the bytes are none.</summary>
     public static Guid IdOf(ByteString effect) => effect.Length == GuidBytes ? new Guid(effect.Span, bigEndian: true) : default;
 
@@ -105,6 +115,13 @@ internal sealed class ReceivedMessages
             _deliveredBefore = Math.Max(_deliveredBefore, Math.Min(deliveredBefore, due));
             while (_newest.Min.Due < _deliveredBefore) _newest.Remove(_newest.Min);
             return true;
+        }
+
+        public void Import(ReceivedFrom state)
+        {
+            _deliveredBefore = Math.Max(_deliveredBefore, state.DeliveredBefore);
+            foreach (var (due, effect) in state.Dues.Zip(state.Effects)) _newest.Add((due, IdOf(effect)));
+            _newest.RemoveWhere(message => message.Due < _deliveredBefore);
         }
 
         public ReceivedFrom State(string name)

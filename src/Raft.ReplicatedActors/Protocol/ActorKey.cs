@@ -1,5 +1,3 @@
-using System.IO.Hashing;
-using System.Text;
 using Google.Protobuf;
 
 namespace Raft.ReplicatedActors.Protocol;
@@ -17,9 +15,9 @@ internal static class ActorKey
     /// <summary>An id of an effect, as in messages and snapshots.</summary>
     public static ByteString Bytes(Guid id) => ByteString.CopyFrom(id.ToByteArray(bigEndian: true));
 
-    /// <summary>The group that has the actor, from 0. This must never change: the actor's state is there.</summary>
+    /// <summary>The first group that has the actor, from 0.</summary>
     public static int GroupOf(string kind, string name, int groups) => GroupOf(Of(kind, name), groups);
 
-    /// <summary>The group of an actor's key, or of a placement key.</summary>
-    public static int GroupOf(string key, int groups) => (int)(XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(key)) % (uint)groups);
+    /// <summary>The first group of an actor's key, or of a placement key.</summary>
+    public static int GroupOf(string key, int groups) => Slot.FirstOwnerOf(Slot.Of(key, groups));
 }

@@ -11,6 +11,9 @@ internal static class Entries
     /// <summary>Returns a query; null if the bytes are none.</summary>
     public static ActorQuery? ParseQuery(ReadOnlyMemory<byte> bytes) => Parse(ActorQuery.Parser, bytes);
 
+    /// <summary>Returns what moves with slots; null if the bytes are none.</summary>
+    public static Cargo? ParseCargo(ReadOnlyMemory<byte> bytes) => Parse(Cargo.Parser, bytes);
+
     private static T? Parse<T>(MessageParser<T> parser, ReadOnlyMemory<byte> bytes)
         where T : class, IMessage<T>
     {

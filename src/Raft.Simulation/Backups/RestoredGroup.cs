@@ -52,9 +52,13 @@ internal sealed class RestoredGroup : IStateMachineTurns, IDecidingLeader, IHand
 
     public bool IsConfirmed => true;
 
+    public bool AllReadMoves => true;
+
     public ReadOnlyMemory<byte> Command { get; private set; }
 
     public string? Identity => null;
+
+    public bool HasKey => false;
 
     public bool IsRepeated => false;
 
@@ -81,6 +85,8 @@ internal sealed class RestoredGroup : IStateMachineTurns, IDecidingLeader, IHand
 
     public void Append(ReadOnlyMemory<byte> entry) =>
         Post(() => _machine.Apply(new CommandContext(new LogIndex(++_index), Term, LogTime), entry));
+
+    public bool KeepsKeysFrom(TimeSpan time) => false;
 
     public void Pass() => Append(Command);
 

@@ -63,6 +63,10 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
 
         public bool IsConfirmed => leader.IsConfirmed;
 
+        public bool AllReadMoves => leader.AllReadMoves;
+
+        public bool KeepsKeysFrom(TimeSpan time) => leader.KeepsKeysFrom(time);
+
         public void Append(ReadOnlyMemory<byte> entry)
         {
             OnDecided(origin: null, entry);
@@ -78,6 +82,8 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
         public ReadOnlyMemory<byte> Command => command.Command;
 
         public string? Identity => command.Identity;
+
+        public bool HasKey => command.HasKey;
 
         public bool IsRepeated => command.IsRepeated;
 

@@ -16,6 +16,7 @@ internal static class ReplicatedActorsArrows
         ("Machine", [Arrows.Root, "Protocol", "States", "Events", "Kinds"]),
         ("Clients", [Arrows.Root, "Protocol", "Events", "Kinds"]),
         ("Activations", [Arrows.Root, "Protocol", "States", "Events", "Kinds", "Machine", "Clients"]),
+        ("Slots", [Arrows.Root, "Protocol", "Clients"]),
         ("Workers", [Arrows.Root, "Protocol", "Kinds", "Activations"]),
         ("Inspection", [Arrows.Root, "Protocol", "Kinds", "Clients"]),
         ("Hosting", [Arrows.Root, "Protocol", "Events", "Kinds", "Machine", "Clients", "Activations", "Workers", "Inspection"]),

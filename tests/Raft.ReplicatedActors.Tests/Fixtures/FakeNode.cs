@@ -50,6 +50,8 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public bool IsConfirmed { get; set; } = true;
 
+    public bool AllReadMoves { get; set; } = true;
+
     /// <summary>Whether entries wait for <see cref="Commit"/>.</summary>
     public bool HoldsCommits { get; set; }
 
@@ -78,6 +80,8 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
         foreach (var command in _unanswered) _work.Enqueue(() => machine.Decide(command));
         Run();
     }
+
+    public bool KeepsKeysFrom(TimeSpan time) => false;
 
     public void FailOver() => Start(_machine!);
 
@@ -226,6 +230,8 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
         ReadOnlyMemory<byte> IUndecidedCommand.Command => bytes;
 
         public string? Identity => identity;
+
+        public bool HasKey => false;
 
         public bool IsRepeated { get; set; }
 

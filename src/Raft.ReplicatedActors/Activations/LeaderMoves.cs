@@ -1,0 +1,196 @@
+using Google.Protobuf;
+using Raft.Actors.Deciding;
+using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Activations;
+
+/// <summary>
+/// The leader's part in moves (docs/design/slots.md). It chooses the slots to give away, ends the work of their actors as the end
+/// of its term would, and has its process carry the cargo to the target. Used on the turn, for one term.
+/// </summary>
+/// <param name="store">The group's state.</param>
+/// <param name="leader">The leader.</param>
+/// <param name="decider">The decisions of the term.</param>
+internal sealed class LeaderMoves(ActorStore store, IDecidingLeader leader, Decider decider)
+{
+    /// <summary>How long the index stays after a cut. To build it again takes a look at every actor.</summary>
+    private static readonly TimeSpan IndexTime = TimeSpan.FromMinutes(1);
+
+    /// <summary>How long backups wait after an arrival, so that the commands which the move has interrupted come first.</summary>
+    private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(1);
+
+    private readonly SlotGate _gate = new(decider.Place, store);
+
+    /// <summary>The commands for slots whose cut is appended, but not applied. Only then is it certain that they leave.</summary>
+    private readonly List<(IUndecidedCommand Command, Call Call, bool HasBegun)> _held = [];
+
+    private SlotIndex? _index;
+    private (IUndecidedCommand Command, CutSlots Cut)? _waiting;
+    private SlotRange _leaving;
+    private IDisposable? _indexTimer;
+    private IDisposable? _settlingTimer;
+    private volatile bool _isOver;
+
+    private ActorHost Host => decider.Place.Host;
+
+    /// <summary>Goes on with the move that an earlier leader has begun, if there is one.</summary>
+    public void Begin()
+    {
+        Host.Hold.IsMoving = store.Slots.Outgoing is not null;
+        if (store.Slots.Outgoing is not { } move) return;
+        Host.Carry?.Invoke(new Shipment(Host.Group!.Value, store.Version, move, store.Slots.Cargo.Memory, () => !_isOver));
+    }
+
+    /// <summary>Answers or holds a command for a slot that the group does not have, or is giving away.</summary>
+    /// <returns>Whether the command goes on.</returns>
+    public bool Admits(IUndecidedCommand command, Call call)
+    {
+        if (!IsLeaving(call.Kind, call.Name)) return _gate.Admits(leader, command, call);
+        _held.Add((command, call, HasBegun: false));
+        return false;
+    }
+
+    public void OnStep(IUndecidedCommand command, MoveStep step)
+    {
+        if (ObstacleOf(step) is { } why) command.Refuse(why);
+        else if (step.Prepare is not null) Answer(command);
+        else if (step.Cut is { } cut) OnCutWanted(command, cut);
+        else command.Pass();
+    }
+
+    /// <summary>The cut is applied.</summary>
+    public void OnLeft()
+    {
+        (_leaving, decider.IsLeaving) = (default, null);
+        foreach (var (command, call, hasBegun) in _held)
+        {
+            if (_gate.Admits(leader, command, call, hasBegun)) command.Overload();
+        }
+
+        _held.Clear();
+        Begin();
+    }
+
+    public void OnArrived()
+    {
+        DropIndex();
+        decider.OnArrived();
+        if (!CallHold.CanCall(decider.Place.Catalog)) return;
+        Host.Hold.OnArrived();
+        _settlingTimer?.Dispose();
+        _settlingTimer = decider.Place.Turns.Schedule(SettlingTime, Host.Hold.OnSettled);
+    }
+
+    public void OnFinished() => Host.Hold.IsMoving = store.Slots.Outgoing is not null || _leaving.Count > 0;
+
+    /// <summary>The term is over.</summary>
+    public void End()
+    {
+        (_isOver, _waiting) = (true, null);
+        _settlingTimer?.Dispose();
+        DropIndex();
+    }
+
+    private bool IsLeaving(string kind, string name) =>
+        _leaving.Count > 0 && _gate.SlotOf(kind, name) is { } slot && _leaving.Contains(slot);
+
+    /// <returns>Why the step is not taken, as a sentence; null if nothing is in its way.</returns>
+    private string? ObstacleOf(MoveStep step) =>
+        Host is not { Group: not null, Carry: not null } ? "The process of its leader does not have placement turned on."
+        : store.Slots.IsPrepared ? null
+        : step.Prepare is null ? "It does not take part in moves yet."
+        : !store.IsSwitched || store.Unaligned is not null ? "Its upgrade from db5aba17 is not over."
+        : !leader.AllReadMoves ? "Some of its members run an earlier release, or have not answered its leader."
+        : null;
+
+    /// <summary>The entry changes a group once. Earlier releases stop at it, as they do at the switch.</summary>
+    private void Answer(IUndecidedCommand command) => command.Append(new ActorCommand
+    {
+        Groups = store.Groups,
+        Version = int.MaxValue,
+        RaiseVersion = new Empty(),
+        Prepared = new Prepared { Group = Host.Group!.Value },
+    }.ToByteArray());
+
+    private void OnCutWanted(IUndecidedCommand command, CutSlots cut)
+    {
+        if (_waiting is not null || !IsNext(cut))
+        {
+            Answer(command);
+            return;
+        }
+
+        _waiting = (command, cut);
+        if (_index is { IsComplete: true }) CutNow();
+        else if (_index is null) BuildIndex();
+    }
+
+    private bool IsNext(CutSlots cut) => cut.Moves == store.Slots.Moves && store.Slots.Outgoing is null && _leaving.Count == 0;
+
+    private void BuildIndex()
+    {
+        _index = new SlotIndex(store, decider.Place.Catalog, decider.Place.Turns);
+        foreach (var activation in decider.Activations.All) _index.Add(activation.Key);
+        decider.Activations.OnActivated = _index.Add;
+        _index.Build(CutNow);
+    }
+
+    private void DropIndex()
+    {
+        _indexTimer?.Dispose();
+        _index?.IsDropped = true;
+        (_index, decider.Activations.OnActivated) = (null, null);
+        if (_waiting is not null) BuildIndex();
+    }
+
+    private void CutNow()
+    {
+        var ((command, cut), index) = (_waiting!.Value, _index!);
+        _waiting = null;
+        _indexTimer?.Dispose();
+        _indexTimer = decider.Place.Turns.Schedule(IndexTime, DropIndex);
+        var owned = store.Slots.Owners.SlotsOf(Host.Group!.Value, store.Groups);
+        var slots = cut.Slots is > 0 and <= Slot.MaxCount ? index.Choose(owned, cut.Slots, Host.MoveLimits) : default;
+        var why = ObstacleOf(cut, slots) ?? (Host.Hold.TryBeginMove() ? null : "A backup is being taken.");
+        if (why is not null)
+        {
+            command.Refuse(why);
+            return;
+        }
+
+        Evict(slots);
+        var keys = index.Take(slots);
+        var move = new SlotMove { Slots = slots.ToSpan(), Target = cut.Target };
+        decider.Append(new Decision
+        {
+            Cut = new Cut { Move = move, Keys = { keys.Select(one => one.Key) }, Slots = { keys.Select(one => one.Slot) } },
+        });
+        Answer(command);
+    }
+
+    /// <summary>An actor whose slot the program does not know would stay behind, and be lost when its kind is back.</summary>
+    private string? ObstacleOf(CutSlots cut, SlotRange slots) =>
+        cut.Target <= Host.Group || cut.Target < store.Groups ? "Slots move only to an added group with a higher number."
+        : store.Groups != decider.Place.Catalog.Groups ? "The process of its leader has another number of Groups."
+        : store.Actors.Kinds.Keys.Order(StringComparer.Ordinal).Select(ProblemOfKind).FirstOrDefault(why => why is not null)
+            ?? (slots.Count == 0 ? $"It has no slot of at most {Host.MoveLimits.SlotBytes >> 20} MiB left." : null);
+
+    private string? ProblemOfKind(string kind) => decider.Place.Catalog.Find(kind) is { } known
+        ? known.Misplaced
+        : $"It has actors of the kind {kind}, whose slots its leader's program does not know: add that class again.";
+
+    private void Evict(SlotRange slots)
+    {
+        (_leaving, decider.IsLeaving) = (slots, call => IsLeaving(call.Kind, call.Name));
+        foreach (var activation in decider.Activations.All.ToArray())
+        {
+            var (kind, name) = ActorKey.Parse(activation.Key);
+            if (!IsLeaving(kind, name)) continue;
+            foreach (var job in decider.Evict(activation))
+            {
+                if (job.Command is { } command) _held.Add((command, job.Call, HasBegun: job.Calls is not null));
+            }
+        }
+    }
+}

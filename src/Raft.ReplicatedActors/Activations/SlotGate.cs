@@ -1,0 +1,101 @@
+using Raft.Actors.Deciding;
+using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Activations;
+
+/// <summary>Keeps out the messages for slots that the group does not have, and says where they are. Used on the turn.</summary>
+/// <param name="place">Where the handlers run.</param>
+/// <param name="store">The group's state.</param>
+internal sealed class SlotGate(Workplace place, ActorStore store)
+{
+    private const string TooLate = "The command was interrupted by a move and is not run again, because a backup has begun "
+        + "since; the commands that its handler awaited may have taken effect.";
+
+    /// <summary>Whether the group may lack a slot with which it began, or has begun with none.</summary>
+    private bool MayLackSlots => store.Slots.IsPrepared || place.Host.Group >= place.Catalog.Groups;
+
+    /// <summary>Returns the slot of an actor; null if it makes no difference here, or the name has none.</summary>
+    public int? SlotOf(string kind, string name) =>
+        MayLackSlots && store.Groups == place.Catalog.Groups ? place.Catalog.FindSlotOf(kind, name) : null;
+
+    /// <summary>Refuses the query of an operator, or a listing, that would miss actors which are elsewhere.</summary>
+    /// <returns>Whether the query goes on.</returns>
+    public bool Admits(IPendingQuery pending, ActorQuery query)
+    {
+        if (query.Describe is { } actor) return Admits(pending, actor.Kind, actor.Name);
+        if (query.List is not { FollowsMoves: false } || store.Slots.Moves == 0) return true;
+        pending.Refuse(Redirects.Sentence);
+        return false;
+    }
+
+    /// <summary>Refuses a query for an actor that is elsewhere.</summary>
+    /// <returns>Whether the query goes on.</returns>
+    public bool Admits(IPendingQuery query, string kind, string name)
+    {
+        if (RedirectOf(SlotOf(kind, name)) is not { } redirect) return true;
+        query.Refuse(Redirects.Write(redirect));
+        return false;
+    }
+
+    /// <summary>
+    /// Answers a command for an actor that is elsewhere. A refusal makes the client send a new command, so no other attempt of
+    /// this one may take effect: none can after the slot has left, but one that is still on its way can before it arrives.
+    /// </summary>
+    /// <param name="leader">The leader, which has found no earlier attempt in the sessions.</param>
+    /// <param name="command">The command.</param>
+    /// <param name="call">Its message.</param>
+    /// <param name="hasBegun">Whether this leader has begun its handler.</param>
+    /// <returns>Whether the command goes on.</returns>
+    public bool Admits(IDecidingLeader leader, IUndecidedCommand command, Call call, bool hasBegun = false)
+    {
+        if (!MayLackSlots) return true;
+        var slot = SlotOf(call.Kind, call.Name);
+        var redirect = RedirectOf(slot);
+        if (call.Identity.Length > 0 && slot is { } known && store.Slots.Group >= store.Groups && store.Slots.IsFenced(known))
+            command.GiveUp(TooLate);
+        else if (redirect is null) return true;
+        else if (redirect.Next is null && command.IsRepeated) command.Overload();
+        else command.Refuse(Redirects.Write(Completed(redirect, leader, command, call, hasBegun)));
+        return false;
+    }
+
+    private Redirect Completed(Redirect redirect, IDecidingLeader leader, IUndecidedCommand command, Call call, bool hasBegun)
+    {
+        redirect.KeepsKeys = leader.KeepsKeysFrom(store.Slots.CutAt);
+        redirect.IsRepeated = hasBegun || command.IsRepeated;
+        redirect.MayHaveCalled = redirect.IsRepeated
+            && place.Catalog.FindHandler(call, isCommand: true, store.Version) is (_, var handler) && CallHold.CanCall(handler);
+        if (redirect.MayHaveCalled && !command.HasKey && call is { Effect.IsEmpty: true, CallId.IsEmpty: true })
+            redirect.Identity = call.Identity.Length > 0 ? call.Identity : command.Identity ?? "";
+        return redirect;
+    }
+
+    /// <returns>Null if the group has the slot.</returns>
+    private Redirect? RedirectOf(int? asked)
+    {
+        if (place.Host.Group is not { } group) return null;
+        if (asked is not { } slot) return store.Groups == 0 && MayLackSlots ? new Redirect() : null;
+
+        var owners = store.Slots.Owners;
+        var next = (int)owners[slot];
+        if (owners.OwnerOf(slot) == group) return null;
+        if (next == 0) return new Redirect();
+
+        var redirect = new Redirect
+        {
+            Next = new SlotMove { Slots = owners.RunAround(slot).ToSpan(), Target = next },
+            IsUnderWay = SlotRange.Of(store.Slots.Outgoing?.Slots).Contains(slot),
+            Hint = place.Host.Routes?.Around(slot) is { } hint && hint.Target > next ? hint : null,
+        };
+
+        // Slots that are under way lie just before those that have gone to the same group.
+        if (!redirect.IsUnderWay && SlotRange.Of(store.Slots.Outgoing?.Slots) is { Count: > 0 } outgoing)
+        {
+            var side = slot < outgoing.First ? new SlotRange(0, outgoing.First) : new SlotRange(outgoing.End, Slot.MaxCount);
+            redirect.Next.Slots = owners.RunAround(slot).Within(side).ToSpan();
+        }
+
+        return redirect;
+    }
+}

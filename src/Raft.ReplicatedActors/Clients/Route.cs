@@ -1,0 +1,116 @@
+using Google.Protobuf;
+using Raft.Actors.Clients;
+using Raft.Actors.Protocol;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Clients;
+
+/// <summary>The way of one request to the group that has its slot. It follows redirects, and waits while the slot moves.</summary>
+/// <param name="router">The process's clients and routes.</param>
+/// <param name="patience">How to wait.</param>
+/// <param name="slot">The slot.</param>
+internal sealed class Route(Router router, Patience patience, int slot)
+{
+    private SlotWait? _wait;
+    private bool _hasKey;
+
+    /// <summary>Whether the request goes from each owner to the next, and leaves none out for a route or a hint.</summary>
+    private bool _isExact;
+
+    /// <summary>The group that a route has named although the slot has not been there; 0 for none.</summary>
+    private int _wrong;
+
+    /// <summary>The group that gets the next attempt, or has answered.</summary>
+    public int Group { get; private set; } = router.Routes.Owners.OwnerOf(slot);
+
+    public static Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
+        IRaftClient group, ActorCommand command, IdempotencyKey? key, CancellationToken cancellationToken) =>
+        key is { } repeatable
+            ? group.ProposeAsync(command.ToByteArray(), repeatable, cancellationToken)
+            : group.ProposeAsync(command.ToByteArray(), cancellationToken);
+
+    /// <summary>
+    /// A key stays in the group that has applied its command. So a command with a key visits each former owner that may still
+    /// remember it, and its bytes stay the same.
+    /// </summary>
+    public async Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
+        ActorCommand command, IdempotencyKey? key, CancellationToken cancellationToken)
+    {
+        if (key is not null) (_hasKey, _isExact, Group) = (true, true, router.Routes.KeeperOf(slot));
+        var (mayHaveCalled, identity) = (false, "");
+        try
+        {
+            while (true)
+            {
+                Redirect redirect;
+                try
+                {
+                    var applied = await ProposeAsync(router.ClientOf(Group), command, key, cancellationToken)
+                        .ConfigureAwait(false);
+                    OnAnswered();
+                    return applied;
+                }
+                catch (RequestRefusedException e) when (Redirects.Read(e.Message) is { } read)
+                {
+                    redirect = read;
+                }
+
+                mayHaveCalled |= redirect.MayHaveCalled;
+                if (key is null) command.Call.IsRepeated |= redirect.IsRepeated;
+                if (identity.Length == 0 && redirect.Identity.Length > 0) (identity, _isExact) = (redirect.Identity, true);
+                if (identity.Length > 0 && !redirect.IsUnderWay) command.Call.Identity = identity;
+                await FollowAsync(redirect, cancellationToken).ConfigureAwait(false);
+            }
+        }
+        catch (RaftClientException e) when (mayHaveCalled && e is not OutcomeUnknownException)
+        {
+            throw new OutcomeUnknownException(
+                $"A move has interrupted the command; the commands that its handler awaited may have taken effect. {e.Message}");
+        }
+    }
+
+    public async Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(
+        ReadOnlyMemory<byte> query, ReadConsistency consistency, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            Redirect redirect;
+            try
+            {
+                var answered = await router.ClientOf(Group).QueryAsync(query, consistency, cancellationToken)
+                    .ConfigureAwait(false);
+                if (consistency != ReadConsistency.Stale) OnAnswered();
+                return answered;
+            }
+            catch (RequestRefusedException e) when (Redirects.Read(e.Message) is { } read)
+            {
+                redirect = read;
+            }
+
+            await FollowAsync(redirect, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>After a restore, routes can be ahead of the groups.</summary>
+    private void OnAnswered()
+    {
+        if (_wrong > Group) router.Routes.Replace(new SlotMap());
+    }
+
+    private Task FollowAsync(Redirect redirect, CancellationToken cancellationToken)
+    {
+        if (redirect is { Next: { } next, IsUnderWay: false })
+        {
+            if (_hasKey && !redirect.KeepsKeys) router.Routes.OnKeysForgotten(Group, slot, next);
+            var known = _isExact ? next : redirect.Hint ?? next;
+            router.Routes.Learn(known);
+            Group = known.Target;
+            return Task.CompletedTask;
+        }
+
+        // The node is behind, or the route was wrong. The first owner knows the way in any case.
+        if (redirect.Next is null)
+            (_wrong, _isExact, Group) = (Group, true, _hasKey ? router.Routes.KeeperOf(slot) : Slot.FirstOwnerOf(slot));
+        return (_wait ??= patience.Begin()).PauseAsync(cancellationToken);
+    }
+}

@@ -1,0 +1,89 @@
+using Google.Protobuf;
+using Raft.Actors.Clients;
+using Raft.Actors.Protocol;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Clients;
+
+/// <summary>Sends requests to the groups that have their slots. Thread-safe.</summary>
+/// <param name="groups">The number of first groups.</param>
+/// <param name="clientOf">Returns the client of a group.</param>
+/// <param name="patience">How to wait for slots that are moving; null if this process reaches only the first groups.</param>
+internal sealed class Router(int groups, Func<int, IRaftClient> clientOf, Patience? patience)
+{
+    public SlotRoutes Routes { get; init; } = new();
+
+    /// <summary>The number of first groups.</summary>
+    public int Groups => groups;
+
+    /// <summary>The groups that have slots, as far as this process knows, in order.</summary>
+    public IEnumerable<int> Owners =>
+        Routes.Owners.OwnersIn(SlotRange.All(groups)).Select(run => run.Owner).Union(Enumerable.Range(0, groups)).Order();
+
+    /// <summary>Returns a router that reaches only the first groups.</summary>
+    public static Router Of(IReadOnlyList<IRaftClient> groups) => new(groups.Count, group => groups[group], patience: null);
+
+    public IRaftClient ClientOf(int group) => clientOf(group);
+
+    public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
+        int slot, ActorCommand command, IdempotencyKey? key, CancellationToken cancellationToken) => patience is null
+        ? Route.ProposeAsync(clientOf(Slot.FirstOwnerOf(slot)), command, key, cancellationToken)
+        : new Route(this, patience, slot).ProposeAsync(command, key, cancellationToken);
+
+    public Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(
+        int slot, ReadOnlyMemory<byte> query, ReadConsistency consistency, CancellationToken cancellationToken) =>
+        patience is null
+            ? clientOf(Slot.FirstOwnerOf(slot)).QueryAsync(query, consistency, cancellationToken)
+            : new Route(this, patience, slot).QueryAsync(query, consistency, cancellationToken);
+
+    /// <summary>Asks a query, and also returns the group that has answered.</summary>
+    public async Task<(int Group, Answered<ReadOnlyMemory<byte>> Answered)> LocateAsync(
+        int slot, ActorQuery query, ReadConsistency consistency, CancellationToken cancellationToken)
+    {
+        var (route, bytes) = (patience is null ? null : new Route(this, patience, slot), query.ToByteArray());
+        var asked = route?.QueryAsync(bytes, consistency, cancellationToken)
+            ?? QueryAsync(slot, bytes, consistency, cancellationToken);
+        var answered = await asked.ConfigureAwait(false);
+        return (route?.Group ?? Slot.FirstOwnerOf(slot), answered);
+    }
+
+    /// <summary>Asks groups until each of some slots was in a group when that answered.</summary>
+    /// <param name="wanted">The slots.</param>
+    /// <param name="ask">Asks a group. It returns the answer, and the group's slots at that time if it takes part in moves.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>The answers, each with those of the wanted slots that it stands for.</returns>
+    /// <exception cref="RaftClientException">A group did not answer, or slots did not arrive in time.</exception>
+    public async Task<List<(int Group, T Answer, List<SlotRange> Slots)>> CoverAsync<T>(
+        List<SlotRange> wanted, Func<int, Task<(T Answer, GroupSlots? Slots)>> ask, CancellationToken cancellationToken)
+    {
+        var (answers, wait) = (new List<(int, T, List<SlotRange>)>(), patience?.Begin());
+        for (var asked = OwnersOf(wanted); asked.Length > 0;)
+        {
+            var answered = await Task.WhenAll(asked.Select(ask)).ConfigureAwait(false);
+            foreach (var (group, (answer, slots)) in asked.Zip(answered))
+            {
+                if (slots is not null && patience is not null) Routes.Learn(slots);
+                (var here, wanted) = Divide(wanted, group, slots);
+                if (here.Count > 0) answers.Add((group, answer, here));
+            }
+
+            if (wanted.Count > 0 && wait is null) throw new RequestRefusedException(Redirects.Sentence);
+            var (before, now) = (asked, OwnersOf(wanted));
+            if (now.Length > 0 && !now.Except(before).Any()) await wait!.PauseAsync(cancellationToken).ConfigureAwait(false);
+            asked = now;
+        }
+
+        return answers;
+    }
+
+    /// <summary>Divides slots into those that a group has, and the others.</summary>
+    public static (List<SlotRange> Here, List<SlotRange> Elsewhere) Divide(List<SlotRange> wanted, int group, GroupSlots? slots)
+    {
+        var (owners, here, elsewhere) = (SlotMap.Of(slots?.Owners), new List<SlotRange>(), new List<SlotRange>());
+        foreach (var (run, owner) in wanted.SelectMany(owners.OwnersIn)) (owner == group ? here : elsewhere).Add(run);
+        return (here, elsewhere);
+    }
+
+    private int[] OwnersOf(List<SlotRange> slots) =>
+        [.. slots.SelectMany(Routes.Owners.OwnersIn).Select(run => run.Owner).Distinct().Order()];
+}

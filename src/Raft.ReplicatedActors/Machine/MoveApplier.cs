@@ -1,0 +1,112 @@
+using Google.Protobuf;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Machine;
+
+/// <summary>
+/// Applies the steps of moves, on every node. One entry of the source turns the actors of some slots into a cargo, and one of the
+/// target turns that into actors again; so no group ever has an actor that it does not own.
+/// </summary>
+/// <param name="store">The group's state.</param>
+internal sealed class MoveApplier(ActorStore store)
+{
+    /// <summary>Learns of slots that have left.</summary>
+    public Action<SlotRange> OnLeft { get; init; } = _ => { };
+
+    public Action OnArrived { get; init; } = () => { };
+
+    public Action OnFinished { get; init; } = () => { };
+
+    /// <summary>Takes the actors of some slots out of the group.</summary>
+    public void Cut(CommandContext context, Cut cut)
+    {
+        var slots = SlotRange.Of(cut.Move.Slots);
+        var shared = new SnapshotHeader { Version = store.Version, IsUpgraded = store.IsUpgraded, Date = store.Date };
+        var cargo = new Cargo { Shared = shared, Time = (long)context.Time.TotalMilliseconds };
+        shared.Received.Add(store.Received.State());
+        shared.Attempts.Add(store.Attempts.All.Where(attempt => attempt.HasEnded));
+        store.Calls.Export(shared, cut.Keys.ToHashSet(StringComparer.Ordinal));
+        store.Events.Export(shared, slots);
+        foreach (var (key, slot) in cut.Keys.Zip(cut.Slots))
+        {
+            if (store.Events.Take(key, slot) is { } events) cargo.Actors.Add(new StoredActor { Key = key, Events = events });
+            if (store.Actors.Find(key) is not { } record) continue;
+            cargo.Actors.Add(record.ToStored(key));
+            store.Actors.Remove(ActorKey.Parse(key).Kind, key);
+        }
+
+        store.Slots.OnCut(cut.Move, cargo.ToByteString(), context.Time);
+        OnLeft(slots);
+    }
+
+    /// <summary>Applies a part of a cargo, or the end of a move.</summary>
+    public Outcome Apply(CommandContext context, MoveStep step)
+    {
+        if (step.Finish is { } finished)
+        {
+            store.Slots.OnFinished(finished);
+            OnFinished();
+            return Outcomes.Done(store.Slots.Describe(store.Version).ToByteArray());
+        }
+
+        return step.Part is { } part && Receive(context, part) is { } received
+            ? Outcomes.Done(new CargoReceipt { Received = received }.ToByteArray())
+            : Outcomes.Refused("The command is not a valid step of a move.");
+    }
+
+    private static Cargo? Assemble(IReadOnlyList<CargoPart> parts)
+    {
+        var (bytes, at) = (new byte[parts.Sum(part => part.Bytes.Length)], 0);
+        foreach (var part in parts)
+        {
+            part.Bytes.CopyTo(bytes, at);
+            at += part.Bytes.Length;
+        }
+
+        return Entries.ParseCargo(bytes) is { Shared: not null } cargo && cargo.Actors.All(IsValid) ? cargo : null;
+    }
+
+    private static bool IsValid(StoredActor actor) => actor.Key.Contains('/', StringComparison.Ordinal)
+        && (actor.Events is not { } log || (log.Floor is not null && log.Events.All(one => one is { Mark: { }, Event: { } })));
+
+    /// <returns>The bytes of the cargo that the group has; null if the part or the cargo is invalid.</returns>
+    private int? Receive(CommandContext context, CargoPart part)
+    {
+        var slots = SlotRange.Of(part.Slots);
+        if (slots.Count == 0 || slots.End > SlotRange.All(store.Groups).End || store.Slots.Group < store.Groups) return null;
+        if (store.Slots.HasArrived(slots.First)) return part.Length;
+
+        var parts = store.Slots.Stage(part);
+        var received = parts is [.., var last] ? last.Offset + last.Bytes.Length : 0;
+        if (received < part.Length) return received;
+
+        store.Slots.Unstage(slots);
+        if (Assemble(parts) is not { } cargo) return null;
+        Install(context, slots, cargo);
+        return part.Length;
+    }
+
+    /// <summary>Each group has a log time of its own, so times are carried over as the time that is left.</summary>
+    private void Install(CommandContext context, SlotRange slots, Cargo cargo)
+    {
+        var (shared, later) = (cargo.Shared, (long)context.Time.TotalMilliseconds - cargo.Time);
+        store.Slots.OnArrived(slots);
+        if (shared.Version > store.Version) store.Begin(store.Groups, shared.Version);
+        if (shared.Date > store.Date) store.OnDecidedAt(shared.Date);
+        store.IsUpgraded |= shared.IsUpgraded;
+        store.Received.Import(shared.Received);
+        store.Attempts.Import(shared.Attempts);
+        store.Calls.Import(shared, context.Time);
+        store.Events.Import(shared);
+        foreach (var actor in cargo.Actors)
+        {
+            foreach (var reminder in actor.Reminders.Where(reminder => reminder.Due > 0))
+                reminder.Due = Math.Max(1, reminder.Due + later);
+            foreach (var stored in actor.Events?.Events ?? []) stored.Expires += later;
+            store.Restore(actor);
+        }
+
+        OnArrived();
+    }
+}

@@ -1,0 +1,115 @@
+using Google.Protobuf;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Machine;
+
+/// <summary>
+/// Which slots a group has, has given away and is getting. It is part of the group's state, and the only truth about that. A slot
+/// that has left never comes back, so whatever a node has once said about it stays true (docs/design/slots.md).
+/// </summary>
+internal sealed class SlotOwnership
+{
+    /// <summary>Each source sends one cargo at a time, and usually only one source does.</summary>
+    private const int MaxIncoming = 64;
+
+    /// <summary>The parts of each cargo that is arriving, by its first slot.</summary>
+    private readonly SortedDictionary<int, List<CargoPart>> _incoming = [];
+
+    private SlotMap _unfenced = new();
+
+    /// <summary>The group's number; null until it takes part in moves.</summary>
+    public int? Group { get; private set; }
+
+    public bool IsPrepared => Group is not null;
+
+    /// <inheritdoc cref="GroupSlots.Owners"/>
+    /// <remarks>A map that was read here never changes, so any thread can use it.</remarks>
+    public SlotMap Owners { get; private set; } = new();
+
+    /// <summary>The number of times that slots have left.</summary>
+    public long Moves { get; private set; }
+
+    /// <summary>The slots that have left and are not known to have arrived; null if there are none.</summary>
+    public SlotMove? Outgoing { get; private set; }
+
+    /// <summary>What moves with <see cref="Outgoing"/>, as the bytes of a <see cref="Protocol.Cargo"/>.</summary>
+    public ByteString Cargo { get; private set; } = ByteString.Empty;
+
+    /// <summary>The log time at which slots last left.</summary>
+    public TimeSpan CutAt { get; private set; }
+
+    public void Prepare(int group) => Group ??= group;
+
+    public void OnCut(SlotMove move, ByteString cargo, TimeSpan time)
+    {
+        (Outgoing, Cargo, CutAt, Moves) = (move, cargo, time, Moves + 1);
+        SetOwner(SlotRange.Of(move.Slots), move.Target);
+    }
+
+    /// <summary>The target has these slots. It may say so late, when others are under way.</summary>
+    public void OnFinished(SlotSpan slots)
+    {
+        if (slots.Equals(Outgoing?.Slots)) (Outgoing, Cargo) = (null, ByteString.Empty);
+    }
+
+    /// <summary>Whether a slot that comes from another group has arrived. It may have left again.</summary>
+    public bool HasArrived(int slot) => Owners[slot] > 0;
+
+    /// <summary>Keeps a part if it is the next one of its cargo.</summary>
+    /// <returns>The parts of that cargo so far.</returns>
+    public IReadOnlyList<CargoPart> Stage(CargoPart part)
+    {
+        if (!_incoming.TryGetValue(part.Slots.First, out var parts))
+        {
+            if (part.Offset != 0 || _incoming.Count == MaxIncoming) return [];
+            return _incoming[part.Slots.First] = [part];
+        }
+
+        if (part.Offset == parts[^1].Offset + parts[^1].Bytes.Length) parts.Add(part);
+        return parts;
+    }
+
+    public void Unstage(SlotRange slots) => _incoming.Remove(slots.First);
+
+    public void OnArrived(SlotRange slots)
+    {
+        SetOwner(slots, Group!.Value);
+        _unfenced.Raise(slots, 1);
+    }
+
+    /// <summary>A backup is about to begin.</summary>
+    public void OnFence() => _unfenced = new SlotMap();
+
+    /// <summary>Whether a backup has begun since a slot arrived.</summary>
+    public bool IsFenced(int slot) => HasArrived(slot) && _unfenced[slot] == 0;
+
+    public GroupSlots Describe(int version) =>
+        new() { IsPrepared = IsPrepared, Version = version, Owners = Owners.ToRuns(), Moves = Moves, Outgoing = Outgoing };
+
+    /// <returns>Null unless the group takes part in moves.</returns>
+    public StoredSlots? ToStored(int version) => Group is not { } group ? null : new StoredSlots
+    {
+        Group = group,
+        Slots = Describe(version),
+        Cargo = Cargo,
+        Incoming = { _incoming.Values.SelectMany(parts => parts) },
+        CutAt = (long)CutAt.TotalMilliseconds,
+        Unfenced = _unfenced.ToRuns(),
+    };
+
+    public void Restore(StoredSlots? stored)
+    {
+        (Group, Cargo, CutAt) = (stored?.Group, stored?.Cargo ?? ByteString.Empty, TimeSpan.FromMilliseconds(stored?.CutAt ?? 0));
+        (Owners, Moves, Outgoing) = (SlotMap.Of(stored?.Slots.Owners), stored?.Slots.Moves ?? 0, stored?.Slots.Outgoing);
+        _unfenced = SlotMap.Of(stored?.Unfenced);
+        _incoming.Clear();
+        foreach (var part in stored?.Incoming ?? []) Stage(part);
+    }
+
+    private void SetOwner(SlotRange slots, int owner)
+    {
+        var owners = Owners.Copy();
+        owners.Raise(slots, owner);
+        Owners = owners;
+    }
+}

@@ -1,0 +1,43 @@
+using Google.Protobuf;
+using Raft.Actors.Clients;
+using Raft.Actors.Protocol;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Slots;
+
+/// <summary>Sends the steps of moves to groups. Thread-safe.</summary>
+/// <param name="groups">The number of first groups.</param>
+/// <param name="clientOf">Returns the client of a group.</param>
+internal sealed class MoveSteps(int groups, Func<int, IRaftClient> clientOf)
+{
+    /// <summary>The number of first groups.</summary>
+    public int Groups => groups;
+
+    /// <summary>Reads which slots a group has.</summary>
+    public async Task<GroupSlots> ReadAsync(int group, CancellationToken cancellationToken)
+    {
+        var query = new ActorQuery { Slots = new Empty() }.ToByteArray();
+        var answered = await clientOf(group).QueryAsync(query, ReadConsistency.Linearizable, cancellationToken)
+            .ConfigureAwait(false);
+        return GroupSlots.Parser.ParseFrom(answered.Answer.Span);
+    }
+
+    /// <summary>Takes a step in a group, and returns its answer.</summary>
+    /// <param name="group">The group.</param>
+    /// <param name="version">
+    /// The version of another group, with which a new one begins. That of this program could stop nodes with an older one.
+    /// </param>
+    /// <param name="step">The step.</param>
+    /// <param name="parser">Reads the answer.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="RaftClientException">The group has refused, or not answered.</exception>
+    public async Task<T> TakeAsync<T>(
+        int group, int version, MoveStep step, MessageParser<T> parser, CancellationToken cancellationToken)
+        where T : IMessage<T>
+    {
+        var command = new ActorCommand { Groups = groups, Version = version, Move = step }.ToByteArray();
+        var applied = await clientOf(group).ProposeAsync(command, cancellationToken).ConfigureAwait(false);
+        var outcome = Outcome.Parser.ParseFrom(applied.Result.Span);
+        return outcome.HasResult ? parser.ParseFrom(outcome.Result) : throw new RequestRefusedException(outcome.Refused);
+    }
+}

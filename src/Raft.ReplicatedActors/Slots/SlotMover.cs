@@ -1,0 +1,137 @@
+using Google.Protobuf;
+using Raft.Actors.Clients;
+using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Slots;
+
+/// <summary>
+/// Adds groups as processes come, and begins one move after the other until the slots are spread evenly. It keeps nothing that
+/// the groups could not tell its successor, and a former one that goes on does no harm (docs/design/slots.md).
+/// </summary>
+/// <param name="set">The groups.</param>
+/// <param name="steps">Sends the steps.</param>
+/// <param name="maxGroups">The number up to which groups are added for further processes.</param>
+/// <param name="time">The clock of the process.</param>
+internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, Patience time)
+{
+    /// <summary>How often it looks at what its process knows, and how often routes are published during moves.</summary>
+    public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+
+    private const int MaxNoteBytes = 250 << 10;
+
+    private int? _spreadOver;
+    private TimeSpan _publishedAt;
+    private int _asked;
+
+    /// <summary>Learns why slots can't move now, as a sentence.</summary>
+    public Action<string> OnObstacle { get; init; } = _ => { };
+
+    /// <summary>Learns that the slots are spread evenly over so many groups, after some have moved.</summary>
+    public Action<int> OnSpread { get; init; } = _ => { };
+
+    private int Wanted => SlotPlanner.GroupsWanted(Math.Max(set.Count, steps.Groups), set.Processes, maxGroups);
+
+    /// <summary>Runs until it is cancelled. While nothing changes it asks no group, so they can hibernate.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                if (Wanted is var groups && groups != (_spreadOver ?? steps.Groups))
+                    await SpreadAsync(groups, cancellationToken).ConfigureAwait(false);
+            }
+            catch (RaftClientException e)
+            {
+                await ReportAsync(_asked < 0 ? e.Message : $"Group {_asked}: {e.Message}", cancellationToken).ConfigureAwait(false);
+            }
+
+            await time.Pause(Interval, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task SpreadAsync(int groups, CancellationToken cancellationToken)
+    {
+        _asked = -1;
+        await set.GrowAsync(groups, cancellationToken).ConfigureAwait(false);
+        var census = await SlotCensus.TakeAsync(steps, groups, cancellationToken).ConfigureAwait(false);
+        if (census.Groups[0].Version == 0 || census.Groups.Any(group => group.Outgoing is not null)) return;
+        if (!census.IsWhole)
+            throw new RaftUnavailableException(
+                "Not every slot is in exactly one group. If that lasts, the groups were recovered from different times.");
+
+        // A group that has no slots of a move can still get a release of calls that names them.
+        foreach (var (group, _) in census.Groups.Index().Where(group => !group.Item.IsPrepared).ToArray())
+            await TakeAsync(census, group, new MoveStep { Prepare = new PrepareMoves() }, cancellationToken).ConfigureAwait(false);
+
+        var hasMoved = false;
+        while (SlotPlanner.Next(census.Counts) is { } move)
+        {
+            if (Wanted != groups || !await TryMoveAsync(census, move, cancellationToken).ConfigureAwait(false)) return;
+            hasMoved = true;
+            if (time.Clock() - _publishedAt >= Interval) await PublishAsync(census, spreadOver: 0, cancellationToken).ConfigureAwait(false);
+        }
+
+        await PublishAsync(census, groups, cancellationToken).ConfigureAwait(false);
+        _spreadOver = groups;
+        if (hasMoved) OnSpread(groups);
+    }
+
+    /// <summary>A cut can't be taken back, so the target first shows that it has a leader and space.</summary>
+    /// <returns>False if somebody else has moved slots, so that the census is outdated.</returns>
+    private async Task<bool> TryMoveAsync(SlotCensus census, PlannedMove move, CancellationToken cancellationToken)
+    {
+        var (prepare, had) = (new MoveStep { Prepare = new PrepareMoves { IsTarget = true } }, census.Groups[move.Target].Owners);
+        await TakeAsync(census, move.Target, prepare, cancellationToken).ConfigureAwait(false);
+        if (!Equals(had, census.Groups[move.Target].Owners)) return false;
+
+        var cut = new CutSlots { Moves = census.Groups[move.Source].Moves, Target = move.Target, Slots = move.Slots };
+        await TakeAsync(census, move.Source, new MoveStep { Cut = cut }, cancellationToken).ConfigureAwait(false);
+        for (var wait = time.Begin(); census.Groups[move.Source].Outgoing is not null;)
+        {
+            await wait.PauseAsync(cancellationToken).ConfigureAwait(false);
+            census.Update(move.Source, await steps.ReadAsync(move.Source, cancellationToken).ConfigureAwait(false));
+        }
+
+        census.Update(move.Target, await steps.ReadAsync(_asked = move.Target, cancellationToken).ConfigureAwait(false));
+        return census.Groups[move.Source].Moves == cut.Moves + 1 && census.IsWhole;
+    }
+
+    private async Task TakeAsync(SlotCensus census, int group, MoveStep step, CancellationToken cancellationToken) =>
+        census.Update(group, await steps
+            .TakeAsync(_asked = group, census.Groups[0].Version, step, GroupSlots.Parser, cancellationToken).ConfigureAwait(false));
+
+    /// <summary>If the routes are too many, the shortest runs of slots are left to redirects.</summary>
+    private Task PublishAsync(SlotCensus census, int spreadOver, CancellationToken cancellationToken)
+    {
+        (_asked, _publishedAt) = (-1, time.Clock());
+        var note = new SlotsNote { Owners = census.ToMap(shortest: 1).ToRuns(), SpreadOver = spreadOver };
+        for (var shortest = 2; note.CalculateSize() > MaxNoteBytes; shortest *= 2) note.Owners = census.ToMap(shortest).ToRuns();
+        return ChangeNoteAsync(_ => note, cancellationToken);
+    }
+
+    private async Task ReportAsync(string obstacle, CancellationToken cancellationToken)
+    {
+        OnObstacle(obstacle);
+        try
+        {
+            await ChangeNoteAsync(note => new SlotsNote(note) { Obstacle = obstacle }, cancellationToken).ConfigureAwait(false);
+        }
+        catch (RaftClientException)
+        {
+            // The system group has no leader, which operators see anyway.
+        }
+    }
+
+    private async Task ChangeNoteAsync(Func<SlotsNote, SlotsNote> change, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var (version, bytes) = await set.ReadNoteAsync(cancellationToken).ConfigureAwait(false);
+            var changed = change(SlotsNote.Parser.ParseFrom(bytes.Span)).ToByteArray();
+            if (bytes.Span.SequenceEqual(changed)) return;
+            if (await set.TrySetNoteAsync(version, changed, cancellationToken).ConfigureAwait(false)) return;
+        }
+    }
+}
