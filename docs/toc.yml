@@ -148,6 +148,8 @@
       href: design/groups.md
     - name: State machines and actors
       href: design/actors.md
+    - name: Slots
+      href: design/slots.md
     - name: Security
       href: design/security.md
     - name: Simulation

@@ -1,5 +1,7 @@
 using Raft.ReplicatedActors.Hosting;
 using Raft.Simulation.Banking;
+using Raft.Simulation.Handlers;
+using Raft.Simulation.Moving;
 using Raft.Simulation.Workloads;
 
 namespace Raft.Simulation;
@@ -11,7 +13,12 @@ namespace Raft.Simulation;
 internal static class Accounts
 {
     /// <summary>The simulation, without options.</summary>
-    public static ActorSimulation Simulation { get; } = new ActorSimulation(Actors(), program => new BankWorkload(program))
+    public static ActorSimulation Simulation { get; } = Of(program => new BankWorkload(program));
+
+    /// <summary>The workload <c>slots</c>: the same bank, while its groups are split.</summary>
+    public static ActorSimulation Splitting { get; } = Of(program => new SlotsWorkload(program));
+
+    private static ActorSimulation Of(Func<ActorProgram, ActorWorkload> workload) => new ActorSimulation(Actors(), workload)
         .Calls(_ => throw new NotSupportedException("The workload chooses the calls."))
         .AtTheEnd(states => All(states).Sum(a => a.Money - AccountState.Start) is not 0 and var more
             ? $"the accounts have {more} more than at the start"

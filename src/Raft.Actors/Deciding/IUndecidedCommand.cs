@@ -14,7 +14,9 @@ internal interface IUndecidedCommand
     /// </summary>
     string? Identity { get; }
 
-    /// <summary>Whether it has an idempotency key. Only the name of the group then precedes the first slash of its identity.</summary>
+    /// <summary>
+    /// Whether it has an idempotency key. Only the name of the group then precedes the first slash of its identity.
+    /// </summary>
     bool HasKey { get; }
 
     /// <summary>Whether the client says that a node may have begun to decide an earlier attempt.</summary>

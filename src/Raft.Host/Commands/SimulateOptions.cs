@@ -35,6 +35,7 @@ internal sealed class SimulateOptions
 
     private readonly Option<string> _workload = Text(
         "--workload", "NAME", SimulatePlan.KeyValue, "What the clients do: key-value; actors, which send each other messages; "
+        + "slots, which move with such actors from one group to all --groups; "
         + "backups, which are taken of such actors and restored; or catalog, to create and drop groups.");
 
     private readonly Option<bool> _adversary =

@@ -27,6 +27,7 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
     private const string Actors = "actors";
 
     private const string Backups = "backups";
+    private const string Slots = "slots";
 
     private const string Catalog = "catalog";
 
@@ -93,8 +94,9 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
         KeyValue => standard.Workload,
         Actors => Accounts.Simulation.ToOptions().Workload,
         Backups => Payments.Simulation.ToOptions().Workload,
+        Slots => Accounts.Splitting.ToOptions().Workload,
         Catalog => CatalogWorkload.Create,
-        _ => throw new FormatException($"'{name}' is not a workload. Use {KeyValue}, {Actors}, {Backups} or {Catalog}."),
+        _ => throw new FormatException($"'{name}' is not a workload. Use {KeyValue}, {Actors}, {Slots}, {Backups} or {Catalog}."),
     };
 
     private static SearchStrategy Search(string name) => name switch

@@ -56,7 +56,9 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     /// <summary>The actor's slot. It runs the program's function.</summary>
     public int Slot => Place.Catalog.SlotOf(Call.Kind, Call.Name);
 
-    /// <summary>The identity that the command has had, or would have had, in the groups that its actor has left; or null.</summary>
+    /// <summary>
+    /// The identity that the command has had, or would have had, in the groups that its actor has left; or null.
+    /// </summary>
     public string? FormerIdentity =>
         Call.Identity.Length > 0 ? Call.Identity
         : Command is { HasKey: true, Identity: { } own } && Place.Host.NameOfGroup is { } nameOf
@@ -110,7 +112,9 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
         Keep(new Handled(outcome), isHandled);
     }
 
-    /// <summary>Ends a call from a group that its caller has left. The same call may yet come from the new one, so it is not noted.</summary>
+    /// <summary>
+    /// Ends a call from a group that its caller has left. The same call may yet come from the new one, so it is not noted.
+    /// </summary>
     public void ShutOut()
     {
         Call.Caller = null;

@@ -49,7 +49,12 @@ internal sealed class ActorStateMachine
         _store = new ActorStore(catalog, recent) { Placement = placement };
         _applier = new DecisionApplier(_store, catalog, _host.OnReplaced)
         {
-            Moves = new MoveApplier(_store) { OnLeft = OnLeft, OnArrived = OnArrived, OnFinished = () => _term?.Moves.OnFinished() },
+            Moves = new MoveApplier(_store)
+            {
+                OnLeft = OnLeft,
+                OnArrived = OnArrived,
+                OnFinished = () => _term?.Moves.OnFinished(),
+            },
         };
         _replayed = new ReplayedCalls(_store, catalog, maxActive, _host.Services, onFailure)
         {
@@ -198,7 +203,8 @@ internal sealed class ActorStateMachine
     public void Attach(IStateMachineTurns turns)
     {
         var place = new Workplace(_catalog, _host, turns, _onFailure);
-        _node = (place, new Queries(place, _store, _maxActive), new EventPolls(_store.Events, turns), new SlotGate(place, _store));
+        var polls = new EventPolls(_store.Events, turns);
+        _node = (place, new Queries(place, _store, _maxActive), polls, new SlotGate(place, _store));
         _store.Events.OnPublished = _node.Value.Polls.OnPublished;
     }
 
@@ -314,7 +320,8 @@ internal sealed class ActorStateMachine
             case ActorCommand.CommandOneofCase.RaiseVersion:
                 _store.Begin(_store.Groups, Math.Max(_store.Version, command.Version));
                 return Outcomes.Done(_store.Slots.IsPrepared ? Slots.ToByteArray() : default);
-            case ActorCommand.CommandOneofCase.Move when _store.Slots.IsPrepared: return _applier.Moves.Apply(context, command.Move);
+            case ActorCommand.CommandOneofCase.Move when _store.Slots.IsPrepared:
+                return _applier.Moves.Apply(context, command.Move);
             case ActorCommand.CommandOneofCase.Compare: ComparesAt = context.Index; break;
             case ActorCommand.CommandOneofCase.Start: break;
             default: return Outcomes.Refused("The command is empty, or of a newer version.");

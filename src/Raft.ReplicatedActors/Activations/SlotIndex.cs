@@ -40,7 +40,9 @@ internal sealed class SlotIndex(ActorStore store, ActorCatalog catalog, IStateMa
         if (catalog.FindSlotOf(kind, name) is { } slot) _keys.Add((slot, key));
     }
 
-    /// <summary>Chooses the next slots to move: the last ones of a range, as many as the limits allow, but at least one.</summary>
+    /// <summary>
+    /// Chooses the next slots to move: the last ones of a range, as many as the limits allow, but at least one.
+    /// </summary>
     /// <param name="owned">The slots of the group, in order.</param>
     /// <param name="count">The number of slots that are wanted.</param>
     /// <param name="limits">The limits.</param>

@@ -14,7 +14,8 @@ namespace Raft.ReplicatedActors.Clients;
 /// <param name="router">Reaches the groups.</param>
 /// <param name="meter">Measures the calls.</param>
 /// <param name="count">Knows which groups have the number of groups that this process has.</param>
-internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter meter, GroupCount count) : IActorClient, IActorCalls
+internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter meter, GroupCount count)
+    : IActorClient, IActorCalls
 {
     /// <summary>No handler has a type that ends like this, so every version refuses it.</summary>
     private const string TooLarge = "(too large)";
@@ -86,7 +87,8 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         command.RaiseVersion = new Empty();
         async Task<(int, GroupSlots?)> RaiseAsync(int group)
         {
-            var applied = await router.ClientOf(group).ProposeAsync(command.ToByteArray(), cancellationToken).ConfigureAwait(false);
+            var applied = await router.ClientOf(group).ProposeAsync(command.ToByteArray(), cancellationToken)
+                .ConfigureAwait(false);
             return (group, GroupSlots.Parser.ParseFrom(Outcome.Parser.ParseFrom(applied.Result.Span).Result));
         }
 

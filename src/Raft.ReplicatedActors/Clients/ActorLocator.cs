@@ -7,7 +7,7 @@ using Raft.ReplicatedActors.Protocol;
 namespace Raft.ReplicatedActors.Clients;
 
 /// <summary>
-/// Learns from the first group which slots the actors have. So a client that is not a node needs neither the option Groups nor the
+/// Learns from the first group which slots the actors have. So a client that is not a node needs neither Groups nor the
 /// placement, and can't get them wrong. Neither ever changes. Thread-safe.
 /// </summary>
 /// <param name="service">The name of the replicated actors.</param>

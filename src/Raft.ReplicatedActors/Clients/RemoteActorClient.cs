@@ -113,7 +113,8 @@ internal sealed class RemoteActorClient : IActorClient, IDisposable
     {
         var router = RouterOf(await _locator.LayoutOfAsync(Kind<TActor>.Name, cancellationToken).ConfigureAwait(false));
         var slot = await _locator.SlotOfAsync(Kind<TActor>.Name, name, cancellationToken).ConfigureAwait(false);
-        return (await router.QueryAsync(slot, query, ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false)).Answer;
+        var asked = router.QueryAsync(slot, query, ReadConsistency.Linearizable, cancellationToken);
+        return (await asked.ConfigureAwait(false)).Answer;
     };
 
     private async ValueTask<ActorClient> ClientOfAsync<TActor>(string name, CancellationToken cancellationToken)

@@ -5,7 +5,9 @@ using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Clients;
 
-/// <summary>The way of one request to the group that has its slot. It follows redirects, and waits while the slot moves.</summary>
+/// <summary>
+/// The way of one request to the group that has its slot. It follows redirects, and waits while the slot moves.
+/// </summary>
 /// <param name="router">The process's clients and routes.</param>
 /// <param name="patience">How to wait.</param>
 /// <param name="slot">The slot.</param>

@@ -49,7 +49,7 @@ internal sealed class Router(int groups, Func<int, IRaftClient> clientOf, Patien
 
     /// <summary>Asks groups until each of some slots was in a group when that answered.</summary>
     /// <param name="wanted">The slots.</param>
-    /// <param name="ask">Asks a group. It returns the answer, and the group's slots at that time if it takes part in moves.</param>
+    /// <param name="ask">Asks a group. It returns the answer, and the group's slots if it takes part in moves.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>The answers, each with those of the wanted slots that it stands for.</returns>
     /// <exception cref="RaftClientException">A group did not answer, or slots did not arrive in time.</exception>

@@ -33,7 +33,8 @@ internal sealed class SlotRoutes
     public void Learn(GroupSlots slots)
     {
         var outgoing = SlotRange.Of(slots.Outgoing?.Slots);
-        var (theirs, sides) = (SlotMap.Of(slots.Owners), new SlotRange[] { new(0, outgoing.First), new(outgoing.End, Slot.MaxCount) });
+        var theirs = SlotMap.Of(slots.Owners);
+        SlotRange[] sides = [new(0, outgoing.First), new(outgoing.End, Slot.MaxCount)];
         lock (_lock)
         {
             var owners = _owners.Copy();

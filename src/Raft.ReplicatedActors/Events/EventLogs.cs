@@ -51,7 +51,8 @@ internal sealed class EventLogs(Func<string, bool> exists)
     {
         if (published.Events.Count == 0) return;
         int? slot = published.HasSlot ? published.Slot : null;
-        if (!_logs.TryGetValue(key, out var log)) log = EventLog.From(new EventPosition(ForgottenOf(slot), 0)) with { Slot = slot };
+        if (!_logs.TryGetValue(key, out var log))
+            log = EventLog.From(new EventPosition(ForgottenOf(slot), 0)) with { Slot = slot };
         var expires = MillisecondsOf(command.Time) + published.MaxAge;
         foreach (var next in published.Events)
             log = log.With(new KeptEvent(new EventPosition(++_published, TagOf(log.End, next, command)), next, expires));

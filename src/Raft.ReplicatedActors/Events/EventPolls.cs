@@ -23,7 +23,7 @@ internal sealed class EventPolls(EventLogs logs, IStateMachineTurns turns)
     /// <param name="poll">The poll.</param>
     /// <param name="pending">Gets the answer.</param>
     /// <param name="slot">The actor's slot; null if no slots move.</param>
-    public void Begin(PollEvents poll, IPendingQuery pending, int? slot)
+    public void Begin(PollEvents poll, IPendingQuery pending, int? slot = null)
     {
         var page = logs.Read(poll, slot);
         if (page is not { Events.Count: 0, Next: not null } || poll.Wait <= 0)
@@ -57,7 +57,9 @@ internal sealed class EventPolls(EventLogs logs, IStateMachineTurns turns)
         turns.Post(() => Wake(key));
     }
 
-    /// <summary>Sends subscribers away with their positions, because slots leave, the state is replaced or the node stops.</summary>
+    /// <summary>
+    /// Sends subscribers away with their positions, because slots leave, the state is replaced or the node stops.
+    /// </summary>
     /// <param name="slots">The slots that leave; null for all.</param>
     public void Release(SlotRange? slots = null)
     {

@@ -61,7 +61,8 @@ public sealed class ActorInspector
         int[] numbers = [.. _router.Owners];
         string[] names = [.. numbers.Select(_names.NameOf)];
         var query = new ActorQuery { Overview = new Empty() };
-        var answers = await Task.WhenAll(numbers.Select(group => AskAsync(group, query, cancellationToken))).ConfigureAwait(false);
+        var answers = await Task.WhenAll(numbers.Select(group => AskAsync(group, query, cancellationToken)))
+            .ConfigureAwait(false);
         var processes = await asked.ConfigureAwait(false);
         var groups = answers.Select(GroupOverview.Parser.ParseFrom).ToArray();
         var kinds = groups.SelectMany(group => group.Kinds).ToLookup(kind => kind.Kind, StringComparer.Ordinal);
@@ -108,9 +109,11 @@ public sealed class ActorInspector
             return (actors, actors.Slots);
         }
 
-        var answers = await _router.CoverAsync([SlotRange.All(_router.Groups)], ListInAsync, cancellationToken).ConfigureAwait(false);
+        var answers = await _router.CoverAsync([SlotRange.All(_router.Groups)], ListInAsync, cancellationToken)
+            .ConfigureAwait(false);
         var found = answers
-            .SelectMany(one => one.Answer.Actors.Select(actor => new ListedActor(actor.Name, _names.NameOf(one.Group), actor.Bytes)))
+            .SelectMany(one => one.Answer.Actors
+                .Select(actor => new ListedActor(actor.Name, _names.NameOf(one.Group), actor.Bytes)))
             .DistinctBy(actor => actor.Name)
             .OrderBy(actor => actor.Name, StringComparer.Ordinal)
             .Take(limit + 1)

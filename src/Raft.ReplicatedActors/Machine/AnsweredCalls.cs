@@ -75,7 +75,8 @@ internal sealed class AnsweredCalls
     public void Import(SnapshotHeader shared, TimeSpan now)
     {
         foreach (var call in shared.Calls.Where(call => !_byId.ContainsKey(call.Id))) Add(call.Id, call.Outcome, now, call.Actor);
-        foreach (var caller in shared.Callers) _terms[caller.Source] = Math.Max(caller.Term, _terms.GetValueOrDefault(caller.Source));
+        foreach (var caller in shared.Callers)
+            _terms[caller.Source] = Math.Max(caller.Term, _terms.GetValueOrDefault(caller.Source));
         _groups.Raise(shared.CallerGroups);
     }
 

@@ -92,5 +92,6 @@ internal sealed class PlacementCheck(ActorCatalog catalog, int? group)
 
     /// <summary>A sender begins with the first owner of a slot, and any slot can come to an added group.</summary>
     private bool MayBeHere(string kind, string name) =>
-        catalog.FindSlotOf(kind, name) is { } slot && (group is null || group >= catalog.Groups || Slot.FirstOwnerOf(slot) == group);
+        catalog.FindSlotOf(kind, name) is { } slot
+        && (group is null || group >= catalog.Groups || Slot.FirstOwnerOf(slot) == group);
 }

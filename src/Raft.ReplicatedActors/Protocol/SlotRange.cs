@@ -3,7 +3,9 @@ using System.Text;
 
 namespace Raft.ReplicatedActors.Protocol;
 
-/// <summary>The slots, each of which has the names with certain hashes. This must never change: states are stored by it.</summary>
+/// <summary>
+/// The slots, each of which has the names with certain hashes. This must never change: states are stored by it.
+/// </summary>
 internal static class Slot
 {
     /// <summary>The number of slots with which each of the first groups begins.</summary>
@@ -12,7 +14,9 @@ internal static class Slot
     /// <summary>The number of slots with the most first groups.</summary>
     public const int MaxCount = 256 * PerFirstGroup;
 
-    /// <summary>Returns the slot of an actor's key, or of a placement key. Its first owner is the hash modulo the groups.</summary>
+    /// <summary>
+    /// Returns the slot of an actor's key, or of a placement key. Its first owner is the hash modulo the groups.
+    /// </summary>
     /// <param name="key">The key.</param>
     /// <param name="groups">The number of first groups.</param>
     public static int Of(string key, int groups)

@@ -14,7 +14,9 @@ internal sealed class SlotCensus(int firstGroups, GroupSlots[] answers)
     /// <summary>The number of slots of each group.</summary>
     public int[] Counts => [.. _owned.Select(owned => owned.Sum(slots => slots.Count))];
 
-    /// <summary>Whether each slot is in exactly one group. The groups answer at different times, so a move can spoil that.</summary>
+    /// <summary>
+    /// Whether each slot is in exactly one group. The groups answer at different times, so a move can spoil that.
+    /// </summary>
     public bool IsWhole
     {
         get
@@ -43,7 +45,8 @@ internal sealed class SlotCensus(int firstGroups, GroupSlots[] answers)
     public SlotMap ToMap(int shortest)
     {
         var map = new SlotMap();
-        var runs = _owned.Index().Skip(firstGroups).SelectMany(group => group.Item, (group, slots) => (group.Index, Slots: slots));
+        var runs = _owned.Index().Skip(firstGroups)
+            .SelectMany(group => group.Item, (group, slots) => (group.Index, Slots: slots));
         foreach (var (group, slots) in runs.Where(run => run.Slots.Count >= shortest).OrderBy(run => run.Slots.First))
             map.Raise(slots, group);
         return map;

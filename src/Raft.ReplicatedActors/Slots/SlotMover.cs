@@ -44,7 +44,8 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, P
             }
             catch (RaftClientException e)
             {
-                await ReportAsync(_asked < 0 ? e.Message : $"Group {_asked}: {e.Message}", cancellationToken).ConfigureAwait(false);
+                await ReportAsync(_asked < 0 ? e.Message : $"Group {_asked}: {e.Message}", cancellationToken)
+                    .ConfigureAwait(false);
             }
 
             await time.Pause(Interval, cancellationToken).ConfigureAwait(false);
@@ -63,14 +64,16 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, P
 
         // A group that has no slots of a move can still get a release of calls that names them.
         foreach (var (group, _) in census.Groups.Index().Where(group => !group.Item.IsPrepared).ToArray())
-            await TakeAsync(census, group, new MoveStep { Prepare = new PrepareMoves() }, cancellationToken).ConfigureAwait(false);
+            await TakeAsync(census, group, new MoveStep { Prepare = new PrepareMoves() }, cancellationToken)
+                .ConfigureAwait(false);
 
         var hasMoved = false;
         while (SlotPlanner.Next(census.Counts) is { } move)
         {
             if (Wanted != groups || !await TryMoveAsync(census, move, cancellationToken).ConfigureAwait(false)) return;
             hasMoved = true;
-            if (time.Clock() - _publishedAt >= Interval) await PublishAsync(census, spreadOver: 0, cancellationToken).ConfigureAwait(false);
+            if (time.Clock() - _publishedAt >= Interval)
+                await PublishAsync(census, spreadOver: 0, cancellationToken).ConfigureAwait(false);
         }
 
         await PublishAsync(census, groups, cancellationToken).ConfigureAwait(false);
@@ -100,7 +103,8 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, P
 
     private async Task TakeAsync(SlotCensus census, int group, MoveStep step, CancellationToken cancellationToken) =>
         census.Update(group, await steps
-            .TakeAsync(_asked = group, census.Groups[0].Version, step, GroupSlots.Parser, cancellationToken).ConfigureAwait(false));
+            .TakeAsync(_asked = group, census.Groups[0].Version, step, GroupSlots.Parser, cancellationToken)
+            .ConfigureAwait(false));
 
     /// <summary>If the routes are too many, the shortest runs of slots are left to redirects.</summary>
     private Task PublishAsync(SlotCensus census, int spreadOver, CancellationToken cancellationToken)

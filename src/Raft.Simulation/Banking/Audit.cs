@@ -121,6 +121,10 @@ internal sealed class Audit(SimulatedGroup group)
             _seen.Violated($"at index {index}, {key} has the stamp {expected}", $"a query of that index has seen {stamp}");
     }
 
+    /// <summary>Returns the stamps of an actor's committed states in any group, in order; 0 where it does not exist.</summary>
+    public IReadOnlyList<int> StampsOf(string key) =>
+        [0, .. (_histories.GetValueOrDefault(key) ?? []).Select(one => one.Step?.Stamp ?? 0)];
+
     /// <summary>A command has succeeded, with an answer that has this stamp.</summary>
     public void OnSucceeded(INumbered command, int stamp)
     {

@@ -12,7 +12,7 @@ namespace Raft.Simulation.Banking;
 
 /// <summary>The clients of a bank, which use everything that actors can do. All groups share an audit and an operator.</summary>
 /// <param name="program">The actors.</param>
-internal sealed class BankWorkload(ActorProgram program) : ActorWorkload(program)
+internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
 {
     private const int Accounts = 6;
     private const int Journals = 2;
@@ -41,6 +41,13 @@ internal sealed class BankWorkload(ActorProgram program) : ActorWorkload(program
         : _cards.Waiting is { } card ? $"a reminder of {card} has not come"
         : _subscribers.Find(subscriber => subscriber.IsBehind) is { } behind ? $"{behind} lacks events" : null;
 
+    protected Audit Audit => _audit;
+
+    protected Rollout Rollout => _rollout;
+
+    /// <summary>Whether subscribers ask this group for the events of its first actors.</summary>
+    protected virtual bool HasSubscribers => true;
+
     /// <inheritdoc/>
     public override void Begin(SimulatedGroup group)
     {
@@ -52,7 +59,7 @@ internal sealed class BankWorkload(ActorProgram program) : ActorWorkload(program
         var accounts = Enumerable.Range(0, Accounts).Select(number => (nameof(Account), Account.NameOf(number)));
         foreach (var (kind, name) in accounts.Concat(Card.Names.Select(card => (nameof(Card), card))))
         {
-            if (Catalog.GroupOf(kind, name) != group.Number || !random.Chance(Watched)) continue;
+            if (Catalog.GroupOf(kind, name) != group.Number || !HasSubscribers || !random.Chance(Watched)) continue;
             _subscribers.Add(new Subscriber(group, kind, name, Catalog.Codec, _audit, () => _rollout.IsSwitched));
         }
     }
@@ -70,7 +77,7 @@ internal sealed class BankWorkload(ActorProgram program) : ActorWorkload(program
     /// <inheritdoc/>
     public override Request NextRequest(int client, Random random)
     {
-        var call = NextCall(random, ++_first._commands);
+        var call = NextCall(random);
         var request = RequestOf(call);
         if (call.Message is not INumbered command)
             return random.Next(2) == 0 ? request : request with { Kind = RequestType.StaleQuery };
@@ -130,7 +137,8 @@ internal sealed class BankWorkload(ActorProgram program) : ActorWorkload(program
             changed.Add((key, StateOf(key, _states[key] = record.State)));
         }
 
-        foreach (var name in Card.Names.Where(name => Catalog.GroupOf(nameof(Card), name) == Group.Number))
+        var owners = SlotMap.Of(machine.Slots.Owners);
+        foreach (var name in Card.Names.Where(name => owners.OwnerOf(Catalog.SlotOf(nameof(Card), name)) == Group.Number))
         {
             var key = ActorKey.Of(nameof(Card), name);
             var (found, record) = machine.Actors.FirstOrDefault(actor => actor.Key == key);
@@ -143,6 +151,9 @@ internal sealed class BankWorkload(ActorProgram program) : ActorWorkload(program
 
     /// <inheritdoc/>
     protected override bool IsExplained(Exception failure) => failure is PlannedFailureException || base.IsExplained(failure);
+
+    /// <summary>Returns the next message of a client, with a number of its own.</summary>
+    protected ActorCall NextCall(Random random) => NextCall(random, ++_first._commands);
 
     private static ActorCall NextCardCall(Random random, int number)
     {

@@ -1,5 +1,6 @@
 using Raft.Actors.Configuration;
 using Raft.Actors.Delivery;
+using Raft.Actors.Effects;
 using Raft.Actors.StateMachines;
 using Raft.Simulation.Checks;
 
@@ -22,6 +23,9 @@ internal interface IHostedWorkload
 
     /// <summary>Returns what holds back the calls of that node's process during a backup.</summary>
     IHeldCalls CallsOf(NodeMachine node);
+
+    /// <summary>Delivers an effect from the process of a node; null if the simulation's own client shall do it.</summary>
+    Task? DeliverAsync(NodeMachine node, Effect effect);
 
     /// <summary>Returns the settings of one of the group's clients.</summary>
     ClientSettings SettingsOf(int client);

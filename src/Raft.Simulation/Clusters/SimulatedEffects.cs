@@ -69,6 +69,7 @@ internal sealed class SimulatedEffects : ClientMachine
         if (_random.Chance(FailureBefore)) return Task.FromException(new IOException("The delivery failed."));
         var delivered = new TaskCompletionSource();
         if (_tried.Add(effect.Id) && _random.Chance(Hanging)) return delivered.Task;
+        if ((Group.Workload as IHostedWorkload)?.DeliverAsync(node, effect) is { } sent) return EndAsync(sent, effect);
         if (Group.Workload.RequestOf(effect) is not { } request) End(effect, delivered);
         else Group.World.Groups[request.Group ?? Group.Number].Effects!.Send(this, effect, request, delivered);
         return delivered.Task;
@@ -81,6 +82,13 @@ internal sealed class SimulatedEffects : ClientMachine
         _sent.Add(new Sent(source, effect, request, operation, delivered));
         Group.Observer.OnInvoked(operation);
         Process!.Root.Tell(request, ActorRefs.NoSender);
+    }
+
+    private async Task EndAsync(Task sent, Effect effect)
+    {
+        await sent.ConfigureAwait(false);
+        if (_random.Chance(FailureAfter)) throw new IOException("The delivery failed.");
+        _awaited.Remove(effect.Id);
     }
 
     private void End(Effect effect, TaskCompletionSource delivered)

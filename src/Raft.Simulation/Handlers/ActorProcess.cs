@@ -37,6 +37,9 @@ internal sealed class ActorProcess : IActorCalls, IDisposable
 
     public ActorClient Client => field ??= NewClient();
 
+    /// <summary>Reaches the groups; null if no slots move. Set it before the client is used.</summary>
+    public Router? Router { get; set; }
+
     /// <summary>Returns silent loggers and further services. As in a killed process, nobody disposes of them.</summary>
     public static IServiceProvider ServicesOf(Action<IServiceCollection> add)
     {
@@ -74,6 +77,10 @@ internal sealed class ActorProcess : IActorCalls, IDisposable
     {
         string[] groups = [.. _world.Groups.Select(group => group.Settings.Group.Value)];
         _meter = new CallMeter(_catalog, groups, _process.Machines[0].Name, () => _world.Loop.Now);
-        return new ActorClient(_catalog, [.. _world.Groups.Select(_process.ClientOf)], _meter, Count) { Filters = _filters };
+        return new ActorClient(_catalog, Router ?? Router.Of([.. _world.Groups.Select(_process.ClientOf)]), _meter, Count)
+        {
+            Filters = _filters,
+            Watches = new(int.MaxValue, () => _world.Loop.Now) { PauseAsync = (time, _) => _process.Tasks.PauseAsync(time) },
+        };
     }
 }

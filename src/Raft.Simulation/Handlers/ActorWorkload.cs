@@ -50,7 +50,7 @@ internal class ActorWorkload(ActorProgram program) : Workload, IHostedWorkload
     public virtual void Begin(SimulatedGroup group)
     {
         var groups = group.World.Groups;
-        (Group, Catalog, _first) = (group, program.Catalogs.For(groups.Count), (ActorWorkload)groups[0].Workload);
+        (Group, Catalog, _first) = (group, program.Catalogs.For(FirstGroupsOf(group.World)), (ActorWorkload)groups[0].Workload);
         (_waits, _replicas) = (_first._waits ?? new HandlerWaits(group.Loop, OnProblem), new ReplicaComparison(group));
     }
 
@@ -64,12 +64,18 @@ internal class ActorWorkload(ActorProgram program) : Workload, IHostedWorkload
         var process = ProcessOf(node.Host.Process!);
         var host = new ActorHost { Group = Group.Number, HandlerTimeout = program.Catalogs.Options.HandlerTimeout };
         host = host with { Hold = HoldOf(node.Host.Process!) };
-        _machines.Add(NewMachine(process.Complete(host), stored => process.Count.OnStored(Group.Number, stored)));
+        _machines.Add(NewMachine(Complete(process.Complete(host), node.Host.Process!), stored =>
+        {
+            if (Group.Number < Catalog.Groups) process.Count.OnStored(Group.Number, stored);
+        }));
         return _machines[^1];
     }
 
     /// <inheritdoc/>
     public IHeldCalls CallsOf(NodeMachine node) => HoldOf((HostProcess)node.Process!);
+
+    /// <inheritdoc/>
+    public virtual Task? DeliverAsync(NodeMachine node, Effect effect) => null;
 
     /// <inheritdoc/>
     public virtual ClientSettings SettingsOf(int client) => Group.Settings.Client;
@@ -127,6 +133,12 @@ internal class ActorWorkload(ActorProgram program) : Workload, IHostedWorkload
     protected ActorProcess ProcessOf(HostProcess process) => _first._processes.GetValueOrDefault(process)
         ?? (_first._processes[process] = new(Group.World, process, Catalog, _waits, services => AddServices(services, process)));
 
+    /// <summary>Returns the option <c>Groups</c>.</summary>
+    protected virtual int FirstGroupsOf(SimulatedWorld world) => world.Groups.Count;
+
+    /// <summary>Adds what a process gives the handlers of this group.</summary>
+    protected virtual ActorHost Complete(ActorHost host, HostProcess process) => host;
+
     protected Request RequestOf(ActorCall call)
     {
         var message = Catalog.KindOf(call.Actor).CallOf(Catalog.Codec, call.Name, call.Message);
@@ -181,6 +193,7 @@ internal class ActorWorkload(ActorProgram program) : Workload, IHostedWorkload
     {
         { Call: { Released.Count: > 0 } call } => $"forget {call.Released.Count} calls",
         { Call: { } call } => $"{ActorKey.Of(call.Kind, call.Name)}: {call.Type} {call.Message.ToStringUtf8()}",
+        { Decision.Cut: not null } or { Move: not null } or { Prepared: not null } => "step of a move",
         { Decision.Aligned: not null } => "align the replicas",
         { Decision.Changes: [.., var last] } => $"{ActorKey.Of(last.Kind, last.Name)}: outcome of {last.Type}",
         { Decision: not null } or { Part: not null } => "part of an outcome",

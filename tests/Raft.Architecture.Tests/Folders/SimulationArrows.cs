@@ -19,11 +19,12 @@ internal static class SimulationArrows
         ("Catalog", ["Engine", "Network", "Disks", "Faults", "Workloads", "Checks", "Clusters"]),
         ("Handlers", ["Engine", "Network", "Workloads", "Checks", "Clusters"]),
         ("Banking", ["Engine", "Network", "Faults", "Workloads", "Checks", "Clusters", "Handlers"]),
+        ("Moving", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers", "Banking"]),
         ("Backups", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers"]),
         (Arrows.Root,
         [
             "Engine", "Traces", "Faults", "Workloads", "Checks", "Clusters", "Attacks", "Catalog", "Handlers", "Banking",
-            "Backups",
+            "Backups", "Moving",
         ]),
     ]);
 
