@@ -83,6 +83,7 @@ internal static partial class Samples
         Repeated,
         WithSignatures().OfType<SnapshotBytes>().First() with { JournalCluster = Cluster },
         new ClientQuery([new Query(2, Bytes("get")) { IsBarrier = true }], ReadConsistency.Stale) { Cluster = Cluster },
+        WithDecisions().OfType<AppendAccepted>().First() with { ReadsMoves = true },
         .. WithDecisions(),
         .. WithComparisons(),
         .. WithJournals(WithRemovals()),
