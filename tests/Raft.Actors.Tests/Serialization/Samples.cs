@@ -70,7 +70,7 @@ internal static partial class Samples
         Cluster = Cluster,
     };
 
-    public static IReadOnlyList<object> All { get; } = WithClientMessages(WithRecoveryNumbers(
+    public static IReadOnlyList<object> All { get; } = WithMoves(WithClientMessages(WithRecoveryNumbers(
     [
         new LeaderIs(IsSelf: true, Path: "a", Term7) { Cluster = Cluster, Voters = 3, LogTime = 1.5 * Second },
         Repeated with
@@ -83,7 +83,6 @@ internal static partial class Samples
         Repeated,
         WithSignatures().OfType<SnapshotBytes>().First() with { JournalCluster = Cluster },
         new ClientQuery([new Query(2, Bytes("get")) { IsBarrier = true }], ReadConsistency.Stale) { Cluster = Cluster },
-        WithDecisions().OfType<AppendAccepted>().First() with { ReadsMoves = true },
         .. WithDecisions(),
         .. WithComparisons(),
         .. WithJournals(WithRemovals()),
@@ -110,7 +109,7 @@ internal static partial class Samples
         new ChangesPage(new LogIndex(300), new LogIndex(302), Bytes("changes")),
         new HoldEffects("n1", Milliseconds: 100) { Freezes = true },
         new EffectsHeld(WasHeld: true) { CoversCalls = true, Obstacle = "x", WaitMilliseconds = 5 },
-    ]));
+    ])));
 
     public static IEnumerable<RaftEvent> Events => All.OfType<RaftEvent>();
 
