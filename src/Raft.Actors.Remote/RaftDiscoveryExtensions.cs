@@ -26,9 +26,6 @@ public static class RaftDiscoveryExtensions
     /// downed, or that finds a larger Akka cluster than its own, stops its host, so run it with a restart policy. The host's
     /// start throws a <see cref="RaftConfigurationException"/> if the method or the address can't be used.
     /// </remarks>
-    /// <example>
-    /// <code>akka.WithRaftDiscovery("shop").WithRaft&lt;Orders&gt;("orders", raft =&gt; raft.BootstrapExpect = 3);</code>
-    /// </example>
     /// <param name="builder">The ActorSystem's builder.</param>
     /// <param name="serviceName">The name to look up, without a port.</param>
     /// <param name="configure">Sets the options; null for the defaults.</param>

@@ -21,7 +21,7 @@ internal sealed class DiscoveredProcesses(ServiceDiscovery method, Lookup lookup
     /// <summary>The name that is looked up.</summary>
     public string Name => lookup.ServiceName;
 
-    /// <summary>The result of the last look-up; null if it failed or lacks this process, and so proves nobody's absence.</summary>
+    /// <summary>The last list; null if the look-up failed or lacks this process, and so proves nobody's absence.</summary>
     public IReadOnlyList<HostPort>? Listed => _listed;
 
     /// <summary>Looks the processes up. It does not throw; after a failure the result is empty.</summary>
