@@ -19,6 +19,8 @@
       href: signed-log.md
 - name: Embed
   href: embed.md
+- name: Leases, transactions and locks
+  href: leases.md
 - name: Replicated actors
   href: actors.md
   items:
@@ -144,6 +146,8 @@
       href: design/members.md
     - name: Reads, leases and watches
       href: design/reads.md
+    - name: The store
+      href: design/store.md
     - name: Groups
       href: design/groups.md
     - name: State machines and actors

@@ -256,6 +256,7 @@ internal sealed record LogEntryAnswer(
         {
             EntryKind.Command => "command",
             EntryKind.OpenSession or EntryKind.OpenSaltedSession => "open-session",
+            EntryKind.Upgrade => "upgrade",
             EntryKind.Readmission => "readmission",
             EntryKind.EffectsDelivered => "effects-delivered",
             EntryKind.Configuration => "members",

@@ -41,6 +41,15 @@ internal sealed class StateMachineLink(
     /// <summary>Whether the state machine decides commands before the log.</summary>
     public bool Decides => _deciding is not null;
 
+    /// <summary>Whether the state machine has duties while its node leads.</summary>
+    public bool HasDuties { get; private set; }
+
+    /// <summary>The state machine; null if it has no versions.</summary>
+    public IVersionedStateMachine? Versioned { get; private set; }
+
+    /// <summary>The version of its state after the newest applied entry.</summary>
+    public int Version { get; private set; }
+
     /// <summary>Whether there is space for more commands.</summary>
     public SpaceQuota Quota { get; } = new(settings);
 
@@ -101,7 +110,10 @@ internal sealed class StateMachineLink(
         Quota.Machine = empty as ISizedStateMachine;
         telemetry.Gauges.Alarms = integrity;
         _deciding = empty as IDecidingStateMachine;
-        var decider = _deciding is null ? null : new CommandDecider(_deciding, context.Parent, settings);
+        (Versioned, HasDuties) = (empty as IVersionedStateMachine, empty is ILeadingStateMachine);
+        ICommandDecider? decider = _deciding is not null ? new CommandDecider(_deciding, context.Parent, settings)
+            : empty is ILeadingStateMachine leading ? new DutyRunner(leading, context.Parent, settings)
+            : null;
         var actor = StateMachineActor.Props(
             empty, settings.Group, context.Parent, settings.MaxAppendBytes, partBytes, telemetry, changes, integrity.Guards,
             decider);
@@ -142,11 +154,14 @@ internal sealed class StateMachineLink(
     public bool HasRoom(int waiting = 0) => Unanswered + waiting < settings.MaxPendingReads;
 
     /// <summary>Makes the state machine answer a client's queries after all entries that were committed before.</summary>
-    public void Answer(IActorRef client, List<Query> queries)
+    /// <param name="client">The client.</param>
+    /// <param name="queries">Its queries.</param>
+    /// <param name="confirmedIn">The term in which a majority confirmed this leader after they arrived; null if none did.</param>
+    public void Answer(IActorRef client, List<Query> queries, Term? confirmedIn = null)
     {
         Unanswered += queries.Count;
         telemetry.ReadsAccepted(queries.Count);
-        Send(new AnswerQueries(client, queries, integrity.Comparison.HasDiverged));
+        Send(new AnswerQueries(client, queries, integrity.Comparison.HasDiverged) { ConfirmedIn = confirmedIn });
     }
 
     /// <summary>Makes the state machine hand out effects, after it has applied all entries that were committed before.</summary>
@@ -189,6 +204,7 @@ internal sealed class StateMachineLink(
         LastApplied = applied.LastApplied;
         Quota.StateBytes = applied.StateBytes;
         HasTimers = applied.HasTimers;
+        Version = applied.Version;
         _queue.OnApplied(LastApplied);
         if (_restoring?.Snapshot is { } snapshot && snapshot.Last.Index <= LastApplied)
         {

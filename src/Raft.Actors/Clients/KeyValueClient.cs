@@ -1,7 +1,10 @@
 using Google.Protobuf;
+using Raft.Actors.Clients.KeyValue;
+using Raft.Actors.Coordination;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Actors.StateMachines.KeyValue.Transactions;
 
 namespace Raft.Actors.Clients;
 
@@ -18,7 +21,19 @@ namespace Raft.Actors.Clients;
 /// </param>
 public sealed class KeyValueClient(IRaftClient client)
 {
-    /// <summary>Sets a key.</summary>
+    /// <summary>The leases, for a caller that keeps them alive itself or lets them expire.</summary>
+    public LeaseClient Leases => field ??= new LeaseClient(client);
+
+    /// <summary>The locks and elections, for a caller that owns a lease.</summary>
+    public LockClient Locks => field ??= new LockClient(client);
+
+    /// <summary>Leases that are kept alive, and locks and elections with a handle.</summary>
+    public Coordinator Coordinator => field ??= new Coordinator(AsCoordinationStore());
+
+    /// <summary>Returns the leases and locks as the interface that does not depend on the transport.</summary>
+    public ICoordinationStore AsCoordinationStore() => new GroupCoordination(Leases, Locks);
+
+    /// <summary>Sets a key. If it had a lease, it has none afterwards.</summary>
     /// <param name="key">1 to <see cref="KeyValueStore.MaxKeyBytes"/> bytes of UTF-8.</param>
     /// <param name="value">The value.</param>
     /// <param name="condition">The condition under which the write happens.</param>
@@ -39,6 +54,83 @@ public sealed class KeyValueClient(IRaftClient client)
         var put = new Put { Key = key, Value = UnsafeByteOperations.UnsafeWrap(value) };
         if (condition.ExpectedRevision is { } revision) put.ExpectedRevision = revision;
         return WriteAsync(new Command { Put = put }, idempotencyKey, cancellationToken);
+    }
+
+    /// <summary>Sets a key that is deleted when a lease ends.</summary>
+    /// <param name="key">1 to <see cref="KeyValueStore.MaxKeyBytes"/> bytes of UTF-8.</param>
+    /// <param name="value">The value.</param>
+    /// <param name="lease">The lease.</param>
+    /// <param name="condition">The condition under which the write happens.</param>
+    /// <param name="idempotencyKey">
+    /// Makes all writes with the same idempotency key one write; null for an independent write.
+    /// </param>
+    /// <param name="cancellationToken">Stops waiting; the outcome is then unknown.</param>
+    /// <returns>The outcome, and the key's revision.</returns>
+    /// <exception cref="ArgumentException">The key is not valid.</exception>
+    /// <exception cref="LeaseNotFoundException">The lease has ended; nothing has changed.</exception>
+    public async Task<KeyValueWrite> PutWithLeaseAsync(
+        string key,
+        ReadOnlyMemory<byte> value,
+        long lease,
+        WriteCondition condition = default,
+        IdempotencyKey? idempotencyKey = null,
+        CancellationToken cancellationToken = default)
+    {
+        Check(key);
+        if (lease == 0) throw new LeaseNotFoundException(lease);
+        var put = new Transaction { Then = [KeyOperation.Put(key, value, lease)] };
+        if (condition.ExpectedRevision is { } expected)
+            put = put with { If = [Compare.Revision(key, CompareOperator.Equal, expected)], Else = [KeyOperation.Get(key)] };
+        var command = new Command { Txn = TransactionCodec.ToProto(put) };
+        var (index, term, applied) =
+            await new StoreCalls(client).ProposeAsync(command, idempotencyKey, cancellationToken).ConfigureAwait(false);
+        var result = TransactionCodec.ResultOf(applied, index.Value);
+        var revision = result.Succeeded ? index.Value : result.Results[0].Entries is [var current] ? current.Revision : 0;
+        var outcome = result.Succeeded ? WriteOutcome.Done : WriteOutcome.ConditionFailed;
+        return new KeyValueWrite(outcome, revision, index.Value, term.Value);
+    }
+
+    /// <summary>Executes a transaction. One that can only read and has no idempotency key is a linearizable query.</summary>
+    /// <param name="transaction">The transaction.</param>
+    /// <param name="idempotencyKey">
+    /// Makes all transactions with the same idempotency key one transaction; null for an independent one.
+    /// </param>
+    /// <param name="cancellationToken">Stops waiting; the outcome is then unknown.</param>
+    /// <exception cref="ArgumentException">A key is not valid or is written twice, or there are too many operations.</exception>
+    /// <exception cref="LeaseNotFoundException">A put names a lease that has ended; nothing has changed.</exception>
+    /// <exception cref="RequestRefusedException">It would read or delete too much; nothing has changed.</exception>
+    public async Task<TransactionResult> TransactAsync(
+        Transaction transaction, IdempotencyKey? idempotencyKey = null, CancellationToken cancellationToken = default)
+    {
+        var (txn, calls) = (TransactionCodec.ToProto(transaction), new StoreCalls(client));
+        if (TransactionRules.Problem(txn) is { } problem) throw new ArgumentException(problem, nameof(transaction));
+        if (idempotencyKey is null && TransactionRules.OnlyReads(txn))
+        {
+            var (index, read) = await calls.QueryAsync(new KeyQuery { Txn = txn }, cancellationToken).ConfigureAwait(false);
+            if (read.Outcome != StoreOutcome.NeedsEntry) return TransactionCodec.ResultOf(read, index.Value);
+        }
+
+        var command = new Command { Txn = txn };
+        var applied = await calls.ProposeAsync(command, idempotencyKey, cancellationToken).ConfigureAwait(false);
+        return TransactionCodec.ResultOf(applied.Result, applied.Index.Value);
+    }
+
+    /// <summary>Removes all keys with a prefix, in one revision.</summary>
+    /// <param name="prefix">The prefix; empty for all keys.</param>
+    /// <param name="idempotencyKey">
+    /// Makes all writes with the same idempotency key one write; null for an independent write.
+    /// </param>
+    /// <param name="cancellationToken">Stops waiting; the outcome is then unknown.</param>
+    /// <returns>The number of keys that were removed.</returns>
+    /// <exception cref="ArgumentException">The prefix is not valid.</exception>
+    /// <exception cref="RequestRefusedException">
+    /// There are more than <see cref="KeyValueStore.MaxDeletedKeys"/>. <see cref="KeyOperation.DeletePrefix"/> takes a limit.
+    /// </exception>
+    public async Task<int> DeletePrefixAsync(
+        string prefix, IdempotencyKey? idempotencyKey = null, CancellationToken cancellationToken = default)
+    {
+        var delete = new Transaction { Then = [KeyOperation.DeletePrefix(prefix)] };
+        return (await TransactAsync(delete, idempotencyKey, cancellationToken).ConfigureAwait(false)).Results[0].Deleted;
     }
 
     /// <summary>Removes a key.</summary>
@@ -77,7 +169,12 @@ public sealed class KeyValueClient(IRaftClient client)
         var answer = await QueryAsync(new KeyQuery { Get = key }, consistency, cancellationToken).ConfigureAwait(false);
         var result = GetResult.Parser.ParseFrom(answer.Answer.Span);
         return new KeyValueRead(
-            result.HasValue ? result.Value.Memory : (ReadOnlyMemory<byte>?)null, result.Revision, answer.AppliedIndex.Value);
+            result.HasValue ? result.Value.Memory : (ReadOnlyMemory<byte>?)null, result.Revision, answer.AppliedIndex.Value)
+        {
+            CreateRevision = result.CreateRevision,
+            Version = result.Version,
+            Lease = result.Lease,
+        };
     }
 
     /// <summary>Lists a page of keys, in ordinal order.</summary>

@@ -35,6 +35,15 @@ public sealed class NoSpaceException(string message) : RaftClientException(messa
 /// <param name="message">What to change.</param>
 public sealed class RequestRefusedException(string message) : RaftClientException(message);
 
+/// <summary>A write names a lease that has ended or never existed, and was not applied.</summary>
+/// <param name="lease">The lease.</param>
+public sealed class LeaseNotFoundException(long lease)
+    : RaftClientException($"Lease {lease} has ended or never existed; nothing was changed. Grant a new one.")
+{
+    /// <summary>The lease.</summary>
+    public long Lease => lease;
+}
+
 /// <summary>
 /// The command may or may not have been applied, or may be applied later: the client sent it as often as its time allowed, and no
 /// answer came. The group applies it at most once; but a caller that sends it again sends a new command. Read the state first,

@@ -11,16 +11,16 @@ namespace Raft.Actors.Deciding;
 /// <param name="settings">The node's settings.</param>
 internal sealed class CommandDecider(IDecidingStateMachine machine, IActorRef replyAs, RaftSettings settings) : ICommandDecider
 {
-    /// <summary>A client hears of a slow request twice before it would give up the node.</summary>
-    private const int LooksPerFailover = 4;
-
-    private readonly PendingQueries _queries = new(machine, replyAs, settings);
+    private readonly PendingQueries _queries = new(machine.TryBeginQuery, replyAs, settings);
     private IActorContext _context = null!;
     private GroupState _state = null!;
     private StateMachineTurns _turns = null!;
     private DecidingTerm? _term;
     private bool _isLookDue;
     private LogIndex? _snapshotWantedAt;
+
+    /// <inheritdoc/>
+    public bool Decides => true;
 
     /// <inheritdoc/>
     public void OnStarted(IActorContext context, GroupState state)
@@ -60,7 +60,7 @@ internal sealed class CommandDecider(IDecidingStateMachine machine, IActorRef re
     public void OnDiverged() => _queries.Redirect();
 
     /// <inheritdoc/>
-    public bool TryBeginQuery(IActorRef client, Query query, LogIndex lastApplied) =>
+    public bool TryBeginQuery(IActorRef client, Query query, LogIndex lastApplied, Term? confirmedIn) =>
         _queries.TryBegin(client, query, lastApplied);
 
     /// <inheritdoc/>
@@ -71,7 +71,7 @@ internal sealed class CommandDecider(IDecidingStateMachine machine, IActorRef re
         if (machine.WantsSnapshot) WantSnapshot(lastApplied);
         if (_isLookDue || !(_queries.IsWorking || _term is { IsWorking: true })) return;
         _isLookDue = true;
-        _turns.Schedule(settings.Client.FailoverAfter / LooksPerFailover, TellOfSlowRequests);
+        _turns.Schedule(settings.Client.FailoverAfter / SlowRequests.LooksPerFailover, TellOfSlowRequests);
     }
 
     private void EndTerm()

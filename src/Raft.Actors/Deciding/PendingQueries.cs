@@ -9,7 +9,8 @@ namespace Raft.Actors.Deciding;
 /// The queries that a state machine answers later. They have a limit of their own, because those of subscriptions wait for
 /// seconds, and would leave no room for the reads that wait for a heartbeat.
 /// </summary>
-internal sealed class PendingQueries(IDecidingStateMachine machine, IActorRef replyAs, RaftSettings settings)
+internal sealed class PendingQueries(
+    Func<ReadOnlyMemory<byte>, IPendingQuery, bool> tryBegin, IActorRef replyAs, RaftSettings settings)
 {
     /// <summary>The limit, as a multiple of <c>raft.max-pending-reads</c>.</summary>
     private const long LimitInReads = 4;
@@ -29,7 +30,7 @@ internal sealed class PendingQueries(IDecidingStateMachine machine, IActorRef re
         try
         {
             if (_pending.Count > LimitInReads * settings.MaxPendingReads) pending.Overload();
-            else if (!machine.TryBeginQuery(query.Payload, pending)) return false;
+            else if (!tryBegin(query.Payload, pending)) return false;
             return hasBegun = true;
         }
         finally

@@ -8,6 +8,9 @@ namespace Raft.Actors.Deciding;
 /// <param name="maxBytes">Maximum encoded size of one message in bytes.</param>
 internal sealed class SlowRequests(IActorRef sender, int maxBytes)
 {
+    /// <summary>A client hears of a slow request twice before it would give up the node.</summary>
+    public const int LooksPerFailover = 4;
+
     private const int BytesOfId = 16;
 
     private readonly Dictionary<IActorRef, List<long>> _requests = [];

@@ -19,8 +19,6 @@ internal static class NewHistory
     /// </summary>
     private const ulong IndexSpread = 1UL << 34;
 
-    private const long TermGap = 1_000_000;
-
     /// <summary>Returns the entry after which the new log begins.</summary>
     /// <param name="last">The last entry of the old log.</param>
     /// <param name="term">The node's term in the old cluster.</param>
@@ -30,6 +28,6 @@ internal static class NewHistory
     {
         Index = last.Index + IndexGap
             + (long)(XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(cluster.Value), seed: recoveryNumber) % IndexSpread),
-        Term = new Term(term.Value + TermGap),
+        Term = new Term(term.Value + Term.HistoryGap),
     };
 }

@@ -24,6 +24,7 @@ internal sealed class Leadership
     private readonly NodeContext _node;
     private readonly IRaftState _state;
     private readonly NodeHandlers _handlers;
+    private readonly DutyEntries? _duties;
 
     /// <param name="leader">The state of a leader that was just elected.</param>
     /// <param name="proposals">Its proposals.</param>
@@ -46,7 +47,11 @@ internal sealed class Leadership
         Reads = new LeaderReads(node, state, leader, Replicator, machine, handlers.Queries, Lease);
         Decisions = machine.Decides ? new LeaderDecisions(node, state.Cluster, leader, proposals, machine, transfer) : null;
         handlers.Announcer.Clock = machine.Decides ? leader.Clock : null;
-        Intake = new ProposalIntake(node, state, leader, proposals, machine, Reads, transfer, Decisions);
+        Versions = machine.Versioned is { } versioned
+            ? new VersionGate(node, leader, Replicator, machine, versioned, transfer)
+            : null;
+        _duties = machine.HasDuties ? new DutyEntries(node, leader, proposals, machine, Hibernation.Interrupt) : null;
+        Intake = new ProposalIntake(node, state, leader, proposals, machine, Reads, transfer, Decisions, Versions);
         Changes = new MemberChanges(node, state, leader, Replicator, Transfer, handlers.Inspector);
     }
 
@@ -60,6 +65,9 @@ internal sealed class Leadership
 
     /// <summary>Null unless the state machine decides.</summary>
     public LeaderDecisions? Decisions { get; }
+
+    /// <summary>Null unless the state machine has versions.</summary>
+    public VersionGate? Versions { get; }
 
     public LeaderReads Reads { get; }
 
@@ -85,8 +93,10 @@ internal sealed class Leadership
             case EntriesApplied applied:
                 Proposals.OnApplied(applied.LastApplied);
                 Effects.OnApplied(applied);
+                Versions?.OnApplied(applied.LastApplied, applied.StateBytes);
                 return false;
             case Decided decided: Decisions?.OnDecided(decided); return true;
+            case AppendDuty duty: _duties?.OnAppend(duty); return true;
             case ClientQuery { Consistency: ReadConsistency.Lease } query: Reads.OnLeaseQuery(query); return true;
             case ClientQuery { Consistency: not ReadConsistency.Stale } query: Reads.OnClientQuery(query); return true;
             case RequestReadIndex request when request.Term == _state.Term: Reads.OnRequestReadIndex(request); return true;
@@ -134,6 +144,7 @@ internal sealed class Leadership
         Changes.ContinueChange();
         Decisions?.CheckReaders();
         Decisions?.Continue();
+        _duties?.Continue();
     }
 
     /// <summary>Stops the leader's timers and answers all who wait for it.</summary>
@@ -142,6 +153,7 @@ internal sealed class Leadership
         Replicator.StopHeartbeatTimer();
         Effects.OnSteppedDown();
         Decisions?.OnSteppedDown(leaving);
+        _duties?.OnSteppedDown(leaving);
         _handlers.Announcer.Clock = null;
         Proposals.AnswerAll(_node.Parent, leaving, Reads.Waiting);
         Changes.OnSteppedDown();

@@ -144,6 +144,7 @@ internal sealed partial class RaftNode
         _machine.Integrity.Comparison.OnAnswer(reply.From, reply.Report);
         (progress.Preference, progress.ReadsMembers) = (reply.Preference, reply.ReadsMembers);
         leader.Decisions?.OnAccepted(reply);
+        leader.Versions?.OnAccepted(progress, reply);
         progress.IsHasty = reply.KeepsLeaderFor < _settings.ElectionTimeoutMin;
         if (!progress.IsHasty) progress.LeaseRound = Math.Max(progress.LeaseRound, reply.Round);
         progress.CatchUp?.OnMatch(progress.Match, _log.LastIndex, Now);

@@ -11,7 +11,7 @@ namespace Raft.Actors.Proposals;
 /// <summary>Accepts the proposals for which a leader has room, and refuses the others.</summary>
 internal sealed class ProposalIntake(
     NodeContext node, IRaftState state, LeaderState leader, ProposalQueue queue, StateMachineLink machine, LeaderReads reads,
-    LeadershipTransfer transfer, LeaderDecisions? decisions)
+    LeadershipTransfer transfer, LeaderDecisions? decisions, VersionGate? versions)
 {
     public void OnPropose(Propose propose)
     {
@@ -36,7 +36,9 @@ internal sealed class ProposalIntake(
                 Refuse(proposal, new RequestRefused(proposal.RequestId, problem), "invalid");
             else if (noSpace is not null && machine.Quota.NeedsSpace(proposal))
                 Refuse(proposal, new ReadOnly(proposal.RequestId, noSpace) { LacksSpace = true }, "no-space");
-            else if (machine.IsLagging || !queue.TryEnqueue(proposal, node.Sender))
+            else if (versions?.Refusal(proposal) is { } tooNew)
+                Refuse(proposal, tooNew, "version");
+            else if (machine.IsLagging || !queue.TryEnqueue(versions?.Admit(proposal) ?? proposal, node.Sender))
                 Refuse(proposal, new Overloaded(proposal.RequestId), "overloaded");
         }
 

@@ -69,6 +69,9 @@ internal sealed record AppendAccepted(
     /// <summary>Whether it can also apply the entries that move actors to another group.</summary>
     public bool ReadsMoves { get; init; }
 
+    /// <summary>The newest version of commands that the follower's state machine can apply; 0 if it has no versions.</summary>
+    public int MachineVersion { get; init; }
+
     /// <summary>
     /// How long the follower votes for no other candidate after it has heard the leader: its shortest election timeout. Zero if
     /// it does not keep its leader in this way, or has an older version. A lease rests on this.

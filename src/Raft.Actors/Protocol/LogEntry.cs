@@ -36,6 +36,12 @@ public enum EntryKind
 
     /// <summary>Removes effects that the leader has delivered. The entry contains their ids.</summary>
     EffectsDelivered = 6,
+
+    /// <summary>
+    /// Precedes the first command that earlier releases would apply differently. They reject this kind, so a node of such a
+    /// release stays behind instead of diverging.
+    /// </summary>
+    Upgrade = 7,
 }
 
 /// <summary>One entry of the replicated log (Raft §5.3). Index and term together identify it in the whole cluster.</summary>

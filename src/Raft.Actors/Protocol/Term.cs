@@ -4,6 +4,9 @@ namespace Raft.Actors.Protocol;
 /// <param name="Value">The term's number; 0 before the first election.</param>
 public readonly record struct Term(long Value) : IComparable<Term>
 {
+    /// <summary>How many terms a restore or a recovery skips.</summary>
+    internal const long HistoryGap = 1_000_000;
+
     /// <summary>The term before the first election.</summary>
     public static readonly Term Zero = new(0);
 

@@ -109,7 +109,7 @@ internal sealed class LeaderReads(
     private void AnswerConfirmed(long round)
     {
         if (_reads.DrainConfirmed(round) is not { } confirmed) return;
-        foreach (var reads in confirmed.Queries) machine.Answer(reads.Key, [.. reads]);
+        foreach (var reads in confirmed.Queries) machine.Answer(reads.Key, [.. reads], leader.Term);
         foreach (var (follower, readId) in confirmed.Requests)
             node.Peers[follower].Tell(new ReadIndexGranted(state.Cluster, node.Id, state.Term, readId, confirmed.Index));
         BeginReadRound();

@@ -78,6 +78,9 @@ internal sealed class Progress
     /// <summary>Whether it has said that it can also apply moves.</summary>
     public bool ReadsMoves { get; set; }
 
+    /// <summary>The newest version of commands that the follower can apply; null until it has said so.</summary>
+    public int? MachineVersion { get; set; }
+
     /// <summary>For a learner that gets a vote: whether it has caught up; otherwise null.</summary>
     public CatchUp? CatchUp { get; set; }
 

@@ -3,9 +3,12 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.StateMachines;
 
-/// <summary>What the actor of a state machine does besides if that decides commands before the log.</summary>
+/// <summary>What the actor of a state machine does besides if that decides commands, or has duties as a leader.</summary>
 internal interface ICommandDecider
 {
+    /// <summary>Whether the commands of clients are decided before the log.</summary>
+    bool Decides { get; }
+
     /// <summary>The actor starts.</summary>
     void OnStarted(IActorContext context, GroupState state);
 
@@ -22,7 +25,7 @@ internal interface ICommandDecider
     void OnDiverged();
 
     /// <returns>False if the actor has to answer the query.</returns>
-    bool TryBeginQuery(IActorRef client, Query query, LogIndex lastApplied);
+    bool TryBeginQuery(IActorRef client, Query query, LogIndex lastApplied, Term? confirmedIn);
 
     /// <summary>The actor has handled a message: sends what came of it, in batches.</summary>
     void EndTurn(LogIndex lastApplied);

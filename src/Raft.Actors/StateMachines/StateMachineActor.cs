@@ -21,7 +21,7 @@ namespace Raft.Actors.StateMachines;
 /// <param name="telemetry">Measures the state machine.</param>
 /// <param name="changes">Receives what the state machine publishes.</param>
 /// <param name="guards">Observe the state machine.</param>
-/// <param name="decider">Null unless the state machine decides commands before the log.</param>
+/// <param name="decider">Null unless the state machine decides commands before the log, or has duties as a leader.</param>
 internal sealed class StateMachineActor(
     IStateMachine machine, GroupId group, IActorRef replyAs, int maxReplyBytes, int partBytes, NodeTelemetry telemetry,
     ChangeLog changes, StateMachineGuards guards, ICommandDecider? decider)
@@ -118,7 +118,10 @@ internal sealed class StateMachineActor(
         _state.HasSkipped = false;
     }
 
-    private EntriesApplied Progress() => new(_lastApplied, (machine as ISizedStateMachine)?.StateBytes ?? 0, _state.HasTimers);
+    private EntriesApplied Progress() => new(_lastApplied, (machine as ISizedStateMachine)?.StateBytes ?? 0, _state.HasTimers)
+    {
+        Version = (machine as IVersionedStateMachine)?.Version ?? 0,
+    };
 
     private ClientReply? Apply(LogEntry entry, bool hasDiverged)
     {
@@ -129,7 +132,7 @@ internal sealed class StateMachineActor(
         if (hasDiverged) changes.Withhold(entry.Index);
         else changes.AddPublished(entry.Index);
         decider?.OnApplied(entry);
-        var isLost = decider is not null && entry.Kind == EntryKind.Command && reply is SessionExpired or Overloaded;
+        var isLost = decider is { Decides: true } && entry.Kind == EntryKind.Command && reply is SessionExpired or Overloaded;
         return isLost ? OutcomeUnknown.OfLostDecision(requestId: 0) : reply;
     }
 
@@ -144,7 +147,7 @@ internal sealed class StateMachineActor(
         var replies = new ReplyBatches(replyAs, maxReplyBytes);
         foreach (var query in answer.Queries)
         {
-            var reply = answer.HasDiverged && !query.IsBarrier ? new NotLeader(query.RequestId) : Answer(answer.Client, query);
+            var reply = answer.HasDiverged && !query.IsBarrier ? new NotLeader(query.RequestId) : Answer(answer, query);
             if (reply is not null) replies.Add(answer.Client, reply);
         }
 
@@ -239,13 +242,13 @@ internal sealed class StateMachineActor(
     }
 
     /// <returns>Null if the query is answered later.</returns>
-    private ClientReply? Answer(IActorRef client, Query query)
+    private ClientReply? Answer(AnswerQueries all, Query query)
     {
         if (query is RefusedCommand refused) return _state.Answer(refused);
         if (query.IsBarrier) return new QueryAnswered(query.RequestId, _lastApplied, Result: default);
         try
         {
-            if (decider?.TryBeginQuery(client, query, _lastApplied) == true) return null;
+            if (decider?.TryBeginQuery(all.Client, query, _lastApplied, all.ConfirmedIn) == true) return null;
             return new QueryAnswered(query.RequestId, _lastApplied, guards.Calls.Query(machine, query));
         }
 #pragma warning disable CA1031 // The user's code may throw anything; only this query fails.
@@ -274,7 +277,11 @@ internal sealed record ApplyCommitted(IReadOnlyList<LogEntry> Entries, IReadOnly
 /// <param name="Client">The client.</param>
 /// <param name="Queries">The queries.</param>
 /// <param name="HasDiverged">Whether the state is known to be wrong, so that the client has to ask another node.</param>
-internal sealed record AnswerQueries(IActorRef Client, IReadOnlyList<Query> Queries, bool HasDiverged = false);
+internal sealed record AnswerQueries(IActorRef Client, IReadOnlyList<Query> Queries, bool HasDiverged = false)
+{
+    /// <summary>The term in which a majority confirmed this leader after the queries arrived; null if none did.</summary>
+    public Term? ConfirmedIn { get; init; }
+}
 
 /// <summary>Queries were answered.</summary>
 /// <param name="Count">How many.</param>
@@ -323,7 +330,11 @@ internal sealed record PartRestored
 /// <param name="LastApplied">Last index applied.</param>
 /// <param name="StateBytes">The size of the state; 0 if the state machine does not know it.</param>
 /// <param name="HasTimers">Whether effects wait for a later log time.</param>
-internal sealed record EntriesApplied(LogIndex LastApplied, long StateBytes = 0, bool HasTimers = false);
+internal sealed record EntriesApplied(LogIndex LastApplied, long StateBytes = 0, bool HasTimers = false)
+{
+    /// <inheritdoc cref="IVersionedStateMachine.Version"/>
+    public int Version { get; init; }
+}
 
 /// <summary>A client that waits for an entry.</summary>
 /// <param name="Index">The entry's index.</param>

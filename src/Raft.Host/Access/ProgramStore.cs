@@ -11,7 +11,8 @@ namespace Raft.Host.Access;
 /// The state machine of the program: the key-value store, and the tokens and the audit trail of its API. A snapshot has those
 /// before the keys.
 /// </summary>
-internal sealed class ProgramStore : ICapturingStateMachine, ISizedStateMachine, ICanonicalStateMachine
+internal sealed class ProgramStore
+    : ICapturingStateMachine, ISizedStateMachine, ICanonicalStateMachine, IVersionedStateMachine, ILeadingStateMachine
 {
     private static readonly MessageParser<AccessQuery> QueryParser = AccessQuery.Parser.WithDiscardUnknownFields(true);
 
@@ -19,6 +20,14 @@ internal sealed class ProgramStore : ICapturingStateMachine, ISizedStateMachine,
     private AccessState _access = new();
 
     public long StateBytes => _keys.StateBytes;
+
+    public int Version => Versions.Version;
+
+    public int LatestVersion => Versions.LatestVersion;
+
+    private IVersionedStateMachine Versions => _keys;
+
+    private ILeadingStateMachine Duties => _keys;
 
     /// <summary>Describes a command for people who read the log; never throws.</summary>
     public static string Describe(ReadOnlyMemory<byte> command) => Parse(command).OperationCase switch
@@ -30,19 +39,31 @@ internal sealed class ProgramStore : ICapturingStateMachine, ISizedStateMachine,
     };
 
     /// <summary>An administrator must be able to revoke a token, and to be recorded, also above the quota.</summary>
-    public bool NeedsSpace(ReadOnlyMemory<byte> command) => Parse(command).OperationCase is Operation.Put or Operation.None;
+    public bool NeedsSpace(ReadOnlyMemory<byte> command) => Parse(command).OperationCase switch
+    {
+        Operation.Put => true,
+        Operation.None => _keys.NeedsSpace(command),
+        _ => false,
+    };
+
+    public VersionWish WishOf(ReadOnlySpan<byte> command) => Versions.WishOf(command);
+
+    public ReadOnlyMemory<byte> Mark(ReadOnlyMemory<byte> command, int version) => Versions.Mark(command, version);
+
+    public bool IsForLeader(ReadOnlySpan<byte> query) => Duties.IsForLeader(query);
+
+    public ILeaderDuties Lead(ILeaderTerm term) => Duties.Lead(term);
 
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
         var parsed = Parse(command);
         return parsed.OperationCase switch
         {
-            Operation.Put => _keys.Put(context, parsed.Put),
-            Operation.Delete => _keys.Delete(context, parsed.Delete),
+            Operation.Put when parsed.Version == 0 => _keys.Put(context, parsed.Put),
             Operation.CreateToken => KeyValueStore.Result(_access.Create(parsed.CreateToken), 0),
             Operation.RevokeToken => KeyValueStore.Result(_access.Revoke(parsed.RevokeToken), 0),
             Operation.Audit => KeyValueStore.Result(_access.Record(parsed.Audit, context.Index.Value), 0),
-            _ => KeyValueStore.Result(WriteOutcome.Invalid, 0),
+            _ => _keys.Apply(context, command),
         };
     }
 
@@ -60,7 +81,8 @@ internal sealed class ProgramStore : ICapturingStateMachine, ISizedStateMachine,
     {
         if (isFirst) _access = new AccessState();
         var rest = snapshot;
-        while (SnapshotRecords.TryRead(AccessItem.Parser, ref rest, out var item) && item.Key.Length == 0)
+        while (!StoreSnapshot.BeginsWithFence(rest) && SnapshotRecords.TryRead(AccessItem.Parser, ref rest, out var item)
+            && item is { Token: not null } or { Audit: not null })
         {
             _access.Restore(item);
             snapshot = rest;

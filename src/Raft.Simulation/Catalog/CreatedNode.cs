@@ -109,7 +109,7 @@ internal sealed class CreatedNode : IDiskObserver, IDisposable
         public ActorBase Produce() => owner._node = new RaftNode(
             settings,
             new Peers(owner, process),
-            () => new KeyValueStore(),
+            () => new PlainStore(),
             _changes,
             owner._elections,
             owner._telemetry,

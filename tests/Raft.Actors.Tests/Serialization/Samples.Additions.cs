@@ -38,6 +38,10 @@ internal static partial class Samples
         return [.. earlier.DistinctBy(sample => sample.GetType()).Select(Numbered).OfType<object>(), .. earlier];
     }
 
+    /// <summary>What the versions of the store add, before the earlier samples.</summary>
+    private static IReadOnlyList<object> WithVersions(IReadOnlyList<object> earlier) =>
+        [earlier.OfType<AppendAccepted>().First() with { MachineVersion = 2 }, .. earlier];
+
     /// <summary>What moving slots adds, before the earlier samples.</summary>
     private static IReadOnlyList<object> WithMoves(IReadOnlyList<object> earlier) =>
         [earlier.OfType<AppendAccepted>().First() with { ReadsMoves = true }, .. earlier];

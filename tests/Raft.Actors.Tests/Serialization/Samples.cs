@@ -70,7 +70,7 @@ internal static partial class Samples
         Cluster = Cluster,
     };
 
-    public static IReadOnlyList<object> All { get; } = WithMoves(WithClientMessages(WithRecoveryNumbers(
+    public static IReadOnlyList<object> All { get; } = WithVersions(WithMoves(WithClientMessages(WithRecoveryNumbers(
     [
         new LeaderIs(IsSelf: true, Path: "a", Term7) { Cluster = Cluster, Voters = 3, LogTime = 1.5 * Second },
         Repeated with
@@ -109,7 +109,7 @@ internal static partial class Samples
         new ChangesPage(new LogIndex(300), new LogIndex(302), Bytes("changes")),
         new HoldEffects("n1", Milliseconds: 100) { Freezes = true },
         new EffectsHeld(WasHeld: true) { CoversCalls = true, Obstacle = "x", WaitMilliseconds = 5 },
-    ])));
+    ]))));
 
     public static IEnumerable<RaftEvent> Events => All.OfType<RaftEvent>();
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Google.Protobuf;
 using Raft.Actors.StateMachines.KeyValue.Proto;
 
@@ -17,6 +18,14 @@ internal static class KeyValueDescription
         {
             Command.OperationOneofCase.Put => Of(parsed.Put),
             Command.OperationOneofCase.Delete => Of(parsed.Delete),
+            Command.OperationOneofCase.Txn => Of(parsed.Txn),
+            Command.OperationOneofCase.GrantLease =>
+                string.Create(CultureInfo.InvariantCulture, $"grant a lease of {parsed.GrantLease / 1000.0} s"),
+            Command.OperationOneofCase.RenewLease => $"renew lease {parsed.RenewLease}",
+            Command.OperationOneofCase.RevokeLease => $"revoke lease {parsed.RevokeLease}",
+            Command.OperationOneofCase.Checkpoint => Of(parsed.Checkpoint),
+            Command.OperationOneofCase.Lock => $"lock {parsed.Lock.Name} with lease {parsed.Lock.Lease}",
+            Command.OperationOneofCase.Proclaim => $"proclaim in {parsed.Proclaim.Name} with lease {parsed.Proclaim.Lease}",
             _ => $"not a key-value command ({Bytes(command.Length)})",
         };
     }
@@ -36,6 +45,34 @@ internal static class KeyValueDescription
 
     private static string Of(Delete delete) =>
         $"delete {delete.Key}" + Condition(delete.HasExpectedRevision, delete.ExpectedRevision);
+
+    private static string Of(Txn txn) =>
+        txn.Compares.Count == 0 ? Some(txn.Then, Of)
+        : $"if {Some(txn.Compares, compare => compare.Key)} match: {Some(txn.Then, Of)}; else {Some(txn.Else, Of)}";
+
+    private static string Of(TxnOperation operation) => (KeyOperationKind)operation.Kind switch
+    {
+        KeyOperationKind.Put =>
+            $"put {operation.Key} ({Bytes(operation.Value.Length)})"
+            + (operation.Lease == 0 ? "" : $" with lease {operation.Lease}"),
+        KeyOperationKind.Delete => $"delete {operation.Key}",
+        KeyOperationKind.DeletePrefix => $"delete prefix {operation.Key}",
+        KeyOperationKind.GetPrefix => $"get prefix {operation.Key}",
+        _ => $"get {operation.Key}",
+    };
+
+    private static string Of(LeaseCheckpoint checkpoint) =>
+        checkpoint.Expired.Count > 0 ? $"expire lease {Some(checkpoint.Expired, mark => $"{mark.Id}")}"
+        : checkpoint.TakesOver ? "take over the leases"
+        : "checkpoint of the leases";
+
+    private static string Some<T>(IReadOnlyList<T> items, Func<T, string> describe)
+    {
+        const int Shown = 3;
+        return items.Count == 0 ? "nothing"
+            : string.Join(", ", items.Take(Shown).Select(describe))
+                + (items.Count > Shown ? $" and {items.Count - Shown} more" : "");
+    }
 
     private static string Condition(bool isSet, long revision) =>
         !isSet ? ""

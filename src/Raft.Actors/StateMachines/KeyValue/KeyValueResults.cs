@@ -42,7 +42,17 @@ public sealed record KeyValueWrite(WriteOutcome Outcome, long Revision, long Ind
 /// <param name="Value">The bytes; null if there is no such key.</param>
 /// <param name="Revision">The value's revision; 0 if there is no such key.</param>
 /// <param name="Index">Last log index that the answer reflects.</param>
-public sealed record KeyValueRead(ReadOnlyMemory<byte>? Value, long Revision, long Index);
+public sealed record KeyValueRead(ReadOnlyMemory<byte>? Value, long Revision, long Index)
+{
+    /// <summary>The revision at which the key was created; 0 if there is no such key, or the group does not count yet.</summary>
+    public long CreateRevision { get; init; }
+
+    /// <summary>The number of puts since the key was created; 0 in the same cases.</summary>
+    public long Version { get; init; }
+
+    /// <summary>The lease with which the key ends; 0 for none.</summary>
+    public long Lease { get; init; }
+}
 
 /// <summary>A key in a range.</summary>
 /// <param name="Key">The key.</param>

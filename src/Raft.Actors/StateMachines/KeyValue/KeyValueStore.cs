@@ -1,15 +1,23 @@
+using System.Buffers;
 using System.Text;
 using Google.Protobuf;
+using Raft.Actors.StateMachines.KeyValue.Keys;
+using Raft.Actors.StateMachines.KeyValue.Leases;
+using Raft.Actors.StateMachines.KeyValue.Locks;
 using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Actors.StateMachines.KeyValue.Transactions;
+using Operation = Raft.Actors.StateMachines.KeyValue.Proto.Command.OperationOneofCase;
 
 namespace Raft.Actors.StateMachines.KeyValue;
 
 /// <summary>
-/// The replicated key-value store: values are bytes, and keys are ordered by their UTF-16 code units. A key's revision is the log
-/// index of the write that set its value. Revisions are never reused, so compare-and-set is safe against a key that was deleted
-/// and created again. It publishes each change with the key as the topic, and the new value, or null for a deletion.
+/// The replicated key-value store, with leases, transactions and locks: values are bytes, and keys are ordered by their UTF-16
+/// code units. A key's revision is the log index of the write that set its value. Revisions are never reused, so compare-and-set
+/// is safe against a key that was deleted and created again. It publishes each change with the key as the topic, and the new
+/// value, or null for a deletion.
 /// </summary>
-public sealed partial class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, ICanonicalStateMachine
+public sealed class KeyValueStore
+    : ICapturingStateMachine, ISizedStateMachine, ICanonicalStateMachine, IVersionedStateMachine, ILeadingStateMachine
 {
     /// <summary>Maximum length of a key in bytes of UTF-8.</summary>
     public const int MaxKeyBytes = 1024;
@@ -17,16 +25,37 @@ public sealed partial class KeyValueStore : ICapturingStateMachine, ISizedStateM
     /// <summary>Maximum number of keys in one page of a range.</summary>
     public const int MaxRangeKeys = 1000;
 
-    private const int MaxRangeBytes = 256 * 1024;
-    private const int RangeKeyOverhead = 32;
+    /// <summary>Maximum number of keys that one transaction deletes, and that are attached to one lease.</summary>
+    public const int MaxDeletedKeys = 100_000;
 
-    /// <summary>About the memory of a key besides its characters and its value, so that empty values count, too.</summary>
-    private const int KeyOverhead = 128;
+    /// <summary>Maximum size of a page in bytes.</summary>
+    internal const int MaxRangeBytes = 256 * 1024;
 
-    private readonly CapturableMap<Value> _values = new();
+    /// <summary>About the encoded size of an item of a page, besides its key and its value.</summary>
+    internal const int RangeKeyOverhead = 32;
 
-    /// <summary>The characters of all keys, the bytes of all values, and 128 bytes for each key.</summary>
-    public long StateBytes { get; private set; }
+    private readonly KeySpace _keys = new();
+    private readonly LeaseTable _leases;
+    private readonly LockCommands _locks;
+    private int _version;
+
+    /// <summary>Creates an empty store.</summary>
+    public KeyValueStore()
+    {
+        _leases = new LeaseTable(_keys);
+        _locks = new LockCommands(_keys, _leases);
+    }
+
+    /// <summary>
+    /// The characters of all keys, the bytes of all values, and 128 bytes for each key, each lease, and each key of a lease.
+    /// </summary>
+    public long StateBytes => _keys.Bytes + _leases.Bytes;
+
+    /// <inheritdoc/>
+    int IVersionedStateMachine.Version => _version;
+
+    /// <inheritdoc/>
+    int IVersionedStateMachine.LatestVersion => StoreVersions.Coordinates;
 
     /// <summary>Whether <paramref name="key"/> may be used: 1 to <see cref="MaxKeyBytes"/> bytes of valid UTF-8.</summary>
     /// <param name="key">The key.</param>
@@ -43,18 +72,26 @@ public sealed partial class KeyValueStore : ICapturingStateMachine, ISizedStateM
 
     /// <inheritdoc/>
     public bool NeedsSpace(ReadOnlyMemory<byte> command) =>
-        !TryParse(Command.Parser, command, out var parsed)
-        || parsed.OperationCase is Command.OperationOneofCase.Put or Command.OperationOneofCase.None;
+        !TryParse(Command.Parser, command, out var parsed) || parsed.OperationCase switch
+        {
+            Operation.Delete or Operation.RenewLease or Operation.RevokeLease or Operation.Checkpoint => false,
+            Operation.Txn => TransactionRules.Puts(parsed.Txn),
+            _ => true,
+        };
 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
         if (!TryParse(Command.Parser, command, out var parsed)) return Result(WriteOutcome.Invalid, 0);
+        if (parsed.Version > _version) _version = Math.Min(parsed.Version, StoreVersions.Coordinates);
         return parsed.OperationCase switch
         {
-            Command.OperationOneofCase.Put => Put(context, parsed.Put),
-            Command.OperationOneofCase.Delete => Delete(context, parsed.Delete),
-            _ => Result(WriteOutcome.Invalid, 0),
+            Operation.Put => Put(context, parsed.Put),
+            Operation.Delete => Delete(context, parsed.Delete),
+
+            // A leader of an earlier release appends any command, and its followers must all give its result.
+            _ when _version < StoreVersions.Coordinates => Result(WriteOutcome.Invalid, 0),
+            _ => Coordinate(context, parsed).ToByteArray(),
         };
     }
 
@@ -62,52 +99,105 @@ public sealed partial class KeyValueStore : ICapturingStateMachine, ISizedStateM
     /// <exception cref="FormatException">The bytes are not a query of the key-value store.</exception>
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)
     {
-        if (!TryParse(Proto.KeyQuery.Parser, query, out var parsed))
-            throw new FormatException("The bytes are not a query of the key-value store.");
+        var parsed = ParseQuery(query);
         return parsed.QueryCase switch
         {
-            Proto.KeyQuery.QueryOneofCase.Get => Get(parsed.Get),
-            Proto.KeyQuery.QueryOneofCase.Range => Range(parsed.Range),
-            _ => throw new FormatException("The query is empty."),
+            KeyQuery.QueryOneofCase.Get => Get(parsed.Get),
+            KeyQuery.QueryOneofCase.Range => Range(parsed.Range),
+            KeyQuery.QueryOneofCase.Txn => Read(parsed.Txn).ToByteArray(),
+            KeyQuery.QueryOneofCase.Locks => _locks.List(parsed.Locks).ToByteArray(),
+            KeyQuery.QueryOneofCase.Contenders => _locks.Contenders(parsed.Contenders).ToByteArray(),
+            KeyQuery.QueryOneofCase.None => throw new FormatException("The query is empty."),
+            _ => throw new FormatException("Leases and locks need the key-value store itself as the group's state machine."),
         };
     }
+
+    /// <inheritdoc/>
+    public IStateCapture Capture() => StoreSnapshot.Capture(_version, _leases, _keys);
+
+    /// <inheritdoc/>
+    /// <exception cref="FormatException">The bytes are not a snapshot of the key-value store.</exception>
+    public void RestoreNext(ref ReadOnlySequence<byte> snapshot, bool isFirst, bool isLast)
+    {
+        if (isFirst)
+        {
+            _version = 0;
+            _leases.Clear();
+            _keys.Clear();
+        }
+
+        StoreSnapshot.Read(ref snapshot, ref _version, _leases, _keys);
+        if (isLast && !snapshot.IsEmpty)
+            throw new FormatException($"The snapshot of the store ends within a key: {snapshot.Length} bytes are left.");
+    }
+
+    /// <inheritdoc/>
+    VersionWish IVersionedStateMachine.WishOf(ReadOnlySpan<byte> command) => StoreVersions.WishOf(command);
+
+    /// <inheritdoc/>
+    ReadOnlyMemory<byte> IVersionedStateMachine.Mark(ReadOnlyMemory<byte> command, int version) =>
+        StoreVersions.Mark(command, version);
+
+    /// <inheritdoc/>
+    bool ILeadingStateMachine.IsForLeader(ReadOnlySpan<byte> query) => StoreDuties.Answers(query);
+
+    /// <inheritdoc/>
+    ILeaderDuties ILeadingStateMachine.Lead(ILeaderTerm term) =>
+        new StoreDuties(new LeaseKeeper(_leases, _keys, term), new LockWaits(_keys.Queues, _locks, term));
+
+    internal static KeyQuery ParseQuery(ReadOnlyMemory<byte> query) =>
+        TryParse(KeyQuery.Parser, query, out var parsed)
+            ? parsed
+            : throw new FormatException("The bytes are not a query of the key-value store.");
 
     internal byte[] Put(CommandContext context, Put put)
     {
         if (!IsValidKey(put.Key, out _)) return Result(WriteOutcome.Invalid, 0);
-        var (current, bytes) = Find(put.Key);
-        if (put.HasExpectedRevision && put.ExpectedRevision != current)
-            return Result(WriteOutcome.ConditionFailed, current);
+        var current = _keys.Find(put.Key);
+        if (put.HasExpectedRevision && put.ExpectedRevision != current.Revision)
+            return Result(WriteOutcome.ConditionFailed, current.Revision);
 
-        var revision = context.Index.Value;
-        _values.Set(put.Key, new Value(put.Value.Memory, revision));
-        StateBytes += BytesOf(put.Key, put.Value.Length) - bytes;
+        var counted = _version >= StoreVersions.Counts ? current : default;
+        _keys.Replace(put.Key, current, counted.Overwritten(put.Value.Memory, context.Index.Value, lease: 0));
         context.Publish(put.Key, put.Value.Memory);
-        return Result(WriteOutcome.Done, revision);
+        return Result(WriteOutcome.Done, context.Index.Value);
     }
 
-    internal byte[] Delete(CommandContext context, Delete delete)
+    private byte[] Delete(CommandContext context, Delete delete)
     {
-        var (current, bytes) = Find(delete.Key);
-        if (delete.HasExpectedRevision && delete.ExpectedRevision != current)
-            return Result(WriteOutcome.ConditionFailed, current);
-        if (current == 0) return Result(WriteOutcome.NotFound, 0);
+        var current = _keys.Find(delete.Key);
+        if (delete.HasExpectedRevision && delete.ExpectedRevision != current.Revision)
+            return Result(WriteOutcome.ConditionFailed, current.Revision);
+        if (!current.Exists) return Result(WriteOutcome.NotFound, 0);
 
-        _values.Remove(delete.Key);
-        StateBytes -= bytes;
+        _keys.Replace(delete.Key, current, next: default);
         context.Publish(delete.Key, value: null);
-        return Result(WriteOutcome.Done, current);
+        return Result(WriteOutcome.Done, current.Revision);
     }
+
+    private StoreResult Coordinate(CommandContext context, Command command) => command.OperationCase switch
+    {
+        Operation.Txn => new TransactionRun(_keys, _leases).Apply(context, command.Txn),
+        Operation.GrantLease => _leases.Grant(context, command.GrantLease),
+        Operation.RenewLease => _leases.Renew(context, command.RenewLease),
+        Operation.RevokeLease => _leases.Revoke(context, command.RevokeLease),
+        Operation.Checkpoint => _leases.Checkpoint(context, command.Checkpoint),
+        Operation.Lock => _locks.Enqueue(context, command.Lock),
+        Operation.Proclaim => _locks.Proclaim(context, command.Proclaim),
+        _ => new StoreResult { Outcome = StoreOutcome.Invalid },
+    };
+
+    /// <summary>A version that is not counted would pass a later comparison although the key has changed.</summary>
+    private StoreResult Read(Txn txn) => _version < StoreVersions.Counts
+        ? new StoreResult { Outcome = StoreOutcome.NeedsEntry }
+        : new TransactionRun(_keys, _leases).Read(txn);
 
     private byte[] Get(string key)
     {
-        var result = new GetResult();
-        if (_values.TryGetValue(key, out var value))
-        {
-            result.Value = UnsafeByteOperations.UnsafeWrap(value.Bytes);
-            result.Revision = value.Revision;
-        }
-
+        if (_keys.Find(key) is not { Exists: true } value) return [];
+        var result = new GetResult { Value = UnsafeByteOperations.UnsafeWrap(value.Bytes), Revision = value.Revision };
+        if (_version >= StoreVersions.Counts)
+            (result.CreateRevision, result.Version, result.Lease) = (value.CreateRevision, value.Version, value.Lease);
         return result.ToByteArray();
     }
 
@@ -116,11 +206,8 @@ public sealed partial class KeyValueStore : ICapturingStateMachine, ISizedStateM
         var limit = Math.Clamp(range.Limit, 1, MaxRangeKeys);
         var result = new RangeResult();
         var bytes = 0;
-        var first = string.CompareOrdinal(range.Prefix, range.After) >= 0 ? range.Prefix : range.After;
-        foreach (var key in _values.KeysFrom(first))
+        foreach (var key in _keys.WithPrefix(range.Prefix, range.After))
         {
-            if (!key.StartsWith(range.Prefix, StringComparison.Ordinal)) break;
-            if (string.CompareOrdinal(key, range.After) <= 0) continue;
             bytes += Encoding.UTF8.GetByteCount(key) + RangeKeyOverhead;
             if (result.Keys.Count == limit || bytes > MaxRangeBytes)
             {
@@ -128,17 +215,12 @@ public sealed partial class KeyValueStore : ICapturingStateMachine, ISizedStateM
                 break;
             }
 
-            var value = _values[key];
+            var value = _keys.Find(key);
             result.Keys.Add(new KeyRevision { Key = key, Revision = value.Revision, Bytes = value.Bytes.Length });
         }
 
         return result.ToByteArray();
     }
-
-    private (long Revision, int Bytes) Find(string key) =>
-        _values.TryGetValue(key, out var value) ? (value.Revision, BytesOf(key, value.Bytes.Length)) : default;
-
-    private static int BytesOf(string key, int valueBytes) => key.Length + valueBytes + KeyOverhead;
 
     internal static byte[] Result(WriteOutcome outcome, long revision) =>
         new WriteResult { Outcome = (int)outcome, Revision = revision }.ToByteArray();
@@ -158,7 +240,7 @@ public sealed partial class KeyValueStore : ICapturingStateMachine, ISizedStateM
         }
     }
 
-    private static bool IsValidText(string text)
+    internal static bool IsValidText(string text)
     {
         for (var i = 0; i < text.Length; i++)
         {
@@ -169,6 +251,4 @@ public sealed partial class KeyValueStore : ICapturingStateMachine, ISizedStateM
 
         return true;
     }
-
-    private readonly record struct Value(ReadOnlyMemory<byte> Bytes, long Revision);
 }

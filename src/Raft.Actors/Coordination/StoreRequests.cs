@@ -1,0 +1,48 @@
+namespace Raft.Actors.Coordination;
+
+/// <summary>Paces and repeats the requests to a store.</summary>
+internal sealed class StoreRequests(ICoordinationStore store, TimeProvider time)
+{
+    /// <summary>How long one request waits in the store.</summary>
+    public static readonly TimeSpan LongPoll = TimeSpan.FromSeconds(20);
+
+    /// <summary>The pause after a failure.</summary>
+    public static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>A timer has a longest delay.</summary>
+    public static readonly TimeSpan LongestTimer = TimeSpan.FromDays(30);
+
+    public ICoordinationStore Store => store;
+
+    public TimeProvider Time => time;
+
+    /// <summary>Repeats a request until it succeeds, fails for good, or is cancelled.</summary>
+    public async Task<T> RetryAsync<T>(Func<Task<T>> request, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            try
+            {
+                return await request().ConfigureAwait(false);
+            }
+            catch (Exception e) when (store.IsTransient(e))
+            {
+                await PauseAsync(RetryPause, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Waits until the time is up or the token is cancelled, and throws in neither case. Unlike a delay it continues on the
+    /// thread that ends it, as the simulation requires.
+    /// </summary>
+    public async Task PauseAsync(TimeSpan pause, CancellationToken cancellationToken)
+    {
+        if (pause <= TimeSpan.Zero) return;
+        var over = new TaskCompletionSource();
+        using var timer = time.CreateTimer(_ => over.TrySetResult(), state: null, pause, Timeout.InfiniteTimeSpan);
+        using var cancelled = cancellationToken.Register(() => over.TrySetResult());
+        await over.Task.ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,51 @@
+using Raft.Actors.Applying;
+using Raft.Actors.Deciding;
+using Raft.Actors.Runtime;
+using Raft.Actors.State;
+
+namespace Raft.Actors.Proposals;
+
+/// <summary>Tells a state machine with duties that its node leads, and queues the commands that these make for the log.</summary>
+internal sealed class DutyEntries
+{
+    private readonly NodeContext _node;
+    private readonly LeaderState _leader;
+    private readonly ProposalQueue _queue;
+    private readonly StateMachineLink _machine;
+    private readonly Action _wake;
+    private readonly Queue<ReadOnlyMemory<byte>> _waiting = new();
+
+    /// <param name="node">The node.</param>
+    /// <param name="leader">The leader.</param>
+    /// <param name="queue">Its proposals.</param>
+    /// <param name="machine">Its state machine.</param>
+    /// <param name="wake">Wakes a hibernating group for one entry.</param>
+    public DutyEntries(NodeContext node, LeaderState leader, ProposalQueue queue, StateMachineLink machine, Action wake)
+    {
+        (_node, _leader, _queue, _machine, _wake) = (node, leader, queue, machine, wake);
+        var now = node.Now;
+        machine.TellDecider(new BeginDuties(leader.Term, leader.Clock.At(now), now));
+    }
+
+    /// <summary>A command of an earlier term ignores what other leaders have promised since (etcd-io/etcd#15247).</summary>
+    public void OnAppend(AppendDuty duty)
+    {
+        if (duty.Term != _leader.Term) return;
+        _waiting.Enqueue(duty.Command);
+        Continue();
+    }
+
+    /// <summary>Commands wait while the disk takes none, and while the state that they rest on is known to be wrong.</summary>
+    public void Continue()
+    {
+        if (_waiting.Count == 0) return;
+        _wake();
+        if (_machine.HasDiverged || (_node.Settings.WhyReadOnly() is not null && !_node.Settings.IsOnReserve())) return;
+        while (_waiting.TryDequeue(out var command)) _queue.EnqueueOwn(command);
+    }
+
+    public void OnSteppedDown(Leaving leaving)
+    {
+        if (leaving == Leaving.Role) _machine.TellDecider(EndDuties.Instance);
+    }
+}

@@ -1,0 +1,57 @@
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.StateMachines;
+
+/// <summary>
+/// A state machine with duties while its node leads, such as ending leases. Unlike one that decides, it has no part in the
+/// commands of clients before they are committed, so they cost nothing more. All members run on the turn of its actor.
+/// </summary>
+internal interface ILeadingStateMachine : IStateMachine
+{
+    /// <summary>Returns whether the duties answer a query, whose bytes may be invalid. It must be cheap.</summary>
+    bool IsForLeader(ReadOnlySpan<byte> query);
+
+    /// <summary>This node leads, and has applied everything up to the first entry of its term.</summary>
+    ILeaderDuties Lead(ILeaderTerm term);
+}
+
+/// <summary>The duties of one term. What they remember is not replicated, and ends with the term.</summary>
+internal interface ILeaderDuties
+{
+    /// <summary>Answers a query, at once or later. After it arrived, a majority has confirmed the leader of this term.</summary>
+    /// <exception cref="FormatException">The query is invalid.</exception>
+    void Answer(ReadOnlyMemory<byte> query, Action<ReadOnlyMemory<byte>> answer);
+
+    /// <summary>Does what is due. Called after each batch of entries or queries.</summary>
+    /// <returns>The log time at which it must be called again at the latest; null for none.</returns>
+    TimeSpan? Continue();
+
+    /// <summary>The term is over. The clients of unanswered queries turn to the next leader.</summary>
+    void End();
+}
+
+/// <summary>The leader of one term, as its duties see it.</summary>
+internal interface ILeaderTerm
+{
+    /// <summary>The term.</summary>
+    Term Term { get; }
+
+    /// <summary>The log time now.</summary>
+    TimeSpan LogTime { get; }
+
+    /// <summary>The log time of the newest applied entry.</summary>
+    TimeSpan RecordedTime { get; }
+
+    /// <summary>The settings that concern the duties.</summary>
+    DutyLimits Limits { get; }
+
+    /// <summary>Appends a command without a client, in this term or never. Only the end of the term loses it.</summary>
+    void Append(ReadOnlyMemory<byte> command);
+}
+
+/// <summary>The settings of a leader that concern its duties.</summary>
+/// <param name="ClockDrift"><c>raft.max-clock-drift</c>.</param>
+/// <param name="HeartbeatInterval"><c>raft.heartbeat-interval</c>.</param>
+/// <param name="CheckpointInterval"><c>raft.timer-checkpoint-interval</c>.</param>
+/// <param name="MaxEntryBytes">Maximum size of a command in bytes.</param>
+internal sealed record DutyLimits(double ClockDrift, TimeSpan HeartbeatInterval, TimeSpan CheckpointInterval, int MaxEntryBytes);

@@ -1,0 +1,118 @@
+using System.Buffers;
+using System.Globalization;
+using Raft.Actors.StateMachines.KeyValue.Keys;
+using Raft.Actors.StateMachines.KeyValue.Proto;
+
+namespace Raft.Actors.StateMachines.KeyValue.Leases;
+
+/// <summary>The leases of the store, and their commands. Only a command ends a lease, so all nodes end it at one index.</summary>
+internal sealed class LeaseTable(KeySpace keys)
+{
+    /// <summary>About the memory of a lease.</summary>
+    private const int LeaseBytes = 128;
+
+    private readonly CapturableMap<Lease> _leases = new();
+
+    public long Bytes => (long)_leases.Count * LeaseBytes;
+
+    /// <summary>Is called with the id of each lease that a command has granted, changed or ended.</summary>
+    public Action<long>? Changed { get; set; }
+
+    public static StoreResult NotFound(long id) => new() { Outcome = StoreOutcome.LeaseNotFound, Lease = id };
+
+    public static StoreResult Alive(Lease lease) => new() { Lease = lease.Id, TimeToLive = Lease.Milliseconds(lease.TimeToLive) };
+
+    public Lease? Find(long id) => _leases.TryGetValue(KeyOf(id), out var lease) ? lease : null;
+
+    /// <summary>The leases after an id, in order. None may be added or removed meanwhile.</summary>
+    public IEnumerable<Lease> After(long id) =>
+        _leases.KeysFrom(KeyOf(Math.Max(id, 0))).Select(key => _leases[key]).Where(lease => lease.Id != id);
+
+    /// <summary>Returns why a key can't be attached to a lease; null if it can, or if the id is 0.</summary>
+    public StoreResult? RefusalToAttach(long id, StoredKey current) =>
+        id == 0 ? null
+        : Find(id) is null ? NotFound(id)
+        : current.Lease != id && keys.CountOf(id) >= KeyValueStore.MaxDeletedKeys
+            ? new StoreResult { Outcome = StoreOutcome.LeaseIsFull, Lease = id }
+        : null;
+
+    /// <summary>The id is the entry's index, which no other lease gets, not even after a restore.</summary>
+    public StoreResult Grant(CommandContext context, long milliseconds) =>
+        milliseconds < Lease.Milliseconds(Lease.MinTimeToLive) || milliseconds > Lease.Milliseconds(Lease.MaxTimeToLive)
+            ? new StoreResult { Outcome = StoreOutcome.Invalid }
+            : Open(context, new Lease { Id = context.Index.Value, TimeToLive = TimeSpan.FromMilliseconds(milliseconds) });
+
+    public StoreResult Renew(CommandContext context, long id) => Find(id) is { } lease ? Open(context, lease) : NotFound(id);
+
+    public StoreResult Revoke(CommandContext context, long id)
+    {
+        if (Find(id) is null) return NotFound(id);
+        End(context, id);
+        return new StoreResult { Lease = id };
+    }
+
+    /// <summary>
+    /// Applies what a leader has found. This entry was made after its election, and so after every renewal that an earlier leader
+    /// has acknowledged: inherited leases count from its time.
+    /// </summary>
+    public StoreResult Checkpoint(CommandContext context, LeaseCheckpoint checkpoint)
+    {
+        Lease[] inherited = checkpoint.TakesOver ? [.. After(0).Where(lease => lease.IsInheritedIn(context.Term))] : [];
+        foreach (var lease in inherited) Set(context, lease with { RenewedAt = context.Time, IsOpen = false });
+        foreach (var mark in checkpoint.Closed)
+        {
+            var renewedAt = TimeSpan.FromMilliseconds(Math.Clamp(mark.RenewedAt, 0, Lease.Milliseconds(context.Time) + 1));
+            if (Unchanged(mark) is { } lease) Set(context, lease with { RenewedAt = renewedAt, IsOpen = false });
+        }
+
+        foreach (var mark in checkpoint.Expired)
+        {
+            if (Unchanged(mark) is not null) End(context, mark.Id);
+        }
+
+        return new StoreResult();
+    }
+
+    public IStateCapture Capture() => _leases.Capture(Write);
+
+    public void Restore(LeaseItem item) => _leases.Set(KeyOf(item.Id), Lease.Of(item));
+
+    public void Clear() => _leases.Clear();
+
+    /// <summary>The order of these keys is that of the ids.</summary>
+    private static string KeyOf(long id) => id.ToString("x16", CultureInfo.InvariantCulture);
+
+    private static int Write(IBufferWriter<byte> snapshot, string key, Lease lease)
+    {
+        var item = new Item { Granted = lease.ToItem() };
+        SnapshotRecords.Write(snapshot, item);
+        return item.CalculateSize();
+    }
+
+    /// <summary>A renewal may have entered the log before the checkpoint, although the leader had not applied it.</summary>
+    private Lease? Unchanged(LeaseMark mark) => Find(mark.Id) is { } lease && lease.Revision == mark.Revision ? lease : null;
+
+    private StoreResult Open(CommandContext context, Lease lease)
+    {
+        Set(context, lease with { RenewedAt = context.Time, IsOpen = true });
+        return Alive(lease);
+    }
+
+    private void Set(CommandContext context, Lease lease)
+    {
+        _leases.Set(KeyOf(lease.Id), lease with { Revision = context.Index.Value, Term = context.Term });
+        Changed?.Invoke(lease.Id);
+    }
+
+    private void End(CommandContext context, long id)
+    {
+        foreach (var key in keys.AttachedTo(id).ToArray())
+        {
+            keys.Replace(key, keys.Find(key), next: default);
+            context.Publish(key, value: null);
+        }
+
+        _leases.Remove(KeyOf(id));
+        Changed?.Invoke(id);
+    }
+}

@@ -1,0 +1,69 @@
+using Google.Protobuf;
+using Raft.Actors.Deciding;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+using Raft.Actors.StateMachines.KeyValue;
+using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Actors.Tests.Fixtures;
+using Xunit;
+
+namespace Raft.Actors.Tests.Scenarios;
+
+/// <summary>What a leader lets the store do.</summary>
+public sealed class StoreDutyTests : RaftScenario
+{
+    private static readonly Proposal Grant = new(1, new Command { GrantLease = 1000 }.ToByteArray());
+
+    [Fact]
+    public void A_lease_is_refused_until_all_members_can_apply_it()
+    {
+        var term = EstablishedLeader();
+        for (var round = 1; round <= 11; round++)
+        {
+            HeartbeatIntervalPasses();
+            Answers(N2, term, round, version: 2);
+        }
+
+        Client.Proposes(Grant);
+        Assert.Contains("n3 has not", Client.Expects<ReadOnly>().Reason, StringComparison.Ordinal);
+        Answers(N3, term, round: 11, version: 0);
+        Client.Proposes(Grant);
+        Assert.Contains("n3 runs an earlier one", Client.Expects<RequestRefused>().Reason, StringComparison.Ordinal);
+        Answers(N3, term, round: 11, version: 2);
+        Client.Proposes(Grant);
+
+        Assert.Equal([EntryKind.NoOp, EntryKind.Upgrade, EntryKind.Command], Log.Select(entry => entry.Kind));
+    }
+
+    [Fact]
+    public void A_command_from_the_duties_of_an_earlier_term_is_dropped()
+    {
+        var term = EstablishedLeader();
+
+        N2.Sends(new AppendDuty(new Term(term - 1), Grant.Command));
+        Assert.Single(Log);
+        N2.Sends(new AppendDuty(new Term(term), Grant.Command));
+
+        Assert.Equal(2, Log.Count);
+    }
+
+    [Fact]
+    public void A_keep_alive_that_no_majority_has_confirmed_is_refused()
+    {
+        EstablishedLeader();
+
+        N2.TakeAll();
+        N2.Sends(new ClientQuery([new Query(1, new KeyQuery { KeepAlive = 2 }.ToByteArray())], ReadConsistency.Stale));
+
+        Assert.IsType<RequestRefused>(Assert.Single(N2.Expects<ClientReplies>().Replies));
+    }
+
+    private protected override IStateMachine Wrap(TextMachine machine) => new KeyValueStore();
+
+    private static void Answers(Peer peer, long term, long round, int version) => peer.Sends(
+        new AppendAccepted(Cluster, peer.Id, new Term(term), new LogIndex(1), round)
+        {
+            ReadsMembers = true,
+            MachineVersion = version,
+        });
+}

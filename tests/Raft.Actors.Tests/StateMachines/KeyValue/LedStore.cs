@@ -1,0 +1,93 @@
+using System.Buffers;
+using Google.Protobuf;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+using Raft.Actors.StateMachines.KeyValue;
+using Raft.Actors.StateMachines.KeyValue.Proto;
+
+namespace Raft.Actors.Tests.StateMachines.KeyValue;
+
+/// <summary>A store with a leader whose time, terms and commits a test controls.</summary>
+internal sealed class LedStore : ILeaderTerm
+{
+    private KeyValueStore _store = new();
+    private ILeaderDuties _duties = null!;
+    private long _index;
+
+    public LedStore() => Elect();
+
+    public Term Term { get; private set; }
+
+    public TimeSpan LogTime { get; private set; }
+
+    public TimeSpan RecordedTime { get; private set; }
+
+    public DutyLimits Limits { get; } = new(0.02, TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(60), 4096);
+
+    /// <summary>The leader's own commands that are not applied yet.</summary>
+    public Queue<ReadOnlyMemory<byte>> Pending { get; } = new();
+
+    public List<(long Index, string Key)> Deletions { get; } = [];
+
+    public void Append(ReadOnlyMemory<byte> command) => Pending.Enqueue(command);
+
+    /// <summary>The next leader starts from a snapshot, and knows no time that the log lacks.</summary>
+    public void Elect(long terms = 1)
+    {
+        var snapshot = Snapshot();
+        _store = new KeyValueStore();
+        ((IStateMachine)_store).Restore(new ReadOnlySequence<byte>(snapshot));
+        Pending.Clear();
+        (Term, LogTime) = (new Term(Term.Value + terms), RecordedTime);
+        _duties = ((ILeadingStateMachine)_store).Lead(this);
+    }
+
+    public byte[] Snapshot()
+    {
+        var snapshot = new ArrayBufferWriter<byte>();
+        ((IStateMachine)_store).TakeSnapshot(snapshot);
+        return snapshot.WrittenSpan.ToArray();
+    }
+
+    public StoreResult Apply(Command command, int version = StoreVersions.Coordinates) =>
+        Apply(StoreVersions.Mark(command.ToByteArray(), version));
+
+    public List<StoreResult> Ask(KeyQuery query)
+    {
+        List<StoreResult> answers = [];
+        _duties.Answer(query.ToByteArray(), answer => answers.Add(StoreResult.Parser.ParseFrom(answer.Span)));
+        return answers;
+    }
+
+    public long Grant(int seconds) => Apply(new Command { GrantLease = seconds * 1000 }).Lease;
+
+    public StoreOutcome KeepAlive(long lease) => Ask(new KeyQuery { KeepAlive = lease })[0].Outcome;
+
+    public bool Has(long lease) => Ask(new KeyQuery { Lease = new LeaseQuery { Id = lease } })[0].Outcome == StoreOutcome.Done;
+
+    public void Pass(double seconds, bool commits = true)
+    {
+        for (var step = 0; step < Math.Round(seconds * 10); step++)
+        {
+            if (commits) Commit();
+            LogTime += TimeSpan.FromMilliseconds(100);
+            _duties.Continue();
+        }
+
+        if (commits) Commit();
+    }
+
+    public void Commit()
+    {
+        while (Pending.TryDequeue(out var command)) Apply(command);
+    }
+
+    private StoreResult Apply(ReadOnlyMemory<byte> command)
+    {
+        var context = new CommandContext(new LogIndex(++_index), Term, RecordedTime = LogTime);
+        var result = StoreResult.Parser.ParseFrom(_store.Apply(context, command).Span);
+        Deletions.AddRange(context.Published.Where(change => change.Value is null).Select(change => (_index, change.Topic)));
+        _duties.Continue();
+        return result;
+    }
+}
