@@ -21,6 +21,8 @@
   href: embed.md
 - name: Leases, transactions and locks
   href: leases.md
+- name: Akka.Persistence
+  href: persistence.md
 - name: Replicated actors
   href: actors.md
   items:
@@ -138,6 +140,8 @@
       href: design/snapshots.md
     - name: Sessions
       href: design/sessions.md
+    - name: Akka.Persistence on Raft
+      href: design/persistence.md
     - name: Discovery and bootstrap
       href: design/bootstrap.md
     - name: Lost journals

@@ -24,6 +24,7 @@ internal static class JournalHosting
     private static AkkaConfigurationBuilder With(this AkkaConfigurationBuilder builder, JournalSetup setup)
     {
         builder.Setups.RemoveWhere(other => other is JournalSetup);
+        DefaultJournal.Keep(builder);
         return builder.AddSetup(setup).StartActors((system, _) => { JournalSetup.JournalOf(system); });
     }
 

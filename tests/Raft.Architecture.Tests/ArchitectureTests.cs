@@ -28,6 +28,7 @@ public sealed class ArchitectureTests
     [InlineData("Raft.Actors.Sql", "Raft.Actors")]
     [InlineData("Raft.Actors.Sqlite", "Raft.Actors Raft.Actors.Sql")]
     [InlineData("Raft.Actors.Postgres", "Raft.Actors Raft.Actors.Sql")]
+    [InlineData("Raft.Actors.Persistence", "Raft.Actors")]
     [InlineData("Raft.ReplicatedActors", "Raft.Actors")]
     [InlineData("Raft.Simulation", "Raft.Actors Raft.ReplicatedActors")]
     [InlineData("Raft.Client", "")]

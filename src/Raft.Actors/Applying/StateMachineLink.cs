@@ -111,7 +111,7 @@ internal sealed class StateMachineLink(
         telemetry.Gauges.Alarms = integrity;
         _deciding = empty as IDecidingStateMachine;
         (Versioned, HasDuties) = (empty as IVersionedStateMachine, empty is ILeadingStateMachine);
-        ICommandDecider? decider = _deciding is not null ? new CommandDecider(_deciding, context.Parent, settings)
+        ICommandDecider? decider = empty is IWaitingStateMachine waiting ? new CommandDecider(waiting, context.Parent, settings)
             : empty is ILeadingStateMachine leading ? new DutyRunner(leading, context.Parent, settings)
             : null;
         var actor = StateMachineActor.Props(
@@ -250,8 +250,8 @@ internal sealed class StateMachineLink(
         }
     }
 
-    /// <summary>The reason to halt a node whose state machine has stopped.</summary>
-    public NodeHaltedException Failure() => new(
+    /// <summary>The reason to halt a node whose state machine has stopped, or to restart it.</summary>
+    public Exception Failure() => _failure is StateLostException lost ? lost : new NodeHaltedException(
         $"the state machine failed: {_failure?.Message ?? "it stopped"}. Fix the state machine and start the node again."
         + (integrity.Guards.Calls.FailedAt is { } command ? $" {command}" : ""));
 }

@@ -5,13 +5,14 @@ using Raft.Actors.StateMachines;
 
 namespace Raft.Actors.Deciding;
 
-/// <summary>Connects a state machine that decides to its actor: its turns, its terms as a leader, and its queries.</summary>
+/// <summary>Connects a state machine to its actor: its turns, its queries, and if it decides, its terms as a leader.</summary>
 /// <param name="machine">The state machine.</param>
 /// <param name="replyAs">The sender of the answers to clients.</param>
 /// <param name="settings">The node's settings.</param>
-internal sealed class CommandDecider(IDecidingStateMachine machine, IActorRef replyAs, RaftSettings settings) : ICommandDecider
+internal sealed class CommandDecider(IWaitingStateMachine machine, IActorRef replyAs, RaftSettings settings) : ICommandDecider
 {
     private readonly PendingQueries _queries = new(machine.TryBeginQuery, replyAs, settings);
+    private readonly IDecidingStateMachine? _deciding = machine as IDecidingStateMachine;
     private IActorContext _context = null!;
     private GroupState _state = null!;
     private StateMachineTurns _turns = null!;
@@ -20,7 +21,7 @@ internal sealed class CommandDecider(IDecidingStateMachine machine, IActorRef re
     private LogIndex? _snapshotWantedAt;
 
     /// <inheritdoc/>
-    public bool Decides => true;
+    public bool Decides => _deciding is not null;
 
     /// <inheritdoc/>
     public void OnStarted(IActorContext context, GroupState state)
@@ -44,7 +45,7 @@ internal sealed class CommandDecider(IDecidingStateMachine machine, IActorRef re
         switch (message)
         {
             case DecideCommands decide: _term!.OnAdmitted(decide.Commands); return true;
-            case BeginDeciding begin: _term = new DecidingTerm(machine, _state, _turns, settings, begin); return true;
+            case BeginDeciding begin: _term = new DecidingTerm(_deciding!, _state, _turns, settings, begin); return true;
             case ReadersChanged changed: _term!.OnReaders(changed); return true;
             case EndDeciding: EndTerm(); return true;
             case SnapshotTaken taken: OnSnapshotTaken(taken.Index); return true;
@@ -68,7 +69,7 @@ internal sealed class CommandDecider(IDecidingStateMachine machine, IActorRef re
     {
         if (_term?.EndTurn() is { } decided) _context.Parent.Tell(decided, _context.Self);
         _queries.SendReplies();
-        if (machine.WantsSnapshot) WantSnapshot(lastApplied);
+        if (_deciding is { WantsSnapshot: true }) WantSnapshot(lastApplied);
         if (_isLookDue || !(_queries.IsWorking || _term is { IsWorking: true })) return;
         _isLookDue = true;
         _turns.Schedule(settings.Client.FailoverAfter / SlowRequests.LooksPerFailover, TellOfSlowRequests);
@@ -91,7 +92,7 @@ internal sealed class CommandDecider(IDecidingStateMachine machine, IActorRef re
 
     private void WantSnapshot(LogIndex lastApplied)
     {
-        machine.WantsSnapshot = false;
+        _deciding!.WantsSnapshot = false;
         var isRequested = _snapshotWantedAt is not null;
         _snapshotWantedAt = lastApplied;
         if (!isRequested) RequestSnapshot();

@@ -7,21 +7,12 @@ namespace Raft.Actors.Deciding;
 /// decisions. Every member is called, and every callback must be made, on the turn of the state machine's actor, so nothing
 /// needs a lock. An exception stops the node, as one of <see cref="IStateMachine.Apply"/> does.
 /// </summary>
-internal interface IDecidingStateMachine : IStateMachine
+internal interface IDecidingStateMachine : IWaitingStateMachine
 {
     /// <summary>
     /// Whether the node shall take a snapshot soon, and keep none of the entries so far. The node resets it on noticing it.
     /// </summary>
     bool WantsSnapshot { get; set; }
-
-    /// <summary>
-    /// Called once, before anything else. A state machine that only replays a log or reads a backup is never attached, and
-    /// decides nothing.
-    /// </summary>
-    void Attach(IStateMachineTurns turns);
-
-    /// <summary>The actor stops. What is posted from now on never runs.</summary>
-    void Detach();
 
     /// <summary>This node leads, and has applied everything up to the first entry of its term.</summary>
     void BeginTerm(IDecidingLeader leader);
@@ -52,8 +43,4 @@ internal interface IDecidingStateMachine : IStateMachine
     /// has expired: drop what builds on it.
     /// </summary>
     void OnNotApplied(ReadOnlyMemory<byte> decision);
-
-    /// <summary>Begins to answer a query, on any node.</summary>
-    /// <returns>False if <see cref="IStateMachine.Query"/> shall answer it at once.</returns>
-    bool TryBeginQuery(ReadOnlyMemory<byte> query, IPendingQuery pending);
 }

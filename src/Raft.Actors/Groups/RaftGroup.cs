@@ -346,7 +346,8 @@ public sealed class RaftGroup : IRaftGroup
         const string InMemoryClass = "Akka.Persistence.Journal.MemoryJournal";
         Persistence.Instance.Apply(system);
         var config = system.Settings.Config;
-        var plugin = config.GetString(Key) is { Length: > 0 } configured ? configured : InMemory;
+        var named = DefaultJournal.OfNodes(config) ?? config.GetString(Key);
+        var plugin = named is { Length: > 0 } ? named : InMemory;
         if (!config.HasPath($"{plugin}.class"))
             throw new RaftConfigurationException($"{Key} is '{plugin}', but no section of that name has a class.");
         var journal = config.GetString($"{plugin}.class");

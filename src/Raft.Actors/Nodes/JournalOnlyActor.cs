@@ -1,4 +1,5 @@
 using Akka.Persistence;
+using Raft.Actors.Configuration;
 
 namespace Raft.Actors.Nodes;
 
@@ -8,5 +9,9 @@ namespace Raft.Actors.Nodes;
 /// </summary>
 internal abstract class JournalOnlyActor : UntypedPersistentActor
 {
-    protected JournalOnlyActor() => SnapshotPluginId = "akka.persistence.no-snapshot-store";
+    protected JournalOnlyActor()
+    {
+        SnapshotPluginId = "akka.persistence.no-snapshot-store";
+        if (DefaultJournal.OfNodes(Context.System.Settings.Config) is { } plugin) JournalPluginId = plugin;
+    }
 }

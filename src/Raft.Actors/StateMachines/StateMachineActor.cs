@@ -21,7 +21,7 @@ namespace Raft.Actors.StateMachines;
 /// <param name="telemetry">Measures the state machine.</param>
 /// <param name="changes">Receives what the state machine publishes.</param>
 /// <param name="guards">Observe the state machine.</param>
-/// <param name="decider">Null unless the state machine decides commands before the log, or has duties as a leader.</param>
+/// <param name="decider">Null unless the state machine decides commands, has duties as a leader, or lets queries wait.</param>
 internal sealed class StateMachineActor(
     IStateMachine machine, GroupId group, IActorRef replyAs, int maxReplyBytes, int partBytes, NodeTelemetry telemetry,
     ChangeLog changes, StateMachineGuards guards, ICommandDecider? decider)

@@ -1,0 +1,102 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Hosting;
+using Akka.Persistence.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Raft.Actors.Configuration;
+using Raft.Actors.Hosting;
+using Raft.Actors.Inspection;
+using Raft.Actors.Persistence.Clients;
+using Raft.Actors.Persistence.Protocol;
+using Raft.Actors.Persistence.State;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Persistence;
+
+/// <summary>Puts Akka.Persistence on Raft groups.</summary>
+public static class RaftPersistenceExtensions
+{
+    private const int MaxGroups = 256;
+
+    /// <summary>
+    /// Makes Raft groups in this service's processes the journal and the snapshot store of its persistent actors, and adds
+    /// <see cref="Query.RaftReadJournal"/>. The groups are named <c>persistence-0</c> and so on. Their nodes use the journal that
+    /// would be the default otherwise, such as that of <c>WithSqliteJournal</c>. Call <c>WithClustering</c> first.
+    /// </summary>
+    /// <param name="builder">The ActorSystem's builder.</param>
+    /// <param name="configure">Sets the options.</param>
+    /// <exception cref="RaftConfigurationException">An option is wrong, or the method was called before.</exception>
+    public static AkkaConfigurationBuilder WithRaftPersistence(
+        this AkkaConfigurationBuilder builder, Action<RaftPersistenceOptions> configure)
+    {
+        var options = new RaftPersistenceOptions();
+        configure(options);
+        if (options.Groups is < 1 or > MaxGroups)
+            throw new RaftConfigurationException($"WithRaftPersistence: Groups is {options.Groups}; use 1 to {MaxGroups}.");
+        if (builder.Configuration.GetOrElse(Config.Empty).HasPath($"{PersistenceGroups.Journal}.groups"))
+            throw new RaftConfigurationException("WithRaftPersistence is called twice; call it once.");
+        builder.WithJournal(new Plugin(), options.Journal)
+            .AddHocon($"{PersistenceGroups.Journal}.groups = {options.Groups}", HoconAddMode.Prepend)
+            .AddHocon(Plugin.Defaults, HoconAddMode.Append)
+            .StartActors((system, _) => Check(system, options));
+        if (options.IsDefaultPlugin)
+        {
+            builder.AddHocon(
+                "akka.persistence.snapshot-store.plugin = akka.persistence.snapshot-store.raft", HoconAddMode.Prepend);
+            DefaultJournal.Keep(builder.AddSetup(new DefaultJournal(PersistenceGroups.Journal)));
+        }
+
+        foreach (var group in Names(options))
+        {
+            // A failed write stops its actor, so writes wait out an election or a restart.
+            builder.AddHocon($"raft.groups.{group}.client.request-timeout = 25s", HoconAddMode.Append);
+            builder.WithRaft(group, options.Raft, services => new PersistenceMachine(FileOf(services, group)));
+        }
+
+        return builder.WithHealthCheck(
+            new AkkaHealthCheckRegistration("raft.persistence", new GroupsCheck(), HealthStatus.Unhealthy, ["raft", "ready"]));
+    }
+
+    private static IEnumerable<string> Names(RaftPersistenceOptions options) =>
+        Enumerable.Range(0, options.Groups).Select(PersistenceGroups.NameOf);
+
+    private static string FileOf(IServiceProvider services, string group) =>
+        JournalSetup.FolderOf(services.GetRequiredService<ActorSystem>()) is { } folder
+            ? Path.Combine(folder, $"{group}.cache")
+            : "";
+
+    private static void Check(ActorSystem system, RaftPersistenceOptions options)
+    {
+        var config = system.Settings.Config;
+        if (options.IsDefaultPlugin && config.GetString(DefaultJournal.Key) is not PersistenceGroups.Journal and var other)
+            throw new RaftConfigurationException(
+                $"{other} has replaced the Raft journal as the default. Call WithRaftPersistence after configuring it, or turn "
+                + "IsDefaultPlugin off.");
+        const string Key = "raft.max-command-bytes";
+        if (Names(options).Any(group => RaftConfig.ForGroup(config, new GroupId(group)).GetByteSize(Key, null) < Limits.Command))
+            throw new RaftConfigurationException($"WithRaftPersistence needs {Key} of at least {Limits.Command}.");
+    }
+
+    private sealed class Plugin() : JournalOptions(isDefault: false)
+    {
+        public static readonly Config Defaults =
+            ConfigurationFactory.FromResource("Raft.Actors.Persistence.persistence.conf", typeof(Plugin).Assembly);
+
+        public override string Identifier { get; set; } = "raft";
+
+        protected override Config InternalDefaultConfig => Defaults.GetConfig(PersistenceGroups.Journal);
+    }
+
+    /// <summary>A process is not ready until the number of groups is confirmed, so a rollout of a wrong one stops.</summary>
+    private sealed class GroupsCheck : IAkkaHealthCheck
+    {
+        public Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken)
+        {
+            var groups = PersistenceGroups.Of(context.ActorSystem);
+            return Task.FromResult(groups.GetAsync(0).AsTask().IsCompletedSuccessfully
+                ? HealthCheckResult.Healthy()
+                : HealthCheckResult.Unhealthy(groups.Mismatch ?? "The groups have not yet confirmed their number."));
+        }
+    }
+}

@@ -1,0 +1,31 @@
+using Akka.Actor.Setup;
+using Akka.Configuration;
+using Akka.Hosting;
+
+namespace Raft.Actors.Configuration;
+
+/// <summary>
+/// A default journal that runs on Raft groups. Their nodes can't use it, so its key <c>node-journal</c> names the journal that
+/// would be the default without it.
+/// </summary>
+/// <param name="plugin">The id of its plugin.</param>
+internal sealed class DefaultJournal(string plugin) : Setup
+{
+    public const string Key = "akka.persistence.journal.plugin";
+
+    private string Plugin => plugin;
+
+    /// <summary>Returns the plugin of the nodes; null if it is the default one.</summary>
+    public static string? OfNodes(Config config) =>
+        config.GetString(Key) is { Length: > 0 } standard ? config.GetString($"{standard}.node-journal") : null;
+
+    /// <summary>If the builder has such a journal, makes it the default, and gives the nodes the present default.</summary>
+    public static void Keep(AkkaConfigurationBuilder builder)
+    {
+        if (builder.Setups.OfType<DefaultJournal>().FirstOrDefault()?.Plugin is not { } own) return;
+        var present = builder.Configuration.GetOrElse(Config.Empty).GetString(Key);
+        if (present == own) return;
+        var nodes = present is { Length: > 0 } ? $"{own}.node-journal = {HoconText.Quoted(present)}" : "";
+        builder.AddHocon($"{Key} = {HoconText.Quoted(own)}\n{nodes}", HoconAddMode.Prepend);
+    }
+}

@@ -1,0 +1,32 @@
+using System.Net.Http.Json;
+using Xunit;
+
+namespace Raft.Actors.Persistence.Tests;
+
+[Trait(Lane.Name, Lane.Soak)]
+public sealed class CartsTests
+{
+    [Fact]
+    public async Task Sharded_carts_survive_the_loss_of_the_first_process_with_its_disk()
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(3));
+        using var service = new ServiceProcesses("carts.dll");
+        using var http = new HttpClient();
+        var carts = Enumerable.Range(0, 12).ToArray();
+
+        // The first process is the oldest, so it has the shard coordinator.
+        foreach (var url in service.Urls) await Task.WhenAll(carts.Select(cart => AddAsync(url, cart, "tea")));
+        service.Kill(0);
+        Directory.Delete(Path.Combine(service.Data, "n1"), recursive: true);
+
+        var items = await Task.WhenAll(carts.Select(cart => AddAsync(service.Urls[1], cart, "jam")));
+        Assert.All(items, cart => Assert.Equal(["tea", "jam"], cart));
+
+        async Task<string[]> AddAsync(string url, int cart, string item)
+        {
+            using var answer = await ServiceProcesses.AgainAsync(
+                [url], to => http.PutAsync($"{to}/carts/c{cart}/{item}", null, patience.Token), patience.Token);
+            return (await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<string[]>(patience.Token))!;
+        }
+    }
+}

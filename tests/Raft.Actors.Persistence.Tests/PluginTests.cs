@@ -1,0 +1,75 @@
+using Akka.Actor;
+using Akka.Persistence.Query;
+using Akka.Streams.Dsl;
+using Raft.Actors.Configuration;
+using Raft.Actors.Hosting;
+using Raft.Actors.Persistence.Query;
+using Xunit;
+
+namespace Raft.Actors.Persistence.Tests;
+
+public sealed class PluginTests : IDisposable
+{
+    private readonly TempFolder _folder = new(isInMemory: true);
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task Large_writes_and_snapshots_survive_a_restart_whatever_the_order_of_the_calls()
+    {
+        string[] many = [.. Enumerable.Range(0, 5000).Select(i => $"text{i}"), new string('x', 600_000)];
+        await using (var first = await Service.StartAsync(_folder, isSqliteFirst: false))
+        {
+            var diary = first.Open("a");
+            Assert.Equal("done", await diary.WriteAsync(many));
+            Assert.Equal(string.Join(' ', many), await first.Open("a").ReadAsync());
+            await diary.Ask<string>("compact", Service.Patience);
+            await diary.WriteAsync("last");
+            Assert.True(File.Exists(_folder.File("persistence-0.cache")));
+        }
+
+        Assert.False(File.Exists(_folder.File("persistence-0.cache")));
+        await using var second = await Service.StartAsync(_folder);
+        Assert.Equal(string.Join(' ', [.. many, "last"]), await second.Open("a").ReadAsync());
+        Assert.Equal(5002, Assert.Single(await second.AllAsync(second.Queries.CurrentAllEvents(Offset.NoOffset()))).SequenceNr);
+    }
+
+    [Theory]
+    [InlineData("plain")]
+    [InlineData("overtagged")]
+    [InlineData("unadaptable")]
+    public async Task A_writer_that_has_missed_an_event_is_stopped_even_if_its_write_is_rejected(string text)
+    {
+        await using var service = await Service.StartAsync(_folder);
+        var (former, next) = (service.Open("a"), service.Open("a"));
+        await former.ReadAsync();
+        await next.WriteAsync("one");
+
+        Assert.NotEqual("done", await former.WriteAsync(text));
+        former.Tell((string[])["two"]);
+
+        await former.WatchAsync().WaitAsync(TimeSpan.FromSeconds(20));
+        Assert.Equal("one", await service.Open("a").ReadAsync());
+    }
+
+    [Fact]
+    public async Task A_stored_offset_resumes_a_live_query_over_several_groups_whose_number_cannot_change()
+    {
+        string[] texts = [.. Enumerable.Range(0, 12).Select(i => $"red{i}")];
+        await using (var service = await Service.StartAsync(_folder, groups: 2))
+        {
+            foreach (var text in texts) await service.Open(text).WriteAsync(text, "blue");
+            var begun = await service.AllAsync(service.Queries.CurrentEventsByTag("red", Offset.NoOffset()).Take(7));
+            var rest = service.AllAsync(service.Queries.EventsByTag("red", RaftOffset.Parse($"{begun[^1].Offset}")).Take(6));
+            await service.Open("late").WriteAsync("red late");
+
+            Assert.Equal(texts.Append("red late").Order(), begun.Concat(await rest).Select(e => (string)e.Event).Order());
+            Assert.Equal(13, (await service.AllAsync(service.Queries.CurrentPersistenceIds())).Length);
+            Assert.Equal(2, RaftGroups.Get(service.System).Names.Count);
+        }
+
+        await using var changed = await Service.StartAsync(_folder, groups: 3);
+        var refusal = await Record.ExceptionAsync(() => changed.AllAsync(changed.Queries.CurrentPersistenceIds()));
+        Assert.Contains("set Groups to 2", Assert.IsType<RaftConfigurationException>(refusal.GetBaseException()).Message);
+    }
+}
