@@ -4,6 +4,7 @@ using Raft.Benchmarks.Etcd;
 using Raft.Benchmarks.Failover;
 using Raft.Benchmarks.Groups;
 using Raft.Benchmarks.Http;
+using Raft.Benchmarks.Journals;
 using Raft.Benchmarks.Memory;
 using Raft.Benchmarks.Writes;
 
@@ -13,6 +14,9 @@ command.Add(EtcdCommand.Create());
 command.Add(WritesCommands.Postgres());
 command.Add(WritesCommands.Security());
 command.Add(EmbeddedWorker.Create());
+command.Add(JournalCluster.Throughput());
+command.Add(JournalCluster.Replay());
+command.Add(JournalNode.Create());
 command.Add(HttpCommand.Create());
 command.Add(RestartCommand.Create());
 command.Add(OrleansCommand.Create());
