@@ -7,7 +7,6 @@ using Raft.Actors.Membership;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
 using Raft.Actors.Runtime;
-using Raft.Actors.StateMachines.KeyValue;
 using Raft.Actors.Telemetry;
 using Raft.Actors.Watching;
 using Raft.Simulation.Clusters;
