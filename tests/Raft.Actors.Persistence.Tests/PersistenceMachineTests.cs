@@ -30,6 +30,21 @@ public sealed class PersistenceMachineTests : IDisposable
     }
 
     [Fact]
+    public void A_restored_state_has_the_highest_sequence_number_of_deleted_events()
+    {
+        for (var i = 0; i < 3; i++) Apply(Append(i));
+        Apply(new Operation { DeleteEvents = new DeleteEvents { PersistenceId = "a", To = 3 } });
+        var snapshot = new ArrayBufferWriter<byte>();
+        ((IStateMachine)_machine).TakeSnapshot(snapshot);
+
+        var bytes = new ReadOnlySequence<byte>(snapshot.WrittenMemory);
+        _machine.RestoreNext(ref bytes, isFirst: true, isLast: true);
+
+        Assert.Equal(new Result { Outcome = Outcome.Conflict, Value = 3 }, Apply(Append(0)));
+        Assert.Equal(Outcome.Done, Apply(Append(3)).Outcome);
+    }
+
+    [Fact]
     public void Events_after_a_restored_backup_come_after_the_offsets_of_lost_ones()
     {
         Apply(Append(0));

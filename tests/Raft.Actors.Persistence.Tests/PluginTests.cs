@@ -14,7 +14,7 @@ public sealed class PluginTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task Large_writes_and_snapshots_survive_a_restart_whatever_the_order_of_the_calls()
     {
         string[] many = [.. Enumerable.Range(0, 5000).Select(i => $"text{i}"), new string('x', 600_000)];
@@ -52,7 +52,27 @@ public sealed class PluginTests : IDisposable
         Assert.Equal("one", await service.Open("a").ReadAsync());
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
+    public async Task Only_actors_that_name_the_plugins_use_them_if_they_are_not_the_defaults()
+    {
+        await using (var first = await Service.StartAsync(_folder, isDefault: false))
+        {
+            var diary = first.OpenWithNamedPlugins("named");
+            await diary.WriteAsync("one");
+            await diary.Ask<string>("compact", Service.Patience);
+            await diary.WriteAsync("red two");
+        }
+
+        await using var second = await Service.StartAsync(_folder, isDefault: false);
+        Assert.Equal("done", await second.Open("plain").WriteAsync("red other"));
+
+        Assert.Equal("one red two", await second.OpenWithNamedPlugins("named").ReadAsync());
+        var tagged = await second.AllAsync(second.Queries.CurrentEventsByTag("red", Offset.NoOffset()));
+        Assert.Equal("red two", Assert.Single(tagged).Event);
+        Assert.Equal(["named"], await second.AllAsync(second.Queries.CurrentPersistenceIds()));
+    }
+
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task A_stored_offset_resumes_a_live_query_over_several_groups_whose_number_cannot_change()
     {
         string[] texts = [.. Enumerable.Range(0, 12).Select(i => $"red{i}")];

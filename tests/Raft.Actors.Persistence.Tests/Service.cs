@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using Akka.Hosting;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
@@ -21,7 +22,8 @@ internal sealed class Service(IHost host) : IAsyncDisposable
 
     public RaftReadJournal Queries => System.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier);
 
-    public static async Task<Service> StartAsync(TempFolder folder, int groups = 1, bool isSqliteFirst = true)
+    public static async Task<Service> StartAsync(
+        TempFolder folder, int groups = 1, bool isSqliteFirst = true, bool isDefault = true)
     {
         var builder = new HostApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
         builder.Services.AddAkka("test", akka =>
@@ -31,7 +33,7 @@ internal sealed class Service(IHost host) : IAsyncDisposable
             var member = $"n1=127.0.0.1:{RaftProcess.FreePorts(1)}";
             akka.WithRaftPersistence(persistence =>
             {
-                persistence.Groups = groups;
+                (persistence.Groups, persistence.IsDefaultPlugin) = (groups, isDefault);
                 persistence.Raft = raft => (raft.NodeId, raft.Members) = ("n1", [member]);
                 persistence.Journal = journal => journal.AddWriteEventAdapter<Tagger>("tagger", [typeof(string)]);
             });
@@ -42,15 +44,34 @@ internal sealed class Service(IHost host) : IAsyncDisposable
         return new Service(host);
     }
 
-    public IActorRef Open(string id) => System.ActorOf(Props.Create(() => new Diary(id)));
+    public IActorRef Open(string id) => System.ActorOf(Props.Create(() => new Diary(id, false)));
+
+    public IActorRef OpenWithNamedPlugins(string id) => System.ActorOf(Props.Create(() => new Diary(id, true)));
 
     public async Task<T[]> AllAsync<T>(Source<T, Akka.NotUsed> source) =>
         [.. await source.RunWith(Sink.Seq<T>(), System.Materializer()).WaitAsync(Patience)];
+
+    /// <summary>Completes when the node next fails because it has lost its cache file.</summary>
+    public Task RestartOfNodeAsync()
+    {
+        var failed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        System.EventStream.Subscribe(System.ActorOf(Props.Create(() => new FailureListener(failed))), typeof(Error));
+        return failed.Task.WaitAsync(Patience);
+    }
 
     public async ValueTask DisposeAsync()
     {
         await host.StopAsync();
         host.Dispose();
+    }
+}
+
+internal sealed class FailureListener(TaskCompletionSource failed) : UntypedActor
+{
+    protected override void OnReceive(object message)
+    {
+        if (message is Error { Cause: IOException cause } && cause.Message.Contains("builds them anew", StringComparison.Ordinal))
+            failed.TrySetResult();
     }
 }
 
@@ -68,12 +89,19 @@ internal sealed class Tagger : IWriteEventAdapter
 }
 
 /// <summary>Persists an array of texts at once. It answers anything else with its texts.</summary>
-internal sealed class Diary(string id) : UntypedPersistentActor
+internal sealed class Diary : UntypedPersistentActor
 {
     private readonly List<string> _texts = [];
     private IActorRef _asker = ActorRefs.Nobody;
 
-    public override string PersistenceId => id;
+    public Diary(string id, bool namesPlugins)
+    {
+        PersistenceId = id;
+        if (!namesPlugins) return;
+        (JournalPluginId, SnapshotPluginId) = ("akka.persistence.journal.raft", "akka.persistence.snapshot-store.raft");
+    }
+
+    public override string PersistenceId { get; }
 
     protected override void OnRecover(object message)
     {
