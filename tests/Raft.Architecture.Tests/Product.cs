@@ -8,8 +8,8 @@ internal static class Product
 {
     private static readonly string[] Assemblies =
     [
-        "Raft.Actors", "Raft.Actors.AspNetCore", "Raft.Actors.Remote", "Raft.ReplicatedActors", "Raft.Programs",
-        "Raft.Simulation", "raft",
+        "Raft.Actors", "Raft.Actors.AspNetCore", "Raft.Actors.Persistence", "Raft.Actors.Remote", "Raft.ReplicatedActors",
+        "Raft.Programs", "Raft.Simulation", "raft",
     ];
 
     public static IReadOnlyList<IType> Types { get; } = Load([.. Assemblies.Select(System.Reflection.Assembly.Load)]);

@@ -12,6 +12,7 @@ public sealed class FoldersTests
         AspNetCoreArrows.Table,
         ReplicatedActorsArrows.Table,
         HostArrows.Table,
+        PersistenceArrows.Table,
         ProgramsArrows.Table,
         RemoteArrows.Table,
         SimulationArrows.Table,

@@ -1,0 +1,16 @@
+namespace Raft.Architecture.Tests.Folders;
+
+/// <summary>Which folder of Raft.Actors.Persistence may use which. Clients and state share only the protocol.</summary>
+internal static class PersistenceArrows
+{
+    public static readonly Arrows Table = Arrows.Of("src/Raft.Actors.Persistence",
+    [
+        ("Protocol", []),
+        ("Storage", ["Protocol"]),
+        ("State", ["Protocol", "Storage"]),
+        ("Clients", ["Protocol"]),
+        ("Plugins", ["Clients", "Protocol"]),
+        ("Query", ["Clients", "Protocol"]),
+        (Arrows.Root, ["Clients", "Protocol", "State"]),
+    ]);
+}
