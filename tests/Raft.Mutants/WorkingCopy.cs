@@ -4,7 +4,8 @@ namespace Raft.Mutants;
 internal sealed record WorkingCopy(string Root)
 {
     /// <summary>The projects below <c>src</c> that mutants can change.</summary>
-    public static IReadOnlyList<string> Libraries { get; } = ["Raft.Actors", "Raft.Actors.Sql", "Raft.ReplicatedActors"];
+    public static IReadOnlyList<string> Libraries { get; } =
+        ["Raft.Actors", "Raft.Actors.Persistence", "Raft.Actors.Sql", "Raft.ReplicatedActors"];
 
     public string Catalogue => PathOf("tests/mutants/catalogue.txt");
 
