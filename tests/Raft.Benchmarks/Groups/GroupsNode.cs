@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Akka.Actor;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Raft.Actors.Clients;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
@@ -72,7 +71,7 @@ internal sealed class GroupsNode
     }
 
     /// <summary>Consecutive writes go to different groups, and the groups together have about as many keys as one.</summary>
-    private Task PutAsync(int number) => _stores[number % _stores.Length].PutAsync(
+    private Task<KeyValueWrite> PutAsync(int number) => _stores[number % _stores.Length].PutAsync(
         Load.KeyOf(number / _stores.Length % Math.Max(1, Load.Keys / _stores.Length)), Load.Payload, WriteCondition.None);
 
     private Task<long[]> ObeyAsync(string order, int[] numbers) => order switch
