@@ -12,6 +12,7 @@ using Request = Raft.Simulation.Workloads.Request;
 
 namespace Raft.Actors.Persistence.Tests;
 
+[Trait(Lane.Name, Lane.Soak)]
 public sealed class JournalSimulationTests
 {
     [Fact]
