@@ -93,7 +93,6 @@ internal sealed class Leadership
             case EntriesApplied applied:
                 Proposals.OnApplied(applied.LastApplied);
                 Effects.OnApplied(applied);
-                Versions?.OnApplied(applied.LastApplied, applied.StateBytes);
                 return false;
             case Decided decided: Decisions?.OnDecided(decided); return true;
             case AppendDuty duty: _duties?.OnAppend(duty); return true;

@@ -20,7 +20,7 @@ internal interface IVersionedStateMachine : IStateMachine
     ReadOnlyMemory<byte> Mark(ReadOnlyMemory<byte> command, int version);
 }
 
-/// <summary>The version of a state machine that suits a command.</summary>
-/// <param name="Version">The version.</param>
-/// <param name="Feature">What needs it, as the plural subject of a sentence; null if the command works without it, too.</param>
+/// <summary>The version of a state machine that a command needs.</summary>
+/// <param name="Version">The version; 0 if all releases apply the command alike.</param>
+/// <param name="Feature">What needs it, as the plural subject of a sentence; null for version 0.</param>
 internal readonly record struct VersionWish(int Version, string? Feature);

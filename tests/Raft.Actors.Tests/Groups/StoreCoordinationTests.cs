@@ -69,11 +69,14 @@ public sealed class StoreCoordinationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_new_group_counts_versions_from_its_first_put_which_stays_idempotent()
+    public async Task A_group_counts_versions_from_its_first_new_command_which_stays_idempotent()
     {
+        await _store.PutAsync("dir/a", default, WriteCondition.None);
+        var created = await _store.PutAsync("dir/a", default, WriteCondition.None);
+        Assert.Equal(0, (await _store.GetAsync("dir/a")).Version);
         var key = new IdempotencyKey("first");
-        var created = await _store.PutAsync("dir/a", default, WriteCondition.None, key);
-        Assert.Equal(created, await _store.PutAsync("dir/a", default, WriteCondition.None, key));
+        var lease = await _store.Leases.GrantAsync(Lasting.TimeToLive, key);
+        Assert.Equal(lease, await _store.Leases.GrantAsync(Lasting.TimeToLive, key));
         await _store.PutAsync("dir/a", default, WriteCondition.None);
 
         var result = await _store.TransactAsync(new Transaction

@@ -21,7 +21,7 @@ public sealed class StoreDutyTests : RaftScenario
         for (var round = 1; round <= 11; round++)
         {
             HeartbeatIntervalPasses();
-            Answers(N2, term, round, version: 2);
+            Answers(N2, term, round, version: 1);
         }
 
         Client.Proposes(Grant);
@@ -29,10 +29,41 @@ public sealed class StoreDutyTests : RaftScenario
         Answers(N3, term, round: 11, version: 0);
         Client.Proposes(Grant);
         Assert.Contains("n3 runs an earlier one", Client.Expects<RequestRefused>().Reason, StringComparison.Ordinal);
-        Answers(N3, term, round: 11, version: 2);
+        Answers(N3, term, round: 11, version: 1);
         Client.Proposes(Grant);
 
         Assert.Equal([EntryKind.NoOp, EntryKind.Upgrade, EntryKind.Command], Log.Select(entry => entry.Kind));
+    }
+
+    [Fact]
+    public void Puts_and_deletes_enter_the_log_of_a_new_group_as_they_did_in_earlier_releases()
+    {
+        var term = EstablishedLeader();
+        Answers(N2, term, round: 1, version: 1);
+        Answers(N3, term, round: 1, version: 1);
+        byte[][] commands =
+        [
+            new Command { Put = new Put { Key = "a" } }.ToByteArray(),
+            new Command { Delete = new Delete { Key = "a" } }.ToByteArray(),
+        ];
+
+        Client.Proposes(new Proposal(1, commands[0]));
+        Client.Proposes(new Proposal(2, commands[1]));
+        N2.Sends(new AppendAccepted(Cluster, N2.Id, new Term(term), new LogIndex(2), 1));
+
+        Assert.Equal(commands, Log.Skip(1).Select(entry => entry.Command.ToArray()));
+    }
+
+    [Fact]
+    public void A_client_can_t_raise_the_version_by_marking_a_put_itself()
+    {
+        var term = EstablishedLeader();
+        Answers(N2, term, round: 1, version: 1);
+        Answers(N3, term, round: 1, version: 0);
+
+        Client.Proposes(new Proposal(1, new Command { Put = new Put { Key = "a" }, Version = 1 }.ToByteArray()));
+
+        Assert.Single(Log);
     }
 
     [Fact]

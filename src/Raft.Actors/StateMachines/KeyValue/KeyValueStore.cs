@@ -157,7 +157,7 @@ public sealed class KeyValueStore
         if (put.HasExpectedRevision && put.ExpectedRevision != current.Revision)
             return Result(WriteOutcome.ConditionFailed, current.Revision);
 
-        var counted = _version >= StoreVersions.Counts ? current : default;
+        var counted = _version >= StoreVersions.Coordinates ? current : default;
         _keys.Replace(put.Key, current, counted.Overwritten(put.Value.Memory, context.Index.Value, lease: 0));
         context.Publish(put.Key, put.Value.Memory);
         return Result(WriteOutcome.Done, context.Index.Value);
@@ -188,7 +188,7 @@ public sealed class KeyValueStore
     };
 
     /// <summary>A version that is not counted would pass a later comparison although the key has changed.</summary>
-    private StoreResult Read(Txn txn) => _version < StoreVersions.Counts
+    private StoreResult Read(Txn txn) => _version < StoreVersions.Coordinates
         ? new StoreResult { Outcome = StoreOutcome.NeedsEntry }
         : new TransactionRun(_keys, _leases).Read(txn);
 
@@ -196,7 +196,7 @@ public sealed class KeyValueStore
     {
         if (_keys.Find(key) is not { Exists: true } value) return [];
         var result = new GetResult { Value = UnsafeByteOperations.UnsafeWrap(value.Bytes), Revision = value.Revision };
-        if (_version >= StoreVersions.Counts)
+        if (_version >= StoreVersions.Coordinates)
             (result.CreateRevision, result.Version, result.Lease) = (value.CreateRevision, value.Version, value.Lease);
         return result.ToByteArray();
     }

@@ -59,12 +59,8 @@ internal static class StoreSnapshot
         private void Begin(IBufferWriter<byte> snapshot)
         {
             _hasBegun = true;
-            if (version >= StoreVersions.Coordinates)
-            {
-                BinaryPrimitives.WriteInt32LittleEndian(snapshot.GetSpan(sizeof(int)), Fence);
-                snapshot.Advance(sizeof(int));
-            }
-
+            BinaryPrimitives.WriteInt32LittleEndian(snapshot.GetSpan(sizeof(int)), Fence);
+            snapshot.Advance(sizeof(int));
             SnapshotRecords.Write(snapshot, new Item { StoreVersion = version });
         }
     }
