@@ -234,8 +234,8 @@ internal sealed record LogEntryAnswer(
     long Index,
     long Term,
     [property: Description(
-        "`command`, `open-session`, `members`, which changes them, `readmission`, or `no-op`, which a leader appends at the "
-        + "start of its term.")]
+        "`command`, `open-session`, `members`, which changes them, `readmission`, `upgrade`, or `no-op`, which a leader "
+        + "appends at the start of its term.")]
     string Kind,
     [property: Description("Size of the command in bytes.")] int Bytes,
     [property: Description(
@@ -244,7 +244,7 @@ internal sealed record LogEntryAnswer(
     [property: Description("Whether this node knows that it is committed.")] bool Committed,
     [property: Description("Whether the state machine of this node has applied it.")] bool Applied,
     [property: Description(
-        "Whether it is a put or a delete that changed nothing, for example because its condition failed. A node knows this only "
+        "Whether it is a write of keys that changed nothing, for example because its condition failed. A node knows this only "
         + "for entries whose changes it still keeps for watches.")]
     bool NoChange = false)
 {
@@ -268,11 +268,11 @@ internal sealed record LogEntryAnswer(
         Applied: entry.Index <= page.LastApplied,
         NoChange: isKeyValue && page.WithoutChanges.Contains(entry.Index) && KeyValueDescription.IsWrite(entry.Command));
 
-    [Description("The key that the command puts or deletes; absent for other entries.")]
+    [Description("The key that the command puts or deletes; absent for other entries, and if it has several writes.")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Key { get; init; }
 
-    [Description("The value that the command puts, in Base64; absent for other entries, and without `values=true`.")]
+    [Description("The value that the command puts at `key`, in Base64; absent for other entries, and without `values=true`.")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Value { get; init; }
 

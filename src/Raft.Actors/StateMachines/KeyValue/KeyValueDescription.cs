@@ -1,5 +1,6 @@
 using System.Globalization;
 using Google.Protobuf;
+using Raft.Actors.StateMachines.KeyValue.Keys;
 using Raft.Actors.StateMachines.KeyValue.Proto;
 
 namespace Raft.Actors.StateMachines.KeyValue;
@@ -30,15 +31,35 @@ internal static class KeyValueDescription
         };
     }
 
-    /// <summary>Returns whether a command puts or deletes a key.</summary>
-    public static bool IsWrite(ReadOnlyMemory<byte> command) => Parse(command) is { Put: not null } or { Delete: not null };
+    /// <summary>Returns whether a command names keys to put or delete. The end of a lease names none.</summary>
+    public static bool IsWrite(ReadOnlyMemory<byte> command) => WritesOf(command).Length > 0;
 
-    /// <summary>Returns the key that a command puts or deletes; null if it is another command.</summary>
-    public static string? KeyOf(ReadOnlyMemory<byte> command) =>
-        Parse(command) is { } parsed ? parsed.Put?.Key ?? parsed.Delete?.Key : null;
+    /// <summary>Returns the key of a command that has one put or delete; otherwise null.</summary>
+    public static string? KeyOf(ReadOnlyMemory<byte> command) => WritesOf(command) is [var only] ? only.Key : null;
 
-    /// <summary>Returns the value that a command puts; null if it is another command.</summary>
-    public static ReadOnlyMemory<byte>? ValueOf(ReadOnlyMemory<byte> command) => Parse(command)?.Put?.Value.Memory;
+    /// <summary>Returns the value of a command whose only write is a put; otherwise null.</summary>
+    public static ReadOnlyMemory<byte>? ValueOf(ReadOnlyMemory<byte> command) =>
+        WritesOf(command) is [var only] ? only.Value?.Memory : null;
+
+    private static Write[] WritesOf(ReadOnlyMemory<byte> command) => Parse(command) switch
+    {
+        { Put: { } put } => [new(put.Key, put.Value)],
+        { Delete: { } delete } => [new(delete.Key, Value: null)],
+        { Txn: { } txn } => [.. txn.Then.Concat(txn.Else).Select(WriteOf).OfType<Write>()],
+        { Lock: { } contender } => [WriteOf(contender)],
+        { Proclaim: { } holder } => [WriteOf(holder)],
+        _ => [],
+    };
+
+    private static Write WriteOf(Contender contender) => new(LockQueues.KeyOf(contender.Name, contender.Lease), contender.Value);
+
+    private static Write? WriteOf(TxnOperation operation) => (KeyOperationKind)operation.Kind switch
+    {
+        KeyOperationKind.Put => new(operation.Key, operation.Value),
+        KeyOperationKind.Delete => new(operation.Key, Value: null),
+        KeyOperationKind.DeletePrefix => new(Key: null, Value: null),
+        _ => null,
+    };
 
     private static string Of(Put put) =>
         $"put {put.Key} ({Bytes(put.Value.Length)})" + Condition(put.HasExpectedRevision, put.ExpectedRevision);
@@ -92,4 +113,8 @@ internal static class KeyValueDescription
             return null;
         }
     }
+
+    /// <param name="Key">Null for all keys with a prefix.</param>
+    /// <param name="Value">Null for a deletion.</param>
+    private sealed record Write(string? Key, ByteString? Value);
 }
