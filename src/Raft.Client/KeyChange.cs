@@ -17,6 +17,12 @@ public sealed class KeyChange(string key, ReadOnlyMemory<byte>? bytes, long inde
     /// <summary>The new value, read as UTF-8; null if the key was deleted.</summary>
     public string? Text => bytes is { } value ? Encoding.UTF8.GetString(value.Span) : null;
 
-    /// <summary>The log index of the write. A watch after it continues with the next change.</summary>
-    public long Index => index;
+    /// <summary>The log index of the write. The changes of one transaction, or of the end of a lease, share it.</summary>
+    public long Index { get; } = index;
+
+    /// <summary>
+    /// The index after which a new watch misses no later change: <see cref="Index"/>, or the one before it if the write has
+    /// further changes. The new watch then repeats the earlier changes of that write.
+    /// </summary>
+    public long ResumeAfter { get; internal init; } = index;
 }

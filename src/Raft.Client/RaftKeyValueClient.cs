@@ -102,7 +102,10 @@ public sealed class RaftKeyValueClient : IDisposable
     /// resumes at the next one without a gap; once it has begun, it outlasts an outage of any length.
     /// </summary>
     /// <param name="prefix">The start of the keys; empty for all.</param>
-    /// <param name="after">The log index after which to begin; null for the time at which the enumeration connects.</param>
+    /// <param name="after">
+    /// The log index after which to begin, such as <see cref="KeyChange.ResumeAfter"/>; null for the time at which the
+    /// enumeration connects.
+    /// </param>
     /// <param name="cancellationToken">Ends the watch.</param>
     /// <exception cref="RaftRequestException">
     /// No node began the watch in time, or one refused it. With the status <see cref="HttpStatusCode.Gone"/>, the cluster no

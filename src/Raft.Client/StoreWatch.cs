@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Net.ServerSentEvents;
 using System.Runtime.CompilerServices;
 
 namespace Raft.Client;
@@ -19,7 +20,7 @@ internal sealed class StoreWatch(ConnectionSettings settings, Failover nodes, Ti
             if (failure is null)
             {
                 if (item.EventType == "gone") throw Gone(node, item.Data);
-                if (item.EventType == "change") yield return ChangeOf(node, item.Data);
+                if (item.EventType == "change") yield return ChangeOf(node, item);
             }
             else if (!hasBegun && time.GetElapsedTime(start) + follower.Pause >= settings.Timeout)
             {
@@ -37,9 +38,13 @@ internal sealed class StoreWatch(ConnectionSettings settings, Failover nodes, Ti
         return answer.Events ?? throw Failed(node, answer with { Problem = answer.Problem ?? Answer.NoNode });
     }
 
-    private static KeyChange ChangeOf(Uri node, string data) =>
-        Answer.Parse(data, ApiJson.Default.Changed) is { Key: { } key } changed
+    /// <summary>The id has a dot unless the change is the last of its entry.</summary>
+    private static KeyChange ChangeOf(Uri node, SseItem<string> item) =>
+        Answer.Parse(item.Data, ApiJson.Default.Changed) is { Key: { } key } changed
             ? new KeyChange(key, changed.Value is null ? default(ReadOnlyMemory<byte>?) : changed.Value.AsMemory(), changed.Index)
+            {
+                ResumeAfter = item.EventId?.Contains('.', StringComparison.Ordinal) == true ? changed.Index - 1 : changed.Index,
+            }
             : throw Failed(node, new Answer(HttpStatusCode.OK, Answer.NoNode));
 
     private static RaftRequestException Gone(Uri node, string data) =>

@@ -14,7 +14,8 @@ internal static class ChangeDocument
             + "- `progress`, first and about every ten seconds: all changes up to `index` were sent.\n"
             + "- `gone`, last: this node no longer has the next change, because the client was too slow. Read the keys, and "
             + "follow the changes after the `Raft-Index` of that response.\n\n"
-            + "The id of each event is the index after which a client resumes, on any node or gateway: browsers send it as "
+            + "Changes of one transaction or lease share their index. The id of each event is the position after which a client "
+            + "resumes, on any node or gateway: `12` after entry 12, or `12.3` after its third change. Browsers send it as "
             + "`Last-Event-ID` when they reconnect. The server ends the response when it has no leader. "
             + EventDocument.Reconnects,
         Parameters =
@@ -23,7 +24,7 @@ internal static class ChangeDocument
             ApiDocument.Query("prefix", "Follow only keys that start with this text.", ApiDocument.Text(), "col"),
             ApiDocument.Query(
                 "after",
-                "Begin after this log index, such as the `Raft-Index` of a read. Omit it to begin after "
+                "Begin after this log index, such as the `Raft-Index` of a read, or after the id of an event. Omit it to begin after "
                 + "all writes that were acknowledged before.",
                 new OpenApiSchema { Type = JsonSchemaType.Integer, Format = "int64", Minimum = "0" },
                 12),

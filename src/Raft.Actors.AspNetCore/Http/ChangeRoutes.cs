@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net.ServerSentEvents;
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Builder;
@@ -72,18 +71,18 @@ internal sealed class ChangeRoutes(Func<IRaftGroup> group, Func<KeyValueClient> 
     }
 
     /// <summary>
-    /// Reads the index after which to go on. The header wins, because a browser that reconnects repeats the URL.
+    /// Reads the position after which to go on. The header wins, because a browser that reconnects repeats the URL.
     /// </summary>
     private static ChangePosition? After(HttpRequest request)
     {
         var header = request.Headers[ApiNames.LastEventIdHeader].ToString();
         if (header.Length == 0)
-            return QueryParameters.Number(request, "after", otherwise: -1, min: 0, long.MaxValue) is var given and >= 0
-                ? new ChangePosition(new LogIndex(given))
-                : null;
-        return long.TryParse(header, NumberStyles.None, CultureInfo.InvariantCulture, out var index)
-            ? new ChangePosition(new LogIndex(index))
-            : throw RequestProblemException.BadRequest(
+            return ChangeIds.Parse(QueryParameters.Text(request, "after"))
+                ?? (QueryParameters.Number(request, "after", otherwise: -1, min: 0, long.MaxValue) is var given and >= 0
+                    ? new ChangePosition(new LogIndex(given))
+                    : null);
+        return ChangeIds.Parse(header)
+            ?? throw RequestProblemException.BadRequest(
                 $"Invalid {ApiNames.LastEventIdHeader}",
                 $"{ApiNames.LastEventIdHeader} is '{header}'; it must be the id of an event of this route.");
     }
@@ -160,15 +159,15 @@ internal sealed class ChangeRoutes(Func<IRaftGroup> group, Func<KeyValueClient> 
     private static SseItem<string> Describe(Change change) =>
         new(RaftJson.Text(new ChangeAnswer(change.Topic, change.Value, change.Position.Index.Value)), "change")
         {
-            EventId = IdOf(change.Position.Index),
+            EventId = ChangeIds.Of(change.End),
         };
 
     private static SseItem<string> Progress(ChangeWatch watch)
     {
-        var index = watch.Position.Index;
-        return new(RaftJson.Text(new ProgressAnswer(index.Value)), "progress")
+        var position = watch.Position;
+        return new(RaftJson.Text(new ProgressAnswer(ChangeIds.WholeEntries(position))), "progress")
         {
-            EventId = IdOf(index),
+            EventId = ChangeIds.Of(position),
             ReconnectionInterval = ApiLimits.EventRetry,
         };
     }
@@ -176,6 +175,4 @@ internal sealed class ChangeRoutes(Func<IRaftGroup> group, Func<KeyValueClient> 
     /// <summary>Without an id: a client that ignores the event can't go on as if nothing were missing.</summary>
     private static SseItem<string> Gone(ChangesGoneException gone) =>
         new(RaftJson.Text(new ChangesGoneAnswer(gone.Message, gone.Oldest.Value)), "gone");
-
-    private static string IdOf(LogIndex index) => index.Value.ToString(CultureInfo.InvariantCulture);
 }

@@ -38,13 +38,13 @@ internal sealed class EventStreams(CancellationToken stopping)
 
     /// <summary>
     /// A browser's EventSource gives up for good at any status but 200. It sends both headers when it reconnects; the ids of all
-    /// streams are numbers, or positions of an actor's events.
+    /// streams are numbers, or positions of changes or of an actor's events.
     /// </summary>
     private static string? IdOfReconnect(HttpRequest request) =>
         HttpMethods.IsGet(request.Method)
         && $"{request.Headers.Accept}".Contains(MediaType, StringComparison.OrdinalIgnoreCase)
         && $"{request.Headers[ApiNames.LastEventIdHeader]}" is { Length: > 0 } id
-        && (id.All(char.IsAsciiDigit) || EventPosition.TryParse(id, provider: null, out _))
+        && (id.All(char.IsAsciiDigit) || ChangeIds.Parse(id) is not null || EventPosition.TryParse(id, provider: null, out _))
             ? id
             : null;
 

@@ -6,11 +6,12 @@ namespace Raft.Actors.Watching;
 /// </summary>
 public sealed class Change
 {
-    internal Change(ChangePosition position, string topic, ReadOnlyMemory<byte>? value)
+    internal Change(ChangePosition position, string topic, ReadOnlyMemory<byte>? value, bool isLast = true)
     {
         Position = position;
         Topic = topic;
         Value = value;
+        IsLast = isLast;
     }
 
     /// <summary>Its position. A watch after this position continues with the next change.</summary>
@@ -21,4 +22,10 @@ public sealed class Change
 
     /// <summary>The new value, or a description of the change; null if the topic was deleted. Do not write to it.</summary>
     public ReadOnlyMemory<byte>? Value { get; }
+
+    /// <summary>Whether its command published no change after it.</summary>
+    internal bool IsLast { get; }
+
+    /// <summary>The same as its position, but without a number if the index suffices.</summary>
+    internal ChangePosition End => IsLast ? new ChangePosition(Position.Index) : Position;
 }

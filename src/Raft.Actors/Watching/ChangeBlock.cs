@@ -47,13 +47,13 @@ internal sealed class ChangeBlock
     public static ChangeBlock StartAfter(ChangePosition position) => new(position, 0);
 
     /// <summary>Adds a change if there is room for it.</summary>
-    public bool TryAdd(ChangePosition position, string topic, ReadOnlyMemory<byte>? value)
+    public bool TryAdd(ChangePosition position, bool isLast, string topic, ReadOnlyMemory<byte>? value)
     {
         var size = SizeOf(topic, value);
         if (_written + size > _bytes.Length) return false;
 
         var free = _bytes.AsSpan(_written);
-        new Header(position, topic.Length, value?.Length ?? DeletedLength).Write(free);
+        new Header(position, isLast, topic.Length, value?.Length ?? DeletedLength).Write(free);
         MemoryMarshal.AsBytes(topic.AsSpan()).CopyTo(free[Header.Bytes..]);
         value?.Span.CopyTo(free[(Header.Bytes + (sizeof(char) * topic.Length))..]);
         _last = position;
@@ -65,11 +65,11 @@ internal sealed class ChangeBlock
     /// Adds a change to a new block after this one. Blocks grow up to <paramref name="maxBytes"/>, so that a group with few
     /// changes needs little memory.
     /// </summary>
-    public ChangeBlock Continue(ChangePosition position, string topic, ReadOnlyMemory<byte>? value, int maxBytes)
+    public ChangeBlock Continue(ChangePosition position, bool isLast, string topic, ReadOnlyMemory<byte>? value, int maxBytes)
     {
         var size = Math.Min(Math.Max(SmallestBytes, 2 * _bytes.Length), maxBytes);
         var next = new ChangeBlock(_last, Math.Max(size, SizeOf(topic, value)));
-        next.TryAdd(position, topic, value);
+        next.TryAdd(position, isLast, topic, value);
         Next = next;
         return next;
     }
@@ -80,15 +80,17 @@ internal sealed class ChangeBlock
         var header = Header.Read(_bytes.AsSpan(offset));
         var topic = _bytes.AsMemory(offset + Header.Bytes, sizeof(char) * header.TopicLength);
         var valueAt = offset + Header.Bytes + topic.Length;
-        if (header.ValueLength == DeletedLength) return new StoredChange(header.Position, topic, Value: null, valueAt);
+        if (header.ValueLength == DeletedLength)
+            return new StoredChange(header.Position, header.IsLast, topic, Value: null, valueAt);
         var value = _bytes.AsMemory(valueAt, header.ValueLength);
-        return new StoredChange(header.Position, topic, value, valueAt + value.Length);
+        return new StoredChange(header.Position, header.IsLast, topic, value, valueAt + value.Length);
     }
 
     private static int SizeOf(string topic, ReadOnlyMemory<byte>? value) =>
         Header.Bytes + (sizeof(char) * topic.Length) + (value?.Length ?? 0);
 
-    private readonly record struct Header(ChangePosition Position, int TopicLength, int ValueLength)
+    /// <summary>The number is stored negated unless the change is the last of its command.</summary>
+    private readonly record struct Header(ChangePosition Position, bool IsLast, int TopicLength, int ValueLength)
     {
         public const int Bytes = sizeof(long) + (3 * sizeof(int));
 
@@ -99,14 +101,15 @@ internal sealed class ChangeBlock
         public static Header Read(ReadOnlySpan<byte> bytes) => new(
             new ChangePosition(
                 new LogIndex(BinaryPrimitives.ReadInt64LittleEndian(bytes)),
-                BinaryPrimitives.ReadInt32LittleEndian(bytes[NumberAt..])),
+                Math.Abs(BinaryPrimitives.ReadInt32LittleEndian(bytes[NumberAt..]))),
+            BinaryPrimitives.ReadInt32LittleEndian(bytes[NumberAt..]) > 0,
             BinaryPrimitives.ReadInt32LittleEndian(bytes[TopicLengthAt..]),
             BinaryPrimitives.ReadInt32LittleEndian(bytes[ValueLengthAt..]));
 
         public void Write(Span<byte> bytes)
         {
             BinaryPrimitives.WriteInt64LittleEndian(bytes, Position.Index.Value);
-            BinaryPrimitives.WriteInt32LittleEndian(bytes[NumberAt..], Position.Number);
+            BinaryPrimitives.WriteInt32LittleEndian(bytes[NumberAt..], IsLast ? Position.Number : -Position.Number);
             BinaryPrimitives.WriteInt32LittleEndian(bytes[TopicLengthAt..], TopicLength);
             BinaryPrimitives.WriteInt32LittleEndian(bytes[ValueLengthAt..], ValueLength);
         }

@@ -74,7 +74,7 @@ public sealed class ChangeWatch : IAsyncEnumerable<Change>
     {
         lock (_lock)
         {
-            if (_returned is not null) _position = _returned.Position;
+            if (_returned is not null) _position = _returned.End;
             _returned = null;
             Find();
             if (_isGone) throw _log.GoneAfter(_position);
@@ -151,7 +151,7 @@ public sealed class ChangeWatch : IAsyncEnumerable<Change>
         _offset = change.End;
         if (!change.Position.IsAfter(_position)) return;
         if (Concerns(change.Topic)) _found = change.ToChange();
-        else _position = change.Position;
+        else _position = change.IsLast ? new ChangePosition(change.Position.Index) : change.Position;
     }
 
     private bool Concerns(ReadOnlySpan<char> topic) =>

@@ -16,8 +16,9 @@ internal sealed class PublishedChanges
         for (var i = 0; i < _changes.Count; i++)
         {
             var (topic, value) = _changes[i];
-            var position = new ChangePosition(index, i + 1);
-            if (!block.TryAdd(position, topic, value)) block = block.Continue(position, topic, value, maxBlockBytes);
+            var (position, isLast) = (new ChangePosition(index, i + 1), i + 1 == _changes.Count);
+            if (!block.TryAdd(position, isLast, topic, value))
+                block = block.Continue(position, isLast, topic, value, maxBlockBytes);
         }
 
         return block;
@@ -29,5 +30,8 @@ internal sealed class PublishedChanges
     }
 
     public IReadOnlyList<Change> ToList(LogIndex index) =>
-        [.. _changes.Select((change, i) => new Change(new ChangePosition(index, i + 1), change.Topic, change.Value))];
+    [
+        .. _changes.Select((change, i) =>
+            new Change(new ChangePosition(index, i + 1), change.Topic, change.Value, isLast: i + 1 == _changes.Count)),
+    ];
 }

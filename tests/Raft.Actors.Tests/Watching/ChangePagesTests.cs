@@ -34,6 +34,19 @@ public sealed class ChangePagesTests
     }
 
     [Fact]
+    public void A_watch_that_left_a_node_inside_an_entry_goes_on_at_a_copy()
+    {
+        var (node, pages) = (Node(upTo: 5), new ChangePages(_copy));
+        while (_copy.Applied.Value < 5) pages.Add(ChangePages.Read(node, pages.After, pages.Offset, maxBytes: 30));
+        var left = node.WatchTopic("b", new ChangePosition(new LogIndex(1))).Position;
+
+        var watch = _copy.WatchPrefix("", left);
+
+        Assert.Equal(new ChangePosition(new LogIndex(3), 2), left);
+        Assert.Equal(("b", true), watch.TryNext() is { } next ? (next.Topic, next.IsLast) : default);
+    }
+
+    [Fact]
     public void Watches_of_a_copy_end_if_the_node_no_longer_has_the_next_change_and_later_ones_go_on()
     {
         var (pages, early) = (new ChangePages(_copy), _copy.WatchPrefix(""));

@@ -1,5 +1,7 @@
 using System.Text;
 using System.Text.Json;
+using Raft.Actors.Clients;
+using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Tests.Commands;
 using Xunit;
 
@@ -30,6 +32,31 @@ public sealed class ChangeStreamTests(ThreeNodes nodes) : IClassFixture<ThreeNod
             await using var next = await OpenAsync(url, "prefix=seats/", id);
             Assert.Equal("seats/0 deleted", await NextAsync(next));
         }
+    }
+
+    [Fact]
+    public async Task A_watch_that_breaks_off_inside_a_transaction_goes_on_with_its_next_change()
+    {
+        await using var node = await TestNode.StartAsync();
+        string[] keys = ["other", "k/1", "k/2", "k/3"];
+        var puts = new Transaction { Then = [.. keys.Select(key => KeyOperation.Put(key, "x"u8.ToArray()))] };
+        var index = (await new KeyValueClient(node.Client).TransactAsync(puts)).Index;
+        var (url, id) = ($"http://{node.Url.Authority}", $"{index - 1}");
+        List<string> seen = [];
+
+        for (var i = 0; i < 3; i++)
+        {
+            await using (var begun = await EventStream.OpenAsync(node.Http, url, "changes?prefix=k/", id))
+            {
+                Assert.Equal(index - 1, (await begun.NextAsync("progress", _ => true)).GetProperty("index").GetInt64());
+                id = begun.LastId!;
+            }
+
+            await using var next = await EventStream.OpenAsync(node.Http, url, $"changes?prefix=k/&after={id}", null);
+            seen.Add($"{await NextAsync(next)} {id = next.LastId!}");
+        }
+
+        Assert.Equal([$"k/1 x {index}.2", $"k/2 x {index}.3", $"k/3 x {index}"], seen);
     }
 
     [Fact]

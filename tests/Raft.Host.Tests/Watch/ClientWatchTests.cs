@@ -1,4 +1,6 @@
 using System.Net;
+using Raft.Actors.Clients;
+using Raft.Actors.StateMachines.KeyValue;
 using Raft.Client;
 using Raft.Host.Tests.Commands;
 using Raft.Host.Tests.Http;
@@ -34,6 +36,22 @@ public sealed class ClientWatchTests : IDisposable
 
         Assert.Equal([("k/1", "red"), ("k/2", ""), ("k/1", null)], changes.Select(change => (change.Key, change.Text)));
         Assert.Equal(await writer.GetIndexAsync(), changes[^1].Index);
+    }
+
+    [Fact]
+    public async Task A_watch_goes_on_inside_a_transaction_and_says_where_a_new_one_misses_nothing()
+    {
+        await using var node = await TestNode.StartAsync();
+        string[] keys = ["a", "b", "c"];
+        var puts = new Transaction { Then = [.. keys.Select(key => KeyOperation.Put(key, default))] };
+        var index = (await new KeyValueClient(node.Client).TransactAsync(puts)).Index;
+        using var failing = new StrangeServer(
+            $"{Events}event: change\ndata: {{\"key\":\"a\",\"value\":\"\",\"index\":{index}}}\nid: {index}.1\n\n");
+        using var store = new RaftKeyValueClient($"Endpoints=http://{failing.Address},{node.Url};Timeout=60");
+
+        var changes = await WatchAsync(store, "", after: 0, count: 3);
+
+        Assert.Equal([("a", index - 1), ("b", index - 1), ("c", index)], changes.Select(one => (one.Key, one.ResumeAfter)));
     }
 
     [Fact]
