@@ -109,10 +109,9 @@ internal sealed class Bootstrapper(
         ? new BootstrapRule(node.Settings.Members.Count, [.. node.Settings.Members.Select(m => m.Id)], isSuccessor)
         : new BootstrapRule(node.Settings.BootstrapExpect, [], isSuccessor);
 
-    private string WaitsForCluster() =>
-        _negotiation is { Plan: null, Existing: null } && node.Settings.WhyNoBootstrap() is { } why
-            ? $"it has no cluster yet: {why}"
-            : $"it has no cluster yet: {_negotiation!.WaitsFor(node.Now)}";
+    private string WaitsForCluster() => $"it has no cluster yet: {WhyNoPlan() ?? _negotiation!.WaitsFor(node.Now)}";
+
+    private string? WhyNoPlan() => _negotiation is { Plan: null, Existing: null } ? node.Settings.WhyNoBootstrap() : null;
 
     private void OnBootstrapTick()
     {
@@ -150,7 +149,7 @@ internal sealed class Bootstrapper(
         });
 
         if (negotiation.News(node.Now) is { } waitsFor)
-            node.Logger.Info("{Node} has no cluster yet: {Reason}", node.Id, waitsFor);
+            node.Logger.Info("{Node} has no cluster yet: {Reason}", node.Id, WhyNoPlan() ?? waitsFor);
     }
 
     private void OnBootstrapPresence(BootstrapPresence other)

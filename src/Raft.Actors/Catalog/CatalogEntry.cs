@@ -22,13 +22,19 @@ internal sealed record CatalogEntry(
     /// </summary>
     public const string FormedMark = "(formed)";
 
+    /// <summary>Whether the program names the group, which placement has recorded. Its id is then its name.</summary>
+    public bool IsOfProgram { get; init; }
+
+    /// <summary>Where its replicas are; null without placement, and until the planner has found them.</summary>
+    public GroupPlacement? Placement { get; init; }
+
     /// <summary>Whether the group has had a leader. Then no node bootstraps it again.</summary>
     [JsonIgnore]
     public bool IsFormed => Hosts.Contains(FormedMark);
 
     /// <summary>The name under which the group's nodes run. No other group ever gets it.</summary>
     [JsonIgnore]
-    public GroupId Id => new($"{Name}.{Created}");
+    public GroupId Id => new(IsOfProgram ? Name : $"{Name}.{Created}");
 
     /// <summary>Whether a group can have this name.</summary>
     public static bool IsName(string name) => name.Length <= MaxName && NameRule.IsValid(name);

@@ -14,15 +14,25 @@ internal sealed record CatalogCommand
     /// <summary>A node is about to begin a journal of a group.</summary>
     public NodeOfGroup? Begins { get; init; }
 
-    /// <summary>A node has deleted its journal of a group that was dropped.</summary>
+    /// <summary>A node has deleted its journal of a group that was dropped, or whose replica has moved away.</summary>
     public NodeOfGroup? Deleted { get; init; }
+
+    /// <summary>Changes where replicas are, or what is known of the processes.</summary>
+    public PlacementCommand? Placement { get; init; }
 }
 
 /// <param name="Name">The group's name.</param>
 /// <param name="Kind">The kind of its state machine.</param>
 /// <param name="Members">Its first members, as <c>n1=host:port</c>.</param>
 /// <param name="Limit">The command is refused if there are as many groups.</param>
-internal sealed record CreateGroup(string Name, string Kind, IReadOnlyList<string> Members, int Limit);
+internal sealed record CreateGroup(string Name, string Kind, IReadOnlyList<string> Members, int Limit)
+{
+    /// <summary>Whether the members are its replicas, and other processes get no node.</summary>
+    public bool IsPlaced { get; init; }
+
+    /// <inheritdoc cref="CatalogEntry.IsOfProgram"/>
+    public bool IsOfProgram { get; init; }
+}
 
 /// <param name="Created">Identifies the group; see <see cref="CatalogEntry.Created"/>.</param>
 /// <param name="Node">The node's name.</param>
@@ -38,7 +48,11 @@ internal sealed record CatalogResult(CatalogEntry? Entry, string? Refused = null
 internal sealed record CatalogQuery(long After, int Max = 0);
 
 /// <param name="Entries">The groups in the order of their creation, also dropped ones; empty after the last one.</param>
-internal sealed record CatalogPage(IReadOnlyList<CatalogEntry> Entries);
+internal sealed record CatalogPage(IReadOnlyList<CatalogEntry> Entries)
+{
+    /// <summary>In the first page and in a snapshot: what placement knows besides the groups; null without placement.</summary>
+    public PlacementTable? Table { get; init; }
+}
 
 [JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault)]
 [JsonSerializable(typeof(CatalogCommand))]

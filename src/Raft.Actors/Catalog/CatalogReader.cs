@@ -22,6 +22,17 @@ internal sealed class CatalogReader(
     /// <summary>All groups that were created up to this log index were seen.</summary>
     private long _readTo;
 
+    private volatile PlacementTable? _table;
+
+    /// <summary>What placement knows besides the groups; null until it has begun. Thread-safe.</summary>
+    public PlacementTable? Table => _table;
+
+    /// <summary>The groups in the order of their creation, also dropped ones. Thread-safe.</summary>
+    public IEnumerable<CatalogEntry> Entries => _entries.Values.OrderBy(entry => entry.Created);
+
+    /// <summary>Whether the change that a command has made at this index was read. Thread-safe.</summary>
+    public bool HasRead(LogIndex index) => Volatile.Read(ref _readTo) >= index.Value;
+
     /// <summary>Whether a group is known to be dropped. Thread-safe.</summary>
     public bool IsDropped(long created) =>
         Volatile.Read(ref _readTo) >= created && _entries.GetValueOrDefault(created) is not { IsDropped: false };
@@ -40,7 +51,7 @@ internal sealed class CatalogReader(
         {
             var index = change.Position.Index;
             bool IsNews(CatalogEntry entry) => index > pages.FindLast(page => page.After < entry.Created).Index;
-            if (change.Value is { } value) Report(index, [.. CatalogCodec.Read(value).Entries.Where(IsNews)], []);
+            if (change.Value is { } value) Report(index, [.. Keep(CatalogCodec.Read(value)).Entries.Where(IsNews)], []);
             else Report(index, [], [.. _entries.Values.Where(entry => entry.Id.Value == change.Topic)]);
         }
 
@@ -55,10 +66,16 @@ internal sealed class CatalogReader(
         {
             var read = await catalog.QueryAsync(new CatalogQuery(after), ReadConsistency.Stale).ConfigureAwait(false);
             if (read.AppliedIndex < index) return null;
-            pages.Add(new Page(after, read.AppliedIndex, read.Answer.Entries));
+            pages.Add(new Page(after, read.AppliedIndex, Keep(read.Answer).Entries));
             if (read.Answer.Entries is not [.., var last]) return pages;
             (after, index) = (last.Created, read.AppliedIndex);
         }
+    }
+
+    private CatalogPage Keep(CatalogPage page)
+    {
+        if (page.Table?.Version > (_table?.Version ?? 0)) _table = page.Table;
+        return page;
     }
 
     private void Report(LogIndex index, IReadOnlyList<CatalogEntry> changed, IReadOnlyList<CatalogEntry> forgotten)

@@ -33,15 +33,21 @@ internal sealed class GroupFormation(RaftClient<CatalogCommand, CatalogResult, C
     /// <exception cref="RaftClientException">The system group has no leader; call it again.</exception>
     public async Task AccompanyAsync(CatalogEntry entry, Func<CatalogEntry, Task> findLeader)
     {
-        if (!_new.TryGetValue(entry.Created, out var isConfirmed)) return;
-        if (!isConfirmed)
-        {
-            if (await AskLeaderAsync(entry).ConfigureAwait(false) is not { IsFormed: false }) return;
-            _new.TryUpdate(entry.Created, newValue: true, comparisonValue: false);
-        }
-
+        if (!await ConfirmAsync(entry).ConfigureAwait(false)) return;
         await findLeader(entry).ConfigureAwait(false);
         await RecordAsync(entry, CancellationToken.None).ConfigureAwait(false);
+    }
+
+    /// <summary>Lets the node bootstrap a group if the leader of the system group says that it is new.</summary>
+    /// <returns>Whether it is new.</returns>
+    /// <exception cref="RaftClientException">The system group has no leader; call it again.</exception>
+    public async Task<bool> ConfirmAsync(CatalogEntry entry)
+    {
+        if (!_new.TryGetValue(entry.Created, out var isConfirmed)) return false;
+        if (isConfirmed) return true;
+        if (await AskLeaderAsync(entry).ConfigureAwait(false) is not { IsFormed: false }) return false;
+        _new.TryUpdate(entry.Created, newValue: true, comparisonValue: false);
+        return true;
     }
 
     /// <summary>Returns a group as the leader of the system group knows it; null if it was dropped.</summary>

@@ -2,9 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Event;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
-using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
-using Raft.Actors.Watching;
 
 namespace Raft.Actors.Catalog;
 
@@ -17,13 +15,10 @@ namespace Raft.Actors.Catalog;
 internal sealed class GroupReconciler<TGroup>
     where TGroup : class
 {
-    /// <summary>The pause before work is tried again that failed.</summary>
-    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
-
     private readonly IGroupProcess<TGroup> _process;
     private readonly RaftSettings _settings;
     private readonly ILoggingAdapter _log;
-    private readonly CatalogReader _reader;
+    private readonly CatalogFollower _follower;
     private readonly ConcurrentDictionary<long, TGroup> _groups = new();
     private readonly ConcurrentDictionary<string, TGroup> _named = new();
 
@@ -32,7 +27,6 @@ internal sealed class GroupReconciler<TGroup>
 
     /// <summary>The groups for which this process is telling the catalogue something, or deleting data.</summary>
     private readonly ConcurrentDictionary<(long Created, Job Job), CatalogEntry> _work = new();
-    private volatile TaskCompletionSource _changed = NewSignal();
 
     /// <param name="process">Runs the nodes.</param>
     /// <param name="settings">The settings of this process's node of the system group.</param>
@@ -41,16 +35,14 @@ internal sealed class GroupReconciler<TGroup>
     public GroupReconciler(IGroupProcess<TGroup> process, RaftSettings settings, IRaftClient client, ILoggingAdapter log)
     {
         (_process, _settings, _log) = (process, settings, log);
-        Catalog = CatalogCodec.Typed(client);
-        Formation = new GroupFormation(Catalog);
-        _reader = new CatalogReader(Catalog, process.WatchCatalog, Follow);
+        _follower = new CatalogFollower(process, settings, client, log, Follow);
     }
 
     /// <summary>Sends commands to the system group.</summary>
-    public RaftClient<CatalogCommand, CatalogResult, CatalogQuery, CatalogPage> Catalog { get; }
+    public RaftClient<CatalogCommand, CatalogResult, CatalogQuery, CatalogPage> Catalog => _follower.Catalog;
 
     /// <summary>Knows which groups may be bootstrapped.</summary>
-    public GroupFormation Formation { get; }
+    public GroupFormation Formation => _follower.Formation;
 
     /// <summary>The groups that this process knows, in the order of their creation.</summary>
     public IEnumerable<TGroup> Groups => _groups.ToArray().OrderBy(group => group.Key).Select(group => group.Value);
@@ -62,74 +54,26 @@ internal sealed class GroupReconciler<TGroup>
 
     /// <summary>Waits until this process has a part of a group, or knows that it was dropped.</summary>
     public Task WhenSettledAsync(CatalogEntry entry, CancellationToken cancellationToken) =>
-        WhenAsync(() => _groups.ContainsKey(entry.Created) || _reader.IsDropped(entry.Created), cancellationToken);
+        WhenAsync(() => _groups.ContainsKey(entry.Created) || _follower.Reader.IsDropped(entry.Created), cancellationToken);
 
-    /// <summary>Waits until this process has followed the catalogue so far that a condition is met.</summary>
-    public async Task WhenAsync(Func<bool> isMet, CancellationToken cancellationToken)
+    /// <inheritdoc cref="CatalogFollower.WhenAsync"/>
+    public Task WhenAsync(Func<bool> isMet, CancellationToken cancellationToken) => _follower.WhenAsync(isMet, cancellationToken);
+
+    /// <inheritdoc cref="CatalogFollower.RunAsync"/>
+    public Task RunAsync() => _follower.RunAsync();
+
+    private void Follow(CatalogEntry entry)
     {
-        while (true)
-        {
-            var changed = _changed.Task;
-            if (isMet()) return;
-            await changed.WaitAsync(cancellationToken).ConfigureAwait(false);
-        }
-    }
-
-    /// <summary>Follows the catalogue until the process ends.</summary>
-    public async Task RunAsync()
-    {
-        while (!_process.HasEnded)
-        {
-            var pause = _settings.Client.RetryInterval;
-            try
-            {
-                if (await _reader.FollowAsync().ConfigureAwait(false)) return;
-            }
-            catch (Exception e) when (e is ChangesGoneException or RaftClientException)
-            {
-                // The whole catalogue is read again.
-            }
-            catch (ObjectDisposedException)
-            {
-                return;
-            }
-            catch (Exception e)
-            {
-                _log.Warning(e, "{Node} could not read the catalogue of groups and will try again.", Self);
-                pause = RetryPause;
-            }
-
-            await _process.PauseAsync(pause).ConfigureAwait(false);
-        }
-    }
-
-    private void Follow(IReadOnlyList<CatalogEntry> changed)
-    {
-        foreach (var entry in changed)
-        {
-            try
-            {
-                Formation.Follow(entry);
-                if (entry.IsDropped) OnDropped(entry);
-                else OnExists(entry);
-            }
-            catch (Exception e)
-            {
-                // The entry stays in the catalogue, and must not keep this process from following the others.
-                _log.Warning(e, "{Node} can't use what the catalogue says of group {Group}.", Self, entry.Name);
-            }
-        }
-
-        var signal = _changed;
-        _changed = NewSignal();
-        signal.TrySetResult();
+        if (entry.IsDropped) OnDropped(entry);
+        else if (entry is { Placement: null, IsOfProgram: false }) OnExists(entry);
+        else _log.Warning("{Node} takes no part in placing group {Group}: turn raft.placement on.", Self, entry.Name);
     }
 
     private void OnDropped(CatalogEntry entry)
     {
         if (_groups.TryGetValue(entry.Created, out var dropped)) _named.TryRemove(KeyValuePair.Create(entry.Name, dropped));
         if (entry.IsHostedBy(Self) || dropped is not null) Work(entry, Job.Delete, () => DeleteAsync(entry));
-        if (entry.IsFormed) Work(entry, Job.Unmark, () => TellDeletedAsync(entry, CatalogEntry.FormedMark));
+        if (entry.IsFormed) Work(entry, Job.Unmark, () => _follower.TellDeletedAsync(entry, CatalogEntry.FormedMark));
     }
 
     /// <summary>A node that was added later waits until the group is formed, so no group grows before that is recorded.</summary>
@@ -172,11 +116,8 @@ internal sealed class GroupReconciler<TGroup>
         _groups.TryRemove(entry.Created, out _);
         _confirmed.TryRemove(entry.Created, out _);
         _log.Info("{Node} has deleted its data of group {Group}, which was dropped.", Self, entry.Name);
-        await TellDeletedAsync(entry, Self.Value).ConfigureAwait(false);
+        await _follower.TellDeletedAsync(entry, Self.Value).ConfigureAwait(false);
     }
-
-    private async Task TellDeletedAsync(CatalogEntry entry, string host) =>
-        await Catalog.ProposeAsync(new CatalogCommand { Deleted = new NodeOfGroup(entry.Created, host) }).ConfigureAwait(false);
 
     /// <summary>Does something for a group until it succeeds, unless that is under way already.</summary>
     private void Work(CatalogEntry entry, Job job, Func<Task> work)
@@ -186,32 +127,10 @@ internal sealed class GroupReconciler<TGroup>
 
         async Task RepeatAsync()
         {
-            while (!_process.HasEnded && !await TryAsync(entry, work).ConfigureAwait(false))
-                await _process.PauseAsync(RetryPause).ConfigureAwait(false);
+            await _follower.RepeatAsync(entry, work).ConfigureAwait(false);
             _work.TryRemove(key, out _);
         }
     }
-
-    private async Task<bool> TryAsync(CatalogEntry entry, Func<Task> work)
-    {
-        try
-        {
-            await work().ConfigureAwait(false);
-            return true;
-        }
-        catch (Exception e) when (e is RaftClientException or NoAnswerException or ObjectDisposedException)
-        {
-            // The system group or the new one has no leader, or the process stops.
-            return false;
-        }
-        catch (Exception e)
-        {
-            _log.Warning(e, "{Node} could not update its data of group {Group} and will try again.", Self, entry.Name);
-            return false;
-        }
-    }
-
-    private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private enum Job
     {

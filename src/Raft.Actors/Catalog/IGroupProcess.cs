@@ -1,19 +1,12 @@
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
-using Raft.Actors.Watching;
 
 namespace Raft.Actors.Catalog;
 
 /// <summary>What the reconciler of groups needs of its process, which is real or simulated.</summary>
 /// <typeparam name="TGroup">The process's part of a group.</typeparam>
-internal interface IGroupProcess<TGroup>
+internal interface IGroupProcess<TGroup> : IFollowingProcess
 {
-    /// <summary>Whether the process has ended.</summary>
-    bool HasEnded { get; }
-
-    /// <summary>Returns the changes that the process's node of the system group applies after a position.</summary>
-    IAsyncEnumerable<Change> WatchCatalog(ChangePosition after);
-
     /// <summary>Starts the process's node of a group, or something that says why there is none.</summary>
     /// <param name="entry">The group.</param>
     /// <param name="guarded">Adds to the node's settings what it has to ask the reconciler.</param>
@@ -28,7 +21,4 @@ internal interface IGroupProcess<TGroup>
     /// <summary>Asks the nodes of a group whether it has a leader.</summary>
     /// <exception cref="NoAnswerException">It has none.</exception>
     Task FindLeaderAsync(CatalogEntry entry);
-
-    /// <summary>Waits.</summary>
-    Task PauseAsync(TimeSpan time);
 }

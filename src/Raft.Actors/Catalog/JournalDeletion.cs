@@ -10,7 +10,8 @@ namespace Raft.Actors.Catalog;
 /// <summary>
 /// Deletes the journal of a dropped group, which also contains its snapshots. Like the node's own deletions, it deletes in
 /// batches with pauses, so that the writes of the other groups in the database don't wait for long. A journal may keep its last
-/// event to remember its number, so the last one that is deleted is an event without data.
+/// event to remember its number, so the last one that is deleted is an event without data. The journal of a replica that has moved
+/// away may be used again, so it keeps the start of a new incarnation.
 /// </summary>
 internal sealed class JournalDeletion : JournalOnlyActor, IWithTimers
 {
@@ -18,15 +19,18 @@ internal sealed class JournalDeletion : JournalOnlyActor, IWithTimers
     private const int BatchSize = ReplacedEvents.BatchSize / 4;
 
     private readonly TaskCompletionSource _ended;
+    private readonly JournalBegun? _newStart;
     private long _first;
     private long _deletedTo;
+    private bool _isLastWritten;
 
     /// <param name="persistenceId">The name of the journal. The group's node must have stopped.</param>
     /// <param name="ended">Completes when nothing is left, or fails.</param>
-    public JournalDeletion(string persistenceId, TaskCompletionSource ended)
+    /// <param name="newStart">The event that remains; null for none.</param>
+    public JournalDeletion(string persistenceId, TaskCompletionSource ended, JournalBegun? newStart = null)
     {
         PersistenceId = persistenceId;
-        _ended = ended;
+        (_ended, _newStart) = (ended, newStart);
     }
 
     /// <inheritdoc/>
@@ -51,7 +55,7 @@ internal sealed class JournalDeletion : JournalOnlyActor, IWithTimers
     {
         switch (message)
         {
-            case DeleteMessagesSuccess when _deletedTo >= LastSequenceNr: End(); break;
+            case DeleteMessagesSuccess when _isLastWritten: End(); break;
             case DeleteMessagesSuccess when _deletedTo == LastSequenceNr - 1: DeleteLast(); break;
             case DeleteMessagesSuccess: Timers.StartSingleTimer(Next.Instance, Next.Instance, ReplacedEvents.Pause); break;
             case DeleteMessagesFailure failure: Fail(failure.Cause); break;
@@ -75,8 +79,11 @@ internal sealed class JournalDeletion : JournalOnlyActor, IWithTimers
     }
 
     /// <summary>This write comes last, because a full disk has no room for it before.</summary>
-    private void DeleteLast() =>
-        Persist(new LogTruncated(new LogIndex(1)), _ => DeleteMessages(_deletedTo = LastSequenceNr));
+    private void DeleteLast() => Persist<RaftEvent>(_newStart ?? (RaftEvent)new LogTruncated(new LogIndex(1)), _ =>
+    {
+        _isLastWritten = true;
+        DeleteMessages(_newStart is null ? LastSequenceNr : LastSequenceNr - 1);
+    });
 
     /// <inheritdoc/>
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) => Fail(cause);

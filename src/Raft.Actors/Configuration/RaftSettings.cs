@@ -35,6 +35,7 @@ public sealed partial class RaftSettings
         SnapshotChunkBytes = Math.Min(SnapshotChunkBytes, MaxAppendBytes);
         IdempotencyRetention = IdempotencyRetention > Client.RequestTimeout ? IdempotencyRetention : Client.RequestTimeout;
         Check(read.Bytes("akka.remote.dot-netty.tcp.maximum-frame-size", min: 1));
+        CheckPlacement();
         Warnings = read.Warnings;
     }
 

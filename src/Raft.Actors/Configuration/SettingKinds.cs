@@ -89,6 +89,17 @@ internal sealed class FolderAttribute(string key) : SettingAttribute(key)
     public override object Read(SettingsReader read) => read.Text(Key);
 }
 
+/// <summary>A name that the platform gives, such as that of a zone; empty for none.</summary>
+internal sealed class LabelAttribute(string key) : SettingAttribute(key)
+{
+    private const int MaxLength = 253;
+
+    public override object Read(SettingsReader read) =>
+        read.Text(Key).Trim() is { Length: <= MaxLength } label && !label.Any(char.IsControl)
+            ? label
+            : throw new RaftConfigurationException($"{Key} must be one line of at most {MaxLength} characters.");
+}
+
 /// <summary>The ids of commands in one text, separated by commas; empty for none.</summary>
 internal sealed class CommandsAttribute(string key) : SettingAttribute(key)
 {

@@ -28,7 +28,7 @@ internal static class ConfigurationRule
     ];
 
     /// <summary>Settings that differ from node to node.</summary>
-    private static readonly string[] Own = ["raft.leadership-preference"];
+    private static readonly string[] Own = ["raft.leadership-preference", "raft.zone", "raft.machine"];
 
     public static IEnumerable<Finding> Check(ClusterFacts facts)
     {

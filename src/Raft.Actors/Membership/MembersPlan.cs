@@ -15,12 +15,18 @@ internal static class MembersPlan
     /// <param name="current">The current members.</param>
     /// <param name="change">The change.</param>
     /// <param name="nonMember">The node to add, if it has contacted the leader.</param>
+    /// <param name="maxMembers">The maximum number of voters and learners.</param>
     /// <returns>The next members, or why there are none.</returns>
     public static (ClusterConfiguration? Next, MembersRefused? Refused) Begin(
-        ClusterConfiguration current, MembersChange change, ConfiguredMember? nonMember)
+        ClusterConfiguration current,
+        MembersChange change,
+        ConfiguredMember? nonMember,
+        int maxMembers = ClusterConfiguration.MaxMembers)
     {
         var node = change.Node;
         if (WhatGoesFirst(current, change) is { } first) return Refuse(MembersRefusal.Conflict, first);
+        if (change.IfVoters is { } planned && planned != MembersChange.NamesOf(current.VoterIds))
+            return Refuse(MembersRefusal.Conflict, $"The change was planned for other voters: the group has {current}.");
         var (next, refused) = change.Kind switch
         {
             MembersChangeKind.Remove => Remove(current, node),
@@ -32,7 +38,7 @@ internal static class MembersPlan
             _ when current.VoterIds.Contains(node) => Refuse(MembersRefusal.Invalid, $"{node} already has a vote."),
             MembersChangeKind.Add or MembersChangeKind.AddLearner when current.Contains(node) => Refuse(
                 MembersRefusal.Invalid, $"{node} is already a learner; promote it to give it a vote."),
-            _ => Learn(current, change, current.Find(node) ?? nonMember),
+            _ => Learn(current, change, current.Find(node) ?? nonMember, maxMembers),
         };
         return next is null
             ? (null, refused)
@@ -68,7 +74,9 @@ internal static class MembersPlan
             : change.Kind == MembersChangeKind.Replace ? change.Replaced
             : null;
         var others = current.Removed.Where(node => node != change.Node && node != leaving);
-        return leaving is { } removed && !change.IsByItself ? [.. others.Append(removed).TakeLast(MaxRemoved)] : [.. others];
+        return leaving is { } removed && change is { IsByItself: false, IfVoters: null }
+            ? [.. others.Append(removed).TakeLast(MaxRemoved)]
+            : [.. others];
     }
 
     /// <summary>One change at a time: what is under way goes first. Its learner may be removed, which cancels it.</summary>
@@ -88,13 +96,13 @@ internal static class MembersPlan
         : (new([.. current.Voters.Where(v => v.Node != node)], current.Voters, current.Learners), null);
 
     private static (ClusterConfiguration? Next, MembersRefused? Refused) Learn(
-        ClusterConfiguration current, MembersChange change, ConfiguredMember? node)
+        ClusterConfiguration current, MembersChange change, ConfiguredMember? node, int maxMembers)
     {
         if (node is null)
             return Refuse(
                 MembersRefusal.NoSuchNode,
                 $"{change.Node} has not contacted the leader: start it with the addresses of the members, and try again.");
-        if (current.All.Count >= ClusterConfiguration.MaxMembers)
+        if (current.All.Count >= maxMembers)
             return Refuse(MembersRefusal.Invalid, $"The group has {current.All.Count} members, which is the maximum.");
         var learner = node with
         {

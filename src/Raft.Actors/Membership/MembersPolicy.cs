@@ -11,6 +11,9 @@ namespace Raft.Actors.Membership;
 /// <param name="DeadNodeTimeout">A node that has been silent for longer is gone; zero if no node counts as gone.</param>
 internal sealed record MembersPolicy(int MinVoters, int MaxVoters, TimeSpan DeadNodeTimeout)
 {
+    /// <summary>Whether a planner gives and takes the votes. Then nodes only join, as learners.</summary>
+    public bool IsPlanned { get; init; }
+
     /// <summary>Returns the next change; null if there is nothing to do.</summary>
     /// <param name="members">The members. Of a change that is under way, only a learner that is gone is given up.</param>
     /// <param name="joining">A node that asks to be added; null if there is none.</param>
@@ -18,6 +21,7 @@ internal sealed record MembersPolicy(int MinVoters, int MaxVoters, TimeSpan Dead
     public MembersChange? Next(ClusterConfiguration members, NodeId? joining, Func<NodeId, TimeSpan> silence)
     {
         bool IsGone(ConfiguredMember member) => DeadNodeTimeout > TimeSpan.Zero && silence(member.Node) > DeadNodeTimeout;
+        if (IsPlanned) return joining is { } asking ? MembersChange.AddLearner(asking) : null;
         if (members.Candidate is { } candidate)
             return candidate.IsSpare && IsGone(candidate) ? MembersChange.Remove(candidate.Node) : null;
         var spare = members.Learners.FirstOrDefault(l => l.IsSpare && !IsGone(l));

@@ -45,7 +45,7 @@ internal sealed partial class RaftNode
 
     private void Replay(RaftEvent e)
     {
-        if (_replay.LastSequenceNr == 0) _replay.BeginAt(LastSequenceNr);
+        if (_replay.LastSequenceNr == 0) _replay.BeginAt(LastSequenceNr, e is JournalBegun { IsSuccessor: true });
         if (LastSequenceNr != _replay.LastSequenceNr + 1)
             throw Damaged(_replay.LastSequenceNr + 1, $"it is missing; the next one is event {LastSequenceNr}");
         try
@@ -72,7 +72,8 @@ internal sealed partial class RaftNode
             case SnapshotPartSaved part: _replay.Add(part, sequenceNr); break;
             case SnapshotEntriesSaved part: _replay.Add(part); break;
             case SnapshotSaved saved when _replay.IsWhole(saved, Term): Replay(saved); break;
-            case JournalBegun begun when _replay.LastSequenceNr == 0 || (_handlers.Bootstrap.IsNegotiating && begun.IsSuccessor):
+            case JournalBegun begun when _replay.LastSequenceNr == _replay.DeletedTo
+                || (_handlers.Bootstrap.IsNegotiating && begun.IsSuccessor):
                 Replay(begun);
                 break;
             case BootstrapPromised or BootstrapWithdrawn when _handlers.Bootstrap.TryReplay(e): break;

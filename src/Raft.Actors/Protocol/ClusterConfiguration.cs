@@ -9,6 +9,9 @@ internal sealed class ClusterConfiguration
     /// <summary>The maximum number of members, a multiple of the size of any cluster.</summary>
     public const int MaxMembers = 32;
 
+    /// <summary>The same with placement, where each process is a member of the system group.</summary>
+    public const int MaxPlacedMembers = 128;
+
     private readonly ConfiguredMember[] _all;
 
     /// <param name="voters">The voters.</param>

@@ -131,6 +131,9 @@ public sealed record NodeStatus(
     /// <summary>The signatures of its journal, if the node only verifies that. They do not travel.</summary>
     internal IReadOnlyList<Head>? Verified { get; init; }
 
+    /// <summary>The size of its state, or of its snapshot if the state machine does not know it. It does not travel.</summary>
+    internal long StateBytes { get; init; }
+
     /// <summary>
     /// Whether the node hibernates, because nobody has used its group for <c>raft.hibernate-after</c>. The next request wakes the
     /// group.

@@ -14,6 +14,16 @@ public sealed record MembersChange(MembersChangeKind Kind, NodeId Node)
     /// <summary>Whether no operator asked for it. A node that is added so takes the place of a voter that is gone.</summary>
     internal bool IsByItself { get; init; }
 
+    /// <summary>
+    /// For a change that was planned: the voters that the planner saw, by <see cref="NamesOf"/>. If the group has others by now,
+    /// it refuses, because the request may come late from a planner that was replaced. Null for an operator's change.
+    /// </summary>
+    internal string? IfVoters { get; init; }
+
+    /// <summary>Returns a text that is the same for the same voters.</summary>
+    internal static string NamesOf(IEnumerable<NodeId> voters) =>
+        string.Join(", ", voters.Select(voter => voter.Value).Order(StringComparer.Ordinal));
+
     /// <summary>Adds a node. It follows without a vote until it has caught up, and then gets one.</summary>
     /// <param name="node">A running node without a cluster, which has contacted the members.</param>
     public static MembersChange Add(NodeId node) => new(MembersChangeKind.Add, node);

@@ -21,6 +21,9 @@ internal sealed class MemberChanges(
 
     private readonly PendingChanges _pending = new(NonMemberTimeouts * node.Settings.ElectionTimeoutMax);
 
+    private int MaxMembers =>
+        node.Settings.IsPlacementOn ? ClusterConfiguration.MaxPlacedMembers : ClusterConfiguration.MaxMembers;
+
     public void OnChangeMembers(MembersChange change)
     {
         if (WhyNotNow() is { } why)
@@ -29,7 +32,7 @@ internal sealed class MemberChanges(
             return;
         }
 
-        var (next, refused) = MembersPlan.Begin(state.Members.Current, change, _pending.Find(change.Node, node.Now));
+        var (next, refused) = MembersPlan.Begin(state.Members.Current, change, _pending.Find(change.Node, node.Now), MaxMembers);
         if (next is null)
         {
             Refuse(refused!.Refusal, refused.Reason);
@@ -99,10 +102,13 @@ internal sealed class MemberChanges(
         var policy = new MembersPolicy(
             Math.Max(node.Settings.BootstrapExpect, node.Settings.Members.Count),
             node.Settings.MaxVoters,
-            node.Settings.DeadNodeTimeout);
+            node.Settings.DeadNodeTimeout)
+        {
+            IsPlanned = node.Settings.IsPlacementOn,
+        };
         if (policy.Next(state.Members.Current, joining, peer => leader.SilenceOf(peer, node.Now)) is not { } change) return;
         var own = change with { IsByItself = true };
-        var (next, _) = MembersPlan.Begin(state.Members.Current, own, _pending.Find(change.Node, node.Now));
+        var (next, _) = MembersPlan.Begin(state.Members.Current, own, _pending.Find(change.Node, node.Now), MaxMembers);
         if (next is not null && leader.HasQuorum(next, node.Now)) Append(next);
     }
 

@@ -23,11 +23,13 @@ internal sealed class OwnMembership(NodeContext node, IRaftState state, DurableS
     /// </summary>
     public void AnnouncePresence()
     {
-        if (state.Members.IsRemoved(state.CommitIndex))
+        var isPlaced = node.Settings.IsPlacementOn;
+        if (!isPlaced && state.Members.IsRemoved(state.CommitIndex))
             node.WarnOnce($"{node.Id} was removed from cluster {state.Cluster}. It serves nothing until it is added again.");
 
-        // A node that was removed while it was running stays outside until an operator adds it.
-        var joins = node.Settings.IsJoinOn && state.Members.IsToldRemoved && !state.Members.SawItsRemoval;
+        // A node that was removed while it was running stays outside until an operator adds it, unless the planner removed
+        // it. The leader knows which it was.
+        var joins = node.Settings.IsJoinOn && (isPlaced || (state.Members.IsToldRemoved && !state.Members.SawItsRemoval));
         var presence = new BootstrapPresence(state.Members.Self, Expect: 0) { Joins = joins };
         foreach (var peer in node.Peers.Known)
         {

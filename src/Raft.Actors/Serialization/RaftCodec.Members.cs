@@ -19,6 +19,7 @@ internal static partial class RaftCodec
             IsForced = m.Change.IsForced,
         };
         if (m.Change.Replaced is { } replaced) proto.Replaced = replaced.Value;
+        if (m.Change.IfVoters is { } voters) proto.IfVoters = voters;
         if (m.Cluster is { } cluster) proto.Cluster = cluster.Value;
         return proto;
     }
@@ -28,6 +29,7 @@ internal static partial class RaftCodec
         {
             Replaced = p.HasReplaced ? new NodeId(p.Replaced) : null,
             IsForced = p.IsForced,
+            IfVoters = p.HasIfVoters ? p.IfVoters : null,
         })
         {
             Cluster = ClusterOf(p.HasCluster, p.Cluster),

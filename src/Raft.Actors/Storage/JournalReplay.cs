@@ -42,10 +42,12 @@ internal sealed class JournalReplay(bool isSigned = false)
     public StoredSnapshot? Snapshot { get; private set; }
 
     /// <summary>Sets the journal's first event.</summary>
-    public void BeginAt(long sequenceNr)
+    /// <param name="sequenceNr">Its number.</param>
+    /// <param name="isNewStart">Whether it begins a new incarnation, which needs no earlier event.</param>
+    public void BeginAt(long sequenceNr, bool isNewStart = false)
     {
         LastSequenceNr = DeletedTo = sequenceNr - 1;
-        IsBehindDeleted = DeletedTo > 0;
+        IsBehindDeleted = DeletedTo > 0 && !isNewStart;
     }
 
     /// <summary>An event was replayed, or skipped because a snapshot replaces it.</summary>
