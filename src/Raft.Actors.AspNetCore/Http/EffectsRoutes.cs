@@ -60,7 +60,8 @@ internal sealed class EffectsRoutes(Func<IRaftGroup> group, Func<RaftGroups>? gr
     {
         var meant = QueryParameters.Text(request, "group") is { Length: > 0 } name ? GroupChoice.Named(groups, name) : group();
         var status = await meant.GetStatusAsync(ApiLimits.NodeTimeout, node: null, cancellationToken).ConfigureAwait(false);
-        if (meant is RaftGroup own && status.Role == RaftRole.Leader) return own;
+        var own = meant as RaftGroup ?? groups?.Invoke().All.FirstOrDefault(served => served.Gateway == meant)?.Group;
+        if (status.Role == RaftRole.Leader && own is not null && own.Self == status.NodeId) return own;
         throw status.LeaderId is { } leader
             ? new RequestProblemException(
                 StatusCodes.Status409Conflict,

@@ -46,11 +46,11 @@ internal sealed class GroupChoice(Func<IRaftGroup> standard, Func<RaftGroups>? g
 
     /// <summary>Returns a group by its name.</summary>
     /// <exception cref="RequestProblemException">There is no such group.</exception>
-    public static RaftGroup Named(Func<RaftGroups>? groups, string name)
+    public static IRaftGroup Named(Func<RaftGroups>? groups, string name)
     {
         try
         {
-            return groups?.Invoke().GetGroup(name) ?? throw NoSuchGroup("This service has a single group. Omit the name.");
+            return groups?.Invoke().Reach(name) ?? throw NoSuchGroup("This service has a single group. Omit the name.");
         }
         catch (InvalidOperationException e)
         {

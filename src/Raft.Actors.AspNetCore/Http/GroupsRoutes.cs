@@ -32,9 +32,9 @@ internal sealed class GroupsRoutes(Func<RaftGroups> groups, GroupChoice choice)
         var wanted = RaftJson.Read<WantedGroup>(
             await RequestBody.ReadJsonAsync(request, cancellationToken).ConfigureAwait(false),
             "Send the name and the kind of the group: {\"name\":\"tenant-7\",\"kind\":\"orders\"}.");
-        var created = await groups().CreateAsync(wanted.Name, wanted.Kind, cancellationToken).ConfigureAwait(false);
+        var created = await groups().EnsureAsync(wanted.Name, wanted.Kind, cancellationToken).ConfigureAwait(false);
         var listed = await groups().ListAsync(cancellationToken).ConfigureAwait(false);
-        return RaftJson.Answer(GroupAnswer.Of(listed.First(group => group.Id == created.Settings.Group)));
+        return RaftJson.Answer(GroupAnswer.Of(listed.First(group => group.Id == created)));
     }
 
     private async Task<IResult> DropAsync(string name, CancellationToken cancellationToken) =>

@@ -106,7 +106,7 @@ internal sealed class RaftRoutes
     {
         try
         {
-            foreach (var name in AllGroups ? Groups!().Names.Take(MaxMonitored) : []) _ = Groups!().GetGroup(name).Monitor;
+            foreach (var name in AllGroups ? Groups!().Names.Take(MaxMonitored) : []) _ = Groups!().Reach(name).Monitor;
             _ = Group().Monitor;
             return true;
         }

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Catalog;
@@ -32,12 +33,24 @@ internal sealed record CatalogEntry(
     [JsonIgnore]
     public bool IsFormed => Hosts.Contains(FormedMark);
 
+    /// <summary>Whether the program needs it: it names the group, or its set. Only such kinds have a space.</summary>
+    [JsonIgnore]
+    public bool BelongsToProgram => Kind.Contains(' ', StringComparison.Ordinal);
+
     /// <summary>The name under which the group's nodes run. No other group ever gets it.</summary>
     [JsonIgnore]
     public GroupId Id => new(IsOfProgram ? Name : $"{Name}.{Created}");
 
     /// <summary>Whether a group can have this name.</summary>
     public static bool IsName(string name) => name.Length <= MaxName && NameRule.IsValid(name);
+
+    /// <exception cref="GroupRefusedException">No group can have this name.</exception>
+    public static void RequireName(string name)
+    {
+        if (!IsName(name))
+            throw new GroupRefusedException(
+                $"'{name}' is not a valid name for a group: use 1 to {MaxName} letters, digits, dots, dashes and underscores.");
+    }
 
     /// <summary>Whether a node may have a journal of the group.</summary>
     public bool IsHostedBy(NodeId node) => Hosts.Contains(node.Value);

@@ -51,10 +51,7 @@ internal sealed class GroupAdministration
     /// <exception cref="RaftClientException">The system group did not confirm the command.</exception>
     public async Task<LocalGroup> CreateAsync(string name, string kind, CancellationToken cancellationToken)
     {
-        if (!CatalogEntry.IsName(name))
-            throw new GroupRefusedException(
-                $"'{name}' is not a valid name for a group: use 1 to {CatalogEntry.MaxName} letters, digits, dots, dashes and "
-                + "underscores.");
+        CatalogEntry.RequireName(name);
         if (_process.WhyUnknown(kind) is { } why) throw new GroupRefusedException($"The group {name} was not created: {why}");
         var system = await LeaderAsync(_group.GetMembersAsync, cancellationToken).ConfigureAwait(false);
         var create = new CreateGroup(name, kind, FirstMembers(name, system.Members, _directory), _group.Settings.MaxGroups);

@@ -110,9 +110,12 @@ internal sealed class GroupCatalog()
         : PlacementRules.WhyNot(table, entry, place.Placement) is { } why ? new CatalogResult(entry, why)
         : Put(context, PlacementRules.Place(entry, place.Placement, context.Index.Value));
 
-    private CatalogResult Drop(CommandContext context, string name) => Find(name) is { } entry
-        ? Put(context, entry with { IsDropped = true })
-        : new CatalogResult(Entry: null);
+    private CatalogResult Drop(CommandContext context, string name) => Find(name) switch
+    {
+        null => new CatalogResult(Entry: null),
+        { BelongsToProgram: true } own => new CatalogResult(own, $"The group {name} belongs to the program, so it can't be dropped."),
+        var entry => Put(context, entry with { IsDropped = true }),
+    };
 
     private CatalogResult Begin(CommandContext context, NodeOfGroup node)
     {

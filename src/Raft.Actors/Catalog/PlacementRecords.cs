@@ -20,7 +20,12 @@ internal sealed record GroupPlacement(IReadOnlyList<string> Voters, long Version
 /// <param name="From">The process that loses its replica; null if the group gains one.</param>
 /// <param name="To">The process that gets a replica; null if the group loses one.</param>
 /// <param name="Reason">Why, as a clause.</param>
-internal sealed record ReplicaMove(string Group, string? From, string? To, string Reason);
+internal sealed record ReplicaMove(string Group, string? From, string? To, string Reason)
+{
+    /// <summary>Returns the voters of the group after the move.</summary>
+    public IReadOnlyList<string> After(IEnumerable<string> voters) =>
+        [.. voters.Where(voter => voter != From && voter != To).Concat(To is null ? [] : [To])];
+}
 
 /// <summary>What placement knows besides the groups.</summary>
 /// <param name="Cluster">The cluster of the system group. After a restore or a recovery, all placements are void.</param>

@@ -66,11 +66,46 @@ public static class RaftConfig
             : own.WithFallback(shared);
     }
 
+    /// <summary>Returns whether a group has <c>raft.placement</c> on.</summary>
+    /// <exception cref="RaftConfigurationException">The value is wrong.</exception>
+    internal static bool IsPlaced(Config config, GroupId group)
+    {
+        var own = $"{PathOf(group)}.placement";
+        return new SettingsReader(config).Flag(config.HasPath(own) ? own : "raft.placement");
+    }
+
+    /// <summary>The configuration of the system group with placement. Processes join it, and the planner does the rest.</summary>
+    /// <param name="config">The configuration of the ActorSystem.</param>
+    /// <param name="system">The system group.</param>
+    /// <param name="like">The group whose section it has below its own.</param>
+    internal static Config ForPlanning(Config config, GroupId system, GroupId like) => Above(
+        $"raft {{ group = {HoconText.Quoted(system.Value)}, placement = on, join = on, dead-node-timeout = 0s }}",
+        config.GetConfig(PathOf(system)),
+        Above("raft { max-state-bytes = 0, skip-commands = \"\" }", section: null, ForGroup(config, like)));
+
+    /// <summary>The configuration of a node of a placed group, whose members only the planner changes.</summary>
+    /// <param name="config">The configuration of the ActorSystem.</param>
+    /// <param name="ofKind">The configuration below the group's own section.</param>
+    /// <param name="name">The group's name.</param>
+    /// <param name="id">The group's id.</param>
+    /// <param name="first">The members that bootstrap the group; empty for a node that only joins it.</param>
+    internal static Config ForPlaced(Config config, Config ofKind, string name, GroupId id, IReadOnlyList<RaftMember> first) => Above(
+        $$"""
+        raft { group = {{HoconText.Quoted(id.Value)}}, placement = on, join = off, dead-node-timeout = 0s }
+        raft.members = [{{string.Join(", ", first.Select(member => HoconText.Quoted(member.ToString())))}}]
+        {{(first.Count > 0 ? "raft.bootstrap-expect = 0" : "raft { bootstrap-expect = 9, cluster-id = \"\" }")}}
+        """,
+        config.GetConfig(PathOf(new GroupId(name))),
+        ofKind);
+
     /// <summary>The names in <c>raft.groups</c>.</summary>
     internal static IEnumerable<string> GroupsIn(Config config) =>
         config.GetConfig("raft.groups")?.Root.GetObject()?.Items.Keys ?? Enumerable.Empty<string>();
 
     internal static Config SectionOf(GroupId group, string keys) => ConfigurationFactory.ParseString($"{PathOf(group)} {keys}");
+
+    private static Config Above(string own, Config? section, Config below) =>
+        ConfigurationFactory.ParseString(own).WithFallback(section is null ? below : section.Root.AtKey("raft").WithFallback(below));
 
     private static string PathOf(GroupId group) => $"raft.groups.{HoconText.Quoted(group.Value)}";
 }

@@ -16,7 +16,7 @@ internal static class ServiceDiagnosis
         IReadOnlyList<ServedGroup> groups, CancellationToken cancellationToken)
     {
         var measured = Diagnosis.MeasureAsync(groups[0].Require(), cancellationToken);
-        var facts = await Task.WhenAll(groups.Select(group => GatherAsync(group.Group, measured, cancellationToken)))
+        var facts = await Task.WhenAll(groups.Select(group => GatherAsync(group, measured, cancellationToken)))
             .ConfigureAwait(false);
         var first = facts[0]!;
         if (groups.Count == 1) return (first, Diagnosis.Of(first));
@@ -26,10 +26,10 @@ internal static class ServiceDiagnosis
 
     /// <summary>A monitor for each of a thousand groups would cost more than its history is worth.</summary>
     private static async Task<ClusterFacts?> GatherAsync(
-        RaftGroup? group, Task<IReadOnlyList<NodeDiagnostics>> measured, CancellationToken cancellationToken)
+        ServedGroup served, Task<IReadOnlyList<NodeDiagnostics>> measured, CancellationToken cancellationToken)
     {
-        if (group is null) return null;
-        var transitions = group.IsMonitored ? group.Monitor.Current.Transitions : [];
+        if (served.Reached is not { } group) return null;
+        var transitions = served.IsMonitored ? group.Monitor.Current.Transitions : [];
         return await Diagnosis.GatherAsync(group, measured, transitions, cancellationToken).ConfigureAwait(false);
     }
 

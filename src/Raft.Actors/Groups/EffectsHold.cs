@@ -23,12 +23,13 @@ internal sealed class EffectsHold(IReadOnlyList<IHeldGroup> groups, string holde
     private bool _freezes;
     private volatile bool _hasLapsed;
 
-    /// <param name="groups">This process's nodes of the groups.</param>
+    /// <param name="groups">The groups.</param>
+    /// <param name="self">This process's node id.</param>
     /// <param name="timeout">The time to wait for each answer.</param>
-    public EffectsHold(IReadOnlyList<RaftGroup> groups, TimeSpan timeout)
+    public EffectsHold(IReadOnlyList<ServedGroup> groups, NodeId self, TimeSpan timeout)
         : this(
             [.. groups.Select(group => new HeldGroup(group, timeout))],
-            $"{groups[0].Self}-{groups[0].Inspection.System.Scheduler.HighResMonotonicClock.Ticks}",
+            $"{self}-{groups[0].Require().Inspection.System.Scheduler.HighResMonotonicClock.Ticks}",
             Pause.ForAsync)
     {
     }

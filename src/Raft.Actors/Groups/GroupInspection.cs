@@ -31,6 +31,11 @@ public sealed class GroupInspection
     internal Task<LogIndex> ReadIndexAsync(NodeStatus leader, TimeSpan timeout, CancellationToken cancellationToken) =>
         _nodes.ReadIndexAsync(leader, timeout, cancellationToken);
 
+    /// <inheritdoc cref="HoldEffects"/>
+    internal Task<EffectsHeld> HoldEffectsAsync(
+        NodeId leader, HoldEffects hold, TimeSpan timeout, CancellationToken cancellationToken) =>
+        _nodes.AskAsync<EffectsHeld>(leader, hold, timeout, cancellationToken);
+
     /// <summary>
     /// Checks whether only a new process helps: the ActorSystem has ended, or Akka.Remote or the process's node has stopped or
     /// has answered none of several pings for 30 seconds, or a sync of the journal has failed. A node that reads a long journal

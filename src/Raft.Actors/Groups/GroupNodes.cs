@@ -18,13 +18,21 @@ internal sealed class GroupNodes(ExtendedActorSystem system, GroupId group, Node
     /// <summary>The cluster that receives this process's requests.</summary>
     public OwnCluster Cluster => cluster;
 
+    /// <summary>Returns whether a process has a node of the group; null if all have.</summary>
+    public Func<NodeId, bool>? Includes { get; init; }
+
+    /// <summary>The group whose diagnostics actors answer for the processes; null for this one.</summary>
+    public GroupId? DiagnosedBy { get; init; }
+
+    private IEnumerable<RaftMember> Known => Includes is { } has ? directory.Known.Where(m => has(m.Id)) : directory.Known;
+
     private TimeSpan Now => system.Scheduler.MonotonicClock;
 
     /// <summary>All nodes, ordered by name.</summary>
-    public IEnumerable<IActorRef> All => directory.Known.Select(Reference);
+    public IEnumerable<IActorRef> All => Known.Select(Reference);
 
     /// <summary>Returns all nodes except one, ordered by name.</summary>
-    public IEnumerable<IActorRef> Others(NodeId self) => directory.Known.Where(m => m.Id != self).Select(Reference);
+    public IEnumerable<IActorRef> Others(NodeId self) => Known.Where(m => m.Id != self).Select(Reference);
 
     /// <summary>Returns whether a node has a known address.</summary>
     public bool IsKnown(NodeId node) => directory.Find(node) is not null;
@@ -70,7 +78,7 @@ internal sealed class GroupNodes(ExtendedActorSystem system, GroupId group, Node
     public async Task<IReadOnlyList<NodeView>> AskAllAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        return await Task.WhenAll(directory.Known.Select(m => AskAsync(m, timeout, cancellationToken))).ConfigureAwait(false);
+        return await Task.WhenAll(Known.Select(m => AskAsync(m, timeout, cancellationToken))).ConfigureAwait(false);
     }
 
     /// <summary>Queries all nodes for a monitor, which does not show those that have left.</summary>
@@ -83,7 +91,7 @@ internal sealed class GroupNodes(ExtendedActorSystem system, GroupId group, Node
 
     /// <summary>Returns the diagnostics actors of all nodes' processes except one.</summary>
     public IEnumerable<(NodeId Node, IActorRef DiagnosticsActor)> DiagnosticsActorsBut(NodeId self) =>
-        directory.Known.Where(m => m.Id != self).Select(m => (m.Id, DiagnosticsActorOf(m)));
+        Known.Where(m => m.Id != self).Select(m => (m.Id, DiagnosticsActorOf(m)));
 
     /// <summary>Returns the actor with this name below <c>/user</c> in a node's process.</summary>
     /// <exception cref="NoSuchNodeException">This process knows no address of the node.</exception>
@@ -92,13 +100,13 @@ internal sealed class GroupNodes(ExtendedActorSystem system, GroupId group, Node
 
     /// <summary>Returns the actors with this name below <c>/user</c> in the nodes' processes.</summary>
     public IEnumerable<IActorRef> ActorsNamed(string name) =>
-        directory.Known.Select(member => system.Provider.ResolveActorRef(ProcessPath.Of(system, name, member)));
+        Known.Select(member => system.Provider.ResolveActorRef(ProcessPath.Of(system, name, member)));
 
     /// <summary>Diagnoses all nodes' processes, at the same time. The result lacks those that do not answer.</summary>
     public async Task<IReadOnlyList<NodeDiagnostics>> DiagnoseAllAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var answers = directory.Known.Select(m => DiagnoseAsync(DiagnosticsActorOf(m), timeout, cancellationToken));
+        var answers = Known.Select(m => DiagnoseAsync(DiagnosticsActorOf(m), timeout, cancellationToken));
         return [.. (await Task.WhenAll(answers).ConfigureAwait(false)).OfType<NodeDiagnostics>()];
     }
 
@@ -108,7 +116,7 @@ internal sealed class GroupNodes(ExtendedActorSystem system, GroupId group, Node
     {
         cancellationToken.ThrowIfCancellationRequested();
         var seen = new List<NodeView>();
-        var answers = directory.Known.Select(m => AskAsync(m, timeout, cancellationToken));
+        var answers = Known.Select(m => AskAsync(m, timeout, cancellationToken));
         await foreach (var answer in Task.WhenEach(answers).ConfigureAwait(false))
         {
             seen.Add(await answer.ConfigureAwait(false));
@@ -167,7 +175,7 @@ internal sealed class GroupNodes(ExtendedActorSystem system, GroupId group, Node
 
     private NoSuchNodeException Unknown(NodeId node)
     {
-        var names = string.Join(", ", directory.Known.Select(m => m.Id));
+        var names = string.Join(", ", Known.Select(m => m.Id));
         var known = names.Length > 0 ? $"Known nodes: {names}." : "No nodes are known.";
         return new NoSuchNodeException($"No address is known for node {node}. {known}");
     }
@@ -212,7 +220,7 @@ internal sealed class GroupNodes(ExtendedActorSystem system, GroupId group, Node
         seen with { LastHeard = _heard.TryGetValue(seen.Node.NodeId, out var at) ? Now - at : null };
 
     private IActorRef DiagnosticsActorOf(RaftMember member) =>
-        system.Provider.ResolveActorRef(ProcessPath.Of(system, Groups.DiagnosticsActor.NameOf(group), member));
+        system.Provider.ResolveActorRef(ProcessPath.Of(system, Groups.DiagnosticsActor.NameOf(DiagnosedBy ?? group), member));
 
     /// <summary>
     /// Keeps remote references, because the paths of many groups overflow the cache of Akka.Remote. This process's own address

@@ -2,22 +2,23 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Groups;
 
-/// <summary>Reaches the leader of a group through this process's node, for one hold.</summary>
-/// <param name="group">The node.</param>
+/// <summary>Reaches the leader of a group from this process, for one hold.</summary>
+/// <param name="served">The group.</param>
 /// <param name="timeout">The time to wait for each answer.</param>
-internal sealed class HeldGroup(RaftGroup group, TimeSpan timeout) : IHeldGroup
+internal sealed class HeldGroup(ServedGroup served, TimeSpan timeout) : IHeldGroup
 {
+    private readonly IRaftGroup _group = served.Require();
     private NodeStatus? _leader;
 
-    public GroupId Id => group.Settings.Group;
+    public GroupId Id => served.Id;
 
-    public bool HasCalls => group.HasCalls;
+    public bool HasCalls => served.HasCalls;
 
     public async Task<(NodeId Node, Term Term)> FindLeaderAsync(CancellationToken cancellationToken)
     {
         try
         {
-            _leader = await group.GetMembersAsync(timeout, cancellationToken).ConfigureAwait(false);
+            _leader = await _group.GetMembersAsync(timeout, cancellationToken).ConfigureAwait(false);
             return (_leader.NodeId, _leader.Term);
         }
         catch (NoAnswerException e)
@@ -28,11 +29,11 @@ internal sealed class HeldGroup(RaftGroup group, TimeSpan timeout) : IHeldGroup
 
     public async Task<bool> StillLeadsAsync((NodeId Node, Term Term) leader, CancellationToken cancellationToken)
     {
-        await group.Inspection.ReadIndexAsync(_leader!, timeout, cancellationToken).ConfigureAwait(false);
-        var now = await group.GetStatusAsync(timeout, leader.Node, cancellationToken).ConfigureAwait(false);
+        await _group.Inspection.ReadIndexAsync(_leader!, timeout, cancellationToken).ConfigureAwait(false);
+        var now = await _group.GetStatusAsync(timeout, leader.Node, cancellationToken).ConfigureAwait(false);
         return (now.Role, now.Term) == (RaftRole.Leader, leader.Term);
     }
 
     public Task<EffectsHeld> HoldAsync(NodeId leader, HoldEffects hold, CancellationToken cancellationToken) =>
-        group.HoldEffectsAsync(leader, hold, timeout, cancellationToken);
+        _group.Inspection.HoldEffectsAsync(leader, hold, timeout, cancellationToken);
 }

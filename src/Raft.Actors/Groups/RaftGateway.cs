@@ -39,17 +39,22 @@ public sealed class RaftGateway : IRaftGroup
     /// <param name="directory">The addresses of the nodes; may be empty at first.</param>
     /// <exception cref="RaftConfigurationException">A setting is wrong.</exception>
     public RaftGateway(ActorSystem system, NodeDirectory directory)
+        : this(system, Read(system, directory))
     {
-        var read = new SettingsReader(system.Settings.Config);
-        _system = system;
-        _client = new ClientSettings(read);
-        SettingWarnings.Log(system, read.Warnings);
-        var group = read.Parsed("raft.group", GroupId.Parse);
-        _nodes = new GroupNodes((ExtendedActorSystem)system, group, directory, new OwnCluster(_client.ClusterId));
+    }
+
+    /// <summary>Creates the gateway of a placed group.</summary>
+    internal RaftGateway(ActorSystem system, GroupId group, GroupNodes nodes, RaftSettings settings)
+        : this(system, (group, nodes, settings.Client, settings.WatchBufferBytes))
+    {
+    }
+
+    private RaftGateway(ActorSystem system, (GroupId Group, GroupNodes Nodes, ClientSettings Client, int Buffer) of)
+    {
+        (_system, _nodes, _client) = (system, of.Nodes, of.Client);
         _monitor = new Lazy<RaftMonitor>(() => RaftMonitor.Start(
-            system, $"raft-{group}-gateway-monitor", group, timeout => _nodes.PollAsync(self: null, timeout)));
-        var buffer = read.Bytes("raft.watch-buffer-bytes");
-        _changes = new Lazy<ChangeMirror>(() => ChangeMirror.Start(system, group, _nodes, buffer));
+            system, $"raft-{of.Group}-gateway-monitor", of.Group, timeout => _nodes.PollAsync(self: null, timeout)));
+        _changes = new Lazy<ChangeMirror>(() => ChangeMirror.Start(system, of.Group, _nodes, of.Buffer));
         Inspection = new GroupInspection((ExtendedActorSystem)system, _nodes, self: null, ownGroup: null);
     }
 
@@ -160,6 +165,22 @@ public sealed class RaftGateway : IRaftGroup
     public Task<NodeStatus> ChangeMembersAsync(
         MembersChange change, TimeSpan timeout, CancellationToken cancellationToken = default) =>
         _nodes.ChangeMembersAsync(change, timeout, cancellationToken);
+
+    /// <summary>Whether something has asked for <see cref="Monitor"/>, which then watches for good.</summary>
+    internal bool IsMonitored => _monitor.IsValueCreated;
+
+    /// <summary>Stops watching a group that was dropped.</summary>
+    internal Task StopAsync() => IsMonitored ? Monitor.StopAsync(_client.RequestTimeout) : Task.CompletedTask;
+
+    private static (GroupId, GroupNodes, ClientSettings, int) Read(ActorSystem system, NodeDirectory directory)
+    {
+        var read = new SettingsReader(system.Settings.Config);
+        var client = new ClientSettings(read);
+        SettingWarnings.Log(system, read.Warnings);
+        var group = read.Parsed("raft.group", GroupId.Parse);
+        var nodes = new GroupNodes((ExtendedActorSystem)system, group, directory, new OwnCluster(client.ClusterId));
+        return (group, nodes, client, read.Bytes("raft.watch-buffer-bytes"));
+    }
 
     private async Task<NodeId> LeaderAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
         (await _nodes.FindLeaderAsync(timeout, cancellationToken).ConfigureAwait(false)).NodeId;

@@ -87,7 +87,16 @@ public sealed class RaftGroup : IRaftGroup
         RaftSettings settings,
         Func<IStateMachine> stateMachine,
         NodeDirectory? directory = null,
-        IDiskProbe? disk = null)
+        IDiskProbe? disk = null) => Start(system, settings, stateMachine, directory, disk, vacant: null);
+
+    /// <summary>Starts the node, in the vacant supervisor of a placed group if there is one. Such a node needs no helpers.</summary>
+    internal static RaftGroup Start(
+        ActorSystem system,
+        RaftSettings settings,
+        Func<IStateMachine> stateMachine,
+        NodeDirectory? directory,
+        IDiskProbe? disk,
+        IActorRef? vacant)
     {
         RequireDurableJournal(system, settings);
         var journal = JournalSetup.JournalOf(system);
@@ -114,13 +123,15 @@ public sealed class RaftGroup : IRaftGroup
         var shared = SharedByNodesOfSystem.Instance.Apply(system);
         var cluster = new OwnCluster(settings.ConfiguredClusterId);
         var nodes = new GroupNodes((ExtendedActorSystem)system, settings.Group, directory, cluster);
-        var supervisor = RaftNodeSupervisor.Props(
+        var start = new Occupy(
             settings.On(Dns.GetHostName()),
             current => ActorProps.Create(() => new RaftNode(current, peers, stateMachine, changes, random, telemetry, shared)),
             new RecoveryGuard(system.Scheduler, timeout => nodes.AskAllAsync(timeout, CancellationToken.None)).CheckAsync);
-        var node = system.ActorOf(supervisor, RaftNodeSupervisor.NameOf(settings.Group));
+        vacant?.Tell(start, ActorRefs.NoSender);
+        var node = vacant ?? system.ActorOf(
+            RaftNodeSupervisor.Props(start.Settings, start.Node, start.Check), RaftNodeSupervisor.NameOf(settings.Group));
         var group = new RaftGroup(system, settings, nodes, node, changes, scope, telemetry);
-        group.StartHelpers(links.Peers, disk ?? journal?.Disk);
+        if (vacant is null) group.StartHelpers(links.Peers, disk ?? journal?.Disk);
         links.Add(settings.Group, node, directory);
         RunningGroups.Of(system).Add(group);
         return group;
@@ -282,11 +293,6 @@ public sealed class RaftGroup : IRaftGroup
     /// <inheritdoc cref="IHeldGroup.HasCalls"/>
     internal bool HasCalls { get; private set; }
 
-    /// <inheritdoc cref="HoldEffects"/>
-    internal Task<EffectsHeld> HoldEffectsAsync(
-        NodeId leader, HoldEffects hold, TimeSpan timeout, CancellationToken cancellationToken) =>
-        AskAsync<EffectsHeld>(leader, hold, timeout, cancellationToken);
-
     /// <summary>Transfers the leadership, if this process's node leads, because the ActorSystem is about to end.</summary>
     internal async Task TransferOnShutdownAsync()
     {
@@ -300,12 +306,14 @@ public sealed class RaftGroup : IRaftGroup
         }
     }
 
-    /// <summary>Stops this process's node for good, because the group was dropped. Its journal remains.</summary>
+    /// <summary>Stops this process's node for good, because the group was dropped or has moved. Its journal remains.</summary>
     /// <exception cref="OperationCanceledException">An actor did not stop in time; call it again.</exception>
     internal async Task StopAsync()
     {
         SharedLinks.Of(_system).Remove(Settings.Group);
-        await Task.WhenAll(_diagnostics.GracefulStop(StopTimeout), Node.GracefulStop(StopTimeout)).ConfigureAwait(false);
+        await (_diagnostics.IsNobody()
+            ? Node.Ask<Vacate>(Vacate.Instance, StopTimeout)
+            : (Task)Task.WhenAll(_diagnostics.GracefulStop(StopTimeout), Node.GracefulStop(StopTimeout))).ConfigureAwait(false);
         if (_monitor.IsValueCreated) await _monitor.Value.StopAsync(StopTimeout).ConfigureAwait(false);
         RunningGroups.Of(_system).Remove(Settings.Group);
         Release();

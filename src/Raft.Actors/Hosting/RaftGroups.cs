@@ -5,8 +5,10 @@ using Raft.Actors.Catalog;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
+using Raft.Actors.Inspection;
 using Raft.Actors.Membership;
 using Raft.Actors.Monitoring;
+using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 
@@ -36,6 +38,9 @@ public sealed class RaftGroups : IExtension
     private readonly Lazy<GroupContext> _context;
     private readonly Dictionary<string, Lazy<HostedGroup>> _groups = [];
     private readonly Lazy<GroupAdministration>? _created;
+    private readonly PlacementPlan? _plan;
+    private readonly Lazy<PlacedGroups>? _placed;
+    private readonly HashSet<string> _names = [];
     private readonly bool _ignoresOtherSections;
 
     private RaftGroups(ExtendedActorSystem system)
@@ -44,12 +49,16 @@ public sealed class RaftGroups : IExtension
         system.Settings.InjectTopLevelFallback(RaftConfig.Reference);
         _context = new Lazy<GroupContext>(() => new GroupContext(system));
         var setup = system.Settings.Setup.Get<RaftSetup>() is { HasValue: true } given ? given.Value : new RaftSetup();
-        if (setup.Kinds is { } kinds) _created = new Lazy<GroupAdministration>(() => Administer(kinds));
-        _ignoresOtherSections = _created is not null || setup.Groups.Any(group => group.Options.IgnoresOtherSections);
-        foreach (var group in setup.Groups)
+        _plan = PlacementPlan.Of(system.Settings.Config, setup);
+        if (_plan is { } plan) _placed = new Lazy<PlacedGroups>(() => Place(plan));
+        else if (setup.Kinds is { } kinds) _created = new Lazy<GroupAdministration>(() => Administer(kinds));
+        _ignoresOtherSections = (setup.Kinds ?? (object?)_plan) is not null
+            || setup.Groups.Any(group => group.Options.IgnoresOtherSections);
+        foreach (var group in _plan is null ? setup.Groups : setup.Groups.Union([_plan.System]))
         {
-            if (!_groups.TryAdd(group.Id.Value, new Lazy<HostedGroup>(() => Start(group))))
+            if (!_names.Add(group.Id.Value))
                 throw new RaftConfigurationException($"WithRaft names the group {group.Id} twice; each group is started once.");
+            if (_plan?.Groups.Contains(group) != true) _groups.Add(group.Id.Value, new Lazy<HostedGroup>(() => Start(group)));
         }
     }
 
@@ -59,13 +68,40 @@ public sealed class RaftGroups : IExtension
     public static RaftGroups Get(ActorSystem system) => system.WithExtension<RaftGroups, Provider>();
 
     /// <summary>The groups' names, as passed to <c>WithRaft</c>.</summary>
-    public IReadOnlyCollection<string> Names => _groups.Keys;
+    public IReadOnlyCollection<string> Names => _names;
+
+    /// <summary>Shows where the replicas are, and drains processes; null unless a group has <c>raft.placement</c> on.</summary>
+    public RaftPlacement? Placement => _placed?.Value.Operations;
 
     /// <summary>Gets this process's node of a group, and starts it if necessary.</summary>
     /// <param name="name">The group's name; null for the only group of <c>WithRaft</c>.</param>
     /// <exception cref="RaftConfigurationException">A setting of the group is wrong.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// There is no such group, or there are several and the name is null; or it is placed, so that its node comes and goes.
+    /// </exception>
+    public RaftGroup GetGroup(string? name = null) => Reach(name) as RaftGroup ?? throw new InvalidOperationException(
+        $"The Raft group {NameOr(name)} is placed, so no process keeps a node of it: use GetClient, Reach or RunWithNode.");
+
+    /// <summary>Gets a group as this process reaches it: through its node, or as a gateway if the group is placed.</summary>
+    /// <param name="name">The group's name; null for the only group of <c>WithRaft</c>.</param>
+    /// <exception cref="RaftConfigurationException">A setting of the group is wrong.</exception>
     /// <exception cref="InvalidOperationException">There is no such group, or there are several and the name is null.</exception>
-    public RaftGroup GetGroup(string? name = null) => Find(name).Group;
+    public IRaftGroup Reach(string? name = null) => Serve(name).Reached!;
+
+    /// <summary>
+    /// Runs work whenever this process has a node of a placed group, such as <see cref="RaftGroup.DeliverEffectsAsync"/> or
+    /// <see cref="RaftGroup.RunAsLeaderAsync"/>. Call it once in every process. What the work throws is logged.
+    /// </summary>
+    /// <param name="name">The group's name, as passed to <c>WithRaft</c>.</param>
+    /// <param name="work">Gets the node, and a token that is cancelled before the node stops.</param>
+    /// <exception cref="InvalidOperationException"><c>WithRaft</c> names no such placed group.</exception>
+    public void RunWithNode(string name, Func<RaftGroup, CancellationToken, Task> work)
+    {
+        ArgumentNullException.ThrowIfNull(work);
+        var group = _plan?.Groups.FirstOrDefault(group => group.Id.Value == name && group.Set is null)
+            ?? throw new InvalidOperationException($"WithRaft names no placed group {name}: use GetGroup for one that is not.");
+        _placed!.Value.Nodes.RunWithEach(PlacedProgram.KindOf(group.Id), (_, node, stops) => work(node, stops));
+    }
 
     /// <summary>
     /// Gets the client that this process shares. It finds the leader by itself, and stops with the ActorSystem, or when the group
@@ -74,7 +110,10 @@ public sealed class RaftGroups : IExtension
     /// <param name="name">The group's name; null for the only group of <c>WithRaft</c>.</param>
     /// <exception cref="RaftConfigurationException">A setting of the group is wrong.</exception>
     /// <exception cref="InvalidOperationException">There is no such group, or there are several and the name is null.</exception>
-    public IRaftClient GetClient(string? name = null) => Find(name).Client;
+    public IRaftClient GetClient(string? name = null) =>
+        _groups.GetValueOrDefault(name = NameOr(name))?.Value.Client ?? (Serve(name).Gateway is null
+            ? _created!.Value.Find(name)?.Client ?? throw NoSuchGroup(name)
+            : _placed!.Value.Routes.ClientOf(name));
 
     /// <summary>
     /// Creates a group on all nodes of the service and waits until it has a leader. An existing group with this name and kind
@@ -89,13 +128,34 @@ public sealed class RaftGroups : IExtension
     /// The system group has no leader; or the new group has none yet, because a member is missing. The message says which.
     /// </exception>
     /// <exception cref="RaftClientException">The system group did not confirm the command. Repeat the call.</exception>
-    /// <exception cref="InvalidOperationException"><c>WithRaftGroups</c> was not called.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// <c>WithRaftGroups</c> was not called; or the service uses placement, and needs <see cref="EnsureAsync"/>.
+    /// </exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task<RaftGroup> CreateAsync(string name, string kind, CancellationToken cancellationToken = default)
     {
+        if (_placed is not null)
+            throw new InvalidOperationException("With placement, this process may get no node of a new group: call EnsureAsync.");
         if (_groups.ContainsKey(name)) throw new GroupRefusedException($"WithRaft already has a group {name}.");
         var created = await Created.CreateAsync(name, kind, cancellationToken).ConfigureAwait(false);
         return created.Group ?? throw new GroupRefusedException($"The group {name} can't run here: {created.Problem}.");
+    }
+
+    /// <summary>Like <see cref="CreateAsync"/>, but also with placement, where this process may get no node.</summary>
+    /// <param name="name">The group's name.</param>
+    /// <param name="kind">The kind of its state machine, as added in <c>WithRaftGroups</c>.</param>
+    /// <param name="cancellationToken">Stops waiting. The group may still be created.</param>
+    /// <returns>The group's id.</returns>
+    /// <exception cref="GroupRefusedException">The group was not created; the message says why.</exception>
+    /// <exception cref="NoAnswerException">The system group or the new one has no leader yet. Repeat the call.</exception>
+    /// <exception cref="RaftClientException">The system group did not confirm the command. Repeat the call.</exception>
+    public async Task<GroupId> EnsureAsync(string name, string kind, CancellationToken cancellationToken = default)
+    {
+        if (_placed is null) return (await CreateAsync(name, kind, cancellationToken).ConfigureAwait(false)).Settings.Group;
+        if (_names.Contains(name) || _plan!.Groups.Any(g => g.Set is { } set && name.StartsWith($"{set.Name}-", StringComparison.Ordinal)))
+            throw new GroupRefusedException($"The name {name} belongs to the program's own groups.");
+        if (!NameRule.IsValid(kind)) throw new GroupRefusedException($"The group {name} was not created: '{kind}' is not a kind.");
+        return (await _placed.Value.CreateAsync(name, kind, cancellationToken).ConfigureAwait(false)).Id;
     }
 
     /// <summary>
@@ -112,9 +172,9 @@ public sealed class RaftGroups : IExtension
     /// </exception>
     /// <exception cref="InvalidOperationException"><c>WithRaftGroups</c> was not called.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public Task<bool> DropAsync(string name, CancellationToken cancellationToken = default) => _groups.ContainsKey(name)
+    public Task<bool> DropAsync(string name, CancellationToken cancellationToken = default) => _names.Contains(name)
         ? throw new GroupRefusedException($"The group {name} belongs to the program (WithRaft), so it can't be dropped.")
-        : Created.DropAsync(name, cancellationToken);
+        : _placed?.Value.DropAsync(name, cancellationToken) ?? Created.DropAsync(name, cancellationToken);
 
     /// <summary>Lists all groups that this process knows, first those of <c>WithRaft</c>.</summary>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -134,7 +194,12 @@ public sealed class RaftGroups : IExtension
             group.Entry.Kind,
             group.Entry.Id,
             group.Nodes.AskAllAsync(StatusTimeout, cancellationToken)));
-        return await Task.WhenAll([.. configured, .. created]).ConfigureAwait(false);
+        var placed = (_placed?.Value.Routes.Entries ?? []).Select(entry => SummarizeAsync(
+            entry.Name,
+            entry.BelongsToProgram ? null : entry.Kind,
+            entry.Id,
+            _placed!.Value.Routes.GatewayOf(entry).GetClusterAsync(StatusTimeout, cancellationToken)));
+        return await Task.WhenAll([.. configured, .. created, .. placed]).ConfigureAwait(false);
     }
 
     /// <summary>All groups that this process knows, first those of <c>WithRaft</c>.</summary>
@@ -142,16 +207,41 @@ public sealed class RaftGroups : IExtension
     [
         .. _groups.Select(group => new ServedGroup(group.Key, new GroupId(group.Key), group.Value.Value.Group)),
         .. (_created?.Value.Groups ?? []).Select(g => new ServedGroup(g.Entry.Name, g.Entry.Id, g.Group, g.Problem)),
+        .. _placed?.Value.Routes.Entries.Select(_placed.Value.Serve) ?? [],
     ];
 
-    /// <summary>This process's node of the system group; null without <c>WithRaftGroups</c>.</summary>
-    internal RaftGroup? Catalog => _created is null ? null : _groups[SystemGroup].Value.Group;
+    /// <summary>This process's node of the system group; null without <c>WithRaftGroups</c> and placement.</summary>
+    internal RaftGroup? Catalog => _created is null && _placed is null ? null : _groups[SystemGroup].Value.Group;
+
+    /// <summary>This process's node id, in the first group.</summary>
+    internal NodeId Self => _groups.Values.First().Value.Group.Settings.NodeId;
+
+    /// <summary>Returns the groups of a set; null if they are not placed.</summary>
+    internal GroupSet? SetOf(string name) =>
+        _plan?.Groups.Any(group => group.Set?.Name == name) == true ? new GroupSet(name, _placed!.Value) : null;
+
+    /// <summary>Returns the settings of a group, also if this process has no node of it.</summary>
+    internal RaftSettings SettingsOf(string name) => Serve(name) is { Gateway: null, Group: { } node }
+        ? node.Settings
+        : _placed!.Value.Routes.SettingsOf(_placed.Value.Routes.Find(name)).WithMarkerIn(JournalSetup.FolderOf(_system));
+
+    /// <summary>Returns a group that this process can reach.</summary>
+    /// <exception cref="InvalidOperationException">There is no such group, or there are several and the name is null.</exception>
+    internal ServedGroup Serve(string? name)
+    {
+        if (_groups.TryGetValue(name = NameOr(name), out var group)) return ServedGroup.Of(group.Value.Group);
+        if (_placed?.Value.Routes.Find(name) is { } entry) return _placed.Value.Serve(entry);
+        var created = _created?.Value.Find(name) ?? throw NoSuchGroup(name);
+        return created.Group is { } node
+            ? new ServedGroup(name, created.Entry.Id, node)
+            : throw new InvalidOperationException($"The Raft group {name} can't run here: {created.Problem}.");
+    }
 
     private GroupAdministration Created => _created?.Value ?? throw new InvalidOperationException(
         "Groups can't be created at run time: call WithRaftGroups to add a system group.");
 
     /// <summary>Reaches the nodes of a created group in all processes, also if this one has none.</summary>
-    internal GroupNodes NodesOf(CatalogEntry entry) => Created.NodesOf(entry);
+    internal GroupNodes NodesOf(CatalogEntry entry) => _placed?.Value.Routes.NodesOf(entry) ?? Created.NodesOf(entry);
 
     /// <summary>
     /// Starts all groups that are not running yet. Registers the node of each group whose state machine's class no other group
@@ -166,7 +256,7 @@ public sealed class RaftGroups : IExtension
                 + "correct the name, or remove the section.");
         foreach (var sole in _groups.Values.Select(g => g.Value).ToLookup(g => g.StateMachine).Where(g => g.Count() == 1))
             registry.TryRegister(sole.Key, sole.Single().Group.Node);
-        _ = _created?.Value;
+        _ = (_created?.Value, _placed?.Value);
     }
 
     private GroupAdministration Administer(IReadOnlyDictionary<string, Func<IServiceProvider, IStateMachine>> kinds)
@@ -185,19 +275,22 @@ public sealed class RaftGroups : IExtension
         return created;
     }
 
-    private (RaftGroup Group, IRaftClient Client) Find(string? name)
+    private PlacedGroups Place(PlacementPlan plan)
     {
-        // The system group is meant only if there is no other.
-        var named = _groups.Where(group => _groups.Count == 1 || _created is null || group.Key != SystemGroup).ToArray();
-        if (name is null && named is [var sole]) return (sole.Value.Value.Group, sole.Value.Value.Client);
-        if (name is not null && _groups.TryGetValue(name, out var group)) return (group.Value.Group, group.Value.Client);
-        if (name is not null && _created?.Value.Find(name) is { } created)
-            return created is { Group: { } node, Client: { } client }
-                ? (node, client)
-                : throw new InvalidOperationException($"The Raft group {name} can't run here: {created.Problem}.");
-        var names = named.Length == 0 ? "WithRaft names none" : $"there are {string.Join(", ", named.Select(g => g.Key))}";
-        throw new InvalidOperationException(
-            name is null ? $"Specify the Raft group: {names}." : $"There is no Raft group {name}: {names}.");
+        var system = _groups[SystemGroup].Value;
+        var program = plan.ToProgram(Services, system.Group.Settings, RecoveryOf);
+        return new PlacedGroups(_system, system.Group, system.Client, system.Directory, program);
+    }
+
+    /// <summary>The system group is meant only if there is no other.</summary>
+    private string[] Meant => [.. _names.Where(name => _names.Count == 1 || (_created ?? (object?)_placed) is null || name != SystemGroup)];
+
+    private string NameOr(string? name) => name ?? (Meant is [var sole] ? sole : throw NoSuchGroup(name));
+
+    private InvalidOperationException NoSuchGroup(string? name)
+    {
+        var names = Meant.Length == 0 ? "WithRaft names none" : $"there are {string.Join(", ", Meant)}";
+        return new(name is null ? $"Specify the Raft group: {names}." : $"There is no Raft group {name}: {names}.");
     }
 
     private IServiceProvider Services =>
@@ -208,7 +301,7 @@ public sealed class RaftGroups : IExtension
         try
         {
             var services = Services;
-            var config = RaftConfig.ForGroup(_system.Settings.Config, named.Id);
+            var config = named == _plan?.System ? _plan.ConfigOfSystem : RaftConfig.ForGroup(_system.Settings.Config, named.Id);
             var settings = new RaftSettings(config) { Recovery = RecoveryOf(named) };
             if (settings.BootstrapExpect > 0 && BootstrapGuardSetup.WhyOf(_system) is { } why)
                 settings = settings.Attach(settings.Attached with { WhyNoBootstrap = () => why });

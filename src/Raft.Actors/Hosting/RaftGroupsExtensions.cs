@@ -47,7 +47,7 @@ public static class RaftGroupsExtensions
     /// <param name="change">The change, such as <see cref="MembersChange.Add"/>.</param>
     /// <param name="cancellationToken">Stops before the next group; a change that has begun continues.</param>
     /// <returns>The names of the groups that needed the change.</returns>
-    /// <exception cref="MembersRefusedException">A group refused the change; the message says which.</exception>
+    /// <exception cref="MembersRefusedException">A group refused the change, or the service uses placement.</exception>
     /// <exception cref="NoAnswerException">A group has no leader, or made no progress for a minute.</exception>
     /// <exception cref="GroupRefusedException">This process can't run one of the groups.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
@@ -56,6 +56,9 @@ public static class RaftGroupsExtensions
     {
         ArgumentNullException.ThrowIfNull(groups);
         ArgumentNullException.ThrowIfNull(change);
+        if (groups.Placement is not null)
+            throw new MembersRefusedException(
+                MembersRefusal.Invalid, "The planner chooses the members of these groups. Start a process, or drain one.");
         var changed = new List<string>();
 
         // A new node learns of the created groups from the system group, whose voters are also those of the next one.
@@ -63,7 +66,8 @@ public static class RaftGroupsExtensions
             changed.Add(RaftGroups.SystemGroup);
         foreach (var served in groups.All.Where(served => served.Group is null || served.Group != groups.Catalog))
         {
-            if (await ChangeAsync(served.Require(), change, cancellationToken).ConfigureAwait(false)) changed.Add(served.Name);
+            if (await ChangeAsync((RaftGroup)served.Require(), change, cancellationToken).ConfigureAwait(false))
+                changed.Add(served.Name);
         }
 
         return changed;

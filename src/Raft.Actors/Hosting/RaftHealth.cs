@@ -42,7 +42,11 @@ internal static class RaftHealth
     }
 
     /// <summary>Checks whether the process can serve requests; the result lists every reason why not.</summary>
-    public static async Task<HealthCheckResult> ReadyAsync(IRaftGroup group, CancellationToken cancellationToken)
+    public static Task<HealthCheckResult> ReadyAsync(IRaftGroup group, CancellationToken cancellationToken) =>
+        ReadyAsync(group, group as RaftGroup, cancellationToken);
+
+    /// <summary>The same with this process's node, if it has one, whose effects may be stuck.</summary>
+    public static async Task<HealthCheckResult> ReadyAsync(IRaftGroup group, RaftGroup? own, CancellationToken cancellationToken)
     {
         try
         {
@@ -51,7 +55,7 @@ internal static class RaftHealth
                 return status.WhyReadOnly is { } why
                     ? HealthCheckResult.Degraded($"{status.NodeId} serves reads and accepts no writes: {why}.")
                     : status.DivergenceAlarm is { } divergence ? HealthCheckResult.Degraded(divergence)
-                    : await FindStuckEffectAsync(group, cancellationToken).ConfigureAwait(false) is { } stuck
+                    : await FindStuckEffectAsync(own, cancellationToken).ConfigureAwait(false) is { } stuck
                     ? HealthCheckResult.Degraded(
                         $"{status.NodeId} could not deliver effect {stuck.Effect.Id} in {stuck.Attempts} attempts: "
                         + stuck.Reason)
@@ -65,9 +69,9 @@ internal static class RaftHealth
         }
     }
 
-    private static async Task<FailedEffect?> FindStuckEffectAsync(IRaftGroup group, CancellationToken cancellationToken)
+    private static async Task<FailedEffect?> FindStuckEffectAsync(RaftGroup? own, CancellationToken cancellationToken)
     {
-        if (group is not RaftGroup own) return null;
+        if (own is null) return null;
         try
         {
             var failed = await own.GetFailedEffectsAsync(Timeout, cancellationToken).ConfigureAwait(false);

@@ -9,23 +9,39 @@ namespace Raft.Actors.Hosting;
 internal sealed class RaftHealthCheck : IAkkaHealthCheck
 {
     private readonly GroupId _group;
-    private readonly Func<IRaftGroup, CancellationToken, Task<HealthCheckResult>> _check;
+    private readonly Func<RaftGroups, ServedGroup, CancellationToken, Task<HealthCheckResult>> _check;
 
-    private RaftHealthCheck(GroupId group, Func<IRaftGroup, CancellationToken, Task<HealthCheckResult>> check)
+    private RaftHealthCheck(GroupId group, Func<RaftGroups, ServedGroup, CancellationToken, Task<HealthCheckResult>> check)
     {
         _group = group;
         _check = check;
     }
 
     public static AkkaHealthCheckRegistration Live(GroupId group) =>
-        Of($"raft.{group}.live", "liveness", new RaftHealthCheck(group, RaftHealth.LiveAsync));
+        Of($"raft.{group}.live", "liveness", new RaftHealthCheck(group, LiveAsync));
 
     public static AkkaHealthCheckRegistration Ready(GroupId group) =>
-        Of($"raft.{group}.ready", "ready", new RaftHealthCheck(group, RaftHealth.ReadyAsync));
+        Of($"raft.{group}.ready", "ready", new RaftHealthCheck(group, ReadyAsync));
 
     /// <inheritdoc/>
-    public Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken) =>
-        _check(RaftGroups.Get(context.ActorSystem).GetGroup(_group.Value), cancellationToken);
+    public Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken)
+    {
+        var groups = RaftGroups.Get(context.ActorSystem);
+        return _check(groups, groups.Serve(_group.Value), cancellationToken);
+    }
+
+    /// <summary>A process without a replica of a placed group is as live as its node of the system group.</summary>
+    private static Task<HealthCheckResult> LiveAsync(RaftGroups groups, ServedGroup served, CancellationToken cancellationToken) =>
+        RaftHealth.LiveAsync(served.Group ?? groups.Catalog!, cancellationToken);
+
+    /// <summary>Placed groups serve while the system group has no leader, so the process must stay in the load balancer.</summary>
+    private static async Task<HealthCheckResult> ReadyAsync(RaftGroups groups, ServedGroup served, CancellationToken cancellationToken)
+    {
+        var result = await RaftHealth.ReadyAsync(served.Require(), served.Group, cancellationToken).ConfigureAwait(false);
+        return groups.Placement is not null && served.Name == RaftGroups.SystemGroup && result.Status == HealthStatus.Unhealthy
+            ? HealthCheckResult.Degraded(result.Description)
+            : result;
+    }
 
     private static AkkaHealthCheckRegistration Of(string name, string tag, RaftHealthCheck check) =>
         new(name, check, HealthStatus.Unhealthy, ["akka", "raft", tag]);

@@ -124,12 +124,25 @@ public static class RaftHostingExtensions
         return builder.Add(group, options, machine);
     }
 
+    /// <summary>Like the others, for one of the first groups of a set.</summary>
+    internal static AkkaConfigurationBuilder WithRaft(
+        this AkkaConfigurationBuilder builder, NamedSet set, int number, Action<RaftOptions> configure)
+    {
+        var options = new RaftOptions();
+        configure(options);
+        return builder.Add($"{set.Name}-{number}", options, services => set.StateMachine(services, number), set);
+    }
+
     private static AkkaConfigurationBuilder Add(
-        this AkkaConfigurationBuilder builder, string name, RaftOptions options, Func<IServiceProvider, IStateMachine> machine)
+        this AkkaConfigurationBuilder builder,
+        string name,
+        RaftOptions options,
+        Func<IServiceProvider, IStateMachine> machine,
+        NamedSet? set = null)
     {
         var group = Parse(name);
         if (options.Recovery?.WhyUnsafe() is { } why) throw new RaftConfigurationException($"Raft group {group}: {why}");
-        builder.SetupOfRaft(options.FilterAkkaLog).Add(new NamedGroup(group, machine, options));
+        builder.SetupOfRaft(options.FilterAkkaLog).Add(new NamedGroup(group, machine, options) { Set = set });
         builder.AddHocon(options.ToConfig(group), HoconAddMode.Prepend);
         var config = RaftConfig.ForGroup(builder.Configuration.GetOrElse(Config.Empty).WithFallback(RaftConfig.Reference), group);
         return builder

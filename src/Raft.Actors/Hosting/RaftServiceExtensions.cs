@@ -30,7 +30,7 @@ public static class RaftServiceExtensions
             .AddOfGroup<IRaftClient>((groups, name) => groups.GetClient(name))
             .AddOfGroup((groups, name) => (RaftClient)groups.GetClient(name))
             .AddOfGroup((groups, name) => groups.GetGroup(name))
-            .AddOfGroup<IRaftGroup>((groups, name) => groups.GetGroup(name))
+            .AddOfGroup<IRaftGroup>((groups, name) => groups.Reach(name))
             .AddFormerServices();
     }
 

@@ -22,7 +22,17 @@ internal sealed class RaftSetup : Setup
 /// <param name="Id">The group's name.</param>
 /// <param name="StateMachine">Creates an empty state machine, with services of the application if it needs some.</param>
 /// <param name="Options">The options; those that have a key are in the configuration, too.</param>
-internal sealed record NamedGroup(GroupId Id, Func<IServiceProvider, IStateMachine> StateMachine, RaftOptions Options);
+internal sealed record NamedGroup(GroupId Id, Func<IServiceProvider, IStateMachine> StateMachine, RaftOptions Options)
+{
+    /// <summary>The set that it belongs to; null for none.</summary>
+    public NamedSet? Set { get; init; }
+}
+
+/// <summary>The groups NAME-0, NAME-1, … With placement, their number can grow.</summary>
+/// <param name="Name">The set's name.</param>
+/// <param name="StateMachine">Creates an empty state machine for the group with a number.</param>
+/// <param name="HasCalls">Whether a leader calls other groups while it decides.</param>
+internal sealed record NamedSet(string Name, Func<IServiceProvider, int, IStateMachine> StateMachine, bool HasCalls);
 
 /// <summary>A recovery that <c>raft recover</c> has left with the journal, for all groups.</summary>
 /// <param name="recovery">The recovery.</param>

@@ -1,6 +1,8 @@
+using System.Collections.Concurrent;
 using Raft.Actors.Backups;
 using Raft.Actors.Catalog;
 using Raft.Actors.Groups;
+using Raft.Actors.Monitoring;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 
@@ -24,6 +26,8 @@ internal sealed class ServiceBackupTaking(RaftGroups groups, NodeId? node, bool 
 
     /// <summary>A third of the time for which a node keeps a snapshot that nobody reads.</summary>
     private static readonly TimeSpan KeepInterval = TimeSpan.FromSeconds(10);
+
+    private readonly ConcurrentDictionary<GroupId, NodeId?> _sources = new();
 
     /// <summary>Which calls stood in the way of the newest attempt, and for how long they will.</summary>
     private (string? Obstacle, TimeSpan Wait) _calls;
@@ -61,36 +65,39 @@ internal sealed class ServiceBackupTaking(RaftGroups groups, NodeId? node, bool 
         {
             // Nothing has held a group that began meanwhile, and the snapshots may have what it sent or lack what it got.
             (catalog, var now) = await TakeCatalogAsync(cancellationToken).ConfigureAwait(false);
-            if (now is null || !now.SequenceEqual(chosen)) return null;
+            if (now is null || !now.Select(group => group.Id).SequenceEqual(chosen.Select(group => group.Id))) return null;
         }
 
         var all = chosen.Zip(backups).ToList();
-        if (catalog is not null) all.Insert(0, (groups.Catalog!, catalog));
+        if (catalog is not null) all.Insert(0, (ServedGroup.Of(groups.Catalog!), catalog));
         return new RaftServiceBackup(
-            [.. all.Select(one => (new GroupJournal(one.First.Settings.Group, one.First.Settings.JournalCluster), one.Second))],
+            [.. all.Select(one => (new GroupJournal(one.First.Id, one.First.JournalCluster), one.Second))],
             done => Pause.ForAsync(KeepInterval, done));
     }
 
-    private async Task<(RaftBackup? Catalog, List<RaftGroup>? Chosen)> TakeCatalogAsync(CancellationToken cancellationToken)
+    private async Task<(RaftBackup? Catalog, List<ServedGroup>? Chosen)> TakeCatalogAsync(CancellationToken cancellationToken)
     {
-        var catalog = groups.Catalog is { } system ? await TakeAsync(system, cancellationToken).ConfigureAwait(false) : null;
+        var catalog = groups.Catalog is { } system
+            ? await TakeAsync(ServedGroup.Of(system), cancellationToken).ConfigureAwait(false)
+            : null;
         var entries = catalog is null ? [] : await ReadAsync(catalog, cancellationToken).ConfigureAwait(false);
         return (catalog, await ChooseAsync(entries, cancellationToken).ConfigureAwait(false));
     }
 
     /// <returns>The groups besides the system group; null if this process has yet to start one, or has dropped it.</returns>
-    public async Task<List<RaftGroup>?> ChooseAsync(IReadOnlyList<CatalogEntry> entries, CancellationToken cancellationToken)
+    public async Task<List<ServedGroup>?> ChooseAsync(IReadOnlyList<CatalogEntry> entries, CancellationToken cancellationToken)
     {
         var served = groups.All.ToDictionary(group => group.Id);
-        var chosen = groups.Names.Select(groups.GetGroup).Where(group => group != groups.Catalog).ToList();
-        CatalogEntry[] existing = [.. entries.Where(entry => !entry.IsDropped)];
+        var chosen = groups.Names.Select(groups.Serve).Where(group => group.Id != groups.Catalog?.Settings.Group).ToList();
+        CatalogEntry[] existing = [.. entries.Where(entry => !entry.IsDropped && !groups.Names.Contains(entry.Name))];
         var haveState = await Task.WhenAll(existing.Select(entry => HasStateAsync(entry, cancellationToken)))
             .ConfigureAwait(false);
         foreach (var entry in existing.Where((_, i) => haveState[i]))
         {
             var local = served.GetValueOrDefault(entry.Id);
             if (local is null) return null;
-            chosen.Add(local.Require());
+            _ = local.Require();
+            chosen.Add(local);
         }
 
         return chosen;
@@ -105,9 +112,9 @@ internal sealed class ServiceBackupTaking(RaftGroups groups, NodeId? node, bool 
             .Any(view => view.Status?.LastLogIndex.Value > 0);
 
     private async Task<RaftBackup[]?> TakeHeldAsync(
-        List<RaftGroup> chosen, TimeSpan drainTime, CancellationToken cancellationToken)
+        List<ServedGroup> chosen, TimeSpan drainTime, CancellationToken cancellationToken)
     {
-        var hold = new EffectsHold(chosen, Timeout);
+        var hold = new EffectsHold(chosen, groups.Self, Timeout);
         await using (hold.ConfigureAwait(false))
         {
             var backups = await hold.BeginAsync(drainTime, cancellationToken).ConfigureAwait(false)
@@ -120,25 +127,36 @@ internal sealed class ServiceBackupTaking(RaftGroups groups, NodeId? node, bool 
     }
 
     /// <summary>A node may replace its snapshot while the slowest group takes its own, so they are opened again.</summary>
-    private async Task<RaftBackup[]> TakeAllAsync(List<RaftGroup> chosen, CancellationToken cancellationToken)
+    private async Task<RaftBackup[]> TakeAllAsync(List<ServedGroup> chosen, CancellationToken cancellationToken)
     {
         await Task.WhenAll(chosen.Select(group => TakeAsync(group, cancellationToken))).ConfigureAwait(false);
-        return await Task.WhenAll(chosen.Select(group => group.OpenBackupAsync(Timeout, node, cancellationToken)))
+        return await Task.WhenAll(
+            chosen.Select(group => group.Require().OpenBackupAsync(Timeout, _sources[group.Id], cancellationToken)))
             .ConfigureAwait(false);
     }
 
-    private async Task<RaftBackup> TakeAsync(RaftGroup group, CancellationToken cancellationToken)
+    private async Task<RaftBackup> TakeAsync(ServedGroup served, CancellationToken cancellationToken)
     {
+        var group = served.Require();
         try
         {
-            if (!isStale) return await group.OpenCurrentBackupAsync(Timeout, node, cancellationToken).ConfigureAwait(false);
-            await group.WaitForSnapshotAsync(Timeout, node, cancellationToken).ConfigureAwait(false);
-            return await group.OpenBackupAsync(Timeout, node, cancellationToken).ConfigureAwait(false);
+            var source = _sources[served.Id] = node ?? await SourceOfAsync(served, cancellationToken).ConfigureAwait(false);
+            if (!isStale) return await group.OpenCurrentBackupAsync(Timeout, source, cancellationToken).ConfigureAwait(false);
+            await group.WaitForSnapshotAsync(Timeout, source, cancellationToken).ConfigureAwait(false);
+            return await group.OpenBackupAsync(Timeout, source, cancellationToken).ConfigureAwait(false);
         }
         catch (RaftGroupException e) when (e is not NoSuchNodeException)
         {
-            throw new SnapshotRefusedException($"Group {group.Settings.Group}: {e.Message}");
+            throw new SnapshotRefusedException($"Group {served.Id}: {e.Message}");
         }
+    }
+
+    /// <summary>Of a placed group, the replica that has most gives its snapshot; of any other, this process's node.</summary>
+    private static async Task<NodeId?> SourceOfAsync(ServedGroup served, CancellationToken cancellationToken)
+    {
+        if (served.Gateway is not { } gateway) return null;
+        var seen = await gateway.GetClusterAsync(StatusTimeout, cancellationToken).ConfigureAwait(false);
+        return (ClusterView.FindLeader(seen) ?? ClusterView.NewestOf(seen, ClusterView.FindCluster(seen, self: null)))?.NodeId;
     }
 
     private static async Task<IReadOnlyList<CatalogEntry>> ReadAsync(RaftBackup backup, CancellationToken cancellationToken)

@@ -15,10 +15,14 @@ namespace Raft.Actors.Nodes;
 /// requests to the supervisor, so they get answers while the node is down.
 /// </summary>
 /// <param name="settings">The settings of the node.</param>
-/// <param name="node">Creates the node.</param>
+/// <param name="node">Creates the node; null while a placed group has none here.</param>
 /// <param name="check">Has the last word on the settings before each start; null for nobody.</param>
+/// <param name="vacant">Gets each message, its sender and the supervisor while there is no such node.</param>
 internal sealed class RaftNodeSupervisor(
-    RaftSettings settings, Func<RaftSettings, Props> node, Func<RaftSettings, Task<RaftSettings>>? check)
+    RaftSettings settings,
+    Func<RaftSettings, Props>? node,
+    Func<RaftSettings, Task<RaftSettings>>? check,
+    Action<object, IActorRef, IActorRef>? vacant)
     : UntypedActor, IWithTimers
 {
     public const string NodeName = "node";
@@ -33,6 +37,7 @@ internal sealed class RaftNodeSupervisor(
     private string? _downReason;
     private bool _isLossRecorded;
     private IActorRef? _running;
+    private IActorRef? _vacating;
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -44,7 +49,11 @@ internal sealed class RaftNodeSupervisor(
 
     public static Props Props(
         RaftSettings settings, Func<RaftSettings, Props> node, Func<RaftSettings, Task<RaftSettings>>? check = null) =>
-        ActorProps.Create(() => new RaftNodeSupervisor(settings, node, check)).WithDispatcher(RaftDispatchers.Nodes);
+        ActorProps.Create(() => new RaftNodeSupervisor(settings, node, check, null)).WithDispatcher(RaftDispatchers.Nodes);
+
+    /// <summary>A supervisor whose node comes with <see cref="Occupy"/>, and goes with <see cref="Vacate"/>.</summary>
+    public static Props Vacant(RaftSettings settings, Action<object, IActorRef, IActorRef> vacant) =>
+        ActorProps.Create(() => new RaftNodeSupervisor(settings, null, null, vacant)).WithDispatcher(RaftDispatchers.Nodes);
 
     private string WhyDown => _haltReason ?? _downReason ?? Restarting;
 
@@ -65,9 +74,13 @@ internal sealed class RaftNodeSupervisor(
             case JournalAnswers: OnJournalAnswers(); break;
             case Terminated: OnTerminated(); break;
             case StartAgain: StartNode(); break;
+            case Occupy occupy: OnOccupy(occupy); break;
+            case Vacate: OnVacate(); break;
+            case Checked when node is null || _running is not null: break;
             case Checked { Settings: { } current }: Run(current); break;
             case Checked: OnTerminated(); break;
             case DeliverEffects effects: OnDeliverEffects(effects); break;
+            case HoldEffects when node is null: PassOn(message); break;
             case HoldEffects when Context.Child(EffectDelivery.Name).IsNobody(): Sender.Tell(new EffectsHeld(true)); break;
             case HoldEffects: Context.Child(EffectDelivery.Name).Forward(message); break;
             case ListenToRole: _listeners.Add(Sender); break;
@@ -78,6 +91,7 @@ internal sealed class RaftNodeSupervisor(
 
     private void StartNode()
     {
+        if (node is null) return;
         var current = _isLossRecorded ? settings.With(journalLoss: null) : settings;
         var checking = check?.Invoke(current) ?? Task.FromResult(current);
         if (checking is { IsCompletedSuccessfully: true, Result: var ready }) Run(ready);
@@ -85,7 +99,7 @@ internal sealed class RaftNodeSupervisor(
     }
 
     private void Run(RaftSettings current) =>
-        _running = Context.Watch(Context.ActorOf(node(current).WithDispatcher(RaftDispatchers.Nodes), NodeName));
+        _running = Context.Watch(Context.ActorOf(node!(current).WithDispatcher(RaftDispatchers.Nodes), NodeName));
 
     /// <summary>
     /// The first write of a node that was told of a loss records the loss. If the node were told again, it would lose its vote
@@ -99,7 +113,8 @@ internal sealed class RaftNodeSupervisor(
 
     private void PassOn(object message)
     {
-        if (_running is not null) _running.Forward(message);
+        if (node is null) vacant!(message, Sender, Self);
+        else if (_running is not null) _running.Forward(message);
         else UnavailableNode.Answer(message, Sender, Self, settings.NodeId, WhyDown, _haltReason is not null);
     }
 
@@ -129,11 +144,30 @@ internal sealed class RaftNodeSupervisor(
     private void OnTerminated()
     {
         _running = null;
-        if ((_haltReason ?? _downReason) is not null) return;
+        _vacating?.Tell(Vacate.Instance);
+        _vacating = null;
+        if (node is null || (_haltReason ?? _downReason) is not null) return;
         _log.Warning(
             "{Node} stopped; it restarts from its journal in {Milliseconds} ms.", settings.NodeId, _pause.TotalMilliseconds);
         Timers.StartSingleTimer(StartAgain.Instance, StartAgain.Instance, _pause);
         _pause = TimeSpan.FromTicks(Math.Min(2 * _pause.Ticks, settings.RestartBackoffMax.Ticks));
+    }
+
+    private void OnOccupy(Occupy occupy)
+    {
+        (settings, node, check) = occupy;
+        (_pause, _haltReason, _downReason, _isLossRecorded) = (settings.RestartBackoffMin, null, null, false);
+        StartNode();
+    }
+
+    private void OnVacate()
+    {
+        (node, _vacating) = (null, Sender);
+        _listeners.Clear();
+        Timers.CancelAll();
+        Context.Child(EffectDelivery.Name).Tell(PoisonPill.Instance);
+        if (_running is null) OnTerminated();
+        else Context.Stop(_running);
     }
 
     private void OnStayDown(string reason)
@@ -159,4 +193,14 @@ internal sealed class RaftNodeSupervisor(
     {
         public static readonly StartAgain Instance = new();
     }
+}
+
+/// <summary>Gives a supervisor that is vacant its node.</summary>
+internal sealed record Occupy(RaftSettings Settings, Func<RaftSettings, Props> Node, Func<RaftSettings, Task<RaftSettings>>? Check)
+    : INoSerializationVerificationNeeded;
+
+/// <summary>Stops the node of a placed group. The same message answers when it has stopped.</summary>
+internal sealed record Vacate : INoSerializationVerificationNeeded
+{
+    public static readonly Vacate Instance = new();
 }

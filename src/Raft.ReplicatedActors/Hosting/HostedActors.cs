@@ -60,13 +60,15 @@ internal sealed class HostedActors : IExtension
         {
             var client = _access[actors.Name].Value.Client;
             foreach (var kind in actors.Catalog.Kinds.Where(kind => kind.Factory.NeedsServices)) kind.Factory.Try(services);
-            RaftGroup[] groups = [.. actors.Groups.Select(RaftGroups.Get(_system).GetGroup)];
-            var ended = new EndedAttempts(actors, [.. actors.Groups.Select(RaftGroups.Get(_system).GetClient)], log);
-            _ = ObserveAsync(ended.ReportAsync(groups[0].Settings), actors.Name, log);
-            await new GroupCountGuard(actors, groups, _system.Scheduler).RequireAsync().ConfigureAwait(false);
+            var groups = RaftGroups.Get(_system);
+            var (set, settings) = (groups.SetOf(actors.Name), groups.SettingsOf(actors.NameOf(0)));
+            RaftGroup[] nodes = set is null ? [.. actors.Groups.Select(groups.GetGroup)] : [];
+            var ended = new EndedAttempts(actors, [.. actors.Groups.Select(groups.GetClient)], log);
+            _ = ObserveAsync(ended.ReportAsync(settings), actors.Name, log);
+            if (set is null) await new GroupCountGuard(actors, nodes, _system.Scheduler).RequireAsync().ConfigureAwait(false);
             _ = StopOnMismatchAsync(actors, log, services.GetService<IHostApplicationLifetime>());
             _ = ObserveAsync(client.StartAsync(), actors.Name, log);
-            var share = Math.Max(1, groups[0].Settings.MaxEffectsInProgress / DeliveryShares.PerGroup);
+            var share = Math.Max(1, settings.MaxEffectsInProgress / DeliveryShares.PerGroup);
             var effects = new ActorEffects(
                 actors.Catalog,
                 client,
@@ -74,12 +76,10 @@ internal sealed class HostedActors : IExtension
                 services,
                 new DeliveryShares(share, time => Pause.ForAsync(time)),
                 (call, why) => ActorLog.MessageLost(log, ActorKey.Of(call.Kind, call.Name), call.Type, why));
-            foreach (var (number, group) in groups.Index())
-            {
-                var deliver = new DeliverEffects(
-                    (effect, cancellationToken) => effects.DeliverAsync(number, effect, cancellationToken), actors.Holds[number]);
-                _ = ObserveAsync(group.DeliverAsync(deliver, CancellationToken.None), actors.Name, log);
-            }
+            Task DeliverAsync(int number, RaftGroup node, CancellationToken stops) => node.DeliverAsync(
+                new DeliverEffects((effect, stop) => effects.DeliverAsync(number, effect, stop), actors.HoldOf(number)), stops);
+            set?.RunWithEachNode(DeliverAsync);
+            foreach (var (number, node) in nodes.Index()) _ = ObserveAsync(DeliverAsync(number, node, default), actors.Name, log);
         }
     }
 
@@ -124,7 +124,7 @@ internal sealed class HostedActors : IExtension
         var groups = RaftGroups.Get(_system);
         string[] names = [.. actors.Groups];
         IRaftClient[] clients = [.. names.Select(groups.GetClient)];
-        var group = groups.GetGroup(names[0]);
+        var group = groups.SetOf(actors.Name) is null ? groups.GetGroup(names[0]) : groups.Catalog!;
         var meter = new CallMeter(
             actors.Catalog, names, group.Settings.NodeId.Value, () => _system.Scheduler.HighResMonotonicClock);
         _system.RegisterOnTermination(meter.Dispose);
@@ -132,7 +132,7 @@ internal sealed class HostedActors : IExtension
         return new Access(
             new ActorClient(actors.Catalog, clients, meter, actors.Count)
             {
-                Watches = ActorWatches.For(group.Settings.Client, () => _system.Scheduler.MonotonicClock),
+                Watches = ActorWatches.For(groups.SettingsOf(names[0]).Client, () => _system.Scheduler.MonotonicClock),
                 Filters = new ActorFilters(() => Services.GetServices<IActorFilter>()),
             },
             new ActorInspector(actors.Catalog, names, clients, new CallsOfProcesses(group, actors.Name).GetAsync));

@@ -16,7 +16,7 @@ namespace Raft.ReplicatedActors.Hosting;
 public static class ReplicatedActorsExtensions
 {
     /// <summary>
-    /// Hosts replicated actors in this process, which is a node of all their Raft groups. See
+    /// Hosts replicated actors in this process, which is a node of all their Raft groups unless they are placed. See
     /// <see cref="RaftHostingExtensions.WithRaft(AkkaConfigurationBuilder, string, Action{Actors.Configuration.RaftOptions})"/>
     /// for what the ActorSystem needs. The host's start throws an <see cref="ActorDefinitionException"/> if the journal has
     /// another number of <see cref="ReplicatedActorsOptions.Groups"/>; a process that learns this later stops.
@@ -53,8 +53,8 @@ public static class ReplicatedActorsExtensions
         };
         if (!builder.SetupOfActors().Add(actors))
             throw new ActorDefinitionException($"WithReplicatedActors uses the name {name} twice.");
-        foreach (var (number, group) in actors.Groups.Index())
-            builder.WithRaft(group, options.Raft, services => NewMachine(services, actors, number, options));
+        var set = new NamedSet(name, (services, number) => NewMachine(services, actors, number, options), HasCalls: true);
+        for (var number = 0; number < actors.Catalog.Groups; number++) builder.WithRaft(set, number, options.Raft);
         return builder;
     }
 
@@ -91,14 +91,14 @@ public static class ReplicatedActorsExtensions
             Runner = actors.Runner,
             NotesAttempts = true,
             OnLost = (call, why) => ActorLog.MessageLost(log, ActorKey.Of(call.Kind, call.Name), call.Type, why),
-            OnSwitched = () => ActorLog.Switched(log, actors.Groups.ElementAt(group)),
-            OnSwitchWaits = members => ActorLog.SwitchWaits(log, actors.Groups.ElementAt(group), members),
-            OnWouldFail = ActorLog.OnceEach(why => ActorLog.WouldFail(log, actors.Groups.ElementAt(group), why)),
-            OnUnstoredField = ActorLog.OnceEach(why => ActorLog.UnstoredField(log, why, actors.Groups.ElementAt(group))),
+            OnSwitched = () => ActorLog.Switched(log, actors.NameOf(group)),
+            OnSwitchWaits = members => ActorLog.SwitchWaits(log, actors.NameOf(group), members),
+            OnWouldFail = ActorLog.OnceEach(why => ActorLog.WouldFail(log, actors.NameOf(group), why)),
+            OnUnstoredField = ActorLog.OnceEach(why => ActorLog.UnstoredField(log, why, actors.NameOf(group))),
             OnReplaced = copies =>
-                ReplacedCopies.Keep(RaftGroups.Get(system).GetGroup(actors.Groups.ElementAt(group)).Settings, copies, log),
+                ReplacedCopies.Keep(RaftGroups.Get(system).Serve(actors.NameOf(group)).Group!.Settings, copies, log),
             Calls = () => HostedActors.Get(system).GetCalls(actors.Name),
-            Hold = actors.Holds[group],
+            Hold = actors.HoldOf(group),
             Services = services,
             Filters = new ActorFilters(services.GetServices<IActorFilter>),
             HandlerTimeout = options.HandlerTimeout,

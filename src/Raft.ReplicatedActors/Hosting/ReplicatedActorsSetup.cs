@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Actor.Setup;
 using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Kinds;
@@ -23,15 +24,20 @@ internal sealed class ReplicatedActorsSetup : Setup
 internal sealed record NamedActors(
     string Name, ActorCatalog Catalog, IReadOnlyDictionary<string, EffectReceiver> Receivers)
 {
+    private readonly ConcurrentDictionary<int, CallHold> _holds = new();
+
     /// <summary>Compares the number of groups with the data.</summary>
     public GroupCount Count { get; } = new(Catalog.Groups);
 
     /// <summary>Runs the handlers of all groups.</summary>
     public required WorkerRunner Runner { get; init; }
 
-    /// <summary>Hold back the calls of each group's handlers during a backup.</summary>
-    public IReadOnlyList<CallHold> Holds { get; } = [.. Enumerable.Range(0, Catalog.Groups).Select(_ => new CallHold())];
+    /// <summary>The names of the first Raft groups.</summary>
+    public IEnumerable<string> Groups => Enumerable.Range(0, Catalog.Groups).Select(NameOf);
 
-    /// <summary>The names of the Raft groups.</summary>
-    public IEnumerable<string> Groups => Enumerable.Range(0, Catalog.Groups).Select(i => $"{Name}-{i}");
+    /// <summary>Returns the name of a Raft group.</summary>
+    public string NameOf(int group) => $"{Name}-{group}";
+
+    /// <summary>Returns what holds back the calls of a group's handlers during a backup.</summary>
+    public CallHold HoldOf(int group) => _holds.GetOrAdd(group, _ => new CallHold());
 }

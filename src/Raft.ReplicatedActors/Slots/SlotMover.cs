@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Raft.Actors.Clients;
+using Raft.Actors.Placement;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Protocol;
 

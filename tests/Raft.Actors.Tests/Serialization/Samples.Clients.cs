@@ -84,6 +84,7 @@ internal static partial class Samples
     [
         new ChangeMembers(MembersChange.Replace(N1, N2) with { IsForced = true }) { Cluster = Cluster },
         new ChangeMembers(MembersChange.Add(N2)),
+        new ChangeMembers(MembersChange.Add(N2) with { IfVoters = "n1" }),
         new MembersRefused(MembersRefusal.NoQuorum, "n3 does not answer."),
         WholeStatus,
     ];

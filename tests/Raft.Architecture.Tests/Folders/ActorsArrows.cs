@@ -72,10 +72,16 @@ internal static class ActorsArrows
         ("Doctor", [.. Pure, "Formatting", "Monitoring", "Groups"]),
         ("Catalog",
             [.. Pure, "Configuration", "StateMachines", "Runtime", "Nodes", "Clients", "Monitoring", "Watching", "Groups"]),
+        ("Planning", [.. Pure, "Configuration", "Nodes", "Clients", "Groups", "Catalog"]),
+        ("Placement",
+        [
+            .. Pure, "Configuration", "StateMachines", "Runtime", "Links", "Inspection", "Nodes", "Clients", "Watching", "Groups",
+            "Catalog", "Planning",
+        ]),
         ("Hosting",
         [
             .. Pure, "Configuration", "Serialization", "Telemetry", "StateMachines", "Nodes", "Clients", "Monitoring", "Groups",
-            "Catalog", "Reporting", "Doctor", "Backups", "Inspection",
+            "Catalog", "Reporting", "Doctor", "Backups", "Inspection", "Placement",
         ]),
     ]);
 }

@@ -78,7 +78,7 @@ public sealed class ClusterTests
         foreach (var cart in new[] { "stock", "ann" }) await actors.Get<Cart>(cart).AskAsync(new Add(0)).WaitAsync(Patience);
         Task<string> order;
 
-        await using (var hold = new EffectsHold([.. groups.Names.Select(groups.GetGroup)], Patience))
+        await using (var hold = new EffectsHold([.. groups.All], groups.Self, Patience))
         {
             await hold.BeginAsync(Patience, CancellationToken.None);
             order = actors.Get<Cart>("ann").AskAsync(new Work("stock"));

@@ -113,7 +113,7 @@ public sealed class SqliteJournalTests : JournalSuite
         var service = await StartAsync("n1", "a");
         await service.PutAsync("a", "key");
         var group = service.Groups.GetGroup("a");
-        await using var hold = new EffectsHold([group], JournalService.Patience);
+        await using var hold = new EffectsHold([ServedGroup.Of(group)], group.Settings.NodeId, JournalService.Patience);
         await hold.BeginAsync(JournalService.Patience, default);
         var term = (await group.GetStatusAsync(JournalService.Patience)).Term;
         var node = await service.System.ActorSelection("/user/raft-a/node").ResolveOne(JournalService.Patience);

@@ -1,6 +1,6 @@
 using Raft.Actors.Clients;
 
-namespace Raft.ReplicatedActors.Slots;
+namespace Raft.Actors.Placement;
 
 /// <summary>The groups NAME-0, NAME-1, … of a service, from any process, with or without a replica.</summary>
 internal interface IGroupSet

@@ -1,0 +1,69 @@
+using Akka.Configuration;
+using Raft.Actors.Catalog;
+using Raft.Actors.Configuration;
+using Raft.Actors.Groups;
+using Raft.Actors.Placement;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Hosting;
+
+/// <summary>Which of the groups that a service has configured are placed. Only its whole configuration can tell.</summary>
+internal sealed class PlacementPlan
+{
+    private readonly Config _config;
+    private readonly RaftSetup _setup;
+
+    private PlacementPlan(Config config, RaftSetup setup, NamedGroup[] placed)
+    {
+        (_config, _setup) = (config, setup);
+        Groups = [.. placed.Where(group => group.Id.Value != RaftGroups.SystemGroup)];
+        var own = setup.Groups.FirstOrDefault(group => group.Id.Value == RaftGroups.SystemGroup);
+        if (own is not null && setup.Kinds is null)
+            throw new RaftConfigurationException($"Placement needs the name {RaftGroups.SystemGroup}, but WithRaft names such a group.");
+        System = own ?? new NamedGroup(new GroupId(RaftGroups.SystemGroup), _ => new GroupCatalog(), Groups[0].Options);
+        ConfigOfSystem = RaftConfig.ForPlanning(config, System.Id, (own ?? Groups[0]).Id);
+    }
+
+    /// <summary>The placed groups that the program names.</summary>
+    public IReadOnlyList<NamedGroup> Groups { get; }
+
+    /// <summary>The system group. Without <c>WithRaftGroups</c>, it has the options of the first placed group.</summary>
+    public NamedGroup System { get; }
+
+    public Config ConfigOfSystem { get; }
+
+    /// <summary>Returns the plan; null if no group has <c>raft.placement</c> on.</summary>
+    /// <exception cref="RaftConfigurationException">The setting is wrong.</exception>
+    public static PlacementPlan? Of(Config config, RaftSetup setup)
+    {
+        NamedGroup[] placed = [.. setup.Groups.Where(group => RaftConfig.IsPlaced(config, group.Id))];
+        return placed.Length == 0 ? null : new PlacementPlan(config, setup, placed);
+    }
+
+    /// <summary>Checks the settings and the state machine of each kind, since its first node may start much later.</summary>
+    /// <exception cref="RaftConfigurationException">One is wrong.</exception>
+    public PlacedProgram ToProgram(IServiceProvider services, RaftSettings system, Func<NamedGroup, ClusterRecovery?> recoveryOf)
+    {
+        var kinds = new Dictionary<string, PlacedKind>();
+        foreach (var (kind, machine) in _setup.Kinds ?? new Dictionary<string, Func<IServiceProvider, StateMachines.IStateMachine>>())
+            kinds[kind] = new PlacedKind(_ => machine(services), ConfigOfSystem, system);
+        foreach (var group in Groups.DistinctBy(KindOf))
+        {
+            var config = RaftConfig.ForGroup(_config, group.Id);
+            var settings = new RaftSettings(config) { Recovery = recoveryOf(group) };
+            if (settings.NodeId != system.NodeId)
+                throw new RaftConfigurationException(
+                    $"Raft group {group.Id} has the node id {settings.NodeId}, and the system group {system.NodeId}: "
+                    + "with placement, all groups of a process have the same.");
+            StateMachineTrial.Run(() => group.StateMachine(services));
+            kinds[KindOf(group)] = group.Set is { } set
+                ? new PlacedKind(name => set.StateMachine(services, GroupSet.NumberOf(name)), config, settings) { HasCalls = set.HasCalls }
+                : new PlacedKind(_ => group.StateMachine(services), config, settings);
+        }
+
+        return new PlacedProgram(_config, kinds, [.. Groups.Select(group => PlacedProgram.Presume(group.Id, KindOf(group)))]);
+    }
+
+    private static string KindOf(NamedGroup group) =>
+        group.Set is { } set ? GroupSet.KindOf(set.Name) : PlacedProgram.KindOf(group.Id);
+}

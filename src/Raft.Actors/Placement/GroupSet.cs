@@ -1,0 +1,85 @@
+using Raft.Actors.Catalog;
+using Raft.Actors.Clients;
+using Raft.Actors.Groups;
+
+namespace Raft.Actors.Placement;
+
+/// <summary>
+/// Placed groups of one kind whose number can grow. The program names the first ones, and the others are created. Thread-safe.
+/// </summary>
+/// <param name="name">The name of the set.</param>
+/// <param name="placed">All placed groups.</param>
+internal sealed class GroupSet(string name, PlacedGroups placed) : IGroupSet
+{
+    public int Count
+    {
+        get
+        {
+            var count = 0;
+            while (placed.Routes.Find(NameOf(count)) is { IsOfProgram: true } or { IsFormed: true }) count++;
+            return count;
+        }
+    }
+
+    public int Processes => Follower.Reader.Table?.Processes.Count(process => process.Stays()) ?? 0;
+
+    public SetNote Note => NoteIn(Follower.Reader.Table);
+
+    private CatalogFollower Follower => placed.Context.Follower;
+
+    /// <summary>Returns the kind of the groups of a set; no other kind has a space.</summary>
+    public static string KindOf(string set) => $"set {set}";
+
+    /// <summary>Returns the number in the name of one of the groups.</summary>
+    public static int NumberOf(string group) => int.Parse(group.AsSpan(group.LastIndexOf('-') + 1), provider: null);
+
+    public IRaftClient ClientOf(int number) => placed.Routes.ClientOf(NameOf(number));
+
+    /// <summary>Runs work with each node of these groups that this process gets. Call it before the process is ready.</summary>
+    /// <param name="work">Gets the group's number, the node, and a token that is cancelled before the node stops.</param>
+    public void RunWithEachNode(Func<int, RaftGroup, CancellationToken, Task> work) =>
+        placed.Nodes.RunWithEach(KindOf(name), (entry, node, stops) => work(NumberOf(entry.Name), node, stops));
+
+    /// <summary>Waits until this process has a newer note than this version.</summary>
+    public Task WhenNoteChangesAsync(long version, CancellationToken cancellationToken) =>
+        Follower.WhenAsync(() => Note.Version != version, cancellationToken);
+
+    /// <summary>Nothing uses a group before it is formed, so one whose first members don't all start is created anew.</summary>
+    public async Task GrowAsync(int count, CancellationToken cancellationToken)
+    {
+        for (var number = Count; number < count; number++)
+        {
+            try
+            {
+                await placed.CreateAsync(NameOf(number), KindOf(name), cancellationToken).ConfigureAwait(false);
+            }
+            catch (NoAnswerException) when (placed.Routes.Find(NameOf(number)) is { IsFormed: false } unformed)
+            {
+                await placed.Context.SendAsync(new PlacementCommand { DropUnformed = unformed.Created }, cancellationToken)
+                    .ConfigureAwait(false);
+                throw;
+            }
+        }
+    }
+
+    public async Task<SetNote> ReadNoteAsync(CancellationToken cancellationToken) => NoteIn(
+        (await Follower.Catalog.QueryAsync(new CatalogQuery(After: 0, Max: 1), cancellationToken: cancellationToken)
+            .ConfigureAwait(false)).Answer.Table);
+
+    public async Task<bool> TrySetNoteAsync(long version, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken) =>
+        Follower.Reader.Table is not null
+        && (await placed.Context.SendAsync(new PlacementCommand { Note = new StoredNote(name, version, bytes) }, cancellationToken)
+            .ConfigureAwait(false)).Refused is null;
+
+    /// <summary>Until placement has begun, a member of the system group may be unable to apply what the work sends.</summary>
+    public async Task RunAsPlannerAsync(Func<CancellationToken, Task> work, CancellationToken cancellationToken)
+    {
+        await Follower.WhenAsync(() => Follower.Reader.Table is not null, cancellationToken).ConfigureAwait(false);
+        await placed.SystemNode.RunAsLeaderAsync((_, leads) => work(leads), cancellationToken).ConfigureAwait(false);
+    }
+
+    private string NameOf(int number) => $"{name}-{number}";
+
+    private SetNote NoteIn(PlacementTable? table) =>
+        table?.Notes.FirstOrDefault(note => note.Name == name) is { } found ? new SetNote(found.Version, found.Bytes) : default;
+}

@@ -1,0 +1,132 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Event;
+using Raft.Actors.Catalog;
+using Raft.Actors.Configuration;
+using Raft.Actors.Groups;
+using Raft.Actors.Membership;
+using Raft.Actors.Nodes;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+
+namespace Raft.Actors.Placement;
+
+/// <summary>
+/// This process's nodes of placed groups, which come and go, and the work that goes with them. Akka.Remote remembers the actor
+/// that a path led to, so the supervisor at a node's path stays, with a <see cref="Signpost"/> in between. Thread-safe.
+/// </summary>
+/// <param name="system">The ActorSystem.</param>
+/// <param name="settings">The settings of this process's node of the system group.</param>
+/// <param name="directory">The addresses of all processes.</param>
+/// <param name="program">The program's groups.</param>
+/// <param name="routes">Knows where the groups are.</param>
+internal sealed class PlacedNodes(
+    ActorSystem system, RaftSettings settings, NodeDirectory directory, PlacedProgram program, GroupRoutes routes)
+{
+    private static readonly TimeSpan WorkTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly ILoggingAdapter _log = Logging.GetLogger(system, "Placement");
+    private readonly Lock _changes = new();
+    private readonly Dictionary<GroupId, (IActorRef Supervisor, Signpost Signpost)> _seats = [];
+    private readonly ConcurrentDictionary<GroupId, RunningNode> _running = new();
+    private readonly List<(string Kind, Func<CatalogEntry, RaftGroup, CancellationToken, Task> Work)> _work = [];
+
+    /// <summary>Returns this process's node of a group; null if it has none now.</summary>
+    public RaftGroup? Find(GroupId group) => _running.GetValueOrDefault(group)?.Group;
+
+    /// <summary>Lets this process answer for a group under its name, by which clients outside the service ask for it.</summary>
+    public void Announce(CatalogEntry entry)
+    {
+        if (entry.BelongsToProgram) _ = SeatOf(new GroupId(entry.Name), entry.Name);
+    }
+
+    /// <summary>Runs work with each node of a kind, now and later. Its token is cancelled before the node stops.</summary>
+    public void RunWithEach(string kind, Func<CatalogEntry, RaftGroup, CancellationToken, Task> work)
+    {
+        lock (_changes)
+        {
+            _work.Add((kind, work));
+            foreach (var node in _running.Values.Where(node => node.Entry.Kind == kind && !node.Stops.IsCancellationRequested))
+                node.Work.Add(ObserveAsync(node, work));
+        }
+    }
+
+    /// <inheritdoc cref="Planning.IPlacedProcess.StartAsync"/>
+    public void Start(CatalogEntry entry, IReadOnlyList<RaftMember> first, Func<RaftSettings, RaftSettings> guarded)
+    {
+        var (supervisor, signpost) = SeatOf(entry.Id, entry.Name);
+        try
+        {
+            var own = guarded(program.SettingsOf(entry, first));
+            IStateMachine NewMachine() => program.Kinds[entry.Kind].StateMachine(entry.Name);
+            StateMachineTrial.Run(NewMachine);
+            var node = new RunningNode(entry, RaftGroup.Start(system, own, NewMachine, directory, disk: null, supervisor));
+            lock (_changes)
+            {
+                _running[entry.Id] = node;
+                node.Work.AddRange(_work.Where(one => one.Kind == entry.Kind).Select(one => ObserveAsync(node, one.Work)).ToArray());
+            }
+        }
+        catch (Exception e) when (!system.WhenTerminated.IsCompleted)
+        {
+            _log.Warning("{Node} can't run group {Group}: {Reason}", settings.NodeId, entry.Name, e.Message);
+            signpost.Problem = e.Message.TrimEnd('.');
+        }
+    }
+
+    /// <inheritdoc cref="Planning.IPlacedProcess.StopAsync"/>
+    public async Task StopAsync(CatalogEntry entry)
+    {
+        SeatOf(entry.Id, entry.Name).Signpost.Problem = null;
+        if (!_running.TryGetValue(entry.Id, out var node)) return;
+        await node.Stops.CancelAsync().ConfigureAwait(false);
+        Task work;
+        lock (_changes) work = Task.WhenAll(node.Work);
+        await work.WaitAsync(WorkTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await node.Group.StopAsync().ConfigureAwait(false);
+        _running.TryRemove(entry.Id, out _);
+    }
+
+    /// <summary>Ends the supervisor of a group that was dropped, whose id is never used again.</summary>
+    public void Forget(GroupId group)
+    {
+        lock (_changes)
+        {
+            if (_seats.Remove(group, out var seat)) system.Stop(seat.Supervisor);
+        }
+    }
+
+    private (IActorRef Supervisor, Signpost Signpost) SeatOf(GroupId group, string name)
+    {
+        lock (_changes)
+        {
+            if (_seats.TryGetValue(group, out var seat)) return seat;
+            var signpost = new Signpost(name, settings.NodeId, routes);
+            var supervisor = system.ActorOf(RaftNodeSupervisor.Vacant(settings, signpost.Answer), RaftNodeSupervisor.NameOf(group));
+            return _seats[group] = (supervisor, signpost);
+        }
+    }
+
+    private async Task ObserveAsync(RunningNode node, Func<CatalogEntry, RaftGroup, CancellationToken, Task> work)
+    {
+        try
+        {
+            await work(node.Entry, node.Group, node.Stops.Token).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
+        {
+            // The node or the process stops.
+        }
+        catch (Exception e)
+        {
+            _log.Error(e, "The work of {Node} with its node of group {Group} has failed.", settings.NodeId, node.Entry.Name);
+        }
+    }
+
+    private sealed record RunningNode(CatalogEntry Entry, RaftGroup Group)
+    {
+        public CancellationTokenSource Stops { get; } = new();
+
+        public List<Task> Work { get; } = [];
+    }
+}

@@ -1,0 +1,138 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Cluster;
+using Raft.Actors.Catalog;
+using Raft.Actors.Configuration;
+using Raft.Actors.Events;
+using Raft.Actors.Groups;
+using Raft.Actors.Inspection;
+using Raft.Actors.Links;
+using Raft.Actors.Membership;
+using Raft.Actors.Nodes;
+using Raft.Actors.Planning;
+using Raft.Actors.Protocol;
+using Raft.Actors.Watching;
+
+namespace Raft.Actors.Placement;
+
+/// <summary>Gives placement an ActorSystem as its process.</summary>
+internal sealed class PlacedProcess : IPlacedProcess
+{
+    /// <summary>The name of the actor that answers with the report. No group's actor has it.</summary>
+    private const string ReporterName = "raft.placement";
+
+    private readonly ExtendedActorSystem _system;
+    private readonly RaftGroup _systemNode;
+    private readonly NodeDirectory _directory;
+    private readonly PlacedProgram _program;
+    private readonly PlacedNodes _nodes;
+    private readonly ProcessRoom _room;
+    private readonly ProcessFacts _facts;
+    private readonly ConcurrentDictionary<NodeId, TimeSpan> _missed = new();
+    private readonly ConcurrentDictionary<(string Name, string Kind), int> _replicas = new();
+    private volatile bool _isLeaving;
+
+    public PlacedProcess(
+        ExtendedActorSystem system, RaftGroup systemNode, NodeDirectory directory, PlacedProgram program, PlacedNodes nodes)
+    {
+        (_system, _systemNode, _directory, _program, _nodes) = (system, systemNode, directory, program, nodes);
+        _room = new ProcessRoom(Settings, JournalSetup.JournalOf(system)?.Disk);
+        var machine = Settings.Machine.Length > 0 ? Settings.Machine : System.Net.Dns.GetHostName();
+        _facts = new ProcessFacts(Settings.Zone, machine, [.. program.Kinds.Keys]);
+        if (system.Provider is IClusterActorRefProvider) system.ActorOf(ActorProps.Create(() => new ClusterWatch(_missed)));
+    }
+
+    public bool HasEnded => _system.WhenTerminated.IsCompleted;
+
+    public TimeSpan Now => _system.Scheduler.MonotonicClock;
+
+    public IReadOnlyList<RaftMember> Known => _directory.Known;
+
+    public IReadOnlyList<CatalogEntry> OfProgram => _program.Groups;
+
+    private RaftSettings Settings => _systemNode.Settings;
+
+    /// <summary>Answers other processes with this one's report from now on.</summary>
+    public void Serve(ProcessReporter reporter) => _system.ActorOf(ActorProps.Create(() => new Reporting(reporter)), ReporterName);
+
+    /// <summary>Asks the planner to move the replicas away.</summary>
+    public void Leave() => _isLeaving = true;
+
+    public ProcessFacts Describe() => _facts with
+    {
+        IsLeaving = _isLeaving,
+        WhyFull = _room.WhyFull(Now),
+        MemoryBytes = Environment.WorkingSet,
+        BusyProcessors = _room.BusyProcessors(Now),
+    };
+
+    public int ReplicasOf(CatalogEntry entry) => !_program.Kinds.ContainsKey(entry.Kind)
+        ? entry.Placement?.Voters.Count ?? Settings.Replicas
+        : _replicas.GetOrAdd((entry.Name, entry.Kind), _ => _program.SettingsOf(entry, first: []).Replicas);
+
+    public TimeSpan? MissedSince(NodeId node) => _missed.TryGetValue(node, out var since) ? since : null;
+
+    public IAsyncEnumerable<Change> WatchCatalog(ChangePosition after) => _systemNode.Changes.WatchPrefix("", after);
+
+    public Task PauseAsync(TimeSpan time) => Pause.ForAsync(time);
+
+    public Task<bool> HasJournalAsync(CatalogEntry entry)
+    {
+        var (id, found) = (JournalOf(entry), new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously));
+        _system.ActorOf(ActorProps.Create(() => new JournalProbe(id, found)));
+        return found.Task;
+    }
+
+    public Task StartAsync(CatalogEntry entry, IReadOnlyList<RaftMember> first, Func<RaftSettings, RaftSettings> guarded)
+    {
+        _nodes.Start(entry, first, guarded);
+        return Task.CompletedTask;
+    }
+
+    public Task StopAsync(CatalogEntry entry) => _nodes.StopAsync(entry);
+
+    public Task DeleteJournalAsync(CatalogEntry entry)
+    {
+        if (entry.IsDropped) _nodes.Forget(entry.Id);
+#pragma warning disable RS0030 // The number tells this journal from the former one.
+        var self = new Incarnation(Settings.NodeId, Random.Shared.NextInt64(1, long.MaxValue));
+#pragma warning restore RS0030
+        var newStart = entry.IsDropped ? null : new JournalBegun(entry.Id, self, IsSuccessor: true);
+        var (id, ended) = (JournalOf(entry), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        JournalSetup.JournalOf(_system)?.Join(id);
+        _system.ActorOf(ActorProps.Create(() => new JournalDeletion(id, ended, newStart)));
+        return ended.Task;
+    }
+
+    public Task<object?> AskNodeAsync(GroupId group, NodeId node, object message, TimeSpan timeout) =>
+        AskAsync(RaftNodeSupervisor.NameOf(group), node, message, timeout);
+
+    public async Task<ProcessReport?> AskProcessAsync(NodeId node, TimeSpan timeout) =>
+        ProcessReport.Read(await AskAsync(ReporterName, node, Array.Empty<byte>(), timeout).ConfigureAwait(false), node);
+
+    private string JournalOf(CatalogEntry entry) => RaftSettings.PersistenceIdOf(
+        (_program.Kinds.GetValueOrDefault(entry.Kind)?.Settings ?? Settings).JournalCluster, entry.Id, Settings.NodeId);
+
+    private async Task<object?> AskAsync(string actor, NodeId node, object message, TimeSpan timeout)
+    {
+        if (_directory.Find(node) is not { } member) return null;
+        try
+        {
+            var asked = _system.Provider.ResolveActorRef(ProcessPath.Of(_system, actor, member));
+            return await asked.Ask<object>(message, timeout).ConfigureAwait(false);
+        }
+        catch (AskTimeoutException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Any bytes are the question.</summary>
+    private sealed class Reporting : ReceiveActor
+    {
+        public Reporting(ProcessReporter reporter) => Receive<byte[]>(_ =>
+        {
+            reporter.ReportAsync().PipeTo(Sender, Self, report => report.ToBytes(), failure: _ => Array.Empty<byte>());
+        });
+    }
+}

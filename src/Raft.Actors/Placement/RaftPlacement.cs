@@ -1,0 +1,174 @@
+using Raft.Actors.Catalog;
+using Raft.Actors.Clients;
+using Raft.Actors.Groups;
+using Raft.Actors.Planning;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Placement;
+
+/// <summary>Shows where the replicas of a service are, and drains its processes. Any process can do so. Thread-safe.</summary>
+/// <example>
+/// <code>
+/// var placement = RaftGroups.Get(system).Placement!;
+/// await placement.DrainAsync(new NodeId("n4"));
+/// await placement.WaitUntilDrainedAsync(new NodeId("n4"));
+/// </code>
+/// </example>
+public sealed class RaftPlacement
+{
+    private readonly PlannerContext _context;
+
+    internal RaftPlacement(PlannerContext context) => _context = context;
+
+    /// <summary>Asks all processes what they hold. It waits about a second for one that is silent, and changes nothing.</summary>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="NoAnswerException">This process does not belong to the system group yet.</exception>
+    public async Task<PlacementStatus> GetStatusAsync(CancellationToken cancellationToken = default)
+    {
+        var survey = await _context.SurveyAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+        return new PlacementStatus(
+            survey.System.LeaderId,
+            [.. survey.Nodes.Select(node => Describe(survey, node))],
+            [.. survey.Entries.Select(entry => Describe(survey, entry))],
+            [
+                .. from entry in survey.Entries
+                   where entry.Placement?.Move is not null
+                   select Describe(entry.Placement!.Move!) with
+                   {
+                       CaughtUpPercent = survey.LeaderOf(entry)?.Replica.Leads!.CaughtUpPercent,
+                   },
+            ]);
+    }
+
+    /// <summary>
+    /// Returns the moves that the planner would make after those under way, in their order, and changes nothing. It leaves out
+    /// further moves of groups that are moving or have no leader.
+    /// </summary>
+    /// <param name="drained">Processes to plan without, as if they were drained; null for none.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="MembersRefusedException">There is no such process.</exception>
+    /// <exception cref="NoAnswerException">This process does not belong to the system group yet.</exception>
+    public async Task<IReadOnlyList<PlacementMove>> PlanAsync(
+        IReadOnlyCollection<NodeId>? drained = null, CancellationToken cancellationToken = default)
+    {
+        var survey = await _context.SurveyAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+        foreach (var node in drained ?? []) Require(node);
+        IEnumerable<ReplicaMove> PlanOf(Layout layout) => ReplicaPlanner.Plan(layout with
+        {
+            Processes = [.. layout.Processes.Select(p => drained?.Contains(new(p.Node)) == true ? p with { IsDraining = true } : p)],
+        });
+        return [.. PlanOf(survey.ToLayoutOfSystem()).Concat(PlanOf(survey.ToLayout())).Select(Describe)];
+    }
+
+    /// <summary>
+    /// Makes the planner move all replicas off a process, and give it none until <see cref="UndrainAsync"/>. The process still
+    /// serves calls. For one that is gone for good, this rebuilds its replicas without waiting for <c>raft.rebuild-after</c>.
+    /// </summary>
+    /// <param name="node">The process.</param>
+    /// <param name="cancellationToken">Stops waiting. The process may still be drained.</param>
+    /// <exception cref="MembersRefusedException">There is no such process, or too few would be left.</exception>
+    /// <exception cref="RaftClientException">The system group did not confirm the command. Repeat the call.</exception>
+    public Task DrainAsync(NodeId node, CancellationToken cancellationToken = default) =>
+        SendAsync(node, isDrained: true, cancellationToken);
+
+    /// <summary>Lets a process that was drained take its share again.</summary>
+    /// <param name="node">The process.</param>
+    /// <param name="cancellationToken">Stops waiting. The drain may still end.</param>
+    /// <exception cref="MembersRefusedException">There is no such process.</exception>
+    /// <exception cref="RaftClientException">The system group did not confirm the command. Repeat the call.</exception>
+    public Task UndrainAsync(NodeId node, CancellationToken cancellationToken = default) =>
+        SendAsync(node, isDrained: false, cancellationToken);
+
+    /// <summary>Waits until a process has no replicas and no vote, so that stopping it costs no group anything.</summary>
+    /// <param name="node">The process.</param>
+    /// <param name="cancellationToken">Stops waiting, not the moves.</param>
+    /// <exception cref="NoAnswerException">This process does not belong to the system group yet.</exception>
+    public async Task WaitUntilDrainedAsync(NodeId node, CancellationToken cancellationToken = default)
+    {
+        while ((await GetStatusAsync(cancellationToken).ConfigureAwait(false)).Processes
+            .Any(process => process.Node == node && process.State != ProcessState.Drained))
+            await Pause.ForAsync(_context.Settings.PlacementInterval, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns whether a process has no replica, and no vote in the system group.</summary>
+    internal static bool IsEmpty(IEnumerable<CatalogEntry> entries, NodeStatus? system, NodeId node, bool mustHaveDeleted) =>
+        system?.Members.All(member => member.NodeId != node) == true
+        && entries.All(entry => entry.IsDropped
+            || (entry.Placement?.Includes(node.Value) == false && !(mustHaveDeleted && entry.IsHostedBy(node))));
+
+    /// <summary>Returns why the replicas of a process can't all go elsewhere, as a clause; null if they can.</summary>
+    internal static string? WhyTooFewWithout(PlannerContext context, NodeId node)
+    {
+        var reader = context.Follower.Reader;
+        var left = reader.Table?.Processes.Count(process => process.Stays() && process.Node != node.Value) ?? 0;
+        var needed = reader.Entries.Where(entry => !entry.IsDropped).Select(context.Process.ReplicasOf)
+            .Append(Survey.VotersOfSystem(context.Settings)).Max();
+        return left < needed ? $"a group needs {needed} processes, and {left} would be left" : null;
+    }
+
+    private async Task SendAsync(NodeId node, bool isDrained, CancellationToken cancellationToken)
+    {
+        if (!Require(node).IsDrained && isDrained && WhyTooFewWithout(_context, node) is { } why)
+            throw new MembersRefusedException(MembersRefusal.Invalid, $"{node} was not drained: {why}. Start another one first.");
+        var command = new CatalogCommand { Placement = new PlacementCommand { Drain = new Draining(node.Value, isDrained) } };
+        var applied = await _context.Follower.Catalog.ProposeAsync(command, cancellationToken).ConfigureAwait(false);
+        if (applied.Result.Refused is { } refused) throw new MembersRefusedException(MembersRefusal.NoSuchNode, refused);
+
+        // The caller's next look must not find the process as it was.
+        var read = _context.Follower.WhenAsync(() => _context.Follower.Reader.HasRead(applied.Index), cancellationToken);
+        await Task.WhenAny(read, Pause.ForAsync(_context.Settings.Client.RequestTimeout, cancellationToken)).ConfigureAwait(false);
+    }
+
+    private ProcessEntry Require(NodeId node)
+    {
+        var table = _context.Follower.Reader.Table;
+        return table?.Find(node.Value) ?? throw new MembersRefusedException(
+            MembersRefusal.NoSuchNode,
+            table is null
+                ? "Placement has not begun; try again when all processes run."
+                : $"There is no process {node}: there are {string.Join(", ", table.Processes.Select(process => process.Node))}.");
+    }
+
+    private static ProcessStatus Describe(Survey survey, string name)
+    {
+        var (node, known, report) = (new NodeId(name), survey.Table?.Find(name), survey.Reports.GetValueOrDefault(name));
+        var state = known?.IsDrained == true || report?.Facts.IsLeaving == true
+            ? IsEmpty(survey.Entries, survey.System, node, report is not null) ? ProcessState.Drained : ProcessState.Draining
+            : report is not null ? ProcessState.Up
+            : known?.IsDead == true ? ProcessState.Dead
+            : ProcessState.Silent;
+        return new ProcessStatus(node, state, report?.Facts.Zone ?? known?.Zone ?? "", report?.Facts.Machine ?? known?.Machine ?? "")
+        {
+            IsSystemVoter = survey.System.Members.Any(member => member.NodeId == node),
+            Replicas = survey.Entries.Count(entry => entry.Placement?.Voters.Contains(name) == true),
+            Leaderships = survey.Entries.Count(entry => survey.LeaderOf(entry)?.Node == name),
+            StateBytes = report?.Replicas.Sum(replica => replica.Bytes) ?? 0,
+            WritesPerSecond = report?.Replicas.Sum(replica => replica.WritesPerSecond) ?? 0,
+            MemoryBytes = report?.Facts.MemoryBytes ?? 0,
+            BusyProcessors = report?.Facts.BusyProcessors ?? 0,
+            WhyFull = report?.Facts.WhyFull,
+        };
+    }
+
+    private PlacedGroupStatus Describe(Survey survey, CatalogEntry entry)
+    {
+        var leader = survey.LeaderOf(entry);
+        string[] voters = [.. (entry.Placement?.Voters ?? []).Order(StringComparer.Ordinal)];
+        string? ProblemOf(string voter) => survey.Reports.GetValueOrDefault(voter) is not { } report ? $"{voter} does not answer."
+            : report.Replicas.FirstOrDefault(replica => replica.Group == entry.Id.Value)?.Problem is { } problem
+                ? $"{voter} is unavailable: {problem}."
+            : leader?.Replica.Leads!.Absent.Contains(voter) == true ? $"{voter} does not follow the leader."
+            : null;
+        return new PlacedGroupStatus(
+            entry.Name, NodeOf(leader?.Node), [.. voters.Select(voter => new NodeId(voter))], _context.Process.ReplicasOf(entry))
+        {
+            StateBytes = leader?.Replica.Bytes ?? 0,
+            WritesPerSecond = leader?.Replica.WritesPerSecond ?? 0,
+            Problems = [.. voters.Select(ProblemOf).OfType<string>()],
+        };
+    }
+
+    private static PlacementMove Describe(ReplicaMove move) => new(move.Group, NodeOf(move.From), NodeOf(move.To), move.Reason);
+
+    private static NodeId? NodeOf(string? name) => name is null ? null : new NodeId(name);
+}

@@ -1,0 +1,49 @@
+using Raft.Actors.Catalog;
+using Raft.Actors.Configuration;
+using Raft.Actors.Membership;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Planning;
+
+/// <summary>What placement needs of its process, which is real or simulated.</summary>
+internal interface IPlacedProcess : IFollowingProcess
+{
+    /// <summary>A clock that never goes back.</summary>
+    TimeSpan Now { get; }
+
+    /// <summary>The processes that have an address.</summary>
+    IReadOnlyList<RaftMember> Known { get; }
+
+    /// <summary>The groups that the program names, as entries that the catalogue does not have yet.</summary>
+    IReadOnlyList<CatalogEntry> OfProgram { get; }
+
+    /// <summary>Returns what the process knows of itself.</summary>
+    ProcessFacts Describe();
+
+    /// <summary>Returns how many voters a group should have.</summary>
+    int ReplicasOf(CatalogEntry entry);
+
+    /// <summary>Returns since when Akka.Cluster has missed a process; null if it does not.</summary>
+    TimeSpan? MissedSince(NodeId node);
+
+    /// <summary>Returns whether the process has data of a group whose node does not run.</summary>
+    Task<bool> HasJournalAsync(CatalogEntry entry);
+
+    /// <summary>Starts the process's node of a group, or something that says why there is none.</summary>
+    /// <param name="entry">The group.</param>
+    /// <param name="first">The members that bootstrap the group; empty if the node only joins it.</param>
+    /// <param name="guarded">Adds to the node's settings what it has to ask the reconciler.</param>
+    Task StartAsync(CatalogEntry entry, IReadOnlyList<RaftMember> first, Func<RaftSettings, RaftSettings> guarded);
+
+    /// <summary>Stops what <see cref="StartAsync"/> has started. If it fails, call it again.</summary>
+    Task StopAsync(CatalogEntry entry);
+
+    /// <summary>Deletes the process's journal of a group whose node does not run. If it fails, call it again.</summary>
+    Task DeleteJournalAsync(CatalogEntry entry);
+
+    /// <summary>Asks a node; the answer is null if none came in time.</summary>
+    Task<object?> AskNodeAsync(GroupId group, NodeId node, object message, TimeSpan timeout);
+
+    /// <summary>Asks a process for its report; the answer is null if none came in time.</summary>
+    Task<ProcessReport?> AskProcessAsync(NodeId node, TimeSpan timeout);
+}

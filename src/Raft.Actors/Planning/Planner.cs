@@ -1,0 +1,106 @@
+using Akka.Event;
+using Raft.Actors.Catalog;
+using Raft.Actors.Clients;
+using Raft.Actors.Groups;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Planning;
+
+/// <summary>
+/// Places the replicas of all groups, while this process leads the system group. Each round begins with a new survey, and the
+/// planner remembers nothing but how long it has waited, so the next leader simply goes on (docs/design/placement.md).
+/// </summary>
+internal sealed class Planner
+{
+    private const int RoundsWhileBusy = 4;
+
+    private readonly PlannerContext _context;
+    private readonly ProcessRoll _roll;
+    private readonly ReplicaMover _mover;
+    private readonly Lasting<(string Group, string Voter)> _absence = new();
+    private TimeSpan _balancedAt;
+
+    public Planner(PlannerContext context)
+    {
+        (_context, _roll, _balancedAt) = (context, new ProcessRoll(context), context.Process.Now);
+        _mover = new ReplicaMover(context, _roll);
+    }
+
+    /// <summary>Works until the token is cancelled, because the process leads the system group no more.</summary>
+    public async Task RunAsync(CancellationToken leads)
+    {
+        while (true)
+        {
+            var isBusy = await TryRoundAsync().ConfigureAwait(false);
+            await _context.Process.PauseAsync(_context.Settings.PlacementInterval / (isBusy ? RoundsWhileBusy : 1))
+                .ConfigureAwait(false);
+            leads.ThrowIfCancellationRequested();
+        }
+    }
+
+    private async Task<bool> TryRoundAsync()
+    {
+        try
+        {
+            return await RoundAsync().ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is RaftClientException or RaftGroupException or ObjectDisposedException)
+        {
+            // The process has lost the leadership, or it stops.
+            return false;
+        }
+        catch (Exception e)
+        {
+            _context.Log.Warning(e, "The replicas could not be placed; the next attempt follows after raft.placement-interval.");
+            return false;
+        }
+    }
+
+    /// <returns>Whether something is under way.</returns>
+    private async Task<bool> RoundAsync()
+    {
+        var survey = await _context.SurveyAsync().ConfigureAwait(false);
+        if (survey.System.Role != RaftRole.Leader) return false;
+        if (await _roll.RecordAsync(survey).ConfigureAwait(false) || survey.Table is null) return true;
+        var layouts = survey.ToLayout().Groups.Concat(survey.ToLayoutOfSystem().Groups);
+        _absence.Look(layouts.SelectMany(group => group.Absent.Select(voter => (group.Name, voter))), _context.Process.Now);
+        var work = await Task.WhenAll(
+            new GroupCreation(_context).DeclareAsync(survey),
+            _mover.ContinueAsync(survey),
+            _mover.BeginAsync(survey, survey.ToLayout(IsLost)),
+            _roll.ChangeMembersAsync(survey, IsLost)).ConfigureAwait(false);
+        if (work.Contains(true)) return true;
+        await BalanceLeadersAsync(survey).ConfigureAwait(false);
+        return false;
+    }
+
+    private bool IsLost(string group, string voter) => _absence[(group, voter)] >= _context.Settings.RebuildAfter;
+
+    /// <summary>Unlike without placement, a silent process holds up only the groups that it has.</summary>
+    private async Task BalanceLeadersAsync(Survey survey)
+    {
+        var (settings, process) = (_context.Settings, _context.Process);
+        if (settings.BalanceInterval == TimeSpan.Zero || process.Now - _balancedAt < settings.BalanceInterval) return;
+        _balancedAt = process.Now;
+        var nodes = survey.Reports.Values.ToDictionary(report => new NodeId(report.Node), report => report.Preference);
+        LedGroup[] led =
+        [
+            .. from entry in survey.Entries
+               where survey.IsSettled(entry) && entry.Placement!.Voters.All(survey.Reports.ContainsKey)
+               let leader = survey.LeaderOf(entry)!.Value
+               select new LedGroup(
+                   entry.Id,
+                   new NodeId(leader.Node),
+                   [.. entry.Placement!.Voters.Select(voter => new NodeId(voter))],
+                   leader.Replica.WritesPerSecond,
+                   IsFixed: leader.Replica.Leads!.Absent.Count > 0),
+        ];
+        for (var count = 0; count < PlannerContext.MaxGroupsAtOnce; count++)
+        {
+            if (LeaderBalance.Next(led, nodes, settings.BalanceTolerance) is not { } move) return;
+            var isMoved = await process.AskNodeAsync(move.Group, move.From, new TransferLeadership(move.To), _context.Inquiries.Timeout)
+                .ConfigureAwait(false) is LeadershipTransferred;
+            led = [.. led.Select(one => one.Id != move.Group ? one : one with { Leader = isMoved ? move.To : move.From, IsFixed = true })];
+        }
+    }
+}

@@ -1,0 +1,201 @@
+using System.Collections.Concurrent;
+using Akka.Event;
+using Raft.Actors.Catalog;
+using Raft.Actors.Clients;
+using Raft.Actors.Configuration;
+using Raft.Actors.Groups;
+using Raft.Actors.Membership;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Planning;
+
+/// <summary>
+/// Runs this process's node of each group that the catalogue places here, and deletes the journal of a replica that has moved
+/// away. Its copy of the catalogue may be old, so it starts a node on its word alone, but deletes a journal only on that of the
+/// group's own leader (docs/design/placement.md). Thread-safe.
+/// </summary>
+internal sealed class ReplicaReconciler
+{
+    private readonly IPlacedProcess _process;
+    private readonly RaftSettings _settings;
+    private readonly ILoggingAdapter _log;
+    private readonly Inquiries _inquiries;
+    private readonly ConcurrentDictionary<GroupId, Replica> _replicas = new();
+    private int _unlooked;
+
+    /// <param name="process">Runs the nodes.</param>
+    /// <param name="settings">The settings of this process's node of the system group.</param>
+    /// <param name="client">Its client.</param>
+    /// <param name="log">The log.</param>
+    /// <param name="onChanged">Gets each entry that has changed, before the reconciler does.</param>
+    public ReplicaReconciler(
+        IPlacedProcess process, RaftSettings settings, IRaftClient client, ILoggingAdapter log, Action<CatalogEntry> onChanged)
+    {
+        (_process, _settings, _log, _unlooked) = (process, settings, log, process.OfProgram.Count);
+        _inquiries = new Inquiries(process, settings);
+        Follower = new CatalogFollower(process, settings, client, log, entry =>
+        {
+            onChanged(entry);
+            Follow(entry);
+        });
+    }
+
+    /// <summary>The process's copy of the catalogue.</summary>
+    public CatalogFollower Follower { get; }
+
+    /// <inheritdoc cref="ProcessReport.HasLooked"/>
+    public bool HasLooked => Volatile.Read(ref _unlooked) == 0;
+
+    /// <summary>The groups whose nodes run here.</summary>
+    public IEnumerable<GroupId> Running =>
+        _replicas.Where(one => one.Value.Runs).Select(one => one.Key).OrderBy(id => id.Value, StringComparer.Ordinal);
+
+    private NodeId Self => _settings.NodeId;
+
+    /// <summary>Works until the process ends. Groups that the program had before placement serve from the start.</summary>
+    public Task RunAsync()
+    {
+        foreach (var entry in _process.OfProgram) Wake(_replicas[entry.Id] = new Replica(entry) { IsPresumed = true });
+        return Follower.RunAsync();
+    }
+
+    private void Follow(CatalogEntry entry)
+    {
+        var replica = _replicas.GetOrAdd(entry.Id, _ => new Replica(entry));
+        replica.Entry = entry;
+        Wake(replica);
+    }
+
+    /// <summary>One step at a time works on a replica, and another one follows if something has changed meanwhile.</summary>
+    private void Wake(Replica replica)
+    {
+        if (Interlocked.Increment(ref replica.Wakings) == 1) _ = WorkAsync();
+
+        async Task WorkAsync()
+        {
+            for (var seen = 1; seen > 0; seen = Interlocked.Add(ref replica.Wakings, -seen))
+                await Follower.RepeatAsync(replica.Entry, () => StepAsync(replica), _settings.PlacementInterval)
+                    .ConfigureAwait(false);
+        }
+    }
+
+    private async Task StepAsync(Replica replica)
+    {
+        var entry = replica.Entry;
+        if (replica.IsPresumed || entry is { Placement: null, IsDropped: false })
+            await LookAsync(replica, entry).ConfigureAwait(false);
+        if (entry.IsDropped) await DropAsync(replica, entry).ConfigureAwait(false);
+        else if (entry.Placement?.Includes(Self.Value) ?? replica.Runs) await KeepAsync(replica, entry).ConfigureAwait(false);
+        else if (replica.Runs || entry.IsHostedBy(Self)) await ReleaseAsync(replica, entry).ConfigureAwait(false);
+    }
+
+    /// <summary>While nobody knows where a group is, each process that may have a journal of it runs a node.</summary>
+    private async Task LookAsync(Replica replica, CatalogEntry entry)
+    {
+        if (replica.Runs || entry.IsHostedBy(Self) || await _process.HasJournalAsync(entry).ConfigureAwait(false))
+            await StartAsync(replica, entry).ConfigureAwait(false);
+        if (replica.IsPresumed) Interlocked.Decrement(ref _unlooked);
+        replica.IsPresumed = false;
+    }
+
+    private async Task KeepAsync(Replica replica, CatalogEntry entry)
+    {
+        await StartAsync(replica, entry).ConfigureAwait(false);
+        if (!entry.IsFormed) await Follower.Formation.ConfirmAsync(entry).ConfigureAwait(false);
+        if (!replica.IsInDoubt || replica.IsConfirmed) return;
+        var current = await Follower.Formation.AskLeaderAsync(entry).ConfigureAwait(false);
+        replica.IsConfirmed = current is not null && current.Placement?.Includes(Self.Value) != false;
+    }
+
+    private async Task StartAsync(Replica replica, CatalogEntry entry)
+    {
+        RaftMember[] first = entry.IsFormed ? [] : [.. entry.Members.Select(RaftMember.Parse)];
+        if (!first.Any(member => member.Id == Self)) first = [];
+        if (first.Length > 0 && !replica.IsFirst) await StopAsync(replica, entry).ConfigureAwait(false);
+        if (replica.Runs) return;
+        string? WhyNoBootstrap() => first.Length > 0 ? Follower.Formation.WhyNoBootstrap(entry) : "it waits to be added";
+        await _process.StartAsync(entry, first, settings => settings.OfCreatedGroup(WhyNoBootstrap, () => MayBeGone(replica)))
+            .ConfigureAwait(false);
+        (replica.Runs, replica.IsFirst) = (true, first.Length > 0);
+    }
+
+    private async Task StopAsync(Replica replica, CatalogEntry entry)
+    {
+        if (replica.Runs) await _process.StopAsync(entry).ConfigureAwait(false);
+        replica.Runs = replica.IsConfirmed = replica.IsInDoubt = false;
+    }
+
+    /// <summary>An earlier process may have ended while it deleted the journal. That is damage only if the replica stays.</summary>
+    private bool MayBeGone(Replica replica)
+    {
+        if (replica.IsConfirmed) return false;
+        replica.IsInDoubt = true;
+        Wake(replica);
+        return true;
+    }
+
+    /// <summary>
+    /// A late request of a former planner can make a running node a voter again, but not one that has stopped. So the leader is
+    /// asked once more after the stop. As long as that is in doubt the node runs, because the group may need it.
+    /// </summary>
+    private async Task ReleaseAsync(Replica replica, CatalogEntry entry)
+    {
+        try
+        {
+            await RequireReleasedAsync(entry).ConfigureAwait(false);
+            await StopAsync(replica, entry).ConfigureAwait(false);
+            await RequireReleasedAsync(entry).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is RaftClientException or NoAnswerException)
+        {
+            await StartAsync(replica, entry).ConfigureAwait(false);
+            throw;
+        }
+
+        await _process.DeleteJournalAsync(entry).ConfigureAwait(false);
+        _log.Info("{Node} has deleted its data of group {Group}, whose replica has moved away.", Self, entry.Name);
+        await Follower.TellDeletedAsync(entry, Self.Value).ConfigureAwait(false);
+    }
+
+    /// <exception cref="NoAnswerException">The leaders of the system group and of the group don't both confirm it.</exception>
+    private async Task RequireReleasedAsync(CatalogEntry entry)
+    {
+        var placement = (await Follower.Formation.AskLeaderAsync(entry).ConfigureAwait(false))?.Placement;
+        var leader = placement?.Includes(Self.Value) == false
+            ? await _inquiries.ConfirmLeaderAsync(entry.Id, placement.Voters.Select(v => new NodeId(v))).ConfigureAwait(false)
+            : null;
+        if (leader is not { IsChangingMembers: false } || leader.ClusterId.Value != placement!.Cluster
+            || leader.Members.Any(member => member.NodeId == Self) || leader.Learners.Any(learner => learner.NodeId == Self))
+            throw new NoAnswerException($"Group {entry.Name} may still need {Self}.");
+    }
+
+    private async Task DropAsync(Replica replica, CatalogEntry entry)
+    {
+        if (replica.Runs || entry.IsHostedBy(Self))
+        {
+            await StopAsync(replica, entry).ConfigureAwait(false);
+            await _process.DeleteJournalAsync(entry).ConfigureAwait(false);
+            await Follower.TellDeletedAsync(entry, Self.Value).ConfigureAwait(false);
+        }
+
+        if (entry.IsFormed) await Follower.TellDeletedAsync(entry, CatalogEntry.FormedMark).ConfigureAwait(false);
+        if (entry.Hosts.Count == 0) _replicas.TryRemove(entry.Id, out _);
+    }
+
+    private sealed class Replica(CatalogEntry entry)
+    {
+        public int Wakings;
+        public volatile CatalogEntry Entry = entry;
+        public volatile bool Runs;
+
+        /// <summary>Whether its node could not use its journal, and whether the replica is known to stay here.</summary>
+        public volatile bool IsInDoubt;
+        public volatile bool IsConfirmed;
+
+        /// <summary>Whether its node takes part in bootstrapping the group.</summary>
+        public bool IsFirst { get; set; }
+
+        /// <summary>Whether only the program names the group, and nobody has looked for a journal yet.</summary>
+        public bool IsPresumed { get; set; }
+    }
+}
