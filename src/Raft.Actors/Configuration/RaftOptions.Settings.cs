@@ -262,6 +262,47 @@ public sealed partial class RaftOptions
     /// </summary>
     public TimeSpan? StateCheckInterval { get; set; }
 
+    /// <summary>
+    /// Whether the group has <see cref="Replicas"/> voters on processes that a planner chooses, instead of a node in each
+    /// process. The same on all nodes, and it can't be turned off again. Default off.
+    /// </summary>
+    public bool? Placement { get; set; }
+
+    /// <summary>With placement: the number of voters of the group, 1 to 9. Default 3.</summary>
+    public int? Replicas { get; set; }
+
+    /// <summary>With placement: the zone of this process. The replicas of a group avoid sharing one. No default.</summary>
+    public string? Zone { get; set; }
+
+    /// <summary>
+    /// With placement: the machine of this process, if that is not its host name. The replicas of a group avoid sharing one. No
+    /// default.
+    /// </summary>
+    public string? Machine { get; set; }
+
+    /// <summary>
+    /// With placement: the time after which the replicas of a silent process are rebuilt elsewhere. Default 300 s.
+    /// </summary>
+    public TimeSpan? RebuildAfter { get; set; }
+
+    /// <summary>
+    /// With placement: how long a process that stops waits until its replicas are elsewhere; with zero it keeps them. Default 0
+    /// h.
+    /// </summary>
+    public TimeSpan? DrainOnStop { get; set; }
+
+    /// <summary>With placement: the maximum number of replicas that move at the same time; at least 1. Default 4.</summary>
+    public int? MaxMoves { get; set; }
+
+    /// <summary>With placement: how often the planner asks all processes for their replicas. Default 1 s.</summary>
+    public TimeSpan? PlacementInterval { get; set; }
+
+    /// <summary>
+    /// With placement: the fraction of its memory and of its disk that a process must have free to get more replicas. Default
+    /// 0.1.
+    /// </summary>
+    public double? MinFreeSpace { get; set; }
+
     internal IEnumerable<(string Key, object? Value)> Keys =>
     [
         ("node-id", NodeId),
@@ -323,5 +364,14 @@ public sealed partial class RaftOptions
         ("skip-commands", SkipCommands),
         ("comparison-version", ComparisonVersion),
         ("state-check-interval", StateCheckInterval),
+        ("placement", Placement),
+        ("replicas", Replicas),
+        ("zone", Zone),
+        ("machine", Machine),
+        ("rebuild-after", RebuildAfter),
+        ("drain-on-stop", DrainOnStop),
+        ("max-moves", MaxMoves),
+        ("placement-interval", PlacementInterval),
+        ("min-free-space", MinFreeSpace),
     ];
 }

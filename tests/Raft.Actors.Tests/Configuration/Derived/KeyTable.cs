@@ -40,6 +40,7 @@ internal static class KeyTable
         FlagAttribute => "on or off",
         MembersAttribute or CommandsAttribute => "list",
         FolderAttribute => "path",
+        LabelAttribute => "text",
         GroupNameAttribute or NodeNameAttribute or ClusterNameAttribute or ChoiceAttribute<LeadershipPreference> => "name",
         var unknown => throw new NotSupportedException($"{key} is a {unknown.GetType().Name}: say here what its unit is."),
     };

@@ -62,7 +62,7 @@ internal static partial class OptionsFile
         ManyBytesAttribute => "long",
         FractionAttribute => "double",
         FlagAttribute => "bool",
-        NodeNameAttribute or ClusterNameAttribute or FolderAttribute or CommandsAttribute => "string",
+        NodeNameAttribute or ClusterNameAttribute or FolderAttribute or LabelAttribute or CommandsAttribute => "string",
         MembersAttribute => "string[]",
         ChoiceAttribute<LeadershipPreference> => "Protocol.LeadershipPreference",
         var unknown => throw new NotSupportedException(
