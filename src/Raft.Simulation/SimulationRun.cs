@@ -3,6 +3,7 @@ using Raft.Simulation.Catalog;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Engine;
 using Raft.Simulation.Faults;
+using Raft.Simulation.Leasing;
 using Raft.Simulation.Traces;
 using Raft.Simulation.Workloads;
 
@@ -52,6 +53,7 @@ internal sealed class SimulationRun
         if (options.HasAdversary) limits += "\nraft.hibernate-after = 0s";
         if (options is { DrawLimits: true, Groups: > 1 }) limits += $"\n{SimulatedSettings.DrawForProcess(draws)}";
         if (options.CreatesGroups) limits += $"\n{CreatedGroups.Settings}";
+        if (options.Workload == LeaseWorkload.Create) limits += $"\n{LeaseWorkload.Settings}";
         var hocon = $"{limits}{QuotaSetting(options)}\n{options.Settings}{BootstrapSetting(options)}{JoinSettings(options)}";
         var groups = options.Groups == 1
             ? [hocon]

@@ -34,7 +34,8 @@ internal sealed class SimulateOptions
         Text("--clients", "N", "5", "Number of clients, each with one request in flight. From 1 to 1000.");
 
     private readonly Option<string> _workload = Text(
-        "--workload", "NAME", SimulatePlan.KeyValue, "What the clients do: key-value; actors, which send each other messages; "
+        "--workload", "NAME", SimulatePlan.KeyValue, "What the clients do: key-value; leases, with locks and transactions; "
+        + "actors, which send each other messages; "
         + "slots, which move with such actors from one group to all --groups; "
         + "backups, which are taken of such actors and restored; or catalog, to create and drop groups.");
 

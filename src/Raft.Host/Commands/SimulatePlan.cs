@@ -3,6 +3,7 @@ using Raft.Actors.Configuration;
 using Raft.Simulation;
 using Raft.Simulation.Catalog;
 using Raft.Simulation.Faults;
+using Raft.Simulation.Leasing;
 using Raft.Simulation.Workloads;
 
 namespace Raft.Host.Commands;
@@ -30,6 +31,8 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
     private const string Slots = "slots";
 
     private const string Catalog = "catalog";
+
+    private const string Leases = "leases";
 
     /// <summary>The default folder for pages.</summary>
     public const string DefaultFolder = "simulation";
@@ -96,7 +99,9 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
         Backups => Payments.Simulation.ToOptions().Workload,
         Slots => Accounts.Splitting.ToOptions().Workload,
         Catalog => CatalogWorkload.Create,
-        _ => throw new FormatException($"'{name}' is not a workload. Use {KeyValue}, {Actors}, {Slots}, {Backups} or {Catalog}."),
+        Leases => LeaseWorkload.Create,
+        _ => throw new FormatException(
+            $"'{name}' is not a workload. Use {KeyValue}, {Leases}, {Actors}, {Slots}, {Backups} or {Catalog}."),
     };
 
     private static SearchStrategy Search(string name) => name switch

@@ -6,7 +6,7 @@ using Raft.Simulation.Checks;
 
 namespace Raft.Simulation.Clusters;
 
-/// <summary>A workload whose state machines decide, and run code of their own in the processes of their nodes.</summary>
+/// <summary>A workload that runs code of its own in the processes of the nodes.</summary>
 internal interface IHostedWorkload
 {
     /// <summary>The properties that it checks. The workloads of several groups may share them.</summary>
@@ -21,6 +21,19 @@ internal interface IHostedWorkload
     /// <summary>Creates an empty state machine for a node that starts.</summary>
     IStateMachine CreateStateMachine(NodeMachine node);
 
+    /// <summary>A state machine that it created has applied an entry.</summary>
+    void OnApplied(NodeView node, CommandContext context, ReadOnlyMemory<byte> command, IStateMachine machine);
+
+    /// <summary>The last fault is over, and all processes that are down start next.</summary>
+    void OnFaultsEnded();
+
+    /// <summary>The run is over.</summary>
+    void End();
+}
+
+/// <summary>A workload whose state machines decide.</summary>
+internal interface IDecidingWorkload : IHostedWorkload
+{
     /// <summary>Returns what holds back the calls of that node's process during a backup.</summary>
     IHeldCalls CallsOf(NodeMachine node);
 
@@ -30,15 +43,6 @@ internal interface IHostedWorkload
     /// <summary>Returns the settings of one of the group's clients.</summary>
     ClientSettings SettingsOf(int client);
 
-    /// <summary>A state machine that it created has applied an entry.</summary>
-    void OnApplied(NodeView node, CommandContext context, IStateMachine machine);
-
     /// <summary>Whether its code has waited for a timer or another actor since this time.</summary>
     bool HasWaitedSince(TimeSpan time);
-
-    /// <summary>The last fault is over, and all processes that are down start next.</summary>
-    void OnFaultsEnded();
-
-    /// <summary>The run is over.</summary>
-    void End();
 }

@@ -22,7 +22,10 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
 
     public long StateBytes => (_machine as ISizedStateMachine)?.StateBytes ?? 0;
 
-    /// <summary>Wraps a new state machine of the workload. The wrapper is canonical, or decides, if that one does.</summary>
+    /// <summary>
+    /// Wraps a new state machine of the workload. The wrapper is canonical, or decides, if that one does. Only a hosted workload
+    /// gets versions and duties, whose messages would change the runs of the others' recorded seeds.
+    /// </summary>
     public static ObservedStateMachine Create(NodeMachine machine)
     {
         var (group, node) = (machine.Group, machine as SimulatedNode);
@@ -32,6 +35,8 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
         return inner switch
         {
             IDecidingStateMachine deciding => new ObservedDecisions(group, node, deciding),
+            IVersionedStateMachine versions and ILeadingStateMachine duties and ICanonicalStateMachine
+                when group.Workload is IHostedWorkload => new Leading(group, node, versions, duties),
             ICanonicalStateMachine => new Canonical(group, node, inner),
             _ => new ObservedStateMachine(group, node, inner),
         };
@@ -77,6 +82,25 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
 
     private sealed class Canonical(SimulatedGroup group, SimulatedNode? node, IStateMachine inner)
         : ObservedStateMachine(group, node, inner), ICanonicalStateMachine;
+
+    private sealed class Leading(
+        SimulatedGroup group, SimulatedNode? node, IVersionedStateMachine versions, ILeadingStateMachine duties)
+        : ObservedStateMachine(group, node, duties), ICanonicalStateMachine, IVersionedStateMachine, ILeadingStateMachine
+    {
+        private readonly ILeadingStateMachine _duties = duties;
+
+        public int Version => versions.Version;
+
+        public int LatestVersion => versions.LatestVersion;
+
+        public VersionWish WishOf(ReadOnlySpan<byte> command) => versions.WishOf(command);
+
+        public ReadOnlyMemory<byte> Mark(ReadOnlyMemory<byte> command, int version) => versions.Mark(command, version);
+
+        public bool IsForLeader(ReadOnlySpan<byte> query) => _duties.IsForLeader(query);
+
+        public ILeaderDuties Lead(ILeaderTerm term) => _duties.Lead(term);
+    }
 
     private sealed class ObservedCapture(ObservedStateMachine machine, IStateCapture capture) : IStateCapture
     {

@@ -193,7 +193,7 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
         var cluster = Cluster;
 
         // The workload knows best what is wrong.
-        (group.Workload as IHostedWorkload)?.OnApplied(node, context, machine);
+        (group.Workload as IHostedWorkload)?.OnApplied(node, context, command, machine);
         Violation ??= Invariant.Examine(node, index, machine);
         foreach (var check in context.IsVoid ? _checks.OnVoid : []) check.OnVoid(index);
         foreach (var check in _checks.OnApplied) check.OnApplied(cluster, node, index, command, result);
@@ -306,7 +306,7 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
     /// <summary>A request ended.</summary>
     public void OnReturned(Operation operation)
     {
-        operation.MayHaveWaited = group.Workload is IHostedWorkload hosted && hosted.HasWaitedSince(operation.InvokedAt);
+        operation.MayHaveWaited = group.Workload is IDecidingWorkload deciding && deciding.HasWaitedSince(operation.InvokedAt);
         foreach (var check in _checks.OnReturned) check.OnReturned(operation);
     }
 

@@ -18,7 +18,7 @@ internal sealed class SimulatedClient(SimulatedGroup group, int client, int numb
     /// <summary>Whether a request is in flight.</summary>
     public bool IsWaiting => _operation is not null;
 
-    protected override ClientSettings Settings => (Group.Workload as IHostedWorkload)?.SettingsOf(Index) ?? base.Settings;
+    protected override ClientSettings Settings => (Group.Workload as IDecidingWorkload)?.SettingsOf(Index) ?? base.Settings;
 
     public Operation Invoke(Request request)
     {

@@ -36,7 +36,7 @@ internal sealed class SimulatedEffects : ClientMachine
     public void DeliverFrom(SimulatedNode node)
     {
         Func<Effect, CancellationToken, Task> deliver = (effect, _) => DeliverAsync(node, effect);
-        var calls = (Group.Workload as IHostedWorkload)?.CallsOf(node);
+        var calls = (Group.Workload as IDecidingWorkload)?.CallsOf(node);
         node.Supervisor!.Tell(new DeliverEffects(deliver, calls), ActorRefs.NoSender);
     }
 
@@ -69,7 +69,7 @@ internal sealed class SimulatedEffects : ClientMachine
         if (_random.Chance(FailureBefore)) return Task.FromException(new IOException("The delivery failed."));
         var delivered = new TaskCompletionSource();
         if (_tried.Add(effect.Id) && _random.Chance(Hanging)) return delivered.Task;
-        if ((Group.Workload as IHostedWorkload)?.DeliverAsync(node, effect) is { } sent) return EndAsync(sent, effect);
+        if ((Group.Workload as IDecidingWorkload)?.DeliverAsync(node, effect) is { } sent) return EndAsync(sent, effect);
         if (Group.Workload.RequestOf(effect) is not { } request) End(effect, delivered);
         else Group.World.Groups[request.Group ?? Group.Number].Effects!.Send(this, effect, request, delivered);
         return delivered.Task;

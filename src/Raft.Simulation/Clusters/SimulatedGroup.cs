@@ -20,7 +20,7 @@ internal sealed class SimulatedGroup
         Observer = new RunObserver(
             this,
             options.Checks ?? StandardChecks.Create(
-                Workload.HasEffects, hasSeveralGroups: options.Settings.Count > 1, decides: Workload is IHostedWorkload),
+                Workload.HasEffects, hasSeveralGroups: options.Settings.Count > 1, decides: Workload is IDecidingWorkload),
             options.Recorder?.Group == number ? options.Recorder : null);
         Nodes = [.. options.Settings[number].Select((settings, i) => new SimulatedNode(this, settings, i))];
         if (Settings.BootstrapExpect > 0) _discoveries = Discoveries(options.LatestDiscovery);

@@ -5,7 +5,8 @@ namespace Raft.Simulation.Clusters;
 /// <summary>A property that only a workload can check. It never throws, because handlers would catch that.</summary>
 /// <param name="name">The property's name, in lower case.</param>
 /// <param name="group">The group that reports a violation.</param>
-internal sealed class WorkloadRule(string name, SimulatedGroup group)
+/// <param name="source">Where the property is promised.</param>
+internal sealed class WorkloadRule(string name, SimulatedGroup group, string source = "docs/design/actors.md")
 {
     public string Name => name;
 
@@ -21,5 +22,5 @@ internal sealed class WorkloadRule(string name, SimulatedGroup group)
 
     /// <summary>Ends the run after this step.</summary>
     public void Violated(string fact, string contradiction) =>
-        group.Observer.Found(new Violation(name, "docs/design/actors.md", fact, contradiction));
+        group.Observer.Found(new Violation(name, source, fact, contradiction));
 }

@@ -18,7 +18,7 @@ namespace Raft.Simulation.Handlers;
 
 /// <summary>Clients that call replicated actors. The workload of the first group has what all groups share.</summary>
 /// <param name="program">The actors and their clients.</param>
-internal class ActorWorkload(ActorProgram program) : Workload, IHostedWorkload
+internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
 {
     /// <summary>Nodes keep different numbers of actors as objects, which must make no difference.</summary>
     private static readonly int[] MaxActive = [1000, 0, 1, 3];
@@ -89,7 +89,7 @@ internal class ActorWorkload(ActorProgram program) : Workload, IHostedWorkload
         : null;
 
     /// <inheritdoc/>
-    public void OnApplied(NodeView node, CommandContext context, IStateMachine machine)
+    public void OnApplied(NodeView node, CommandContext context, ReadOnlyMemory<byte> command, IStateMachine machine)
     {
         var actors = ActorsOf(machine);
         if (_replicas.OnApplied(node, context.Index, actors)) OnCommitted(context, actors);

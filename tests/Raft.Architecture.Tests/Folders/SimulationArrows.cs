@@ -17,6 +17,7 @@ internal static class SimulationArrows
         ("Scenarios", ["Engine", "Traces", "Network", "Disks", "Workloads", "Checks", "Clusters"]),
         ("Attacks", ["Engine", "Network", "Disks", "Workloads", "Checks", "Clusters"]),
         ("Catalog", ["Engine", "Network", "Disks", "Faults", "Workloads", "Checks", "Clusters"]),
+        ("Leasing", ["Engine", "Network", "Histories", "Workloads", "Checks", "Clusters"]),
         ("Handlers", ["Engine", "Network", "Workloads", "Checks", "Clusters"]),
         ("Banking", ["Engine", "Network", "Faults", "Workloads", "Checks", "Clusters", "Handlers"]),
         ("Moving", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers", "Banking"]),
@@ -24,7 +25,7 @@ internal static class SimulationArrows
         (Arrows.Root,
         [
             "Engine", "Traces", "Faults", "Workloads", "Checks", "Clusters", "Attacks", "Catalog", "Handlers", "Banking",
-            "Backups", "Moving",
+            "Backups", "Moving", "Leasing",
         ]),
     ]);
 
