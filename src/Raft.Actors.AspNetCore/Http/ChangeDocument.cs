@@ -24,8 +24,8 @@ internal static class ChangeDocument
             ApiDocument.Query("prefix", "Follow only keys that start with this text.", ApiDocument.Text(), "col"),
             ApiDocument.Query(
                 "after",
-                "Begin after this log index, such as the `Raft-Index` of a read, or after the id of an event. Omit it to begin after "
-                + "all writes that were acknowledged before.",
+                "Begin after this log index, such as the `Raft-Index` of a read, or after the id of an event. Omit it to "
+                + "begin after all writes that were acknowledged before.",
                 new OpenApiSchema { Type = JsonSchemaType.Integer, Format = "int64", Minimum = "0" },
                 12),
             ApiDocument.Header(ApiNames.LastEventIdHeader, "Resume after the event with this id. Overrides `after`.", "12"),
