@@ -217,8 +217,10 @@ public sealed class RaftGroups : IExtension
     internal NodeId Self => _groups.Values.First().Value.Group.Settings.NodeId;
 
     /// <summary>Returns the groups of a set; null if they are not placed.</summary>
-    internal GroupSet? SetOf(string name) =>
-        _plan?.Groups.Any(group => group.Set?.Name == name) == true ? new GroupSet(name, _placed!.Value) : null;
+    internal GroupSet? SetOf(string name) => IsPlaced(name) ? new GroupSet(name, _placed!.Value) : null;
+
+    /// <summary>Returns whether the groups of a set are placed. It starts nothing.</summary>
+    internal bool IsPlaced(string set) => _plan?.Groups.Any(group => group.Set?.Name == set) == true;
 
     /// <summary>Returns the settings of a group, also if this process has no node of it.</summary>
     internal RaftSettings SettingsOf(string name) => Serve(name) is { Gateway: null, Group: { } node }

@@ -55,6 +55,22 @@ internal static partial class ActorLog
     [LoggerMessage(40, LogLevel.Warning, "This process can't use {Folder} to note a handler that ends it: {Why}")]
     public static partial void NoMarker(ILogger log, string folder, string why);
 
+    [LoggerMessage(50, LogLevel.Warning, "The slots of {Name} can't move now; this process keeps trying. {Why}")]
+    public static partial void SlotsWait(ILogger log, string name, string why);
+
+    [LoggerMessage(51, LogLevel.Information, "The slots of {Name} are spread evenly over {Groups} groups.")]
+    public static partial void SlotsSpread(ILogger log, string name, int groups);
+
+    /// <summary>Returns a function that passes on each text that differs from the one before. Thread-safe.</summary>
+    public static Action<string> OnChange(Action<string> log)
+    {
+        string? last = null;
+        return text =>
+        {
+            if (Interlocked.Exchange(ref last, text) != text) log(text);
+        };
+    }
+
     /// <summary>Returns a function that passes on each of the first hundred texts once. Thread-safe.</summary>
     public static Action<string> OnceEach(Action<string> log)
     {

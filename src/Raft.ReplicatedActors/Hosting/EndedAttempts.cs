@@ -9,9 +9,10 @@ namespace Raft.ReplicatedActors.Hosting;
 
 /// <summary>Tells the groups within which commands the previous process of this node ended.</summary>
 /// <param name="actors">The actors.</param>
-/// <param name="groups">The client of each group.</param>
+/// <param name="clientOf">Returns the client of a group.</param>
+/// <param name="groups">The number of groups that can exist.</param>
 /// <param name="log">The log of replicated actors.</param>
-internal sealed class EndedAttempts(NamedActors actors, IReadOnlyList<IRaftClient> groups, ILogger log)
+internal sealed class EndedAttempts(NamedActors actors, Func<int, IRaftClient> clientOf, int groups, ILogger log)
 {
     /// <summary>Opens the marker at once, and reports what it has as soon as the groups have leaders.</summary>
     public async Task ReportAsync(RaftSettings settings)
@@ -20,7 +21,7 @@ internal sealed class EndedAttempts(NamedActors actors, IReadOnlyList<IRaftClien
         try
         {
             var left = actors.Runner.Marker.Open(settings.ApplyMarkerFolder, $"{actors.Name}.{settings.NodeId}");
-            await Task.WhenAll(left.Where(one => (uint)one.Group < groups.Count).Select(ReportAsync)).ConfigureAwait(false);
+            await Task.WhenAll(left.Where(one => (uint)one.Group < groups).Select(ReportAsync)).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -36,7 +37,7 @@ internal sealed class EndedAttempts(NamedActors actors, IReadOnlyList<IRaftClien
         {
             try
             {
-                await groups[attempt.Group].ProposeAsync(command.ToByteArray(), CancellationToken.None).ConfigureAwait(false);
+                await clientOf(attempt.Group).ProposeAsync(command.ToByteArray(), CancellationToken.None).ConfigureAwait(false);
                 File.Delete(attempt.Path);
                 return;
             }

@@ -3,7 +3,6 @@ using Akka.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Raft.Actors.Clients;
 using Raft.Actors.Delivery;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
@@ -11,6 +10,7 @@ using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Slots;
 
 namespace Raft.ReplicatedActors.Hosting;
 
@@ -20,10 +20,11 @@ internal sealed class HostedActors : IExtension
     private readonly ActorSystem _system;
     private readonly IReadOnlyDictionary<string, NamedActors> _named;
     private readonly Dictionary<string, Lazy<Access>> _access;
+    private readonly Lazy<ILogger> _log;
 
     private HostedActors(ExtendedActorSystem system)
     {
-        _system = system;
+        (_system, _log) = (system, new Lazy<ILogger>(() => ActorLog.Of(Services)));
         _named = system.Settings.Setup.Get<ReplicatedActorsSetup>() is { HasValue: true } setup
             ? setup.Value.Actors
             : new Dictionary<string, NamedActors>();
@@ -47,23 +48,30 @@ internal sealed class HostedActors : IExtension
     /// <inheritdoc cref="GetClient"/>
     public ActorInspector GetInspector(string? name) => Find(name).Inspector;
 
+    /// <inheritdoc cref="GetClient"/>
+    public ActorSlots GetSlots(string? name) => Find(name).Slots?.Operations
+        ?? throw new InvalidOperationException("Slots move only between placed groups: set Placement in the options of Raft.");
+
+    /// <summary>Takes slots to their target, off the caller's thread.</summary>
+    public void Carry(string name, Shipment shipment) =>
+        _ = ObserveAsync(Task.Run(() => Find(name).Slots!.CarryAsync(shipment)), name, _log.Value);
+
     /// <summary>Starts the groups, and delivers what the actors send, while this process leads their groups.</summary>
     /// <exception cref="ActorDefinitionException">The journal does not fit the options, or an actor lacks a service.</exception>
     public async Task StartAsync()
     {
-        var services = Services;
-        var log = ActorLog.Of(services);
+        var (services, log) = (Services, _log.Value);
 
         // A filter that can't be created stops the start, not each call.
         _ = services.GetServices<IActorFilter>();
         foreach (var actors in _named.Values)
         {
-            var client = _access[actors.Name].Value.Client;
+            var (client, _, router, slots) = _access[actors.Name].Value;
             foreach (var kind in actors.Catalog.Kinds.Where(kind => kind.Factory.NeedsServices)) kind.Factory.Try(services);
             var groups = RaftGroups.Get(_system);
             var (set, settings) = (groups.SetOf(actors.Name), groups.SettingsOf(actors.NameOf(0)));
             RaftGroup[] nodes = set is null ? [.. actors.Groups.Select(groups.GetGroup)] : [];
-            var ended = new EndedAttempts(actors, [.. actors.Groups.Select(groups.GetClient)], log);
+            var ended = new EndedAttempts(actors, router.ClientOf, set is null ? router.Groups : ActorSlots.MaxGroups, log);
             _ = ObserveAsync(ended.ReportAsync(settings), actors.Name, log);
             if (set is null) await new GroupCountGuard(actors, nodes, _system.Scheduler).RequireAsync().ConfigureAwait(false);
             _ = StopOnMismatchAsync(actors, log, services.GetService<IHostApplicationLifetime>());
@@ -79,6 +87,7 @@ internal sealed class HostedActors : IExtension
             Task DeliverAsync(int number, RaftGroup node, CancellationToken stops) => node.DeliverAsync(
                 new DeliverEffects((effect, stop) => effects.DeliverAsync(number, effect, stop), actors.HoldOf(number)), stops);
             set?.RunWithEachNode(DeliverAsync);
+            foreach (var work in slots?.Start() ?? []) _ = ObserveAsync(work, actors.Name, log);
             foreach (var (number, node) in nodes.Index()) _ = ObserveAsync(DeliverAsync(number, node, default), actors.Name, log);
         }
     }
@@ -123,23 +132,27 @@ internal sealed class HostedActors : IExtension
     {
         var groups = RaftGroups.Get(_system);
         string[] names = [.. actors.Groups];
-        IRaftClient[] clients = [.. names.Select(groups.GetClient)];
-        var group = groups.SetOf(actors.Name) is null ? groups.GetGroup(names[0]) : groups.Catalog!;
+        var settings = groups.SettingsOf(names[0]).Client;
+        var slots = groups.SetOf(actors.Name) is { } set ? new HostedSlots(_system, actors, set, settings, _log.Value) : null;
+        var router = slots?.Router ?? Router.Of([.. names.Select(groups.GetClient)]);
+        var group = slots is null ? groups.GetGroup(names[0]) : groups.Catalog!;
         var meter = new CallMeter(
             actors.Catalog, names, group.Settings.NodeId.Value, () => _system.Scheduler.HighResMonotonicClock);
         _system.RegisterOnTermination(meter.Dispose);
         _system.ActorOf(Props.Create(() => new CallReporter(meter)), CallReporter.NameOf(actors.Name));
         return new Access(
-            new ActorClient(actors.Catalog, clients, meter, actors.Count)
+            new ActorClient(actors.Catalog, router, meter, actors.Count)
             {
-                Watches = ActorWatches.For(groups.SettingsOf(names[0]).Client, () => _system.Scheduler.MonotonicClock),
+                Watches = ActorWatches.For(settings, () => _system.Scheduler.MonotonicClock),
                 Filters = new ActorFilters(() => Services.GetServices<IActorFilter>()),
             },
-            new ActorInspector(actors.Catalog, names, clients, new CallsOfProcesses(group, actors.Name).GetAsync));
+            new ActorInspector(actors.Catalog, names, router, new CallsOfProcesses(group, actors.Name).GetAsync),
+            router,
+            slots);
     }
 
     /// <summary>How this process reaches the actors of one name.</summary>
-    private sealed record Access(ActorClient Client, ActorInspector Inspector);
+    private sealed record Access(ActorClient Client, ActorInspector Inspector, Router Router, HostedSlots? Slots);
 
     private sealed class Provider : ExtensionIdProvider<HostedActors>
     {

@@ -8,6 +8,7 @@ using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Slots;
 using Raft.ReplicatedActors.Workers;
 
 namespace Raft.ReplicatedActors.Hosting;
@@ -50,6 +51,7 @@ public static class ReplicatedActorsExtensions
         var actors = new NamedActors(name, options.ToCatalog(), options.Receivers)
         {
             Runner = new WorkerRunner(options.MaxHandlerThreads, Environment.FailFast),
+            MaxGroups = options.MaxGroups,
         };
         if (!builder.SetupOfActors().Add(actors))
             throw new ActorDefinitionException($"WithReplicatedActors uses the name {name} twice.");
@@ -61,13 +63,15 @@ public static class ReplicatedActorsExtensions
     /// <summary>
     /// Registers <see cref="IActorClient"/> and <see cref="ActorInspector"/> for the actors of <c>WithReplicatedActors</c>, keyed
     /// by their name; and without a key, for an application that uses it once. <c>WithReplicatedActorsClient</c> gives only
-    /// the client.
+    /// the client. With placement there is also <see cref="ActorSlots"/>.
     /// </summary>
     /// <param name="services">The application's services. <c>AddAkka</c> may come before or after.</param>
     public static IServiceCollection AddReplicatedActors(this IServiceCollection services)
     {
         services.TryAddKeyedSingleton(KeyedService.AnyKey, (provider, key) => ClientIn(provider, $"{key}"));
         services.TryAddKeyedSingleton(KeyedService.AnyKey, (provider, key) => HostedIn(provider).GetInspector($"{key}"));
+        services.TryAddKeyedSingleton(KeyedService.AnyKey, (provider, key) => HostedIn(provider).GetSlots($"{key}"));
+        services.TryAddSingleton(provider => HostedIn(provider).GetSlots(name: null));
         services.TryAddSingleton(provider => ClientIn(provider, name: null));
         services.TryAddSingleton(provider => HostedIn(provider).GetInspector(name: null));
         return services;
@@ -85,6 +89,7 @@ public static class ReplicatedActorsExtensions
         var log = ActorLog.Of(services);
         var system = services.GetRequiredService<ActorSystem>();
         var clock = system.Scheduler;
+        var isPlaced = RaftGroups.Get(system).IsPlaced(actors.Name);
         var host = new ActorHost
         {
             Group = group,
@@ -99,6 +104,9 @@ public static class ReplicatedActorsExtensions
                 ReplacedCopies.Keep(RaftGroups.Get(system).Serve(actors.NameOf(group)).Group!.Settings, copies, log),
             Calls = () => HostedActors.Get(system).GetCalls(actors.Name),
             Hold = actors.HoldOf(group),
+            Carry = isPlaced ? shipment => HostedActors.Get(system).Carry(actors.Name, shipment) : null,
+            Routes = isPlaced ? actors.Routes : null,
+            NameOfGroup = isPlaced ? actors.NameOf : null,
             Services = services,
             Filters = new ActorFilters(services.GetServices<IActorFilter>),
             HandlerTimeout = options.HandlerTimeout,

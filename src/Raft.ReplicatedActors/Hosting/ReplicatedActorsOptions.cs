@@ -5,6 +5,7 @@ using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Slots;
 using Raft.ReplicatedActors.Workers;
 
 namespace Raft.ReplicatedActors.Hosting;
@@ -16,10 +17,18 @@ public sealed class ReplicatedActorsOptions
     private readonly Dictionary<string, EffectReceiver> _receivers = new(StringComparer.Ordinal);
 
     /// <summary>
-    /// The number of Raft groups over which the names are spread, from 1 to 256. Each has its own leader and log. It can't
-    /// change later, because it determines where an actor's state is. Default 4.
+    /// The number of Raft groups over which the names are spread, from 1 to 256. Each has its own leader and log. The option
+    /// can't change later, because it determines where an actor's state begins; with placement, groups are added to these
+    /// (<see cref="MaxGroups"/>). Default 4.
     /// </summary>
     public int Groups { get; set; } = 4;
+
+    /// <summary>
+    /// With placement, a service that has more processes than groups adds groups up to this number, from 1 to 1,024, and moves
+    /// actors into them. With <see cref="Groups"/> or less, only <see cref="ActorSlots.SplitAsync"/> adds groups. A lower number
+    /// removes none. Default 256.
+    /// </summary>
+    public int MaxGroups { get; set; } = 256;
 
     /// <summary>
     /// The version of the program's actors. Increase it for a command that must wait until all nodes know it (<c>[Since]</c>),
@@ -150,6 +159,8 @@ public sealed class ReplicatedActorsOptions
     private ActorCatalog NewCatalog() =>
         _kinds.Count == 0 ? throw new ActorDefinitionException("There are no actors: call Add<TActor>() in WithReplicatedActors.")
         : Groups is < 1 or > 256 ? throw new ActorDefinitionException($"Groups is {Groups}; use 1 to 256.")
+        : MaxGroups is < 1 or > ActorSlots.MaxGroups
+            ? throw new ActorDefinitionException($"MaxGroups is {MaxGroups}; use 1 to {ActorSlots.MaxGroups}.")
         : Version < 1 ? throw new ActorDefinitionException($"Version is {Version}; use 1 or more.")
         : MaxActiveActors < 0 ? throw new ActorDefinitionException($"MaxActiveActors is {MaxActiveActors}; use 0 or more.")
         : RecentCommands < 0 ? throw new ActorDefinitionException($"RecentCommands is {RecentCommands}; use 0 or more.")

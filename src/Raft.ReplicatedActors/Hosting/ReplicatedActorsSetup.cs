@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor.Setup;
 using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Workers;
 
@@ -31,6 +32,12 @@ internal sealed record NamedActors(
 
     /// <summary>Runs the handlers of all groups.</summary>
     public required WorkerRunner Runner { get; init; }
+
+    /// <inheritdoc cref="ReplicatedActorsOptions.MaxGroups"/>
+    public required int MaxGroups { get; init; }
+
+    /// <summary>What this process has heard of the owners of slots.</summary>
+    public SlotRoutes Routes { get; } = new();
 
     /// <summary>The names of the first Raft groups.</summary>
     public IEnumerable<string> Groups => Enumerable.Range(0, Catalog.Groups).Select(NameOf);

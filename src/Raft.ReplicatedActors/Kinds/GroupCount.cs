@@ -21,10 +21,10 @@ internal sealed class GroupCount(int configured)
     /// <summary>Whether a group is known to have the configured number.</summary>
     public bool Agrees(int group) => Volatile.Read(ref _agrees[group]);
 
-    /// <summary>A group has this number.</summary>
+    /// <summary>A group has this number; it may be an added one.</summary>
     public void OnStored(int group, int stored)
     {
-        if (stored == configured) Volatile.Write(ref _agrees[group], true);
-        else _mismatch.TrySetResult(Refusal(stored, configured));
+        if (stored != configured) _mismatch.TrySetResult(Refusal(stored, configured));
+        else if (group < configured) Volatile.Write(ref _agrees[group], true);
     }
 }

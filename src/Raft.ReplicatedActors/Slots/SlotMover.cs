@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Raft.Actors.Clients;
+using Raft.Actors.Groups;
 using Raft.Actors.Placement;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Protocol;
@@ -43,7 +44,7 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, P
                 if (Wanted is var groups && groups != (_spreadOver ?? steps.Groups))
                     await SpreadAsync(groups, cancellationToken).ConfigureAwait(false);
             }
-            catch (RaftClientException e)
+            catch (Exception e) when (e is RaftClientException or RaftGroupException)
             {
                 await ReportAsync(_asked < 0 ? e.Message : $"Group {_asked}: {e.Message}", cancellationToken)
                     .ConfigureAwait(false);
@@ -123,7 +124,7 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, P
         {
             await ChangeNoteAsync(note => new SlotsNote(note) { Obstacle = obstacle }, cancellationToken).ConfigureAwait(false);
         }
-        catch (RaftClientException)
+        catch (Exception e) when (e is RaftClientException or RaftGroupException)
         {
             // The system group has no leader, which operators see anyway.
         }

@@ -19,6 +19,7 @@ internal static class ReplicatedActorsArrows
         ("Slots", [Arrows.Root, "Protocol", "Clients"]),
         ("Workers", [Arrows.Root, "Protocol", "Kinds", "Activations"]),
         ("Inspection", [Arrows.Root, "Protocol", "Kinds", "Clients"]),
-        ("Hosting", [Arrows.Root, "Protocol", "Events", "Kinds", "Machine", "Clients", "Activations", "Workers", "Inspection"]),
+        ("Hosting",
+            [Arrows.Root, "Protocol", "Events", "Kinds", "Machine", "Clients", "Activations", "Slots", "Workers", "Inspection"]),
     ]);
 }

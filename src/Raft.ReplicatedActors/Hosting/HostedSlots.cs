@@ -1,0 +1,97 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Microsoft.Extensions.Logging;
+using Raft.Actors.Clients;
+using Raft.Actors.Configuration;
+using Raft.Actors.Groups;
+using Raft.Actors.Placement;
+using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Slots;
+
+namespace Raft.ReplicatedActors.Hosting;
+
+/// <summary>Puts the parts that move slots together, in a process whose groups are placed. Thread-safe.</summary>
+internal sealed class HostedSlots
+{
+    private readonly NamedActors _actors;
+    private readonly GroupSet _set;
+    private readonly ILogger _log;
+    private readonly Patience _patience;
+    private readonly MoveSteps _steps;
+    private readonly SlotCarrier _carrier;
+    private readonly CancellationToken _ends;
+
+    /// <summary>Saves each call the name of its group.</summary>
+    private readonly ConcurrentDictionary<int, IRaftClient> _clients = new();
+
+    /// <param name="system">The ActorSystem, with which all work ends.</param>
+    /// <param name="actors">The actors.</param>
+    /// <param name="set">Their groups.</param>
+    /// <param name="client">The settings of the groups' clients.</param>
+    /// <param name="log">The log of replicated actors.</param>
+    public HostedSlots(ActorSystem system, NamedActors actors, GroupSet set, ClientSettings client, ILogger log)
+    {
+        var ends = new CancellationTokenSource();
+        system.RegisterOnTermination(ends.Cancel);
+        (_actors, _set, _log, _ends) = (actors, set, log, ends.Token);
+        _patience = new Patience(client.RequestTimeout, () => system.Scheduler.HighResMonotonicClock, Pause.ForAsync);
+        _steps = new MoveSteps(actors.Catalog.Groups, ClientOf);
+        var waits = ActorLog.OnChange(why => ActorLog.SlotsWait(log, actors.Name, why));
+        _carrier = new SlotCarrier(_steps, client.MaxCommandBytes, Pause.ForAsync)
+        {
+            OnObstacle = (shipment, why) =>
+                waits($"From {actors.NameOf(shipment.Source)} to {actors.NameOf(shipment.Move.Target)}: {why}"),
+        };
+        Router = new Router(actors.Catalog.Groups, ClientOf, _patience) { Routes = actors.Routes };
+        Operations = new ActorSlots(set, _steps, actors.NameOf, _ends);
+    }
+
+    public Router Router { get; }
+
+    public ActorSlots Operations { get; }
+
+    /// <summary>Takes slots that have left a group which this process leads to their target.</summary>
+    public Task CarryAsync(Shipment shipment) => _carrier.CarryAsync(shipment with
+    {
+        IsWanted = () => !_ends.IsCancellationRequested && shipment.IsWanted(),
+    });
+
+    /// <summary>
+    /// Adds groups and begins moves whenever this process leads the system group, and takes over the routes that the planner
+    /// publishes.
+    /// </summary>
+    /// <returns>The work, which ends with the process.</returns>
+    public Task[] Start() =>
+        [UntilEndAsync(_set.RunAsPlannerAsync(leads => NewMover().RunAsync(leads), _ends)), UntilEndAsync(FollowNoteAsync())];
+
+    private IRaftClient ClientOf(int group) => _clients.GetOrAdd(group, static (number, set) => set.ClientOf(number), _set);
+
+    private SlotMover NewMover() => new(_set, _steps, _actors.MaxGroups, _patience)
+    {
+        OnObstacle = ActorLog.OnChange(why => ActorLog.SlotsWait(_log, _actors.Name, why)),
+        OnSpread = groups => ActorLog.SlotsSpread(_log, _actors.Name, groups),
+    };
+
+    private async Task FollowNoteAsync()
+    {
+        for (var note = default(SetNote); ;)
+        {
+            await _set.WhenNoteChangesAsync(note.Version, _ends).ConfigureAwait(false);
+            note = _set.Note;
+            Router.Routes.Replace(SlotMap.Of(SlotsNote.Parser.ParseFrom(note.Bytes.Span).Owners));
+        }
+    }
+
+    private async Task UntilEndAsync(Task work)
+    {
+        try
+        {
+            await work.ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (_ends.IsCancellationRequested)
+        {
+            // The other processes go on.
+        }
+    }
+}
