@@ -65,6 +65,8 @@
       href: operate/add-node.md
     - name: Remove a node
       href: operate/remove-node.md
+    - name: Drain a process
+      href: operate/drain.md
     - name: Replace a machine
       href: operate/replace-machine.md
     - name: Create and drop groups

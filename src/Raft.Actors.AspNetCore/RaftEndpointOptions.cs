@@ -13,8 +13,8 @@ public sealed class RaftEndpointOptions
 
     /// <summary>
     /// Whether the endpoints serve all groups of the service, also those that are created at run time. <c>?group=</c> then
-    /// selects one instead of <see cref="Group"/> or the first one, and a backup and the doctor cover all. Off by default,
-    /// because everyone who reaches the endpoints could read the logs of all groups.
+    /// selects one instead of <see cref="Group"/> or the first one, a backup and the doctor cover all, and the placement is
+    /// shown. Off by default, because everyone who reaches the endpoints could read the logs of all groups.
     /// </summary>
     public bool AllGroups { get; set; }
 
@@ -31,9 +31,9 @@ public sealed class RaftEndpointOptions
     public bool Dashboard { get; set; } = true;
 
     /// <summary>
-    /// Whether endpoints that change something are mapped: leadership transfers, snapshots, changes of the members, drops of
-    /// effects, and writes of keys; also backups and receipts. Off by default, because everyone who reaches the endpoints could
-    /// use them. Require authorization before you turn it on.
+    /// Whether endpoints that change something are mapped: leadership transfers, snapshots, changes of the members, drains,
+    /// drops of effects, and writes of keys; also backups and receipts. Off by default, because everyone who reaches the
+    /// endpoints could use them. Require authorization before you turn it on.
     /// </summary>
     public bool AllowChanges { get; set; }
 

@@ -8,7 +8,8 @@ internal sealed record GroupsAnswer(
     [property: Description("First the groups of the program, then those that were created at run time.")]
     IReadOnlyList<GroupAnswer> Groups,
     [property: Description("The group that the other routes mean by default.")] string? DefaultGroup = null,
-    [property: Description("Whether `?group=` selects any group on the other routes.")] bool AllGroups = false);
+    [property: Description("Whether `?group=` selects any group on the other routes.")] bool AllGroups = false,
+    [property: Description("Whether the service has placement, whose planner chooses the members.")] bool Placement = false);
 
 /// <summary>A Raft group.</summary>
 internal sealed record GroupAnswer(

@@ -23,8 +23,9 @@ internal sealed class GroupsRoutes(Func<RaftGroups> groups, GroupChoice choice)
     private async Task<IResult> ListAsync(CancellationToken cancellationToken)
     {
         var listed = await groups().ListAsync(cancellationToken).ConfigureAwait(false);
-        var standard = groups().All.FirstOrDefault(served => choice.IsStandard(served.Group));
-        return RaftJson.Answer(new GroupsAnswer([.. listed.Select(GroupAnswer.Of)], standard?.Name, choice.ServesAll));
+        var standard = groups().All.FirstOrDefault(served => choice.IsStandard(served.Reached));
+        return RaftJson.Answer(new GroupsAnswer(
+            [.. listed.Select(GroupAnswer.Of)], standard?.Name, choice.ServesAll, groups().Placement is not null));
     }
 
     private async Task<IResult> CreateAsync(HttpRequest request, CancellationToken cancellationToken)

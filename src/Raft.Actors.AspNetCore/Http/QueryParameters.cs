@@ -49,6 +49,13 @@ internal static class QueryParameters
     public static NodeId? Node(HttpRequest request) =>
         Text(request, "node") is { Length: > 0 } text ? NodeOf(text) : null;
 
+    /// <summary>Reads the names of nodes, separated by commas; none if the parameter is missing.</summary>
+    /// <exception cref="RequestProblemException">A name is not a valid node id.</exception>
+    public static NodeId[] Nodes(HttpRequest request, string name) =>
+    [
+        .. Text(request, name).Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Select(NodeOf),
+    ];
+
     /// <summary>Reads the name of a node, from the query or the path.</summary>
     /// <exception cref="RequestProblemException">The name is not a valid node id.</exception>
     public static NodeId NodeOf(string text)

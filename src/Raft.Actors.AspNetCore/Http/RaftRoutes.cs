@@ -72,6 +72,7 @@ internal sealed class RaftRoutes
         new InspectionRoutes(Choice, isKeyValue: Store is not null, Describe).Map(anyGroup);
         new EventRoutes(Choice, new EventStreams(stopping)).Map(anyGroup);
         if (Groups is not null) new GroupsRoutes(Groups, Choice).Map(routes, AllowChanges);
+        if (AllGroups) new PlacementRoutes(Groups!).Map(routes, AllowChanges);
         if (HasEffects) new EffectsRoutes(Group, Groups).Map(routes, AllowChanges);
         if (Actors is not null) new ReplicatedActorRoutes(Actors).Map(routes);
         if (!AllowChanges) return;

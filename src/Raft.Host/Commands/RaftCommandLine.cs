@@ -60,6 +60,8 @@ internal static class RaftCommandLine
             "Operate",
             (MembersCommand.Create(), "List, add, promote, remove or replace members"),
             (GroupsCommand.Create(), "List, create or drop the Raft groups of a service"),
+            (PlacementCommand.Create(), "Show which process holds and leads what, or the plan"),
+            (DrainCommand.Create(), "Move all replicas off a process of a service"),
             (EffectsCommand.Create(), "List or drop the effects that a service can't deliver"),
             (TransferCommand.Create(), "Transfer leadership to another node"),
             (SnapshotCommand.Create(), "Take a snapshot of a node, and shorten its log"),

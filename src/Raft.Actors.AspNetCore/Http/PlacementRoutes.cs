@@ -1,0 +1,55 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Raft.Actors.AspNetCore.Answers;
+using Raft.Actors.Hosting;
+using Raft.Actors.Placement;
+
+namespace Raft.Actors.AspNetCore.Http;
+
+/// <summary>Serves <c>/api/placement</c>: shows where the replicas of a service are, and drains its processes.</summary>
+internal sealed class PlacementRoutes(Func<RaftGroups> groups)
+{
+    private const string Drained = "/placement/drained/{node}";
+
+    private RaftPlacement Placement => groups().Placement ?? throw new RequestProblemException(
+        StatusCodes.Status404NotFound, PlacementDocument.NoPlacement.Title, PlacementDocument.NoPlacement.Detail);
+
+    /// <param name="routes">The route group at the prefix of the API.</param>
+    /// <param name="allowChanges">Whether processes can be drained.</param>
+    public void Map(IEndpointRouteBuilder routes, bool allowChanges)
+    {
+        routes.MapGet("/placement", StatusAsync).Produces<PlacementAnswer>().Documented(PlacementDocument.Status);
+        routes.MapGet("/placement/plan", PlanAsync).Produces<PlanAnswer>().Documented(PlacementDocument.Plan);
+        if (!allowChanges) return;
+        routes.MapPut(Drained, DrainAsync).Answers(StatusCodes.Status204NoContent, typeof(void))
+            .Documented(PlacementDocument.Drain);
+        routes.MapDelete(Drained, UndrainAsync).Answers(StatusCodes.Status204NoContent, typeof(void))
+            .Documented(PlacementDocument.Undrain);
+    }
+
+    private async Task<IResult> StatusAsync(CancellationToken cancellationToken) =>
+        RaftJson.Answer(PlacementAnswer.Of(await Placement.GetStatusAsync(cancellationToken).ConfigureAwait(false)));
+
+    private async Task<IResult> PlanAsync(HttpRequest request, CancellationToken cancellationToken)
+    {
+        var drained = QueryParameters.Nodes(request, "drain");
+
+        // At the same time, so that both see the same moves under way, and a silent process is waited for once.
+        var (plan, status) = (Placement.PlanAsync(drained, cancellationToken), Placement.GetStatusAsync(cancellationToken));
+        await Task.WhenAll(plan, status).ConfigureAwait(false);
+        return RaftJson.Answer(PlanAnswer.Of(await plan.ConfigureAwait(false), await status.ConfigureAwait(false), drained));
+    }
+
+    private async Task<IResult> DrainAsync(string node, CancellationToken cancellationToken)
+    {
+        await Placement.DrainAsync(QueryParameters.NodeOf(node), cancellationToken).ConfigureAwait(false);
+        return TypedResults.NoContent();
+    }
+
+    private async Task<IResult> UndrainAsync(string node, CancellationToken cancellationToken)
+    {
+        await Placement.UndrainAsync(QueryParameters.NodeOf(node), cancellationToken).ConfigureAwait(false);
+        return TypedResults.NoContent();
+    }
+}
