@@ -108,7 +108,9 @@ internal sealed class PlacedProcess : IPlacedProcess
         AskAsync(RaftNodeSupervisor.NameOf(group), node, message, timeout);
 
     public async Task<ProcessReport?> AskProcessAsync(NodeId node, TimeSpan timeout) =>
-        ProcessReport.Read(await AskAsync(ReporterName, node, Array.Empty<byte>(), timeout).ConfigureAwait(false), node);
+        await AskAsync(ReporterName, node, new GetProcessReport(), timeout).ConfigureAwait(false) is ProcessReported reported
+            ? ProcessReport.Read(reported.Json.ToArray(), node)
+            : null;
 
     private string JournalOf(CatalogEntry entry) => RaftSettings.PersistenceIdOf(
         (_program.Kinds.GetValueOrDefault(entry.Kind)?.Settings ?? Settings).JournalCluster, entry.Id, Settings.NodeId);
@@ -127,12 +129,12 @@ internal sealed class PlacedProcess : IPlacedProcess
         }
     }
 
-    /// <summary>Any bytes are the question.</summary>
     private sealed class Reporting : ReceiveActor
     {
-        public Reporting(ProcessReporter reporter) => Receive<byte[]>(_ =>
+        public Reporting(ProcessReporter reporter) => Receive<GetProcessReport>(_ =>
         {
-            reporter.ReportAsync().PipeTo(Sender, Self, report => report.ToBytes(), failure: _ => Array.Empty<byte>());
+            reporter.ReportAsync().PipeTo(
+                Sender, Self, report => new ProcessReported(report.ToBytes()), failure: _ => new ProcessReported(Json: default));
         });
     }
 }

@@ -74,6 +74,9 @@ internal static partial class RaftCodec
         Format.Of<DiagnosticsPong, DiagnosticsPongMessage>("IR", ToProto, DiagnosticsPongMessage.Parser, FromProto),
         Format.Of<LinkProbe, LinkProbeMessage>("IL", ToProto, LinkProbeMessage.Parser, FromProto),
         Format.Of<ProcessSignal, ProcessSignalMessage>("PS", ToProto, ProcessSignalMessage.Parser, FromProto),
+        Format.Of<GetProcessReport, GetProcessReportMessage>("PQ", _ => new(), GetProcessReportMessage.Parser, _ => new()),
+        Format.Of<ProcessReported, ProcessReportedMessage>(
+            "PR", m => new() { Json = ByteString.CopyFrom(m.Json.Span) }, ProcessReportedMessage.Parser, p => new(p.Json.Memory)),
         Format.Of<HeadsSeen, HeadsSeenMessage>("HS", ToProto, HeadsSeenMessage.Parser, FromProto),
         Format.Of<RpcBatch, RpcBatchMessage>("HB", ToProto, RpcBatchMessage.Parser, FromProto),
         Format.Of<ClusterFormed, ClusterFormedEvent>("E1", ToProto, ClusterFormedEvent.Parser, FromProto),

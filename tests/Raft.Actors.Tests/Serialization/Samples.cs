@@ -109,6 +109,8 @@ internal static partial class Samples
         new ChangesPage(new LogIndex(300), new LogIndex(302), Bytes("changes")),
         new HoldEffects("n1", Milliseconds: 100) { Freezes = true },
         new EffectsHeld(WasHeld: true) { CoversCalls = true, Obstacle = "x", WaitMilliseconds = 5 },
+        new GetProcessReport(),
+        new ProcessReported(Bytes("{}")),
     ]))));
 
     public static IEnumerable<RaftEvent> Events => All.OfType<RaftEvent>();
