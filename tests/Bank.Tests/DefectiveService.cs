@@ -1,5 +1,6 @@
 using Akka.Hosting;
 using Bank.Tests.Deploys;
+using Bank.Tests.Placement;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -25,12 +26,13 @@ internal static class DefectiveService
     public static async Task Main(string[] args)
     {
         var builder = WebApplication.CreateSlimBuilder(args);
-        if (args.Contains(DeployedService.Release))
-        {
-            await DeployedService.RunAsync(builder);
-            return;
-        }
+        await (args.Contains(DeployedService.Release) ? DeployedService.RunAsync(builder)
+            : args.Contains(PlacedBank.Arguments[0]) ? PlacedBank.RunAsync(builder)
+            : RunAsync(builder));
+    }
 
+    private static async Task RunAsync(WebApplicationBuilder builder)
+    {
         var (settings, self, data) = (builder.Configuration, builder.Configuration["node"]!, builder.Configuration["Data"]!);
         _notes = Path.Combine(data, $"{self}.{Notes}");
         builder.WebHost.UseUrls(settings[$"Nodes:{self}:Http"]!);

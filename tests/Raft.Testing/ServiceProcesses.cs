@@ -1,17 +1,21 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
 
 namespace Raft.Testing;
 
-/// <summary>Three processes of a service, with their own folders and ports.</summary>
+/// <summary>Three processes of a service, with their own folders and ports. More can be added.</summary>
 public sealed class ServiceProcesses : IDisposable
 {
     private const int Count = 3;
+    private const int KeptLines = 2000;
 
     private readonly string _program;
     private readonly string _data = Directory.CreateTempSubdirectory("service-").FullName;
     private readonly int[] _ports = FreePorts(2 * Count);
-    private readonly Process[] _processes;
+    private readonly List<Process> _processes;
+    private readonly List<int[]> _addedPorts = [];
+    private readonly ConcurrentQueue<string> _log = [];
 
     /// <param name="program">The service's assembly, beside that of the tests.</param>
     /// <param name="arguments">More arguments for the first start.</param>
@@ -25,7 +29,20 @@ public sealed class ServiceProcesses : IDisposable
     public string Data => _data;
 
     /// <summary>The addresses of the processes.</summary>
-    public IReadOnlyList<string> Urls => [.. Enumerable.Range(0, Count).Select(i => $"http://127.0.0.1:{_ports[i]}")];
+    public IReadOnlyList<string> Urls =>
+        [.. _ports.Take(Count).Concat(_addedPorts.Select(ports => ports[0])).Select(port => $"http://127.0.0.1:{port}")];
+
+    /// <summary>The last lines that the processes have printed, each after the name of its node.</summary>
+    public IEnumerable<string> Log => _log;
+
+    /// <summary>Starts one more process, whose settings name the first three and itself.</summary>
+    /// <returns>Its address.</returns>
+    public string Add(params string[] arguments)
+    {
+        _addedPorts.Add(FreePorts(2));
+        _processes.Add(Start(_processes.Count, arguments));
+        return Urls[^1];
+    }
 
     /// <summary>Kills a process with SIGKILL, like a crash.</summary>
     public void Kill(int node)
@@ -88,12 +105,7 @@ public sealed class ServiceProcesses : IDisposable
     public static IReadOnlyList<string> Settings(string data, int[] ports)
     {
         List<string> args = ["--Data", data];
-        for (var i = 0; i < Count; i++)
-        {
-            args.AddRange($"--Nodes:n{i + 1}:Http", $"http://127.0.0.1:{ports[i]}");
-            args.AddRange($"--Nodes:n{i + 1}:Raft", $"127.0.0.1:{ports[Count + i]}");
-        }
-
+        for (var i = 0; i < Count; i++) args.AddRange(AddressesOf(i, ports[i], ports[Count + i]));
         return args;
     }
 
@@ -102,7 +114,7 @@ public sealed class ServiceProcesses : IDisposable
 
     public void Dispose()
     {
-        for (var node = 0; node < Count; node++)
+        for (var node = 0; node < _processes.Count; node++)
         {
             Kill(node);
             _processes[node].Dispose();
@@ -111,15 +123,27 @@ public sealed class ServiceProcesses : IDisposable
         Directory.Delete(_data, recursive: true);
     }
 
+    private static string[] AddressesOf(int node, int http, int raft) =>
+        [$"--Nodes:n{node + 1}:Http", $"http://127.0.0.1:{http}", $"--Nodes:n{node + 1}:Raft", $"127.0.0.1:{raft}"];
+
     private Process Start(int node, string[] arguments)
     {
-        string[] args = [_program, "--node", $"n{node + 1}", .. arguments, .. Settings(_data, _ports)];
+        var own = node < Count ? [] : AddressesOf(node, _addedPorts[node - Count][0], _addedPorts[node - Count][1]);
+        string[] args = [_program, "--node", $"n{node + 1}", .. arguments, .. Settings(_data, _ports), .. own];
         var start = new ProcessStartInfo("dotnet", args) { RedirectStandardOutput = true, RedirectStandardError = true };
         // The process ends before it pays to compile its hot methods a second time.
         start.Environment["DOTNET_TC_CallCountingDelayMs"] = "FFFFFF";
         var process = Process.Start(start)!;
+        process.OutputDataReceived += Keep;
+        process.ErrorDataReceived += Keep;
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();
         return process;
+
+        void Keep(object sender, DataReceivedEventArgs line)
+        {
+            if (line.Data is not null) _log.Enqueue($"n{node + 1} {line.Data}");
+            if (_log.Count > KeptLines) _log.TryDequeue(out _);
+        }
     }
 }
