@@ -1,6 +1,7 @@
 using Raft.Simulation.Catalog;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Faults;
+using Raft.Simulation.Placing;
 using Raft.Simulation.Workloads;
 
 namespace Raft.Simulation;
@@ -83,7 +84,10 @@ public sealed record SimulationOptions
     internal static Func<Workload> KeyValue { get; } = () => new KeyValueWorkload();
 
     /// <summary>Whether the clients create and drop groups, which the processes then run.</summary>
-    internal bool CreatesGroups => Workload == CatalogWorkload.Create;
+    internal bool CreatesGroups => Workload == CatalogWorkload.Create || PlacesGroups;
+
+    /// <summary>Whether a planner places groups on some of the processes, which the clients drain.</summary>
+    internal bool PlacesGroups => Workload == PlacementWorkload.Create;
 
     /// <summary>Validates the options.</summary>
     /// <exception cref="ArgumentException">An option is invalid. The message says which, and what is allowed.</exception>

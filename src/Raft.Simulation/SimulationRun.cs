@@ -4,6 +4,7 @@ using Raft.Simulation.Clusters;
 using Raft.Simulation.Engine;
 using Raft.Simulation.Faults;
 using Raft.Simulation.Leasing;
+using Raft.Simulation.Placing;
 using Raft.Simulation.Traces;
 using Raft.Simulation.Workloads;
 
@@ -52,7 +53,7 @@ internal sealed class SimulationRun
         // Members compare their heads only while their group is awake. The program has one group, which never hibernates.
         if (options.HasAdversary) limits += "\nraft.hibernate-after = 0s";
         if (options is { DrawLimits: true, Groups: > 1 }) limits += $"\n{SimulatedSettings.DrawForProcess(draws)}";
-        if (options.CreatesGroups) limits += $"\n{CreatedGroups.Settings}";
+        if (options.CreatesGroups) limits += $"\n{(options.PlacesGroups ? PlacedGroups.Settings : CreatedGroups.Settings)}";
         if (options.Workload == LeaseWorkload.Create) limits += $"\n{LeaseWorkload.Settings}";
         var hocon = $"{limits}{QuotaSetting(options)}\n{options.Settings}{BootstrapSetting(options)}{JoinSettings(options)}";
         var groups = options.Groups == 1
@@ -69,7 +70,7 @@ internal sealed class SimulationRun
             StartsBlank: startsBlank,
             LatestDiscovery: LatestDiscovery,
             IsWithoutFaults: _plan.Faults.Count == 0,
-            MembersChange: _plan.Faults.Any(f => f.Kind == FaultKind.MemberChange),
+            MembersChange: options.PlacesGroups || _plan.Faults.Any(f => f.Kind == FaultKind.MemberChange),
             SignsLog: options.HasAdversary,
             HasClone: _plan.Faults.Any(f => f.Kind == FaultKind.ClonedNode)));
     }
@@ -79,7 +80,10 @@ internal sealed class SimulationRun
         using var world = NewWorld();
         SimulatedGroup? Failed() => world.Groups.FirstOrDefault(group => group.Observer.Violation is not null);
         var adversary = _plan.Options.HasAdversary ? new Adversary(world.Groups[0]) : null;
-        using var created = _plan.Options.CreatesGroups ? new CreatedGroups(world) : null;
+        using ICreatedGroups? created =
+            _plan.Options.PlacesGroups ? new PlacedGroups(world, _plan.Faults.Count > 0 ? _plan.Options.Duration : TimeSpan.Zero)
+            : _plan.Options.CreatesGroups ? new CreatedGroups(world)
+            : null;
         Violation? violation = null;
         try
         {
@@ -141,7 +145,7 @@ internal sealed class SimulationRun
     }
 
     private RunResult Result(
-        SimulatedWorld world, Violation? violation, SimulatedGroup? failed, Adversary? adversary, CreatedGroups? created)
+        SimulatedWorld world, Violation? violation, SimulatedGroup? failed, Adversary? adversary, ICreatedGroups? created)
     {
         RunObserver[] observers = [.. world.Groups.Select(group => group.Observer)];
         var checks = observers.SelectMany(o => o.Checks).AggregateBy(c => c.Name, 0L, (sum, check) => sum + check.Examined);

@@ -37,6 +37,7 @@ internal sealed class SimulateOptions
         "--workload", "NAME", SimulatePlan.KeyValue, "What the clients do: key-value; leases, with locks and transactions; "
         + "actors, which send each other messages; "
         + "slots, which move with such actors from one group to all --groups; "
+        + "placement, to move replicas; "
         + "backups, which are taken of such actors and restored; or catalog, to create and drop groups.");
 
     private readonly Option<bool> _adversary =

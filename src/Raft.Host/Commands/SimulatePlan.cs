@@ -4,6 +4,7 @@ using Raft.Simulation;
 using Raft.Simulation.Catalog;
 using Raft.Simulation.Faults;
 using Raft.Simulation.Leasing;
+using Raft.Simulation.Placing;
 using Raft.Simulation.Workloads;
 
 namespace Raft.Host.Commands;
@@ -31,6 +32,7 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
     private const string Slots = "slots";
 
     private const string Catalog = "catalog";
+    private const string Placement = "placement";
 
     private const string Leases = "leases";
 
@@ -99,9 +101,10 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
         Backups => Payments.Simulation.ToOptions().Workload,
         Slots => Accounts.Splitting.ToOptions().Workload,
         Catalog => CatalogWorkload.Create,
+        Placement => PlacementWorkload.Create,
         Leases => LeaseWorkload.Create,
         _ => throw new FormatException(
-            $"'{name}' is not a workload. Use {KeyValue}, {Leases}, {Actors}, {Slots}, {Backups} or {Catalog}."),
+            $"'{name}' is not a workload. Use {KeyValue}, {Leases}, {Actors}, {Slots}, {Placement}, {Backups} or {Catalog}."),
     };
 
     private static SearchStrategy Search(string name) => name switch

@@ -11,7 +11,7 @@ namespace Raft.Simulation.Catalog;
 /// </summary>
 /// <param name="groups">The created groups.</param>
 /// <param name="systemNode">The host's node of the system group.</param>
-internal sealed class CatalogMachine(CreatedGroups groups, SimulatedNode systemNode)
+internal sealed class CatalogMachine(ICreatedGroups groups, SimulatedNode systemNode)
     : Machine(systemNode.Name, systemNode.Number, systemNode.GroupNumber), ICreatedNodes
 {
     private readonly Dictionary<string, (Endpoint Endpoint, SimulatedDisk? Disk)> _actors = [];
@@ -20,11 +20,11 @@ internal sealed class CatalogMachine(CreatedGroups groups, SimulatedNode systemN
     public SimulatedNode SystemNode => systemNode;
 
     /// <summary>What runs in the host's process; null while it is down.</summary>
-    public CatalogProcess? Catalog { get; private set; }
+    public ICatalogProcess? Catalog { get; private set; }
 
     public override bool IsObserved => false;
 
-    public bool MayLoseDisk => Nodes.All(node => node.Group.MayLoseDisk(node));
+    public bool MayLoseDisk => Nodes.All(groups.MayLoseDisk);
 
     private IEnumerable<CreatedNode> Nodes => groups.All.Select(group => group.Nodes[Number]);
 
@@ -56,7 +56,7 @@ internal sealed class CatalogMachine(CreatedGroups groups, SimulatedNode systemN
     public void StartIn(HostProcess process)
     {
         Process = process;
-        Catalog = new CatalogProcess(groups, this, process);
+        Catalog = groups.StartIn(this, process);
     }
 
     public void Observe() => Catalog?.Observe();

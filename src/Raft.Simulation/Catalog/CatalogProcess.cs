@@ -1,7 +1,5 @@
-using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Catalog;
-using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Monitoring;
@@ -14,12 +12,13 @@ namespace Raft.Simulation.Catalog;
 
 /// <summary>Runs the real reconciler in a simulated process, and the real balancer while it leads the system group.</summary>
 #pragma warning disable CA1001 // A source of cancellation without a timer holds nothing.
-internal sealed class CatalogProcess : IGroupProcess<CreatedNode>, IBalancedGroups
+internal sealed class CatalogProcess : IGroupProcess<CreatedNode>, IBalancedGroups, ICatalogProcess
 #pragma warning restore CA1001
 {
     private readonly CreatedGroups _groups;
     private readonly CatalogMachine _machine;
     private readonly HostProcess _process;
+    private readonly ProcessAccess _access;
     private readonly ProcessTasks _tasks;
     private readonly GroupReconciler<CreatedNode> _reconciler;
     private readonly LeaderBalancer _balancer;
@@ -29,10 +28,9 @@ internal sealed class CatalogProcess : IGroupProcess<CreatedNode>, IBalancedGrou
     {
         (_groups, _machine, _process) = (groups, machine, process);
         var (settings, scheduler) = (machine.SystemNode.Settings, SystemGroup.System.Scheduler);
-        _tasks = new ProcessTasks(process, scheduler);
-        var client = StartClient();
-        _reconciler = new GroupReconciler<CreatedNode>(
-            this, settings, new ProcessClient(() => client, _tasks), NoLogger.Instance);
+        _access = new ProcessAccess(machine, process);
+        _tasks = _access.Tasks;
+        _reconciler = new GroupReconciler<CreatedNode>(this, settings, _access.StartClient(), NoLogger.Instance);
         _balancer = new LeaderBalancer(this, settings, scheduler, NoLogger.Instance);
         _tasks.Post(() => _ = _reconciler.RunAsync());
     }
@@ -61,17 +59,7 @@ internal sealed class CatalogProcess : IGroupProcess<CreatedNode>, IBalancedGrou
         }
     }
 
-    public async IAsyncEnumerable<Change> WatchCatalog(ChangePosition after)
-    {
-        var changes = _machine.SystemNode.Changes!;
-        var watch = changes.WatchPrefix("", after);
-        while (true)
-        {
-            var applied = changes.Applied;
-            if (watch.TryNext() is { } change) yield return change;
-            else await _tasks.WhenAsync(() => changes.Applied != applied).ConfigureAwait(false);
-        }
-    }
+    public IAsyncEnumerable<Change> WatchCatalog(ChangePosition after) => _access.WatchCatalog(after);
 
     public CreatedNode Start(CatalogEntry entry, Func<RaftSettings, RaftSettings> guarded)
     {
@@ -80,23 +68,13 @@ internal sealed class CatalogProcess : IGroupProcess<CreatedNode>, IBalancedGrou
         return node;
     }
 
-    public Task StopAsync(CreatedNode group)
-    {
-        group.Stop();
-        return _tasks.WhenAsync(() => !group.IsRunning);
-    }
+    public Task StopAsync(CreatedNode group) => _access.StopAsync(group);
 
-    public async Task DeleteJournalAsync(CatalogEntry entry)
+    public Task DeleteJournalAsync(CatalogEntry entry)
     {
         var node = _groups.Of(entry).Nodes[_machine.Number];
         node.Group.IsDropped = true;
-
-        // A journal plugin replays only after the writes that are under way.
-        while (!node.Disk.IsIdle) await PauseAsync(SystemGroup.Settings.HeartbeatInterval).ConfigureAwait(false);
-        var (id, ended) = (entry.Id.Value, new TaskCompletionSource());
-        _machine.Start(Props.Create(() => new JournalDeletion(id, ended)), node.Endpoint, node.Disk);
-        await _tasks.WhenAsync(() => ended.Task.IsCompleted).ConfigureAwait(false);
-        await ended.Task.ConfigureAwait(false);
+        return _access.DeleteJournalAsync(node, newStart: null);
     }
 
     public async Task FindLeaderAsync(CatalogEntry entry)
@@ -126,7 +104,7 @@ internal sealed class CatalogProcess : IGroupProcess<CreatedNode>, IBalancedGrou
         cancellationToken.ThrowIfCancellationRequested();
         if (_reconciler.Groups.FirstOrDefault(node => node.Group.Entry.Id == move.Group) is not { } own) return false;
         _groups.OnTransfer(move);
-        var answer = await AskAsync(own.Endpoint, new TransferLeadership(move.To), timeout).ConfigureAwait(false);
+        var answer = await _access.AskAsync(own.Endpoint, new TransferLeadership(move.To), timeout).ConfigureAwait(false);
         return answer is LeadershipTransferred ? true : throw new NoAnswerException($"{move.Group} was not transferred.");
     }
 
@@ -134,42 +112,8 @@ internal sealed class CatalogProcess : IGroupProcess<CreatedNode>, IBalancedGrou
         IEnumerable<Endpoint> nodes, TimeSpan timeout, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var answers = await Task.WhenAll(nodes.Select(node => AskAsync(node, GetStatus.Instance, timeout))).ConfigureAwait(false);
+        var answers = await Task.WhenAll(nodes.Select(node => _access.AskAsync(node, GetStatus.Instance, timeout)))
+            .ConfigureAwait(false);
         return [.. answers.Select(answer => answer as NodeStatus)];
-    }
-
-    /// <returns>The answer; null if none came in time.</returns>
-    private Task<object?> AskAsync(Endpoint node, object message, TimeSpan timeout)
-    {
-        var answer = new TaskCompletionSource<object?>();
-        var question = new Question(node, reply => _tasks.Post(() => answer.TrySetResult(reply)));
-        _process.RefTo(node).Tell(message, _process.RefTo(_machine.NewEndpoint(() => question)));
-        _tasks.Post(timeout, () => answer.TrySetResult(null));
-        return answer.Task;
-    }
-
-    private IActorRef StartClient()
-    {
-        var own = _machine.SystemNode;
-        IActorRef[] nodes =
-            [.. SystemGroup.Nodes.OrderBy(node => node != own).Select(node => _process.RefTo(node.SupervisorEndpoint))];
-        Func<IReadOnlyList<IActorRef>> contacts = () => nodes;
-        Func<string, IActorRef> resolve = path =>
-            SystemGroup.Network.Find(path) is { } endpoint ? _process.RefTo(endpoint) : ActorRefs.Nobody;
-        var (settings, cluster) = (own.Settings.Client, new OwnCluster());
-        IActorRef client = ActorRefs.Nobody;
-        return client = _machine.Start(
-            Props.Create(() => new RaftClientActor(contacts, resolve, settings, ContactKind.OwnNodeFirst, cluster, null)),
-            _machine.NewEndpoint(() => client),
-            disk: null);
-    }
-
-    private sealed class Question(Endpoint asked, Action<object> answer) : MinimalActorRef
-    {
-        public override ActorPath Path => asked.Path / "question";
-
-        public override IActorRefProvider Provider => throw new NotSupportedException("A question is only told its answer.");
-
-        protected override void TellInternal(object message, IActorRef sender) => answer(message);
     }
 }

@@ -1,4 +1,5 @@
 using Raft.Actors.Catalog;
+using Raft.Actors.Events;
 using Raft.Actors.Protocol;
 using Raft.Simulation.Workloads;
 
@@ -28,6 +29,9 @@ internal sealed class CreatedGroup
 
     /// <summary>The number of times that a node has written to which cluster it belongs.</summary>
     public long Formations { get; private set; }
+
+    /// <summary>Gets each event that a node has stored; null for nobody.</summary>
+    public Action<RaftEvent>? OnStored { get; set; }
 
     /// <summary>The leader, if all hosts have a voter that follows it.</summary>
     public NodeId? Leader => Nodes[0].Member?.Leader is { } leader && this[leader].Member?.Role == RaftRole.Leader

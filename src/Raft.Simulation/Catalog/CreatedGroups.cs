@@ -11,7 +11,7 @@ namespace Raft.Simulation.Catalog;
 /// The groups that clients create and drop in a run whose one group is the system group. After the last fault each process must
 /// run exactly those of the catalogue, and their leaderships must become even and stay.
 /// </summary>
-internal sealed class CreatedGroups : IDisposable
+internal sealed class CreatedGroups : ICreatedGroups
 {
     public const string Followed = "processes follow the catalogue";
 
@@ -63,6 +63,10 @@ internal sealed class CreatedGroups : IDisposable
     public CreatedGroup Of(CatalogEntry entry) => _groups.TryGetValue(entry.Created, out var group)
         ? group
         : _groups[entry.Created] = new CreatedGroup(entry, _machines, SystemGroup.Observer.Found);
+
+    public ICatalogProcess StartIn(CatalogMachine machine, HostProcess process) => new CatalogProcess(this, machine, process);
+
+    public bool MayLoseDisk(CreatedNode node) => node.Group.MayLoseDisk(node);
 
     /// <summary>A balancer asks for a transfer.</summary>
     public void OnTransfer(LeaderMove move) => _transfers.Add(move);
@@ -135,7 +139,8 @@ internal sealed class CreatedGroups : IDisposable
             foreach (var (machine, node) in _machines.Zip(group.Nodes))
             {
                 if (!node.IsRunning) return $"{machine} does not run group {entry.Id}";
-                if (machine.Catalog!.Find(entry.Name) != node) return $"{machine} does not find group {entry.Id} by its name";
+                if (((CatalogProcess)machine.Catalog!).Find(entry.Name) != node)
+                    return $"{machine} does not find group {entry.Id} by its name";
             }
 
             if (group.Leader is null) return $"group {entry.Id} has no leader that all nodes follow as voters";

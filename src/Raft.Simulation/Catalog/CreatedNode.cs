@@ -7,6 +7,7 @@ using Raft.Actors.Membership;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
 using Raft.Actors.Runtime;
+using Raft.Actors.StateMachines;
 using Raft.Actors.Telemetry;
 using Raft.Actors.Watching;
 using Raft.Simulation.Clusters;
@@ -61,7 +62,12 @@ internal sealed class CreatedNode : IDiskObserver, IDisposable
     {
         var members = GroupProcess.MembersFor([.. Group.Entry.Members.Select(RaftMember.Parse)], _self);
         var settings = guarded(SimulatedSettings.OfCreated(Id, Group.Entry.Id, members, CreatedGroups.SettingsOfCreated));
-        var producer = new NodeProducer(this, settings, process);
+        StartIn(process, settings, () => new PlainStore());
+    }
+
+    public void StartIn(HostProcess process, RaftSettings settings, Func<IStateMachine> machine)
+    {
+        var producer = new NodeProducer(this, settings, process, machine);
         _supervisor = _machine.Start(RaftNodeSupervisor.Props(settings, _ => Props.CreateBy(producer)), Endpoint, Disk);
     }
 
@@ -85,6 +91,7 @@ internal sealed class CreatedNode : IDiskObserver, IDisposable
     {
         foreach (var e in events)
         {
+            Group.OnStored?.Invoke(e);
             if (e is Readmitted) HasLostData = false;
             if ((e as ClusterFormed ?? (e as ReadmissionSought)?.Formed) is { } formed) Group.OnFormed(this, formed.Cluster);
         }
@@ -98,7 +105,8 @@ internal sealed class CreatedNode : IDiskObserver, IDisposable
     {
     }
 
-    private sealed class NodeProducer(CreatedNode owner, RaftSettings settings, HostProcess process) : IIndirectActorProducer
+    private sealed class NodeProducer(CreatedNode owner, RaftSettings settings, HostProcess process, Func<IStateMachine> machine)
+        : IIndirectActorProducer
     {
         private readonly ChangeLog _changes = new(settings.WatchBufferBytes);
 
@@ -108,7 +116,7 @@ internal sealed class CreatedNode : IDiskObserver, IDisposable
         public ActorBase Produce() => owner._node = new RaftNode(
             settings,
             new Peers(owner, process),
-            () => new PlainStore(),
+            machine,
             _changes,
             owner._elections,
             owner._telemetry,

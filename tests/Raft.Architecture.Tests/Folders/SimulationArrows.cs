@@ -18,6 +18,7 @@ internal static class SimulationArrows
         ("Attacks", ["Engine", "Network", "Disks", "Workloads", "Checks", "Clusters"]),
         ("Catalog", ["Engine", "Network", "Disks", "Faults", "Workloads", "Checks", "Clusters"]),
         ("Leasing", ["Engine", "Network", "Histories", "Workloads", "Checks", "Clusters"]),
+        ("Placing", ["Engine", "Network", "Disks", "Faults", "Workloads", "Checks", "Clusters", "Catalog"]),
         ("Handlers", ["Engine", "Network", "Workloads", "Checks", "Clusters"]),
         ("Banking", ["Engine", "Network", "Faults", "Workloads", "Checks", "Clusters", "Handlers"]),
         ("Moving", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers", "Banking"]),
@@ -25,7 +26,7 @@ internal static class SimulationArrows
         (Arrows.Root,
         [
             "Engine", "Traces", "Faults", "Workloads", "Checks", "Clusters", "Attacks", "Catalog", "Handlers", "Banking",
-            "Backups", "Moving", "Leasing",
+            "Backups", "Moving", "Placing", "Leasing",
         ]),
     ]);
 

@@ -88,16 +88,18 @@ public sealed class PlacedServiceTests
     [Trait(Lane.Name, Lane.Soak)]
     public async Task Groups_serve_while_the_system_group_has_no_leader_also_after_a_restart()
     {
-        await using var fleet = new Fleet { Options = (_, raft) => raft.Replicas = 1 };
+        await using var fleet = new Fleet { CreatesGroups = true, Options = (_, raft) => raft.Replicas = 1 };
         await fleet.StartAsync(1, 2, 3);
-        await PayAsync(fleet, 1);
-        var holder = (await fleet.SettlesAsync(_ => true)).Groups[0].Leader!.Value.Value[1] - '0';
+        await fleet.SettlesAsync(status => status.Processes.Count == 3);
+        await fleet[1].EnsureAsync("notes", "store");
+        var settled = await fleet.SettlesAsync(_ => true);
+        var holder = settled.Groups.Single(group => group.Name == "notes").Leader!.Value.Value[1] - '0';
 
         await fleet.StopAsync();
         await fleet.StartAsync(holder);
 
-        await Eventually.TrueAsync(() => fleet[holder].Serve("tills-0").Group is not null);
-        await fleet[holder].GetClient("tills-0").ProposeAsync(ReadOnlyMemory<byte>.Empty);
+        await Eventually.TrueAsync(() => fleet[holder].All.Any(served => served.Name == "notes"));
+        await new KeyValueClient(fleet[holder].GetClient("notes")).PutAsync("a", "b"u8.ToArray(), default);
         Assert.Null((await fleet[holder].Placement!.GetStatusAsync()).Planner);
     }
 

@@ -1,0 +1,42 @@
+using Raft.Actors.Catalog;
+using Raft.Actors.StateMachines;
+using Raft.Simulation.Workloads;
+
+namespace Raft.Simulation.Placing;
+
+/// <summary>Operators who drain processes and take that back. They leave enough for the replicas of a group.</summary>
+internal sealed class PlacementWorkload : Workload
+{
+    /// <summary>Creates the workload. Runs with it also place groups.</summary>
+    public static Func<Workload> Create { get; } = () => new PlacementWorkload();
+
+    /// <summary>The number of processes; set before the run.</summary>
+    public int Processes { get; set; }
+
+    public override IStateMachine CreateStateMachine() => new GroupCatalog();
+
+    /// <summary>Drains are rare, so that most moves end. A command that changes nothing shows that commands are served.</summary>
+    public override Request NextRequest(int client, Random random)
+    {
+        var spare = Processes - PlacedGroups.Replicas;
+        return random.NextDouble() switch
+        {
+            < 0.08 when spare > 0 => Command(new PlacementCommand { Drain = new($"n{1 + random.Next(spare)}", random.Next(2) == 0) }),
+            < 0.4 => Command(new PlacementCommand { Forget = "nobody" }),
+            _ => new Request(RequestType.Query, CatalogCodec.Json.Write(new CatalogQuery(After: 0)), "list the groups"),
+        };
+    }
+
+    public override string Describe(ReadOnlyMemory<byte> command) => CatalogCodec.Json.Read<CatalogCommand>(new(command)) switch
+    {
+        { Placement.Drain: { } drain } => $"{(drain.IsDrained ? "drain" : "undrain")} {drain.Node}",
+        { Placement.Place: { Placement.Move: { } move } } => $"move {move.Group} from {move.From} to {move.To}",
+        { Placement.Place: { } place } => $"group {place.Created} is on {string.Join(", ", place.Placement.Voters)}",
+        { Placement.Process: { } process } => $"{process.Node} is {(process.IsDead ? "dead" : "up")}",
+        { Deleted: { } node } => $"{node.Node} has deleted group {node.Created}",
+        _ => base.Describe(command),
+    };
+
+    private static Request Command(PlacementCommand command) =>
+        new(RequestType.Command, CatalogCodec.Json.Write(new CatalogCommand { Placement = command }));
+}
