@@ -6,7 +6,7 @@ namespace Raft.Actors.Planning;
 
 /// <summary>Finds out whether a journal has more than the start of an incarnation. It writes nothing.</summary>
 /// <param name="persistenceId">The name of the journal. Its node must not run.</param>
-/// <param name="found">Gets the answer. A journal that can't be read counts, so that its node reports why.</param>
+/// <param name="found">Gets the answer, or fails. A guess would start a group twice, or wait for one that never was.</param>
 internal sealed class JournalProbe(string persistenceId, TaskCompletionSource<bool> found) : JournalOnlyActor
 {
     private bool _hasData;
@@ -32,7 +32,7 @@ internal sealed class JournalProbe(string persistenceId, TaskCompletionSource<bo
     /// <inheritdoc/>
     protected override void PostStop()
     {
-        found.TrySetResult(true);
+        if (!found.Task.IsCompleted) found.TrySetException(new IOException($"The journal {persistenceId} could not be read."));
         base.PostStop();
     }
 }

@@ -19,6 +19,7 @@ internal sealed class ReplicaPlanner
     private readonly PlannedGroup[] _groups;
     private readonly Dictionary<string, Held> _processes;
     private readonly Held[] _staying;
+    private readonly HashSet<int> _moved = [];
 
     private ReplicaPlanner(Layout layout)
     {
@@ -135,7 +136,8 @@ internal sealed class ReplicaPlanner
         {
             foreach (var to in receivers.TakeWhile(to => from.Load - to.Load > least))
             {
-                foreach (var number in from.Groups)
+                // A group has one move at a time, so those that have none yet go first.
+                foreach (var number in from.Groups.OrderBy(_moved.Contains))
                 {
                     var group = _groups[number];
                     if (group.Weight > 0 && group.Weight <= MaxShare * (from.Load - to.Load) && MayTrade(group, from, to))
@@ -191,6 +193,7 @@ internal sealed class ReplicaPlanner
     private ReplicaMove Make(int number, ReplicaMove move)
     {
         var group = _groups[number];
+        _moved.Add(number);
         if (move.From is { } from) this[from].Remove(number, group.Weight);
         if (move.To is { } to) this[to].Add(number, group.Weight);
         _groups[number] = group with

@@ -92,7 +92,8 @@ internal sealed class ReplicaReconciler
     /// <summary>While nobody knows where a group is, each process that may have a journal of it runs a node.</summary>
     private async Task LookAsync(Replica replica, CatalogEntry entry)
     {
-        if (replica.Runs || entry.IsHostedBy(Self) || await _process.HasJournalAsync(entry).ConfigureAwait(false))
+        if (entry.Placement is null
+            && (replica.Runs || entry.IsHostedBy(Self) || await _process.HasJournalAsync(entry).ConfigureAwait(false)))
             await StartAsync(replica, entry).ConfigureAwait(false);
         if (replica.IsPresumed) Interlocked.Decrement(ref _unlooked);
         replica.IsPresumed = false;

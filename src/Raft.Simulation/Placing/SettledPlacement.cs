@@ -1,4 +1,5 @@
 using Raft.Actors.Catalog;
+using Raft.Simulation.Catalog;
 
 namespace Raft.Simulation.Placing;
 
@@ -20,10 +21,16 @@ internal sealed class SettledPlacement(CatalogPage catalog, IReadOnlyList<Placed
         return !hasZones && held.Max() - held.Min() > 1 ? $"the processes hold {string.Join(", ", held)} replicas" : null;
     }
 
+    private static string Describe(CreatedNode node) =>
+        !node.IsRunning ? $"{node.Id} runs no node"
+        : node.Member is not { } member ? $"{node.Id} has no cluster"
+        : $"{node.Id} is {member.Role} of {member.Members} in term {member.Term} with a log to {member.Entries.LastIndex}, committed "
+            + $"to {member.CommitIndex}{(member.AwaitsReadmission ? ", and awaits readmission" : "")}";
+
     private string? ProblemOf(PlacedGroup group)
     {
         if (catalog.Entries.FirstOrDefault(entry => entry.Name == group.Name) is not { Placement: { Move: null } placement } listed)
-            return $"group {group.Name} is not placed, or still moves";
+            return $"group {group.Name} is not placed, or still moves: {string.Join("; ", group.Nodes.Nodes.Select(Describe))}";
         var voters = _staying.Where(process => placement.Voters.Contains(process.Node)).ToArray();
         var where = $"group {group.Name} is on {string.Join(", ", placement.Voters)}";
         if (voters.Length != placement.Voters.Count || voters.Length != Math.Min(PlacedGroups.Replicas, _staying.Length))

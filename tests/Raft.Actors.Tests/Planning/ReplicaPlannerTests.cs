@@ -29,7 +29,7 @@ public sealed class ReplicaPlannerTests
     [InlineData("a dead surplus voter needs no successor", "a b c d!", "abcd", "0:d>")]
     [InlineData("replicas leave a shared zone", "a@1 b@1 c@2 d@3", "abc", "0:a>d")]
     [InlineData("replicas leave a shared machine", "a#1 b#1 c#2 d#3", "abc", "0:a>d")]
-    [InlineData("a zone counts more than a machine", "a! b@1#1 c@2#2 d@1#3 e@3#1", "abc", "0:a>e")]
+    [InlineData("a zone counts more than a machine", "a! b@1#1 c@2#2 d@1#3 e@3#1", "abc", "0:a>e 0:b>d")]
     [InlineData("balance does not share a zone", "a@1 b@2 c@3 d@1", "abc abc abc abc", "0:a>d 1:a>d")]
     [InlineData("a group without a leader waits", "a! b c d", "abc.", "")]
     [InlineData("a voter that is not known is left alone", "a b d", "abc abc", "")]
@@ -69,8 +69,8 @@ public sealed class ReplicaPlannerTests
     {
         PlannedGroup[] created = [new("x", [], 3), new("y", [], 3)];
 
-        Assert.Equal(["abc", "dab"], ReplicaPlanner.Place(LayoutOf("a b c d e*", ""), created).Select(string.Concat));
-        Assert.Equal(["acb", "acb"], ReplicaPlanner.Place(LayoutOf("a b* c d?", ""), created).Select(string.Concat));
+        Assert.Equal(["abc", "dab"], ReplicaPlanner.Place(LayoutOf("a b c d e*", ""), created).Select(voters => string.Concat(voters)));
+        Assert.Equal(["acb", "acb"], ReplicaPlanner.Place(LayoutOf("a b* c d?", ""), created).Select(voters => string.Concat(voters)));
     }
 
     [Fact]
