@@ -11,6 +11,8 @@
       href: cluster.md
     - name: Aspire
       href: aspire.md
+    - name: Placement
+      href: placement.md
     - name: Kubernetes
       href: kubernetes.md
     - name: Security
@@ -156,6 +158,8 @@
       href: design/store.md
     - name: Groups
       href: design/groups.md
+    - name: Placement
+      href: design/placement.md
     - name: State machines and actors
       href: design/actors.md
     - name: Slots

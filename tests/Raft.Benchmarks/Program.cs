@@ -6,6 +6,7 @@ using Raft.Benchmarks.Groups;
 using Raft.Benchmarks.Http;
 using Raft.Benchmarks.Journals;
 using Raft.Benchmarks.Memory;
+using Raft.Benchmarks.Planning;
 using Raft.Benchmarks.Writes;
 
 var command = WritesCommands.Root();
@@ -17,6 +18,7 @@ command.Add(EmbeddedWorker.Create());
 command.Add(JournalCluster.Throughput());
 command.Add(JournalCluster.Replay());
 command.Add(JournalNode.Create());
+command.Add(PlannerCommand.Create());
 command.Add(HttpCommand.Create());
 command.Add(RestartCommand.Create());
 command.Add(OrleansCommand.Create());

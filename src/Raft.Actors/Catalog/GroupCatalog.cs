@@ -113,7 +113,8 @@ internal sealed class GroupCatalog()
     private CatalogResult Drop(CommandContext context, string name) => Find(name) switch
     {
         null => new CatalogResult(Entry: null),
-        { BelongsToProgram: true } own => new CatalogResult(own, $"The group {name} belongs to the program, so it can't be dropped."),
+        { BelongsToProgram: true } own =>
+            new CatalogResult(own, $"The group {name} belongs to the program, so it can't be dropped."),
         var entry => Put(context, entry with { IsDropped = true }),
     };
 

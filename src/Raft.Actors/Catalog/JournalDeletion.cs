@@ -10,8 +10,8 @@ namespace Raft.Actors.Catalog;
 /// <summary>
 /// Deletes the journal of a dropped group, which also contains its snapshots. Like the node's own deletions, it deletes in
 /// batches with pauses, so that the writes of the other groups in the database don't wait for long. A journal may keep its last
-/// event to remember its number, so the last one that is deleted is an event without data. The journal of a replica that has moved
-/// away may be used again, so it keeps the start of a new incarnation.
+/// event to remember its number, so the last one that is deleted is an event without data. The journal of a replica that has
+/// moved away may be used again, so it keeps the start of a new incarnation.
 /// </summary>
 internal sealed class JournalDeletion : JournalOnlyActor, IWithTimers
 {

@@ -4,8 +4,8 @@ namespace Raft.Actors.Configuration;
 public sealed partial class RaftSettings
 {
     /// <summary>
-    /// Whether the group has <see cref="Replicas"/> voters on processes that a planner chooses, instead of a node in each process.
-    /// The same on all nodes, and it can't be turned off again.
+    /// Whether the group has <see cref="Replicas"/> voters on processes that a planner chooses, instead of a node in each
+    /// process. The same on all nodes, and it can't be turned off again.
     /// </summary>
     [Flag("raft.placement")]
     public bool IsPlacementOn { get; private init; }
@@ -58,6 +58,6 @@ public sealed partial class RaftSettings
         Require(
             !IsPlacementOn || RebuildAfter >= 2 * ElectionTimeoutMax,
             $"raft.rebuild-after ({Show(RebuildAfter)}) must be at least twice raft.election-timeout-max "
-            + $"({Show(ElectionTimeoutMax)}), or the replicas of healthy processes are rebuilt. Write it with a unit, such as 5m.");
+            + $"({Show(ElectionTimeoutMax)}), or healthy replicas are rebuilt. Write it with a unit, such as 5m.");
     }
 }

@@ -45,7 +45,7 @@ internal sealed class PlacementPlan
     public PlacedProgram ToProgram(IServiceProvider services, RaftSettings system, Func<NamedGroup, ClusterRecovery?> recoveryOf)
     {
         var kinds = new Dictionary<string, PlacedKind>();
-        foreach (var (kind, machine) in _setup.Kinds ?? new Dictionary<string, Func<IServiceProvider, StateMachines.IStateMachine>>())
+        foreach (var (kind, machine) in _setup.Kinds?.ToArray() ?? [])
             kinds[kind] = new PlacedKind(_ => machine(services), ConfigOfSystem, system);
         foreach (var group in Groups.DistinctBy(KindOf))
         {
@@ -57,7 +57,10 @@ internal sealed class PlacementPlan
                     + "with placement, all groups of a process have the same.");
             StateMachineTrial.Run(() => group.StateMachine(services));
             kinds[KindOf(group)] = group.Set is { } set
-                ? new PlacedKind(name => set.StateMachine(services, GroupSet.NumberOf(name)), config, settings) { HasCalls = set.HasCalls }
+                ? new PlacedKind(name => set.StateMachine(services, GroupSet.NumberOf(name)), config, settings)
+                {
+                    HasCalls = set.HasCalls,
+                }
                 : new PlacedKind(_ => group.StateMachine(services), config, settings);
         }
 
