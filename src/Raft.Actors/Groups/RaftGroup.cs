@@ -89,7 +89,9 @@ public sealed class RaftGroup : IRaftGroup
         NodeDirectory? directory = null,
         IDiskProbe? disk = null) => Start(system, settings, stateMachine, directory, disk, vacant: null);
 
-    /// <summary>Starts the node, in the vacant supervisor of a placed group if there is one. Such a node needs no helpers.</summary>
+    /// <summary>
+    /// Starts the node, in the vacant supervisor of a placed group if there is one. Such a node needs no helpers.
+    /// </summary>
     internal static RaftGroup Start(
         ActorSystem system,
         RaftSettings settings,

@@ -19,7 +19,8 @@ internal sealed class PlacementPlan
         Groups = [.. placed.Where(group => group.Id.Value != RaftGroups.SystemGroup)];
         var own = setup.Groups.FirstOrDefault(group => group.Id.Value == RaftGroups.SystemGroup);
         if (own is not null && setup.Kinds is null)
-            throw new RaftConfigurationException($"Placement needs the name {RaftGroups.SystemGroup}, but WithRaft names such a group.");
+            throw new RaftConfigurationException(
+                $"Placement needs the name {RaftGroups.SystemGroup}, but WithRaft names such a group.");
         System = own ?? new NamedGroup(new GroupId(RaftGroups.SystemGroup), _ => new GroupCatalog(), Groups[0].Options);
         ConfigOfSystem = RaftConfig.ForPlanning(config, System.Id, (own ?? Groups[0]).Id);
     }

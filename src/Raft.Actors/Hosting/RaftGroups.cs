@@ -152,9 +152,11 @@ public sealed class RaftGroups : IExtension
     public async Task<GroupId> EnsureAsync(string name, string kind, CancellationToken cancellationToken = default)
     {
         if (_placed is null) return (await CreateAsync(name, kind, cancellationToken).ConfigureAwait(false)).Settings.Group;
-        if (_names.Contains(name) || _plan!.Groups.Any(g => g.Set is { } set && name.StartsWith($"{set.Name}-", StringComparison.Ordinal)))
+        if (_names.Contains(name)
+            || _plan!.Groups.Any(g => g.Set is { } set && name.StartsWith($"{set.Name}-", StringComparison.Ordinal)))
             throw new GroupRefusedException($"The name {name} belongs to the program's own groups.");
-        if (!NameRule.IsValid(kind)) throw new GroupRefusedException($"The group {name} was not created: '{kind}' is not a kind.");
+        if (!NameRule.IsValid(kind))
+            throw new GroupRefusedException($"The group {name} was not created: '{kind}' is not a kind.");
         return (await _placed.Value.CreateAsync(name, kind, cancellationToken).ConfigureAwait(false)).Id;
     }
 
@@ -285,7 +287,8 @@ public sealed class RaftGroups : IExtension
     }
 
     /// <summary>The system group is meant only if there is no other.</summary>
-    private string[] Meant => [.. _names.Where(name => _names.Count == 1 || (_created ?? (object?)_placed) is null || name != SystemGroup)];
+    private string[] Meant =>
+        [.. _names.Where(name => _names.Count == 1 || (_created ?? (object?)_placed) is null || name != SystemGroup)];
 
     private string NameOr(string? name) => name ?? (Meant is [var sole] ? sole : throw NoSuchGroup(name));
 

@@ -31,11 +31,15 @@ internal sealed class RaftHealthCheck : IAkkaHealthCheck
     }
 
     /// <summary>A process without a replica of a placed group is as live as its node of the system group.</summary>
-    private static Task<HealthCheckResult> LiveAsync(RaftGroups groups, ServedGroup served, CancellationToken cancellationToken) =>
+    private static Task<HealthCheckResult> LiveAsync(
+        RaftGroups groups, ServedGroup served, CancellationToken cancellationToken) =>
         RaftHealth.LiveAsync(served.Group ?? groups.Catalog!, cancellationToken);
 
-    /// <summary>Placed groups serve while the system group has no leader, so the process must stay in the load balancer.</summary>
-    private static async Task<HealthCheckResult> ReadyAsync(RaftGroups groups, ServedGroup served, CancellationToken cancellationToken)
+    /// <summary>
+    /// Placed groups serve while the system group has no leader, so the process must stay in the load balancer.
+    /// </summary>
+    private static async Task<HealthCheckResult> ReadyAsync(
+        RaftGroups groups, ServedGroup served, CancellationToken cancellationToken)
     {
         var result = await RaftHealth.ReadyAsync(served.Require(), served.Group, cancellationToken).ConfigureAwait(false);
         return groups.Placement is not null && served.Name == RaftGroups.SystemGroup && result.Status == HealthStatus.Unhealthy

@@ -196,7 +196,8 @@ internal sealed class RaftNodeSupervisor(
 }
 
 /// <summary>Gives a supervisor that is vacant its node.</summary>
-internal sealed record Occupy(RaftSettings Settings, Func<RaftSettings, Props> Node, Func<RaftSettings, Task<RaftSettings>>? Check)
+internal sealed record Occupy(
+    RaftSettings Settings, Func<RaftSettings, Props> Node, Func<RaftSettings, Task<RaftSettings>>? Check)
     : INoSerializationVerificationNeeded;
 
 /// <summary>Stops the node of a placed group. The same message answers when it has stopped.</summary>

@@ -18,7 +18,8 @@ namespace Raft.Actors.Placement;
 /// <param name="settings">The settings of this process's node of the system group.</param>
 /// <param name="directory">The addresses of all processes.</param>
 /// <param name="program">The program's groups.</param>
-internal sealed class GroupRoutes(ExtendedActorSystem system, RaftSettings settings, NodeDirectory directory, PlacedProgram program)
+internal sealed class GroupRoutes(
+    ExtendedActorSystem system, RaftSettings settings, NodeDirectory directory, PlacedProgram program)
 {
     private readonly ConcurrentDictionary<string, CatalogEntry> _entries = new(program.Groups.ToDictionary(entry => entry.Name));
     private readonly ConcurrentDictionary<GroupId, GroupNodes> _nodes = new();
@@ -55,7 +56,8 @@ internal sealed class GroupRoutes(ExtendedActorSystem system, RaftSettings setti
     {
         var client = SettingsOf(Find(name)).Client;
         var via = SharedLinks.Of(system).Clients.Via;
-        return RaftClient.Create(system, () => ContactsOf(name), client, ContactKind.AllKnown, new OwnCluster(client.ClusterId), via);
+        return RaftClient.Create(
+            system, () => ContactsOf(name), client, ContactKind.AllKnown, new OwnCluster(client.ClusterId), via);
     })).Value;
 
     /// <summary>Returns the replicas of a group, this process's first; all processes if nobody knows the replicas here.</summary>

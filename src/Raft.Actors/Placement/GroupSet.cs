@@ -68,7 +68,8 @@ internal sealed class GroupSet(string name, PlacedGroups placed) : IGroupSet
 
     public async Task<bool> TrySetNoteAsync(long version, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken) =>
         Follower.Reader.Table is not null
-        && (await placed.Context.SendAsync(new PlacementCommand { Note = new StoredNote(name, version, bytes) }, cancellationToken)
+        && (await placed.Context.SendAsync(
+            new PlacementCommand { Note = new StoredNote(name, version, bytes) }, cancellationToken)
             .ConfigureAwait(false)).Refused is null;
 
     /// <summary>Until placement has begun, a member of the system group may be unable to apply what the work sends.</summary>

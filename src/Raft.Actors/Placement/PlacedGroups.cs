@@ -74,7 +74,8 @@ internal sealed class PlacedGroups
     {
         CatalogEntry.RequireName(name);
         if (!_program.Kinds.ContainsKey(kind))
-            throw new GroupRefusedException($"The group {name} was not created: this program knows no kind of group named {kind}.");
+            throw new GroupRefusedException(
+                $"The group {name} was not created: this program knows no kind of group named {kind}.");
         var (settings, follower) = (Context.Settings, Context.Follower);
         using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         late.CancelAfter((2 * settings.Client.RequestTimeout) + settings.BootstrapDelay + (4 * settings.PlacementInterval));
@@ -83,7 +84,8 @@ internal sealed class PlacedGroups
             await follower.WhenAsync(() => follower.Reader.Table?.Processes.Count > 0, late.Token).ConfigureAwait(false);
             var entry = await new GroupCreation(Context).CreateAsync(name, kind, late.Token).ConfigureAwait(false);
             bool IsFormed() => Routes.Find(name) is { IsFormed: true } found && found.Created == entry.Created;
-            await follower.WhenAsync(() => IsFormed() || follower.Reader.IsDropped(entry.Created), late.Token).ConfigureAwait(false);
+            await follower.WhenAsync(() => IsFormed() || follower.Reader.IsDropped(entry.Created), late.Token)
+                .ConfigureAwait(false);
             return IsFormed() ? entry : throw new GroupRefusedException($"The group {name} has since been dropped.");
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
@@ -98,7 +100,8 @@ internal sealed class PlacedGroups
         var result = await Context.SendAsync(new CatalogCommand { Drop = name }, cancellationToken).ConfigureAwait(false);
         if (result.Refused is { } why) throw new GroupRefusedException(why);
         if (result.Entry is not { } entry) return false;
-        await Context.Follower.WhenAsync(() => Routes.Find(name)?.Created != entry.Created, cancellationToken).ConfigureAwait(false);
+        await Context.Follower.WhenAsync(() => Routes.Find(name)?.Created != entry.Created, cancellationToken)
+            .ConfigureAwait(false);
         return true;
     }
 

@@ -64,7 +64,8 @@ internal sealed class PlacedNodes(
             lock (_changes)
             {
                 _running[entry.Id] = node;
-                node.Work.AddRange(_work.Where(one => one.Kind == entry.Kind).Select(one => ObserveAsync(node, one.Work)).ToArray());
+                node.Work.AddRange(
+                    _work.Where(one => one.Kind == entry.Kind).Select(one => ObserveAsync(node, one.Work)).ToArray());
             }
         }
         catch (Exception e) when (!system.WhenTerminated.IsCompleted)
@@ -102,7 +103,8 @@ internal sealed class PlacedNodes(
         {
             if (_seats.TryGetValue(group, out var seat)) return seat;
             var signpost = new Signpost(name, settings.NodeId, routes);
-            var supervisor = system.ActorOf(RaftNodeSupervisor.Vacant(settings, signpost.Answer), RaftNodeSupervisor.NameOf(group));
+            var supervisor =
+                system.ActorOf(RaftNodeSupervisor.Vacant(settings, signpost.Answer), RaftNodeSupervisor.NameOf(group));
             return _seats[group] = (supervisor, signpost);
         }
     }

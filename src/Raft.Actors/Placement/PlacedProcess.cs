@@ -53,7 +53,8 @@ internal sealed class PlacedProcess : IPlacedProcess
     private RaftSettings Settings => _systemNode.Settings;
 
     /// <summary>Answers other processes with this one's report from now on.</summary>
-    public void Serve(ProcessReporter reporter) => _system.ActorOf(ActorProps.Create(() => new Reporting(reporter)), ReporterName);
+    public void Serve(ProcessReporter reporter) =>
+        _system.ActorOf(ActorProps.Create(() => new Reporting(reporter)), ReporterName);
 
     /// <summary>Asks the planner to move the replicas away.</summary>
     public void Leave() => _isLeaving = true;

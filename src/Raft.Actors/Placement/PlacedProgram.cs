@@ -21,7 +21,8 @@ internal sealed record PlacedKind(Func<string, IStateMachine> StateMachine, Conf
 /// <param name="Config">The configuration of the ActorSystem.</param>
 /// <param name="Kinds">The kinds of groups that it can run.</param>
 /// <param name="Groups">The groups that it names.</param>
-internal sealed record PlacedProgram(Config Config, IReadOnlyDictionary<string, PlacedKind> Kinds, IReadOnlyList<CatalogEntry> Groups)
+internal sealed record PlacedProgram(
+    Config Config, IReadOnlyDictionary<string, PlacedKind> Kinds, IReadOnlyList<CatalogEntry> Groups)
 {
     /// <summary>Returns the kind of a group that <c>WithRaft</c> names; no other kind has a space.</summary>
     public static string KindOf(GroupId group) => $"group {group}";
@@ -37,7 +38,8 @@ internal sealed record PlacedProgram(Config Config, IReadOnlyDictionary<string, 
     public RaftSettings SettingsOf(CatalogEntry entry, IReadOnlyList<RaftMember> first)
     {
         var kind = Kinds.GetValueOrDefault(entry.Kind)
-            ?? throw new RaftConfigurationException($"this program has no {(entry.BelongsToProgram ? "" : "kind ")}{entry.Kind}.");
+            ?? throw new RaftConfigurationException(
+                $"this program has no {(entry.BelongsToProgram ? "" : "kind ")}{entry.Kind}.");
         var config = RaftConfig.ForPlaced(Config, kind.Config, entry.Name, entry.Id, first);
         return new RaftSettings(config) { Recovery = kind.Settings.Recovery };
     }

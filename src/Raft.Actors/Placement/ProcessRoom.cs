@@ -20,7 +20,8 @@ internal sealed class ProcessRoom(RaftSettings settings, IDiskProbe? disk)
     private volatile DiskDiagnostics? _disk;
 
     /// <summary>Returns whether so little is free that a process gets no more replicas. Pure.</summary>
-    public static bool IsShort(long free, long total, double minFree) => total > 0 && free < Math.Min(minFree * total, AlwaysEnough);
+    public static bool IsShort(long free, long total, double minFree) =>
+        total > 0 && free < Math.Min(minFree * total, AlwaysEnough);
 
     /// <summary>Returns why the process takes no more replicas, as a clause; null if it does.</summary>
     public string? WhyFull(TimeSpan now)
@@ -34,7 +35,8 @@ internal sealed class ProcessRoom(RaftSettings settings, IDiskProbe? disk)
         var memory = GC.GetGCMemoryInfo();
         var limit = memory.TotalAvailableMemoryBytes;
         return settings.WhyReadOnly()
-            ?? (_disk is { } known && IsShort(known.FreeBytes, known.TotalBytes, settings.MinFreeSpace) ? "its disk is nearly full"
+            ?? (_disk is { } known && IsShort(known.FreeBytes, known.TotalBytes, settings.MinFreeSpace)
+                ? "its disk is nearly full"
             : IsShort(limit - UsedOf(memory), limit, settings.MinFreeSpace) ? "its memory is nearly full"
             : null);
     }
@@ -51,7 +53,9 @@ internal sealed class ProcessRoom(RaftSettings settings, IDiskProbe? disk)
         }
     }
 
-    /// <summary>With a limit on the heap, which a container sets, the machine's load says nothing about the heap's room.</summary>
+    /// <summary>
+    /// With a limit on the heap, which a container sets, the machine's load says nothing about the heap's room.
+    /// </summary>
     private static long UsedOf(GCMemoryInfo memory) => memory.TotalAvailableMemoryBytes < memory.HighMemoryLoadThresholdBytes
         ? memory.TotalCommittedBytes
         : memory.MemoryLoadBytes;

@@ -55,7 +55,8 @@ public sealed class RaftPlacement
         foreach (var node in drained ?? []) Require(node);
         IEnumerable<ReplicaMove> PlanOf(Layout layout) => ReplicaPlanner.Plan(layout with
         {
-            Processes = [.. layout.Processes.Select(p => drained?.Contains(new(p.Node)) == true ? p with { IsDraining = true } : p)],
+            Processes =
+                [.. layout.Processes.Select(p => drained?.Contains(new(p.Node)) == true ? p with { IsDraining = true } : p)],
         });
         return [.. PlanOf(survey.ToLayoutOfSystem()).Concat(PlanOf(survey.ToLayout())).Select(Describe)];
     }
@@ -116,7 +117,8 @@ public sealed class RaftPlacement
 
         // The caller's next look must not find the process as it was.
         var read = _context.Follower.WhenAsync(() => _context.Follower.Reader.HasRead(applied.Index), cancellationToken);
-        await Task.WhenAny(read, Pause.ForAsync(_context.Settings.Client.RequestTimeout, cancellationToken)).ConfigureAwait(false);
+        await Task.WhenAny(read, Pause.ForAsync(_context.Settings.Client.RequestTimeout, cancellationToken))
+            .ConfigureAwait(false);
     }
 
     private ProcessEntry Require(NodeId node)
@@ -137,7 +139,8 @@ public sealed class RaftPlacement
             : report is not null ? ProcessState.Up
             : known?.IsDead == true ? ProcessState.Dead
             : ProcessState.Silent;
-        return new ProcessStatus(node, state, report?.Facts.Zone ?? known?.Zone ?? "", report?.Facts.Machine ?? known?.Machine ?? "")
+        return new ProcessStatus(
+            node, state, report?.Facts.Zone ?? known?.Zone ?? "", report?.Facts.Machine ?? known?.Machine ?? "")
         {
             IsSystemVoter = survey.System.Members.Any(member => member.NodeId == node),
             Replicas = survey.Entries.Count(entry => entry.Placement?.Voters.Contains(name) == true),

@@ -29,7 +29,8 @@ internal sealed class Signpost(string name, NodeId self, GroupRoutes routes)
             && cluster is { } own && query.Cluster?.Covers(own) != false && !routes.IsOfService(requester))
             foreach (var one in query.Queries) _ = RelayAsync(one, query.Consistency, requester, actor);
         else if (message is not (ClusterExists or ClientReplies))
-            UnavailableNode.Answer(message, requester, actor, self, Problem ?? "it has no replica of this group", Problem is not null);
+            UnavailableNode.Answer(
+                message, requester, actor, self, Problem ?? "it has no replica of this group", Problem is not null);
     }
 
     /// <summary>The replicas take turns, because one may be down.</summary>

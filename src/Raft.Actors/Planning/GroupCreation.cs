@@ -22,7 +22,8 @@ internal sealed class GroupCreation(PlannerContext context)
         var found = missing.Where((_, i) => exist[i]).Select(entry => new CreateGroup(entry.Name, entry.Kind, [], int.MaxValue));
         var created = Choose(survey, [.. missing.Where((_, i) => !exist[i])], int.MaxValue).OfType<CreateGroup>();
         await Task.WhenAll(found.Concat(created).Select(
-            create => context.SendAsync(new CatalogCommand { Create = create with { IsOfProgram = true } }))).ConfigureAwait(false);
+            create => context.SendAsync(new CatalogCommand { Create = create with { IsOfProgram = true } })))
+                .ConfigureAwait(false);
         return true;
     }
 
@@ -50,7 +51,8 @@ internal sealed class GroupCreation(PlannerContext context)
     private IEnumerable<CreateGroup?> Choose(Survey survey, CatalogEntry[] entries, int limit)
     {
         PlannedGroup[] groups =
-            [.. entries.Select(entry => new PlannedGroup(entry.Name, [], context.Process.ReplicasOf(entry)) { Kind = entry.Kind })];
+            [.. entries.Select(
+                entry => new PlannedGroup(entry.Name, [], context.Process.ReplicasOf(entry)) { Kind = entry.Kind })];
         var staying = survey.Members.Count(node => survey.Table?.Find(node)?.Stays() != false);
         foreach (var (i, voters) in ReplicaPlanner.Place(survey.ToLayout(), groups).Index())
         {

@@ -9,7 +9,8 @@ namespace Raft.Actors.Planning;
 internal sealed class Inquiries(IPlacedProcess process, RaftSettings settings)
 {
     /// <summary>How long to wait for another process, and for a change.</summary>
-    public TimeSpan Timeout => TimeSpan.FromTicks(Math.Max(settings.PlacementInterval.Ticks, 2 * settings.ElectionTimeoutMax.Ticks));
+    public TimeSpan Timeout =>
+        TimeSpan.FromTicks(Math.Max(settings.PlacementInterval.Ticks, 2 * settings.ElectionTimeoutMax.Ticks));
 
     /// <summary>Returns the statuses of those nodes that answer.</summary>
     public async Task<NodeStatus[]> AskAllAsync(GroupId group, IEnumerable<NodeId> nodes) =>

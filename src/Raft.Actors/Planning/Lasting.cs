@@ -16,5 +16,6 @@ internal sealed class Lasting<TKey>
     /// <param name="now">The current time.</param>
     /// <param name="began">Returns when a new condition began; null if that is not known.</param>
     public void Look(IEnumerable<TKey> holding, TimeSpan now, Func<TKey, TimeSpan?>? began = null) => (_since, _now) =
-        (holding.Distinct().ToDictionary(key => key, key => _since.TryGetValue(key, out var at) ? at : began?.Invoke(key) ?? now), now);
+        (holding.Distinct()
+            .ToDictionary(key => key, key => _since.TryGetValue(key, out var at) ? at : began?.Invoke(key) ?? now), now);
 }

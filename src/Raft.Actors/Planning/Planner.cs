@@ -98,9 +98,11 @@ internal sealed class Planner
         for (var count = 0; count < PlannerContext.MaxGroupsAtOnce; count++)
         {
             if (LeaderBalance.Next(led, nodes, settings.BalanceTolerance) is not { } move) return;
-            var isMoved = await process.AskNodeAsync(move.Group, move.From, new TransferLeadership(move.To), _context.Inquiries.Timeout)
+            var isMoved =
+                await process.AskNodeAsync(move.Group, move.From, new TransferLeadership(move.To), _context.Inquiries.Timeout)
                 .ConfigureAwait(false) is LeadershipTransferred;
-            led = [.. led.Select(one => one.Id != move.Group ? one : one with { Leader = isMoved ? move.To : move.From, IsFixed = true })];
+            led = [.. led.Select(
+                one => one.Id != move.Group ? one : one with { Leader = isMoved ? move.To : move.From, IsFixed = true })];
         }
     }
 }

@@ -9,7 +9,8 @@ namespace Raft.Actors.Planning;
 /// <param name="Settings">The settings of its node of the system group.</param>
 /// <param name="Follower">Its copy of the catalogue.</param>
 /// <param name="Log">The log.</param>
-internal sealed record PlannerContext(IPlacedProcess Process, RaftSettings Settings, CatalogFollower Follower, ILoggingAdapter Log)
+internal sealed record PlannerContext(
+    IPlacedProcess Process, RaftSettings Settings, CatalogFollower Follower, ILoggingAdapter Log)
 {
     /// <summary>So many groups are asked at the same time.</summary>
     public const int MaxGroupsAtOnce = 64;

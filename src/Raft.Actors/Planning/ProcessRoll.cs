@@ -49,7 +49,8 @@ internal sealed class ProcessRoll(PlannerContext context)
             { From: { } from, To: { } to } => MembersChange.Replace(new NodeId(from), new NodeId(to)),
             { To: { } to } => MembersChange.Promote(new NodeId(to)),
             { From: { } from } => MembersChange.Remove(new NodeId(from)),
-            _ => learners.FirstOrDefault(l => IsGone(survey, l.NodeId.Value)) is { } gone ? MembersChange.Remove(gone.NodeId) : null,
+            _ => learners.FirstOrDefault(l => IsGone(survey, l.NodeId.Value)) is { } gone
+                ? MembersChange.Remove(gone.NodeId) : null,
         };
     }
 
@@ -57,7 +58,9 @@ internal sealed class ProcessRoll(PlannerContext context)
     {
         if (!survey.Members.Contains(node) && IsGone(survey, node)) return new PlacementCommand { Forget = node };
         var next = survey.Reports.GetValueOrDefault(node)?.Facts is { } facts
-            ? new ProcessEntry(node, facts.Zone, facts.Machine) { IsLeaving = facts.IsLeaving, IsDrained = known?.IsDrained == true }
+            ? new ProcessEntry(
+                node, facts.Zone, facts.Machine)
+            { IsLeaving = facts.IsLeaving, IsDrained = known?.IsDrained == true }
             : SilenceOf(node) >= context.Settings.RebuildAfter ? (known ?? new ProcessEntry(node, "", "")) with { IsDead = true }
             : known;
         if (next == known) return null;

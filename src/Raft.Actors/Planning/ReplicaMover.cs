@@ -46,7 +46,8 @@ internal sealed class ReplicaMover(PlannerContext context, ProcessRoll roll)
 
     private async Task<bool> StepAsync(Survey survey, CatalogEntry entry)
     {
-        var nodes = survey.LeaderOf(entry) is { } reported ? [new NodeId(reported.Node)] : context.Process.Known.Select(m => m.Id);
+        var nodes =
+            survey.LeaderOf(entry) is { } reported ? [new NodeId(reported.Node)] : context.Process.Known.Select(m => m.Id);
         if (await context.Inquiries.ConfirmLeaderAsync(entry.Id, nodes).ConfigureAwait(false) is not { } leader) return false;
         var step = MoveStep.Next(entry.Placement, leader, context.Process.ReplicasOf(entry), GivesUp(survey, entry));
         if (step.Change is { } change) await context.Inquiries.ChangeAsync(leader, change).ConfigureAwait(false);

@@ -141,7 +141,8 @@ internal sealed class ReplicaPlanner
                 {
                     var group = _groups[number];
                     if (group.Weight > 0 && group.Weight <= MaxShare * (from.Load - to.Load) && MayTrade(group, from, to))
-                        return (number, new ReplicaMove(group.Name, from.Node, to.Node, $"{to.Node} holds less than {from.Node}"));
+                        return (number, new ReplicaMove(
+                            group.Name, from.Node, to.Node, $"{to.Node} holds less than {from.Node}"));
                 }
             }
         }

@@ -126,7 +126,9 @@ internal sealed class ReplicaReconciler
         replica.Runs = replica.IsConfirmed = replica.IsInDoubt = false;
     }
 
-    /// <summary>An earlier process may have ended while it deleted the journal. That is damage only if the replica stays.</summary>
+    /// <summary>
+    /// An earlier process may have ended while it deleted the journal. That is damage only if the replica stays.
+    /// </summary>
     private bool MayBeGone(Replica replica)
     {
         if (replica.IsConfirmed) return false;

@@ -117,7 +117,8 @@ internal sealed class Survey
     {
         var (placement, leader) = (entry.Placement!, LeaderOf(entry)?.Replica);
         var absent = leader?.Leads!.Absent ?? [];
-        return new PlannedGroup(entry.Name, placement.Move?.After(placement.Voters) ?? placement.Voters, _process.ReplicasOf(entry))
+        return new PlannedGroup(
+            entry.Name, placement.Move?.After(placement.Voters) ?? placement.Voters, _process.ReplicasOf(entry))
         {
             Kind = entry.Kind,
             Weight = 1 + ((leader?.Bytes ?? 0) / BytesPerReplica),

@@ -36,7 +36,8 @@ internal sealed class ProcessAccess(CatalogMachine machine, HostProcess process)
     public async Task DeleteJournalAsync(CreatedNode node, JournalBegun? newStart)
     {
         var (id, ended) = (node.Group.Entry.Id.Value, new TaskCompletionSource());
-        await UseJournalAsync(node, Props.Create(() => new JournalDeletion(id, ended, newStart)), ended.Task).ConfigureAwait(false);
+        await UseJournalAsync(node, Props.Create(() => new JournalDeletion(id, ended, newStart)), ended.Task)
+            .ConfigureAwait(false);
     }
 
     /// <summary>Runs an actor on the journal of a node that does not run, until it completes a task.</summary>
@@ -62,7 +63,8 @@ internal sealed class ProcessAccess(CatalogMachine machine, HostProcess process)
     /// <summary>Starts a client of the system group.</summary>
     public ProcessClient StartClient()
     {
-        Endpoint[] nodes = [.. SystemGroup.Nodes.OrderBy(node => node != machine.SystemNode).Select(node => node.SupervisorEndpoint)];
+        Endpoint[] nodes =
+            [.. SystemGroup.Nodes.OrderBy(node => node != machine.SystemNode).Select(node => node.SupervisorEndpoint)];
         return StartClient(() => nodes, ContactKind.OwnNodeFirst);
     }
 

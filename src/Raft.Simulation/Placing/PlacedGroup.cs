@@ -51,7 +51,8 @@ internal sealed class PlacedGroup
     {
         if (observed.Member is not { CommitIndex.Value: > 0 } node) return null;
         if (Members is null && !node.Members.IsChanged) Members = node.Members;
-        var change = _changes.Where(e => e.Index <= node.CommitIndex && node.Entries.Contains(e.Index, e.Term)).MinBy(e => e.Index);
+        var change =
+            _changes.Where(e => e.Index <= node.CommitIndex && node.Entries.Contains(e.Index, e.Term)).MinBy(e => e.Index);
         if (change is null) return null;
         var (before, after) = (Members, MembersCodec.Decode(change.Command)!);
         (Members, _changedAt) = (after, change.Index);

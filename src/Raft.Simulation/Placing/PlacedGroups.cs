@@ -59,7 +59,8 @@ internal sealed class PlacedGroups : ICreatedGroups
         All =
         [
             .. Enumerable.Range(1, Groups).Select(number => new PlacedGroup(
-                new CreatedGroup(PlacedProgram.Presume(new GroupId($"p{number}"), Kind), machines, SystemGroup.Observer.Found), this)),
+                new CreatedGroup(
+                    PlacedProgram.Presume(new GroupId($"p{number}"), Kind), machines, SystemGroup.Observer.Found), this)),
         ];
         (Tolerance, Released) = (Rule("moves keep the fault tolerance"), Rule("only a journal that is not needed is deleted"));
         (Linearizable, Converges) = (Rule("calls are linearizable across moves"), Rule("the plan converges"));
@@ -116,7 +117,8 @@ internal sealed class PlacedGroups : ICreatedGroups
     public void OnStage(MoveStage stage, SimulatedNode node)
     {
         var down = _random.Between(TimeSpan.Zero, 2 * Second);
-        if (_world.Loop.Now + (2 * down) >= _faultsEnd || !_random.Chance(CrashAtStage) || node.Host.Process is not { } process) return;
+        if (_world.Loop.Now + (2 * down) >= _faultsEnd || !_random.Chance(CrashAtStage) || node.Host.Process is not { } process)
+            return;
         _world.Loop.Schedule(_random.Between(TimeSpan.Zero, Second / 100), () =>
         {
             if (process.IsDead) return;
@@ -161,7 +163,8 @@ internal sealed class PlacedGroups : ICreatedGroups
             var problem = new SettledPlacement(catalog, All, _hasZones).Problem();
             var versions = string.Join(' ', catalog.Entries.Select(entry => entry.Placement?.Version));
             if (problem is not null || versions != before) (since, before) = (_world.Loop.Now, versions);
-            Converges.Require(_world.Loop.Now < end, "the faults have ended and the clients have stopped", problem ?? "moves go on");
+            Converges.Require(
+                _world.Loop.Now < end, "the faults have ended and the clients have stopped", problem ?? "moves go on");
         }
     }
 

@@ -21,7 +21,8 @@ internal sealed class PlacementWorkload : Workload
         var spare = Processes - PlacedGroups.Replicas;
         return random.NextDouble() switch
         {
-            < 0.08 when spare > 0 => Command(new PlacementCommand { Drain = new($"n{1 + random.Next(spare)}", random.Next(2) == 0) }),
+            < 0.08 when spare > 0 =>
+                Command(new PlacementCommand { Drain = new($"n{1 + random.Next(spare)}", random.Next(2) == 0) }),
             < 0.4 => Command(new PlacementCommand { Forget = "nobody" }),
             _ => new Request(RequestType.Query, CatalogCodec.Json.Write(new CatalogQuery(After: 0)), "list the groups"),
         };

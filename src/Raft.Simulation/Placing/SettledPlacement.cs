@@ -29,7 +29,8 @@ internal sealed class SettledPlacement(CatalogPage catalog, IReadOnlyList<Placed
 
     private string? ProblemOf(PlacedGroup group)
     {
-        if (catalog.Entries.FirstOrDefault(entry => entry.Name == group.Name) is not { Placement: { Move: null } placement } listed)
+        if (catalog.Entries.FirstOrDefault(
+            entry => entry.Name == group.Name) is not { Placement: { Move: null } placement } listed)
             return $"group {group.Name} is not placed, or still moves: {string.Join("; ", group.Nodes.Nodes.Select(Describe))}";
         var voters = _staying.Where(process => placement.Voters.Contains(process.Node)).ToArray();
         var where = $"group {group.Name} is on {string.Join(", ", placement.Voters)}";
@@ -37,13 +38,15 @@ internal sealed class SettledPlacement(CatalogPage catalog, IReadOnlyList<Placed
             return $"{where}, and the processes that stay are {string.Join(", ", _staying.Select(process => process.Node))}";
         if (voters.DistinctBy(voter => voter.Zone).Count() < _staying.DistinctBy(process => process.Zone).Count())
             return $"{where}, although another zone has room";
-        if (group.Members is not { IsChanging: false } members || !members.All.Select(m => m.Node.Value).ToHashSet().SetEquals(placement.Voters))
+        if (group.Members is not { IsChanging: false } members
+            || !members.All.Select(m => m.Node.Value).ToHashSet().SetEquals(placement.Voters))
             return $"{where}, but its members are {group.Members}";
         foreach (var node in group.Nodes.Nodes)
         {
             var isServing = node.Member is { AwaitsReadmission: false, Leader: not null } member && node.IsRunning
                 && member.LastApplied == group.Nodes.Nodes.Max(other => other.Member?.Entries.LastIndex);
-            if (placement.Includes(node.Id.Value) ? !isServing : node.IsRunning || node.Disk.Rows > 1 || listed.IsHostedBy(node.Id))
+            if (placement.Includes(node.Id.Value)
+                ? !isServing : node.IsRunning || node.Disk.Rows > 1 || listed.IsHostedBy(node.Id))
                 return $"{where}, but {node.Id} {(placement.Includes(node.Id.Value) ? "does not serve it" : "has data of it")}";
         }
 

@@ -50,7 +50,9 @@ internal sealed class SimulatedPlacement : IPlacedProcess, ICatalogProcess
 
     private RaftSettings Settings => _machine.SystemNode.Settings;
 
-    /// <summary>Answers a planner. The simulated network carries only messages of Raft, so the report poses as an answer.</summary>
+    /// <summary>
+    /// Answers a planner. The simulated network carries only messages of Raft, so the report poses as an answer.
+    /// </summary>
     public void Report(IActorRef planner, Endpoint own) => _access.Tasks.Post(() => _ = ReportAsync(planner, own));
 
     public void Observe()
@@ -82,7 +84,8 @@ internal sealed class SimulatedPlacement : IPlacedProcess, ICatalogProcess
     public async Task<bool> HasJournalAsync(CatalogEntry entry)
     {
         var (id, found) = (entry.Id.Value, new TaskCompletionSource<bool>());
-        await _access.UseJournalAsync(NodeOf(entry), Props.Create(() => new JournalProbe(id, found)), found.Task).ConfigureAwait(false);
+        await _access.UseJournalAsync(NodeOf(entry), Props.Create(() => new JournalProbe(id, found)), found.Task)
+            .ConfigureAwait(false);
         return await found.Task.ConfigureAwait(false);
     }
 

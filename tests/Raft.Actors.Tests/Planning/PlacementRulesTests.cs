@@ -13,7 +13,8 @@ public sealed class PlacementRulesTests
     private static readonly CatalogEntry Entry = new("g", "kind", 1, [], ["a", "b", "c", "former"]) { Placement = Placed };
 
     private static readonly PlacementTable Table = new(
-        "cluster", 1, [new("a", "", ""), new("d", "", ""), new("former", "", ""), new("drained", "", "") { IsDrained = true }], []);
+        "cluster", 1, [new("a", "", ""), new("d", "", ""), new("former", "", ""), new("drained", "", "") { IsDrained = true }],
+            []);
 
     [Theory]
     [InlineData(7, "d", null)]
@@ -27,7 +28,8 @@ public sealed class PlacementRulesTests
     [Fact]
     public void A_process_is_forgotten_only_without_replicas_and_its_news_do_not_end_its_drain()
     {
-        (PlacementTable? Next, string? Refused) After(PlacementCommand command) => PlacementRules.Change(Table, command, [Entry], 9);
+        (PlacementTable? Next, string? Refused) After(PlacementCommand command) =>
+            PlacementRules.Change(Table, command, [Entry], 9);
 
         Assert.Equal("a still has replicas.", After(new() { Forget = "a" }).Refused);
         Assert.Null(After(new() { Forget = "former" }).Next!.Find("former"));

@@ -46,7 +46,8 @@ public sealed class ReplicaPlannerTests
     [InlineData("abc abc abc abc", "g", 2, "0:a>d")]
     [InlineData("abc abc abc abc", "e", 4, "0:a>d")]
     [InlineData("abc abc", "", 4, "0:a>d 1:b>e")]
-    public void Moves_are_paced_and_a_group_or_a_receiver_has_one_at_a_time(string groups, string receiving, int max, string moves)
+    public void Moves_are_paced_and_a_group_or_a_receiver_has_one_at_a_time(
+        string groups, string receiving, int max, string moves)
     {
         ReplicaMove[] underWay = [.. receiving.Select(to => new ReplicaMove("other", "a", $"{to}", ""))];
 
@@ -69,8 +70,10 @@ public sealed class ReplicaPlannerTests
     {
         PlannedGroup[] created = [new("x", [], 3), new("y", [], 3)];
 
-        Assert.Equal(["abc", "dab"], ReplicaPlanner.Place(LayoutOf("a b c d e*", ""), created).Select(voters => string.Concat(voters)));
-        Assert.Equal(["acb", "acb"], ReplicaPlanner.Place(LayoutOf("a b* c d?", ""), created).Select(voters => string.Concat(voters)));
+        Assert.Equal(
+            ["abc", "dab"], ReplicaPlanner.Place(LayoutOf("a b c d e*", ""), created).Select(voters => string.Concat(voters)));
+        Assert.Equal(
+            ["acb", "acb"], ReplicaPlanner.Place(LayoutOf("a b* c d?", ""), created).Select(voters => string.Concat(voters)));
     }
 
     [Fact]
@@ -81,7 +84,8 @@ public sealed class ReplicaPlannerTests
         {
             var names = "abcdefgh"[..random.Next(3, 9)];
             var processes = names.Select(name => $"{name}@{random.Next(3)}#{random.Next(5)}{"?!-*    "[random.Next(8)]}".Trim());
-            var groups = Enumerable.Range(0, 12).Select(_ => string.Concat(names.OrderBy(_ => random.Next()).Take(random.Next(1, 6))));
+            var groups =
+                Enumerable.Range(0, 12).Select(_ => string.Concat(names.OrderBy(_ => random.Next()).Take(random.Next(1, 6))));
             var layout = LayoutOf(string.Join(' ', processes), string.Join(' ', groups));
             var voters = layout.Groups.ToDictionary(group => group.Name, group => group.Voters);
             foreach (var (count, move) in ReplicaPlanner.Plan(layout).Index())
@@ -89,12 +93,14 @@ public sealed class ReplicaPlannerTests
                 Assert.InRange(count, 0, 200);
                 Assert.True(move.To is null || layout.Processes.Single(p => p.Node == move.To) is { Stays: true, IsFull: false });
                 var before = voters[move.Group].Count;
-                Assert.InRange((voters[move.Group] = move.After(voters[move.Group])).Count, Math.Min(before, 3), Math.Max(before, 3));
+                Assert.InRange(
+                    (voters[move.Group] = move.After(voters[move.Group])).Count, Math.Min(before, 3), Math.Max(before, 3));
             }
         }
     }
 
-    private static string Show(IEnumerable<ReplicaMove> moves) => string.Join(' ', moves.Select(m => $"{m.Group}:{m.From}>{m.To}"));
+    private static string Show(IEnumerable<ReplicaMove> moves) =>
+        string.Join(' ', moves.Select(m => $"{m.Group}:{m.From}>{m.To}"));
 
     private static Layout LayoutOf(string processes, string groups) => new(
         [

@@ -79,11 +79,14 @@ public sealed class ReplicaReconcilerTests
             return Task.FromResult(new Answered<ReadOnlyMemory<byte>>(new LogIndex(1), CatalogCodec.Json.Write(page)));
         }
 
-        public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken) =>
-            Task.FromResult(new Applied<ReadOnlyMemory<byte>>(new(2), Term.Zero, CatalogCodec.Json.Write(new CatalogResult(null))));
+        public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
+            ReadOnlyMemory<byte> command, CancellationToken cancellationToken) =>
+            Task.FromResult(
+                new Applied<ReadOnlyMemory<byte>>(new(2), Term.Zero, CatalogCodec.Json.Write(new CatalogResult(null))));
 
         public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
-            ReadOnlyMemory<byte> command, IdempotencyKey key, CancellationToken cancellationToken) => throw new NotSupportedException();
+            ReadOnlyMemory<byte> command, IdempotencyKey key, CancellationToken cancellationToken) =>
+                throw new NotSupportedException();
 
         public Task<object?> AskNodeAsync(GroupId group, NodeId node, object message, TimeSpan timeout)
         {

@@ -10,7 +10,8 @@ namespace Raft.Host.Tests.Commands;
 public sealed class PlacementCommandTests(ActorService service) : IClassFixture<ActorService>
 {
     private static readonly PlacedProcessAnswer Draining =
-        new("n4", PlacedProcessAnswer.Draining, "eu\u001b[2J", "[b]", false, 2, 1, 20_480, 1.5, 1 << 30, 0.25, "its disk is full");
+        new("n4", PlacedProcessAnswer.Draining, "eu\u001b[2J", "[b]", false, 2, 1, 20_480, 1.5, 1 << 30, 0.25,
+            "its disk is full");
 
     private static readonly PlacementAnswer Moving = new(
         "n1",

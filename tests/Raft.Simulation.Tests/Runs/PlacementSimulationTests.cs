@@ -31,6 +31,7 @@ public sealed class PlacementSimulationTests
         RunResult[] runs = [.. Enumerable.Range(1, 60).Select(seed => Placed.Run(seed))];
 
         Assert.All(runs, run => Assert.Null(run.Violation));
-        Assert.All(Enum.GetValues<MoveStage>(), stage => Assert.Contains(runs, run => run.Checks[PlacedGroups.CrashAt(stage)] > 0));
+        Assert.All(
+            Enum.GetValues<MoveStage>(), stage => Assert.Contains(runs, run => run.Checks[PlacedGroups.CrashAt(stage)] > 0));
     }
 }

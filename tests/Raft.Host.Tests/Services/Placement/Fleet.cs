@@ -90,7 +90,8 @@ internal sealed class Fleet : IAsyncDisposable
                 }
             },
             _ => status is { Moves: [], Groups.Count: > 0 } && condition(status)
-                && status.Groups.All(group => group is { Leader: not null, Problems: [] } && group.Voters.Count == group.Replicas));
+                && status.Groups.All(
+                    group => group is { Leader: not null, Problems: [] } && group.Voters.Count == group.Replicas));
         return status!;
     }
 

@@ -15,7 +15,8 @@ public sealed class OperatingTests
     public async Task An_operator_plans_a_drain_waits_for_it_and_undoes_it()
     {
         await using var fleet = new Fleet { Options = (number, raft) => raft.Zone = $"[red]zone {number}" };
-        Task<CommandRun> RunAsync(params string[] args) => CommandLine.RunAsync([], [.. args, "--node", $"{fleet.UrlOf(1)}/raft"]);
+        Task<CommandRun> RunAsync(params string[] args) =>
+            CommandLine.RunAsync([], [.. args, "--node", $"{fleet.UrlOf(1)}/raft"]);
         async Task<string> ErrorOfAsync(params string[] args) => (await RunAsync(args)).EndedWith(ExitCode.Failed).Error;
         await fleet.StartAsync(1, 2, 3);
         await fleet.SettlesAsync(status => status.Processes.Count == 3);

@@ -31,7 +31,8 @@ public sealed class PlacedServiceTests
         await PayAsync(fleet, 1);
         await fleet.SettlesAsync(status => status.Processes.Count == 3);
         var placement = fleet[2].Placement!;
-        Assert.Contains("3 processes", (await Assert.ThrowsAsync<MembersRefusedException>(() => placement.DrainAsync(N1))).Message);
+        Assert.Contains(
+            "3 processes", (await Assert.ThrowsAsync<MembersRefusedException>(() => placement.DrainAsync(N1))).Message);
 
         await fleet.StartAsync(4);
         await fleet.SettlesAsync(status => Of(status, N4)?.Replicas > 0);
@@ -123,7 +124,8 @@ public sealed class PlacedServiceTests
         await outside.StartAsync();
         var actors = outside.Services.GetRequiredService<IActorClient>();
         await HasCoinsAsync(actors, 1);
-        await Eventually.TrueAsync(async () => await actors.QueryAsync<Till, int>("t0", new CountCoins(), ReadConsistency.Stale, default) == 1);
+        await Eventually.TrueAsync(
+            async () => await actors.QueryAsync<Till, int>("t0", new CountCoins(), ReadConsistency.Stale, default) == 1);
         await outside.StopAsync();
     }
 
@@ -162,7 +164,8 @@ public sealed class PlacedServiceTests
     private static ProcessStatus? Of(PlacementStatus status, NodeId node) => status.Processes.FirstOrDefault(p => p.Node == node);
 
     private static Task<int[]> PayAsync(Fleet fleet, int process) =>
-        Task.WhenAll(Enumerable.Range(0, Tills).Select(till => fleet.ActorsOf(process).Get<Till>($"t{till}").AskAsync(new Pass(0))));
+        Task.WhenAll(
+            Enumerable.Range(0, Tills).Select(till => fleet.ActorsOf(process).Get<Till>($"t{till}").AskAsync(new Pass(0))));
 
     private static async Task HasCoinsAsync(IActorClient actors, int coins) => Assert.All(
         await Task.WhenAll(Enumerable.Range(0, Tills).Select(till => actors.Get<Till>($"t{till}").AskAsync(new CountCoins()))),
