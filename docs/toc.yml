@@ -40,6 +40,8 @@
       href: actors/clients.md
     - name: Change an actor in use
       href: actors/change.md
+    - name: Splits
+      href: actors/splits.md
     - name: Limits
       href: actors/limits.md
     - name: From Orleans

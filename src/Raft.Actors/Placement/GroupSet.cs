@@ -16,7 +16,9 @@ internal sealed class GroupSet(string name, PlacedGroups placed) : IGroupSet
         get
         {
             var count = 0;
-            while (placed.Routes.Find(NameOf(count)) is { IsOfProgram: true } or { IsFormed: true }) count++;
+            while (placed.Routes.Find(NameOf(count)) is ({ IsOfProgram: true } or { IsFormed: true }) and var entry
+                && entry.Kind == KindOf(name))
+                count++;
             return count;
         }
     }

@@ -52,9 +52,9 @@ internal sealed class HostedActors : IExtension
     public ActorSlots GetSlots(string? name) => Find(name).Slots?.Operations
         ?? throw new InvalidOperationException("Slots move only between placed groups: set Placement in the options of Raft.");
 
-    /// <summary>Takes slots to their target, off the caller's thread.</summary>
+    /// <summary>Takes slots to their target, without blocking.</summary>
     public void Carry(string name, Shipment shipment) =>
-        _ = ObserveAsync(Task.Run(() => Find(name).Slots!.CarryAsync(shipment)), name, _log.Value);
+        _ = ObserveAsync(Find(name).Slots!.CarryAsync(shipment), name, _log.Value);
 
     /// <summary>Starts the groups, and delivers what the actors send, while this process leads their groups.</summary>
     /// <exception cref="ActorDefinitionException">The journal does not fit the options, or an actor lacks a service.</exception>

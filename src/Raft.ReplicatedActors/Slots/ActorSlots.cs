@@ -55,8 +55,7 @@ public sealed class ActorSlots
     /// Adds groups until there are at least so many, and waits until the slots are spread evenly over them. The actors serve
     /// meanwhile. The call can be repeated, but not undone: groups are never merged.
     /// </summary>
-    /// <param name="groups">The number of groups, from 1 to <see cref="MaxGroups"/>. It may exceed the option of that
-    /// name.</param>
+    /// <param name="groups">From 1 to <see cref="MaxGroups"/>. It may exceed the option of that name.</param>
     /// <param name="cancellationToken">Stops waiting. The groups that were added still get their slots.</param>
     /// <exception cref="GroupRefusedException">A group was not created; the message says why.</exception>
     /// <exception cref="NoAnswerException">The system group or a new group has no leader. Repeat the call.</exception>

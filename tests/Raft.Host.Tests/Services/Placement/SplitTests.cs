@@ -132,6 +132,27 @@ public sealed class SplitTests
         Assert.All(await EachAsync(fleet.ActorsOf(2), till => till.AskAsync(new CountCoins())), coins => Assert.Equal(2, coins));
     }
 
+    [Fact]
+    [Trait(Lane.Name, Lane.Soak)]
+    public async Task A_split_waits_while_a_group_from_before_placement_has_the_next_name_and_says_so()
+    {
+        await using var fleet = new Fleet { CreatesGroups = true, Options = (_, raft) => raft.Placement = false };
+        await fleet.StartAsync(1, 2, 3);
+        await fleet[1].EnsureAsync("tills-2", "store");
+        Assert.Throws<InvalidOperationException>(() => SlotsOf(fleet, 1));
+        await fleet.StopAsync();
+
+        fleet.Options = (_, _) => { };
+        await fleet.StartAsync(1, 2, 3);
+
+        var status = await Eventually.GetAsync(
+            () => SlotsOf(fleet, 1).GetStatusAsync(), seen => seen.Obstacle?.Contains("tills-2") == true);
+        Assert.Equal(2, status.Groups.Count);
+        await Assert.ThrowsAsync<GroupRefusedException>(() => SlotsOf(fleet, 1).SplitAsync(3));
+        await fleet[1].DropAsync("tills-2");
+        await IsSpreadAsync(fleet, 1, groups: 3);
+    }
+
     private static ActorSlots SlotsOf(Fleet fleet, int process) => fleet.ServicesOf(process).GetRequiredService<ActorSlots>();
 
     private static Task<T[]> EachAsync<T>(IActorClient actors, Func<ActorHandle<Till>, Task<T>> call) =>
