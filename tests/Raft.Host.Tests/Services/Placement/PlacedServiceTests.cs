@@ -1,6 +1,5 @@
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Raft.Actors.Clients;
 using Raft.Actors.Doctor;
 using Raft.Actors.Groups;
@@ -8,7 +7,6 @@ using Raft.Actors.Hosting;
 using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sqlite;
-using Raft.Actors.StateMachines.KeyValue;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Hosting;
 using Xunit;
