@@ -9,11 +9,6 @@ namespace Raft.ReplicatedActors.Slots;
 /// Shows how the actors of a service with placement are spread over groups, and spreads them over more. Injectable like
 /// <see cref="IActorClient"/>, in any process. Thread-safe.
 /// </summary>
-/// <example>
-/// <code>
-/// await slots.SplitAsync(groups: 12);
-/// </code>
-/// </example>
 public sealed class ActorSlots
 {
     /// <summary>The maximum number of groups.</summary>
