@@ -6,6 +6,7 @@ using Raft.Benchmarks.Groups;
 using Raft.Benchmarks.Http;
 using Raft.Benchmarks.Journals;
 using Raft.Benchmarks.Memory;
+using Raft.Benchmarks.Placement;
 using Raft.Benchmarks.Planning;
 using Raft.Benchmarks.Writes;
 
@@ -25,6 +26,8 @@ command.Add(OrleansCommand.Create());
 command.Add(CounterNodeCommand.Create());
 command.Add(GroupsCommand.Create());
 command.Add(GroupsNode.Create());
+command.Add(PlacementCommand.Create());
+command.Add(PlacedNode.Create());
 command.Add(MemoryCommand.Create());
 return await command.Parse(args).InvokeAsync(new InvocationConfiguration
 {

@@ -14,7 +14,7 @@ internal static class ServiceHost
     public const int Count = 3;
 
     /// <summary>Builds the host.</summary>
-    /// <param name="number">The number of the process, from 0.</param>
+    /// <param name="number">The number of the process, from 0. One after the first three joins them.</param>
     /// <param name="firstPort">The port of the first process; the others follow.</param>
     /// <param name="data">The folder of all processes.</param>
     /// <param name="addGroups">Adds the groups, given what sets their node and members.</param>
@@ -22,7 +22,7 @@ internal static class ServiceHost
         int number, int firstPort, string data, Action<AkkaConfigurationBuilder, Action<RaftOptions>> addGroups)
     {
         var id = $"n{number + 1}";
-        var members = Enumerable.Range(0, Count).Select(i => $"n{i + 1}=127.0.0.1:{firstPort + i}");
+        var members = Enumerable.Range(0, Count).Union([number]).Select(i => $"n{i + 1}=127.0.0.1:{firstPort + i}");
         var builder = new HostApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
         builder.Services.AddHealthChecks();
         builder.Services.AddAkka("benchmark", akka => addGroups(
