@@ -21,6 +21,9 @@ internal sealed record GroupAnswer(
     [property: Description("The last log index that a node knows to be committed.")] long CommitIndex,
     [property: Description("A sentence for each node that does not serve the group.")] IReadOnlyList<string> Problems)
 {
+    [Description("Whether it has its replicas on some of the processes, which `getPlacement` shows.")]
+    public bool Placed { get; init; }
+
     public static GroupAnswer Of(GroupSummary group) => new(
         group.Name,
         group.Kind,

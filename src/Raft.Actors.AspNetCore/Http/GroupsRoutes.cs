@@ -23,9 +23,14 @@ internal sealed class GroupsRoutes(Func<RaftGroups> groups, GroupChoice choice)
     private async Task<IResult> ListAsync(CancellationToken cancellationToken)
     {
         var listed = await groups().ListAsync(cancellationToken).ConfigureAwait(false);
-        var standard = groups().All.FirstOrDefault(served => choice.IsStandard(served.Reached));
+        var all = groups().All;
+        var standard = all.FirstOrDefault(served => choice.IsStandard(served.Reached));
+        var placed = all.Where(served => served.Gateway is not null).Select(served => served.Name).ToHashSet();
         return RaftJson.Answer(new GroupsAnswer(
-            [.. listed.Select(GroupAnswer.Of)], standard?.Name, choice.ServesAll, groups().Placement is not null));
+            [.. listed.Select(group => GroupAnswer.Of(group) with { Placed = placed.Contains(group.Name) })],
+            standard?.Name,
+            choice.ServesAll,
+            groups().Placement is not null));
     }
 
     private async Task<IResult> CreateAsync(HttpRequest request, CancellationToken cancellationToken)
@@ -35,7 +40,8 @@ internal sealed class GroupsRoutes(Func<RaftGroups> groups, GroupChoice choice)
             "Send the name and the kind of the group: {\"name\":\"tenant-7\",\"kind\":\"orders\"}.");
         var created = await groups().EnsureAsync(wanted.Name, wanted.Kind, cancellationToken).ConfigureAwait(false);
         var listed = await groups().ListAsync(cancellationToken).ConfigureAwait(false);
-        return RaftJson.Answer(GroupAnswer.Of(listed.First(group => group.Id == created)));
+        var answer = GroupAnswer.Of(listed.First(group => group.Id == created));
+        return RaftJson.Answer(answer with { Placed = groups().Placement is not null });
     }
 
     private async Task<IResult> DropAsync(string name, CancellationToken cancellationToken) =>

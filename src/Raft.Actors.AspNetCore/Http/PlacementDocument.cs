@@ -56,7 +56,7 @@ internal static class PlacementDocument
 
     private static Dictionary<int, ProblemExample> Examples => new()
     {
-        [400] = new("Invalid node", "'a b' is not a valid name for a node."),
+        [400] = new("Invalid node", "'a b' is not a valid node id: use 1 to 64 letters, digits, dots, dashes and underscores."),
         [404] = NoPlacement,
         [503] = new("No answer", "n4 is unavailable: it does not answer."),
     };

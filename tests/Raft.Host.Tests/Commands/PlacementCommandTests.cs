@@ -9,9 +9,8 @@ namespace Raft.Host.Tests.Commands;
 /// <summary><c>raft placement</c> and <c>raft drain</c> where there is no placement, and what they print.</summary>
 public sealed class PlacementCommandTests(ActorService service) : IClassFixture<ActorService>
 {
-    private static readonly PlacedProcessAnswer Draining =
-        new("n4", PlacedProcessAnswer.Draining, "eu\u001b[2J", "[b]", false, 2, 1, 20_480, 1.5, 1 << 30, 0.25,
-            "its disk is full");
+    private static readonly PlacedProcessAnswer Draining = new(
+        "n4", PlacedProcessAnswer.Draining, "eu\u001b[2J", "[b]", false, 2, 1, 20_480, 1.5, 1 << 30, 0.25, "its disk is full");
 
     private static readonly PlacementAnswer Moving = new(
         "n1",

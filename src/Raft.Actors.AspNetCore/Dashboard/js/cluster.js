@@ -11,6 +11,8 @@ export class Cluster {
   nodes = [];
   /** The response of api/dev/faults; null if this is not a cluster of raft dev. */
   faults = null;
+  /** Whether the service has placement, whose planner chooses the members. */
+  isPlaced = false;
   #last = new Map();
   #lacking = new Map();
 

@@ -16,6 +16,7 @@ import { LogView } from "./log-view.js";
 import { logIn, offerSecurePage } from "./login.js";
 import { memberActions } from "./member-actions.js";
 import { Nodes } from "./nodes.js";
+import { Placement } from "./placement.js";
 import { alarmsOf, storyOf, storyWithout } from "./story.js";
 import { offerThemes } from "./themes.js";
 import { nodeClock } from "./time.js";
@@ -46,6 +47,12 @@ function startStore() {
   return keys;
 }
 
+function startPlacement(linkTo) {
+  cluster.isPlaced = true;
+  draw();
+  if (operations.has("GET placement")) new Placement(linkTo).start();
+}
+
 /** When the connection was lost, or null; and when the last event arrived. */
 let lostSince = null;
 let heardAt = new Date();
@@ -70,7 +77,8 @@ function tell() {
   byId("alarms").hidden = alarms.length === 0;
   refill(byId("alarms"), alarms.map(textContent => make("p", { className: "server-warning", textContent })));
   const id = cluster.nodes.map(node => node.status?.clusterId).find(Boolean);
-  say(byId("seen-from"), `Seen from ${cluster.seenFrom ?? "the gateway"}${id ? `, cluster ${id}` : ""}`);
+  const seenFrom = cluster.seenFrom ?? (cluster.isPlaced ? "this process" : "the gateway");
+  say(byId("seen-from"), `Seen from ${seenFrom}${id ? `, cluster ${id}` : ""}`);
   const leadership = cluster.leader ? `${cluster.leader.nodeId} leads` : "No leader";
   document.title = `${lostSince ? "No connection" : leadership} · Raft.Akka`;
 }
@@ -107,5 +115,5 @@ stream.addEventListener("transition", ({ detail }) => {
 stream.addEventListener("sample", ({ detail }) => history.takeSample(detail));
 stream.addEventListener("heard", () => { heardAt = new Date(); });
 stream.start();
-if (operations.has("GET groups")) watchGroups();
+if (operations.has("GET groups")) watchGroups(startPlacement);
 draw();

@@ -70,7 +70,7 @@ const substitutes = cluster => cluster.nodes
   .map(node => node.nodeId);
 
 /** Whether another change can begin: there is a leader, and no change is in progress. */
-const isFree = cluster => operations.has("POST members") && cluster.leader?.changingMembers === false;
+const isFree = cluster => operations.has("POST members") && !cluster.isPlaced && cluster.leader?.changingMembers === false;
 
 /** The actions on a card, as in actions.js. */
 export const memberActions = [
@@ -81,6 +81,7 @@ export const memberActions = [
   ["replace", nodeId => `Replace ${nodeId} …`, replace, (node, cluster) =>
     isFree(cluster) && membershipOf(cluster, node) === "voter" && substitutes(cluster).length > 0],
   ["remove", nodeId => `Remove ${nodeId} …`, remove, (node, cluster) =>
-    operations.has("DELETE members/{node}") && cluster.leader !== null && (learnerOf(cluster, node.nodeId) !== null
+    operations.has("DELETE members/{node}") && !cluster.isPlaced && cluster.leader !== null
+    && (learnerOf(cluster, node.nodeId) !== null
       || (isFree(cluster) && membershipOf(cluster, node) === "voter" && cluster.voters > 1))],
 ];

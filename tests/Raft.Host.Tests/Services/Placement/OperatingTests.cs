@@ -14,7 +14,11 @@ public sealed class OperatingTests
     [Trait(Lane.Name, Lane.CI)]
     public async Task An_operator_plans_a_drain_waits_for_it_and_undoes_it()
     {
-        await using var fleet = new Fleet { Options = (number, raft) => raft.Zone = $"[red]zone {number}" };
+        await using var fleet = new Fleet
+        {
+            Options = (number, raft) => raft.Zone = $"[red]zone {number}",
+            Tills = tills => tills.MaxGroups = 2,
+        };
         Task<CommandRun> RunAsync(params string[] args) =>
             CommandLine.RunAsync([], [.. args, "--node", $"{fleet.UrlOf(1)}/raft"]);
         async Task<string> ErrorOfAsync(params string[] args) => (await RunAsync(args)).EndedWith(ExitCode.Failed).Error;

@@ -1,0 +1,77 @@
+// The tables of the placement. A cell has either text or elements, always the same, so that renew can keep the focus.
+import { make } from "./dom.js";
+
+const looks = { silent: "trouble", dead: "trouble", draining: "waiting" };
+
+/** Returns a table that scrolls, and its body. A heading that starts with # is that of numbers. */
+export function tableOf(id, label, headings) {
+  const rows = make("tbody", { id });
+  const head = make("tr", {}, ...headings.map(heading =>
+    make("th", { scope: "col", className: heading.startsWith("#") ? "number" : "", textContent: heading.replace("#", "") })));
+  const element = make("div", { className: "scroll", role: "region", "aria-label": label, tabIndex: 0 },
+    make("table", {}, make("thead", {}, head), rows));
+  return { element, rows };
+}
+
+/** Returns the subject and verb of a sentence: "No move is", "2 moves are". */
+export const counted = (count, thing) =>
+  (count > 1 ? `${count.toLocaleString("en")} ${thing}s are` : `${count || "No"} ${thing} is`);
+
+const text = (textContent, className = "") => make("td", { className, textContent });
+const number = value => text(value.toLocaleString("en"), "number");
+
+/** Rounds as the command line does. */
+function roughSizeOf(bytes) {
+  const units = ["bytes", "KiB", "MiB", "GiB"];
+  let unit = 0;
+  while (unit < units.length - 1 && bytes >= 10 * 1024 ** (unit + 1)) unit += 1;
+  return `${Math.round(bytes / 1024 ** unit).toLocaleString("en")} ${units[unit]}`;
+}
+
+export function processRow(process, mayDrain) {
+  const { nodeId, state, whyFull } = process;
+  const figures = [
+    roughSizeOf(process.stateBytes), process.writesPerSecond, roughSizeOf(process.memoryBytes),
+    `${Math.round(process.busyProcessors * 100)}%`];
+  const [action, textContent, label] = state.startsWith("drain")
+    ? ["undo", "Undo …", `Undo the drain of ${nodeId} …`]
+    : ["drain", "Drain …", `Drain ${nodeId} …`];
+  const button = make("button", { type: "button", textContent, "aria-label": label, "data-action": action, "data-node": nodeId });
+  return make("tr", { className: `is-${looks[state] ?? (whyFull ? "waiting" : "well")}`, "data-process": nodeId },
+    make("th", { scope: "row", textContent: nodeId }),
+    make("td", {},
+      make("span", { className: "role", textContent: state }),
+      make("p", { className: "reason", textContent: whyFull ? `Gets no more replicas: ${whyFull}.` : "" })),
+    text(process.zone, "free"),
+    text(process.machine, "free"),
+    number(process.replicas),
+    number(process.leaderships),
+    ...figures.map(figure => number(process.memoryBytes > 0 ? figure : "–")),
+    mayDrain ? make("td", {}, button) : null);
+}
+
+export const moveRow = ({ group, from, to, reason, caughtUpPercent }, isUnderWay) => make("tr", {},
+  make("th", { scope: "row", textContent: group }),
+  text(from ?? "–"),
+  text(to ?? "–"),
+  text(reason),
+  isUnderWay ? number(caughtUpPercent === null ? "–" : `${caughtUpPercent}%`) : null);
+
+/** Returns what is wrong with a group; empty if nothing is. */
+export const troubleOf = ({ leaderId, voters, replicas, problems }) => [
+  leaderId ? null : "It has no leader.",
+  voters.length === replicas ? null : `It has ${voters.length} of ${replicas} replicas.`,
+  ...problems,
+].filter(Boolean).join(" ");
+
+export function groupRow(group, link, isMoving) {
+  const { leaderId, voters } = group;
+  const trouble = troubleOf(group);
+  return make("tr", {},
+    make("th", { scope: "row" }, link),
+    text(leaderId ?? "none"),
+    text(voters.join(", "), "voters"),
+    number(leaderId ? roughSizeOf(group.stateBytes) : "–"),
+    number(leaderId ? group.writesPerSecond : "–"),
+    text(trouble || (isMoving ? "moving" : "ok"), trouble ? "problem" : ""));
+}
