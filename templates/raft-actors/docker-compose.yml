@@ -23,7 +23,8 @@ services:
       replicas: 3
     # A replica that was removed from the Akka cluster exits, and rejoins when it is restarted.
     restart: unless-stopped
-    stop_grace_period: 30s
+    # A replica that stops hands its data over first: see DrainTime in Service/Node.cs.
+    stop_grace_period: 2m
 
 volumes:
   ca:

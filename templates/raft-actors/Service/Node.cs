@@ -11,9 +11,13 @@ namespace RaftApp;
 /// <summary>One node of the service. Every node accepts every request.</summary>
 internal static class Node
 {
+    /// <summary>How long a replica that stops may take to hand its data over. Keep stop_grace_period 30 s above it.</summary>
+    private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(90);
+
     public static WebApplication Build(WebApplicationBuilder builder, NodeSettings node)
     {
         builder.WebHost.UseUrls(node.Http);
+        builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = DrainTime + TimeSpan.FromSeconds(20));
         builder.Services.AddAkka(NodeSettings.SystemName, akka =>
         {
             akka.ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
@@ -26,7 +30,7 @@ internal static class Node
                 actors.Raft = raft =>
                 {
                     if (node.Discovery is null) (raft.NodeId, raft.Members) = (node.Id, node.Members);
-                    else (raft.BootstrapExpect, raft.Join, raft.DeadNodeTimeout) = (3, true, TimeSpan.FromMinutes(1));
+                    else (raft.BootstrapExpect, raft.Placement, raft.DrainOnStop) = (3, true, DrainTime);
                 };
             });
         });

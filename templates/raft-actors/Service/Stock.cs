@@ -11,7 +11,7 @@ public sealed record GetCount : IQuery<long>;
 
 public sealed record StockState(long Count = 0);
 
-/// <summary>The stock of one item. The leader runs its commands one at a time, and all nodes store its state.</summary>
+/// <summary>The stock of one item. The leader runs its commands one at a time, and three nodes store its state.</summary>
 public sealed class Stock : ReplicatedActor<StockState>
 {
     public ChangeResult Handle(ChangeStock command)
