@@ -89,8 +89,8 @@ public static class RaftConfig
     /// <param name="name">The group's name.</param>
     /// <param name="id">The group's id.</param>
     /// <param name="first">The members that bootstrap the group; empty for a node that only joins it.</param>
-    internal static Config ForPlaced(Config config, Config ofKind, string name, GroupId id, IReadOnlyList<RaftMember> first) =>
-        Above(
+    internal static Config ForPlaced(
+        Config config, Config ofKind, string name, GroupId id, IReadOnlyList<RaftMember> first) => Above(
         $$"""
         raft { group = {{HoconText.Quoted(id.Value)}}, placement = on, join = off, dead-node-timeout = 0s }
         raft.members = [{{string.Join(", ", first.Select(member => HoconText.Quoted(member.ToString())))}}]

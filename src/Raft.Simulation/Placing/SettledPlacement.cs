@@ -25,7 +25,8 @@ internal sealed class SettledPlacement(CatalogPage catalog, IReadOnlyList<Placed
         !node.IsRunning ? $"{node.Id} runs no node"
         : node.Member is not { } member ? $"{node.Id} has no cluster"
         : $"{node.Id} is {member.Role} of {member.Members} in term {member.Term} with a log to "
-            + $"{member.Entries.LastIndex}, committed to {member.CommitIndex}{(member.AwaitsReadmission ? ", and awaits readmission" : "")}";
+            + $"{member.Entries.LastIndex}, committed to {member.CommitIndex}"
+            + (member.AwaitsReadmission ? ", and awaits readmission" : "");
 
     private string? ProblemOf(PlacedGroup group)
     {
