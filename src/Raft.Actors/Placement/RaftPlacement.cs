@@ -9,9 +9,10 @@ namespace Raft.Actors.Placement;
 /// <summary>Shows where the replicas of a service are, and drains its processes. Any process can do so. Thread-safe.</summary>
 /// <example>
 /// <code>
-/// var placement = RaftGroups.Get(system).Placement!;
-/// await placement.DrainAsync(new NodeId("n4"));
-/// await placement.WaitUntilDrainedAsync(new NodeId("n4"));
+/// var placement = groups.Placement!;
+/// var moves = await placement.PlanAsync(drained: [node]);
+/// await placement.DrainAsync(node);
+/// await placement.WaitUntilDrainedAsync(node);
 /// </code>
 /// </example>
 public sealed class RaftPlacement

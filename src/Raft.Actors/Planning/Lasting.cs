@@ -15,7 +15,9 @@ internal sealed class Lasting<TKey>
     /// <param name="holding">The conditions.</param>
     /// <param name="now">The current time.</param>
     /// <param name="began">Returns when a new condition began; null if that is not known.</param>
-    public void Look(IEnumerable<TKey> holding, TimeSpan now, Func<TKey, TimeSpan?>? began = null) => (_since, _now) =
-        (holding.Distinct()
-            .ToDictionary(key => key, key => _since.TryGetValue(key, out var at) ? at : began?.Invoke(key) ?? now), now);
+    public void Look(IEnumerable<TKey> holding, TimeSpan now, Func<TKey, TimeSpan?>? began = null)
+    {
+        TimeSpan SinceOf(TKey key) => _since.TryGetValue(key, out var since) ? since : began?.Invoke(key) ?? now;
+        (_since, _now) = (holding.Distinct().ToDictionary(key => key, SinceOf), now);
+    }
 }

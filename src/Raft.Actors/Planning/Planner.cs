@@ -87,22 +87,22 @@ internal sealed class Planner
         [
             .. from entry in survey.Entries
                where survey.IsSettled(entry) && entry.Placement!.Voters.All(survey.Reports.ContainsKey)
-               let leader = survey.LeaderOf(entry)!.Value
+               let leads = survey.LeaderOf(entry)!.Value
                select new LedGroup(
                    entry.Id,
-                   new NodeId(leader.Node),
+                   new NodeId(leads.Node),
                    [.. entry.Placement!.Voters.Select(voter => new NodeId(voter))],
-                   leader.Replica.WritesPerSecond,
-                   IsFixed: leader.Replica.Leads!.Absent.Count > 0),
+                   leads.Replica.WritesPerSecond,
+                   IsFixed: leads.Replica.Leads!.Absent.Count > 0),
         ];
         for (var count = 0; count < PlannerContext.MaxGroupsAtOnce; count++)
         {
             if (LeaderBalance.Next(led, nodes, settings.BalanceTolerance) is not { } move) return;
-            var isMoved =
-                await process.AskNodeAsync(move.Group, move.From, new TransferLeadership(move.To), _context.Inquiries.Timeout)
-                .ConfigureAwait(false) is LeadershipTransferred;
-            led = [.. led.Select(
-                one => one.Id != move.Group ? one : one with { Leader = isMoved ? move.To : move.From, IsFixed = true })];
+            var transfer = new TransferLeadership(move.To);
+            var answer = await process.AskNodeAsync(move.Group, move.From, transfer, _context.Inquiries.Timeout)
+                .ConfigureAwait(false);
+            var leader = answer is LeadershipTransferred ? move.To : move.From;
+            led = [.. led.Select(one => one.Id == move.Group ? one with { Leader = leader, IsFixed = true } : one)];
         }
     }
 }

@@ -58,9 +58,11 @@ internal sealed class ProcessRoll(PlannerContext context)
     {
         if (!survey.Members.Contains(node) && IsGone(survey, node)) return new PlacementCommand { Forget = node };
         var next = survey.Reports.GetValueOrDefault(node)?.Facts is { } facts
-            ? new ProcessEntry(
-                node, facts.Zone, facts.Machine)
-            { IsLeaving = facts.IsLeaving, IsDrained = known?.IsDrained == true }
+            ? new ProcessEntry(node, facts.Zone, facts.Machine)
+            {
+                IsLeaving = facts.IsLeaving,
+                IsDrained = known?.IsDrained == true,
+            }
             : SilenceOf(node) >= context.Settings.RebuildAfter ? (known ?? new ProcessEntry(node, "", "")) with { IsDead = true }
             : known;
         if (next == known) return null;

@@ -8,6 +8,7 @@ using Raft.Actors.AspNetCore;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Placement;
+using Raft.Actors.Remote;
 using Raft.Actors.Sqlite;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.ReplicatedActors;
@@ -37,6 +38,9 @@ internal sealed class Fleet : IAsyncDisposable
 
     /// <summary>Whether they can create groups of the kind <c>store</c>.</summary>
     public bool CreatesGroups { get; init; }
+
+    /// <summary>Whether they use the library's own transport, which takes only the messages of Raft.</summary>
+    public bool HasTls { get; init; }
 
     public RaftGroups this[int number] => ServicesOf(number).GetRequiredService<RaftGroups>();
 
@@ -117,6 +121,7 @@ internal sealed class Fleet : IAsyncDisposable
         builder.Services.AddAkka("fleet", akka =>
         {
             akka.AddHocon(Settings, HoconAddMode.Append).WithSqliteJournal(FolderOf(number));
+            if (HasTls) akka.WithRaftTls(Path.Combine(_root, "certs"), tls => tls.CreateCertificates = true);
             if (CreatesGroups) akka.WithRaftGroups(groups => groups.AddKind("store", () => new KeyValueStore()).Raft = Configure);
             akka.WithReplicatedActors("tills", actors =>
             {

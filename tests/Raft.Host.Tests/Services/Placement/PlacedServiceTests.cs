@@ -24,7 +24,7 @@ public sealed class PlacedServiceTests
     [Trait(Lane.Name, Lane.CI)]
     public async Task A_drained_process_serves_without_replicas_and_later_takes_its_share_again()
     {
-        await using var fleet = new Fleet();
+        await using var fleet = new Fleet { HasTls = true };
         await fleet.StartAsync(1, 2, 3);
         await PayAsync(fleet, 1);
         await fleet.SettlesAsync(status => status.Processes.Count == 3);
