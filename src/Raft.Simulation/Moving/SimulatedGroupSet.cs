@@ -1,6 +1,5 @@
 using Raft.Actors.Clients;
 using Raft.Actors.Placement;
-using Raft.ReplicatedActors.Slots;
 using Raft.Simulation.Clusters;
 
 namespace Raft.Simulation.Moving;

@@ -4,7 +4,6 @@ using Raft.Actors.Protocol;
 using Raft.Actors.Serialization;
 using Raft.Actors.StateMachines;
 using Raft.Simulation.Catalog;
-using Raft.Simulation.Clusters;
 
 namespace Raft.Simulation.Placing;
 

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Raft.Actors.Catalog;
 using Raft.Actors.Clients;
 using Raft.Actors.Placement;

@@ -1,6 +1,5 @@
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
-using Raft.Actors.Clients;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
