@@ -52,9 +52,11 @@ internal sealed class GroupRoutes(
     }
 
     /// <summary>Returns the process's client of a group, which waits for a group that this process does not know yet.</summary>
-    public IRaftClient ClientOf(string name) => _clients.GetOrAdd(name, _ => new Lazy<IRaftClient>(() =>
+    /// <param name="name">The group's name.</param>
+    /// <param name="kind">Its kind, whose settings the client gets; null for that in the catalogue.</param>
+    public IRaftClient ClientOf(string name, string? kind = null) => _clients.GetOrAdd(name, _ => new Lazy<IRaftClient>(() =>
     {
-        var client = SettingsOf(Find(name)).Client;
+        var client = (kind is null ? SettingsOf(Find(name)) : program.Kinds[kind].Settings).Client;
         var via = SharedLinks.Of(system).Clients.Via;
         return RaftClient.Create(
             system, () => ContactsOf(name), client, ContactKind.AllKnown, new OwnCluster(client.ClusterId), via);

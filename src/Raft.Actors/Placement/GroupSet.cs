@@ -35,7 +35,7 @@ internal sealed class GroupSet(string name, PlacedGroups placed) : IGroupSet
     /// <summary>Returns the number in the name of one of the groups.</summary>
     public static int NumberOf(string group) => int.Parse(group.AsSpan(group.LastIndexOf('-') + 1), provider: null);
 
-    public IRaftClient ClientOf(int number) => placed.Routes.ClientOf(NameOf(number));
+    public IRaftClient ClientOf(int number) => placed.Routes.ClientOf(NameOf(number), KindOf(name));
 
     /// <summary>Runs work with each node of these groups that this process gets. Call it before the process is ready.</summary>
     /// <param name="work">Gets the group's number, the node, and a token that is cancelled before the node stops.</param>
