@@ -8,6 +8,7 @@ using Raft.Actors.AspNetCore;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Placement;
+using Raft.Actors.Postgres;
 using Raft.Actors.Remote;
 using Raft.Actors.Sqlite;
 using Raft.Actors.StateMachines.KeyValue;
@@ -41,6 +42,12 @@ internal sealed class Fleet : IAsyncDisposable
 
     /// <summary>Whether they use the library's own transport, which takes only the messages of Raft.</summary>
     public bool HasTls { get; init; }
+
+    /// <summary>Whether they sign their logs, which needs <see cref="HasTls"/>.</summary>
+    public bool SignsLog { get; init; }
+
+    /// <summary>The PostgreSQL database of their journals; null for SQLite.</summary>
+    public string? Database { get; init; }
 
     public RaftGroups this[int number] => ServicesOf(number).GetRequiredService<RaftGroups>();
 
@@ -120,8 +127,11 @@ internal sealed class Fleet : IAsyncDisposable
         builder.Services.AddRaftGroups().AddReplicatedActors().AddHealthChecks();
         builder.Services.AddAkka("fleet", akka =>
         {
-            akka.AddHocon(Settings, HoconAddMode.Append).WithSqliteJournal(FolderOf(number));
-            if (HasTls) akka.WithRaftTls(Path.Combine(_root, "certs"), tls => tls.CreateCertificates = true);
+            akka.AddHocon(Settings, HoconAddMode.Append);
+            if (Database is null) akka.WithSqliteJournal(FolderOf(number));
+            else akka.WithPostgresJournal(Database, journal => journal.Folder = FolderOf(number));
+            if (HasTls)
+                akka.WithRaftTls(Path.Combine(_root, "certs"), tls => (tls.CreateCertificates, tls.SignLog) = (true, SignsLog));
             if (CreatesGroups) akka.WithRaftGroups(groups => groups.AddKind("store", () => new KeyValueStore()).Raft = Configure);
             akka.WithReplicatedActors("tills", actors =>
             {

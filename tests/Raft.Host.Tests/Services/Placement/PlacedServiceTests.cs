@@ -7,6 +7,7 @@ using Raft.Actors.Hosting;
 using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sqlite;
+using Raft.Host.Tests.Postgres;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Hosting;
 using Xunit;
@@ -25,23 +26,15 @@ public sealed class PlacedServiceTests
     public async Task A_drained_process_serves_without_replicas_and_later_takes_its_share_again()
     {
         await using var fleet = new Fleet { HasTls = true };
-        await fleet.StartAsync(1, 2, 3);
-        await PayAsync(fleet, 1);
-        await fleet.SettlesAsync(status => status.Processes.Count == 3);
-        var placement = fleet[2].Placement!;
-        Assert.Contains(
-            "3 processes", (await Assert.ThrowsAsync<MembersRefusedException>(() => placement.DrainAsync(N1))).Message);
+        await DrainAndUndrainAsync(fleet);
+    }
 
-        await fleet.StartAsync(4);
-        await fleet.SettlesAsync(status => Of(status, N4)?.Replicas > 0);
-        await placement.DrainAsync(N1);
-        await placement.WaitUntilDrainedAsync(N1);
-        Assert.All(fleet[1].All.Skip(1), served => Assert.Null(served.Group));
-        await PayAsync(fleet, 1);
-
-        await placement.UndrainAsync(N1);
-        await fleet.SettlesAsync(status => Of(status, N1) is { State: ProcessState.Up, Replicas: > 0 });
-        await HasCoinsAsync(fleet.ActorsOf(4), 2);
+    [PostgresFact]
+    [Trait(Lane.Name, Lane.Soak)]
+    public async Task The_same_holds_for_signed_logs_in_PostgreSQL()
+    {
+        await using var fleet = new Fleet { HasTls = true, SignsLog = true, Database = await PostgresServer.NewDatabaseAsync() };
+        await DrainAndUndrainAsync(fleet);
     }
 
     [Fact]
@@ -157,6 +150,27 @@ public sealed class PlacedServiceTests
         await HasCoinsAsync(fleet.ActorsOf(3), 1);
         Assert.NotNull((await new KeyValueClient(fleet[1].GetClient("notes")).GetAsync("a")).Value);
         Assert.True(await fleet[1].DropAsync("notes"));
+    }
+
+    private static async Task DrainAndUndrainAsync(Fleet fleet)
+    {
+        await fleet.StartAsync(1, 2, 3);
+        await PayAsync(fleet, 1);
+        await fleet.SettlesAsync(status => status.Processes.Count == 3);
+        var placement = fleet[2].Placement!;
+        Assert.Contains(
+            "3 processes", (await Assert.ThrowsAsync<MembersRefusedException>(() => placement.DrainAsync(N1))).Message);
+
+        await fleet.StartAsync(4);
+        await fleet.SettlesAsync(status => Of(status, N4)?.Replicas > 0);
+        await placement.DrainAsync(N1);
+        await placement.WaitUntilDrainedAsync(N1);
+        Assert.All(fleet[1].All.Skip(1), served => Assert.Null(served.Group));
+        await PayAsync(fleet, 1);
+
+        await placement.UndrainAsync(N1);
+        await fleet.SettlesAsync(status => Of(status, N1) is { State: ProcessState.Up, Replicas: > 0 });
+        await HasCoinsAsync(fleet.ActorsOf(4), 2);
     }
 
     private static ProcessStatus? Of(PlacementStatus status, NodeId node) => status.Processes.FirstOrDefault(p => p.Node == node);
