@@ -44,7 +44,7 @@ public sealed class AdmissionTests : RaftScenario
         ["an entry older than the previous one"] = (Append with { Entries = [Entry(3, 1)] }, "invalid term 1"),
         ["an entry of the future"] = (Append with { Entries = [Entry(3, 3)] }, "invalid term 3"),
         ["an entry of an unknown kind"] =
-            (Append with { Entries = [Entry(3, 2) with { Kind = (EntryKind)7 }] }, "unknown kind 7"),
+            (Append with { Entries = [Entry(3, 2) with { Kind = (EntryKind)99 }] }, "unknown kind 99"),
         ["an acknowledgement of a negative index"] = (Accepted with { MatchIndex = new(-1) }, "index -1 is negative"),
         ["an acknowledgement of an implausible index"] = (Accepted with { MatchIndex = new(long.MaxValue) }, "implausibly"),
         ["an acknowledgement of a negative round"] = (Accepted with { Round = -1 }, "round -1 is negative"),
