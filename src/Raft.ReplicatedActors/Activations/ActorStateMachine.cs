@@ -26,7 +26,6 @@ internal sealed class ActorStateMachine
     private readonly DecisionApplier _applier;
     private readonly ReplayedCalls _replayed;
     private bool _restoresOverOldState;
-    private readonly Shrinkage _shrinkage = new();
 
     /// <summary>While a snapshot is restored: this replica's own copies that it replaces.</summary>
     private List<(string Key, ActorRecord Record)>? _doubtful;
@@ -54,11 +53,7 @@ internal sealed class ActorStateMachine
             {
                 OnLeft = OnLeft,
                 OnArrived = OnArrived,
-                OnFinished = () =>
-                {
-                    WantsSnapshot |= _shrinkage.OnMoved(_store.Bytes);
-                    _term?.Moves.OnFinished();
-                },
+                OnFinished = () => _term?.Moves.OnFinished(),
             },
         };
         _replayed = new ReplayedCalls(_store, catalog, maxActive, _host.Services, onFailure)
@@ -121,7 +116,6 @@ internal sealed class ActorStateMachine
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
         (LastApplied, _store.Time, _store.Newest) = (context.Index, context.Time, default);
-        _shrinkage.Observe(_store.Bytes);
         var parsed = Entries.ParseCommand(command);
         if (_store.IsSwitched && parsed?.Decision is { } decision)
         {
