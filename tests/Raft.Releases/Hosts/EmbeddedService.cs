@@ -48,7 +48,13 @@ internal static class EmbeddedService
         var app = builder.Build();
         app.MapOpenApi("/openapi.json");
         app.MapRaftHealthChecks();
-        app.MapRaft("", raft => (raft.Group, raft.IsKeyValueStore, raft.Actors, raft.AllowChanges) = (Store, true, "bank", true));
+        app.MapRaft("", raft =>
+        {
+            (raft.Group, raft.IsKeyValueStore, raft.Actors, raft.AllowChanges) = (Store, true, "bank", true);
+
+            // This is compiled against releases that lack the option, too.
+            raft.GetType().GetProperty("AllGroups")?.SetValue(raft, true);
+        });
         await app.StartAsync();
         return app;
     }

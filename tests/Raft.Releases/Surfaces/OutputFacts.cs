@@ -26,7 +26,7 @@ internal sealed class OutputFacts(string node, string samples, string folder)
         "status", "doctor", "log", "actors", "transfer", "receipt 1", "audit", "kinds", "kinds Account", "kinds Account ann",
         "members", "members list", "members add n2 --no-wait", "members promote n2 --no-wait", "members remove n2 --no-wait",
         "members replace n2 n3 --no-wait", "groups", "groups list", "groups create a --kind b", "token list", "token create",
-        "token link", "effects",
+        "token link", "effects", "placement", "placement plan", "drain n2 --no-wait",
     ];
 
     private static readonly string[] WithoutOutput = ["groups drop a --yes", "token revoke a", $"effects drop {Guid.Empty}"];
