@@ -27,6 +27,7 @@ COPY src/Raft.Actors.Sqlite/Raft.Actors.Sqlite.csproj src/Raft.Actors.Sqlite/pac
 COPY src/Raft.Actors.Postgres/Raft.Actors.Postgres.csproj src/Raft.Actors.Postgres/packages.lock.json src/Raft.Actors.Postgres/
 COPY src/Raft.ReplicatedActors/Raft.ReplicatedActors.csproj src/Raft.ReplicatedActors/packages.lock.json src/Raft.ReplicatedActors/
 COPY src/Raft.Simulation/Raft.Simulation.csproj src/Raft.Simulation/packages.lock.json src/Raft.Simulation/
+COPY src/Raft.Coordination/Raft.Coordination.csproj src/Raft.Coordination/packages.lock.json src/Raft.Coordination/
 COPY src/Raft.Client/Raft.Client.csproj src/Raft.Client/packages.lock.json src/Raft.Client/
 COPY src/Raft.Programs/Raft.Programs.csproj src/Raft.Programs/packages.lock.json src/Raft.Programs/
 COPY src/Raft.Lighthouse/Raft.Lighthouse.csproj src/Raft.Lighthouse/packages.lock.json src/Raft.Lighthouse/

@@ -22,16 +22,17 @@ public sealed class ArchitectureTests
     public void A_technology_is_seen_where_it_is_used() =>
         Assert.Contains(Product.Node.FullName, UsersOf("Akka", "Raft.Actors.Nodes"));
 
-    /// <summary>The library is the lowest assembly.</summary>
+    /// <summary>Below the library is only what it shares with the HTTP client.</summary>
     [Theory]
-    [InlineData("Raft.Actors", "")]
+    [InlineData("Raft.Coordination", "")]
+    [InlineData("Raft.Actors", "Raft.Coordination")]
     [InlineData("Raft.Actors.Sql", "Raft.Actors")]
     [InlineData("Raft.Actors.Sqlite", "Raft.Actors Raft.Actors.Sql")]
     [InlineData("Raft.Actors.Postgres", "Raft.Actors Raft.Actors.Sql")]
     [InlineData("Raft.Actors.Persistence", "Raft.Actors")]
     [InlineData("Raft.ReplicatedActors", "Raft.Actors")]
     [InlineData("Raft.Simulation", "Raft.Actors Raft.ReplicatedActors")]
-    [InlineData("Raft.Client", "")]
+    [InlineData("Raft.Client", "Raft.Coordination")]
     [InlineData("Raft.Aspire.Client", "Raft.Client")]
     [InlineData("Raft.Actors.Remote", "Raft.Actors")]
     [InlineData("Raft.Programs", "Raft.Actors.Remote")]

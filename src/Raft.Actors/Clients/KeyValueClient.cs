@@ -1,10 +1,10 @@
 using Google.Protobuf;
 using Raft.Actors.Clients.KeyValue;
-using Raft.Actors.Coordination;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Actors.StateMachines.KeyValue.Proto;
 using Raft.Actors.StateMachines.KeyValue.Transactions;
+using Raft.Coordination;
 
 namespace Raft.Actors.Clients;
 

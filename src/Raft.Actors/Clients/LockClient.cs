@@ -1,11 +1,11 @@
 using System.Text;
 using Google.Protobuf;
 using Raft.Actors.Clients.KeyValue;
-using Raft.Actors.Coordination;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Actors.StateMachines.KeyValue.Keys;
 using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Coordination;
 
 namespace Raft.Actors.Clients;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
-using Raft.Actors.Coordination;
 using Raft.Actors.StateMachines;
+using Raft.Coordination;
 using Raft.Simulation.Clusters;
 
 namespace Raft.Simulation.Leasing;

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
 using Raft.Actors.Clients;
-using Raft.Actors.Coordination;
 using Raft.Actors.StateMachines.KeyValue;
+using Raft.Coordination;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Engine;
 using Raft.Simulation.Workloads;

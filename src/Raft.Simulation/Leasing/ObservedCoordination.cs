@@ -1,5 +1,5 @@
 using Raft.Actors.Clients;
-using Raft.Actors.Coordination;
+using Raft.Coordination;
 using Raft.Simulation.Engine;
 
 namespace Raft.Simulation.Leasing;

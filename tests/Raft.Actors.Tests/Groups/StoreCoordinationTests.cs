@@ -2,10 +2,10 @@ using Akka.Actor;
 using Akka.Configuration;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
-using Raft.Actors.Coordination;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue;
+using Raft.Coordination;
 using Xunit;
 
 namespace Raft.Actors.Tests.Groups;

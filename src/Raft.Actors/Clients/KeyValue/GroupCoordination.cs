@@ -1,4 +1,4 @@
-using Raft.Actors.Coordination;
+using Raft.Coordination;
 
 namespace Raft.Actors.Clients.KeyValue;
 

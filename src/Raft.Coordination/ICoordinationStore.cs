@@ -1,4 +1,4 @@
-namespace Raft.Actors.Coordination;
+namespace Raft.Coordination;
 
 /// <summary>
 /// The requests of leases and locks on which a <see cref="Coordinator"/> builds, over any transport. None of them leaves anything

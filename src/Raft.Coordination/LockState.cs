@@ -1,4 +1,4 @@
-namespace Raft.Actors.Coordination;
+namespace Raft.Coordination;
 
 /// <summary>Where a lease stands with a lock.</summary>
 public enum LockStatus

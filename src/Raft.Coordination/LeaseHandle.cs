@@ -1,4 +1,4 @@
-namespace Raft.Actors.Coordination;
+namespace Raft.Coordination;
 
 /// <summary>
 /// A lease that is kept alive until the handle is disposed. The handle counts from before it sent the last renewal that was

@@ -1,4 +1,4 @@
-namespace Raft.Actors.Coordination;
+namespace Raft.Coordination;
 
 /// <summary>
 /// A lock that this process holds, or an election that it has won, until the handle is disposed. The handle learns that its lease

@@ -1,4 +1,4 @@
-namespace Raft.Actors.Coordination;
+namespace Raft.Coordination;
 
 /// <summary>Paces and repeats the requests to a store.</summary>
 internal sealed class StoreRequests(ICoordinationStore store, TimeProvider time)

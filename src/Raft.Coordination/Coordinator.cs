@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Raft.Actors.Coordination;
+namespace Raft.Coordination;
 
 /// <summary>
 /// Leases that are kept alive, locks and elections, on any <see cref="ICoordinationStore"/>, whose exceptions the methods throw.
