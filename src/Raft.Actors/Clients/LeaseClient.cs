@@ -92,7 +92,8 @@ public sealed class LeaseClient
     {
         var query = new KeyQuery { Leases = new LeaseRange { Limit = limit, After = after } };
         var (index, result) = await _calls.QueryAsync(query, cancellationToken).ConfigureAwait(false);
-        return new LeasePage([.. result.Leases.Select(InfoOf)], result.More ? result.Leases[^1].Id : null, index.Value);
+        long? next = !result.More ? null : result.Lease != 0 ? result.Lease : result.Leases[^1].Id;
+        return new LeasePage([.. result.Leases.Select(InfoOf)], next, index.Value);
     }
 
     private static LeaseInfo InfoOf(LeaseState state) =>

@@ -42,6 +42,7 @@ internal readonly struct StoreCalls(IRaftClient client)
     private static StoreResult Read(ReadOnlyMemory<byte> bytes)
     {
         var result = StoreResult.Parser.ParseFrom(bytes.Span);
+        if (result.Outcome == StoreOutcome.LeaseOutOfScope) throw new OutOfScopeException(result.Lease);
         var refusal = result.Outcome switch
         {
             StoreOutcome.Invalid => Unsupported,

@@ -83,7 +83,7 @@ public sealed class KeyValueStore
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
         if (!TryParse(Command.Parser, command, out var parsed)) return Result(WriteOutcome.Invalid, 0);
-        if (parsed.Version > _version) _version = Math.Min(parsed.Version, StoreVersions.Coordinates);
+        Raise(parsed.Version);
         return parsed.OperationCase switch
         {
             Operation.Put => Put(context, parsed.Put),
@@ -91,7 +91,9 @@ public sealed class KeyValueStore
 
             // A leader of an earlier release appends any command, and its followers must all give its result.
             _ when _version < StoreVersions.Coordinates => Result(WriteOutcome.Invalid, 0),
-            _ => Coordinate(context, parsed).ToByteArray(),
+            _ when KeyScope.Of(parsed.Scope) is { } scope =>
+                (_leases.RefusalToUse(scope, LeasesOf(parsed)) ?? Coordinate(context, parsed, scope.Id)).ToByteArray(),
+            _ => Coordinate(context, parsed, scope: 0).ToByteArray(),
         };
     }
 
@@ -150,6 +152,12 @@ public sealed class KeyValueStore
             ? parsed
             : throw new FormatException("The bytes are not a query of the key-value store.");
 
+    /// <summary>Applies the mark of a command.</summary>
+    internal void Raise(int version)
+    {
+        if (version > _version) _version = Math.Min(version, StoreVersions.Coordinates);
+    }
+
     internal byte[] Put(CommandContext context, Put put)
     {
         if (!IsValidKey(put.Key, out _)) return Result(WriteOutcome.Invalid, 0);
@@ -175,10 +183,20 @@ public sealed class KeyValueStore
         return Result(WriteOutcome.Done, current.Revision);
     }
 
-    private StoreResult Coordinate(CommandContext context, Command command) => command.OperationCase switch
+    private static IEnumerable<long> LeasesOf(Command command) => command.OperationCase switch
+    {
+        Operation.Txn => command.Txn.Then.Concat(command.Txn.Else).Select(operation => operation.Lease).Distinct(),
+        Operation.RenewLease => [command.RenewLease],
+        Operation.RevokeLease => [command.RevokeLease],
+        Operation.Lock => [command.Lock.Lease],
+        Operation.Proclaim => [command.Proclaim.Lease],
+        _ => [],
+    };
+
+    private StoreResult Coordinate(CommandContext context, Command command, long scope) => command.OperationCase switch
     {
         Operation.Txn => new TransactionRun(_keys, _leases).Apply(context, command.Txn),
-        Operation.GrantLease => _leases.Grant(context, command.GrantLease),
+        Operation.GrantLease => _leases.Grant(context, command.GrantLease, scope),
         Operation.RenewLease => _leases.Renew(context, command.RenewLease),
         Operation.RevokeLease => _leases.Revoke(context, command.RevokeLease),
         Operation.Checkpoint => _leases.Checkpoint(context, command.Checkpoint),

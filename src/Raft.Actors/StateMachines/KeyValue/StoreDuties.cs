@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Raft.Actors.StateMachines.KeyValue.Keys;
 using Raft.Actors.StateMachines.KeyValue.Leases;
 using Raft.Actors.StateMachines.KeyValue.Locks;
 using Raft.Actors.StateMachines.KeyValue.Proto;
@@ -18,9 +19,15 @@ internal sealed class StoreDuties(LeaseKeeper leases, LockWaits waits) : ILeader
         void Send(StoreResult result) => answer(result.ToByteArray());
         switch (parsed.QueryCase)
         {
-            case KeyQuery.QueryOneofCase.KeepAlive: Send(leases.KeepAlive(parsed.KeepAlive)); break;
-            case KeyQuery.QueryOneofCase.Lease: Send(leases.Describe(parsed.Lease)); break;
-            case KeyQuery.QueryOneofCase.Leases: Send(leases.List(parsed.Leases)); break;
+            case KeyQuery.QueryOneofCase.KeepAlive:
+                Send(leases.Refusal(parsed.Scope, parsed.KeepAlive) ?? leases.KeepAlive(parsed.KeepAlive));
+                break;
+            case KeyQuery.QueryOneofCase.Lease:
+                Send(leases.Refusal(parsed.Scope, parsed.Lease.Id) ?? leases.Describe(parsed.Lease));
+                break;
+            case KeyQuery.QueryOneofCase.Leases:
+                Send(KeyScope.Of(parsed.Scope) is { } scope ? leases.List(parsed.Leases, scope) : leases.List(parsed.Leases));
+                break;
             case KeyQuery.QueryOneofCase.Wait: waits.Begin(parsed.Wait, Send); break;
             default: throw new FormatException("The bytes are several queries of the key-value store.");
         }

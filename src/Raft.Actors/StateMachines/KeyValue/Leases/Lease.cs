@@ -16,11 +16,17 @@ internal readonly record struct Lease(long Id, TimeSpan TimeToLive, TimeSpan Ren
 
     public static readonly TimeSpan MaxTimeToLive = TimeSpan.FromDays(3650);
 
+    /// <summary>The id of the scope of the client that was granted it; 0 if that was not limited.</summary>
+    public long Scope { get; init; }
+
     public static long Milliseconds(TimeSpan time) => time.Ticks / TimeSpan.TicksPerMillisecond;
 
     public static Lease Of(LeaseItem item) => new(
         item.Id, TimeSpan.FromMilliseconds(item.TimeToLive), TimeSpan.FromMilliseconds(item.RenewedAt), item.Revision,
-        new Term(item.Term), item.IsOpen);
+        new Term(item.Term), item.IsOpen)
+    {
+        Scope = item.Scope,
+    };
 
     /// <summary>
     /// Whether there may be renewals that neither the log nor the leader of a term knows of: those that an earlier leader has
@@ -36,5 +42,6 @@ internal readonly record struct Lease(long Id, TimeSpan TimeToLive, TimeSpan Ren
         Revision = Revision,
         Term = Term.Value,
         IsOpen = IsOpen,
+        Scope = Scope,
     };
 }

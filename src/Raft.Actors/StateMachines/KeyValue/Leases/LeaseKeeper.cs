@@ -14,6 +14,9 @@ internal sealed class LeaseKeeper
     /// <summary>The most bytes of an encoded <see cref="LeaseMark"/>, and of the rest of its command.</summary>
     private const int MarkBytes = 40;
 
+    /// <summary>The most leases that one page of a limited client looks at.</summary>
+    private const int MaxSearched = 10_000;
+
     /// <summary>Log time is rounded down to milliseconds, by the node and by its state machine.</summary>
     private static readonly TimeSpan Rounding = TimeSpan.FromMilliseconds(2);
 
@@ -76,6 +79,25 @@ internal sealed class LeaseKeeper
         Lease[] leases = [.. _table.After(range.After).Take(limit + 1)];
         return new StoreResult { Leases = { leases.Take(limit).Select(StateOf) }, More = leases.Length > limit };
     }
+
+    /// <summary>Lists the leases of a scope. A page may be empty, so it names the lease after which the next starts.</summary>
+    public StoreResult List(LeaseRange range, KeyScope scope)
+    {
+        var (page, limit, searched) = (new StoreResult(), Math.Clamp(range.Limit, 1, KeyValueStore.MaxRangeKeys), 0);
+        foreach (var lease in _table.After(range.After))
+        {
+            var isListed = _table.IsIn(scope, lease);
+            page.More = searched++ == MaxSearched || (isListed && page.Leases.Count == limit);
+            if (page.More) break;
+            if (isListed) page.Leases.Add(StateOf(lease));
+            page.Lease = lease.Id;
+        }
+
+        return page;
+    }
+
+    /// <summary>Returns why a limited client may not ask for a lease; null if it may.</summary>
+    public StoreResult? Refusal(Scope? scope, long id) => scope is null ? null : _table.RefusalToUse(KeyScope.Of(scope), id);
 
     /// <inheritdoc cref="ILeaderDuties.Continue"/>
     public TimeSpan? Continue()

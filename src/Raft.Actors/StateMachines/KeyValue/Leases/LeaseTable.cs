@@ -36,11 +36,26 @@ internal sealed class LeaseTable(KeySpace keys)
             ? new StoreResult { Outcome = StoreOutcome.LeaseIsFull, Lease = id }
         : null;
 
+    /// <summary>
+    /// Returns whether a limited client may use a lease. Ids are easy to guess, so a lease without keys is only for the scope
+    /// with which it was granted.
+    /// </summary>
+    public bool IsIn(KeyScope scope, Lease lease) =>
+        keys.CountOf(lease.Id) == 0 ? lease.Scope == scope.Id : scope.ContainsAll(after => keys.AttachedTo(lease.Id, after));
+
+    /// <summary>Returns why a client may not name some leases; null if it may, or if it has no scope.</summary>
+    public StoreResult? RefusalToUse(KeyScope? scope, params IEnumerable<long> ids) =>
+        scope is not null && ids.FirstOrDefault(id => Find(id) is { } lease && !IsIn(scope, lease)) is not 0 and var foreign
+            ? new StoreResult { Outcome = StoreOutcome.LeaseOutOfScope, Lease = foreign }
+            : null;
+
     /// <summary>The id is the entry's index, which no other lease gets, not even after a restore.</summary>
-    public StoreResult Grant(CommandContext context, long milliseconds) =>
+    public StoreResult Grant(CommandContext context, long milliseconds, long scope) =>
         milliseconds < Lease.Milliseconds(Lease.MinTimeToLive) || milliseconds > Lease.Milliseconds(Lease.MaxTimeToLive)
             ? new StoreResult { Outcome = StoreOutcome.Invalid }
-            : Open(context, new Lease { Id = context.Index.Value, TimeToLive = TimeSpan.FromMilliseconds(milliseconds) });
+            : Open(
+                context,
+                new Lease { Id = context.Index.Value, TimeToLive = TimeSpan.FromMilliseconds(milliseconds), Scope = scope });
 
     public StoreResult Renew(CommandContext context, long id) => Find(id) is { } lease ? Open(context, lease) : NotFound(id);
 
