@@ -3,6 +3,7 @@ using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Actors.StateMachines.KeyValue.Leases;
 using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Coordination;
 
 namespace Raft.Actors.Clients;
 
@@ -99,19 +100,6 @@ public sealed class LeaseClient
     private static LeaseInfo InfoOf(LeaseState state) =>
         new(state.Id, TimeSpan.FromMilliseconds(state.TimeToLive), TimeSpan.FromMilliseconds(state.Remaining), state.KeyCount);
 }
-
-/// <summary>A lease.</summary>
-/// <param name="Id">Its id.</param>
-/// <param name="TimeToLive">For how long it lasts after each renewal.</param>
-/// <param name="Remaining">What is left of that, as the leader counts. A change of leader can raise it.</param>
-/// <param name="KeyCount">The number of keys that are attached to it.</param>
-public sealed record LeaseInfo(long Id, TimeSpan TimeToLive, TimeSpan Remaining, int KeyCount);
-
-/// <summary>A lease and a page of its keys.</summary>
-/// <param name="Lease">The lease.</param>
-/// <param name="Keys">The keys, in order.</param>
-/// <param name="More">Whether further keys follow.</param>
-public sealed record LeaseDetails(LeaseInfo Lease, IReadOnlyList<string> Keys, bool More);
 
 /// <summary>A page of leases.</summary>
 /// <param name="Leases">The leases, in the order of their ids.</param>

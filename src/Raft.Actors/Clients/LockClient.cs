@@ -149,20 +149,8 @@ public sealed class LockClient
     }
 }
 
-/// <summary>A lock that is held.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Holder">Its holder.</param>
-/// <param name="Waiters">The number of contenders behind the holder.</param>
-public sealed record LockInfo(string Name, LockContender Holder, int Waiters);
-
 /// <summary>A page of locks.</summary>
 /// <param name="Locks">The locks, in order.</param>
 /// <param name="Next">The name after which the next page starts; null on the last page.</param>
 /// <param name="Index">Last log index that the page reflects.</param>
 public sealed record LockPage(IReadOnlyList<LockInfo> Locks, string? Next, long Index);
-
-/// <summary>The queue of a lock.</summary>
-/// <param name="Contenders">The holder, and then those who wait, in the order in which they get the lock.</param>
-/// <param name="More">Whether further contenders wait behind these.</param>
-/// <param name="Index">Last log index that the answer reflects.</param>
-public sealed record LockContenders(IReadOnlyList<LockContender> Contenders, bool More, long Index);

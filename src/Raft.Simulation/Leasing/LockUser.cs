@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using Raft.Actors.Clients;
-using Raft.Actors.StateMachines.KeyValue;
 using Raft.Coordination;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Engine;

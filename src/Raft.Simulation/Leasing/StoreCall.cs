@@ -1,4 +1,4 @@
-using Raft.Actors.StateMachines.KeyValue;
+using Raft.Coordination;
 
 namespace Raft.Simulation.Leasing;
 

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
-using Raft.Actors.StateMachines.KeyValue;
 using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Coordination;
 using Raft.Simulation.Histories;
 
 namespace Raft.Simulation.Leasing;

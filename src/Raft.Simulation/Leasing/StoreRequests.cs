@@ -5,6 +5,7 @@ using Raft.Actors.Clients.KeyValue;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Coordination;
 using Raft.Simulation.Workloads;
 
 namespace Raft.Simulation.Leasing;

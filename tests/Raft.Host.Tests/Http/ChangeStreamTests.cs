@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Raft.Actors.Clients;
-using Raft.Actors.StateMachines.KeyValue;
+using Raft.Coordination;
 using Raft.Host.Tests.Commands;
 using Xunit;
 

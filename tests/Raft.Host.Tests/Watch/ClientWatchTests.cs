@@ -1,7 +1,7 @@
 using System.Net;
 using Raft.Actors.Clients;
-using Raft.Actors.StateMachines.KeyValue;
 using Raft.Client;
+using Raft.Coordination;
 using Raft.Host.Tests.Commands;
 using Raft.Host.Tests.Http;
 using Xunit;

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Coordination;
 
 namespace Raft.Actors.Clients.KeyValue;
 

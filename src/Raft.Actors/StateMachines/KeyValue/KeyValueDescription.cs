@@ -2,6 +2,7 @@ using System.Globalization;
 using Google.Protobuf;
 using Raft.Actors.StateMachines.KeyValue.Keys;
 using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Coordination;
 
 namespace Raft.Actors.StateMachines.KeyValue;
 

@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Raft.Actors.Clients.KeyValue;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Coordination;
 using Xunit;
 
 namespace Raft.Actors.Tests.StateMachines.KeyValue;

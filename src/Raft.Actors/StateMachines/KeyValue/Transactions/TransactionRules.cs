@@ -1,5 +1,6 @@
 using System.Text;
 using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Coordination;
 
 namespace Raft.Actors.StateMachines.KeyValue.Transactions;
 

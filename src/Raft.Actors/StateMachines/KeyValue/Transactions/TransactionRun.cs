@@ -1,6 +1,7 @@
 using Raft.Actors.StateMachines.KeyValue.Keys;
 using Raft.Actors.StateMachines.KeyValue.Leases;
 using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Coordination;
 
 namespace Raft.Actors.StateMachines.KeyValue.Transactions;
 

@@ -1,4 +1,4 @@
-namespace Raft.Actors.StateMachines.KeyValue;
+namespace Raft.Coordination;
 
 /// <summary>What a <see cref="Compare"/> looks at.</summary>
 public enum CompareTarget

@@ -1,4 +1,4 @@
-namespace Raft.Actors.StateMachines.KeyValue;
+namespace Raft.Coordination;
 
 /// <summary>
 /// Comparisons and operations that the store executes as one step. If all comparisons hold, it executes <see cref="Then"/>, and

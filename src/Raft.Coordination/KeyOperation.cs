@@ -1,4 +1,4 @@
-namespace Raft.Actors.StateMachines.KeyValue;
+namespace Raft.Coordination;
 
 /// <summary>What a <see cref="KeyOperation"/> does.</summary>
 public enum KeyOperationKind
@@ -51,7 +51,7 @@ public sealed record KeyOperation
 
     /// <summary>Reads a page of the keys with a prefix, with their values.</summary>
     /// <param name="prefix">The prefix; empty for all keys.</param>
-    /// <param name="limit">Maximum number of keys, up to <see cref="KeyValueStore.MaxRangeKeys"/>; 0 for that many.</param>
+    /// <param name="limit">Maximum number of keys, up to 1,000; 0 for that many.</param>
     /// <param name="after">Only keys after this one; empty for the first page.</param>
     public static KeyOperation GetPrefix(string prefix, int limit = 0, string after = "") =>
         new(KeyOperationKind.GetPrefix, prefix) { Limit = limit, After = after };
@@ -70,7 +70,7 @@ public sealed record KeyOperation
     /// <param name="prefix">The prefix; empty for all keys.</param>
     /// <param name="limit">
     /// Removes only the first keys, at most so many. With 0 it removes all, and the transaction is refused if it would remove
-    /// more than <see cref="KeyValueStore.MaxDeletedKeys"/>.
+    /// more than 100,000.
     /// </param>
     public static KeyOperation DeletePrefix(string prefix, int limit = 0) =>
         new(KeyOperationKind.DeletePrefix, prefix) { Limit = limit };
