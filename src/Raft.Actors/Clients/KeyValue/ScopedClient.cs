@@ -3,9 +3,9 @@ using System.Security.Cryptography;
 using System.Text;
 using Google.Protobuf;
 using Raft.Actors.Protocol;
-using Raft.Actors.StateMachines.KeyValue;
 using Raft.Actors.StateMachines.KeyValue.Keys;
 using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Coordination;
 using Operation = Raft.Actors.StateMachines.KeyValue.Proto.Command.OperationOneofCase;
 using Query = Raft.Actors.StateMachines.KeyValue.Proto.KeyQuery.QueryOneofCase;
 

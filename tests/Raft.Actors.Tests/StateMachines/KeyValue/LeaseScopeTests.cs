@@ -1,7 +1,7 @@
 using Raft.Actors.Clients.KeyValue;
-using Raft.Actors.StateMachines.KeyValue;
 using Raft.Actors.StateMachines.KeyValue.Keys;
 using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Coordination;
 using Xunit;
 
 namespace Raft.Actors.Tests.StateMachines.KeyValue;
