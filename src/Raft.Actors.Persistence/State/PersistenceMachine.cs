@@ -1,6 +1,5 @@
 using System.Buffers;
 using Google.Protobuf;
-using Raft.Actors.Deciding;
 using Raft.Actors.Persistence.Protocol;
 using Raft.Actors.StateMachines;
 

@@ -1,5 +1,5 @@
-using Raft.Actors.Deciding;
 using Raft.Actors.Persistence.Protocol;
+using Raft.Actors.StateMachines;
 
 namespace Raft.Actors.Persistence.State;
 

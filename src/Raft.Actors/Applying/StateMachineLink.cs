@@ -111,9 +111,7 @@ internal sealed class StateMachineLink(
         telemetry.Gauges.Alarms = integrity;
         _deciding = empty as IDecidingStateMachine;
         (Versioned, HasDuties) = (empty as IVersionedStateMachine, empty is ILeadingStateMachine);
-        ICommandDecider? decider = empty is IWaitingStateMachine waiting ? new CommandDecider(waiting, context.Parent, settings)
-            : empty is ILeadingStateMachine leading ? new DutyRunner(leading, context.Parent, settings)
-            : null;
+        var decider = empty is IWaitingStateMachine waiting ? new CommandDecider(waiting, context.Parent, settings) : null;
         var actor = StateMachineActor.Props(
             empty, settings.Group, context.Parent, settings.MaxAppendBytes, partBytes, telemetry, changes, integrity.Guards,
             decider);

@@ -5,7 +5,7 @@ using Raft.Actors.StateMachines;
 
 namespace Raft.Actors.Deciding;
 
-/// <summary>Connects a state machine to its actor: its turns, its queries, and if it decides, its terms as a leader.</summary>
+/// <summary>Connects a state machine to its actor: its turns, its queries, and its terms as a leader, if it has any.</summary>
 /// <param name="machine">The state machine.</param>
 /// <param name="replyAs">The sender of the answers to clients.</param>
 /// <param name="settings">The node's settings.</param>
@@ -13,10 +13,12 @@ internal sealed class CommandDecider(IWaitingStateMachine machine, IActorRef rep
 {
     private readonly PendingQueries _queries = new(machine.TryBeginQuery, replyAs, settings);
     private readonly IDecidingStateMachine? _deciding = machine as IDecidingStateMachine;
+    private readonly ILeadingStateMachine? _leading = machine as ILeadingStateMachine;
     private IActorContext _context = null!;
     private GroupState _state = null!;
     private StateMachineTurns _turns = null!;
     private DecidingTerm? _term;
+    private DutyTerm? _duties;
     private bool _isLookDue;
     private LogIndex? _snapshotWantedAt;
 
@@ -36,6 +38,7 @@ internal sealed class CommandDecider(IWaitingStateMachine machine, IActorRef rep
         _queries.Redirect();
         _queries.SendReplies();
         EndTerm();
+        _duties?.End();
         machine.Detach();
     }
 
@@ -48,6 +51,8 @@ internal sealed class CommandDecider(IWaitingStateMachine machine, IActorRef rep
             case BeginDeciding begin: _term = new DecidingTerm(_deciding!, _state, _turns, settings, begin); return true;
             case ReadersChanged changed: _term!.OnReaders(changed); return true;
             case EndDeciding: EndTerm(); return true;
+            case BeginDuties begin: _duties = new DutyTerm(_leading!, _context, _state, _turns, settings, begin); return true;
+            case EndDuties: OnEndDuties(); return true;
             case SnapshotTaken taken: OnSnapshotTaken(taken.Index); return true;
             case SnapshotRefused: _turns.Schedule(settings.SnapshotRetryPause, RequestSnapshot); return true;
             default: return _turns.Receive(message);
@@ -55,19 +60,32 @@ internal sealed class CommandDecider(IWaitingStateMachine machine, IActorRef rep
     }
 
     /// <inheritdoc/>
-    public void OnApplied(LogEntry entry) => _term?.OnApplied(entry);
+    public void OnApplied(LogEntry entry)
+    {
+        _term?.OnApplied(entry);
+        _duties?.OnApplied(entry);
+    }
 
     /// <inheritdoc/>
     public void OnDiverged() => _queries.Redirect();
 
     /// <inheritdoc/>
-    public bool TryBeginQuery(IActorRef client, Query query, LogIndex lastApplied, Term? confirmedIn) =>
-        _queries.TryBegin(client, query, lastApplied);
+    public bool TryBeginQuery(IActorRef client, Query query, LogIndex lastApplied, Term? confirmedIn)
+    {
+        if (_leading?.IsForLeader(query.Payload.Span) != true || _duties?.Answers(confirmedIn) == true)
+            return machine.MayWait(query.Payload.Span) && _queries.TryBegin(client, query, lastApplied);
+        ClientReply reply = confirmedIn is null
+            ? new RequestRefused(query.RequestId, "Only the leader answers this query. Send it as a linearizable read.")
+            : new NotLeader(query.RequestId);
+        client.Tell(new ClientReplies([reply]), replyAs);
+        return true;
+    }
 
     /// <inheritdoc/>
     public void EndTurn(LogIndex lastApplied)
     {
         if (_term?.EndTurn() is { } decided) _context.Parent.Tell(decided, _context.Self);
+        _duties?.EndTurn();
         _queries.SendReplies();
         if (_deciding is { WantsSnapshot: true }) WantSnapshot(lastApplied);
         if (_isLookDue || !(_queries.IsWorking || _term is { IsWorking: true })) return;
@@ -79,6 +97,13 @@ internal sealed class CommandDecider(IWaitingStateMachine machine, IActorRef rep
     {
         _term?.End();
         _term = null;
+    }
+
+    private void OnEndDuties()
+    {
+        _queries.Redirect();
+        _duties?.End();
+        _duties = null;
     }
 
     private void TellOfSlowRequests()

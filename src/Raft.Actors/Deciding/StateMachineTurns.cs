@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Event;
+using Raft.Actors.StateMachines;
 
 namespace Raft.Actors.Deciding;
 

@@ -6,22 +6,31 @@ namespace Raft.Actors.StateMachines;
 /// A state machine with duties while its node leads, such as ending leases. Unlike one that decides, it has no part in the
 /// commands of clients before they are committed, so they cost nothing more. All members run on the turn of its actor.
 /// </summary>
-internal interface ILeadingStateMachine : IStateMachine
+internal interface ILeadingStateMachine : IWaitingStateMachine
 {
-    /// <summary>Returns whether the duties answer a query, whose bytes may be invalid. It must be cheap.</summary>
+    /// <summary>
+    /// Returns whether a query, whose bytes may be invalid, needs the duties. It must be cheap. The state machine gets such a
+    /// query only while they last, and only if a majority has confirmed the leader of their term after it arrived.
+    /// </summary>
     bool IsForLeader(ReadOnlySpan<byte> query);
 
     /// <summary>This node leads, and has applied everything up to the first entry of its term.</summary>
     ILeaderDuties Lead(ILeaderTerm term);
+
+    /// <summary>The duties have their time from the term.</summary>
+    void IWaitingStateMachine.Attach(IStateMachineTurns turns)
+    {
+    }
+
+    /// <summary>The duties have ended before.</summary>
+    void IWaitingStateMachine.Detach()
+    {
+    }
 }
 
 /// <summary>The duties of one term. What they remember is not replicated, and ends with the term.</summary>
 internal interface ILeaderDuties
 {
-    /// <summary>Answers a query, at once or later. After it arrived, a majority has confirmed the leader of this term.</summary>
-    /// <exception cref="FormatException">The query is invalid.</exception>
-    void Answer(ReadOnlyMemory<byte> query, Action<ReadOnlyMemory<byte>> answer);
-
     /// <summary>Does what is due. Called after each batch of entries or queries.</summary>
     /// <returns>The log time at which it must be called again at the latest; null for none.</returns>
     TimeSpan? Continue();

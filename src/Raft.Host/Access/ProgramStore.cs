@@ -54,6 +54,10 @@ internal sealed class ProgramStore
 
     public ILeaderDuties Lead(ILeaderTerm term) => Duties.Lead(term);
 
+    public bool MayWait(ReadOnlySpan<byte> query) => Duties.MayWait(query);
+
+    public bool TryBeginQuery(ReadOnlyMemory<byte> query, IPendingQuery pending) => Duties.TryBeginQuery(query, pending);
+
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
         var parsed = Parse(command);

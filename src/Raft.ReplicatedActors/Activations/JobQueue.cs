@@ -1,4 +1,4 @@
-using Raft.Actors.Deciding;
+using Raft.Actors.StateMachines;
 
 namespace Raft.ReplicatedActors.Activations;
 

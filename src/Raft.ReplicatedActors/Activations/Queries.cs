@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using Raft.Actors.Deciding;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Kinds;

@@ -1,4 +1,5 @@
 using Raft.Actors.Deciding;
+using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
 

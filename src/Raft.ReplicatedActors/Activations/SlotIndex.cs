@@ -1,4 +1,4 @@
-using Raft.Actors.Deciding;
+using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;

@@ -1,5 +1,5 @@
-using Raft.Actors.Deciding;
 using Raft.Actors.Formatting;
+using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Kinds;
 
 namespace Raft.ReplicatedActors.Activations;

@@ -1,5 +1,5 @@
 using Google.Protobuf;
-using Raft.Actors.Deciding;
+using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Events;

@@ -100,6 +100,10 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
         public bool IsForLeader(ReadOnlySpan<byte> query) => _duties.IsForLeader(query);
 
         public ILeaderDuties Lead(ILeaderTerm term) => _duties.Lead(term);
+
+        public bool MayWait(ReadOnlySpan<byte> query) => _duties.MayWait(query);
+
+        public bool TryBeginQuery(ReadOnlyMemory<byte> query, IPendingQuery pending) => _duties.TryBeginQuery(query, pending);
     }
 
     private sealed class ObservedCapture(ObservedStateMachine machine, IStateCapture capture) : IStateCapture

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
 using Google.Protobuf;
-using Raft.Actors.Deciding;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Events;

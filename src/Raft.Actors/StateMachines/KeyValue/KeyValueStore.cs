@@ -37,6 +37,7 @@ public sealed class KeyValueStore
     private readonly KeySpace _keys = new();
     private readonly LeaseTable _leases;
     private readonly LockCommands _locks;
+    private StoreDuties? _duties;
     private int _version;
 
     /// <summary>Creates an empty store.</summary>
@@ -110,6 +111,7 @@ public sealed class KeyValueStore
             KeyQuery.QueryOneofCase.Locks => _locks.List(parsed.Locks).ToByteArray(),
             KeyQuery.QueryOneofCase.Contenders => _locks.Contenders(parsed.Contenders).ToByteArray(),
             KeyQuery.QueryOneofCase.None => throw new FormatException("The query is empty."),
+            _ when _duties is not null && StoreDuties.Answers(query.Span) => _duties.Answer(parsed).ToByteArray(),
             _ => throw new FormatException("Leases and locks need the key-value store itself as the group's state machine."),
         };
     }
@@ -144,10 +146,17 @@ public sealed class KeyValueStore
     bool ILeadingStateMachine.IsForLeader(ReadOnlySpan<byte> query) => StoreDuties.Answers(query);
 
     /// <inheritdoc/>
-    ILeaderDuties ILeadingStateMachine.Lead(ILeaderTerm term) =>
-        new StoreDuties(new LeaseKeeper(_leases, _keys, term), new LockWaits(_keys.Queues, _locks, term));
+    ILeaderDuties ILeadingStateMachine.Lead(ILeaderTerm term) => _duties = new StoreDuties(
+        new LeaseKeeper(_leases, _keys, term), new LockWaits(_keys.Queues, _locks, term), onEnded: () => _duties = null);
 
-    internal static KeyQuery ParseQuery(ReadOnlyMemory<byte> query) =>
+    /// <summary>Keep-alives don't wait, so no number of waiters can cost a holder its lease.</summary>
+    bool IWaitingStateMachine.MayWait(ReadOnlySpan<byte> query) => StoreVersions.FirstField(query) == KeyQuery.WaitFieldNumber;
+
+    /// <inheritdoc/>
+    bool IWaitingStateMachine.TryBeginQuery(ReadOnlyMemory<byte> query, IPendingQuery pending) =>
+        _duties!.TryBegin(ParseQuery(query), pending);
+
+    private static KeyQuery ParseQuery(ReadOnlyMemory<byte> query) =>
         TryParse(KeyQuery.Parser, query, out var parsed)
             ? parsed
             : throw new FormatException("The bytes are not a query of the key-value store.");

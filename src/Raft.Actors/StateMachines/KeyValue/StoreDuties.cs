@@ -7,30 +7,24 @@ using Raft.Actors.StateMachines.KeyValue.Proto;
 namespace Raft.Actors.StateMachines.KeyValue;
 
 /// <summary>What the store does while its node leads: it times the leases, and answers those who wait for a lock.</summary>
-internal sealed class StoreDuties(LeaseKeeper leases, LockWaits waits) : ILeaderDuties
+internal sealed class StoreDuties(LeaseKeeper leases, LockWaits waits, Action onEnded) : ILeaderDuties
 {
     public static bool Answers(ReadOnlySpan<byte> query) =>
         StoreVersions.FirstField(query) is >= KeyQuery.KeepAliveFieldNumber and <= KeyQuery.WaitFieldNumber;
 
-    /// <inheritdoc/>
-    public void Answer(ReadOnlyMemory<byte> query, Action<ReadOnlyMemory<byte>> answer)
+    public StoreResult Answer(KeyQuery query) => query.QueryCase switch
     {
-        var parsed = KeyValueStore.ParseQuery(query);
-        void Send(StoreResult result) => answer(result.ToByteArray());
-        switch (parsed.QueryCase)
-        {
-            case KeyQuery.QueryOneofCase.KeepAlive:
-                Send(leases.Refusal(parsed.Scope, parsed.KeepAlive) ?? leases.KeepAlive(parsed.KeepAlive));
-                break;
-            case KeyQuery.QueryOneofCase.Lease:
-                Send(leases.Refusal(parsed.Scope, parsed.Lease.Id) ?? leases.Describe(parsed.Lease));
-                break;
-            case KeyQuery.QueryOneofCase.Leases:
-                Send(KeyScope.Of(parsed.Scope) is { } scope ? leases.List(parsed.Leases, scope) : leases.List(parsed.Leases));
-                break;
-            case KeyQuery.QueryOneofCase.Wait: waits.Begin(parsed.Wait, Send); break;
-            default: throw new FormatException("The bytes are several queries of the key-value store.");
-        }
+        KeyQuery.QueryOneofCase.KeepAlive => leases.Refusal(query.Scope, query.KeepAlive) ?? leases.KeepAlive(query.KeepAlive),
+        KeyQuery.QueryOneofCase.Lease => leases.Refusal(query.Scope, query.Lease.Id) ?? leases.Describe(query.Lease),
+        KeyQuery.QueryOneofCase.Leases =>
+            KeyScope.Of(query.Scope) is { } scope ? leases.List(query.Leases, scope) : leases.List(query.Leases),
+        _ => throw new FormatException("The bytes are several queries of the key-value store."),
+    };
+
+    public bool TryBegin(KeyQuery query, IPendingQuery pending)
+    {
+        if (query.Wait is { } wait) waits.Begin(wait, result => pending.Answer(result.ToByteArray()));
+        return query.Wait is not null;
     }
 
     /// <inheritdoc/>
@@ -45,5 +39,6 @@ internal sealed class StoreDuties(LeaseKeeper leases, LockWaits waits) : ILeader
     {
         leases.End();
         waits.End();
+        onEnded();
     }
 }

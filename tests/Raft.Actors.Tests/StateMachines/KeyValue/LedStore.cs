@@ -54,9 +54,10 @@ internal sealed class LedStore : ILeaderTerm
 
     public List<StoreResult> Ask(KeyQuery query)
     {
-        List<StoreResult> answers = [];
-        _duties.Answer(query.ToByteArray(), answer => answers.Add(StoreResult.Parser.ParseFrom(answer.Span)));
-        return answers;
+        var (bytes, pending) = (query.ToByteArray(), new PendingQuery());
+        IWaitingStateMachine store = _store;
+        if (!store.MayWait(bytes) || !store.TryBeginQuery(bytes, pending)) pending.Answer(store.Query(bytes));
+        return pending.Answers;
     }
 
     public long Grant(int seconds) => Apply(new Command { GrantLease = seconds * 1000 }).Lease;
@@ -89,5 +90,16 @@ internal sealed class LedStore : ILeaderTerm
         Deletions.AddRange(context.Published.Where(change => change.Value is null).Select(change => (_index, change.Topic)));
         _duties.Continue();
         return result;
+    }
+
+    private sealed class PendingQuery : IPendingQuery
+    {
+        public List<StoreResult> Answers { get; } = [];
+
+        public void Answer(ReadOnlyMemory<byte> answer) => Answers.Add(StoreResult.Parser.ParseFrom(answer.Span));
+
+        public void Refuse(string why) => throw new NotSupportedException();
+
+        public void Overload() => throw new NotSupportedException();
     }
 }

@@ -1,4 +1,4 @@
-namespace Raft.Actors.Deciding;
+namespace Raft.Actors.StateMachines;
 
 /// <summary>A query that is answered later. Exactly one of the methods is called.</summary>
 internal interface IPendingQuery

@@ -1,4 +1,4 @@
-namespace Raft.Actors.Deciding;
+namespace Raft.Actors.StateMachines;
 
 /// <summary>Runs work on the turn of a state machine's actor, and tells it the time.</summary>
 internal interface IStateMachineTurns

@@ -1,6 +1,4 @@
-using Raft.Actors.StateMachines;
-
-namespace Raft.Actors.Deciding;
+namespace Raft.Actors.StateMachines;
 
 /// <summary>A state machine whose queries can wait for later commands. It knows when its actor starts and stops.</summary>
 internal interface IWaitingStateMachine : IStateMachine
@@ -13,6 +11,12 @@ internal interface IWaitingStateMachine : IStateMachine
 
     /// <summary>The actor stops. What is posted from now on never runs.</summary>
     void Detach();
+
+    /// <summary>
+    /// Returns whether <see cref="TryBeginQuery"/> gets a query, whose bytes may be invalid. The others are answered at once,
+    /// however many wait. It must be cheap.
+    /// </summary>
+    bool MayWait(ReadOnlySpan<byte> query) => true;
 
     /// <summary>Begins to answer a query, on any node.</summary>
     /// <returns>False if <see cref="IStateMachine.Query"/> shall answer it at once.</returns>
