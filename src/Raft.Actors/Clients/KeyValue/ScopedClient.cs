@@ -8,7 +8,6 @@ using Raft.Actors.StateMachines.KeyValue.Proto;
 using Raft.Coordination;
 using Operation = Raft.Actors.StateMachines.KeyValue.Proto.Command.OperationOneofCase;
 using Query = Raft.Actors.StateMachines.KeyValue.Proto.KeyQuery.QueryOneofCase;
-using Raft.Coordination;
 
 namespace Raft.Actors.Clients.KeyValue;
 
