@@ -15,6 +15,17 @@ public sealed class Coordinator(ICoordinationStore store, TimeProvider? time = n
     private readonly StoreRequests _requests = new(store, time ?? TimeProvider.System);
 #pragma warning restore RS0030
 
+    /// <summary>The store, for requests that have no handle, such as those of many locks that share one lease.</summary>
+    public ICoordinationStore Store => _requests.Store;
+
+    /// <summary>The longest time between two renewals of a lease. It is never more than a third of the time to live.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is not positive.</exception>
+    public TimeSpan RenewalInterval
+    {
+        get;
+        init => field = value > TimeSpan.Zero ? value : throw new ArgumentOutOfRangeException(nameof(RenewalInterval));
+    } = TimeSpan.MaxValue;
+
     /// <summary>Grants a lease, and keeps it alive until the handle is disposed.</summary>
     /// <param name="timeToLive">From 100 milliseconds to 3,650 days; well above the time that a change of leader takes.</param>
     /// <param name="cancellationToken">Stops waiting for the grant; it has no effect on the handle.</param>
@@ -29,7 +40,7 @@ public sealed class Coordinator(ICoordinationStore store, TimeProvider? time = n
         if (_requests.Time.GetElapsedTime(sentAt, now) > timeToLive / 2
             && await store.KeepAliveAsync(id, cancellationToken).ConfigureAwait(false) is not null)
             sentAt = now;
-        return new LeaseHandle(_requests, id, timeToLive, sentAt);
+        return new LeaseHandle(_requests, id, timeToLive, RenewalInterval, sentAt);
     }
 
     /// <summary>Waits for a lock, or campaigns in an election. A change of the store's leader does not cost its place.</summary>

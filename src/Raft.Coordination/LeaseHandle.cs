@@ -18,17 +18,20 @@ public sealed class LeaseHandle : IAsyncDisposable
     private readonly StoreRequests _requests;
     private readonly CancellationTokenSource _lost;
     private readonly TimeSpan _period;
+    private readonly TimeSpan _interval;
     private long _renewedAt;
     private Task? _disposal;
 
     /// <param name="requests">The store.</param>
     /// <param name="id">The lease.</param>
     /// <param name="timeToLive">Its time to live.</param>
+    /// <param name="interval">The longest time between two renewals.</param>
     /// <param name="sentAt">The timestamp before it was requested.</param>
-    internal LeaseHandle(StoreRequests requests, long id, TimeSpan timeToLive, long sentAt)
+    internal LeaseHandle(StoreRequests requests, long id, TimeSpan timeToLive, TimeSpan interval, long sentAt)
     {
         (_requests, Id, TimeToLive, _renewedAt) = (requests, id, timeToLive, sentAt);
         _period = timeToLive < StoreRequests.LongestTimer ? timeToLive : StoreRequests.LongestTimer;
+        _interval = interval < _period / RenewalsPerTimeToLive ? interval : _period / RenewalsPerTimeToLive;
         _lost = new CancellationTokenSource(Left(), requests.Time);
         _ = KeepAliveAsync(sentAt);
     }
@@ -73,6 +76,9 @@ public sealed class LeaseHandle : IAsyncDisposable
         await disposal.ConfigureAwait(false);
     }
 
+    /// <summary>Gives the lease up without revoking it, so that its keys stay until it expires.</summary>
+    public void Abandon() => Lose();
+
     /// <summary>Stops the renewals and tells the holder.</summary>
     internal void Lose()
     {
@@ -109,9 +115,7 @@ public sealed class LeaseHandle : IAsyncDisposable
     {
         for (var isRenewed = true; ;)
         {
-            var pause = isRenewed
-                ? (_period / RenewalsPerTimeToLive) - _requests.Time.GetElapsedTime(sentAt)
-                : StoreRequests.RetryPause;
+            var pause = isRenewed ? _interval - _requests.Time.GetElapsedTime(sentAt) : StoreRequests.RetryPause;
             await _requests.PauseAsync(pause, Lost).ConfigureAwait(false);
             if (!IsAlive) break;
             sentAt = _requests.Time.GetTimestamp();
