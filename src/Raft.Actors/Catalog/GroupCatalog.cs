@@ -87,6 +87,7 @@ internal sealed class GroupCatalog()
     {
         if (command.Begin is { } cluster) return BeginPlacement(context, cluster);
         if (Table is null) return new CatalogResult(Entry: null, "Placement has not begun; try again when all processes run.");
+        if (command.IsSeal) return new CatalogResult(Entry: null);
         if (command.Place is { } place) return Place(context, Table, place);
         if (command.DropUnformed is { } created)
             return _entries.GetValueOrDefault(created) is { IsFormed: false, IsOfProgram: false } unformed

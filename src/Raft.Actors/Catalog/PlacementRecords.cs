@@ -86,6 +86,9 @@ internal sealed record PlacementCommand
 
     /// <summary>Replaces a note, unless another command has done so.</summary>
     public StoredNote? Note { get; init; }
+
+    /// <summary>Changes nothing. With its entry, each journal records that the entries before it are committed.</summary>
+    public bool IsSeal { get; init; }
 }
 
 /// <param name="Node">The process.</param>

@@ -46,8 +46,8 @@ internal sealed class GroupRoutes(
             _nodes.TryRemove(entry.Id, out _);
             if (_gateways.TryRemove(entry.Id, out var gateway)) _ = gateway.Value.StopAsync();
 
-            // The client of a group that was never formed has reached no cluster, and can serve the next group of this name.
-            if (known.IsFormed && _clients.TryRemove(entry.Name, out var client)) client.Value.Dispose();
+            // The client of a group that was never used has reached no cluster, and can serve the next group of this name.
+            if (MayBeUsed(known) && _clients.TryRemove(entry.Name, out var client)) client.Value.Dispose();
         }
     }
 
@@ -65,7 +65,7 @@ internal sealed class GroupRoutes(
     /// <summary>Returns the replicas of a group, this process's first; all processes if nobody knows the replicas here.</summary>
     public IReadOnlyList<IActorRef> ContactsOf(string name)
     {
-        var id = Find(name) is { IsFormed: true } entry ? entry.Id : new GroupId(name);
+        var id = Find(name) is { } entry && MayBeUsed(entry) ? entry.Id : new GroupId(name);
         return [.. NodesOf(id, name).All.OrderBy(node => !node.Path.Address.HasLocalScope)];
     }
 
@@ -86,6 +86,9 @@ internal sealed class GroupRoutes(
 
     /// <summary>Returns the nodes of a group.</summary>
     public GroupNodes NodesOf(CatalogEntry entry) => NodesOf(entry.Id, entry.Name);
+
+    /// <summary>An added group of a set is created anew if it does not form, so nothing may reach it before.</summary>
+    private static bool MayBeUsed(CatalogEntry entry) => entry.IsFormed || !entry.BelongsToProgram;
 
     private GroupNodes NodesOf(GroupId id, string name) => _nodes.GetOrAdd(
         id, _ => new GroupNodes(system, id, directory, new OwnCluster())

@@ -19,6 +19,7 @@ internal sealed class Planner
     private readonly ReplicaMover _mover;
     private readonly Lasting<(string Group, string Voter)> _absence = new();
     private TimeSpan _balancedAt;
+    private LogIndex _sealedAt;
 
     public Planner(PlannerContext context)
     {
@@ -70,8 +71,20 @@ internal sealed class Planner
             _mover.BeginAsync(survey, survey.ToLayout(IsLost)),
             _roll.ChangeMembersAsync(survey, IsLost)).ConfigureAwait(false);
         if (work.Contains(true)) return true;
+        await SealAsync().ConfigureAwait(false);
         await BalanceLeadersAsync(survey).ConfigureAwait(false);
         return false;
+    }
+
+    /// <summary>
+    /// A journal records the commit index only with the next entry. Without one, a process that restarts while the system group
+    /// has no leader would lack the last change of the catalogue.
+    /// </summary>
+    private async Task SealAsync()
+    {
+        if (!_context.Follower.Reader.HasRead(new LogIndex(_sealedAt.Value + 1))) return;
+        var seal = new CatalogCommand { Placement = new PlacementCommand { IsSeal = true } };
+        _sealedAt = (await _context.Follower.Catalog.ProposeAsync(seal).ConfigureAwait(false)).Index;
     }
 
     private bool IsLost(string group, string voter) => _absence[(group, voter)] >= _context.Settings.RebuildAfter;
