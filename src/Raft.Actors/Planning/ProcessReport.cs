@@ -1,35 +1,62 @@
+using System.Buffers.Binary;
+using System.IO.Compression;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Planning;
 
-/// <summary>What a process tells the planner. It travels as JSON, whose readers ignore what a newer version adds.</summary>
+/// <summary>
+/// What a process tells the planner. It travels as JSON, whose readers ignore what a newer version adds. That of many replicas is
+/// compressed, because Akka.Remote drops a large message, and the planner would take the process for dead.
+/// </summary>
 /// <param name="Node">The name of its nodes.</param>
 /// <param name="Facts">What it knows of itself.</param>
 /// <param name="Replicas">Its nodes, without that of the system group.</param>
 internal sealed record ProcessReport(string Node, ProcessFacts Facts, IReadOnlyList<ReplicaReport> Replicas)
 {
+    private const int MaxPlainBytes = 64 << 10;
+    private const int MaxBytes = 32 << 20;
+
+    /// <summary>The first byte of the format gzip; JSON begins with a brace.</summary>
+    private const byte Compressed = 0x1f;
+
     /// <summary>Whether it has looked for journals of the program's groups, and runs a node for each that it has found.</summary>
     public bool HasLooked { get; init; }
 
     /// <summary>Whether it wants to lead.</summary>
     public LeadershipPreference Preference { get; init; }
 
-    public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, ReportJson.Default.ProcessReport);
+    public byte[] ToBytes()
+    {
+        var json = JsonSerializer.SerializeToUtf8Bytes(this, ReportJson.Default.ProcessReport);
+        if (json.Length <= MaxPlainBytes) return json;
+        using var bytes = new MemoryStream();
+        using (var zip = new GZipStream(bytes, CompressionLevel.Fastest)) zip.Write(json);
+        return bytes.ToArray();
+    }
 
     /// <summary>Reads the answer of a process; null if it is not a report of that process.</summary>
-    public static ProcessReport? Read(object? answer, NodeId node)
+    public static ProcessReport? Read(byte[] answer, NodeId node)
     {
         try
         {
-            var report = answer is byte[] bytes ? JsonSerializer.Deserialize(bytes, ReportJson.Default.ProcessReport) : null;
+            var report = JsonSerializer.Deserialize(Expand(answer), ReportJson.Default.ProcessReport);
             return report is { Facts.Kinds: not null, Replicas: not null } && report.Node == node.Value ? report : null;
         }
-        catch (JsonException)
+        catch (Exception e) when (e is JsonException or InvalidDataException)
         {
             return null;
         }
+    }
+
+    /// <summary>The format ends with the size of its contents.</summary>
+    private static ReadOnlySpan<byte> Expand(byte[] bytes)
+    {
+        if (bytes is not [Compressed, .., _, _, _, _]) return bytes;
+        var json = new byte[Math.Min(MaxBytes, BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(^sizeof(uint))))];
+        using var zip = new GZipStream(new MemoryStream(bytes), CompressionMode.Decompress);
+        return json.AsSpan(0, zip.ReadAtLeast(json, json.Length, throwOnEndOfStream: false));
     }
 }
 
