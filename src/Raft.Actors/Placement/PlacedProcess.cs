@@ -110,7 +110,7 @@ internal sealed class PlacedProcess : IPlacedProcess
 
     public async Task<ProcessReport?> AskProcessAsync(NodeId node, TimeSpan timeout) =>
         await AskAsync(ReporterName, node, new GetProcessReport(), timeout).ConfigureAwait(false) is ProcessReported reported
-            ? ProcessReport.Read(reported.Json.ToArray(), node)
+            ? ProcessReport.Read(reported.Report.ToArray(), node)
             : null;
 
     private string JournalOf(CatalogEntry entry) => RaftSettings.PersistenceIdOf(
@@ -135,7 +135,7 @@ internal sealed class PlacedProcess : IPlacedProcess
         public Reporting(ProcessReporter reporter) => Receive<GetProcessReport>(_ =>
         {
             reporter.ReportAsync().PipeTo(
-                Sender, Self, report => new ProcessReported(report.ToBytes()), failure: _ => new ProcessReported(Json: default));
+                Sender, Self, report => new ProcessReported(report.ToBytes()), failure: _ => new ProcessReported(default));
         });
     }
 }

@@ -76,7 +76,10 @@ internal static partial class RaftCodec
         Format.Of<ProcessSignal, ProcessSignalMessage>("PS", ToProto, ProcessSignalMessage.Parser, FromProto),
         Format.Of<GetProcessReport, GetProcessReportMessage>("PQ", _ => new(), GetProcessReportMessage.Parser, _ => new()),
         Format.Of<ProcessReported, ProcessReportedMessage>(
-            "PR", m => new() { Json = ByteString.CopyFrom(m.Json.Span) }, ProcessReportedMessage.Parser, p => new(p.Json.Memory)),
+            "PR",
+            m => new() { Report = ByteString.CopyFrom(m.Report.Span) },
+            ProcessReportedMessage.Parser,
+            p => new(p.Report.Memory)),
         Format.Of<HeadsSeen, HeadsSeenMessage>("HS", ToProto, HeadsSeenMessage.Parser, FromProto),
         Format.Of<RpcBatch, RpcBatchMessage>("HB", ToProto, RpcBatchMessage.Parser, FromProto),
         Format.Of<ClusterFormed, ClusterFormedEvent>("E1", ToProto, ClusterFormedEvent.Parser, FromProto),

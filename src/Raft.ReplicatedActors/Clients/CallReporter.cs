@@ -1,15 +1,31 @@
 using Akka.Actor;
 using Google.Protobuf;
+using Raft.Actors.Protocol;
 
 namespace Raft.ReplicatedActors.Clients;
 
-/// <summary>Tells the other processes of the service what calls this one has made. Any bytes are the question.</summary>
+/// <summary>Tells the other processes of the service what calls this one has made.</summary>
 internal sealed class CallReporter : ReceiveActor
 {
+    private const string TransportClass = "akka.remote.dot-netty.tcp.transport-class";
+
     /// <param name="meter">Has measured the calls.</param>
-    public CallReporter(CallMeter meter) => Receive<byte[]>(_ => Sender.Tell(meter.Report().ToByteArray()));
+    public CallReporter(CallMeter meter)
+    {
+        Receive<byte[]>(_ => Sender.Tell(meter.Report().ToByteArray()));
+        Receive<GetProcessReport>(_ => Sender.Tell(new ProcessReported(meter.Report().ToByteArray())));
+    }
 
     /// <summary>Returns the actor's name.</summary>
     /// <param name="actors">The name of the replicated actors.</param>
     public static string NameOf(string actors) => $"replicated-actors-{actors}-calls";
+
+    /// <summary>
+    /// Returns the question for a system's transport. That of Raft.Actors.Remote drops bare bytes. Over any other, the process
+    /// may have the release db5aba17, which knows only those.
+    /// </summary>
+    public static object QuestionIn(ActorSystem system) =>
+        system.Settings.Config.GetString(TransportClass, "").StartsWith("Raft.", StringComparison.Ordinal)
+            ? new GetProcessReport()
+            : Array.Empty<byte>();
 }

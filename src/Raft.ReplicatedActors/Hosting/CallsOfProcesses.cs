@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Raft.Actors.Groups;
+using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Protocol;
 
@@ -8,7 +9,8 @@ namespace Raft.ReplicatedActors.Hosting;
 /// <summary>Asks all processes of the service for the calls that they have made.</summary>
 /// <param name="group">A group of the actors; each process has a node of it.</param>
 /// <param name="actors">The name of the replicated actors.</param>
-internal sealed class CallsOfProcesses(RaftGroup group, string actors)
+/// <param name="question">What to send them.</param>
+internal sealed class CallsOfProcesses(RaftGroup group, string actors, object question)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
@@ -20,12 +22,12 @@ internal sealed class CallsOfProcesses(RaftGroup group, string actors)
         return [.. answers.OfType<ProcessCalls>()];
     }
 
-    private static async Task<ProcessCalls?> AskAsync(IActorRef reporter, CancellationToken cancellationToken)
+    private async Task<ProcessCalls?> AskAsync(IActorRef reporter, CancellationToken cancellationToken)
     {
         try
         {
-            var answer = await reporter.Ask<byte[]>(Array.Empty<byte>(), Timeout, cancellationToken).ConfigureAwait(false);
-            return ProcessCalls.Parser.ParseFrom(answer);
+            var answer = await reporter.Ask<object>(question, Timeout, cancellationToken).ConfigureAwait(false);
+            return ProcessCalls.Parser.ParseFrom(answer is ProcessReported reported ? reported.Report.Span : (byte[])answer);
         }
         catch (AskTimeoutException)
         {

@@ -140,13 +140,14 @@ internal sealed class HostedActors : IExtension
             actors.Catalog, names, group.Settings.NodeId.Value, () => _system.Scheduler.HighResMonotonicClock);
         _system.RegisterOnTermination(meter.Dispose);
         _system.ActorOf(Props.Create(() => new CallReporter(meter)), CallReporter.NameOf(actors.Name));
+        var calls = new CallsOfProcesses(group, actors.Name, CallReporter.QuestionIn(_system));
         return new Access(
             new ActorClient(actors.Catalog, router, meter, actors.Count)
             {
                 Watches = ActorWatches.For(settings, () => _system.Scheduler.MonotonicClock),
                 Filters = new ActorFilters(() => Services.GetServices<IActorFilter>()),
             },
-            new ActorInspector(actors.Catalog, names, router, new CallsOfProcesses(group, actors.Name).GetAsync),
+            new ActorInspector(actors.Catalog, names, router, calls.GetAsync),
             router,
             slots);
     }

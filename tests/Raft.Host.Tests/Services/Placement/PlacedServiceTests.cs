@@ -10,6 +10,7 @@ using Raft.Actors.Sqlite;
 using Raft.Host.Tests.Postgres;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Hosting;
+using Raft.ReplicatedActors.Inspection;
 using Xunit;
 
 namespace Raft.Host.Tests.Services.Placement;
@@ -171,6 +172,8 @@ public sealed class PlacedServiceTests
         await placement.UndrainAsync(N1);
         await fleet.SettlesAsync(status => Of(status, N1) is { State: ProcessState.Up, Replicas: > 0 });
         await HasCoinsAsync(fleet.ActorsOf(4), 2);
+        var inspector = fleet.ServicesOf(4).GetRequiredService<ActorInspector>();
+        await Eventually.GetAsync(() => inspector.GetOverviewAsync(), overview => overview.Processes.Count == 4);
     }
 
     private static ProcessStatus? Of(PlacementStatus status, NodeId node) => status.Processes.FirstOrDefault(p => p.Node == node);
