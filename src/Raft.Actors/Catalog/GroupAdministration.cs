@@ -10,7 +10,7 @@ namespace Raft.Actors.Catalog;
 /// <summary>
 /// Creates and drops groups at run time, by commands to the system group, and runs this process's nodes of them.
 /// </summary>
-internal sealed class GroupAdministration
+internal sealed class GroupAdministration : ICatalogedGroups
 {
     private readonly ActorSystem _system;
     private readonly RaftGroup _group;
@@ -36,13 +36,14 @@ internal sealed class GroupAdministration
         _ = _reconciler.RunAsync();
     }
 
-    /// <summary>The groups that this process knows, in the order of their creation.</summary>
-    public IEnumerable<LocalGroup> Groups => _reconciler.Groups;
+    public IEnumerable<CatalogEntry> Entries => _reconciler.Groups.Select(group => group.Entry);
 
-    /// <summary>Returns the group that has a name now; null if this process knows none.</summary>
-    public LocalGroup? Find(string name) => _reconciler.Find(name);
+    public IEnumerable<ServedGroup> All => _reconciler.Groups.Select(Serve);
 
-    /// <inheritdoc cref="GroupProcess.NodesOf"/>
+    public ServedGroup? Serve(string name) => _reconciler.Find(name) is { } group ? Serve(group) : null;
+
+    public IRaftClient? ClientOf(string name) => _reconciler.Find(name)?.Client;
+
     public GroupNodes NodesOf(CatalogEntry entry) => _process.NodesOf(entry);
 
     /// <summary>Creates a group, unless it exists, and waits until it has a leader.</summary>
@@ -81,9 +82,6 @@ internal sealed class GroupAdministration
                 $"The group {name} was not created: the address of {voter.NodeId} is not known. Start that node, or remove it.")),
     ];
 
-    /// <summary>Drops a group. Each process then deletes its data, at once or when it runs again.</summary>
-    /// <returns>Whether there was such a group.</returns>
-    /// <exception cref="RaftClientException">The system group did not confirm the command.</exception>
     public async Task<bool> DropAsync(string name, CancellationToken cancellationToken)
     {
         if (await SendAsync(new CatalogCommand { Drop = name }, cancellationToken).ConfigureAwait(false) is not { } entry)
@@ -92,6 +90,8 @@ internal sealed class GroupAdministration
             .ConfigureAwait(false);
         return true;
     }
+
+    private static ServedGroup Serve(LocalGroup local) => new(local.Entry.Name, local.Entry.Id, local.Group, local.Problem);
 
     private async Task<LocalGroup> LocalAsync(CatalogEntry entry, CancellationToken cancellationToken)
     {

@@ -111,9 +111,8 @@ public sealed class RaftGroups : IExtension
     /// <exception cref="RaftConfigurationException">A setting of the group is wrong.</exception>
     /// <exception cref="InvalidOperationException">There is no such group, or there are several and the name is null.</exception>
     public IRaftClient GetClient(string? name = null) =>
-        _groups.GetValueOrDefault(name = NameOr(name))?.Value.Client ?? (Serve(name).Gateway is null
-            ? _created!.Value.Find(name)?.Client ?? throw NoSuchGroup(name)
-            : _placed!.Value.Routes.ClientOf(name));
+        _groups.GetValueOrDefault(name = NameOr(name))?.Value.Client
+            ?? Cataloged?.ClientOf(Serve(name).Name) ?? throw NoSuchGroup(name);
 
     /// <summary>
     /// Creates a group on all nodes of the service and waits until it has a leader. An existing group with this name and kind
@@ -176,7 +175,7 @@ public sealed class RaftGroups : IExtension
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task<bool> DropAsync(string name, CancellationToken cancellationToken = default) => _names.Contains(name)
         ? throw new GroupRefusedException($"The group {name} belongs to the program (WithRaft), so it can't be dropped.")
-        : _placed?.Value.DropAsync(name, cancellationToken) ?? Created.DropAsync(name, cancellationToken);
+        : (Cataloged ?? Created).DropAsync(name, cancellationToken);
 
     /// <summary>Lists all groups that this process knows, first those of <c>WithRaft</c>.</summary>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -191,26 +190,23 @@ public sealed class RaftGroups : IExtension
             kind: null,
             new GroupId(group.Key),
             group.Value.Value.Group.GetClusterAsync(StatusTimeout, cancellationToken)));
-        var created = (_created?.Value.Groups ?? []).Select(group => SummarizeAsync(
-            group.Entry.Name,
-            group.Entry.Kind,
-            group.Entry.Id,
-            group.Nodes.AskAllAsync(StatusTimeout, cancellationToken)));
-        var placed = (_placed?.Value.Routes.Entries ?? []).Select(entry => SummarizeAsync(
+        var cataloged = (Cataloged?.Entries ?? []).Select(entry => SummarizeAsync(
             entry.Name,
             entry.BelongsToProgram ? null : entry.Kind,
             entry.Id,
-            _placed!.Value.Routes.GatewayOf(entry).GetClusterAsync(StatusTimeout, cancellationToken)));
-        return await Task.WhenAll([.. configured, .. created, .. placed]).ConfigureAwait(false);
+            NodesOf(entry).AskAllAsync(StatusTimeout, cancellationToken)));
+        return await Task.WhenAll([.. configured, .. cataloged]).ConfigureAwait(false);
     }
 
     /// <summary>All groups that this process knows, first those of <c>WithRaft</c>.</summary>
     internal IReadOnlyList<ServedGroup> All =>
     [
         .. _groups.Select(group => new ServedGroup(group.Key, new GroupId(group.Key), group.Value.Value.Group)),
-        .. (_created?.Value.Groups ?? []).Select(g => new ServedGroup(g.Entry.Name, g.Entry.Id, g.Group, g.Problem)),
-        .. _placed?.Value.Routes.Entries.Select(_placed.Value.Serve) ?? [],
+        .. Cataloged?.All ?? [],
     ];
+
+    /// <inheritdoc cref="PlacedGroups.NodesAddedTo"/>
+    internal IEnumerable<RaftGroup> NodesAddedTo(string first) => _placed?.Value.NodesAddedTo(first) ?? [];
 
     /// <summary>This process's node of the system group; null without <c>WithRaftGroups</c> and placement.</summary>
     internal RaftGroup? Catalog => _created is null && _placed is null ? null : _groups[SystemGroup].Value.Group;
@@ -234,18 +230,20 @@ public sealed class RaftGroups : IExtension
     internal ServedGroup Serve(string? name)
     {
         if (_groups.TryGetValue(name = NameOr(name), out var group)) return ServedGroup.Of(group.Value.Group);
-        if (_placed?.Value.Routes.Find(name) is { } entry) return _placed.Value.Serve(entry);
-        var created = _created?.Value.Find(name) ?? throw NoSuchGroup(name);
-        return created.Group is { } node
-            ? new ServedGroup(name, created.Entry.Id, node)
-            : throw new InvalidOperationException($"The Raft group {name} can't run here: {created.Problem}.");
+        var served = Cataloged?.Serve(name) ?? throw NoSuchGroup(name);
+        return served.Reached is not null
+            ? served
+            : throw new InvalidOperationException($"The Raft group {name} can't run here: {served.Problem}.");
     }
+
+    /// <summary>The groups of the system group's catalogue; null if there is none.</summary>
+    private ICatalogedGroups? Cataloged => _placed?.Value ?? (ICatalogedGroups?)_created?.Value;
 
     private GroupAdministration Created => _created?.Value ?? throw new InvalidOperationException(
         "Groups can't be created at run time: call WithRaftGroups to add a system group.");
 
-    /// <summary>Reaches the nodes of a created group in all processes, also if this one has none.</summary>
-    internal GroupNodes NodesOf(CatalogEntry entry) => _placed?.Value.Routes.NodesOf(entry) ?? Created.NodesOf(entry);
+    /// <inheritdoc cref="ICatalogedGroups.NodesOf"/>
+    internal GroupNodes NodesOf(CatalogEntry entry) => (Cataloged ?? Created).NodesOf(entry);
 
     /// <summary>
     /// Starts all groups that are not running yet. Registers the node of each group whose state machine's class no other group
@@ -260,7 +258,7 @@ public sealed class RaftGroups : IExtension
                 + "correct the name, or remove the section.");
         foreach (var sole in _groups.Values.Select(g => g.Value).ToLookup(g => g.StateMachine).Where(g => g.Count() == 1))
             registry.TryRegister(sole.Key, sole.Single().Group.Node);
-        _ = (_created?.Value, _placed?.Value);
+        _ = Cataloged;
     }
 
     private GroupAdministration Administer(IReadOnlyDictionary<string, Func<IServiceProvider, IStateMachine>> kinds)
@@ -274,7 +272,7 @@ public sealed class RaftGroups : IExtension
             system.Directory,
             kinds.ToDictionary(kind => kind.Key, kind => (Func<IStateMachine>)(() => kind.Value(services))));
         IEnumerable<RaftGroup?> Balanced() => _groups.Where(group => group.Key != SystemGroup)
-            .Select(RaftGroup? (group) => group.Value.Value.Group).Concat(created.Groups.Select(group => group.Group));
+            .Select(RaftGroup? (group) => group.Value.Value.Group).Concat(created.All.Select(group => group.Group));
         _ = new BalancedGroups(_system, system.Group, Balanced).RunAsync();
         return created;
     }

@@ -30,10 +30,18 @@ internal sealed class RaftHealthCheck : IAkkaHealthCheck
         return _check(groups, groups.Serve(_group.Value), cancellationToken);
     }
 
-    /// <summary>A process without a replica of a placed group is as live as its node of the system group.</summary>
-    private static Task<HealthCheckResult> LiveAsync(
-        RaftGroups groups, ServedGroup served, CancellationToken cancellationToken) =>
-        RaftHealth.LiveAsync(served.Group ?? groups.Catalog!, cancellationToken);
+    /// <summary>
+    /// A process without a replica of a placed group is as live as its node of the system group. The groups that a split has
+    /// added have no checks of their own, so that of their first group covers them.
+    /// </summary>
+    private static async Task<HealthCheckResult> LiveAsync(
+        RaftGroups groups, ServedGroup served, CancellationToken cancellationToken)
+    {
+        RaftGroup[] nodes = [served.Group ?? groups.Catalog!, .. groups.NodesAddedTo(served.Name)];
+        var results = await Task.WhenAll(nodes.Select(node => RaftHealth.LiveAsync(node, cancellationToken)))
+            .ConfigureAwait(false);
+        return results.MinBy(result => result.Status);
+    }
 
     /// <summary>
     /// Placed groups serve while the system group has no leader, so the process must stay in the load balancer.

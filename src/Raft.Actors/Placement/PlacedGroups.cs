@@ -10,7 +10,7 @@ using Raft.Actors.Planning;
 namespace Raft.Actors.Placement;
 
 /// <summary>Puts the parts of placement together in a process, and creates and drops placed groups. Thread-safe.</summary>
-internal sealed class PlacedGroups
+internal sealed class PlacedGroups : ICatalogedGroups
 {
     /// <summary>The first phase of a shutdown, in <c>hosting.conf</c>.</summary>
     private const string DrainPhase = "raft-drain";
@@ -60,13 +60,23 @@ internal sealed class PlacedGroups
 
     public RaftPlacement Operations { get; }
 
-    /// <summary>Returns a group as this process reaches it.</summary>
-    public ServedGroup Serve(CatalogEntry entry) => new(entry.Name, entry.Id, Nodes.Find(entry.Id))
-    {
-        Gateway = Routes.GatewayOf(entry),
-        JournalCluster = Routes.SettingsOf(entry).JournalCluster,
-        HasCalls = _program.Kinds.GetValueOrDefault(entry.Kind)?.HasCalls == true,
-    };
+    public IEnumerable<CatalogEntry> Entries => Routes.Entries;
+
+    public IEnumerable<ServedGroup> All => Entries.Select(Serve);
+
+    public ServedGroup? Serve(string name) => Routes.Find(name) is { } entry ? Serve(entry) : null;
+
+    public IRaftClient? ClientOf(string name) => Routes.Find(name) is null ? null : Routes.ClientOf(name);
+
+    public GroupNodes NodesOf(CatalogEntry entry) => Routes.NodesOf(entry);
+
+    /// <summary>Returns this process's nodes of the groups that were added to the set whose first group has this name.</summary>
+    public IEnumerable<RaftGroup> NodesAddedTo(string first) =>
+        from entry in Entries
+        where !entry.IsOfProgram && _program.Groups.FirstOrDefault(own => own.Kind == entry.Kind)?.Name == first
+        let node = Nodes.Find(entry.Id)
+        where node is not null
+        select node;
 
     /// <summary>Creates a group, unless it exists, and waits until the catalogue says that it has had a leader.</summary>
     /// <inheritdoc cref="GroupCreation.CreateAsync" path="/exception"/>
@@ -94,7 +104,6 @@ internal sealed class PlacedGroups
         }
     }
 
-    /// <inheritdoc cref="GroupAdministration.DropAsync"/>
     public async Task<bool> DropAsync(string name, CancellationToken cancellationToken)
     {
         var result = await Context.SendAsync(new CatalogCommand { Drop = name }, cancellationToken).ConfigureAwait(false);
@@ -104,6 +113,13 @@ internal sealed class PlacedGroups
             .ConfigureAwait(false);
         return true;
     }
+
+    private ServedGroup Serve(CatalogEntry entry) => new(entry.Name, entry.Id, Nodes.Find(entry.Id))
+    {
+        Gateway = Routes.GatewayOf(entry),
+        JournalCluster = Routes.SettingsOf(entry).JournalCluster,
+        HasCalls = _program.Kinds.GetValueOrDefault(entry.Kind)?.HasCalls == true,
+    };
 
     private void Follow(CatalogEntry entry)
     {

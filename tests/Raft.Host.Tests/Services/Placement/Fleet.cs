@@ -37,6 +37,9 @@ internal sealed class Fleet : IAsyncDisposable
     /// <summary>Sets more options of their actors.</summary>
     public Action<ReplicatedActorsOptions> Tills { get; set; } = _ => { };
 
+    /// <summary>A further set of groups, which begins with one.</summary>
+    public NamedSet? Set { get; init; }
+
     /// <summary>Whether they can create groups of the kind <c>store</c>.</summary>
     public bool CreatesGroups { get; init; }
 
@@ -133,6 +136,7 @@ internal sealed class Fleet : IAsyncDisposable
             if (HasTls)
                 akka.WithRaftTls(Path.Combine(_root, "certs"), tls => (tls.CreateCertificates, tls.SignLog) = (true, SignsLog));
             if (CreatesGroups) akka.WithRaftGroups(groups => groups.AddKind("store", () => new KeyValueStore()).Raft = Configure);
+            if (Set is not null) akka.WithRaft(Set, number: 0, Configure);
             akka.WithReplicatedActors("tills", actors =>
             {
                 (actors.Add<Till>().Groups, actors.Raft) = (2, Configure);
