@@ -5,7 +5,7 @@ namespace Raft.Coordination;
 /// acknowledged, on a monotonic clock, and so gives the lease up before the store lets it expire. A lost lease stays lost.
 /// Thread-safe.
 /// </summary>
-#pragma warning disable CA1001 // Lost must stay usable after the disposal, and cancelling a source frees its timer.
+#pragma warning disable CA1001 // Lost must stay usable after the disposal, and Lose disposes of the timer.
 public sealed class LeaseHandle : IAsyncDisposable
 #pragma warning restore CA1001
 {
@@ -16,7 +16,8 @@ public sealed class LeaseHandle : IAsyncDisposable
 
     private readonly Lock _lock = new();
     private readonly StoreRequests _requests;
-    private readonly CancellationTokenSource _lost;
+    private readonly CancellationTokenSource _lost = new();
+    private readonly ITimer _deadline;
     private readonly TimeSpan _period;
     private readonly TimeSpan _interval;
     private long _renewedAt;
@@ -32,7 +33,10 @@ public sealed class LeaseHandle : IAsyncDisposable
         (_requests, Id, TimeToLive, _renewedAt) = (requests, id, timeToLive, sentAt);
         _period = timeToLive < StoreRequests.LongestTimer ? timeToLive : StoreRequests.LongestTimer;
         _interval = interval < _period / RenewalsPerTimeToLive ? interval : _period / RenewalsPerTimeToLive;
-        _lost = new CancellationTokenSource(Left(), requests.Time);
+
+        // With the source's own timer, a callback of the holder that throws would end the process.
+        _deadline = requests.Time.CreateTimer(_ => Lose(), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _deadline.Change(Left(), Timeout.InfiniteTimeSpan);
         _ = KeepAliveAsync(sentAt);
     }
 
@@ -82,6 +86,7 @@ public sealed class LeaseHandle : IAsyncDisposable
     /// <summary>Stops the renewals and tells the holder.</summary>
     internal void Lose()
     {
+        _deadline.Dispose();
         try
         {
             _lost.Cancel();
@@ -138,7 +143,7 @@ public sealed class LeaseHandle : IAsyncDisposable
         {
             if (!IsAlive) return;
             _renewedAt = sentAt;
-            _lost.CancelAfter(Left());
+            _deadline.Change(Left(), Timeout.InfiniteTimeSpan);
         }
     }
 }
