@@ -23,6 +23,8 @@
   href: embed.md
 - name: Leases, transactions and locks
   href: leases.md
+- name: DistributedLock
+  href: distributed-lock.md
 - name: Akka.Persistence
   href: persistence.md
 - name: Replicated actors

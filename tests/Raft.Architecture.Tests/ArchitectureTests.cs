@@ -33,6 +33,7 @@ public sealed class ArchitectureTests
     [InlineData("Raft.ReplicatedActors", "Raft.Actors")]
     [InlineData("Raft.Simulation", "Raft.Actors Raft.ReplicatedActors")]
     [InlineData("Raft.Client", "Raft.Coordination")]
+    [InlineData("Raft.DistributedLock", "Raft.Coordination")]
     [InlineData("Raft.Aspire.Client", "Raft.Client")]
     [InlineData("Raft.Actors.Remote", "Raft.Actors")]
     [InlineData("Raft.Programs", "Raft.Actors.Remote")]
