@@ -42,13 +42,21 @@ internal sealed class StateMachineLink(
     public bool Decides => _deciding is not null;
 
     /// <summary>Whether the state machine has duties while its node leads.</summary>
-    public bool HasDuties { get; private set; }
+    public bool HasDuties => Leases is not null;
+
+    /// <summary>Whether there is room for more leases; null if the state machine has none.</summary>
+    public LeaseLimit? Leases { get; private set; }
 
     /// <summary>The state machine; null if it has no versions.</summary>
     public IVersionedStateMachine? Versioned { get; private set; }
 
     /// <summary>The version of its state after the newest applied entry.</summary>
     public int Version { get; private set; }
+
+    /// <summary>
+    /// The version that all members can apply, as the last leader knew it, and the index of those members. It is not stored.
+    /// </summary>
+    public (int Version, LogIndex MembersAt) Reported { get; set; }
 
     /// <summary>Whether there is space for more commands.</summary>
     public SpaceQuota Quota { get; } = new(settings);
@@ -110,7 +118,9 @@ internal sealed class StateMachineLink(
         Quota.Machine = empty as ISizedStateMachine;
         telemetry.Gauges.Alarms = integrity;
         _deciding = empty as IDecidingStateMachine;
-        (Versioned, HasDuties) = (empty as IVersionedStateMachine, empty is ILeadingStateMachine);
+        Versioned = empty as IVersionedStateMachine;
+        Leases = empty is ILeadingStateMachine leading ? new LeaseLimit(leading, settings.MaxLeases) : null;
+        telemetry.Gauges.Leases = Leases?.Counts;
         var decider = empty is IWaitingStateMachine waiting ? new CommandDecider(waiting, context.Parent, settings) : null;
         var actor = StateMachineActor.Props(
             empty, settings.Group, context.Parent, settings.MaxAppendBytes, partBytes, telemetry, changes, integrity.Guards,

@@ -67,6 +67,9 @@ internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> paylo
     /// <summary>The command's number in that session, the same for all attempts.</summary>
     public long Sequence { get; private set; }
 
+    /// <summary>Whether this is a query that a node has let wait.</summary>
+    public bool IsWaiting { get; set; }
+
     public bool IsDone => _reply.Task.IsCompleted;
 
     /// <summary>Whether only the leader can answer the request, not the nearest node.</summary>

@@ -24,6 +24,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
     private List<ClientRequest> _outbox = [];
     private List<ClientRequest> _leaving = [];
     private long _lastId;
+    private int _waiting;
     private bool _sendIsDue;
 
     /// <param name="contacts">Returns the nodes to contact first, the nearest one first; called each time.</param>
@@ -85,7 +86,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
             return;
         }
 
-        var underWay = _pending.Count - (_opening is null ? 0 : 1);
+        var underWay = _pending.Count - _waiting - (_opening is null ? 0 : 1);
         if (underWay >= _settings.MaxPendingRequests)
         {
             request.Fail(new OverloadedException(
@@ -157,9 +158,22 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
             else OnNoEnd(request, reply, isLeader);
         }
 
-        for (var i = 0; i < message.Slow.Count; i++) _pending.GetValueOrDefault(message.Slow[i])?.OnSlow(Now, _settings);
+        for (var i = 0; i < message.Slow.Count; i++) OnSlow(message.Slow[i]);
         if (_outbox.Count > 0 && _leader is not null) SendSoon();
         RetryWhileRequestsWait();
+    }
+
+    /// <summary>
+    /// The node limits the queries that wait there. If the client counted them too, waiters for locks would keep the holders in
+    /// the same process, or behind the same gateway, from renewing their leases.
+    /// </summary>
+    private void OnSlow(long requestId)
+    {
+        if (!_pending.TryGetValue(requestId, out var request)) return;
+        request.OnSlow(Now, _settings);
+        if (request.Kind != RequestKind.Query || request.IsWaiting) return;
+        request.IsWaiting = true;
+        _waiting++;
     }
 
     /// <summary>
@@ -225,6 +239,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
     private void Remove(ClientRequest request)
     {
         _pending.Remove(request.Id);
+        if (request.IsWaiting) _waiting--;
         if (request == _opening) _opening = null;
         request.Session?.End(request.Sequence);
     }

@@ -25,8 +25,8 @@ public sealed class RaftUnavailableException(string message) : NotDoneException(
 public sealed class OverloadedException(string message) : RaftClientException(message);
 
 /// <summary>
-/// The state exceeds <c>raft.max-state-bytes</c>, or the disks are full, and the command was not applied. Queries and deletions
-/// still work. Retry when there is space.
+/// The state exceeds <c>raft.max-state-bytes</c>, the store has <c>raft.max-leases</c>, or the disks are full, and the command
+/// was not applied. Queries and deletions still work. Retry when there is space.
 /// </summary>
 /// <param name="message">What has run out, and what to do.</param>
 public sealed class NoSpaceException(string message) : RaftClientException(message);

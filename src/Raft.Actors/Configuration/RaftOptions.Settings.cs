@@ -154,6 +154,11 @@ public sealed partial class RaftOptions
     /// </summary>
     public long? MaxStateBytes { get; set; }
 
+    /// <summary>
+    /// Number of leases of the key-value store at which the leader grants no more; at least 1. Default 100,000.
+    /// </summary>
+    public int? MaxLeases { get; set; }
+
     /// <summary>Maximum number of queries that wait for an answer; at least 1. Default 16,384.</summary>
     public int? MaxPendingReads { get; set; }
 
@@ -338,6 +343,7 @@ public sealed partial class RaftOptions
         ("max-pending-bytes", MaxPendingBytes),
         ("max-pending-bytes-of-process", MaxPendingBytesOfProcess),
         ("max-state-bytes", MaxStateBytes),
+        ("max-leases", MaxLeases),
         ("max-pending-reads", MaxPendingReads),
         ("max-command-bytes", MaxCommandBytes),
         ("max-append-entries", MaxAppendEntries),

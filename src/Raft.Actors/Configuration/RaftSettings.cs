@@ -285,6 +285,10 @@ public sealed partial class RaftSettings
     [ManyBytes("raft.max-state-bytes")]
     public long MaxStateBytes { get; private init; }
 
+    /// <summary>Number of leases of the key-value store at which the leader grants no more; at least 1.</summary>
+    [Count("raft.max-leases")]
+    public int MaxLeases { get; private init; }
+
     /// <summary>Maximum number of queries that wait for an answer; at least 1.</summary>
     [Count("raft.max-pending-reads")]
     public int MaxPendingReads { get; private init; }

@@ -48,8 +48,9 @@ internal sealed class Leadership
         Decisions = machine.Decides ? new LeaderDecisions(node, state.Cluster, leader, proposals, machine, transfer) : null;
         handlers.Announcer.Clock = machine.Decides ? leader.Clock : null;
         Versions = machine.Versioned is { } versioned
-            ? new VersionGate(node, leader, Replicator, machine, versioned, transfer)
+            ? new VersionGate(node, state, leader, Replicator, machine, versioned, transfer)
             : null;
+        Versions?.Share();
         _duties = machine.HasDuties ? new DutyEntries(node, leader, proposals, machine, Hibernation.Interrupt) : null;
         Intake = new ProposalIntake(node, state, leader, proposals, machine, Reads, transfer, Decisions, Versions);
         Changes = new MemberChanges(node, state, leader, Replicator, Transfer, handlers.Inspector);
@@ -144,6 +145,7 @@ internal sealed class Leadership
         Decisions?.CheckReaders();
         Decisions?.Continue();
         _duties?.Continue();
+        Versions?.Share();
     }
 
     /// <summary>Stops the leader's timers and answers all who wait for it.</summary>

@@ -90,6 +90,7 @@ internal sealed class Replicator(
             HasChangedMembers = state.Members.Current.IsChanged,
             HibernationEpoch = hibernation,
             Comparison = comparison,
+            MembersVersion = entries.Count == 0 ? leader.MembersVersion : 0,
             Head = signed?.HeadOf(entries, previous),
             Journal = send.Stamp,
         };

@@ -36,6 +36,8 @@ internal sealed class ProposalIntake(
                 Refuse(proposal, new RequestRefused(proposal.RequestId, problem), "invalid");
             else if (noSpace is not null && machine.Quota.NeedsSpace(proposal))
                 Refuse(proposal, new ReadOnly(proposal.RequestId, noSpace) { LacksSpace = true }, "no-space");
+            else if (machine.Leases?.Refusal(proposal) is { } tooMany)
+                Refuse(proposal, new ReadOnly(proposal.RequestId, tooMany) { LacksSpace = true }, "no-space");
             else if (versions?.Refusal(proposal) is { } tooNew)
                 Refuse(proposal, tooNew, "version");
             else if (machine.IsLagging || !queue.TryEnqueue(versions?.Admit(proposal) ?? proposal, node.Sender))

@@ -14,10 +14,13 @@ namespace Raft.Actors.Proposals;
 /// (docs/design/store.md). A group stays as it is until such a command arrives, so an upgrade can be undone.
 /// </summary>
 internal sealed class VersionGate(
-    NodeContext node, LeaderState leader, ILeaderLog log, StateMachineLink machine, IVersionedStateMachine versions,
-    LeadershipTransfer transfer)
+    NodeContext node, IRaftState state, LeaderState leader, ILeaderLog log, StateMachineLink machine,
+    IVersionedStateMachine versions, LeadershipTransfer transfer)
 {
     private readonly TimeSpan _electedAt = node.Now;
+
+    /// <summary>What earlier leaders have heard from the members. It stands for those that this one does not hear.</summary>
+    private readonly (int Version, LogIndex MembersAt) _inherited = machine.Reported;
     private int _announced;
 
     /// <summary>
@@ -26,7 +29,21 @@ internal sealed class VersionGate(
     /// </summary>
     public void OnAccepted(Progress progress, AppendAccepted reply)
     {
-        if (reply.ReadsMembers && machine.Version < versions.LatestVersion) progress.MachineVersion = reply.MachineVersion;
+        if (!reply.ReadsMembers || machine.Version >= versions.LatestVersion || progress.MachineVersion == reply.MachineVersion)
+            return;
+        progress.MachineVersion = reply.MachineVersion;
+        Share();
+    }
+
+    /// <summary>
+    /// Makes the heartbeats say whether all members can apply the latest version, so that the next leader can raise it although
+    /// this one is gone.
+    /// </summary>
+    public void Share()
+    {
+        var latest = versions.LatestVersion;
+        leader.MembersVersion = machine.Version < latest && Lacking(latest) is null ? latest : 0;
+        machine.Reported = (leader.MembersVersion, state.Members.History.ChangedAt);
     }
 
     /// <returns>The reply to a command that needs a version which the group can't have now; otherwise null.</returns>
@@ -73,12 +90,13 @@ internal sealed class VersionGate(
     /// <summary>Returns a member that can't apply a version, or else one that has not said so.</summary>
     private NodeId? Lacking(int version)
     {
+        var isInherited = _inherited.Version >= version && _inherited.MembersAt == state.Members.History.ChangedAt;
         NodeId? silent = null;
         foreach (var (member, progress) in leader.Followers)
         {
             if (progress.Removed is not null) continue;
             if (progress.MachineVersion < version) return member;
-            if (progress.MachineVersion is null) silent ??= member;
+            if (progress.MachineVersion is null && !isInherited) silent ??= member;
         }
 
         return silent;

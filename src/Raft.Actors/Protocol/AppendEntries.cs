@@ -40,6 +40,9 @@ internal sealed record AppendEntries(
 
     /// <summary>In a regular heartbeat: what the replicas compare.</summary>
     public Comparison? Comparison { get; init; }
+
+    /// <summary>In a heartbeat: a later version of the state machine that all members can apply; 0 if none is known.</summary>
+    public int MembersVersion { get; init; }
 }
 
 /// <summary>The follower's log equals the leader's up to <paramref name="MatchIndex"/>, durably.</summary>

@@ -64,6 +64,7 @@ internal static partial class RaftCodec
         Head = ToProto(m.Head),
         HasChangedMembers = m.HasChangedMembers,
         Comparison = ComparisonCodec.ToProto(m.Comparison),
+        MembersVersion = m.MembersVersion,
         HibernationEpoch = m.HibernationEpoch,
     };
 
@@ -87,6 +88,7 @@ internal static partial class RaftCodec
             Head = FromProto(p.Head),
             HasChangedMembers = p.HasChangedMembers,
             Comparison = ComparisonCodec.FromProto(p.Comparison),
+            MembersVersion = p.MembersVersion,
             HibernationEpoch = p.HibernationEpoch,
         };
     }

@@ -56,6 +56,9 @@ internal sealed class LeaderState
     /// <summary>The end of the newest lease that work of this process has.</summary>
     public TimeSpan LeasedUntil { get; set; } = TimeSpan.MinValue;
 
+    /// <inheritdoc cref="AppendEntries.MembersVersion"/>
+    public int MembersVersion { get; set; }
+
     /// <summary>Timestamps the leader's entries.</summary>
     public LogClock Clock { get; init; } = new(TimeSpan.Zero, TimeSpan.Zero);
 

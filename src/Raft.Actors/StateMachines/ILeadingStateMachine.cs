@@ -1,4 +1,5 @@
 using Raft.Actors.Protocol;
+using Raft.Actors.Telemetry;
 
 namespace Raft.Actors.StateMachines;
 
@@ -8,6 +9,15 @@ namespace Raft.Actors.StateMachines;
 /// </summary>
 internal interface ILeadingStateMachine : IWaitingStateMachine
 {
+    /// <summary>Its leases and locks. The node gets this once, before the actor starts.</summary>
+    ILeaseCounts Counts { get; }
+
+    /// <summary>
+    /// Returns whether a command, whose bytes may be invalid, adds a lease. It is called on the node's thread, so it must look
+    /// only at the bytes.
+    /// </summary>
+    bool GrantsLease(ReadOnlyMemory<byte> command);
+
     /// <summary>
     /// Returns whether a query, whose bytes may be invalid, needs the duties. It must be cheap. The state machine gets such a
     /// query only while they last, and only if a majority has confirmed the leader of their term after it arrived.

@@ -14,6 +14,7 @@ internal sealed class NodeGauges
     private readonly ObservableGauge<long> _role;
     private LeaderReading? _leader;
     private IStateMachineAlarms? _alarms;
+    private ILeaseCounts? _leases;
 
     /// <param name="meter">The node's Meter.</param>
     /// <param name="own">Tags of every measurement.</param>
@@ -41,6 +42,12 @@ internal sealed class NodeGauges
             () => PerPeer(peer => (long)Stalled(peer).TotalSeconds),
             "s",
             "How long the peer has lacked committed entries without receiving any, whether it answers or not.");
+        meter.CreateObservableGauge("raft.leases", () => OfLeases(all => all.Leases), "{lease}", "Leases of the store.");
+        meter.CreateObservableCounter(
+            "raft.leases.expired", () => OfLeases(all => all.Expired), "{lease}", "Expiries that the node has applied.");
+        meter.CreateObservableGauge("raft.locks", () => OfLeases(all => all.Locks), "{lock}", "Locks that are held.");
+        meter.CreateObservableGauge(
+            "raft.locks.waiters", () => OfLeases(all => all.Waiters), "{waiter}", "Contenders that wait for a lock.");
     }
 
     /// <summary>Whether anything listens.</summary>
@@ -61,6 +68,12 @@ internal sealed class NodeGauges
     {
         private get => Volatile.Read(ref _alarms);
         set => Volatile.Write(ref _alarms, value);
+    }
+
+    /// <summary>The leases and locks of the node's state machine; null if it has none.</summary>
+    public ILeaseCounts? Leases
+    {
+        set => Volatile.Write(ref _leases, value);
     }
 
     /// <summary>The leader's newest state; null if the node does not lead.</summary>
@@ -86,6 +99,9 @@ internal sealed class NodeGauges
             () => Volatile.Read(ref _node) is { } node ? new Measurement<long>[] { new(value(node), _own) } : [],
             unit,
             description);
+
+    private IEnumerable<Measurement<long>> OfLeases(Func<ILeaseCounts, long> value) =>
+        Volatile.Read(ref _node) is not null && Volatile.Read(ref _leases) is { } leases ? [new(value(leases), _own)] : [];
 
     private IEnumerable<Measurement<long>> ReadQueues()
     {

@@ -2,6 +2,7 @@ using System.Buffers;
 using Google.Protobuf;
 using Raft.Actors.StateMachines;
 using Raft.Actors.StateMachines.KeyValue;
+using Raft.Actors.Telemetry;
 using Raft.Host.Access.Proto;
 using Operation = Raft.Host.Access.Proto.StoreCommand.OperationOneofCase;
 
@@ -24,6 +25,8 @@ internal sealed class ProgramStore
     public int Version => Versions.Version;
 
     public int LatestVersion => Versions.LatestVersion;
+
+    public ILeaseCounts Counts => Duties.Counts;
 
     private IVersionedStateMachine Versions => _keys;
 
@@ -49,6 +52,8 @@ internal sealed class ProgramStore
     public VersionWish WishOf(ReadOnlySpan<byte> command) => Versions.WishOf(command);
 
     public ReadOnlyMemory<byte> Mark(ReadOnlyMemory<byte> command, int version) => Versions.Mark(command, version);
+
+    public bool GrantsLease(ReadOnlyMemory<byte> command) => Duties.GrantsLease(command);
 
     public bool IsForLeader(ReadOnlySpan<byte> query) => Duties.IsForLeader(query);
 

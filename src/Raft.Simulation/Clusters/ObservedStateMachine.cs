@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using Raft.Actors.Deciding;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
+using Raft.Actors.Telemetry;
 
 namespace Raft.Simulation.Clusters;
 
@@ -23,8 +24,7 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
     public long StateBytes => (_machine as ISizedStateMachine)?.StateBytes ?? 0;
 
     /// <summary>
-    /// Wraps a new state machine of the workload. The wrapper is canonical, or decides, if that one does. Only a hosted workload
-    /// gets versions and duties, whose messages would change the runs of the others' recorded seeds.
+    /// Wraps a new state machine of the workload. The wrapper is canonical, or decides, if that one does.
     /// </summary>
     public static ObservedStateMachine Create(NodeMachine machine)
     {
@@ -36,7 +36,7 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
         {
             IDecidingStateMachine deciding => new ObservedDecisions(group, node, deciding),
             IVersionedStateMachine versions and ILeadingStateMachine duties and ICanonicalStateMachine
-                when group.Workload is IHostedWorkload => new Leading(group, node, versions, duties),
+                when group.Workload.HasDuties => new Leading(group, node, versions, duties),
             ICanonicalStateMachine => new Canonical(group, node, inner),
             _ => new ObservedStateMachine(group, node, inner),
         };
@@ -93,9 +93,13 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
 
         public int LatestVersion => versions.LatestVersion;
 
+        public ILeaseCounts Counts => _duties.Counts;
+
         public VersionWish WishOf(ReadOnlySpan<byte> command) => versions.WishOf(command);
 
         public ReadOnlyMemory<byte> Mark(ReadOnlyMemory<byte> command, int version) => versions.Mark(command, version);
+
+        public bool GrantsLease(ReadOnlyMemory<byte> command) => _duties.GrantsLease(command);
 
         public bool IsForLeader(ReadOnlySpan<byte> query) => _duties.IsForLeader(query);
 

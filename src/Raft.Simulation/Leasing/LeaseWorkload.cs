@@ -38,6 +38,8 @@ internal sealed class LeaseWorkload : Workload, IHostedWorkload
     public string? Unfinished =>
         _leases.Alive > 0 ? "leases are alive" : _users.Values.Any(user => user.IsRunning) ? "a process waits for a lock" : null;
 
+    internal override bool HasDuties => true;
+
     public void Begin(SimulatedGroup group) => (_group, _leases, _locks) = (group, new LeaseLedger(group), new LockLedger(group));
 
     public override IStateMachine CreateStateMachine() => new KeyValueStore();
@@ -66,6 +68,8 @@ internal sealed class LeaseWorkload : Workload, IHostedWorkload
         if (call is StoreCall.Grant && result is { Outcome: StoreOutcome.Done }) _requests.OnGranted(result.Lease);
         if (call is StoreCall.Renew renew && result is { Outcome: StoreOutcome.NeedsEntry })
             _requests.OnNeedsEntry(operation.Client, renew.Lease);
+        if (call is not StoreCall.Transact || result is null) return;
+        foreach (var item in result.Results.SelectMany(one => one.Entries)) _requests.OnRead(item);
     }
 
     public void OnFaultsEnded() => ChangeLeader(_group.Loop.Now);
@@ -83,7 +87,7 @@ internal sealed class LeaseWorkload : Workload, IHostedWorkload
             from own in _leases.OwnCalls
             where own.Call is not StoreCall.End end || granted.Contains(end.Lease)
             select new Operation<StoreCall, string>("the leader", own.Call, StoreModel.Done, own.Step, own.Step));
-        return new LinearizabilityChecker<ModelStore, StoreCall, string>(new StoreModel()).Check(judged) switch
+        return new LinearizabilityChecker<ModelStore, StoreCall, string>(new StoreModel(_requests.ValueAt)).Check(judged) switch
         {
             NotLinearizable found => throw new ViolationException(new Violation(
                 Criterion, "docs/leases.md; Herlihy and Wing, 1990", found.Fact, found.Contradiction)),

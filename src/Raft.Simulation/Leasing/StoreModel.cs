@@ -9,6 +9,9 @@ namespace Raft.Simulation.Leasing;
 /// <summary>A key of the <see cref="StoreModel"/>.</summary>
 internal sealed record ModelKey(string Key, string Value, long Version, long Lease)
 {
+    /// <summary>The value with which it was created.</summary>
+    public string FirstValue { get; init; } = "";
+
     public override string ToString() => $"{Key} = {Value} (version {Version}, lease {Lease})";
 }
 
@@ -24,10 +27,11 @@ internal sealed record ModelStore(ImmutableSortedDictionary<string, ModelKey> Ke
 }
 
 /// <summary>
-/// Keys, leases and transactions when calls run one after another; it shares no code with the store. Outputs are text. It has no
-/// revisions, because those of calls with an unknown outcome are unknown.
+/// Keys, leases and transactions when calls run one after another; it shares no code with the store. Outputs are text. The
+/// revisions of calls with an unknown outcome are unknown, so the value that only one call writes stands for its revision.
 /// </summary>
-internal sealed class StoreModel : DeterministicModel<ModelStore, StoreCall, string>
+/// <param name="valueAt">Returns the value of the call that has a revision, which a client has read.</param>
+internal sealed class StoreModel(Func<long, string> valueAt) : DeterministicModel<ModelStore, StoreCall, string>
 {
     public static readonly string Done = Output(StoreOutcome.Done, []);
 
@@ -71,11 +75,12 @@ internal sealed class StoreModel : DeterministicModel<ModelStore, StoreCall, str
 
     private static ModelStore Put(ModelStore state, string key, string value, long lease)
     {
-        var puts = state.Counts ? state.Keys.GetValueOrDefault(key)?.Version ?? 0 : 0;
-        return state with { Keys = state.Keys.SetItem(key, new ModelKey(key, value, puts + 1, lease)) };
+        var former = state.Counts ? state.Keys.GetValueOrDefault(key) : null;
+        var next = new ModelKey(key, value, (former?.Version ?? 0) + 1, lease) { FirstValue = former?.FirstValue ?? value };
+        return state with { Keys = state.Keys.SetItem(key, next) };
     }
 
-    private static (ModelStore, string) Run(ModelStore before, Transaction transaction)
+    private (ModelStore, string) Run(ModelStore before, Transaction transaction)
     {
         var (state, holds) = (before, transaction.If.All(compare => Holds(before, compare)));
         List<string> results = [];
@@ -101,7 +106,7 @@ internal sealed class StoreModel : DeterministicModel<ModelStore, StoreCall, str
             ? key.StartsWith(operation.Key, StringComparison.Ordinal)
             : key == operation.Key;
 
-    private static bool Holds(ModelStore state, Compare compare)
+    private bool Holds(ModelStore state, Compare compare)
     {
         var key = state.Keys.GetValueOrDefault(compare.Key);
         if (key is null && compare.Target == CompareTarget.Value) return false;
@@ -110,7 +115,8 @@ internal sealed class StoreModel : DeterministicModel<ModelStore, StoreCall, str
             CompareTarget.Value => string.CompareOrdinal(key!.Value, Encoding.UTF8.GetString(compare.Bytes.Span)),
             CompareTarget.Version => (key?.Version ?? 0) - compare.Number,
             CompareTarget.Lease => (key?.Lease ?? 0) - compare.Number,
-            _ => throw new NotSupportedException("The model has no revisions."),
+            CompareTarget.Revision => Differs(key?.Value, compare.Number),
+            _ => Differs(key?.FirstValue, compare.Number),
         };
         return compare.Operator switch
         {
@@ -120,4 +126,7 @@ internal sealed class StoreModel : DeterministicModel<ModelStore, StoreCall, str
             _ => difference != 0,
         };
     }
+
+    /// <summary>Values don't tell which revision is higher, so the clients compare revisions only for equality.</summary>
+    private int Differs(string? value, long revision) => value == (revision == 0 ? null : valueAt(revision)) ? 0 : 1;
 }

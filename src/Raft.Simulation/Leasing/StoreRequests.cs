@@ -4,6 +4,7 @@ using Google.Protobuf;
 using Raft.Actors.Clients.KeyValue;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue;
+using Raft.Actors.StateMachines.KeyValue.Keys;
 using Raft.Actors.StateMachines.KeyValue.Proto;
 using Raft.Coordination;
 using Raft.Simulation.Workloads;
@@ -24,6 +25,12 @@ internal sealed class StoreRequests
 
     /// <summary>The lease that each client has been told to renew through the log.</summary>
     private readonly Dictionary<int, long> _toRenew = [];
+
+    /// <summary>The value of each revision that a client has read.</summary>
+    private readonly Dictionary<long, string> _valueAt = [];
+
+    /// <summary>Each key as a client has read it last.</summary>
+    private readonly Dictionary<string, StoredKey> _read = [];
     private int _values;
 
     public Request Next(int client, Random random)
@@ -44,6 +51,14 @@ internal sealed class StoreRequests
     }
 
     public void OnGranted(long lease) => _leases.Add(lease);
+
+    public void OnRead(Item item)
+    {
+        _valueAt[item.Revision] = item.Value.ToStringUtf8();
+        _read[item.Key] = StoredKey.Of(item);
+    }
+
+    public string ValueAt(long revision) => _valueAt[revision];
 
     public void OnNeedsEntry(int client, long lease) => _toRenew[client] = lease;
 
@@ -94,10 +109,14 @@ internal sealed class StoreRequests
     private Compare Comparison(Random random, long lease)
     {
         var (key, relation) = (Key(random.Next(Keys)), (CompareOperator)random.Next(4));
-        return random.Next(3) switch
+        var read = _read.GetValueOrDefault(key);
+        var equality = relation == CompareOperator.NotEqual ? relation : CompareOperator.Equal;
+        return random.Next(5) switch
         {
             0 => Compare.Version(key, relation, random.Next(3)),
             1 => Compare.Lease(key, relation, lease),
+            2 => Compare.Revision(key, equality, read.Revision),
+            3 => Compare.CreateRevision(key, equality, _valueAt.ContainsKey(read.CreateRevision) ? read.CreateRevision : 0),
             _ => Compare.Value(key, relation, ValueOf(_values - random.Next(6))),
         };
     }

@@ -18,6 +18,8 @@ public sealed class ScenarioRequest
     /// <summary>The reply of the node; null before it arrives, and for a request of a real client.</summary>
     public ClientReply? Reply { get; private set; }
 
+    internal ReadOnlyMemory<byte> Result => _operation.Result;
+
     /// <summary>Expects that the request was done: the command is committed and applied, or the query answered.</summary>
     /// <param name="result">The expected result of the state machine, as text; null to accept any.</param>
     /// <exception cref="ScenarioException">The request was not done, or has another result.</exception>

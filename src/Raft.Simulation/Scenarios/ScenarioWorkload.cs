@@ -9,6 +9,8 @@ namespace Raft.Simulation.Scenarios;
 /// <param name="stateMachine">Creates an empty state machine.</param>
 internal sealed class ScenarioWorkload(Func<IStateMachine> stateMachine) : Workload
 {
+    internal override bool HasDuties => true;
+
     public override IStateMachine CreateStateMachine() => stateMachine();
 
     public override Request NextRequest(int client, Random random) =>

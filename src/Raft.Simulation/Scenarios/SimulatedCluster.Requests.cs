@@ -66,12 +66,15 @@ public sealed partial class SimulatedCluster
 
     internal void OnEnded(Operation operation) => _group.Observer.OnReturned(operation);
 
-    private ScenarioRequest Query(string via, RequestType type, string text)
+    /// <summary>Sends a request whose bytes are not text.</summary>
+    internal ScenarioRequest Send(string via, Request request)
     {
-        var request = Ask(via, new Request(type, default, text));
+        var sent = Ask(via, request);
         Settle();
-        return request;
+        return sent;
     }
+
+    private ScenarioRequest Query(string via, RequestType type, string text) => Send(via, new Request(type, default, text));
 
     private ScenarioRequest Ask(string via, Request request)
     {

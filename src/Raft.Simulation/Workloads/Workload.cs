@@ -48,6 +48,9 @@ public abstract class Workload
     /// <param name="command">The bytes of the command.</param>
     public virtual string Describe(ReadOnlyMemory<byte> command) => $"{command.Length} bytes";
 
+    /// <summary>Whether its store gets versions and duties, whose messages would change the runs of recorded seeds.</summary>
+    internal virtual bool HasDuties => false;
+
     /// <summary>Called before a run with the number of this workload's group, and with the workloads of all groups.</summary>
     internal virtual void Join(int group, IReadOnlyList<Workload> all) { }
 }

@@ -27,6 +27,7 @@ public sealed class StoreCoordinationTests : IAsyncLifetime
             akka.remote.dot-netty.tcp.maximum-frame-size = 1MiB
             raft { node-id = n1, members = ["n1=127.0.0.1:4053"], allow-in-memory-journal = on, transfer-at-shutdown = off }
             raft.client.request-timeout = 60s
+            raft.max-leases = 3
             """).WithFallback(RaftConfig.Reference));
         _group = RaftGroup.Start(_system, new RaftSettings(_system.Settings.Config), () => new KeyValueStore());
         _store = new KeyValueClient(_group.CreateClient());
@@ -66,6 +67,20 @@ public sealed class StoreCoordinationTests : IAsyncLifetime
         Assert.Null(await _store.Leases.KeepAliveAsync(lease));
         Assert.Equal(Lasting.TimeToLive, await _store.Leases.KeepAliveAsync(next.Lease));
         await Assert.ThrowsAsync<LeaseNotFoundException>(() => _store.PutWithLeaseAsync("a", default, lease));
+    }
+
+    [Fact]
+    public async Task At_the_limit_of_leases_only_grants_are_refused()
+    {
+        List<long> leases = [];
+        for (var i = 0; i < 3; i++) leases.Add(await _store.Leases.GrantAsync(Lasting.TimeToLive));
+
+        var refusal = await Assert.ThrowsAsync<NoSpaceException>(() => _store.Coordinator.AcquireAsync("job", Lasting));
+
+        Assert.Contains("raft.max-leases", refusal.Message, StringComparison.Ordinal);
+        await _store.PutWithLeaseAsync("a", default, leases[0]);
+        await _store.Leases.RevokeAsync(leases[0]);
+        await using var handle = await _store.Coordinator.AcquireAsync("job", Lasting);
     }
 
     [Fact]

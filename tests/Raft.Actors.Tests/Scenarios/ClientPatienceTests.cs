@@ -77,6 +77,26 @@ public sealed class ClientPatienceTests : ClientScenario
         A.ExpectsCommands(session: 2, acknowledged: 2, (3, "b"));
     }
 
+    [Fact]
+    public async Task A_query_that_waits_at_the_node_takes_no_room_from_other_requests()
+    {
+        var client = ClientOfA("raft.client.max-pending-requests = 1");
+        var waiting = Ask(client, "wait");
+        A.ExpectsQueries("wait");
+        A.StillWorks();
+        A.StillWorks();
+        A.AnswersQueries("free");
+        await End(waiting);
+        _ = Ask(client, "wait");
+        A.ExpectsQueries("wait");
+        A.StillWorks();
+
+        _ = Ask(client, "keep alive");
+
+        A.ExpectsQueries("keep alive");
+        await Fails<OverloadedException>(Ask(client, "too many"));
+    }
+
     private void Works(TimeSpan time)
     {
         for (var passed = TimeSpan.Zero; passed < time; passed += BetweenNews)

@@ -36,6 +36,23 @@ public sealed class StoreDutyTests : RaftScenario
     }
 
     [Fact]
+    public void Heartbeats_vouch_for_the_members_only_while_all_of_them_report_this_release()
+    {
+        var term = EstablishedLeader();
+        int Vouched(int versionOfN3)
+        {
+            Answers(N2, term, round: 1, version: 1);
+            Answers(N3, term, round: 1, versionOfN3);
+            Settle();
+            N2.TakeAll();
+            HeartbeatIntervalPasses();
+            return N2.Expects<AppendEntries>().MembersVersion;
+        }
+
+        Assert.Equal([0, 1, 0], [Vouched(0), Vouched(1), Vouched(0)]);
+    }
+
+    [Fact]
     public void Puts_and_deletes_enter_the_log_of_a_new_group_as_they_did_in_earlier_releases()
     {
         var term = EstablishedLeader();

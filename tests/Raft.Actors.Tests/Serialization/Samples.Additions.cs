@@ -40,7 +40,11 @@ internal static partial class Samples
 
     /// <summary>What the versions of the store add, before the earlier samples.</summary>
     private static IReadOnlyList<object> WithVersions(IReadOnlyList<object> earlier) =>
-        [earlier.OfType<AppendAccepted>().First() with { MachineVersion = 2 }, .. earlier];
+    [
+        earlier.OfType<AppendEntries>().First() with { MembersVersion = 2 },
+        earlier.OfType<AppendAccepted>().First() with { MachineVersion = 2 },
+        .. earlier,
+    ];
 
     /// <summary>What moving slots adds, before the earlier samples.</summary>
     private static IReadOnlyList<object> WithMoves(IReadOnlyList<object> earlier) =>

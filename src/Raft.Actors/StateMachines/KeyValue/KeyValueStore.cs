@@ -6,6 +6,7 @@ using Raft.Actors.StateMachines.KeyValue.Leases;
 using Raft.Actors.StateMachines.KeyValue.Locks;
 using Raft.Actors.StateMachines.KeyValue.Proto;
 using Raft.Actors.StateMachines.KeyValue.Transactions;
+using Raft.Actors.Telemetry;
 using Operation = Raft.Actors.StateMachines.KeyValue.Proto.Command.OperationOneofCase;
 
 namespace Raft.Actors.StateMachines.KeyValue;
@@ -57,6 +58,9 @@ public sealed class KeyValueStore
 
     /// <inheritdoc/>
     int IVersionedStateMachine.LatestVersion => StoreVersions.Coordinates;
+
+    /// <inheritdoc/>
+    ILeaseCounts ILeadingStateMachine.Counts => new LeaseCounts(_leases, _keys.Queues);
 
     /// <summary>Whether <paramref name="key"/> may be used: 1 to <see cref="MaxKeyBytes"/> bytes of valid UTF-8.</summary>
     /// <param name="key">The key.</param>
@@ -141,6 +145,10 @@ public sealed class KeyValueStore
     /// <inheritdoc/>
     ReadOnlyMemory<byte> IVersionedStateMachine.Mark(ReadOnlyMemory<byte> command, int version) =>
         StoreVersions.Mark(command, version);
+
+    /// <inheritdoc/>
+    bool ILeadingStateMachine.GrantsLease(ReadOnlyMemory<byte> command) =>
+        TryParse(Command.Parser, command, out var parsed) && parsed.HasGrantLease;
 
     /// <inheritdoc/>
     bool ILeadingStateMachine.IsForLeader(ReadOnlySpan<byte> query) => StoreDuties.Answers(query);

@@ -4,6 +4,7 @@ using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Actors.Telemetry;
 
 namespace Raft.Actors.Tests.StateMachines.KeyValue;
 
@@ -28,6 +29,8 @@ internal sealed class LedStore : ILeaderTerm
     public Queue<ReadOnlyMemory<byte>> Pending { get; } = new();
 
     public List<(long Index, string Key)> Deletions { get; } = [];
+
+    public ILeaseCounts Counts => ((ILeadingStateMachine)_store).Counts;
 
     public void Append(ReadOnlyMemory<byte> command) => Pending.Enqueue(command);
 

@@ -98,6 +98,24 @@ public sealed class StoreLeaseTests
     }
 
     [Fact]
+    public void Leases_locks_and_waiters_are_counted_also_after_a_snapshot()
+    {
+        long[] leases = [_store.Grant(1), _store.Grant(60), _store.Grant(60), _store.Grant(60)];
+        foreach (var lease in leases) _store.Apply(new Command { Lock = new Contender { Name = "job", Lease = lease } });
+        _store.Apply(new Command { Lock = new Contender { Name = "other", Lease = leases[0] } });
+        _store.Apply(new Command { Proclaim = new Contender { Name = "job", Lease = leases[0] } });
+        (int, int, int, long) Counts() =>
+            (_store.Counts.Leases, _store.Counts.Locks, _store.Counts.Waiters, _store.Counts.Expired);
+        Assert.Equal((4, 2, 3, 0), Counts());
+
+        _store.Elect();
+        _store.Apply(new Command { RevokeLease = leases[3] });
+        _store.Pass(2);
+
+        Assert.Equal((2, 1, 1, 1), Counts());
+    }
+
+    [Fact]
     public void A_refused_transaction_changes_nothing()
     {
         Run(KeyOperation.Put("a", "1"u8.ToArray(), _store.Grant(10)));

@@ -16,6 +16,12 @@ internal sealed class LockQueues
     /// <summary>Is called with the name and the lease of each contender that comes, changes or goes.</summary>
     public Action<string, long>? Changed { get; set; }
 
+    /// <summary>The locks that are held.</summary>
+    public int Count => _queues.Count;
+
+    /// <summary>The contenders behind their holders.</summary>
+    public int Waiters { get; private set; }
+
     public static string KeyOf(string name, long lease) => string.Create(CultureInfo.InvariantCulture, $"{name}/{lease:x}");
 
     public static string NameOf(string key) => key[..key.LastIndexOf('/')];
@@ -35,6 +41,7 @@ internal sealed class LockQueues
     {
         if (LockOf(key, value) is not { } name) return;
         if (Find(name) is not { } places) _queues.Set(name, new Queue(places = []));
+        else Waiters++;
         places.Add(PlaceOf(value));
         Changed?.Invoke(name, value.Lease);
     }
@@ -44,10 +51,15 @@ internal sealed class LockQueues
         if (LockOf(key, value) is not { } name || Find(name) is not { } places) return;
         places.Remove(PlaceOf(value));
         if (places.Count == 0) _queues.Remove(name);
+        else Waiters--;
         Changed?.Invoke(name, value.Lease);
     }
 
-    public void Clear() => _queues.Clear();
+    public void Clear()
+    {
+        _queues.Clear();
+        Waiters = 0;
+    }
 
     private static (long Token, long Lease) PlaceOf(StoredKey value) => (value.CreateRevision, value.Lease);
 

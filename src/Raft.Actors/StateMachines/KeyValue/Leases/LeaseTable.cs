@@ -13,6 +13,11 @@ internal sealed class LeaseTable(KeySpace keys)
 
     private readonly CapturableMap<Lease> _leases = new();
 
+    public int Count => _leases.Count;
+
+    /// <summary>The expiries that this instance has applied. It is not part of the state.</summary>
+    public long Expired { get; private set; }
+
     public long Bytes => (long)_leases.Count * LeaseBytes;
 
     /// <summary>Is called with the id of each lease that a command has granted, changed or ended.</summary>
@@ -82,7 +87,9 @@ internal sealed class LeaseTable(KeySpace keys)
 
         foreach (var mark in checkpoint.Expired)
         {
-            if (Unchanged(mark) is not null) End(context, mark.Id);
+            if (Unchanged(mark) is null) continue;
+            End(context, mark.Id);
+            Expired++;
         }
 
         return new StoreResult();
