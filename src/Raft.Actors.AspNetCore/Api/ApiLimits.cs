@@ -12,6 +12,12 @@ internal static class ApiLimits
     /// <summary>The maximum size of a JSON request body in bytes.</summary>
     public const int MaxJsonBytes = 4 * 1024;
 
+    /// <summary>The maximum size of the JSON of a transaction: <c>raft.max-command-bytes</c> in Base64, and some room.</summary>
+    public const int MaxTransactionBytes = 640 * 1024;
+
+    /// <summary>How long a request may wait for a lock, in milliseconds. The store answers after this time.</summary>
+    public const int MaxLockWaitMs = 30_000;
+
     /// <summary>The default number of log entries or keys in a page.</summary>
     public const int DefaultPage = 100;
 
@@ -27,7 +33,7 @@ internal static class ApiLimits
     /// <summary>The maximum number of clients of <c>/api/events</c>. Each one holds a connection.</summary>
     public const int MaxEventStreams = 512;
 
-    /// <summary>The default maximum number of clients of <c>/api/changes</c>, in addition to those.</summary>
+    /// <summary>The default maximum number of clients of <c>/api/changes</c> and waits for locks, in addition to those.</summary>
     public const int DefaultMaxWatches = 512;
 
     /// <summary>The maximum number of event streams of the status view, in addition to <see cref="MaxEventStreams"/>.</summary>

@@ -9,6 +9,15 @@ internal static class ApiNames
     /// <summary>The header that tells the last log index that a response reflects.</summary>
     public const string IndexHeader = "Raft-Index";
 
+    /// <summary>The header that tells the version of a key.</summary>
+    public const string VersionHeader = "Raft-Key-Version";
+
+    /// <summary>The header that tells the create revision of a key.</summary>
+    public const string CreateRevisionHeader = "Raft-Create-Revision";
+
+    /// <summary>The header that tells the lease of a key.</summary>
+    public const string LeaseHeader = "Raft-Lease";
+
     /// <summary>The header with which a recovered cluster names itself, and which a client repeats.</summary>
     public const string ClusterHeader = "Raft-Cluster";
 

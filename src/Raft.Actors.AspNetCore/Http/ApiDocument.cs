@@ -77,6 +77,10 @@ internal static class ApiDocument
     /// <summary>The schema of any text.</summary>
     public static OpenApiSchema Text() => new() { Type = JsonSchemaType.String };
 
+    /// <summary>The schema of a whole number.</summary>
+    public static OpenApiSchema Integer(string? description = null, long? standard = null) =>
+        new() { Type = JsonSchemaType.Integer, Format = "int64", Description = description, Default = standard };
+
     /// <summary>
     /// Puts the example into the schema: Swagger UI pre-fills a parameter's own example even for optional parameters.
     /// </summary>

@@ -36,6 +36,26 @@ internal sealed class EventStreams(CancellationToken stopping)
     /// <param name="open">Returns the events, or throws one of the <see cref="KnownProblems"/>.</param>
     public IResult Answer(Func<Task<IAsyncEnumerable<SseItem<string>>>> open) => new Response(this, open);
 
+    /// <summary>Runs a read that may wait for long. It counts as a stream, and ends when the API stops.</summary>
+    /// <exception cref="RequestProblemException">The limit is reached, or the API stops.</exception>
+    public async Task<T> WaitAsync<T>(Func<CancellationToken, Task<T>> wait, CancellationToken aborted)
+    {
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stopping, aborted);
+        try
+        {
+            if (Interlocked.Increment(ref _open) > Limit) throw TooMany();
+            return await wait(either.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
+        {
+            throw KnownProblems.Stopping();
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _open);
+        }
+    }
+
     /// <summary>
     /// A browser's EventSource gives up for good at any status but 200. It sends both headers when it reconnects; the ids of all
     /// streams are numbers, or positions of changes or of an actor's events.

@@ -3,6 +3,7 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
+using Raft.Actors.Clients;
 using Raft.Actors.StateMachines.KeyValue;
 
 namespace Raft.Actors.AspNetCore.Http;
@@ -26,25 +27,38 @@ internal static class KeyPath
     /// <exception cref="RequestProblemException">The key is missing or invalid.</exception>
     public static string KeyOf(HttpRequest request)
     {
-        var path = RawPath(request);
-        var before = Before(request);
-        if (path.Length <= before.Length || !path.StartsWith(before, StringComparison.OrdinalIgnoreCase))
-            throw BadKey($"The key is empty. Name a key, as in {before}KEY.");
-
-        var encoded = path[before.Length..];
-        if (encoded.AsSpan().ContainsAny('.', '%') && encoded.Split('/').Any(IsDots))
-            throw BadKey("A URL can't contain . or .. between two slashes. Encode the slashes of the key as %2F.");
-
-        var key = Decode(encoded);
+        var key = Read(request, "key");
         var bytes = Encoding.UTF8.GetByteCount(key);
         if (bytes > KeyValueStore.MaxKeyBytes)
             throw RequestProblemException.TooLarge(
                 "Key too large", $"The key has {bytes} bytes. The limit is {KeyValueStore.MaxKeyBytes}.");
-        return KeyValueStore.IsValidKey(key, out var problem) ? key : throw BadKey(problem!);
+        return KeyValueStore.IsValidKey(key, out var problem) ? key : throw Bad("key", problem!);
+    }
+
+    /// <summary>Reads the name of a lock, by the same rule.</summary>
+    /// <exception cref="RequestProblemException">The name is missing or invalid.</exception>
+    public static string LockOf(HttpRequest request)
+    {
+        var name = Read(request, "name");
+        return LockClient.IsValidName(name, out var problem) ? name : throw Bad("name", problem!);
     }
 
     /// <summary>Returns whether the path ends with a slash.</summary>
     public static bool EndsWithSlash(HttpRequest request) => RawPath(request).EndsWith('/');
+
+    private static string Read(HttpRequest request, string what)
+    {
+        var path = RawPath(request);
+        var before = Before(request);
+        if (path.Length <= before.Length || !path.StartsWith(before, StringComparison.OrdinalIgnoreCase))
+            throw Bad(
+                what, $"The {what} is empty. Name a {(what == "key" ? what : "lock")}, as in {before}{what.ToUpperInvariant()}.");
+
+        var encoded = path[before.Length..];
+        if (encoded.AsSpan().ContainsAny('.', '%') && encoded.Split('/').Any(IsDots))
+            throw Bad(what, $"A URL can't contain . or .. between two slashes. Encode the slashes of the {what} as %2F.");
+        return Decode(encoded, what);
+    }
 
     /// <summary>
     /// Returns the path before the key: the base path, if the request has it, and the route up to its parameter.
@@ -67,7 +81,7 @@ internal static class KeyPath
     private static bool IsDots(string segment) =>
         segment.Replace("%2e", ".", StringComparison.OrdinalIgnoreCase) is "." or "..";
 
-    private static string Decode(string encoded)
+    private static string Decode(string encoded, string what)
     {
         if (!encoded.Contains('%', StringComparison.Ordinal) && Ascii.IsValid(encoded)) return encoded;
         var bytes = new byte[encoded.Length];
@@ -76,12 +90,13 @@ internal static class KeyPath
         {
             if (encoded[i] != '%')
             {
-                bytes[count++] = char.IsAscii(encoded[i]) ? (byte)encoded[i] : throw NotUtf8();
+                bytes[count++] = char.IsAscii(encoded[i]) ? (byte)encoded[i] : throw NotUtf8(what);
                 continue;
             }
 
             if (i + 2 >= encoded.Length || !TryHex(encoded.AsSpan(i + 1, 2), out bytes[count]))
-                throw BadKey("A % in the key is not followed by two hexadecimal digits. Encode the character % as %25.");
+                throw Bad(
+                    what, $"A % in the {what} is not followed by two hexadecimal digits. Encode the character % as %25.");
             count++;
             i += 2;
         }
@@ -92,16 +107,16 @@ internal static class KeyPath
         }
         catch (DecoderFallbackException)
         {
-            throw NotUtf8();
+            throw NotUtf8(what);
         }
     }
 
     private static bool TryHex(ReadOnlySpan<char> digits, out byte value) =>
         byte.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out value);
 
-    private static RequestProblemException NotUtf8() =>
-        BadKey("The key is not valid UTF-8. Percent-encode its UTF-8 bytes.");
+    private static RequestProblemException NotUtf8(string what) =>
+        Bad(what, $"The {what} is not valid UTF-8. Percent-encode its UTF-8 bytes.");
 
-    private static RequestProblemException BadKey(string detail) =>
-        RequestProblemException.BadRequest("Invalid key", detail);
+    private static RequestProblemException Bad(string what, string detail) =>
+        RequestProblemException.BadRequest($"Invalid {what}", detail);
 }

@@ -8,7 +8,12 @@ namespace Raft.Actors.AspNetCore.Http;
 /// <summary>The documentation of <see cref="KeyValueRoutes"/>.</summary>
 internal static class KeyValueDocument
 {
-    private const string Tag = "Key-value store";
+    public const string Tag = "Key-value store";
+
+    /// <summary>When a write that needs space gets 507.</summary>
+    public const string NoSpace =
+        "The state exceeds its quota, or the disks are full. Nothing was changed. Reads and deletions still work.";
+
     private const string IfMatch = "If-Match";
 
     private const string Matches =
@@ -30,6 +35,7 @@ internal static class KeyValueDocument
             Key,
             ApiDocument.Header(IfMatch, $"Compare-and-set: write only if {Matches}", "\"12\""),
             ApiDocument.Header("If-None-Match", "`*`: write only if the key does not exist. Excludes `If-Match`.", "*"),
+            LeaseDocument.Parameter("The lease with which the key ends. Without it the key has none, also if it had one."),
             IdempotencyHeader.Parameter,
         ],
         Body = $"The value: any bytes, up to {ApiLimits.MaxValueBytes}.",
@@ -39,11 +45,12 @@ internal static class KeyValueDocument
         Headers = RevisionTag,
         Problems = Writing(new()
         {
+            [404] = LeaseDocument.Ended,
             [412] = Condition,
             [413] = "The key or the value is too large. Nothing was changed.",
-            [507] = "The state exceeds its quota, or the disks are full. Nothing was changed. Reads and deletions still work.",
+            [507] = NoSpace,
         }),
-        ProblemExamples = WritingExamples,
+        ProblemExamples = new Dictionary<int, ProblemExample>(WritingExamples) { [404] = LeaseDocument.NoSuchLease },
     };
 
     public static RouteDocument Get => new("getKey", Tag, "Read a key")
@@ -57,7 +64,7 @@ internal static class KeyValueDocument
         ],
         Answer = "The value, byte for byte.",
         Example = "red",
-        Headers = new Dictionary<string, OpenApiHeader>(RevisionTag.Concat(ReadHeaders.Document)),
+        Headers = new Dictionary<string, OpenApiHeader>(RevisionTag.Concat(ReadHeaders.Document).Concat(ReadHeaders.KeyDocument)),
         NotModified = "The key still has the revision that `If-None-Match` names.",
         Problems = Reading(new()
         {
@@ -151,16 +158,18 @@ internal static class KeyValueDocument
         ["ETag"] = new OpenApiHeader { Description = "The revision of the key, in quotes.", Schema = ApiDocument.Text() },
     };
 
-    private static Dictionary<int, string> Writing(Dictionary<int, string> own)
+    /// <summary>Adds the problems of every write of the store.</summary>
+    public static Dictionary<int, string> Writing(Dictionary<int, string> own)
     {
         var problems = Reading(own);
         problems[504] = Unknown;
         return problems;
     }
 
-    private static Dictionary<int, string> Reading(Dictionary<int, string> own) => new(own)
+    /// <summary>Adds the problems of every read of the store.</summary>
+    public static Dictionary<int, string> Reading(Dictionary<int, string> own) => new(own)
     {
-        [400] = "The key, a header or a parameter is invalid. Nothing was changed.",
+        [400] = "The path, a header, a parameter or the body is invalid. Nothing was changed.",
         [429] = Busy,
         [503] = NotDone,
     };

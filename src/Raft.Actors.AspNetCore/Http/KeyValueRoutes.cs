@@ -5,7 +5,6 @@ using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Net.Http.Headers;
 using Raft.Actors.AspNetCore.Answers;
-using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Clients;
 using Raft.Actors.StateMachines.KeyValue;
 
@@ -30,10 +29,12 @@ internal sealed class KeyValueRoutes(Func<KeyValueClient> store)
         var key = KeyPath.KeyOf(request);
         var conditions = RequestConditions.Of(request, mayCreate: true);
         var idempotencyKey = IdempotencyHeader.Of(request);
+        var lease = QueryParameters.Lease(request);
         var value = await RequestBody.ReadValueAsync(request, cancellationToken).ConfigureAwait(false);
         RequestBody.RequireWhole(request, value.Length);
-        var write = await conditions.WriteAsync(condition =>
-            store().PutAsync(key, value, condition, idempotencyKey, cancellationToken)).ConfigureAwait(false);
+        var write = await conditions.WriteAsync(condition => lease == 0
+            ? store().PutAsync(key, value, condition, idempotencyKey, cancellationToken)
+            : store().PutWithLeaseAsync(key, value, lease, condition, idempotencyKey, cancellationToken)).ConfigureAwait(false);
         if (write.Outcome == WriteOutcome.Done) request.HttpContext.Response.Headers.ETag = Quoted(write.Revision);
         return Answer(key, write);
     }
@@ -54,6 +55,7 @@ internal sealed class KeyValueRoutes(Func<KeyValueClient> store)
         var consistency = QueryParameters.Consistency(request);
         var read = await store().GetAsync(key, consistency, cancellationToken).ConfigureAwait(false);
         ReadHeaders.Write(request.HttpContext.Response, consistency, read.Index);
+        ReadHeaders.Write(request.HttpContext.Response, read);
         return read is { Revision: > 0, Value: { } value }
             ? Answer(request.HttpContext, value, Quoted(read.Revision))
             : throw NoSuchKey(key);
@@ -66,10 +68,10 @@ internal sealed class KeyValueRoutes(Func<KeyValueClient> store)
                 "Invalid key", "The key is empty. Name a key, or omit the slash to list keys.");
 
         var prefix = QueryParameters.Text(request, "prefix");
-        var limit = QueryParameters.Number(request, "limit", ApiLimits.DefaultPage, min: 1, ApiLimits.MaxKeyPage);
+        var limit = QueryParameters.KeyLimit(request);
         var after = QueryParameters.AfterCursor(request);
         var consistency = QueryParameters.Consistency(request);
-        var page = await store().ListAsync(prefix, (int)limit, after, consistency, cancellationToken).ConfigureAwait(false);
+        var page = await store().ListAsync(prefix, limit, after, consistency, cancellationToken).ConfigureAwait(false);
         ReadHeaders.Write(request.HttpContext.Response, consistency, page.Index);
         return RaftJson.Answer(new KeyPageAnswer(
             [.. page.Keys.Select(k => new KeyAnswer(k.Key, k.Revision, k.Bytes))],

@@ -21,6 +21,7 @@ internal static class KnownProblems
         OverloadedException => Problem(StatusCodes.Status429TooManyRequests, "Overloaded", e.Message),
         NoSpaceException => Problem(StatusCodes.Status507InsufficientStorage, "No space", e.Message),
         RequestRefusedException => Problem(StatusCodes.Status400BadRequest, "Refused", e.Message),
+        LeaseNotFoundException ended => NoSuchLease(ended.Lease, ended.Message).Problem,
         OutcomeUnknownException => Problem(StatusCodes.Status504GatewayTimeout, ApiNames.OutcomeUnknown, e.Message),
         NoSuchNodeException => Problem(StatusCodes.Status404NotFound, "No such node", e.Message),
         NoAnswerException => Problem(StatusCodes.Status503ServiceUnavailable, "No answer", e.Message),
@@ -31,10 +32,7 @@ internal static class KnownProblems
         MembersRefusedException refused => NotChanged(refused),
         ChangesGoneException gone => Gone(gone),
         EventsLostException => Problem(StatusCodes.Status410Gone, "Events lost", e.Message),
-        ObjectDisposedException disposed when disposed.ObjectName == typeof(RaftClient).FullName => Problem(
-            StatusCodes.Status503ServiceUnavailable,
-            "Stopping",
-            "This process is stopping and accepts no more requests. This attempt changed nothing."),
+        ObjectDisposedException disposed when disposed.ObjectName == typeof(RaftClient).FullName => Stopping().Problem,
         BadHttpRequestException bad => Problem(bad.StatusCode, "Bad request", bad.Message),
         _ => null,
     };
@@ -42,6 +40,19 @@ internal static class KnownProblems
     /// <summary>Creates a problem.</summary>
     public static ProblemDetails Problem(int status, string title, string detail) =>
         new() { Status = status, Title = title, Detail = detail };
+
+    /// <summary>Creates the problem of a process that stops.</summary>
+    public static RequestProblemException Stopping() => new(
+        StatusCodes.Status503ServiceUnavailable,
+        "Stopping",
+        "This process is stopping and accepts no more requests. This attempt changed nothing.");
+
+    /// <summary>Creates the problem of a lease that has ended.</summary>
+    public static RequestProblemException NoSuchLease(long lease, string? detail = null) =>
+        new(StatusCodes.Status404NotFound, "No such lease", detail ?? $"Lease {lease} has ended or never existed.")
+        {
+            Problem = { Extensions = { ["lease"] = lease } },
+        };
 
     /// <summary>Writes a problem as the response, with <c>Retry-After</c> if the client may retry.</summary>
     public static Task WriteAsync(HttpContext context, ProblemDetails problem)

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue;
+using Raft.Actors.StateMachines.KeyValue.Transactions;
 
 namespace Raft.Actors.AspNetCore.Http;
 
@@ -34,6 +35,30 @@ internal static class QueryParameters
             ? number
             : throw Bad(name, $"{name} is '{text}'; it must be a whole number from {min} to {max}.");
     }
+
+    /// <summary>Reads the size of a page of keys, leases or locks.</summary>
+    /// <exception cref="RequestProblemException">The value is not a number, or out of range.</exception>
+    public static int KeyLimit(HttpRequest request) =>
+        (int)Number(request, "limit", ApiLimits.DefaultPage, min: 1, ApiLimits.MaxKeyPage);
+
+    /// <summary>Reads a key or its start; empty if it is missing.</summary>
+    /// <exception cref="RequestProblemException">It is longer than a key can be.</exception>
+    public static string Prefix(HttpRequest request, string name)
+    {
+        var text = Text(request, name);
+        return TransactionRules.ProblemOfPrefix(text) is { } problem ? throw Bad(name, problem) : text;
+    }
+
+    /// <summary>Reads the id of a lease; 0 for none. An empty one is invalid, or its key would never end.</summary>
+    /// <exception cref="RequestProblemException">The value is not a number.</exception>
+    public static long Lease(HttpRequest request) =>
+        request.QueryString.HasValue && request.Query.ContainsKey("lease") ? LeaseOf(Text(request, "lease")) : 0;
+
+    /// <summary>Reads the id of a lease, from the query or the path.</summary>
+    /// <exception cref="RequestProblemException">The text is not a number.</exception>
+    public static long LeaseOf(string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var id)
+        ? id
+        : throw Bad("lease", $"lease is '{text}'; it must be the id of a lease, a whole number.");
 
     /// <summary>Reads whether something is to be done; false if the parameter is missing.</summary>
     /// <exception cref="RequestProblemException">The value is neither <c>true</c> nor <c>false</c>.</exception>

@@ -19,15 +19,19 @@ internal static class RaftJson
     /// <param name="body">The body.</param>
     /// <param name="advice">What to send instead, as a sentence.</param>
     /// <exception cref="RequestProblemException">The body is something else.</exception>
-    public static T Read<T>(ReadOnlyMemory<byte> body, string advice)
+    public static T Read<T>(ReadOnlyMemory<byte> body, string advice) => Read<T>(body, _ => advice);
+
+    /// <summary>Reads such a body, with advice that depends on what is wrong.</summary>
+    /// <exception cref="RequestProblemException">The body is something else.</exception>
+    public static T Read<T>(ReadOnlyMemory<byte> body, Func<JsonException, string> advise)
     {
         try
         {
             return JsonSerializer.Deserialize<T>(body.Span, Strict) ?? throw new JsonException();
         }
-        catch (JsonException)
+        catch (JsonException e)
         {
-            throw RequestProblemException.BadRequest("Invalid body", advice);
+            throw RequestProblemException.BadRequest("Invalid body", advise(e));
         }
     }
 

@@ -49,7 +49,7 @@ internal sealed class RaftRoutes
     /// <summary>Whether to map routes that change something.</summary>
     public required bool AllowChanges { get; init; }
 
-    /// <summary>The maximum number of clients of <c>/api/changes</c>, and the name of the setting that has it.</summary>
+    /// <summary>The maximum number of watches and waits for locks, and the name of the setting that has it.</summary>
     public required (int Limit, string Setting) MaxWatches { get; init; }
 
     /// <summary>Maps the routes.</summary>
@@ -66,6 +66,9 @@ internal sealed class RaftRoutes
             new KeyValueRoutes(Store).Map(store, AllowChanges);
             var watches = new EventStreams(stopping) { Limit = MaxWatches.Limit, Kind = "watches", Setting = MaxWatches.Setting };
             new ChangeRoutes(Group, Store, watches).Map(store);
+            if (AllowChanges) new TransactionRoutes(Store).Map(store);
+            new LeaseRoutes(Store).Map(store, AllowChanges);
+            new LockRoutes(Store, watches).Map(store, AllowChanges);
         }
 
         var anyGroup = OfAnyGroup(routes);

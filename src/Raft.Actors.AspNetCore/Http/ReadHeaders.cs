@@ -3,12 +3,15 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.OpenApi;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines.KeyValue;
 
 namespace Raft.Actors.AspNetCore.Http;
 
-/// <summary>The response headers of a read: its consistency, and the index that it reflects.</summary>
+/// <summary>The response headers of a read: its consistency, the index that it reflects, and the numbers of its key.</summary>
 internal static class ReadHeaders
 {
+    private const string UntilFirstUse = "Absent until the cluster's first lease, transaction or lock.";
+
     /// <summary>The headers, for the documentation of the API.</summary>
     public static Dictionary<string, OpenApiHeader> Document => new()
     {
@@ -24,10 +27,31 @@ internal static class ReadHeaders
         },
     };
 
+    /// <summary>The further headers of a key, for the documentation of the API.</summary>
+    public static Dictionary<string, OpenApiHeader> KeyDocument => new()
+    {
+        [ApiNames.VersionHeader] = Number($"The number of puts since the key was created. {UntilFirstUse}"),
+        [ApiNames.CreateRevisionHeader] = Number($"The log index of the put that created the key. {UntilFirstUse}"),
+        [ApiNames.LeaseHeader] = Number("The lease with which the key ends. Absent if it has none."),
+    };
+
     /// <summary>Sets the headers, before the response starts.</summary>
     public static void Write(HttpResponse response, ReadConsistency consistency, long index)
     {
         response.Headers[ApiNames.ConsistencyHeader] = ConsistencyName.Of(consistency);
-        response.Headers[ApiNames.IndexHeader] = index.ToString(CultureInfo.InvariantCulture);
+        response.Headers[ApiNames.IndexHeader] = Text(index);
     }
+
+    /// <summary>Sets the further headers of a key.</summary>
+    public static void Write(HttpResponse response, KeyValueRead read)
+    {
+        if (read.Version != 0) response.Headers[ApiNames.VersionHeader] = Text(read.Version);
+        if (read.CreateRevision != 0) response.Headers[ApiNames.CreateRevisionHeader] = Text(read.CreateRevision);
+        if (read.Lease != 0) response.Headers[ApiNames.LeaseHeader] = Text(read.Lease);
+    }
+
+    private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
+
+    private static OpenApiHeader Number(string description) =>
+        new() { Description = description, Schema = ApiDocument.Integer() };
 }

@@ -32,18 +32,32 @@ internal static class RequestBody
     /// <returns>UTF-8, without the byte order mark that tools on Windows write.</returns>
     /// <exception cref="RequestProblemException">The body is too large, or is not UTF-8.</exception>
     /// <exception cref="BadHttpRequestException">The body is incomplete or malformed.</exception>
-    public static async Task<ReadOnlyMemory<byte>> ReadJsonAsync(HttpRequest request, CancellationToken cancellationToken)
+    public static async Task<ReadOnlyMemory<byte>> ReadJsonAsync(HttpRequest request, CancellationToken cancellationToken) =>
+        AsJson(await ReadAsync(request, ApiLimits.MaxJsonBytes, JsonTooLarge, cancellationToken).ConfigureAwait(false));
+
+    /// <summary>Reads the JSON of a transaction, which has room for values.</summary>
+    /// <inheritdoc cref="ReadJsonAsync"/>
+    public static async Task<ReadOnlyMemory<byte>> ReadTransactionAsync(HttpRequest request, CancellationToken cancellationToken)
     {
-        var body = await ReadAsync(request, ApiLimits.MaxJsonBytes, JsonTooLarge, cancellationToken).ConfigureAwait(false);
-        if (!Utf8.IsValid(body.Span) || body.Span.Contains((byte)0))
-            throw RequestProblemException.BadRequest("Invalid body", "The body is not UTF-8, as JSON must be. Encode it so.");
-        return body.Span.StartsWith(Encoding.UTF8.Preamble) ? body[Encoding.UTF8.Preamble.Length..] : body;
+        var read = ReadAsync(request, ApiLimits.MaxTransactionBytes, TransactionTooLarge, cancellationToken);
+        return AsJson(await read.ConfigureAwait(false));
     }
 
     /// <summary>Returns whether the content type of a request is JSON. A charset has no effect (RFC 8259 §11).</summary>
     public static bool IsJson(HttpRequest request) =>
         MediaTypeHeaderValue.TryParse(request.ContentType, out var type)
         && type.MediaType.Equals("application/json", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Returns the problem of a value over the limit.</summary>
+    public static RequestProblemException ValueTooLarge() => RequestProblemException.TooLarge(
+        "Value too large", $"The value exceeds the limit of {ApiLimits.MaxValueBytes} bytes. Store it in parts.");
+
+    private static ReadOnlyMemory<byte> AsJson(ReadOnlyMemory<byte> body)
+    {
+        if (!Utf8.IsValid(body.Span) || body.Span.Contains((byte)0))
+            throw RequestProblemException.BadRequest("Invalid body", "The body is not UTF-8, as JSON must be. Encode it so.");
+        return body.Span.StartsWith(Encoding.UTF8.Preamble) ? body[Encoding.UTF8.Preamble.Length..] : body;
+    }
 
     private static async Task<ReadOnlyMemory<byte>> ReadAsync(
         HttpRequest request, int limit, Func<RequestProblemException> tooLarge, CancellationToken cancellationToken)
@@ -73,6 +87,6 @@ internal static class RequestBody
     private static RequestProblemException JsonTooLarge() => RequestProblemException.TooLarge(
         "Body too large", $"The body exceeds the limit of {ApiLimits.MaxJsonBytes} bytes. Send only the documented fields.");
 
-    private static RequestProblemException ValueTooLarge() => RequestProblemException.TooLarge(
-        "Value too large", $"The value exceeds the limit of {ApiLimits.MaxValueBytes} bytes. Store it in parts.");
+    private static RequestProblemException TransactionTooLarge() => RequestProblemException.TooLarge(
+        "Body too large", $"The transaction exceeds the limit of {ApiLimits.MaxTransactionBytes} bytes. Split it.");
 }

@@ -57,21 +57,26 @@ internal sealed class AccessGuard(ApiOptions options, TokenCache? tokens, AuditT
                 + "Nothing was done.");
 
         if (!HttpMethods.IsGet(context.Request.Method) || route == $"{options.Prefix}/backup")
-            await PrepareChangeAsync(context, caller, isWrite: needed == Role.Write).ConfigureAwait(false);
+            await PrepareChangeAsync(context, caller, route!, isWrite: needed == Role.Write).ConfigureAwait(false);
         return caller;
     }
 
     /// <summary>A client can hold back the end of its body until its token is revoked, so the token counts only then.</summary>
-    private async Task PrepareChangeAsync(HttpContext context, Caller caller, bool isWrite)
+    private async Task PrepareChangeAsync(HttpContext context, Caller caller, string route, bool isWrite)
     {
         var (request, aborted) = (context.Request, context.RequestAborted);
-        var body = await (isWrite ? RequestBody.ReadValueAsync(request, aborted) : RequestBody.ReadJsonAsync(request, aborted))
-            .ConfigureAwait(false);
+        var inApi = isWrite ? route[(options.Prefix.Length + 1)..] : null;
+        var body = await (inApi == Roles.Transaction ? RequestBody.ReadTransactionAsync(request, aborted)
+            : isWrite ? RequestBody.ReadValueAsync(request, aborted)
+            : RequestBody.ReadJsonAsync(request, aborted)).ConfigureAwait(false);
         context.Features.Set<IRequestBodyPipeFeature>(new ReadBody(PipeReader.Create(new ReadOnlySequence<byte>(body))));
         if (await tokens!.FindAsync(BearerToken.Of(request), mayBeStale: false).ConfigureAwait(false) is null)
             throw Unauthorized(context);
         if (!isWrite) await audit.RecordAsync(context, caller, body).ConfigureAwait(false);
-        else if (options.Security.AuditsWrites) await audit.RecordWriteAsync(context, caller).ConfigureAwait(false);
+
+        // A record would cost each keep-alive a log entry.
+        if (isWrite && options.Security.AuditsWrites && inApi != Roles.KeepAlive)
+            await audit.RecordWriteAsync(context, caller).ConfigureAwait(false);
     }
 
     /// <summary>A request without a route gets a problem, or a file of Swagger UI.</summary>

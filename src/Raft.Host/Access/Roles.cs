@@ -5,7 +5,16 @@ namespace Raft.Host.Access;
 /// <summary>Which role each route needs. A route that is not named here needs <see cref="Role.Admin"/>.</summary>
 internal static class Roles
 {
+    /// <summary>The route of transactions, below the prefix of the API.</summary>
+    public const string Transaction = "txn";
+
+    /// <summary>The route of keep-alives, below the prefix of the API.</summary>
+    public const string KeepAlive = "leases/{id}/keep-alive";
+
     private const string Key = "kv/{**key}";
+    private const string Lease = "leases/{id}";
+    private const string Lock = "locks/{**name}";
+    private const string Holder = "holders/{**name}";
 
     /// <summary>The roles that a token can have, by their names.</summary>
     public static IReadOnlyDictionary<string, Role> ByName { get; } =
@@ -26,10 +35,14 @@ internal static class Roles
 
         // These requests have a secret of their own: the code of a login link, or the session that ends.
         if (inApi == "session" && (HttpMethods.IsPost(method) || HttpMethods.IsDelete(method))) return Role.None;
-        if (!HttpMethods.IsGet(method)) return inApi == Key ? Role.Write : Role.Admin;
+        if (!HttpMethods.IsGet(method))
+            return inApi is Key or "kv" or Transaction or "leases" or Lease or KeepAlive or Lock or Holder
+                ? Role.Write
+                : Role.Admin;
         return inApi switch
         {
             Key or "kv" or "changes" or "status" or "cluster" or "members" or "log" or "events" => Role.Read,
+            "leases" or Lease or "locks" or Lock or Holder => Role.Read,
             "whoami" or "receipts/{index}" or "dev/faults" or "dev/motion" => Role.Read,
             null when route == "/metrics" => Role.Read,
             null when route == "/" || route == options.DocumentPath || IsMonitoring(route) => Role.None,

@@ -16,18 +16,25 @@ internal static class DocumentedCall
     public static string? ExampleOf(IOpenApiParameter parameter) =>
         (parameter.Example ?? parameter.Schema?.Examples?.FirstOrDefault() ?? parameter.Schema?.Default)?.ToString();
 
+    /// <summary>Returns whether a parameter names a lease.</summary>
+    public static bool IsLease(IOpenApiParameter parameter) =>
+        parameter is { Name: "lease" or "id", Schema.Type: JsonSchemaType.Integer };
+
     /// <summary>Builds a request with all required parameters, and one more.</summary>
     /// <param name="operation">The operation to call.</param>
     /// <param name="url">The URL of the node.</param>
     /// <param name="optional">An optional parameter; null for none.</param>
     /// <param name="value">The value of the parameter.</param>
-    public static HttpRequestMessage Request(ReadOperation operation, string url, IOpenApiParameter? optional, string? value)
+    /// <param name="lease">The lease that replaces that of the examples; null to keep it.</param>
+    public static HttpRequestMessage Request(
+        ReadOperation operation, string url, IOpenApiParameter? optional, string? value, string? lease = null)
     {
+        string ValueOf(IOpenApiParameter parameter) => (IsLease(parameter) ? lease : null) ?? ExampleOf(parameter)!;
         var path = (operation.Said.Parameters ?? []).Where(p => p.In == ParameterLocation.Path).Aggregate(
             operation.Path,
-            (text, p) => text.Replace($"{{{p.Name}}}", Uri.EscapeDataString(ExampleOf(p)!), StringComparison.Ordinal));
+            (text, p) => text.Replace($"{{{p.Name}}}", Uri.EscapeDataString(ValueOf(p)), StringComparison.Ordinal));
         var query = (operation.Said.Parameters ?? []).Where(p => p.In == ParameterLocation.Query && p.Required)
-            .Select(p => (p.Name, Value: ExampleOf(p)!));
+            .Select(p => (p.Name, Value: ValueOf(p)));
         if (optional?.In == ParameterLocation.Query) query = query.Append((optional.Name, value!));
         var parameters = string.Join('&', query.Select(p => $"{p.Name}={Uri.EscapeDataString(p.Value)}"));
         var request = new HttpRequestMessage(operation.Method, $"{url}{path}{(parameters.Length > 0 ? "?" : "")}{parameters}");

@@ -42,8 +42,10 @@ internal sealed class DocumentedCalls(HttpClient http, IReadOnlyList<string> url
     private async Task<IReadOnlyList<string>> CallAsync(ReadOperation operation, IOpenApiParameter? optional)
     {
         await ArrangeAsync(operation.Id, optional?.Name);
-        var value = optional is null ? null : await ValueOfAsync(optional);
-        using var request = DocumentedCall.Request(operation, urls[0], optional, value);
+        var needsLease = operation.Id == "getKey" || (operation.Said.Parameters ?? []).Any(DocumentedCall.IsLease);
+        var lease = needsLease ? await ArrangeLeaseAsync(operation.Id) : null;
+        var value = optional is null ? null : DocumentedCall.IsLease(optional) ? lease : await ValueOfAsync(optional);
+        using var request = DocumentedCall.Request(operation, urls[0], optional, value, lease);
         return await DocumentedCall.ProblemsAsync(http, operation, request, status => status is < 300 or 304);
     }
 
@@ -56,6 +58,18 @@ internal sealed class DocumentedCalls(HttpClient http, IReadOnlyList<string> url
         if (operation == "transferLeadership") await MakeLeadAsync("n1");
         if (operation == "restartNode")
             (await http.PostAsJsonAsync($"{Api}/dev/nodes/n2/crash", new { })).EnsureSuccessStatusCode();
+    }
+
+    /// <summary>Grants a lease that has the key or the lock of the examples, if the operation needs that.</summary>
+    private async Task<string> ArrangeLeaseAsync(string operation)
+    {
+        using var grant = await http.PostAsJsonAsync($"{Api}/leases", new { ttlMs = 600_000 });
+        var lease = $"{(await TestNode.JsonOf(grant)).GetProperty("id")}";
+        if (operation == "getKey") (await http.PutAsync($"{Key}?lease={lease}", new StringContent("red"))).Dispose();
+        if (operation is not ("releaseLock" or "proclaim")) return lease;
+        (await http.DeleteAsync($"{Api}/kv?prefix=report/")).Dispose();
+        (await http.PutAsync($"{Api}/locks/report?lease={lease}", content: null)).Dispose();
+        return lease;
     }
 
     /// <summary>Replaces the parts of an example that depend on the state of this cluster.</summary>

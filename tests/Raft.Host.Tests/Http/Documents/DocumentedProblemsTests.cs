@@ -111,12 +111,14 @@ public sealed class DocumentedProblemsTests
         new("cutLink", 409, Scene.Dev, "PUT", "/api/dev/links/n1/n1"),
         new("healLink", 404, Scene.Dev, "DELETE", "/api/dev/links/n1/n9"),
         new("healLink", 409, Scene.Dev, "DELETE", "/api/dev/links/n1/n1"),
+        .. StoreProblems.All,
     ];
 
     /// <summary>The problems that no single request causes, and why.</summary>
     private static readonly Dictionary<(string Operation, int Status), string> Unprovoked = new()
     {
         [("transferLeadership", 504)] = "a node must die in the middle of a transfer; LeadershipRoutesTests has the answer",
+        [("keepLeaseAlive", 504)] = "a new leader must answer the query, and die before it answers the command",
         [("healAllFaults", 409)] = "the port or the journal of a crashed node must be taken by somebody else",
         [("followChanges", 501)] = "a gateway must answer; StreamRefusalTests has the answer",
         [("followMotion", 503)] = "so many readers must be there; EventStreamTests has the answer",

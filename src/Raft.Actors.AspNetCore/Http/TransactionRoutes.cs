@@ -1,0 +1,46 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Raft.Actors.AspNetCore.Answers;
+using Raft.Actors.Clients;
+using Raft.Actors.StateMachines.KeyValue;
+using Raft.Coordination;
+
+namespace Raft.Actors.AspNetCore.Http;
+
+/// <summary>Serves the requests that change several keys in one revision: transactions, and deletion by prefix.</summary>
+internal sealed class TransactionRoutes(Func<KeyValueClient> store)
+{
+    public void Map(IEndpointRouteBuilder routes)
+    {
+        routes.MapPost("/txn", TransactAsync).Produces<TransactionAnswer>().Documented(TransactionDocument.Transact);
+        routes.MapDelete("/kv", DeletePrefixAsync).Produces<DeletedAnswer>().Documented(TransactionDocument.DeletePrefix);
+    }
+
+    private async Task<IResult> TransactAsync(HttpRequest request, CancellationToken cancellationToken)
+    {
+        var body = await RequestBody.ReadTransactionAsync(request, cancellationToken).ConfigureAwait(false);
+        return RaftJson.Answer(await RunAsync(request, TransactionBody.Parse(body), cancellationToken).ConfigureAwait(false));
+    }
+
+    /// <summary>A variable that is not set leaves the key or the prefix empty, which must not delete all keys.</summary>
+    private async Task<IResult> DeletePrefixAsync(HttpRequest request, CancellationToken cancellationToken)
+    {
+        var prefix = QueryParameters.Prefix(request, "prefix");
+        if (KeyPath.EndsWithSlash(request) || prefix.Length == 0)
+            throw RequestProblemException.BadRequest(
+                "Invalid key", "The key is empty. Name a key, or omit the slash and name a prefix, as in kv?prefix=PREFIX.");
+        if (request.Headers.IfMatch.Count > 0 || request.Headers.IfNoneMatch.Count > 0)
+            throw RequestProblemException.BadRequest(
+                "Invalid condition", "A deletion by prefix can't have a condition. Use a transaction.");
+
+        var limit = QueryParameters.Number(request, "limit", otherwise: 0, min: 1, KeyValueStore.MaxDeletedKeys);
+        var delete = new Transaction { Then = [KeyOperation.DeletePrefix(prefix, (int)limit)] };
+        var result = await RunAsync(request, delete, cancellationToken).ConfigureAwait(false);
+        return RaftJson.Answer(DeletedAnswer.Of(prefix, result));
+    }
+
+    private async Task<TransactionAnswer> RunAsync(
+        HttpRequest request, Transaction transaction, CancellationToken cancellationToken) => TransactionAnswer.Of(
+        await store().TransactAsync(transaction, IdempotencyHeader.Of(request), cancellationToken).ConfigureAwait(false));
+}
