@@ -33,6 +33,10 @@ internal sealed class ConnectionSettings
             : throw Invalid($"has an invalid Timeout. Use a number of seconds from 1 to {MaxSeconds}.");
     }
 
+    /// <summary>Creates the settings of a caller that makes the connections, and sends its own token.</summary>
+    public ConnectionSettings(IEnumerable<Uri> nodes, string prefix, TimeSpan timeout) =>
+        (Apis, Timeout) = ([.. nodes.Select(node => ApiOf(node.AbsoluteUri, prefix))], timeout);
+
     /// <summary>The base address of the API at each node, with a slash at the end.</summary>
     public IReadOnlyList<Uri> Apis { get; }
 

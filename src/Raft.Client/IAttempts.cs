@@ -11,6 +11,9 @@ internal interface IAttempts<T>
     /// <summary>Whether an attempt ends with the headers of the response, or with its body.</summary>
     HttpCompletionOption Completion { get; }
 
+    /// <summary>Whether a node may take long to answer, so that only other requests reveal that it has fallen silent.</summary>
+    bool IsLongWait => false;
+
     /// <summary>Creates the message of an attempt; a message can be sent only once.</summary>
     HttpRequestMessage NewRequest(Uri node);
 

@@ -3,6 +3,7 @@ using System.Net.Http.Headers;
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
+using Raft.Coordination;
 
 namespace Raft.Client;
 
@@ -16,6 +17,7 @@ public sealed class RaftKeyValueClient : IDisposable
     private readonly ConnectionSettings _settings;
     private readonly TimeProvider _time;
     private readonly Failover _nodes;
+    private readonly StoreCalls _calls;
 
     /// <summary>Creates a client. It connects at its first request.</summary>
     /// <param name="connectionString"><c>Endpoints=URL,URL,…</c>, and optionally Token, CaFile, Timeout and ApiPrefix.</param>
@@ -30,16 +32,34 @@ public sealed class RaftKeyValueClient : IDisposable
         var http = new HttpClient(handler ?? settings.CreateHandler()) { Timeout = Timeout.InfiniteTimeSpan };
         (_settings, _time) = (settings, time);
         _nodes = new Failover([.. settings.Apis.Select(api => new NodeEndpoint(api, http))], time);
+        _calls = new StoreCalls(settings, _nodes, time);
+        (Leases, Locks) = (new RaftLeaseClient(_calls), new RaftLockClient(_calls));
+        Coordinator = new Coordinator(AsCoordinationStore(), time);
     }
+
+    /// <summary>The leases, for a caller that keeps them alive itself or lets them expire.</summary>
+    public RaftLeaseClient Leases { get; }
+
+    /// <summary>The locks and elections, for a caller that owns a lease.</summary>
+    public RaftLockClient Locks { get; }
+
+    /// <summary>Leases that are kept alive, and locks and elections with a handle. Dispose of the handles first.</summary>
+    public Coordinator Coordinator { get; }
+
+    /// <summary>Returns the leases and locks as the interface that does not depend on the transport.</summary>
+    public ICoordinationStore AsCoordinationStore() => new HttpCoordination(Leases, Locks);
 
     /// <summary>Returns the value of a key; null if the key does not exist.</summary>
     public async Task<StoredValue?> GetAsync(string key, CancellationToken cancellationToken = default)
     {
         var answer = await SendAsync(HttpMethod.Get, PathOf(key), null, cancellationToken).ConfigureAwait(false);
-        return answer.Status == HttpStatusCode.OK ? new StoredValue(answer.Body, answer.Revision) : null;
+        var (version, created, lease) = answer.Key;
+        return answer.Status == HttpStatusCode.OK
+            ? new StoredValue(answer.Body, answer.Revision) { Version = version, CreateRevision = created, Lease = lease }
+            : null;
     }
 
-    /// <summary>Writes a key.</summary>
+    /// <summary>Writes a key. If it had a lease, it has none afterwards.</summary>
     /// <param name="key">The key.</param>
     /// <param name="value">The value. A text is stored as UTF-8.</param>
     /// <param name="ifRevision">The revision that the key must have; 0 if it must not exist; null for no condition.</param>
@@ -60,6 +80,66 @@ public sealed class RaftKeyValueClient : IDisposable
         string key, string value, long? ifRevision = null, Guid? idempotencyKey = null,
         CancellationToken cancellationToken = default) =>
         PutAsync(key, Encoding.UTF8.GetBytes(value), ifRevision, idempotencyKey, cancellationToken);
+
+    /// <summary>Writes a key that is deleted when a lease ends.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="value">The value.</param>
+    /// <param name="lease">The lease.</param>
+    /// <param name="ifRevision">The revision that the key must have; 0 if it must not exist; null for no condition.</param>
+    /// <param name="idempotencyKey">Makes several calls one write; by default each call has a new one.</param>
+    /// <param name="cancellationToken">Ends the wait. The write may still be applied.</param>
+    /// <returns>The new revision; null if the condition failed.</returns>
+    /// <exception cref="RaftRequestException">With the status 404, the lease has ended.</exception>
+    public async Task<long?> PutWithLeaseAsync(
+        string key, ReadOnlyMemory<byte> value, long lease, long? ifRevision = null, Guid? idempotencyKey = null,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(key);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(lease);
+        ArgumentOutOfRangeException.ThrowIfNegative(ifRevision ?? 0, nameof(ifRevision));
+
+        // A server of an earlier release would ignore the lease of a PUT, and store the key for ever.
+        var put = new Transaction
+        {
+            If = ifRevision is { } revision ? [Compare.Revision(key, CompareOperator.Equal, revision)] : [],
+            Then = [KeyOperation.Put(key, value, lease)],
+        };
+        var result = await TransactAsync(put, idempotencyKey, cancellationToken).ConfigureAwait(false);
+        return result.Succeeded ? result.Index : null;
+    }
+
+    /// <summary>Executes a transaction. One that can only read and has no idempotency key needs no log entry.</summary>
+    /// <param name="transaction">The transaction.</param>
+    /// <param name="idempotencyKey">Makes several calls one transaction; by default each write has a new one.</param>
+    /// <param name="cancellationToken">Ends the wait. The transaction may still be executed.</param>
+    /// <exception cref="RaftRequestException">With the status 404, a put names a lease that has ended.</exception>
+    public async Task<TransactionResult> TransactAsync(
+        Transaction transaction, Guid? idempotencyKey = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(transaction);
+        var isRead = transaction.Then.Concat(transaction.Else)
+            .All(operation => operation.Kind is KeyOperationKind.Get or KeyOperationKind.GetPrefix);
+        var call = new StoreCall(HttpMethod.Post, "txn")
+        {
+            Body = TransactionJson.Of(transaction),
+            IdempotencyKey = idempotencyKey ?? (isRead ? null : Guid.NewGuid()),
+            IsRead = isRead,
+        };
+        return (await _calls.RequireAsync(call, CoordinationJson.Default.TransactionResult, cancellationToken)
+            .ConfigureAwait(false)).Json;
+    }
+
+    /// <summary>Deletes all keys with a prefix in one revision, or none if there are more than 100,000.</summary>
+    /// <param name="prefix">The prefix; empty for all keys.</param>
+    /// <param name="idempotencyKey">Makes several calls one write; by default each call has a new one.</param>
+    /// <param name="cancellationToken">Ends the wait. The keys may still be deleted.</param>
+    /// <returns>The number of keys that were deleted.</returns>
+    public async Task<int> DeletePrefixAsync(
+        string prefix, Guid? idempotencyKey = null, CancellationToken cancellationToken = default)
+    {
+        var delete = new Transaction { Then = [KeyOperation.DeletePrefix(prefix)] };
+        return (await TransactAsync(delete, idempotencyKey, cancellationToken).ConfigureAwait(false)).Results[0].Deleted;
+    }
 
     /// <summary>Deletes a key.</summary>
     /// <param name="key">The key.</param>
@@ -138,13 +218,5 @@ public sealed class RaftKeyValueClient : IDisposable
         };
     }
 
-    /// <summary>A URL would resolve dots, and replace half a surrogate pair: the request would miss its key.</summary>
-    private static string PathOf(string key)
-    {
-        ArgumentException.ThrowIfNullOrEmpty(key);
-        var escaped = Uri.EscapeDataString(key);
-        return key is "." or ".." || Uri.UnescapeDataString(escaped) != key
-            ? throw new ArgumentException("A URL can't carry this key. Use valid Unicode other than . and ..", nameof(key))
-            : $"kv/{escaped}";
-    }
+    private static string PathOf(string key) => $"kv/{StoreCalls.Segment(key, nameof(key))}";
 }

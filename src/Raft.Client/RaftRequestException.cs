@@ -10,7 +10,9 @@ public sealed class RaftRequestException : Exception
             + $" The last attempt failed at {node.Authority}: {last.Problem}") =>
         (StatusCode, IsOutcomeUnknown, IsTransient) = (last.Status, isOutcomeUnknown, last.IsTransient);
 
-    /// <summary>The status of the last attempt; null if it got no response.</summary>
+    /// <summary>
+    /// The status of the last attempt; null if it got no response, and 501 if the server has no leases, transactions and locks.
+    /// </summary>
     public HttpStatusCode? StatusCode { get; }
 
     /// <summary>

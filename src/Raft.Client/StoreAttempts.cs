@@ -1,4 +1,6 @@
+using System.Globalization;
 using System.Net.Http.Headers;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Raft.Client;
 
@@ -18,9 +20,19 @@ internal sealed class StoreAttempts(
     /// <summary>The pause after all nodes have failed; it is the <c>Retry-After</c> of the API.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
+    /// <summary>The same pause for an urgent call.</summary>
+    private static readonly TimeSpan ShortPause = TimeSpan.FromMilliseconds(100);
+
     private readonly long _start = time.GetTimestamp();
+    private readonly StoreCall? _call;
+    private readonly JsonTypeInfo? _type;
     private int _failures;
+    private int _unsupported;
     private bool _isOutcomeUnknown;
+
+    /// <summary>Creates the attempts of a call whose answer is JSON of a type.</summary>
+    public StoreAttempts(ConnectionSettings settings, TimeProvider time, StoreCall call, JsonTypeInfo type)
+        : this(settings, time, call.Method, call.Path, call.Complete) => (_call, _type, Limit) = (call, type, Limit + call.Wait);
 
     public TimeSpan Limit { get; private set; } = settings.Timeout * AttemptShare;
 
@@ -30,9 +42,18 @@ internal sealed class StoreAttempts(
     public HttpCompletionOption Completion =>
         IsOfEvents ? HttpCompletionOption.ResponseHeadersRead : HttpCompletionOption.ResponseContentRead;
 
+    public bool IsLongWait => Wait > TimeSpan.Zero;
+
+    private TimeSpan Wait => _call?.Wait ?? TimeSpan.Zero;
+
+    private TimeSpan WaitLeft => Wait - time.GetElapsedTime(_start) is { Ticks: > 0 } left ? left : TimeSpan.Zero;
+
     public HttpRequestMessage NewRequest(Uri node)
     {
-        var request = new HttpRequestMessage(method, new Uri(node, path));
+        var target = IsLongWait
+            ? string.Create(CultureInfo.InvariantCulture, $"{path}&waitMs={(long)Math.Ceiling(WaitLeft.TotalMilliseconds)}")
+            : path;
+        var request = new HttpRequestMessage(method, new Uri(node, target));
         if (settings.Token is { } token) request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
         complete?.Invoke(request);
         return request;
@@ -42,24 +63,34 @@ internal sealed class StoreAttempts(
     {
         if (IsOfEvents && response.IsSuccessStatusCode && response.Content.Headers.ContentType?.MediaType == "text/event-stream")
             return new Answer(response.StatusCode, null) { Events = response };
-        using (response) return await Answer.ReadAsync(response, cancellationToken).ConfigureAwait(false);
+        using (response)
+        {
+            var body = await response.Content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false);
+            return _call is null ? Answer.OfKey(response, body) : Answer.OfCall(response, body, _type!, _call.Negative);
+        }
     }
 
     public Answer Broken(HttpRequestException failure) => new(null, failure.GetBaseException().Message);
 
     public Answer Late(bool mayBeSent) => new(null, "The node did not answer in time.");
 
-    public bool LeavesNode(Answer? outcome) => outcome is not { IsTransient: false };
+    /// <summary>It is normal that a long wait is cancelled, and so is the loser among the requests of an urgent call.</summary>
+    public bool LeavesNode(Answer? outcome) => outcome is null
+        ? !IsLongWait && _call is not { IsUrgent: true }
+        : outcome.IsTransient || outcome.IsUnsupported;
 
     /// <exception cref="RaftRequestException">The node refused the request, or the time is over.</exception>
     public TimeSpan? PauseAfter(Answer outcome, Uri node, Uri next)
     {
         if (outcome.Problem is null) return null;
-        _isOutcomeUnknown |= method != HttpMethod.Get && !outcome.IsRefusal;
-        var pause = ++_failures % settings.Apis.Count == 0 ? Pause : TimeSpan.Zero;
-        var left = settings.Timeout - time.GetElapsedTime(_start) - pause;
-        if (!outcome.IsTransient || left <= TimeSpan.Zero) throw new RaftRequestException(node, outcome, _isOutcomeUnknown);
-        if (left < Limit) Limit = left;
+        _isOutcomeUnknown |= !(_call?.IsRead ?? method == HttpMethod.Get) && !outcome.IsRefusal;
+        var pause = ++_failures % settings.Apis.Count != 0 ? TimeSpan.Zero : _call is { IsUrgent: true } ? ShortPause : Pause;
+        var left = settings.Timeout + Wait - time.GetElapsedTime(_start) - pause;
+
+        // In a rolling upgrade another node may have the route.
+        var goesOn = outcome.IsUnsupported ? ++_unsupported < settings.Apis.Count : outcome.IsTransient;
+        if (!goesOn || left <= TimeSpan.Zero) throw new RaftRequestException(node, outcome, _isOutcomeUnknown);
+        Limit = new(Math.Min(left.Ticks, ((settings.Timeout * AttemptShare) + WaitLeft).Ticks));
         return pause;
     }
 }

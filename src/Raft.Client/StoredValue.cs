@@ -15,4 +15,13 @@ public sealed class StoredValue(ReadOnlyMemory<byte> bytes, long revision)
 
     /// <summary>The revision of the key. Each write of the key raises it.</summary>
     public long Revision => revision;
+
+    /// <summary>The revision at which the key was created; 0 until the cluster's first lease, transaction or lock.</summary>
+    public long CreateRevision { get; init; }
+
+    /// <summary>The number of puts since the key was created; 0 in the same case.</summary>
+    public long Version { get; init; }
+
+    /// <summary>The lease with which the key ends; 0 for none.</summary>
+    public long Lease { get; init; }
 }

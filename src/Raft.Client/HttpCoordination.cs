@@ -1,0 +1,34 @@
+using Raft.Coordination;
+
+namespace Raft.Client;
+
+/// <summary>Gives a <see cref="Coordinator"/> the leases and locks of a cluster.</summary>
+internal sealed class HttpCoordination(RaftLeaseClient leases, RaftLockClient locks) : ICoordinationStore
+{
+    public Task<long> GrantLeaseAsync(TimeSpan timeToLive, CancellationToken cancellationToken = default) =>
+        leases.GrantAsync(timeToLive, idempotencyKey: null, cancellationToken);
+
+    public Task<TimeSpan?> KeepAliveAsync(long lease, CancellationToken cancellationToken = default) =>
+        leases.KeepAliveAsync(lease, cancellationToken);
+
+    public Task<bool> RevokeLeaseAsync(long lease, CancellationToken cancellationToken = default) =>
+        leases.RevokeAsync(lease, idempotencyKey: null, cancellationToken);
+
+    public Task<LockState> EnqueueAsync(
+        string name, long lease, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default) =>
+        locks.EnqueueAsync(name, lease, value, cancellationToken);
+
+    public Task<LockState> WaitForLockAsync(
+        string name, long lease, TimeSpan wait, CancellationToken cancellationToken = default) =>
+        locks.WaitAsync(name, lease, wait, cancellationToken);
+
+    public Task<bool> ProclaimAsync(
+        string name, long lease, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default) =>
+        locks.ProclaimAsync(name, lease, value, idempotencyKey: null, cancellationToken);
+
+    public Task<LockContender?> WaitForHolderAsync(
+        string name, long revision, TimeSpan wait, CancellationToken cancellationToken = default) =>
+        locks.WaitForHolderAsync(name, revision, wait, cancellationToken);
+
+    public bool IsTransient(Exception failure) => failure is RaftRequestException { IsTransient: true };
+}
