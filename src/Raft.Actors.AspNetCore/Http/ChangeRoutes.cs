@@ -30,6 +30,7 @@ internal sealed class ChangeRoutes(Func<IRaftGroup> group, Func<KeyValueClient> 
         var (key, prefix) = (QueryParameters.Text(request, "key"), QueryParameters.Text(request, "prefix"));
         if (key.Length > 0 && prefix.Length > 0)
             throw RequestProblemException.BadRequest("Invalid key", "key and prefix are both given. Use one of them.");
+        RequestScope.Require(request, key + prefix, key.Length > 0 ? "key" : "prefix");
         var after = After(request);
         var changes = await CurrentChangesAsync(cancellationToken).ConfigureAwait(false);
         if (after is { } given) await RequireReachedAsync(given, changes, cancellationToken).ConfigureAwait(false);

@@ -11,7 +11,7 @@ using Raft.Actors.StateMachines.KeyValue;
 namespace Raft.Actors.AspNetCore.Http;
 
 /// <summary>Serves <c>/api/kv</c>: the replicated key-value store.</summary>
-internal sealed class KeyValueRoutes(Func<KeyValueClient> store)
+internal sealed class KeyValueRoutes(Func<HttpRequest, KeyValueClient> store)
 {
     private const string Key = "/kv/{**key}";
     private const string Binary = "application/octet-stream";
@@ -33,8 +33,9 @@ internal sealed class KeyValueRoutes(Func<KeyValueClient> store)
         var value = await RequestBody.ReadValueAsync(request, cancellationToken).ConfigureAwait(false);
         RequestBody.RequireWhole(request, value.Length);
         var write = await conditions.WriteAsync(condition => lease == 0
-            ? store().PutAsync(key, value, condition, idempotencyKey, cancellationToken)
-            : store().PutWithLeaseAsync(key, value, lease, condition, idempotencyKey, cancellationToken)).ConfigureAwait(false);
+            ? store(request).PutAsync(key, value, condition, idempotencyKey, cancellationToken)
+            : store(request).PutWithLeaseAsync(key, value, lease, condition, idempotencyKey, cancellationToken))
+            .ConfigureAwait(false);
         if (write.Outcome == WriteOutcome.Done) request.HttpContext.Response.Headers.ETag = Quoted(write.Revision);
         return Answer(key, write);
     }
@@ -45,7 +46,7 @@ internal sealed class KeyValueRoutes(Func<KeyValueClient> store)
         var conditions = RequestConditions.Of(request, mayCreate: false);
         var idempotencyKey = IdempotencyHeader.Of(request);
         var write = await conditions.WriteAsync(condition =>
-            store().DeleteAsync(key, condition, idempotencyKey, cancellationToken)).ConfigureAwait(false);
+            store(request).DeleteAsync(key, condition, idempotencyKey, cancellationToken)).ConfigureAwait(false);
         return Answer(key, write);
     }
 
@@ -53,7 +54,7 @@ internal sealed class KeyValueRoutes(Func<KeyValueClient> store)
     {
         var key = KeyPath.KeyOf(request);
         var consistency = QueryParameters.Consistency(request);
-        var read = await store().GetAsync(key, consistency, cancellationToken).ConfigureAwait(false);
+        var read = await store(request).GetAsync(key, consistency, cancellationToken).ConfigureAwait(false);
         ReadHeaders.Write(request.HttpContext.Response, consistency, read.Index);
         ReadHeaders.Write(request.HttpContext.Response, read);
         return read is { Revision: > 0, Value: { } value }
@@ -71,7 +72,7 @@ internal sealed class KeyValueRoutes(Func<KeyValueClient> store)
         var limit = QueryParameters.KeyLimit(request);
         var after = QueryParameters.AfterCursor(request);
         var consistency = QueryParameters.Consistency(request);
-        var page = await store().ListAsync(prefix, limit, after, consistency, cancellationToken).ConfigureAwait(false);
+        var page = await store(request).ListAsync(prefix, limit, after, consistency, cancellationToken).ConfigureAwait(false);
         ReadHeaders.Write(request.HttpContext.Response, consistency, page.Index);
         return RaftJson.Answer(new KeyPageAnswer(
             [.. page.Keys.Select(k => new KeyAnswer(k.Key, k.Revision, k.Bytes))],

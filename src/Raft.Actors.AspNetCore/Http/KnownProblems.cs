@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Clients;
+using Raft.Actors.Clients.KeyValue;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 using Raft.Actors.Watching;
@@ -23,6 +24,7 @@ internal static class KnownProblems
         RequestRefusedException => Problem(StatusCodes.Status400BadRequest, "Refused", e.Message),
         LeaseNotFoundException ended => NoSuchLease(ended.Lease, ended.Message).Problem,
         OutcomeUnknownException => Problem(StatusCodes.Status504GatewayTimeout, ApiNames.OutcomeUnknown, e.Message),
+        OutOfScopeException => Problem(StatusCodes.Status403Forbidden, "Forbidden", e.Message),
         NoSuchNodeException => Problem(StatusCodes.Status404NotFound, "No such node", e.Message),
         NoAnswerException => Problem(StatusCodes.Status503ServiceUnavailable, "No answer", e.Message),
         NodeDownException => Problem(StatusCodes.Status503ServiceUnavailable, "Node is down", e.Message),

@@ -8,7 +8,7 @@ using Raft.Actors.Clients;
 namespace Raft.Actors.AspNetCore.Http;
 
 /// <summary>Serves <c>/api/leases</c>: the leases of the key-value store.</summary>
-internal sealed class LeaseRoutes(Func<KeyValueClient> store)
+internal sealed class LeaseRoutes(Func<HttpRequest, KeyValueClient> store)
 {
     private const string Lease = "/leases/{id}";
 
@@ -34,15 +34,15 @@ internal sealed class LeaseRoutes(Func<KeyValueClient> store)
         if (milliseconds < LeaseClient.MinTimeToLive.TotalMilliseconds
             || milliseconds > LeaseClient.MaxTimeToLive.TotalMilliseconds)
             throw RequestProblemException.BadRequest("Invalid body", Advice);
-        var id = await store().Leases.GrantAsync(TimeSpan.FromMilliseconds(milliseconds), idempotencyKey, cancellationToken)
-            .ConfigureAwait(false);
+        var id = await store(request).Leases
+            .GrantAsync(TimeSpan.FromMilliseconds(milliseconds), idempotencyKey, cancellationToken).ConfigureAwait(false);
         return RaftJson.Answer(new GrantAnswer(id, milliseconds));
     }
 
-    private async Task<IResult> KeepAliveAsync(string id, CancellationToken cancellationToken)
+    private async Task<IResult> KeepAliveAsync(string id, HttpRequest request, CancellationToken cancellationToken)
     {
         var lease = QueryParameters.LeaseOf(id);
-        return await store().Leases.KeepAliveAsync(lease, cancellationToken).ConfigureAwait(false) is { } timeToLive
+        return await store(request).Leases.KeepAliveAsync(lease, cancellationToken).ConfigureAwait(false) is { } timeToLive
             ? RaftJson.Answer(new GrantAnswer(lease, (long)timeToLive.TotalMilliseconds))
             : throw new LeaseNotFoundException(lease);
     }
@@ -50,7 +50,8 @@ internal sealed class LeaseRoutes(Func<KeyValueClient> store)
     private async Task<IResult> RevokeAsync(string id, HttpRequest request, CancellationToken cancellationToken)
     {
         var lease = QueryParameters.LeaseOf(id);
-        return await store().Leases.RevokeAsync(lease, IdempotencyHeader.Of(request), cancellationToken).ConfigureAwait(false)
+        return await store(request).Leases.RevokeAsync(lease, IdempotencyHeader.Of(request), cancellationToken)
+            .ConfigureAwait(false)
             ? RaftJson.Answer(new RevokedLeaseAnswer(lease))
             : throw KnownProblems.NoSuchLease(lease);
     }
@@ -59,7 +60,7 @@ internal sealed class LeaseRoutes(Func<KeyValueClient> store)
     {
         var lease = QueryParameters.LeaseOf(id);
         var (limit, after) = (QueryParameters.KeyLimit(request), QueryParameters.Prefix(request, "after"));
-        return await store().Leases.GetAsync(lease, limit, after, cancellationToken).ConfigureAwait(false) is { } details
+        return await store(request).Leases.GetAsync(lease, limit, after, cancellationToken).ConfigureAwait(false) is { } details
             ? RaftJson.Answer(LeaseKeysAnswer.Of(details))
             : throw KnownProblems.NoSuchLease(lease);
     }
@@ -67,7 +68,7 @@ internal sealed class LeaseRoutes(Func<KeyValueClient> store)
     private async Task<IResult> ListAsync(HttpRequest request, CancellationToken cancellationToken)
     {
         var after = QueryParameters.Number(request, "after", otherwise: 0, min: 0, long.MaxValue);
-        var page = await store().Leases.ListAsync(QueryParameters.KeyLimit(request), after, cancellationToken)
+        var page = await store(request).Leases.ListAsync(QueryParameters.KeyLimit(request), after, cancellationToken)
             .ConfigureAwait(false);
         return RaftJson.Answer(new LeasePageAnswer([.. page.Leases.Select(LeaseAnswer.Of)], page.Next));
     }

@@ -11,7 +11,7 @@ namespace Raft.Actors.AspNetCore.Http;
 /// <summary>Serves <c>/api/locks</c>, the queues of locks and elections, and <c>/api/holders</c>, their heads.</summary>
 /// <param name="store">The client of the key-value store.</param>
 /// <param name="watches">The watches. A request that waits holds a connection too, so it counts as one.</param>
-internal sealed class LockRoutes(Func<KeyValueClient> store, EventStreams watches)
+internal sealed class LockRoutes(Func<HttpRequest, KeyValueClient> store, EventStreams watches)
 {
     private const string Lock = "/locks/{**name}";
     private const string Holder = "/holders/{**name}";
@@ -31,7 +31,7 @@ internal sealed class LockRoutes(Func<KeyValueClient> store, EventStreams watche
     {
         var (name, lease) = (KeyPath.LockOf(request), RequiredLease(request));
         var value = await ReadValueAsync(request, cancellationToken).ConfigureAwait(false);
-        var state = await store().Locks.EnqueueAsync(name, lease, value, cancellationToken).ConfigureAwait(false);
+        var state = await store(request).Locks.EnqueueAsync(name, lease, value, cancellationToken).ConfigureAwait(false);
         return state.Status == LockStatus.Absent
             ? throw new LeaseNotFoundException(lease)
             : RaftJson.Answer(LockStateAnswer.Of(name, state));
@@ -40,7 +40,7 @@ internal sealed class LockRoutes(Func<KeyValueClient> store, EventStreams watche
     private async Task<IResult> ReleaseAsync(HttpRequest request, CancellationToken cancellationToken)
     {
         var (name, lease) = (KeyPath.LockOf(request), RequiredLease(request));
-        return await store().Locks.ReleaseAsync(name, lease, IdempotencyHeader.Of(request), cancellationToken)
+        return await store(request).Locks.ReleaseAsync(name, lease, IdempotencyHeader.Of(request), cancellationToken)
             .ConfigureAwait(false)
             ? RaftJson.Answer(new LockChangeAnswer(name, lease))
             : throw new RequestProblemException(
@@ -51,7 +51,8 @@ internal sealed class LockRoutes(Func<KeyValueClient> store, EventStreams watche
     {
         var (name, lease, idempotencyKey) = (KeyPath.LockOf(request), RequiredLease(request), IdempotencyHeader.Of(request));
         var value = await ReadValueAsync(request, cancellationToken).ConfigureAwait(false);
-        return await store().Locks.ProclaimAsync(name, lease, value, idempotencyKey, cancellationToken).ConfigureAwait(false)
+        return await store(request).Locks.ProclaimAsync(name, lease, value, idempotencyKey, cancellationToken)
+            .ConfigureAwait(false)
             ? RaftJson.Answer(new LockChangeAnswer(name, lease))
             : throw new RequestProblemException(
                 StatusCodes.Status412PreconditionFailed,
@@ -67,7 +68,7 @@ internal sealed class LockRoutes(Func<KeyValueClient> store, EventStreams watche
         if (lease != 0 && revision != 0)
             throw RequestProblemException.BadRequest("Invalid revision", "lease and revision are both given. Use one of them.");
 
-        var locks = store().Locks;
+        var locks = store(request).Locks;
         async Task<LockState> AskAsync(CancellationToken token) => lease != 0
             ? await locks.WaitAsync(name, lease, wait, token).ConfigureAwait(false)
             : new(LockStatus.Absent, 0, await locks.WaitForHolderAsync(name, revision, wait, token).ConfigureAwait(false));
@@ -78,7 +79,7 @@ internal sealed class LockRoutes(Func<KeyValueClient> store, EventStreams watche
     private async Task<IResult> GetContendersAsync(HttpRequest request, CancellationToken cancellationToken)
     {
         var (name, consistency) = (KeyPath.LockOf(request), QueryParameters.Consistency(request));
-        var queue = await store().Locks.GetContendersAsync(name, consistency, cancellationToken).ConfigureAwait(false);
+        var queue = await store(request).Locks.GetContendersAsync(name, consistency, cancellationToken).ConfigureAwait(false);
         ReadHeaders.Write(request.HttpContext.Response, consistency, queue.Index);
         return RaftJson.Answer(new ContendersAnswer(name, [.. queue.Contenders.Select(ContenderAnswer.Of)], queue.More));
     }
@@ -91,7 +92,8 @@ internal sealed class LockRoutes(Func<KeyValueClient> store, EventStreams watche
 
         var (prefix, after) = (QueryParameters.Prefix(request, "prefix"), QueryParameters.Prefix(request, "after"));
         var (limit, consistency) = (QueryParameters.KeyLimit(request), QueryParameters.Consistency(request));
-        var page = await store().Locks.ListAsync(prefix, limit, after, consistency, cancellationToken).ConfigureAwait(false);
+        var page = await store(request).Locks.ListAsync(prefix, limit, after, consistency, cancellationToken)
+            .ConfigureAwait(false);
         ReadHeaders.Write(request.HttpContext.Response, consistency, page.Index);
         return RaftJson.Answer(new LockPageAnswer([.. page.Locks.Select(LockAnswer.Of)], page.Next));
     }

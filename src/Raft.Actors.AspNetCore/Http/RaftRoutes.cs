@@ -63,12 +63,12 @@ internal sealed class RaftRoutes
         {
             var store = routes.MapGroup("").AddEndpointFilter(new RecoveredCluster(Group).RequireSameAsync);
             if (AllGroups) store.AddEndpointFilter(RequireStore);
-            new KeyValueRoutes(Store).Map(store, AllowChanges);
+            new KeyValueRoutes(StoreFor).Map(store, AllowChanges);
             var watches = new EventStreams(stopping) { Limit = MaxWatches.Limit, Kind = "watches", Setting = MaxWatches.Setting };
             new ChangeRoutes(Group, Store, watches).Map(store);
-            if (AllowChanges) new TransactionRoutes(Store).Map(store);
-            new LeaseRoutes(Store).Map(store, AllowChanges);
-            new LockRoutes(Store, watches).Map(store, AllowChanges);
+            if (AllowChanges) new TransactionRoutes(StoreFor).Map(store);
+            new LeaseRoutes(StoreFor).Map(store, AllowChanges);
+            new LockRoutes(StoreFor, watches).Map(store, AllowChanges);
         }
 
         var anyGroup = OfAnyGroup(routes);
@@ -93,6 +93,8 @@ internal sealed class RaftRoutes
             ApiDocument.Text(),
             "orders"))
         : routes;
+
+    private KeyValueClient StoreFor(HttpRequest request) => Store!().For(request);
 
     private ValueTask<object?> RequireStore(EndpointFilterInvocationContext context, EndpointFilterDelegate next) =>
         Choice.IsStandard(context.HttpContext.Request)

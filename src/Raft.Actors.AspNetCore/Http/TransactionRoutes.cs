@@ -9,7 +9,7 @@ using Raft.Coordination;
 namespace Raft.Actors.AspNetCore.Http;
 
 /// <summary>Serves the requests that change several keys in one revision: transactions, and deletion by prefix.</summary>
-internal sealed class TransactionRoutes(Func<KeyValueClient> store)
+internal sealed class TransactionRoutes(Func<HttpRequest, KeyValueClient> store)
 {
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -42,5 +42,5 @@ internal sealed class TransactionRoutes(Func<KeyValueClient> store)
 
     private async Task<TransactionAnswer> RunAsync(
         HttpRequest request, Transaction transaction, CancellationToken cancellationToken) => TransactionAnswer.Of(
-        await store().TransactAsync(transaction, IdempotencyHeader.Of(request), cancellationToken).ConfigureAwait(false));
+        await store(request).TransactAsync(transaction, IdempotencyHeader.Of(request), cancellationToken).ConfigureAwait(false));
 }

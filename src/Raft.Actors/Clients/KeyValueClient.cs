@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Raft.Actors.Clients.KeyValue;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue;
+using Raft.Actors.StateMachines.KeyValue.Keys;
 using Raft.Actors.StateMachines.KeyValue.Proto;
 using Raft.Actors.StateMachines.KeyValue.Transactions;
 using Raft.Coordination;
@@ -200,6 +201,9 @@ public sealed class KeyValueClient(IRaftClient client)
             result.More ? result.Keys[^1].Key : null,
             answer.AppliedIndex.Value);
     }
+
+    /// <summary>Returns a client that reaches only some keys, and the locks and leases of those.</summary>
+    internal KeyValueClient LimitedTo(KeyScope scope) => new(new ScopedClient(client, scope));
 
     internal async Task<KeyValueWrite> WriteAsync(
         Command command, IdempotencyKey? idempotencyKey, CancellationToken cancellationToken)

@@ -8,7 +8,7 @@ using Raft.Host.Api;
 
 namespace Raft.Host.Access;
 
-/// <summary>Decides whether a request may run: listener, token, rate and role. Then it records the request.</summary>
+/// <summary>Decides whether a request may run: listener, token, rate, prefixes and role. Then it records the request.</summary>
 /// <param name="options">The paths and the protection of the API.</param>
 /// <param name="tokens">The tokens; null if the server requires none.</param>
 /// <param name="audit">The audit trail.</param>
@@ -29,6 +29,7 @@ internal sealed class AccessGuard(ApiOptions options, TokenCache? tokens, AuditT
         }
 
         context.Features.Set(caller);
+        if (caller?.Scope is { } scope) context.Features.Set(scope);
         await (caller is not null && IsStream(context) ? StreamAsync(context, next) : next(context)).ConfigureAwait(false);
     }
 
@@ -49,6 +50,11 @@ internal sealed class AccessGuard(ApiOptions options, TokenCache? tokens, AuditT
         limits.Count(context, caller);
         if (needed == Role.None) return null;
         if (caller is null) throw Unauthorized(context);
+        if (caller.Scope is not null && !LimitedRoutes.Include(context.Request.Method, route!, options))
+            throw new RequestProblemException(
+                StatusCodes.Status403Forbidden,
+                "Forbidden",
+                $"The token {caller.Name} is limited to some keys, and this needs a token without prefixes. Nothing was done.");
         if (caller.Role < needed)
             throw new RequestProblemException(
                 StatusCodes.Status403Forbidden,

@@ -19,7 +19,10 @@ internal sealed class AccessState
     /// <summary>So many records fit into an answer.</summary>
     public const int MaxPage = 200;
 
-    private const int MaxTokenBytes = 128;
+    /// <summary>The limit of earlier releases, which holds until the store has a version that they lack.</summary>
+    private const int MaxFormerTokenBytes = 128;
+
+    private const int MaxTokenBytes = 440;
     private const int MaxRecordBytes = 1024;
 
     private readonly SortedDictionary<string, Token> _tokens = new(StringComparer.Ordinal);
@@ -28,8 +31,11 @@ internal sealed class AccessState
 
     public TokenList Tokens => new() { Tokens = { _tokens.Values } };
 
-    public WriteOutcome Create(Token token) =>
-        _tokens.Count >= MaxTokens || token.Name.Length == 0 || token.CalculateSize() > MaxTokenBytes ? WriteOutcome.Invalid
+    /// <param name="token">The token.</param>
+    /// <param name="isUpgraded">Whether no member can be of an earlier release.</param>
+    public WriteOutcome Create(Token token, bool isUpgraded = true) =>
+        _tokens.Count >= MaxTokens || token.Name.Length == 0
+        || token.CalculateSize() > (isUpgraded ? MaxTokenBytes : MaxFormerTokenBytes) ? WriteOutcome.Invalid
         : _tokens.TryAdd(token.Name, token) ? WriteOutcome.Done
         : WriteOutcome.ConditionFailed;
 

@@ -49,7 +49,12 @@ internal sealed class ProgramStore
         _ => false,
     };
 
-    public VersionWish WishOf(ReadOnlySpan<byte> command) => Versions.WishOf(command);
+    /// <summary>Earlier releases would reject a token with long prefixes, and their state would differ.</summary>
+    public VersionWish WishOf(ReadOnlySpan<byte> command) =>
+        StoreVersions.FirstField(command) == StoreCommand.CreateTokenFieldNumber
+        && Parse(command.ToArray()).CreateToken is { Prefixes.Count: > 0 }
+            ? new VersionWish(StoreVersions.Coordinates, "Tokens with prefixes")
+            : Versions.WishOf(command);
 
     public ReadOnlyMemory<byte> Mark(ReadOnlyMemory<byte> command, int version) => Versions.Mark(command, version);
 
@@ -69,7 +74,7 @@ internal sealed class ProgramStore
         return parsed.OperationCase switch
         {
             Operation.Put when parsed.Version == 0 => _keys.Put(context, parsed.Put),
-            Operation.CreateToken => KeyValueStore.Result(_access.Create(parsed.CreateToken), 0),
+            Operation.CreateToken => KeyValueStore.Result(CreateToken(parsed), 0),
             Operation.RevokeToken => KeyValueStore.Result(_access.Revoke(parsed.RevokeToken), 0),
             Operation.Audit => KeyValueStore.Result(_access.Record(parsed.Audit, context.Index.Value), 0),
             _ => _keys.Apply(context, command),
@@ -98,6 +103,12 @@ internal sealed class ProgramStore
         }
 
         _keys.RestoreNext(ref snapshot, isFirst, isLast);
+    }
+
+    private WriteOutcome CreateToken(StoreCommand command)
+    {
+        _keys.Raise(command.Version);
+        return _access.Create(command.CreateToken, isUpgraded: Version >= StoreVersions.Coordinates);
     }
 
     private static StoreCommand Parse(ReadOnlyMemory<byte> command) =>

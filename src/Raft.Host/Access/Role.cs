@@ -1,3 +1,4 @@
+using Raft.Actors.StateMachines.KeyValue.Keys;
 using Raft.Host.Access.Proto;
 
 namespace Raft.Host.Access;
@@ -27,10 +28,16 @@ internal sealed record Caller(string Name, Role Role, DateTimeOffset? ExpiresAt 
     /// <summary>The owner of the root token.</summary>
     public static Caller Root { get; } = new("root", Role.Admin);
 
-    public static Caller Of(Token token) => new(token.Name, (Role)token.Role, ExpiryOf(token));
+    /// <summary>The keys to which the token is limited; null if it is not.</summary>
+    public KeyScope? Scope { get; init; }
+
+    public static Caller Of(Token token) => new(token.Name, (Role)token.Role, ExpiryOf(token))
+    {
+        Scope = token.Prefixes.Count == 0 && token.LimitedHash.IsEmpty ? null : new KeyScope(token.Prefixes),
+    };
 
     /// <summary>Any client of the group can propose a token. A time that no calendar has must not lock others out.</summary>
-    private static DateTimeOffset? ExpiryOf(Token token) => token.ExpiringHash.IsEmpty
+    private static DateTimeOffset? ExpiryOf(Token token) => token.ExpiringHash.IsEmpty && token.ExpiresAt == 0
         ? null
         : DateTimeOffset.FromUnixTimeMilliseconds(
             Math.Clamp(token.ExpiresAt, 0, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));

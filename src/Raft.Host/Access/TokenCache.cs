@@ -78,7 +78,8 @@ internal sealed class TokenCache(AccessClient access, CertificateFolder? folder,
         "Unavailable",
         "No leader is available to confirm the token. Nothing was done. Try again; only the root token needs no leader.");
 
-    private static ByteString HashOf(Token token) => token.ExpiringHash.IsEmpty ? token.Hash : token.ExpiringHash;
+    private static ByteString HashOf(Token token) =>
+        !token.LimitedHash.IsEmpty ? token.LimitedHash : token.ExpiringHash.IsEmpty ? token.Hash : token.ExpiringHash;
 
     private Task Refresh()
     {

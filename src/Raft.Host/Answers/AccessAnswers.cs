@@ -8,7 +8,8 @@ internal sealed record NewTokenAnswer(
     string Name,
     string Role,
     [property: Description("The secret. The cluster keeps only its hash.")] string Token,
-    [property: Description(CallerAnswer.Expiry)] DateTimeOffset? ExpiresAt = null);
+    [property: Description(CallerAnswer.Expiry)] DateTimeOffset? ExpiresAt = null,
+    [property: Description(CallerAnswer.Limits)] IReadOnlyList<string>? Prefixes = null);
 
 /// <summary>A login link that was just created.</summary>
 internal sealed record LoginLinkAnswer(
@@ -27,7 +28,8 @@ internal sealed record TokenAnswer(
     string Role,
     DateTimeOffset CreatedAt,
     [property: Description(CallerAnswer.Expiry)] DateTimeOffset? ExpiresAt = null,
-    [property: Description("Whether it has expired, by the clock of this server.")] bool Expired = false);
+    [property: Description("Whether it has expired, by the clock of this server.")] bool Expired = false,
+    [property: Description(CallerAnswer.Limits)] IReadOnlyList<string>? Prefixes = null);
 
 /// <summary>Records of the audit trail, the newest first.</summary>
 internal sealed record AuditAnswer(IReadOnlyList<AuditRecordAnswer> Records);

@@ -56,17 +56,27 @@ internal static class AccessCommands
                 result.AddError($"--expires must be {TokenLifetime.Rule}");
         });
         command.Add(expires);
+        var prefixes = new Option<string[]>("--prefix")
+        {
+            Description = "Limit the token to the keys that start with this, such as shop/. Repeat it for several.",
+        };
+        command.Add(prefixes);
         Does(command, async (call, cancellationToken) =>
         {
             var owner = call.Parsed.GetValue(name) ?? $"{call.Parsed.GetValue(role)}-{Random.Shared.Next():x8}";
             var wanted = new JsonObject { ["name"] = owner, ["role"] = call.Parsed.GetValue(role) };
             if (call.Parsed.GetValue(expires) is { } life) wanted["expiresIn"] = life;
+            if (call.Parsed.GetValue(prefixes) is { Length: > 0 } limits)
+                wanted["prefixes"] = TokenPrefixes.Problem(limits, Roles.ByName[call.Parsed.GetValue(role)!]) is { } problem
+                    ? throw new CommandFailedException(problem, ExitCode.BadUsage)
+                    : new JsonArray([.. limits.Select(prefix => JsonValue.Create(prefix))]);
             var text = await PostAsync(call.Api, wanted, cancellationToken).ConfigureAwait(false);
             await call.PrintAsync(call.Api.Parse<NewTokenAnswer>(text), text, (output, token) =>
             {
+                var keys = token.Prefixes is { } given ? $" for the keys that start with {AccessText.Quoted(given)}" : "";
                 var until = token.ExpiresAt is { } at ? $", valid until {at:u}" : "";
                 call.Error.WriteLine(
-                    $"Created {token.Name} with the role {token.Role}{until}. Save the token: it is shown only once.");
+                    $"Created {token.Name} with the role {token.Role}{keys}{until}. Save the token: it is shown only once.");
                 output.WriteLine(token.Token);
             }).ConfigureAwait(false);
         });
@@ -82,8 +92,9 @@ internal static class AccessCommands
         }
         catch (CommandFailedException e) when (e.Message.StartsWith(UnknownField, StringComparison.Ordinal))
         {
+            var feature = wanted.ContainsKey("prefixes") ? "have prefixes" : "expire";
             throw new CommandFailedException(
-                "this node runs an earlier release, whose tokens can't expire, and created none; upgrade all nodes first.");
+                $"this node runs an earlier release, whose tokens can't {feature}, and created none; upgrade all nodes first.");
         }
     }
 

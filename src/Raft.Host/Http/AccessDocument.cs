@@ -16,7 +16,7 @@ internal static class AccessDocument
     private const string NoLeader = "There is no leader. Nothing was changed.";
     private static readonly DateTimeOffset Time = new(2026, 12, 25, 9, 30, 0, TimeSpan.Zero);
 
-    public static RouteDocument WhoAmI => new("whoAmI", Tag, "Get the name and the role of the request's token")
+    public static RouteDocument WhoAmI => new("whoAmI", Tag, "Get the name, the role and the prefixes of the request's token")
     {
         Answer = "The owner of the token.",
         Example = new CallerAnswer("shop", "write"),
@@ -44,6 +44,12 @@ internal static class AccessDocument
                 {
                     Type = JsonSchemaType.String,
                     Description = $"How long the token is valid; without it, until it is revoked. It is {TokenLifetime.Rule}",
+                },
+                ["prefixes"] = new OpenApiSchema
+                {
+                    Type = JsonSchemaType.Array,
+                    Items = new OpenApiSchema { Type = JsonSchemaType.String },
+                    Description = $"Limits a `read` or `write` token to the keys that start with one of {TokenPrefixes.Rule}",
                 },
             },
         },
@@ -102,7 +108,8 @@ internal static class AccessDocument
         {
             Type = SecuritySchemeType.Http,
             Scheme = "bearer",
-            Description = "A token from `raft token create`. Without one the status is 401; with an insufficient role, 403.",
+            Description = "A token from `raft token create`. Without one the status is 401; with an insufficient role, or "
+                + "outside its prefixes, 403.",
         });
         document.Security = [new OpenApiSecurityRequirement { [new OpenApiSecuritySchemeReference("token", document)] = [] }];
     }

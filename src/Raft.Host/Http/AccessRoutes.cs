@@ -31,7 +31,8 @@ internal sealed partial class AccessRoutes(AccessClient access, TokenCache token
     private static IResult WhoAmI(HttpContext context)
     {
         var caller = context.Features.Get<Caller>()!;
-        return RaftJson.Answer(new CallerAnswer(caller.Name, Roles.NameOf(caller.Role), caller.ExpiresAt));
+        return RaftJson.Answer(
+            new CallerAnswer(caller.Name, Roles.NameOf(caller.Role), caller.ExpiresAt, caller.Scope?.Prefixes));
     }
 
     private Token TokenOf(WantedToken wanted, string secret)
@@ -43,18 +44,29 @@ internal sealed partial class AccessRoutes(AccessClient access, TokenCache token
             throw RequestProblemException.BadRequest("Invalid name", $"A name consists of {AccessDocument.NameRule}");
         var (now, hash) = (time.GetUtcNow(), ByteString.CopyFrom(TokenSecret.HashOf(secret)));
         var token = new Token { Name = name, Role = (int)role, CreatedAt = now.ToUnixTimeMilliseconds() };
-        if (wanted.ExpiresIn is null) token.Hash = hash;
-        else if (TokenLifetime.Parse(wanted.ExpiresIn) is { } life)
-            (token.ExpiringHash, token.ExpiresAt) = (hash, (now + life).ToUnixTimeMilliseconds());
-        else throw RequestProblemException.BadRequest("Invalid lifetime", $"expiresIn must be {TokenLifetime.Rule}");
+        if (wanted.ExpiresIn is not null)
+            token.ExpiresAt = TokenLifetime.Parse(wanted.ExpiresIn) is { } life
+                ? (now + life).ToUnixTimeMilliseconds()
+                : throw RequestProblemException.BadRequest("Invalid lifetime", $"expiresIn must be {TokenLifetime.Rule}");
+        if (wanted.Prefixes is { } prefixes)
+            token.Prefixes.Add(TokenPrefixes.Problem(prefixes, role) is { } problem
+                ? throw RequestProblemException.BadRequest("Invalid prefixes", problem)
+                : prefixes);
+
+        // A release must not find the hash of a token whose limits it would ignore.
+        if (wanted.Prefixes is not null) token.LimitedHash = hash;
+        else if (wanted.ExpiresIn is not null) token.ExpiringHash = hash;
+        else token.Hash = hash;
         return token;
     }
 
     private TokenAnswer AnswerOf(Token token)
     {
-        var (name, role, expiresAt) = Caller.Of(token);
+        var owner = Caller.Of(token);
         var createdAt = DateTimeOffset.FromUnixTimeMilliseconds(token.CreatedAt);
-        return new TokenAnswer(name, Roles.NameOf(role), createdAt, expiresAt, Expired: expiresAt <= time.GetUtcNow());
+        return new TokenAnswer(
+            owner.Name, Roles.NameOf(owner.Role), createdAt, owner.ExpiresAt, Expired: owner.ExpiresAt <= time.GetUtcNow(),
+            owner.Scope?.Prefixes);
     }
 
     private async Task<IResult> ListAsync(CancellationToken cancellationToken)
@@ -67,20 +79,22 @@ internal sealed partial class AccessRoutes(AccessClient access, TokenCache token
     {
         var wanted = RaftJson.Read<WantedToken>(
             await RequestBody.ReadJsonAsync(request, cancellationToken).ConfigureAwait(false),
-            "Send the name and the role of the token: {\"name\":\"shop\",\"role\":\"write\"}.");
+            "Send the name and the role of the token, and optionally expiresIn and prefixes: "
+            + "{\"name\":\"shop\",\"role\":\"write\",\"expiresIn\":\"30d\",\"prefixes\":[\"shop/\"]}.");
         var secret = TokenSecret.New();
         var token = TokenOf(wanted, secret);
         var outcome = await access.WriteAsync(new StoreCommand { CreateToken = token }, cancellationToken).ConfigureAwait(false);
         request.HttpContext.Response.Headers.CacheControl = "no-store";
+        var owner = Caller.Of(token);
         return outcome == WriteOutcome.Done
-            ? RaftJson.Answer(new NewTokenAnswer(token.Name, wanted.Role, secret, Caller.Of(token).ExpiresAt))
+            ? RaftJson.Answer(new NewTokenAnswer(token.Name, wanted.Role, secret, owner.ExpiresAt, owner.Scope?.Prefixes))
             : throw new RequestProblemException(
                 StatusCodes.Status409Conflict,
                 "Refused",
                 outcome == WriteOutcome.ConditionFailed
                     ? $"A token named {token.Name} already exists. Revoke it, or choose another name."
                     : $"There are already {AccessState.MaxTokens} tokens, expired ones included, or the leader has a "
-                        + "version without tokens.");
+                        + "version without such tokens.");
     }
 
     private async Task<IResult> RevokeAsync(string name, CancellationToken cancellationToken)
@@ -119,5 +133,5 @@ internal sealed partial class AccessRoutes(AccessClient access, TokenCache token
     [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9._-]{0,63}\z")]
     private static partial Regex Name();
 
-    private sealed record WantedToken(string Name, string Role, string? ExpiresIn = null);
+    private sealed record WantedToken(string Name, string Role, string? ExpiresIn = null, string[]? Prefixes = null);
 }

@@ -8,13 +8,18 @@ internal static class AccessText
 {
     public static void Write(TextWriter output, TokensAnswer answer) => Terminal.WriteTable(
         output,
-        ["NAME", "ROLE", "CREATED", "EXPIRES"],
+        ["NAME", "ROLE", "CREATED", "EXPIRES", "PREFIXES"],
         answer.Tokens.Select(token => new TableRow(
             token.Expired ? Tone.Warning : Tone.Plain,
             token.Name,
             token.Role,
             $"{token.CreatedAt:u}",
-            token.ExpiresAt is { } at ? $"{at:u}{(token.Expired ? " (expired)" : "")}" : "-")));
+            token.ExpiresAt is { } at ? $"{at:u}{(token.Expired ? " (expired)" : "")}" : "-",
+            token.Prefixes is { } prefixes ? Quoted(prefixes) : "-")));
+
+    /// <summary>A prefix may have spaces and commas.</summary>
+    public static string Quoted(IEnumerable<string> prefixes) =>
+        Terminal.Printable(string.Join(", ", prefixes.Select(prefix => $"'{prefix}'")));
 
     /// <summary>Writes the newest record last, as a log does.</summary>
     public static void Write(TextWriter output, AuditAnswer answer) => Terminal.WriteTable(

@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using System.Text.Json;
 using Raft.Actors.Remote.Security;
 using Raft.Host.Api;
 using Raft.Host.Tests.Http;
@@ -45,6 +46,12 @@ internal sealed class GuardedNode(TestNode node, TempFolder certificates, string
 
     public async Task<string> CreateAsync(string name, string role) =>
         (await TestNode.JsonOf(await SendAsync(Root, "POST /api/tokens", new { name, role }))).GetProperty("token").GetString()!;
+
+    public async Task<string> CreateLimitedAsync(string name, string role, params string[] prefixes) =>
+        (await JsonAsync(Root, "POST /api/tokens", new { name, role, prefixes })).GetProperty("token").GetString()!;
+
+    public async Task<JsonElement> JsonAsync(string token, string line, object? body = null) =>
+        await TestNode.JsonOf(await SendAsync(token, line, body));
 
     public async ValueTask DisposeAsync()
     {

@@ -73,6 +73,25 @@ public sealed class ProgramStoreTests
     public void A_token_with_an_impossible_time_has_an_owner(long time) =>
         Assert.NotNull(Caller.Of(new Token { ExpiringHash = ByteString.CopyFrom(1), ExpiresAt = time }).ExpiresAt);
 
+    /// <summary>A leader of db5aba17 appends the command without a mark, and its replica rejects a token of this size.</summary>
+    [Fact]
+    public void A_token_with_long_prefixes_exists_only_from_a_version_that_the_release_lacks()
+    {
+        ProgramStore store = new(), restored = new();
+        var token = new Token { Name = "a", Prefixes = { new string('p', 256) } };
+        var command = new StoreCommand { CreateToken = token }.ToByteArray();
+        var context = new CommandContext(new LogIndex(1));
+
+        store.Apply(context, command);
+        Assert.Empty(SnapshotOf(store));
+        store.Apply(context, store.Mark(command, store.WishOf(command).Version));
+        ((IStateMachine)restored).Restore(new ReadOnlySequence<byte>(Convert.FromHexString(SnapshotOf(store))));
+
+        var tokens = restored.Query(new AccessQuery { Tokens = true }.ToByteArray());
+        Assert.Equal((1, token), (restored.Version, Assert.Single(TokenList.Parser.ParseFrom(tokens.Span).Tokens)));
+        Assert.All(Log, former => Assert.Equal(default, store.WishOf(Convert.FromHexString(former))));
+    }
+
     private static WriteOutcome[] Apply(IStateMachine store) =>
     [
         .. Log.Select((command, i) => store.Apply(new CommandContext(new LogIndex(i + 1)), Convert.FromHexString(command)))

@@ -1,0 +1,24 @@
+using Raft.Host.Api;
+
+namespace Raft.Host.Access;
+
+/// <summary>
+/// The routes that a token with prefixes may use, if its role allows them. All others refuse it. A route belongs here only if all
+/// that it shows or changes goes through the request's own client of the store, which has the token's prefixes.
+/// </summary>
+internal static class LimitedRoutes
+{
+    private static readonly HashSet<string> Operations =
+    [
+        "GET whoami", "GET changes", "POST txn",
+        "GET kv", "DELETE kv", "GET kv/{**key}", "PUT kv/{**key}", "DELETE kv/{**key}",
+        "GET leases", "POST leases", "GET leases/{id}", "DELETE leases/{id}", "POST leases/{id}/keep-alive",
+        "GET locks", "GET locks/{**name}", "PUT locks/{**name}", "DELETE locks/{**name}",
+        "GET holders/{**name}", "PUT holders/{**name}",
+    ];
+
+    /// <inheritdoc cref="Roles.Needed"/>
+    public static bool Include(string method, string route, ApiOptions options) =>
+        route.StartsWith($"{options.Prefix}/", StringComparison.Ordinal)
+        && Operations.Contains($"{method} {route[(options.Prefix.Length + 1)..]}");
+}
