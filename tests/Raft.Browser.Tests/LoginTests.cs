@@ -42,10 +42,44 @@ public sealed class LoginTests(Dashboard dashboard)
         var download = await page.Page.RunAndWaitForDownloadAsync(() => page.Button("Download").ClickAsync());
         Assert.Equal("red", await File.ReadAllTextAsync(await download.PathAsync()));
         await Expect(page.Page.Locator("#audit")).ToBeHiddenAsync();
+        await Expect(page.Page.Locator("#delete:visible, #new-key:visible, #lease-ttl:visible, #transaction:visible"))
+            .ToHaveCountAsync(0);
 
         await RaftProcess.RunAsync(["token", "revoke", "ann"], root);
         await page.Page.Locator("#login").WaitForAsync();
         await Expect(page.Leader).ToHaveCountAsync(0);
+    }
+
+    /// <summary>The console would show a request that the token may not send.</summary>
+    [BrowserFact]
+    [Trait(Lane.Name, Lane.Soak)]
+    public async Task A_limited_token_gets_only_the_panels_of_the_store_and_they_are_live()
+    {
+        using var data = new TempFolder();
+        var url = new Uri($"https://localhost:{RaftProcess.FreePorts(1)}/");
+        Dictionary<string, string> root = new() { ["RAFT_CERTS"] = data.File("certs"), ["RAFT_NODE"] = $"{url}" };
+        await using var cluster = await RaftProcess.StartAsync(
+            "Requests need a token",
+            ["dev", "--nodes", "1", "--data", data.Path, "--port", $"{url.Port}"],
+            new() { ["RAFT_HTTPS"] = "1" });
+        var created = await RaftProcess.RunAsync(["token", "create", "--role", "write", "--prefix", "shop/"], root);
+        await using var page = await dashboard.LoadAsync(url, new() { IgnoreHTTPSErrors = true });
+
+        await LogInAsync(page, created.Output.Split('\n').Single(line => line.StartsWith("raft_", StringComparison.Ordinal)));
+        await Expect(page.Page.Locator("#limits")).ToContainTextAsync("only the keys that start with “shop/”");
+        await RaftProcess.RunAsync(["kv", "put", "shop/colour", "red"], root);
+        await page.Button("Grant").ClickAsync();
+
+        await Expect(page.Page.Locator("#keys")).ToContainTextAsync("shop/colour");
+        await Expect(page.Page.Locator("#lease-list li")).ToHaveCountAsync(1);
+        await Expect(page.Page.Locator("#connection")).ToHaveTextAsync("Live");
+        await Expect(page.Page.Locator("section:visible h2"))
+            .ToHaveTextAsync(["Keys and values", "Transaction", "Leases", "Locks and elections"]);
+        await LookTests.HasNoViolationAsync(page.Page);
+        page.Expected = "403";
+        await page.Page.FillAsync("#prefix", "bank/");
+        await Expect(page.Page.Locator("#no-keys")).ToContainTextAsync("is outside the token's prefix 'shop/'");
+        await Expect(page.Page.Locator("#keys li")).ToHaveCountAsync(0);
     }
 
     private static async Task LogInAsync(DashboardPage page, string token)

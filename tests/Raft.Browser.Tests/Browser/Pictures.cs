@@ -19,6 +19,16 @@ internal static class Pictures
         if (part is null) await page.ScreenshotAsync(new() { Path = path });
         else await page.Locator(part).ScreenshotAsync(new() { Path = path });
     }
+
+    /// <summary>Takes a picture of two parts of the page, one below the other.</summary>
+    public static async Task TakeAsync(IPage page, string name, string upper, string lower)
+    {
+        if (Folder is null) return;
+        await page.EvaluateAsync("() => scrollTo(0, 0)");
+        var (first, last) = ((await page.Locator(upper).BoundingBoxAsync())!, (await page.Locator(lower).BoundingBoxAsync())!);
+        var clip = new Clip { X = first.X, Y = first.Y, Width = first.Width, Height = last.Y + last.Height - first.Y };
+        await page.ScreenshotAsync(new() { Path = Path.Combine(Folder, $"{name}.png"), FullPage = true, Clip = clip });
+    }
 }
 
 /// <summary>A scene that is only played for its pictures.</summary>

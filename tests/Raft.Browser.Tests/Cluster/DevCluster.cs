@@ -52,6 +52,32 @@ internal sealed class DevCluster(int nodes = 3) : IAsyncDisposable
     /// <summary>Returns the value of a key.</summary>
     public Task<string> GetAsync(string key) => _http.GetStringAsync(KeyUrl(key));
 
+    /// <summary>Grants a lease for an hour, and returns its id.</summary>
+    public async Task<long> GrantAsync()
+    {
+        using var answer = await _http.PostAsJsonAsync(new Uri(Url, "api/leases"), new { ttlMs = 3_600_000 });
+        return (await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonElement>()).GetProperty("id").GetInt64();
+    }
+
+    /// <summary>Puts a lease into the queue of a lock, and returns its fencing token.</summary>
+    public async Task<long> EnqueueAsync(string name, long lease, string value)
+    {
+        var url = new Uri(Url, $"api/locks/{Uri.EscapeDataString(name)}?lease={lease}");
+        using var answer = await _http.PutAsync(url, new StringContent(value));
+        var state = await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonElement>();
+        return state.GetProperty("fencingToken").GetInt64();
+    }
+
+    /// <summary>Revokes all leases. A page keeps asking for them, and would log errors in a test without a leader.</summary>
+    public async Task RevokeLeasesAsync()
+    {
+        var page = await _http.GetFromJsonAsync<JsonElement>(new Uri(Url, "api/leases"));
+        foreach (var lease in page.GetProperty("leases").EnumerateArray())
+        {
+            using var answer = await _http.DeleteAsync(new Uri(Url, $"api/leases/{lease.GetProperty("id")}"));
+        }
+    }
+
     /// <summary>Cuts the link between two nodes.</summary>
     public async Task CutAsync(string a, string b)
     {

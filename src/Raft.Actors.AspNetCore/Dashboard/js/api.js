@@ -74,11 +74,13 @@ export function read(path, parameters = {}) {
 }
 
 /** A browser resolves . and .. in a path, however they are encoded, and the request would go elsewhere. */
-export function keyPath(key) {
-  if (key === "." || key === "..") throw new Problem(`A URL can't address the key “${key}”. Use another key.`);
-  if (!key.isWellFormed()) throw new Problem("The key contains half of a Unicode character. Type it again.");
-  return `kv/${encodeURIComponent(key)}`;
+export function pathOf(route, name, kind) {
+  if (name === "." || name === "..") throw new Problem(`A URL can't address the ${kind} “${name}”. Use another ${kind}.`);
+  if (!name.isWellFormed()) throw new Problem(`The ${kind} contains half of a Unicode character. Type it again.`);
+  return `${route}/${encodeURIComponent(name)}`;
 }
+
+export const keyPath = key => pathOf("kv", key, "key");
 
 /** The operations that this process serves, as it wrote them into the page: "POST snapshot". */
 export const operations = new Set(document.querySelector('meta[name="raft-operations"]').content.split(","));

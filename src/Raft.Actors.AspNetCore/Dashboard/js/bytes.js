@@ -25,6 +25,15 @@ export function previewOf(bytes) {
   return text.length > longest ? `${text.slice(0, longest)} … (${sizeOf(bytes.length)})` : text || "(empty)";
 }
 
+/** Shows the beginning of a value in a cell of a table. */
+export function briefOf(bytes) {
+  const longest = 120;
+  const text = previewOf(bytes);
+  return text.length > longest ? `${text.slice(0, longest).toWellFormed()} … (${sizeOf(bytes.length)})` : text;
+}
+
+export const bytesOfBase64 = text => Uint8Array.from(atob(text), letter => letter.charCodeAt(0));
+
 /** Parses hexadecimal digits with any whitespace. Throws an Error that says what is wrong. */
 export function bytesOfHex(text) {
   const digits = text.replace(/\s+/g, "");
@@ -38,3 +47,7 @@ export function bytesOfHex(text) {
 export const shownKey = key => key.replaceAll("\n", "\\n").replaceAll("\r", "\\r");
 
 export const sizeOf = bytes => (bytes === 1 ? "1 byte" : `${bytes.toLocaleString("en")} bytes`);
+
+/** Names a number of keys, which may be only the first ones. */
+export const countOf = (keys, hasMore = false) =>
+  `${hasMore ? "more than " : ""}${keys.toLocaleString("en")} ${keys === 1 ? "key" : "keys"}`;

@@ -15,6 +15,27 @@ export function makeSvg(tag, attributes = {}, ...children) {
   return made;
 }
 
+/** Returns a table that scrolls, and its body. A heading that starts with # is that of numbers. */
+export function tableOf(id, label, headings) {
+  const rows = make("tbody", { id });
+  const head = make("tr", {}, ...headings.map(heading =>
+    make("th", { scope: "col", className: heading.startsWith("#") ? "number" : "", textContent: heading.replace("#", "") })));
+  const element = make("div", { className: "scroll", role: "region", "aria-label": label, tabIndex: 0 },
+    make("table", {}, make("thead", {}, head), rows));
+  return { element, rows };
+}
+
+/** Creates a field for one line of text that the browser leaves as it is typed. */
+export const textField = properties =>
+  make("input", { autocomplete: "off", autocapitalize: "off", spellcheck: false, ...properties });
+
+/** Creates a button that submits no form. */
+export const button = (textContent, onclick, properties = {}) =>
+  make("button", { type: "button", textContent, onclick, ...properties });
+
+/** Returns the label of a field, and the field. */
+export const labelled = (textContent, field) => [make("label", { htmlFor: field.id, textContent }), field];
+
 function fill(element, properties, children) {
   for (const [name, value] of Object.entries(properties)) {
     if (/^(aria-|data-|role$)/.test(name)) element.setAttribute(name, value);
@@ -71,4 +92,13 @@ export function onNextFrame(draw) {
 export function beforeInsertion(field, take) {
   field.addEventListener("paste", event => take(event.clipboardData.getData("text/plain"), event));
   field.addEventListener("drop", event => take(event.dataTransfer.getData("text/plain"), event));
+}
+
+/** A field of one line would drop the line breaks of pasted text. Calls `onRefusal` with a sentence instead. */
+export function refuseLineBreaks(field, onRefusal) {
+  beforeInsertion(field, (text, event) => {
+    if (!/[\r\n]/.test(text)) return;
+    event.preventDefault();
+    onRefusal("Nothing was inserted: the text has a line break, which this field can't hold. Copy the text without it.");
+  });
 }

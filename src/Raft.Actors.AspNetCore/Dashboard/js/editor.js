@@ -2,10 +2,14 @@
 import { keyPath, read, send } from "./api.js";
 import { previewOf, shownKey, sizeOf } from "./bytes.js";
 import { confirmed } from "./confirm.js";
-import { beforeInsertion, byId, make, say } from "./dom.js";
+import { byId, make, refuseLineBreaks, say } from "./dom.js";
+import { ExpiryField } from "./expiry-field.js";
+import { putKey } from "./store-api.js";
 import { ValueField } from "./value-field.js";
 
 const revisionOf = answer => Number(answer.headers.get("ETag").replace(/^W\//, "").replaceAll('"', ""));
+
+const endOf = lease => (lease === null ? "" : ` It ends with lease ${lease}.`);
 
 /** A link could not send the token. */
 async function download(key) {
@@ -22,21 +26,22 @@ export class Editor {
   #newer = null;
   /** The key that was last put into the field, which can't hold line breaks. */
   #entered = "";
+  #expiry;
+  #mayWrite;
   #onChange;
 
-  /** Calls `onChange` with the open key, or null, after each change. */
-  constructor(onChange) {
+  /** Calls `onChange` with the open key, or null, after each change, and `openLease` with the id of its lease on request. */
+  constructor({ mayWrite, onChange, openLease }) {
+    this.#mayWrite = mayWrite;
     this.#onChange = onChange;
+    this.#expiry = new ExpiryField(openLease);
+    byId("value").readOnly = !mayWrite;
     byId("editor").addEventListener("submit", event => {
       event.preventDefault();
-      this.#try(() => this.#save(this.#revision));
+      this.#try(() => (mayWrite ? this.#save(this.#revision) : this.#read(this.#named)));
     });
     byId("editor").addEventListener("input", () => this.#newer === null || this.#showMine());
-    beforeInsertion(byId("key"), (text, event) => {
-      if (!/[\r\n]/.test(text)) return;
-      event.preventDefault();
-      this.#say("Nothing was inserted: the text has a line break, which this field can't hold. Copy the key without it.", true);
-    });
+    refuseLineBreaks(byId("key"), problem => this.#say(problem, true));
     byId("new-key").onclick = () => this.#clear();
     byId("reload").onclick = () => this.#try(() => this.#read(this.#key));
     byId("download").onclick = () => this.#try(() => download(this.#key));
@@ -53,7 +58,9 @@ export class Editor {
   /** Warns if the open key has another revision than the one that was read. */
   compare(keys) {
     const listed = keys.find(({ key }) => key === this.#key);
-    if (listed && this.#revision !== null && listed.revision > this.#revision) this.#warn(listed.revision);
+    if (!listed || this.#revision === null || listed.revision <= this.#revision) return;
+    if (this.#mayWrite) this.#warn(listed.revision);
+    else this.#say(`The key now has revision ${listed.revision}. Reload it to see its value.`);
   }
 
   /** The key that the field stands for. */
@@ -71,16 +78,17 @@ export class Editor {
     const answer = await read(keyPath(key));
     const bytes = new Uint8Array(await answer.arrayBuffer());
     this.#value.bytes = bytes;
-    this.#show(key, revisionOf(answer));
-    this.#say(`${shownKey(key)} has ${sizeOf(bytes.length)}, revision ${this.#revision}.`);
+    const lease = Number(answer.headers.get("Raft-Lease")) || null;
+    this.#show(key, revisionOf(answer), lease);
+    this.#say(`${shownKey(key)} has ${sizeOf(bytes.length)}, revision ${this.#revision}.${endOf(lease)}`);
   }
 
   async #save(revision) {
     const key = this.#named;
     const headers = revision === null ? { "If-None-Match": "*" } : { "If-Match": `"${revision}"` };
-    const done = await (await send("PUT", keyPath(key), { body: this.#value.bytes, headers })).json();
-    this.#show(key, done.revision);
-    this.#say(`${shownKey(key)} was written at log index ${done.index} in term ${done.term}.`);
+    const done = await putKey(key, { body: this.#value.bytes, headers }, this.#expiry.wanted);
+    this.#show(key, done.revision, done.lease);
+    this.#say(`${shownKey(key)} was written at log index ${done.index} in term ${done.term}.${endOf(done.lease)}`);
   }
 
   async #delete() {
@@ -105,15 +113,16 @@ export class Editor {
     byId("key").focus();
   }
 
-  #show(key, revision) {
+  #show(key, revision, lease = null) {
+    this.#expiry.lease = lease;
     this.#key = key;
     this.#revision = revision;
     this.#warn(null);
     const isNew = key === null;
     if (!isNew) this.#enter(key);
-    byId("key").readOnly = !isNew;
-    say(byId("editor-title"), isNew ? "New key" : `Revision ${revision}`);
-    say(byId("save"), isNew ? "Create" : "Save");
+    byId("key").readOnly = !isNew && this.#mayWrite;
+    say(byId("editor-title"), !isNew ? `Revision ${revision}` : this.#mayWrite ? "New key" : "Select a key, or type one");
+    say(byId("save"), !this.#mayWrite ? "Read" : isNew ? "Create" : "Save");
     for (const id of ["reload", "delete", "download"]) byId(id).hidden = isNew;
     this.#onChange(key);
   }

@@ -1,6 +1,6 @@
 // Details of an entry, opened from a cell of the log.
 import { get, isStatusView } from "./api.js";
-import { previewOf } from "./bytes.js";
+import { bytesOfBase64, previewOf } from "./bytes.js";
 import { byId, make, refill } from "./dom.js";
 import { stageOf } from "./log-cells.js";
 import { firstIndexOf } from "./log-pages.js";
@@ -18,7 +18,7 @@ const difference = "The nodes differ here. At most one of these can be committed
 async function readValue(nodeId, index, term) {
   const [entry] = (await get(`log?node=${encodeURIComponent(nodeId)}&from=${index}&limit=1&values=true`)).entries;
   if (entry?.index !== index || entry.term !== term) return `(${nodeId} no longer has this entry)`;
-  return entry.value === undefined ? null : previewOf(Uint8Array.from(atob(entry.value), letter => letter.charCodeAt(0)));
+  return entry.value === undefined ? null : previewOf(bytesOfBase64(entry.value));
 }
 
 export class EntryPanel {

@@ -1,12 +1,14 @@
-// The list of keys, filtered by a prefix and paged. It reloads when entries were committed.
+// The list of keys, filtered by a prefix and paged. It also deletes all keys with that prefix.
+import { AnswerLine } from "./answer-line.js";
 import { read } from "./api.js";
-import { shownKey, sizeOf } from "./bytes.js";
+import { countOf, shownKey, sizeOf } from "./bytes.js";
+import { confirmed } from "./confirm.js";
 import { byId, make, refill, say } from "./dom.js";
+import { deletePrefix } from "./store-api.js";
 
 const page = 50;
 /** The API has no count, so the list reads its largest page, and shows a part of it. */
 const limit = 1000;
-const pause = 2000;
 
 export class KeyList {
   #open;
@@ -15,19 +17,21 @@ export class KeyList {
   #shown = page;
   #cursor = null;
   #asked = 0;
-  #commitIndex = 0;
-  #shownAt = -1;
-  #isWaiting = false;
   #selected = null;
   #isRead = false;
+  #answer = new AnswerLine("prefix-answer");
 
   /** Calls `open` with the chosen key, and `onRead` with the keys after each reload. */
-  constructor(open, onRead) {
+  constructor({ firstPrefix, open, onRead }) {
+    byId("prefix").value = firstPrefix;
+    byId("delete-prefix").after(this.#answer.element);
+    byId("delete-prefix").onclick = () => this.#answer.try(() => this.#deleteAll());
     this.#open = open;
     this.#onRead = onRead;
     byId("filter").addEventListener("submit", event => event.preventDefault());
     byId("prefix").addEventListener("input", () => {
       this.#shown = page;
+      this.#answer.say("");
       this.read();
     });
     byId("more-keys").addEventListener("click", () => this.#more());
@@ -38,22 +42,10 @@ export class KeyList {
     this.#draw();
   }
 
-  /** Reloads at most every two seconds, if something was committed since. */
-  takeCommitIndex(index) {
-    this.#commitIndex = index;
-    if (index === this.#shownAt || this.#isWaiting) return;
-    this.#isWaiting = true;
-    setTimeout(() => {
-      this.#isWaiting = false;
-      this.#shownAt = this.#commitIndex;
-      this.read();
-    }, this.#shownAt < 0 ? 0 : pause);
-  }
-
   /** Reloads the keys. Of several concurrent requests only the newest counts. */
   async read() {
     const asked = ++this.#asked;
-    const answer = await this.#ask(null);
+    const answer = await this.#ask(null, asked);
     if (answer === null || asked !== this.#asked) return;
     this.#keys = answer.keys;
     this.#cursor = answer.cursor;
@@ -66,21 +58,39 @@ export class KeyList {
     this.#shown += page;
     if (this.#shown <= this.#keys.length || this.#cursor === null) return this.#draw();
     const asked = ++this.#asked;
-    const answer = await this.#ask(this.#cursor);
+    const answer = await this.#ask(this.#cursor, asked);
     if (answer === null || asked !== this.#asked) return;
     this.#keys = [...this.#keys, ...answer.keys];
     this.#cursor = answer.cursor;
     this.#draw();
   }
 
-  async #ask(cursor) {
+  async #ask(cursor, asked) {
     try {
       return await (await read("kv", { prefix: byId("prefix").value, limit, ...(cursor ? { cursor } : {}) })).json();
     } catch (e) {
-      // Keep the keys that were read before; without any, say why there are none.
+      if (asked !== this.#asked) return null;
+
+      // Keep the keys that were read before, unless the prefix is refused; without any, say why there are none.
+      if (e.status === 403) [this.#keys, this.#cursor] = [[], null];
+      this.#draw();
       this.#empty(e.message);
       return null;
     }
+  }
+
+  /** The list may still be that of another prefix, so the question counts the keys anew. */
+  async #deleteAll() {
+    const prefix = byId("prefix").value;
+    if (!prefix.isWellFormed()) throw new Error("The prefix contains half of a Unicode character. Type it again.");
+    const { keys, cursor } = await (await read("kv", { prefix, limit })).json();
+    const warning = `This deletes ${countOf(keys.length, cursor !== null)}, and any that are written until then, in one step. `
+      + "It can't be undone.";
+    if (!await confirmed(`Delete all keys that start with “${prefix}”?`, warning, "Delete keys", { destroys: true })) return "";
+    const deleted = await deletePrefix(prefix);
+    byId("prefix").focus();
+    await this.read();
+    return `Deleted ${countOf(deleted)}.`;
   }
 
   #empty(text) {
@@ -95,7 +105,8 @@ export class KeyList {
         : prefix ? `No key starts with “${prefix}”.`
           : "There are no keys yet. Write one, and watch it appear in the log.");
     byId("more-keys").hidden = this.#cursor === null && this.#shown >= this.#keys.length;
-    say(byId("key-count"), this.#count());
+    byId("delete-prefix").hidden = prefix === "" || this.#keys.length === 0;
+    say(byId("key-count"), this.#keys.length > 0 ? countOf(this.#keys.length, this.#cursor !== null) : "");
     const focused = document.activeElement?.closest("#keys button")?.dataset.key;
     refill(byId("keys"), this.#keys.slice(0, this.#shown).map(entry => this.#item(entry)));
     for (const button of byId("keys").querySelectorAll("button")) {
@@ -104,16 +115,11 @@ export class KeyList {
     }
   }
 
-  #count() {
-    const { length } = this.#keys;
-    if (length === 0) return "";
-    return `${this.#cursor === null ? "" : "more than "}${length.toLocaleString("en")} ${length === 1 ? "key" : "keys"}`;
-  }
-
-  #item({ key, revision, bytes }) {
+  #item({ key, revision, bytes, lease }) {
+    const about = `${sizeOf(bytes)}, revision ${revision}${lease ? `, lease ${lease}` : ""}`;
     const button = make("button", { type: "button", "data-key": key, "aria-pressed": key === this.#selected },
       make("span", { className: "key-name", textContent: shownKey(key) }),
-      make("span", { className: "aside", textContent: `${sizeOf(bytes)}, revision ${revision}` }));
+      make("span", { className: "aside", textContent: about }));
     return make("li", {}, button);
   }
 }

@@ -5,18 +5,17 @@ import { isStatusView, operations, selectedGroup } from "./api.js";
 import { watchAudit } from "./audit.js";
 import { Cluster } from "./cluster.js";
 import { byId, mark, onNextFrame, refill, make, say } from "./dom.js";
-import { Editor } from "./editor.js";
 import { EventStream } from "./event-stream.js";
 import { Events } from "./events.js";
 import { Faults } from "./faults.js";
 import { watchGroups } from "./groups.js";
 import { History } from "./history.js";
-import { KeyList } from "./key-list.js";
 import { LogView } from "./log-view.js";
 import { logIn, offerSecurePage } from "./login.js";
 import { memberActions } from "./member-actions.js";
 import { Nodes } from "./nodes.js";
 import { Placement } from "./placement.js";
+import { Store } from "./store.js";
 import { alarmsOf, storyOf, storyWithout } from "./story.js";
 import { offerThemes } from "./themes.js";
 import { nodeClock } from "./time.js";
@@ -25,7 +24,11 @@ offerThemes(byId("theme"));
 byId("help-open").onclick = () => byId("help").showModal();
 
 if (isStatusView) offerSecurePage();
-const role = isStatusView ? "none" : operations.has("GET whoami") ? (await logIn()).role : "admin";
+const caller = isStatusView ? { role: "none" } : operations.has("GET whoami") ? await logIn() : { role: "admin" };
+const { role } = caller;
+
+/** A token with prefixes may see only the store. */
+const isLimited = Boolean(caller.prefixes);
 byId("login").remove();
 if (role === "admin" && operations.has("GET audit")) watchAudit();
 
@@ -34,18 +37,10 @@ const nodes = new Nodes(cluster, role === "admin" ? [...actions, ...memberAction
 const log = new LogView(cluster);
 const history = new History();
 const events = new Events();
-const store = operations.has("PUT kv/{**key}") && !selectedGroup ? startStore() : null;
-const faults = operations.has("GET dev/faults") ? new Faults(cluster, () => draw()) : null;
+const store = operations.has("GET kv") && !selectedGroup ? new Store(caller) : null;
+const faults = !isLimited && operations.has("GET dev/faults") ? new Faults(cluster, () => draw()) : null;
 const stream = new EventStream("events");
 if (operations.has("GET kinds")) new Actors().start();
-
-/** Shows the keys, if the state machine is the key-value store and this page may change them. */
-function startStore() {
-  byId("store").hidden = false;
-  const keys = new KeyList(key => editor.open(key), found => editor.compare(found));
-  const editor = new Editor(key => keys.select(key));
-  return keys;
-}
 
 function startPlacement(linkTo) {
   cluster.isPlaced = true;
@@ -58,6 +53,7 @@ let lostSince = null;
 let heardAt = new Date();
 
 const draw = onNextFrame(() => {
+  if (isLimited) return;
   tell();
   nodes.draw();
   faults?.draw();
@@ -88,15 +84,17 @@ const connections = {
   lost: "Connection lost, reconnecting …",
 };
 
-stream.addEventListener("connection", ({ detail }) => {
-  mark(byId("connection"), "data-state", detail);
-  say(byId("connection"), connections[detail]);
-  lostSince = detail === "lost" ? lostSince ?? heardAt : null;
+function showConnection(state) {
+  mark(byId("connection"), "data-state", state);
+  say(byId("connection"), connections[state]);
+  lostSince = state === "lost" ? lostSince ?? heardAt : null;
   document.body.classList.toggle("is-stale", lostSince !== null);
   byId("controls").disabled = lostSince !== null;
   byId("confirm-yes").disabled = lostSince !== null;
   draw();
-});
+}
+
+stream.addEventListener("connection", ({ detail }) => showConnection(detail));
 stream.addEventListener("cluster", ({ detail }) => {
   cluster.takeAll(detail);
   history.takeAll(detail.history, detail.events);
@@ -114,6 +112,7 @@ stream.addEventListener("transition", ({ detail }) => {
 });
 stream.addEventListener("sample", ({ detail }) => history.takeSample(detail));
 stream.addEventListener("heard", () => { heardAt = new Date(); });
-stream.start();
+if (isLimited) store.poll(showConnection);
+else stream.start();
 if (operations.has("GET groups")) watchGroups(startPlacement);
 draw();

@@ -1,6 +1,6 @@
 // Which process holds and leads which group. A row names its few replicas: a column for each process would be mostly empty.
-import { make, renew, say } from "./dom.js";
-import { groupRow, tableOf, troubleOf } from "./placement-rows.js";
+import { labelled, make, renew, say, tableOf } from "./dom.js";
+import { groupRow, troubleOf } from "./placement-rows.js";
 
 const maxRows = 500;
 
@@ -16,10 +16,10 @@ export class PlacedGroups {
 
   constructor(linkTo) {
     this.#linkTo = linkTo;
-    const labelled = (textContent, field) => make("div", {}, make("label", { htmlFor: field.id, textContent }), field);
     this.element = make("div", {},
       make("div", { className: "placed-filter" },
-        labelled("Groups on", this.#process), labelled("Names that contain", this.#name), this.#count),
+        make("div", {}, ...labelled("Groups on", this.#process)), make("div", {}, ...labelled("Names that contain", this.#name)),
+        this.#count),
       this.#table.element);
   }
 

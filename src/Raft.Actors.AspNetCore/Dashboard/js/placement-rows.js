@@ -3,16 +3,6 @@ import { make } from "./dom.js";
 
 const looks = { silent: "trouble", dead: "trouble", draining: "waiting" };
 
-/** Returns a table that scrolls, and its body. A heading that starts with # is that of numbers. */
-export function tableOf(id, label, headings) {
-  const rows = make("tbody", { id });
-  const head = make("tr", {}, ...headings.map(heading =>
-    make("th", { scope: "col", className: heading.startsWith("#") ? "number" : "", textContent: heading.replace("#", "") })));
-  const element = make("div", { className: "scroll", role: "region", "aria-label": label, tabIndex: 0 },
-    make("table", {}, make("thead", {}, head), rows));
-  return { element, rows };
-}
-
 /** Returns the subject and verb of a sentence: "No move is", "2 moves are". */
 export const counted = (count, thing) =>
   (count > 1 ? `${count.toLocaleString("en")} ${thing}s are` : `${count || "No"} ${thing} is`);

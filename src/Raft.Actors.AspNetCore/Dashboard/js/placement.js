@@ -1,9 +1,9 @@
 // The placement of a service: its processes, the moves, the plan, and drains. The answers come from all processes.
 import { get, operations, send } from "./api.js";
 import { confirmed } from "./confirm.js";
-import { byId, make, refill, renew, say } from "./dom.js";
+import { byId, make, refill, renew, say, tableOf } from "./dom.js";
 import { PlacedGroups } from "./placed-groups.js";
-import { counted, moveRow, processRow, tableOf } from "./placement-rows.js";
+import { counted, moveRow, processRow } from "./placement-rows.js";
 
 const pause = 2000;
 const maxPlanned = 100;

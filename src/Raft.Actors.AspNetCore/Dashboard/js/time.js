@@ -41,3 +41,26 @@ export function exactDateAndTime(time) {
   const twoDigits = number => String(number).padStart(2, "0");
   return `${date.getFullYear()}-${twoDigits(date.getMonth() + 1)}-${twoDigits(date.getDate())} ${exactTimeOfDay(time)}`;
 }
+
+const units = [
+  ["d", 86_400_000, /^d(ays?)?$/], ["h", 3_600_000, /^h(rs?|ours?)?$/], ["min", 60_000, /^m(in(ute)?s?)?$/],
+  ["s", 1000, /^s(ec(ond)?s?)?$/], ["ms", 1, /^(ms|millis(econds?)?)$/],
+];
+
+/** Reads a duration such as "90s", "5 min" or "1h30m"; NaN if it is none. A bare number could mean any unit. */
+export function millisecondsOf(text) {
+  const part = /(\d+(?:\.\d+)?)\s*([a-z]+)\s*/gy;
+  const typed = text.trim().toLowerCase();
+  if (typed === "" || typed.replace(part, "") !== "") return NaN;
+  const sizeOf = unit => units.find(([, , spellings]) => spellings.test(unit))?.[1] ?? NaN;
+  return Math.round([...typed.matchAll(part)].reduce((sum, [, number, unit]) => sum + number * sizeOf(unit), 0));
+}
+
+/** Formats a duration with its two largest units, as "1 min 30 s". It has milliseconds only below a second. */
+export function durationOf(milliseconds) {
+  if (milliseconds < 1000) return `${milliseconds} ms`;
+  const first = units.findIndex(([, size]) => size <= milliseconds);
+  const [[name, size], [nextName, nextSize]] = units.slice(first);
+  const rest = name === "s" ? 0 : Math.floor(milliseconds % size / nextSize);
+  return `${Math.floor(milliseconds / size)} ${name}${rest ? ` ${rest} ${nextName}` : ""}`;
+}

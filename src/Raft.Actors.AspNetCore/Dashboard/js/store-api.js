@@ -1,0 +1,75 @@
+// The requests of leases, locks and transactions.
+import { get, keyPath, pathOf, post, read, send } from "./api.js";
+import { bytesOfBase64 } from "./bytes.js";
+import { millisecondsOf } from "./time.js";
+
+/** A page of a limited token can be short although more leases follow. */
+const maxPages = 10;
+
+export async function listLeases(limit) {
+  const leases = [];
+  let after = 0;
+  for (let pages = 0; after !== null && leases.length < limit && pages < maxPages; pages++) {
+    const page = await get(`leases?limit=${limit - leases.length}&after=${after}`);
+    leases.push(...page.leases);
+    after = page.next;
+  }
+  return { leases, more: after !== null };
+}
+
+/** Returns a lease with its first keys; null if it has ended, or is not for this token. */
+export const getLease = (id, limit) => get(`leases/${id}?limit=${limit}`).then(
+  ({ lease, keys }) => ({ ...lease, keys }),
+  problem => ([403, 404].includes(problem.status) ? null : Promise.reject(problem)));
+
+/** Grants a lease for a time such as "90s", and returns its id. */
+export async function grantLease(time) {
+  const ttlMs = millisecondsOf(time);
+  if (!(ttlMs >= 100 && ttlMs <= millisecondsOf("3650d")))
+    throw new Error("A time to live is a duration with a unit from 100ms to 3650d, such as 90s or 1h30m.");
+  return (await (await post("leases", { ttlMs })).json()).id;
+}
+
+export const keepAlive = id => post(`leases/${id}/keep-alive`);
+
+export const revokeLease = id => send("DELETE", `leases/${id}`);
+
+/** Writes a key that ends with a `lease`, after a `ttl`, or never. Returns the response, and the lease or null. */
+export async function putKey(key, options, { ttl, lease = null }) {
+  const path = keyPath(key);
+  if (lease !== null && !/^0*[1-9]\d{0,14}$/.test(lease)) throw new Error("The id of a lease is a whole number above 0.");
+  const id = ttl === undefined ? lease && Number(lease) : await grantLease(ttl);
+  try {
+    return { ...await (await send("PUT", id === null ? path : `${path}?lease=${id}`, options)).json(), lease: id };
+  } catch (problem) {
+    // After any other status the key may have been written, and would end with the lease.
+    if (ttl !== undefined && problem.status >= 400 && problem.status < 500) await revokeLease(id).catch(() => null);
+    throw problem;
+  }
+}
+
+/** Returns the number of keys that were deleted. */
+export async function deletePrefix(prefix) {
+  const answer = await send("DELETE", `kv?${new URLSearchParams({ prefix })}`);
+  return (await answer.json()).deleted;
+}
+
+export async function listLocks(prefix, limit) {
+  const { locks, next } = await (await read("locks", { prefix, limit })).json();
+  return { locks, more: next !== null };
+}
+
+const withBytes = item => ({ ...item, value: bytesOfBase64(item.value) });
+
+export async function getContenders(name) {
+  const { contenders, more } = await (await read(pathOf("locks", name, "lock"))).json();
+  return { contenders: contenders.map(withBytes), more };
+}
+
+/** Runs a transaction, in which a read by prefix returns at most `limit` keys. */
+export async function transact(comparisons, then, otherwise, limit) {
+  const operations = list =>
+    list.map(({ kind, key, ...rest }) => ({ [kind]: key, ...rest, ...(kind === "getPrefix" ? { limit } : {}) }));
+  const done = await (await post("txn", { if: comparisons, then: operations(then), else: operations(otherwise) })).json();
+  return { ...done, results: done.results.map(result => ({ ...result, entries: result.entries.map(withBytes) })) };
+}

@@ -1,0 +1,79 @@
+// The panels of the key-value store. They reload together, and offer only what the token and the server allow.
+import { get, operations } from "./api.js";
+import { shownKey } from "./bytes.js";
+import { byId, say } from "./dom.js";
+import { Editor } from "./editor.js";
+import { KeyList } from "./key-list.js";
+import { Leases } from "./leases.js";
+import { Locks } from "./locks.js";
+import { TransactionForm } from "./transaction-form.js";
+
+const pause = 2000;
+
+export class Store {
+  #keys;
+  #leases;
+  #locks;
+  #commitIndex = 0;
+  #shownAt = -1;
+  #isWaiting = false;
+
+  /** `prefixes` are those to which the token is limited; null for none. */
+  constructor({ role, prefixes }) {
+    const mayWrite = role !== "read" && operations.has("PUT kv/{**key}");
+    document.body.classList.toggle("is-read-only", !mayWrite);
+    const onChange = () => this.#read();
+    const openLease = id => this.#leases.open(id);
+    const editor = new Editor({ mayWrite, onChange: key => this.#keys?.select(key), openLease });
+    const openKey = key => {
+      byId("editor-title").focus();
+      editor.open(key);
+    };
+    const firstPrefix = prefixes?.[0] ?? "";
+    this.#keys = new KeyList({ firstPrefix, open: key => editor.open(key), onRead: found => editor.compare(found) });
+    this.#leases = new Leases({ isLimited: Boolean(prefixes), openKey, onChange });
+    this.#locks = new Locks({ firstPrefix, openLease });
+    if (mayWrite) new TransactionForm(onChange).show();
+    if (prefixes) showLimits(prefixes);
+    byId("store").hidden = false;
+  }
+
+  /** Reloads at most every two seconds, if something was committed since. */
+  takeCommitIndex(index) {
+    this.#commitIndex = index;
+    if (index === this.#shownAt || this.#isWaiting) return;
+    this.#isWaiting = true;
+    setTimeout(() => {
+      this.#isWaiting = false;
+      this.#shownAt = this.#commitIndex;
+      this.#read();
+    }, this.#shownAt < 0 ? 0 : pause);
+  }
+
+  /** Reloads every two seconds, because a limited token gets no events. Calls `onConnection` with "live" or "lost". */
+  async poll(onConnection) {
+    while (true) {
+      if (!document.hidden) {
+        const isLive = await get("whoami").then(() => true, problem => problem.status !== 0);
+        onConnection(isLive ? "live" : "lost");
+        if (isLive) await this.#read();
+      }
+      await new Promise(resolve => { setTimeout(resolve, pause); });
+    }
+  }
+
+  #read() {
+    return Promise.all([this.#keys.read(), this.#leases.read(), this.#locks.read()]);
+  }
+}
+
+/** The server refuses such a token everything about the cluster. */
+function showLimits(prefixes) {
+  document.body.classList.add("is-limited");
+  document.querySelector(".skip").hidden = true;
+  const names = new Intl.ListFormat("en", { type: "disjunction" }).format(prefixes.map(prefix => `“${shownKey(prefix)}”`));
+  say(byId("limits"), `This token reaches only the keys that start with ${names}, and their leases and locks.`);
+  byId("limits").hidden = false;
+  byId("prefixes").replaceChildren(...prefixes.map(prefix => new Option(prefix, prefix)));
+  for (const id of ["prefix", "lock-prefix"]) byId(id).setAttribute("list", "prefixes");
+}
