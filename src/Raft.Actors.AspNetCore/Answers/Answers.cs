@@ -22,7 +22,10 @@ internal sealed record KeyPageAnswer(
 internal sealed record KeyAnswer(
     string Key,
     long Revision,
-    [property: Description("Size of the value in bytes.")] int Bytes);
+    [property: Description("Size of the value in bytes.")] int Bytes,
+    [property: Description("The lease with which the key ends; absent if it has none.")]
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    long Lease = 0);
 
 /// <summary>The status of a node, as the node sees itself.</summary>
 internal sealed record StatusAnswer(

@@ -75,7 +75,7 @@ internal sealed class KeyValueRoutes(Func<HttpRequest, KeyValueClient> store)
         var page = await store(request).ListAsync(prefix, limit, after, consistency, cancellationToken).ConfigureAwait(false);
         ReadHeaders.Write(request.HttpContext.Response, consistency, page.Index);
         return RaftJson.Answer(new KeyPageAnswer(
-            [.. page.Keys.Select(k => new KeyAnswer(k.Key, k.Revision, k.Bytes))],
+            [.. page.Keys.Select(k => new KeyAnswer(k.Key, k.Revision, k.Bytes, k.Lease))],
             QueryParameters.CursorAfter(page.Next)));
     }
 

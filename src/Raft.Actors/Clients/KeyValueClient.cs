@@ -197,7 +197,7 @@ public sealed class KeyValueClient(IRaftClient client)
         var answer = await QueryAsync(new KeyQuery { Range = range }, consistency, cancellationToken).ConfigureAwait(false);
         var result = RangeResult.Parser.ParseFrom(answer.Answer.Span);
         return new KeyPage(
-            [.. result.Keys.Select(k => new KeyListing(k.Key, k.Revision, k.Bytes))],
+            [.. result.Keys.Select(k => new KeyListing(k.Key, k.Revision, k.Bytes) { Lease = k.Lease })],
             result.More ? result.Keys[^1].Key : null,
             answer.AppliedIndex.Value);
     }

@@ -58,7 +58,11 @@ public sealed record KeyValueRead(ReadOnlyMemory<byte>? Value, long Revision, lo
 /// <param name="Key">The key.</param>
 /// <param name="Revision">Its revision.</param>
 /// <param name="Bytes">Size of its value in bytes.</param>
-public sealed record KeyListing(string Key, long Revision, int Bytes);
+public sealed record KeyListing(string Key, long Revision, int Bytes)
+{
+    /// <summary>The lease with which the key ends; 0 for none.</summary>
+    public long Lease { get; init; }
+}
 
 /// <summary>A page of keys.</summary>
 /// <param name="Keys">The keys, in order.</param>

@@ -251,7 +251,8 @@ public sealed class KeyValueStore
             }
 
             var value = _keys.Find(key);
-            result.Keys.Add(new KeyRevision { Key = key, Revision = value.Revision, Bytes = value.Bytes.Length });
+            result.Keys.Add(
+                new KeyRevision { Key = key, Revision = value.Revision, Bytes = value.Bytes.Length, Lease = value.Lease });
         }
 
         return result.ToByteArray();
