@@ -15,9 +15,6 @@ public sealed class Coordinator(ICoordinationStore store, TimeProvider? time = n
     private readonly StoreRequests _requests = new(store, time ?? TimeProvider.System);
 #pragma warning restore RS0030
 
-    /// <summary>The store, for requests that have no handle, such as those of many locks that share one lease.</summary>
-    public ICoordinationStore Store => _requests.Store;
-
     /// <summary>The longest time between two renewals of a lease. It is never more than a third of the time to live.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is not positive.</exception>
     public TimeSpan RenewalInterval
