@@ -27,6 +27,8 @@
   href: distributed-lock.md
 - name: Akka.Persistence
   href: persistence.md
+- name: A lease for Akka.Cluster
+  href: akka-lease.md
 - name: Replicated actors
   href: actors.md
   items:
@@ -160,6 +162,8 @@
       href: design/reads.md
     - name: The store
       href: design/store.md
+    - name: The lease for Akka.Cluster
+      href: design/akka-lease.md
     - name: Groups
       href: design/groups.md
     - name: Placement

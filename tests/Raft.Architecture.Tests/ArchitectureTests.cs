@@ -19,6 +19,10 @@ public sealed class ArchitectureTests
         Assert.Empty(UsersOf("Akka", "Raft.Actors.StateMachines.KeyValue"));
 
     [Fact]
+    public void The_holding_of_leases_knows_no_actors_so_that_it_runs_in_virtual_time() =>
+        Assert.Empty(UsersOf("Akka", "Raft.Actors.Lease.Holding"));
+
+    [Fact]
     public void A_technology_is_seen_where_it_is_used() =>
         Assert.Contains(Product.Node.FullName, UsersOf("Akka", "Raft.Actors.Nodes"));
 
@@ -30,6 +34,7 @@ public sealed class ArchitectureTests
     [InlineData("Raft.Actors.Sqlite", "Raft.Actors Raft.Actors.Sql")]
     [InlineData("Raft.Actors.Postgres", "Raft.Actors Raft.Actors.Sql")]
     [InlineData("Raft.Actors.Persistence", "Raft.Actors")]
+    [InlineData("Raft.Actors.Lease", "Raft.Actors Raft.Client")]
     [InlineData("Raft.ReplicatedActors", "Raft.Actors")]
     [InlineData("Raft.Simulation", "Raft.Actors Raft.ReplicatedActors")]
     [InlineData("Raft.Client", "Raft.Coordination")]

@@ -9,7 +9,7 @@ internal static class Product
     private static readonly string[] Assemblies =
     [
         "Raft.Actors", "Raft.Actors.AspNetCore", "Raft.Actors.Persistence", "Raft.Actors.Remote", "Raft.ReplicatedActors",
-        "Raft.Programs", "Raft.Simulation", "raft",
+        "Raft.Actors.Lease", "Raft.Programs", "Raft.Simulation", "raft",
     ];
 
     public static IReadOnlyList<IType> Types { get; } = Load([.. Assemblies.Select(System.Reflection.Assembly.Load)]);

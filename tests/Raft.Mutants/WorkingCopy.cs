@@ -5,7 +5,10 @@ internal sealed record WorkingCopy(string Root)
 {
     /// <summary>The projects below <c>src</c> that mutants can change.</summary>
     public static IReadOnlyList<string> Libraries { get; } =
-        ["Raft.Actors", "Raft.Actors.Persistence", "Raft.Actors.Sql", "Raft.Coordination", "Raft.ReplicatedActors"];
+    [
+        "Raft.Actors", "Raft.Actors.Lease", "Raft.Actors.Persistence", "Raft.Actors.Sql", "Raft.Coordination",
+        "Raft.ReplicatedActors",
+    ];
 
     public string Catalogue => PathOf("tests/mutants/catalogue.txt");
 

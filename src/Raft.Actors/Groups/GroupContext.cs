@@ -22,6 +22,9 @@ internal sealed class GroupContext
         DiscoverySetup.Apply(system, _directory);
     }
 
+    /// <summary>The nodes in the Akka cluster; null without Akka.Cluster.</summary>
+    public NodeDirectory? NodesOfCluster => _directory;
+
     /// <summary>Returns the addresses of a group's nodes: from the Akka cluster, or from the members without one.</summary>
     /// <exception cref="RaftConfigurationException">Other nodes could not reach this node.</exception>
     public NodeDirectory DirectoryFor(RaftSettings settings, RaftOptions options)

@@ -211,6 +211,9 @@ public sealed class RaftGroups : IExtension
     /// <summary>This process's node of the system group; null without <c>WithRaftGroups</c> and placement.</summary>
     internal RaftGroup? Catalog => _created is null && _placed is null ? null : _groups[SystemGroup].Value.Group;
 
+    /// <summary>The nodes in the Akka cluster, also if this process has none; null without Akka.Cluster.</summary>
+    internal NodeDirectory? NodesOfCluster => _context.Value.NodesOfCluster;
+
     /// <summary>This process's node id, in the first group.</summary>
     internal NodeId Self => _groups.Values.First().Value.Group.Settings.NodeId;
 

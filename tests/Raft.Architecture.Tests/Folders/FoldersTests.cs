@@ -13,6 +13,7 @@ public sealed class FoldersTests
         ReplicatedActorsArrows.Table,
         HostArrows.Table,
         PersistenceArrows.Table,
+        LeaseArrows.Table,
         ProgramsArrows.Table,
         RemoteArrows.Table,
         SimulationArrows.Table,
