@@ -14,7 +14,7 @@ internal sealed record Answer(HttpStatusCode? Status, string? Problem)
 {
     public const string NoNode = "The response is not from a Raft node. Check Endpoints and ApiPrefix.";
 
-    private const string Unsupported = "The server offers no leases, transactions and locks at this path: it runs an earlier "
+    public const string Unsupported = "The server offers no leases, transactions and locks at this path: it runs an earlier "
         + "release, has another API prefix, or is a service without AllowChanges.";
 
     private const string ReadIndexHeader = "Raft-Index";

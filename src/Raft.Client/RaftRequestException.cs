@@ -7,8 +7,9 @@ public sealed class RaftRequestException : Exception
 {
     internal RaftRequestException(Uri node, Answer last, bool isOutcomeUnknown)
         : base((isOutcomeUnknown ? "The write may have been applied, or may still be." : "This call changed nothing.")
-            + $" The last attempt failed at {node.Authority}: {last.Problem}") =>
-        (StatusCode, IsOutcomeUnknown, IsTransient) = (last.Status, isOutcomeUnknown, last.IsTransient);
+            + $" {ReasonOf(node, last)}") =>
+        (StatusCode, IsOutcomeUnknown, IsTransient, Reason) =
+        (last.Status, isOutcomeUnknown, last.IsTransient, ReasonOf(node, last));
 
     /// <summary>
     /// The status of the last attempt; null if it got no response, and 501 if the server has no leases, transactions and locks.
@@ -23,4 +24,9 @@ public sealed class RaftRequestException : Exception
 
     /// <summary>Whether another attempt may succeed.</summary>
     internal bool IsTransient { get; }
+
+    /// <summary>The message, without the outcome.</summary>
+    internal string Reason { get; }
+
+    private static string ReasonOf(Uri node, Answer last) => $"The last attempt failed at {node.Authority}: {last.Problem}";
 }

@@ -73,6 +73,9 @@ public sealed class RaftProcess : IAsyncDisposable
         return raft;
     }
 
+    /// <summary>Starts the program, and waits for nothing.</summary>
+    public static RaftProcess Launch(string[] args) => Begin("\0", args, environment: null, launcher: [], Program);
+
     /// <summary>Runs the program to its end.</summary>
     public static async Task<(int ExitCode, string Output)> RunAsync(
         string[] args,

@@ -11,7 +11,12 @@ internal sealed record WriteAnswer(
     string Key,
     [property: Description("The new revision of the key; for a deleted key, the last one.")] long Revision,
     [property: Description("The log index of the write.")] long Index,
-    [property: Description("The term of the log entry.")] long Term);
+    [property: Description("The term of the log entry.")] long Term)
+{
+    [Description("The lease with which the key ends; absent if it has none.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Lease { get; init; }
+}
 
 /// <summary>A page of keys.</summary>
 internal sealed record KeyPageAnswer(

@@ -37,7 +37,7 @@ internal sealed class KeyValueRoutes(Func<HttpRequest, KeyValueClient> store)
             : store(request).PutWithLeaseAsync(key, value, lease, condition, idempotencyKey, cancellationToken))
             .ConfigureAwait(false);
         if (write.Outcome == WriteOutcome.Done) request.HttpContext.Response.Headers.ETag = Quoted(write.Revision);
-        return Answer(key, write);
+        return Answer(key, write, lease);
     }
 
     private async Task<IResult> DeleteAsync(HttpRequest request, CancellationToken cancellationToken)
@@ -47,7 +47,7 @@ internal sealed class KeyValueRoutes(Func<HttpRequest, KeyValueClient> store)
         var idempotencyKey = IdempotencyHeader.Of(request);
         var write = await conditions.WriteAsync(condition =>
             store(request).DeleteAsync(key, condition, idempotencyKey, cancellationToken)).ConfigureAwait(false);
-        return Answer(key, write);
+        return Answer(key, write, lease: 0);
     }
 
     private async Task<IResult> GetAsync(HttpRequest request, CancellationToken cancellationToken)
@@ -94,9 +94,9 @@ internal sealed class KeyValueRoutes(Func<HttpRequest, KeyValueClient> store)
         return new BodyAnswer(value, Binary, StatusCodes.Status200OK);
     }
 
-    private static IResult Answer(string key, KeyValueWrite write) => write.Outcome switch
+    private static IResult Answer(string key, KeyValueWrite write, long lease) => write.Outcome switch
     {
-        WriteOutcome.Done => RaftJson.Answer(new WriteAnswer(key, write.Revision, write.Index, write.Term)),
+        WriteOutcome.Done => RaftJson.Answer(new WriteAnswer(key, write.Revision, write.Index, write.Term) { Lease = lease }),
         WriteOutcome.ConditionFailed => TypedResults.Problem(ConditionFailed(key, write.Revision)),
         WriteOutcome.NotFound => throw NoSuchKey(key),
         _ => throw RequestProblemException.BadRequest("Refused", "The store rejected the write. Nothing was changed."),

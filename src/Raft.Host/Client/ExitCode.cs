@@ -31,6 +31,18 @@ internal static class ExitCode
     /// <summary><c>doctor</c> found problems.</summary>
     public const int Problems = 7;
 
+    /// <summary>Another process still held the lock when the wait was over.</summary>
+    public const int LockHeld = 8;
+
+    /// <summary>The lock, or the place in its queue, was lost.</summary>
+    public const int LockLost = 9;
+
+    /// <summary>The program of <c>raft lock</c> can't be started, as a shell reports it.</summary>
+    public const int ProgramNotStarted = 126;
+
+    /// <summary>The program of <c>raft lock</c> does not exist, as a shell reports it.</summary>
+    public const int NoSuchProgram = 127;
+
     /// <summary>The command was interrupted by Ctrl-C.</summary>
     public const int Interrupted = 130;
 }

@@ -121,11 +121,26 @@ internal sealed class NodeApi : IDisposable
         HttpRequestMessage request, CancellationToken cancellationToken, TimeSpan? timeout = null) =>
         SendAsync(request, HttpCompletionOption.ResponseContentRead, timeout ?? Timeout, cancellationToken);
 
+    /// <summary>Sends a write, and parses the JSON response.</summary>
+    /// <returns>The parsed response and its text.</returns>
+    /// <exception cref="CommandFailedException">The request failed.</exception>
+    public async Task<(T Answer, string Text)> WriteAsync<T>(
+        HttpMethod method, string path, HttpContent? content, string? idempotencyKey, CancellationToken cancellationToken)
+    {
+        using var request = new HttpRequestMessage(method, path) { Content = content };
+        if (idempotencyKey is not null) request.Headers.Add(ApiNames.IdempotencyKeyHeader, idempotencyKey);
+        using var answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
+        var text = await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
+        return (Parse<T>(text), text);
+    }
+
     private async Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, HttpCompletionOption completion, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var outcome = await _nodes.SendAsync(new Attempts(this, request, completion, timeout), cancellationToken)
             .ConfigureAwait(false);
+        if (outcome.Failure is { IsUnknownPath: true } && (IsOfTransaction(request) || IsOfLeaseOrLock(request)))
+            throw new CommandFailedException($"{Node.Authority}: {Answer.Unsupported}");
         if (outcome.Failure is { } failure) throw failure;
         _untried = 0;
         return outcome.Response!;
@@ -142,15 +157,20 @@ internal sealed class NodeApi : IDisposable
     /// <summary>A POST that a node has passed on may take effect although the node has given up waiting.</summary>
     private static bool MayRepeat(HttpRequestMessage request, CommandFailedException failure) =>
         failure.ExitCode == ExitCode.NotReachable
-        || (failure.IsUnavailable && (request.Method == HttpMethod.Get || IsOfKey(request)));
+        || (failure.IsUnavailable && (request.Method == HttpMethod.Get || IsOfKey(request) || IsOfLeaseOrLock(request)));
 
     private static bool IsOfKey(HttpRequestMessage request) =>
-        request.RequestUri!.OriginalString.Contains("/kv/", StringComparison.Ordinal);
+        request.RequestUri!.OriginalString.Contains("/kv/", StringComparison.Ordinal) || IsOfTransaction(request);
+
+    private static bool IsOfTransaction(HttpRequestMessage request) => request.RequestUri!.OriginalString == "/api/txn";
+
+    private static bool IsOfLeaseOrLock(HttpRequestMessage request) =>
+        request.RequestUri!.OriginalString.Split('/', '?') is ["", "api", "leases" or "locks", ..];
 
     /// <summary>A message can be sent only once. The content stays that of the original.</summary>
-    private HttpRequestMessage CopyOf(HttpRequestMessage request)
+    public static HttpRequestMessage CopyOf(HttpRequestMessage request, Uri url)
     {
-        var copy = new HttpRequestMessage(request.Method, Here(request.RequestUri!.OriginalString)) { Content = request.Content };
+        var copy = new HttpRequestMessage(request.Method, url) { Content = request.Content };
         foreach (var (name, values) in request.Headers.NonValidated) copy.Headers.TryAddWithoutValidation(name, values);
         return copy;
     }
@@ -254,7 +274,8 @@ internal sealed class NodeApi : IDisposable
     private static string Fate(HttpRequestMessage request) =>
         request.Method == HttpMethod.Get ? ""
         : IsOfKey(request) ? "; the write may or may not have been applied. Read the key before you repeat it"
-        : "; the request may or may not have been carried out. Check raft status before you repeat it";
+        : "; the request may or may not have been carried out. "
+            + $"Check raft {(IsOfLeaseOrLock(request) ? "lease list" : "status")} before you repeat it";
 
     private sealed record Outcome(HttpResponseMessage? Response, CommandFailedException? Failure);
 
@@ -266,7 +287,7 @@ internal sealed class NodeApi : IDisposable
 
         public HttpCompletionOption Completion => completion;
 
-        public HttpRequestMessage NewRequest(Uri node) => api.CopyOf(request);
+        public HttpRequestMessage NewRequest(Uri node) => CopyOf(request, api.Here(request.RequestUri!.OriginalString));
 
         public async Task<Outcome> ReadAsync(HttpResponseMessage response, CancellationToken cancellationToken)
         {

@@ -10,7 +10,7 @@ namespace Raft.Host.Commands;
 /// <summary><c>raft kv</c>: reads and writes keys.</summary>
 internal static class KeyValueCommands
 {
-    /// <summary>Creates the command with its subcommands get, put, delete, list and watch.</summary>
+    /// <summary>Creates the command with its subcommands get, put, delete, list, watch and txn.</summary>
     public static Command Create() => Create(Console.OpenStandardInput, Console.OpenStandardOutput, !Console.IsOutputRedirected);
 
     /// <summary>Creates the command with other streams than those of the process.</summary>
@@ -25,6 +25,7 @@ internal static class KeyValueCommands
             KeyValueWrite.CreateDelete(),
             CreateList(),
             KeyValueWatch.Create(),
+            KeyValueTransaction.Create(openInput),
         };
 
     /// <summary>Creates the argument KEY.</summary>

@@ -24,7 +24,7 @@ internal static class KeyValueRead
         var command = new ClientCommand(
             "get",
             "Print the value of a key. A pipe or a file gets its exact bytes.",
-            "key, revision, value (base64), consistency and log index")
+            "key, revision, value (base64), consistency, log index, version, create revision and lease")
         {
             key, consistency,
         };
@@ -52,7 +52,10 @@ internal static class KeyValueRead
                 Number(answer.Headers.ETag?.Tag.Trim('"')),
                 value,
                 NodeApi.HeaderOf(answer, ApiNames.ConsistencyHeader),
-                Number(NodeApi.HeaderOf(answer, ApiNames.IndexHeader)));
+                Number(NodeApi.HeaderOf(answer, ApiNames.IndexHeader)),
+                Number(NodeApi.HeaderOf(answer, ApiNames.VersionHeader)) ?? 0,
+                Number(NodeApi.HeaderOf(answer, ApiNames.CreateRevisionHeader)) ?? 0,
+                Number(NodeApi.HeaderOf(answer, ApiNames.LeaseHeader)) ?? 0);
             await call.Out.WriteLineAsync(JsonSerializer.Serialize(json, Readable)).ConfigureAwait(false);
             return;
         }
@@ -66,5 +69,7 @@ internal static class KeyValueRead
     private static long? Number(string? text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 
-    private sealed record ReadValue(string Key, long? Revision, byte[] Value, string? Consistency, long? Index);
+    private sealed record ReadValue(
+        string Key, long? Revision, byte[] Value, string? Consistency, long? Index, long Version, long CreateRevision,
+        long Lease);
 }

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Raft.Actors.AspNetCore.Answers;
-using Raft.Actors.Formatting;
+using Raft.Actors.AspNetCore.Http;
 using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Host.Rendering;
@@ -21,15 +21,16 @@ internal static class KeyValueWatch
             DefaultValueFactory = _ => "",
         };
         var exact = new Option<bool>("--exact") { Description = "Watch only the key that is equal to PREFIX." };
-        var after = new Option<long?>("--after")
+        var after = new Option<string?>("--after")
         {
-            Description = "Begin after this log index, such as that of an earlier change. Default: begin with the next change.",
-            HelpName = "INDEX",
+            Description = "Begin after this log index, or after the id of an earlier change: 12.3 is the third of several "
+                + "changes in entry 12. Default: begin with the next change.",
+            HelpName = "ID",
         };
         after.Validators.Add(result =>
         {
-            if (result.Tokens is [{ Value: var text }] && !(long.TryParse(text, out var index) && index >= 0))
-                result.AddError($"--after is '{text}'; it must be a log index, a whole number, 0 or greater.");
+            if (result.Tokens is [{ Value: var text }] && IdOf(text) is null)
+                result.AddError($"--after is '{text}'; it must be a log index, such as 12, or the id of a change, such as 12.3.");
         });
         var json = new Option<bool>("--json") { Description = "Print each change as a line of JSON, with its value in base64." };
         var nodes = NodeOption.Several();
@@ -47,12 +48,14 @@ internal static class KeyValueWatch
                 parsed.InvocationConfiguration,
                 parsed.GetRequiredValue(nodes),
                 $"{(parsed.GetValue(exact) ? "key" : "prefix")}={Uri.EscapeDataString(parsed.GetValue(prefix)!)}",
-                parsed.GetValue(after) is { } index ? Readable.Number(index) : null,
+                parsed.GetValue(after) is { } id ? IdOf(id) : null,
                 parsed.GetValue(json),
                 cancellationToken),
             cancellationToken));
         return command;
     }
+
+    private static string? IdOf(string text) => ChangeIds.Parse(text.Trim().TrimStart('+')) is { } id ? ChangeIds.Of(id) : null;
 
     private static async Task<int> RunAsync(
         InvocationConfiguration console,
@@ -66,13 +69,17 @@ internal static class KeyValueWatch
         var watch = new KeyWatch(nodes, prefix, reason => Terminal.WriteLine(
             console.Error, $"raft: {Terminal.Printable(reason.TrimEnd('.'))}; the watch resumes from there.", Tone.Warning));
         using var api = new NodeApi(nodes[0], prefix);
-        await foreach (var change in watch.ReadAsync(keys, after, cancellationToken).ConfigureAwait(false))
+        await foreach (var item in watch.ReadAsync(keys, after, cancellationToken).ConfigureAwait(false))
         {
-            if (isJson) await console.Output.WriteLineAsync(change).ConfigureAwait(false);
-            else KeyValueText.Write(console.Output, api.Parse<ChangeAnswer>(change));
+            var change = api.Parse<ChangeAnswer>(item.Data);
+            var line = new ChangeLine(change.Key, change.Value, change.Index, item.EventId ?? $"{change.Index}");
+            if (isJson) await console.Output.WriteLineAsync(RaftJson.Text(line)).ConfigureAwait(false);
+            else KeyValueText.Write(console.Output, line.Id, change);
             await console.Output.FlushAsync(cancellationToken).ConfigureAwait(false);
         }
 
         return ExitCode.Done;
     }
+
+    private sealed record ChangeLine(string Key, ReadOnlyMemory<byte>? Value, long Index, string Id);
 }

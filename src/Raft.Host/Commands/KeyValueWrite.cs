@@ -1,9 +1,7 @@
 using System.CommandLine;
-using System.Text;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Formatting;
-using Raft.Host.Client;
 using Raft.Host.Rendering;
 
 namespace Raft.Host.Commands;
@@ -24,46 +22,75 @@ internal static class KeyValueWrite
             Arity = ArgumentArity.ZeroOrOne,
         };
         var file = FileOption.Create("--file", "Read the value from a file.");
-        var ifRevision = IfRevision();
+        var (ifRevision, idempotencyKey) = (IfRevision(), IdempotencyKey());
         var ifAbsent = new Option<bool>("--if-absent") { Description = "Write only if the key does not exist." };
-        var idempotencyKey = IdempotencyKey();
-        var command = new ClientCommand("put", "Set a key.", Json) { key, value, file, ifRevision, ifAbsent, idempotencyKey };
+        var lease = PositionOption.Create("--lease", "The lease with which the key ends.");
+        var timeToLive = DurationArgument.TimeToLive($"Delete the key after this time, {DurationArgument.Rule}.");
+        var command = new ClientCommand("put", "Set a key. Without --lease or --ttl it stays, also if it had a lease.", Json)
+        {
+            key, value, file, ifRevision, ifAbsent, lease, timeToLive, idempotencyKey,
+        };
         command.Validators.Add(result =>
         {
             if (result.GetResult(ifRevision) is not null && result.GetValue(ifAbsent))
                 result.AddError("--if-revision and --if-absent are mutually exclusive; use only one of them.");
+            if (result.GetResult(lease) is not null && result.GetResult(timeToLive) is not null)
+                result.AddError("Use either --lease or --ttl.");
             var isTyped = result.GetResult(value) is { Tokens.Count: > 0 };
             if (isTyped == result.GetResult(file) is not null)
                 result.AddError("Use either VALUE or --file PATH.");
         });
         command.Does(async (call, cancellationToken) =>
         {
-            var bytes = call.Parsed.GetValue(file) is { } path
-                ? await FileAsync(path, cancellationToken).ConfigureAwait(false)
-                : await ValueAsync(call.Parsed.GetRequiredValue(value)!, openInput, cancellationToken).ConfigureAwait(false);
-            using var request = Request(
-                HttpMethod.Put, call.Parsed.GetRequiredValue(key), call.Parsed.GetValue(ifRevision));
-            Name(request, call.Parsed.GetValue(idempotencyKey));
-            if (call.Parsed.GetValue(ifAbsent)) request.Headers.Add("If-None-Match", "*");
-            request.Content = new ByteArrayContent(bytes);
-            await SendAsync(call, request, "is set", cancellationToken).ConfigureAwait(false);
+            var (parsed, input) = (call.Parsed, new CommandInput("value", ApiLimits.MaxValueBytes, openInput));
+            var bytes = await input.ReadAsync(parsed.GetValue(value), parsed.GetValue(file), cancellationToken)
+                .ConfigureAwait(false);
+            var revision = parsed.GetValue(ifAbsent) ? 0 : parsed.GetValue(ifRevision);
+            var write = new Write(parsed.GetRequiredValue(key), bytes, revision, parsed.GetValue(idempotencyKey));
+            Task PutAsync(long id) => SendAsync(call, write with { Lease = id }, cancellationToken);
+            var put = parsed.GetValue(timeToLive) is { } time
+                ? LeasedPut.WithNewLeaseAsync(call.Api, time, write.IdempotencyKey, PutAsync, cancellationToken)
+                : parsed.GetValue(lease) is { } given ? LeasedPut.WithLeaseAsync(call.Api, given, PutAsync, cancellationToken)
+                : PutAsync(0);
+            await put.ConfigureAwait(false);
         });
         return command;
     }
 
-    /// <summary>Creates <c>delete</c>.</summary>
+    /// <summary>Creates <c>delete</c>. <c>--prefix</c> precedes the text, as in <c>list</c>, or follows it.</summary>
     public static ClientCommand CreateDelete()
     {
         var key = KeyValueCommands.Key();
-        var ifRevision = IfRevision();
-        var idempotencyKey = IdempotencyKey();
-        var command = new ClientCommand("delete", "Delete a key.", Json) { key, ifRevision, idempotencyKey };
-        command.Does(async (call, cancellationToken) =>
+        key.Arity = ArgumentArity.ZeroOrOne;
+        var prefix = new Option<string?>("--prefix")
         {
-            using var request = Request(
-                HttpMethod.Delete, call.Parsed.GetRequiredValue(key), call.Parsed.GetValue(ifRevision));
-            Name(request, call.Parsed.GetValue(idempotencyKey));
-            await SendAsync(call, request, "is deleted", cancellationToken).ConfigureAwait(false);
+            Description = "Delete all keys that start with this text, or with KEY, in one revision.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var limit = PositionOption.Create("--limit", "With --prefix, delete only the first keys, at most so many.");
+        var (ifRevision, idempotencyKey) = (IfRevision(), IdempotencyKey());
+        var command = new ClientCommand("delete", "Delete a key, or the keys with a prefix.", $"{Json}, or the number of keys,")
+        {
+            key, prefix, limit, ifRevision, idempotencyKey,
+        };
+        command.Validators.Add(result =>
+        {
+            var isPrefix = result.GetResult(prefix) is not null;
+            var texts = (result.GetResult(key)?.Tokens ?? []).Concat(result.GetResult(prefix)?.Tokens ?? []).ToArray();
+            if (!isPrefix && texts.Length == 0) result.AddError("raft kv delete needs the argument KEY.");
+            if (isPrefix && texts is not [{ Value.Length: > 0 }])
+                result.AddError("--prefix needs exactly one text, which must not be empty.");
+            if (result.GetResult(isPrefix ? ifRevision : limit) is { Option.Name: var other })
+                result.AddError($"{other} can't be used {(isPrefix ? "with" : "without")} --prefix.");
+        });
+        command.Does((call, cancellationToken) =>
+        {
+            var parsed = call.Parsed;
+            var (text, once) = (parsed.GetValue(key) ?? parsed.GetValue(prefix)!, parsed.GetValue(idempotencyKey));
+            var most = (int)Math.Min(parsed.GetValue(limit) ?? 0, int.MaxValue);
+            return parsed.GetResult(prefix) is null
+                ? SendAsync(call, new Write(text, Value: null, parsed.GetValue(ifRevision), once), cancellationToken)
+                : KeyValueTransaction.DeletePrefixAsync(call, text, most, once, cancellationToken);
         });
         return command;
     }
@@ -71,7 +98,8 @@ internal static class KeyValueWrite
     private static Option<long?> IfRevision() =>
         PositionOption.Create("--if-revision", "Write only if the key has this revision.");
 
-    private static Option<string?> IdempotencyKey()
+    /// <summary>Creates the option <c>--idempotency-key</c>.</summary>
+    public static Option<string?> IdempotencyKey()
     {
         var option = new Option<string?>("--idempotency-key")
         {
@@ -93,59 +121,25 @@ internal static class KeyValueWrite
         return option;
     }
 
-    private static void Name(HttpRequestMessage request, string? idempotencyKey)
+    private static async Task SendAsync(ClientCall call, Write write, CancellationToken cancellationToken)
     {
-        if (idempotencyKey is not null) request.Headers.Add(ApiNames.IdempotencyKeyHeader, idempotencyKey);
-    }
+        var path = KeyValueCommands.PathOf(write.Key) + (write.Lease == 0 ? "" : $"?lease={write.Lease}");
+        using var request = new HttpRequestMessage(write.Value is null ? HttpMethod.Delete : HttpMethod.Put, path);
+        if (write.Value is { } value) request.Content = new ByteArrayContent(value);
+        if (write.IfRevision == 0) request.Headers.Add("If-None-Match", "*");
+        else if (write.IfRevision is { } revision) request.Headers.Add("If-Match", $"\"{Readable.Number(revision)}\"");
+        if (write.IdempotencyKey is not null) request.Headers.Add(ApiNames.IdempotencyKeyHeader, write.IdempotencyKey);
 
-    private static HttpRequestMessage Request(HttpMethod method, string key, long? ifRevision)
-    {
-        var request = new HttpRequestMessage(method, KeyValueCommands.PathOf(key));
-        if (ifRevision is { } revision) request.Headers.Add("If-Match", $"\"{Readable.Number(revision)}\"");
-        return request;
-    }
-
-    private static async Task SendAsync(
-        ClientCall call, HttpRequestMessage request, string done, CancellationToken cancellationToken)
-    {
         using var answer = await call.Api.SendAsync(request, cancellationToken).ConfigureAwait(false);
         var text = await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
-        var write = call.Api.Parse<WriteAnswer>(text);
+        var done = call.Api.Parse<WriteAnswer>(text);
         await call.Out.WriteLineAsync(call.IsJson
             ? text
-            : $"{Terminal.Printable(write.Key)} {done}: revision {write.Revision}, index {write.Index}, term {write.Term}")
+            : $"{Terminal.Printable(done.Key)} is {(write.Value is null ? "deleted" : "set")}: revision {done.Revision}, "
+                + $"index {done.Index}, term {done.Term}{(done.Lease == 0 ? "" : $", lease {done.Lease}")}")
             .ConfigureAwait(false);
     }
 
-    private static async Task<byte[]> ValueAsync(
-        string value, Func<Stream> openInput, CancellationToken cancellationToken)
-    {
-        if (value != "-") return Encoding.UTF8.GetBytes(value);
-        await using var input = openInput();
-        return await ReadAsync(input, cancellationToken).ConfigureAwait(false);
-    }
-
-    private static async Task<byte[]> FileAsync(string path, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await using var file = File.OpenRead(path);
-            return await ReadAsync(file, cancellationToken).ConfigureAwait(false);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
-        {
-            throw new CommandFailedException($"the file '{path}' can't be read: {e.Message} Nothing was sent.");
-        }
-    }
-
-    private static async Task<byte[]> ReadAsync(Stream input, CancellationToken cancellationToken)
-    {
-        var buffer = new byte[ApiLimits.MaxValueBytes + 1];
-        var count = await input.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, cancellationToken)
-            .ConfigureAwait(false);
-        return count <= ApiLimits.MaxValueBytes
-            ? buffer[..count]
-            : throw new CommandFailedException(
-                $"the value exceeds the limit of {ApiLimits.MaxValueBytes} bytes. Nothing was sent.");
-    }
+    /// <summary>A put, or without a value a deletion. The revision 0 stands for a key that does not exist.</summary>
+    private sealed record Write(string Key, byte[]? Value, long? IfRevision, string? IdempotencyKey, long Lease = 0);
 }

@@ -47,6 +47,10 @@ internal static class RaftCommandLine
         new(
             "Use",
             (keyValue, "Read, write, list and watch keys"),
+            (LeaseCommands.Create(), "Grant, renew, revoke and list leases, with which keys end"),
+            (LockCommand.CreateLock(), "Run a command while holding a lock"),
+            (LockCommand.CreateElect(), "Campaign in an election, or follow its leader"),
+            (LocksCommand.Create(), "Show who holds locks and who waits"),
             (CompletionCommand.Create(Create), "Print a completion script for a shell")),
         new(
             "Inspect",
@@ -100,6 +104,8 @@ internal static class RaftCommandLine
     private static async Task<int> InvokeAsync(
         ParseResult parsed, InvocationConfiguration configuration, CancellationToken cancellationToken)
     {
+        // It passes signals on to its command, which may take any time to end.
+        if (parsed.CommandResult.Command is LockCommand) configuration.ProcessTerminationTimeout = null;
         try
         {
             return await parsed.InvokeAsync(configuration, cancellationToken).ConfigureAwait(false);

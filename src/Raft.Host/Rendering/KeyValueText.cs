@@ -4,7 +4,7 @@ using Raft.Actors.Formatting;
 
 namespace Raft.Host.Rendering;
 
-/// <summary>Formats the output of <c>raft kv list</c> and <c>raft kv watch</c>.</summary>
+/// <summary>Formats the output of <c>raft kv</c>.</summary>
 internal static class KeyValueText
 {
     private const int MaxShownBytes = 1024;
@@ -18,11 +18,38 @@ internal static class KeyValueText
         Headings,
         page.Keys.Select(k => new TableRow(Tone.Plain, k.Key, Readable.Number(k.Revision), Readable.Number(k.Bytes))));
 
-    /// <summary>Writes a change, as in <c>12 put colour red</c> or <c>15 delete colour</c>.</summary>
-    public static void Write(TextWriter output, ChangeAnswer change) => output.WriteLine(Terminal.Printable(
-        change.Value is { } value
-            ? $"{Readable.Number(change.Index)} put {change.Key} {Text(value)}"
-            : $"{Readable.Number(change.Index)} delete {change.Key}"));
+    /// <summary>Writes a change after its id, as in <c>12 put colour red</c> or <c>15.1 delete colour</c>.</summary>
+    public static void Write(TextWriter output, string id, ChangeAnswer change) => output.WriteLine(Terminal.Printable(
+        change.Value is { } value ? $"{id} put {change.Key} {Text(value)}" : $"{id} delete {change.Key}"));
+
+    /// <summary>Writes the result of a deletion by prefix.</summary>
+    public static void Write(TextWriter output, DeletedAnswer done) => output.WriteLine(Terminal.Printable(
+        $"Deleted {Keys(done.Deleted)} with the prefix {done.Prefix}: index {done.Index}{(done.More ? "; more are left" : "")}"));
+
+    /// <summary>Writes the branch that a transaction took, and the keys that it has read.</summary>
+    public static void Write(TextWriter output, TransactionAnswer done)
+    {
+        var deleted = done.Results.Sum(result => result.Deleted);
+        output.WriteLine(
+            $"{(done.Succeeded ? "Succeeded" : "A comparison failed, so else was executed")}: index {done.Index}"
+            + (deleted == 0 ? "" : $", {Keys(deleted)} deleted")
+            + (done.Results.Any(result => result.More) ? "; a limit has left out further keys" : ""));
+        TableRow[] rows =
+        [
+            .. done.Results.SelectMany(result => result.Entries).Select(entry => new TableRow(
+                Tone.Plain,
+                entry.Key,
+                Readable.Number(entry.Revision),
+                Readable.Number(entry.CreateRevision),
+                Readable.Number(entry.Version),
+                entry.Lease == 0 ? "-" : Readable.Number(entry.Lease),
+                Text(entry.Value))),
+        ];
+        if (rows.Length > 0) Terminal.WriteTable(output, ["KEY", "#REVISION", "#CREATED", "#VERSION", "#LEASE", "VALUE"], rows);
+    }
+
+    /// <summary>Returns a number of keys in words.</summary>
+    public static string Keys(int count) => count == 1 ? "1 key" : $"{Readable.Number(count)} keys";
 
     /// <summary>Returns a value as whole lines. Of its control characters only tabs and line breaks reach the terminal.</summary>
     public static string ForTerminal(ReadOnlySpan<byte> value)
@@ -39,7 +66,7 @@ internal static class KeyValueText
     }
 
     /// <summary>Returns a value that is a short text, or else its size.</summary>
-    private static string Text(ReadOnlyMemory<byte> value)
+    public static string Text(ReadOnlyMemory<byte> value)
     {
         try
         {

@@ -1,3 +1,4 @@
+using System.Net.ServerSentEvents;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Raft.Client;
@@ -11,14 +12,14 @@ namespace Raft.Host.Watch;
 /// <param name="onFailure">Called with the reason when a node fails.</param>
 internal sealed class KeyWatch(IReadOnlyList<Uri> nodes, string prefix, Action<string> onFailure)
 {
-    /// <summary>Returns the data of each change, as JSON, without end.</summary>
+    /// <summary>Returns the event of each change without end.</summary>
     /// <param name="keys">The query parameters that select the keys.</param>
-    /// <param name="after">The log index after which to begin; null to begin with the next change.</param>
+    /// <param name="after">The event id after which to begin; null to begin with the next change.</param>
     /// <param name="cancellationToken">Ends the watch.</param>
     /// <exception cref="CommandFailedException">
     /// No node responds at the start, or the changes after the last one are gone.
     /// </exception>
-    public async IAsyncEnumerable<string> ReadAsync(
+    public async IAsyncEnumerable<SseItem<string>> ReadAsync(
         string keys, string? after, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var (hasBegun, failures) = (false, 0);
@@ -29,7 +30,7 @@ internal sealed class KeyWatch(IReadOnlyList<Uri> nodes, string prefix, Action<s
             if (failure is null)
             {
                 hasBegun = true;
-                if (item.EventType == "change") yield return item.Data;
+                if (item.EventType == "change") yield return item;
                 if (item.EventType == "gone")
                     throw new CommandFailedException(JsonElement.Parse(item.Data).GetProperty("detail").GetString()!);
                 continue;

@@ -12,6 +12,7 @@ internal static class HostArrows
         ("Answers", []),
         ("Rendering", ["Answers"]),
         ("Client", ["Api"]),
+        ("Locking", ["Client"]),
         ("Watch", ["Api", "Rendering", "Client"]),
         ("Http", ["Telemetry", "Api", "Access", "Answers"]),
         ("Inspection", ["Api", "Access", "Answers", "Rendering", "Http"]),
@@ -20,7 +21,7 @@ internal static class HostArrows
         ("Commands",
         [
             "Hooks", "Telemetry", "Api", "Answers", "Rendering", "Client", "Watch", "Inspection",
-            "Access", "Hosting", "Dev",
+            "Access", "Hosting", "Dev", "Locking",
         ]),
         (Arrows.Root, ["Client", "Commands", "Hosting"]),
     ]);

@@ -11,7 +11,7 @@ public sealed class CompletionTests(SharedNode shared) : IClassFixture<SharedNod
     [Theory]
     [InlineData("raft st", "status")]
     [InlineData("raft status --js", "--json")]
-    [InlineData("raft kv ", "delete get list put watch")]
+    [InlineData("raft kv ", "delete get list put txn watch")]
     [InlineData("/usr/bin/raft log --li", "--limit")]
     [InlineData("raft kv get x --consistency l", "lease linearizable")]
     [InlineData("raft nonsense", "")]

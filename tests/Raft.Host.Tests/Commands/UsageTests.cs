@@ -41,7 +41,7 @@ public sealed class UsageTests
     [InlineData("xylophone", "raft has no command 'xylophone'.", "raft")]
     [InlineData("--nodes 5", "raft has no option '--nodes'. Name the command first, then its options.", "raft")]
     [InlineData("--json status", "raft has no option '--json'. Name the command first, then its options.", "raft")]
-    [InlineData("kv", "raft kv needs a command: get, put, delete, list, watch.", "raft kv")]
+    [InlineData("kv", "raft kv needs a command: get, put, delete, list, watch, txn.", "raft kv")]
     [InlineData("kv del x", "raft kv has no command 'del'. Did you mean delete?", "raft kv")]
     [InlineData("kv get", "raft kv get needs the argument KEY.", "raft kv get")]
     [InlineData("kv put x light red", "'red' is an unexpected argument for raft kv put.", "raft kv put")]

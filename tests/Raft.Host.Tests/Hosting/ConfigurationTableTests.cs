@@ -8,7 +8,11 @@ namespace Raft.Host.Tests.Hosting;
 public sealed partial class ConfigurationTableTests
 {
     /// <summary>The variables that a hook receives; no one configures them.</summary>
-    private static readonly string[] GivenToHooks = ["RAFT_ROLE", "RAFT_TERM", "RAFT_LEADER_ID"];
+    private static readonly string[] GivenToHooks =
+    [
+        "RAFT_ROLE", "RAFT_TERM", "RAFT_LEADER_ID",
+        "RAFT_LOCK_NAME", "RAFT_LOCK_KEY", "RAFT_LOCK_LEASE", "RAFT_LOCK_FENCING_TOKEN",
+    ];
 
     private static readonly string Root = FindRoot();
     private static readonly string Page = File.ReadAllText(Path.Combine(Root, "docs/configure.md"));

@@ -1,3 +1,4 @@
+using System.Net.ServerSentEvents;
 using System.Text.Json;
 using Raft.Host.Tests.Commands;
 using Raft.Host.Watch;
@@ -28,10 +29,10 @@ public class KeyWatchTests
         Assert.NotEmpty(failures);
     }
 
-    private static async Task<string?> NextAsync(IAsyncEnumerator<string> changes)
+    private static async Task<string?> NextAsync(IAsyncEnumerator<SseItem<string>> changes)
     {
         Assert.True(await changes.MoveNextAsync());
-        return JsonSerializer.Deserialize<JsonElement>(changes.Current).GetProperty("key").GetString();
+        return JsonSerializer.Deserialize<JsonElement>(changes.Current.Data).GetProperty("key").GetString();
     }
 
     /// <summary>The killed node may have led, so the first attempts can fail before they are done.</summary>

@@ -26,8 +26,11 @@ internal sealed class OutputFacts(string node, string samples, string folder)
         "status", "doctor", "log", "actors", "transfer", "receipt 1", "audit", "kinds", "kinds Account", "kinds Account ann",
         "members", "members list", "members add n2 --no-wait", "members promote n2 --no-wait", "members remove n2 --no-wait",
         "members replace n2 n3 --no-wait", "groups", "groups list", "groups create a --kind b", "token list", "token create",
-        "token link", "effects", "placement", "placement plan", "drain n2 --no-wait",
+        "token link", "effects", "placement", "placement plan", "drain n2 --no-wait", "lease grant 1m", "lease list",
+        "lease show 1", "lease revoke 1", "lease keep-alive 1 --once", "locks", "locks a", "kv txn {}",
     ];
+
+    private static readonly string[] WithoutEnd = ["lock a", "elect a b"];
 
     private static readonly string[] WithoutOutput = ["groups drop a --yes", "token revoke a", $"effects drop {Guid.Empty}"];
 
@@ -43,6 +46,8 @@ internal sealed class OutputFacts(string node, string samples, string folder)
         foreach (var line in AtSamples.Concat(WithoutOutput).Where(Exists)) await RunAsync(line, "--node", samples);
         await RunAsync("backup", Path.Combine(folder, Path.GetRandomFileName()), "--node", node);
         await RunAsync("bench --count 1 --clients 1 --warmup 0", "--data", Path.Combine(folder, Path.GetRandomFileName()));
+        foreach (var line in WithoutEnd.Where(Exists))
+            runs[line] = await CommandRun.InterruptedAsync([.. line.Split(' '), "--json", "--node", node]);
         runs["kv watch"] = await WatchAsync();
         runs[ShortSimulation] = await SimulateViolationAsync();
 

@@ -1,0 +1,47 @@
+using System.Security.Cryptography;
+using System.Text;
+using Raft.Actors.AspNetCore.Answers;
+using Raft.Host.Client;
+
+namespace Raft.Host.Commands;
+
+/// <summary>Provides the lease of <c>raft kv put --lease</c> and <c>--ttl</c>.</summary>
+internal static class LeasedPut
+{
+    /// <summary>Puts a key with a lease that exists. An earlier release would ignore it, so the node is asked first.</summary>
+    public static async Task WithLeaseAsync(NodeApi api, long lease, Func<long, Task> put, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await api.GetTextAsync($"{LeaseCommands.PathOf(lease)}?limit=1", cancellationToken).ConfigureAwait(false);
+        }
+        catch (CommandFailedException e) when (e.IsNotFound && !e.IsUnknownPath)
+        {
+            // The node knows leases. The put reports that this one has ended, unless it repeats one that was applied.
+        }
+
+        await put(lease).ConfigureAwait(false);
+    }
+
+    /// <summary>Puts a key with a new lease. A repetition with the same idempotency key gets the same lease.</summary>
+    public static async Task WithNewLeaseAsync(
+        NodeApi api, TimeSpan timeToLive, string? idempotencyKey, Func<long, Task> put, CancellationToken cancellationToken)
+    {
+        var keyOfGrant = idempotencyKey is null
+            ? null
+            : $"lease-{Convert.ToHexString(SHA256.HashData(Encoding.ASCII.GetBytes(idempotencyKey)))}";
+        var (grant, _) = await LeaseCommands.GrantAsync(api, timeToLive, keyOfGrant, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await put(grant.Id).ConfigureAwait(false);
+        }
+        catch (CommandFailedException e) when (e.ExitCode == ExitCode.Failed && idempotencyKey is null)
+        {
+            // Otherwise a loop that polls with --if-absent would pile up leases.
+            Task revoke = api.WriteAsync<RevokedLeaseAnswer>(
+                HttpMethod.Delete, LeaseCommands.PathOf(grant.Id), content: null, idempotencyKey: null, cancellationToken);
+            await revoke.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+    }
+}
