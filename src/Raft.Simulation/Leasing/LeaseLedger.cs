@@ -1,4 +1,5 @@
 using System.Buffers;
+using Google.Protobuf;
 using Raft.Actors.StateMachines;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Actors.StateMachines.KeyValue.Keys;
@@ -21,6 +22,7 @@ internal sealed class LeaseLedger(SimulatedGroup group)
     private readonly Dictionary<long, Life> _leases = [];
     private readonly SortedSet<long> _alive = [];
     private readonly List<(StoreCall Call, long Step)> _ownCalls = [];
+    private readonly Dictionary<ByteString, (StoreResult Result, long Step)> _lastApplied = [];
     private long _applied;
 
     public WorkloadRule NotEarly { get; } = new("leases never end early", group, Source);
@@ -39,14 +41,20 @@ internal sealed class LeaseLedger(SimulatedGroup group)
     {
         if (context.Index.Value <= _applied) return false;
         (_applied, var version) = (context.Index.Value, Version);
-        _store.Apply(context.Again(), bytes);
+        var result = StoreResult.Parser.ParseFrom(_store.Apply(context.Again(), bytes).Span);
         if (Version > version) _ownCalls.Add((new StoreCall.Upgrade(), group.Loop.Steps));
         var command = Command.Parser.ParseFrom(bytes.Span);
         if (command.HasGrantLease) OnGranted(_applied, TimeSpan.FromMilliseconds(command.GrantLease));
         if (command.HasRevokeLease) _alive.Remove(command.RevokeLease);
         if (command.Checkpoint is { Expired.Count: > 0 }) FindExpired();
+        command.Version = 0;
+        _lastApplied[command.ToByteString()] = (result, group.Loop.Steps);
         return true;
     }
+
+    /// <summary>Returns the result of a client's command, and the step that applied it last; null if none did.</summary>
+    public (StoreResult Result, long Step)? FateOf(ReadOnlyMemory<byte> command) =>
+        _lastApplied.TryGetValue(ByteString.CopyFrom(command.Span), out var fate) ? fate : null;
 
     /// <summary>A client has learned that its grant or keep-alive, which it sent at this time, has succeeded.</summary>
     public void OnPromised(long lease, TimeSpan sentAt)

@@ -101,18 +101,26 @@ internal sealed class LeaseWorkload : Workload, IHostedWorkload
         operation.Outcome == OperationOutcome.Done ? StoreResult.Parser.ParseFrom(operation.Result.Span) : null;
 
     /// <returns>Null if the operation has neither shown anything nor changed what others can see.</returns>
-    private static Operation<StoreCall, string>? ToJudge(Operation operation)
+    private Operation<StoreCall, string>? ToJudge(Operation operation)
     {
         var (client, call, result) = ($"c{operation.Client + 1}", (StoreCall)operation.Request.Tag!, ResultOf(operation));
         if (operation.Outcome == OperationOutcome.NotDone || result?.Outcome == StoreOutcome.NeedsEntry) return null;
-        if (result is null)
-        {
-            var mayWrite = operation.Request.Kind == RequestType.Command && call is not (StoreCall.Grant or StoreCall.Renew);
-            return mayWrite ? new(client, call, Output: null, operation.Invoked, Returned: null) : null;
-        }
-
+        if (result is null) return Unanswered(client, call, operation);
         if (call is StoreCall.Grant) call = new StoreCall.Grant(result.Lease);
         return new(client, call, StoreModel.OutputOf(result), operation.Invoked, operation.Returned);
+    }
+
+    /// <summary>
+    /// A call concerns all keys, so a few that may take effect at any time multiply the search. The log tells what became of
+    /// them, which only leaves the checker fewer orders to accept. Revocations stay open, because several have the same bytes.
+    /// </summary>
+    private Operation<StoreCall, string>? Unanswered(string client, StoreCall call, Operation operation)
+    {
+        if (operation.Request.Kind != RequestType.Command || call is StoreCall.Grant or StoreCall.Renew) return null;
+        if (_leases.FateOf(operation.Request.Payload) is not var (result, step) || step < operation.Invoked) return null;
+        return call is StoreCall.End
+            ? new(client, call, Output: null, operation.Invoked, Returned: null)
+            : new(client, call, StoreModel.OutputOf(result), operation.Invoked, step);
     }
 
     /// <param name="calmSince">When the clients were last seen to work.</param>
