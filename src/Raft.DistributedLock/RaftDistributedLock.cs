@@ -17,8 +17,8 @@ public sealed class RaftDistributedLock : IDistributedLock
         (Name, _coordinator, _options) = (name, coordinator, options);
 
     /// <summary>
-    /// The lock's name in the store. It is the one that was given, unless that is empty, longer than 1,007 bytes of UTF-8, or has
-    /// a null character or a lone surrogate. Then it is its beginning and a hash.
+    /// The lock's name in the store. It is the one that was given, unless that is empty, <c>.</c> or <c>..</c>, longer than
+    /// 1,007 bytes of UTF-8, or has a null character or a lone surrogate. Then it is its beginning and a hash.
     /// </summary>
     public string Name { get; }
 

@@ -18,12 +18,12 @@ internal static class SafeName
     public static string Of(string name)
     {
         ArgumentNullException.ThrowIfNull(name);
-        return name.Length > 0 && Encoding.UTF8.GetByteCount(name) <= MaxBytes && Valid(name) == name
+        return name is not ("" or "." or "..") && Encoding.UTF8.GetByteCount(name) <= MaxBytes && Valid(name) == name
             ? name
             : $"{Valid(name[..Math.Min(name.Length, Kept)])}~{HashOf(name)}";
     }
 
-    /// <summary>UTF-8 has no lone surrogates, and a URL no null character.</summary>
+    /// <summary>UTF-8 has no lone surrogates, and a URL no null character. Nor can its segment be just dots.</summary>
     private static string Valid(string text) => Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text)).Replace('\0', '\uFFFD');
 
     /// <summary>An encoding would make all lone surrogates the same.</summary>
