@@ -13,6 +13,7 @@ using Raft.Benchmarks.Writes;
 var command = WritesCommands.Root();
 command.Add(FailoverCommand.Create());
 command.Add(EtcdCommand.Create());
+command.Add(EtcdCommand.Locks());
 command.Add(WritesCommands.Postgres());
 command.Add(WritesCommands.Security());
 command.Add(EmbeddedWorker.Create());

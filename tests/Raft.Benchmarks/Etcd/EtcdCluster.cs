@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using Google.Protobuf;
 using Grpc.Net.Client;
+using Raft.Benchmarks.Locks;
 using Raft.Benchmarks.Method;
 using Raft.Benchmarks.Processes;
 using Raft.Host.Commands;
@@ -28,6 +29,7 @@ internal sealed class EtcdCluster : IBenchmarkedCluster
     private readonly ByteString[] _keys = [.. Enumerable.Range(0, Load.Keys).Select(i => ByteString.CopyFromUtf8(Load.KeyOf(i)))];
     private readonly ByteString _value = ByteString.CopyFrom(Load.Payload);
     private KV.KVClient[] _clients = [];
+    private HandOvers? _handOvers;
 
     private EtcdCluster(string version) => Name = $"etcd {version}";
 
@@ -64,7 +66,9 @@ internal sealed class EtcdCluster : IBenchmarkedCluster
 
     /// <inheritdoc/>
     public Task<LoadResult> RunAsync(Load load, TimeSpan time, CancellationToken cancellationToken) =>
-        LoadGenerator.RunAsync(load.Clients, time, load.Name == Load.Reads ? GetAsync : PutAsync, cancellationToken);
+        HandOvers.Runs(load)
+            ? (_handOvers ??= new HandOvers(new EtcdContenders(_channels))).RunAsync(load, time, cancellationToken)
+            : LoadGenerator.RunAsync(load.Clients, time, load.Name == Load.Reads ? GetAsync : PutAsync, cancellationToken);
 
     /// <summary>etcd has no JIT compiler, but its clients in this process have.</summary>
     public Task<TimeSpan> CompiledAsync(CancellationToken cancellationToken) => Task.FromResult(JitInfo.GetCompilationTime());

@@ -1,6 +1,7 @@
 using System.Net.Http.Json;
 using System.Runtime;
 using Raft.Actors.Remote.Security;
+using Raft.Benchmarks.Locks;
 using Raft.Benchmarks.Method;
 using Raft.Host.Answers;
 using Raft.Host.Api;
@@ -28,6 +29,9 @@ internal sealed record RaftNodeSetup(string Name, Build Build, int Clients)
 
     /// <summary>Whether the clients use HTTPS and a token of the role write. It needs <see cref="HasTls"/>.</summary>
     public bool HasHttps { get; init; }
+
+    /// <summary>Whether the clients also contend for a lock, over plain HTTP.</summary>
+    public bool HasContenders { get; init; }
 }
 
 /// <summary><c>raft node</c> processes, and an HTTP connection for each client, as with <c>raft bench --url</c>.</summary>
@@ -36,6 +40,8 @@ internal sealed class RaftNodeCluster : IBenchmarkedCluster
     private readonly Dictionary<string, string> _variables = [];
     private readonly HttpClient _http;
     private HttpBenchTarget? _target;
+    private RaftContenders? _contenders;
+    private HandOvers? _handOvers;
 
     private RaftNodeCluster(string data, RaftNodeSetup setup)
     {
@@ -82,7 +88,9 @@ internal sealed class RaftNodeCluster : IBenchmarkedCluster
 
     /// <inheritdoc/>
     public Task<LoadResult> RunAsync(Load load, TimeSpan time, CancellationToken cancellationToken) =>
-        LoadGenerator.RunAsync(load.Clients, time, load.Name == Load.Reads ? GetAsync : PutAsync, cancellationToken);
+        HandOvers.Runs(load)
+            ? (_handOvers ??= new HandOvers(_contenders!)).RunAsync(load, time, cancellationToken)
+            : LoadGenerator.RunAsync(load.Clients, time, load.Name == Load.Reads ? GetAsync : PutAsync, cancellationToken);
 
     /// <summary>Writes a key.</summary>
     /// <exception cref="CommandFailedException">The write failed.</exception>
@@ -102,6 +110,7 @@ internal sealed class RaftNodeCluster : IBenchmarkedCluster
     public async ValueTask DisposeAsync()
     {
         _target?.Dispose();
+        _contenders?.Dispose();
         await Nodes.DisposeAsync();
         _http.Dispose();
     }
@@ -112,9 +121,11 @@ internal sealed class RaftNodeCluster : IBenchmarkedCluster
         var (leader, _) = await Nodes.SettledAsync(cancellationToken);
         var ofClients = new Dictionary<string, string>(_variables);
         if (setup.HasHttps) ofClients["RAFT_TOKEN"] = await CreateTokenAsync(Nodes.Urls[leader], cancellationToken);
-        var urls = Route.Choose(setup.Through, Nodes.Urls, leader).Select(url => new Uri(url));
+        var urls = Route.Choose(setup.Through, Nodes.Urls, leader);
+        if (setup.HasContenders) _contenders = new RaftContenders(urls, setup.Clients);
         _target = new HttpBenchTarget(
-            [.. urls], setup.Clients, ApiOptions.DefaultPrefix, new Variables(ofClients.GetValueOrDefault));
+            [.. urls.Select(url => new Uri(url))], setup.Clients, ApiOptions.DefaultPrefix,
+            new Variables(ofClients.GetValueOrDefault));
     }
 
     private async Task<string> CreateTokenAsync(string url, CancellationToken cancellationToken)
