@@ -30,6 +30,7 @@ internal readonly record struct Fate(TimeSpan? Arrival, TimeSpan End)
 internal sealed class Connection(ModelStore store, TimeProvider time) : ICoordinationStore
 {
     private readonly int _thread = Environment.CurrentManagedThreadId;
+    private readonly List<ITimer> _timers = [];
     private int _underWay;
 
     public Func<Request, Fate> Fates { get; set; } = _ => Fate.Prompt;
@@ -104,5 +105,7 @@ internal sealed class Connection(ModelStore store, TimeProvider time) : ICoordin
         }
     }
 
-    private void After(TimeSpan delay, Action action) => time.CreateTimer(_ => action(), null, delay, Timeout.InfiniteTimeSpan);
+    /// <summary>A fake timer that nothing refers to is collected, and never fires.</summary>
+    private void After(TimeSpan delay, Action action) =>
+        _timers.Add(time.CreateTimer(_ => action(), null, delay, Timeout.InfiniteTimeSpan));
 }
