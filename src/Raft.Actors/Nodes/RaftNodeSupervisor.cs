@@ -6,6 +6,7 @@ using Raft.Actors.Links;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.Runtime;
+using Raft.Actors.StateMachines;
 
 namespace Raft.Actors.Nodes;
 
@@ -33,6 +34,9 @@ internal sealed class RaftNodeSupervisor(
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly List<IActorRef> _listeners = [];
     private TimeSpan _pause = settings.RestartBackoffMin;
+
+    /// <summary>The pause after a lost state. A journal that works says nothing about the state, so it only grows.</summary>
+    private TimeSpan _pauseAfterLoss;
     private string? _haltReason;
     private string? _downReason;
     private bool _isLossRecorded;
@@ -62,6 +66,7 @@ internal sealed class RaftNodeSupervisor(
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(failure =>
     {
         if (failure is NodeHaltedException) Halt(failure.Message);
+        if (failure is StateLostException) OnStateLost();
         return Directive.Stop;
     });
 
@@ -150,8 +155,16 @@ internal sealed class RaftNodeSupervisor(
         _log.Warning(
             "{Node} stopped; it restarts from its journal in {Milliseconds} ms.", settings.NodeId, _pause.TotalMilliseconds);
         Timers.StartSingleTimer(StartAgain.Instance, StartAgain.Instance, _pause);
-        _pause = TimeSpan.FromTicks(Math.Min(2 * _pause.Ticks, settings.RestartBackoffMax.Ticks));
+        _pause = Doubled(_pause);
     }
+
+    private void OnStateLost()
+    {
+        if (_pause < _pauseAfterLoss) _pause = _pauseAfterLoss;
+        _pauseAfterLoss = Doubled(_pause);
+    }
+
+    private TimeSpan Doubled(TimeSpan pause) => TimeSpan.FromTicks(Math.Min(2 * pause.Ticks, settings.RestartBackoffMax.Ticks));
 
     private void OnOccupy(Occupy occupy)
     {

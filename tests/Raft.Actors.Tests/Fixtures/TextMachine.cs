@@ -14,6 +14,9 @@ internal sealed class TextMachine : IStateMachine
 {
     public const string Boom = "boom";
 
+    /// <summary>A command at which the state is lost.</summary>
+    public const string Lose = "lose";
+
     /// <summary>A command after which snapshots fail.</summary>
     public const string Unwritable = "unwritable";
 
@@ -61,6 +64,7 @@ internal sealed class TextMachine : IStateMachine
     {
         var text = Text(command);
         if (text == Boom) throw new InvalidOperationException("The command went boom.");
+        if (text == Lose) throw new StateLostException("The state is lost.");
         if (text == Wait) AwaitGoOn();
         if (text == Withdraw) context.Withdraw(_emitted);
         else if (text.StartsWith(EmitLater, StringComparison.Ordinal))

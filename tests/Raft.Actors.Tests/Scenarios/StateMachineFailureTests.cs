@@ -34,6 +34,25 @@ public sealed class StateMachineFailureTests : RaftScenario
         StaysDown(HaltReason());
     }
 
+    /// <summary>Each start builds the whole state again, although the journal works.</summary>
+    [Fact]
+    public void The_pause_before_a_restart_doubles_while_the_state_is_lost_again_and_again()
+    {
+        Node(log: [Entry(1, 1, TextMachine.Lose)]);
+        var pause = RestartPause;
+        for (var term = 2; term < 5; term++, pause *= 2)
+        {
+            N2.Heartbeats(term, previous: (1, 1));
+            N2.ExpectsAccepted(match: 1);
+            N2.Heartbeats(term, previous: (1, 1), commit: 1);
+            NodeStops();
+            N2.ExpectsAccepted(match: 1);
+            AdvanceUnwatched(pause - TimeSpan.FromMilliseconds(1));
+            Down();
+            Advance(TimeSpan.FromMilliseconds(1));
+        }
+    }
+
     private void StaysDown(string reason)
     {
         Assert.Contains("the state machine failed: The command went boom.", reason);
