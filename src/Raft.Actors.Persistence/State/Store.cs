@@ -67,7 +67,7 @@ internal sealed class Store : IDisposable
             if (record.Row is not { } row) continue;
             var table = Tables.All[record.Table];
             table.Insert(row.Id, row.Owner, row.Number, row.Body.Span);
-            if (table == Tables.Events) Tables.Tag(row.Id, Event.Parser.ParseFrom(row.Body));
+            if (table == Tables.Events) Tables.Index(row.Id, row.Owner, Event.Parser.ParseFrom(row.Body));
         }
     }
 

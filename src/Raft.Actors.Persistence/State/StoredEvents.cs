@@ -17,8 +17,8 @@ internal sealed class StoredEvents(Tables tables, Uploads uploads)
 
     /// <summary>Returns 0 for an unknown persistence id.</summary>
     public long HighestOf(string id) => _highest.TryGetValue(id, out var highest) ? highest
-        : tables.Ids.Find(id, 0) is { } row ? Math.Max(Floor.Parser.ParseFrom(row.Body).SequenceNr, tables.Events.HighestOf(id))
-        : 0;
+        : tables.Ids.Find(id, 0) is not { } row ? 0
+        : Math.Max(Floor.Parser.ParseFrom(row.Body).SequenceNr, tables.ByPersistenceId.HighestOf(id));
 
     /// <summary>
     /// Stores all events or none. A writer that has missed a write names a sequence number that is taken, and is refused. A gap
@@ -35,7 +35,7 @@ internal sealed class StoredEvents(Tables tables, Uploads uploads)
         if (highest == 0) tables.Ids.Add(id, 0, []);
         foreach (var added in append.Events)
         {
-            tables.Tag(tables.Events.Add(id, added.SequenceNr, added.ToByteArray()), added);
+            tables.Index(tables.Events.Add(id, added.SequenceNr, added.ToByteArray()), id, added);
             uploads.Take(added.Payload?.Upload);
         }
 
@@ -49,8 +49,10 @@ internal sealed class StoredEvents(Tables tables, Uploads uploads)
     public Outcome Delete(DeleteEvents delete)
     {
         var id = delete.PersistenceId;
-        var rows = tables.Events.Of(id, 0, delete.To).Take(MaxDeleted).UpTo(16 * Limits.Part);
-        if (rows.Count > 0) SetFloor(id, HighestOf(id));
+        var rows = tables.ByPersistenceId.Of(id, 0, delete.To).Take(MaxDeleted).UpTo(16 * Limits.Part);
+        if (rows.Count == 0) return Outcome.Done;
+        SetFloor(id, HighestOf(id));
+        tables.ByPersistenceId.Remove(id, rows[^1].Number);
         foreach (var row in rows)
         {
             var stored = Event.Parser.ParseFrom(row.Body);
@@ -59,7 +61,7 @@ internal sealed class StoredEvents(Tables tables, Uploads uploads)
             uploads.Delete(stored.Payload?.Upload?.Id);
         }
 
-        return tables.Events.Of(id, 0, delete.To).Any() ? Outcome.Unfinished : Outcome.Done;
+        return tables.ByPersistenceId.Of(id, 0, delete.To).Any() ? Outcome.Unfinished : Outcome.Done;
     }
 
     public Page Read(Read read)
@@ -70,7 +72,7 @@ internal sealed class StoredEvents(Tables tables, Uploads uploads)
         {
             Selection.AllEvents => (tables.Events.LastId, tables.Events.After(after, read.To)),
             Selection.ByTag => (tables.Events.LastId, tables.Tagged(read.Name, after, read.To)),
-            Selection.ByPersistenceId => (HighestOf(read.Name), tables.Events.Of(read.Name, after + 1, read.To)),
+            Selection.ByPersistenceId => (HighestOf(read.Name), tables.ByPersistenceId.Of(read.Name, after + 1, read.To)),
             Selection.PersistenceIds => (tables.Ids.LastId, tables.Ids.After(after, read.To)),
             _ => throw new FormatException("This version does not know the query."),
         };

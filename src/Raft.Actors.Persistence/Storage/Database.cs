@@ -24,7 +24,8 @@ internal sealed class Database : IDisposable
         Check(raw.sqlite3_open_v2(path, out _handle, raw.SQLITE_OPEN_READWRITE | raw.SQLITE_OPEN_NOMUTEX, null));
         Execute(
             """
-            PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF; PRAGMA locking_mode = EXCLUSIVE; PRAGMA cache_size = -32768;
+            PRAGMA page_size = 8192; PRAGMA cache_size = -32768;
+            PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF; PRAGMA locking_mode = EXCLUSIVE;
             BEGIN
             """);
     }
@@ -54,9 +55,14 @@ internal sealed class Database : IDisposable
     {
         foreach (var statement in _statements) statement.Dispose();
         _handle.Dispose();
+        Remove(_path);
+    }
+
+    public static void Remove(string path)
+    {
         try
         {
-            if (_path.Length > 0) File.Delete(_path);
+            if (path.Length > 0) File.Delete(path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -19,15 +19,18 @@ internal sealed class Table
     private readonly Statement _insert, _delete, _keep, _forget, _byId, _rising, _falling, _highest, _captured;
     private long _capturedTo;
 
-    public Table(Database database, string name)
+    /// <param name="database">The database.</param>
+    /// <param name="name">The name of the table.</param>
+    /// <param name="isIndexed">False for a table that is read only by id.</param>
+    public Table(Database database, string name, bool isIndexed = true)
     {
         _database = database;
         database.Execute(
             $"""
             CREATE TABLE {name} (id INTEGER PRIMARY KEY, owner TEXT, number INTEGER, sum INTEGER, body BLOB);
-            CREATE INDEX {name}_by_owner ON {name} (owner, number);
             CREATE TABLE {name}_kept (id INTEGER PRIMARY KEY, owner TEXT, number INTEGER, sum INTEGER, body BLOB)
             """);
+        if (isIndexed) database.Execute($"CREATE INDEX {name}_by_owner ON {name} (owner, number)");
         var owned = $"SELECT {Columns} FROM {name} WHERE owner = ? AND number BETWEEN ? AND ? ORDER BY number";
         _insert = database.Prepare($"INSERT INTO {name} ({Columns}) VALUES (?, ?, ?, ?, ?)");
         _delete = database.Prepare($"DELETE FROM {name} WHERE id = ?");
@@ -58,7 +61,7 @@ internal sealed class Table
 
     public void Insert(long id, string owner, long number, ReadOnlySpan<byte> body)
     {
-        _insert.With(id).With(owner).With(number).With(body).With(Checksum(id, number, body)).Run();
+        _insert.With(id).With(owner).With(number).With(body).With(Checksum(id, owner, number, body)).Run();
         Bytes += SizeOf(owner, body.Length);
     }
 
@@ -70,6 +73,8 @@ internal sealed class Table
     }
 
     public IEnumerable<Row> After(long id, long to) => _byId.With(id).With(to).All(Read);
+
+    public Row? Get(long id) => After(id - 1, id).FirstOrDefault();
 
     public IEnumerable<Row> Of(string owner, long from, long to) => _rising.With(owner).With(from).With(to).All(Read);
 
@@ -95,13 +100,14 @@ internal sealed class Table
     {
         var (id, number) = (columns.Number(0), columns.Number(2));
         var (owner, body) = (Encoding.UTF8.GetString(columns.Bytes(1)), ByteString.CopyFrom(columns.Bytes(3)));
-        return Checksum(id, number, body.Span) == columns.Number(4)
+        return Checksum(id, owner, number, body.Span) == columns.Number(4)
             ? new Row { Id = id, Owner = owner, Number = number, Body = body }
             : throw _database.Fail("a row is damaged");
     }
 
-    private static long Checksum(long id, long number, ReadOnlySpan<byte> body) =>
-        (long)XxHash3.HashToUInt64(body, seed: id) ^ number;
+    /// <summary>The hash of a string differs between processes, but no other one reads the file.</summary>
+    private static long Checksum(long id, string owner, long number, ReadOnlySpan<byte> body) =>
+        (long)XxHash3.HashToUInt64(body, seed: id) ^ number ^ ((long)owner.GetHashCode(StringComparison.Ordinal) << 32);
 
     private static long SizeOf(string owner, int body) => RowOverhead + (2 * owner.Length) + body;
 }

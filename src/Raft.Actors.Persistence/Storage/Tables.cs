@@ -2,7 +2,7 @@ using Raft.Actors.Persistence.Protocol;
 
 namespace Raft.Actors.Persistence.Storage;
 
-/// <summary>The tables of one group, and the index of its tags, which follows from the events.</summary>
+/// <summary>The tables of one group, and the indexes that follow from its events.</summary>
 internal sealed class Tables : IDisposable
 {
     private readonly Statement _tag, _untag, _tagged, _beforeTagged, _beforeEvents;
@@ -11,7 +11,9 @@ internal sealed class Tables : IDisposable
     public Tables(string path)
     {
         Database = new Database(path);
-        All = [new(Database, "ids"), new(Database, "events"), new(Database, "snapshots"), new(Database, "parts")];
+        var events = new Table(Database, "events", isIndexed: false);
+        All = [new(Database, "ids"), events, new(Database, "snapshots"), new(Database, "parts")];
+        ByPersistenceId = new EventIndex(Database, events);
         Database.Execute("CREATE TABLE tags (tag TEXT, event INTEGER, PRIMARY KEY (tag, event)) WITHOUT ROWID");
         _tag = Database.Prepare("INSERT OR IGNORE INTO tags VALUES (?, ?)");
         _untag = Database.Prepare("DELETE FROM tags WHERE tag = ? AND event = ?");
@@ -37,8 +39,11 @@ internal sealed class Tables : IDisposable
 
     public Table Parts => All[3];
 
-    public void Tag(long id, Event stored)
+    public EventIndex ByPersistenceId { get; }
+
+    public void Index(long id, string persistenceId, Event stored)
     {
+        ByPersistenceId.Add(persistenceId, stored.SequenceNr, id);
         for (var i = 0; i < stored.Tags.Count; i++) _tag.With(stored.Tags[i]).With(id).Run();
     }
 
