@@ -42,8 +42,7 @@ public static class RaftPersistenceExtensions
             .StartActors((system, _) => Check(system, options));
         if (options.IsDefaultPlugin)
         {
-            builder.AddHocon(
-                "akka.persistence.snapshot-store.plugin = akka.persistence.snapshot-store.raft", HoconAddMode.Prepend);
+            builder.AddHocon($"akka.persistence.snapshot-store.plugin = {PersistenceGroups.SnapshotStore}", HoconAddMode.Prepend);
             DefaultJournal.Keep(builder.AddSetup(new DefaultJournal(PersistenceGroups.Journal)));
         }
 

@@ -1,33 +1,31 @@
 using Google.Protobuf;
 using Raft.Actors.Clients;
+using Raft.Actors.Dispatching;
 using Raft.Actors.Persistence.Protocol;
 
 namespace Raft.Actors.Persistence.Clients;
 
-/// <summary>Sends the operations of all actors of a process to one group, in few commands. Thread-safe.</summary>
-/// <param name="client">Returns the group's client, which may change.</param>
-internal sealed class GroupClient(Func<IRaftClient> client)
+/// <summary>Sends the operations and requests of all actors of a process to one group. Thread-safe.</summary>
+internal sealed class GroupClient
 {
-    /// <summary>With more, commands would hold few operations each.</summary>
-    private const int MaxInFlight = 2;
+    /// <summary>A failure stops an actor, so a request outlasts an overload of about as long as it waits for a leader.</summary>
+    private const int MaxAttempts = 100;
 
-    private readonly Queue<Waiting> _waiting = new();
-    private int _inFlight;
+    private static readonly TimeSpan OverloadPause = TimeSpan.FromMilliseconds(250);
+
+    private readonly Func<IRaftClient> _client;
+    private readonly OperationBatcher _batcher;
+
+    /// <param name="client">Returns the group's client, which may change.</param>
+    public GroupClient(Func<IRaftClient> client)
+    {
+        _client = client;
+        _batcher = new OperationBatcher(command => ProposeAsync(command, CancellationToken.None), RunBatch.Queue);
+    }
 
     /// <summary>Sends an operation together with others.</summary>
-    public Task<Result> SendAsync(Operation operation, CancellationToken cancellationToken)
-    {
-        var waiting = new Waiting(operation, cancellationToken);
-        lock (_waiting)
-        {
-            _waiting.Enqueue(waiting);
-            if (_inFlight == MaxInFlight) return waiting.Task;
-            _inFlight++;
-        }
-
-        _ = SendWaitingAsync();
-        return waiting.Task;
-    }
+    public Task<Result> SendAsync(Operation operation, CancellationToken cancellationToken) =>
+        _batcher.SendAsync(operation, cancellationToken);
 
     /// <summary>Sends an operation that needs no space, and so must not share a command that the quota refuses.</summary>
     public async Task<Result> SendAloneAsync(Operation operation, CancellationToken cancellationToken) =>
@@ -42,9 +40,19 @@ internal sealed class GroupClient(Func<IRaftClient> client)
         Require(result);
     }
 
-    public async Task<Page> AskAsync(Request request, CancellationToken cancellationToken)
+    /// <summary>Sends operations that are applied in their order.</summary>
+    public async Task<Results> ProposeAsync(Command command, CancellationToken cancellationToken)
     {
-        var answered = await client().QueryAsync(request.ToByteArray(), cancellationToken: cancellationToken)
+        var bytes = command.ToByteArray();
+        var applied = await PatientlyAsync(() => _client().ProposeAsync(bytes, cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
+        return Results.Parser.ParseFrom(applied.Result.Span);
+    }
+
+    public async Task<Page> AskAsync(Request request, CancellationToken token)
+    {
+        var bytes = request.ToByteArray();
+        var answered = await PatientlyAsync(() => _client().QueryAsync(bytes, cancellationToken: token), token)
             .ConfigureAwait(false);
         return Page.Parser.ParseFrom(answered.Answer.Span);
     }
@@ -58,48 +66,18 @@ internal sealed class GroupClient(Func<IRaftClient> client)
             : "The Raft group refused the operation as invalid. Nothing was stored.");
     }
 
-    private async Task<Results> ProposeAsync(Command command, CancellationToken cancellationToken)
+    private static async ValueTask<T> PatientlyAsync<T>(Func<Task<T>> request, CancellationToken cancellationToken)
     {
-        var applied = await client().ProposeAsync(command.ToByteArray(), cancellationToken).ConfigureAwait(false);
-        return Results.Parser.ParseFrom(applied.Result.Span);
-    }
-
-    private async Task SendWaitingAsync()
-    {
-        while (NextBatch() is { } batch)
+        for (var attempt = 1; ; attempt++)
         {
             try
             {
-                var command = new Command { Operations = { batch.Select(waiting => waiting.Operation) } };
-                var results = await ProposeAsync(command, CancellationToken.None).ConfigureAwait(false);
-                for (var i = 0; i < batch.Count; i++) batch[i].SetResult(results.Operations[i]);
+                return await request().ConfigureAwait(false);
             }
-#pragma warning disable CA1031 // The callers get it.
-            catch (Exception e)
-#pragma warning restore CA1031
+            catch (OverloadedException) when (attempt < MaxAttempts)
             {
-                foreach (var waiting in batch) waiting.TrySetException(e);
+                await Task.Delay(OverloadPause, cancellationToken).ConfigureAwait(false);
             }
         }
-    }
-
-    private List<Waiting>? NextBatch()
-    {
-        lock (_waiting)
-        {
-            var batch = new List<Waiting>();
-            for (var bytes = 0; bytes < Limits.Part && _waiting.TryDequeue(out var next); bytes += next.Bytes) batch.Add(next);
-            if (batch.Count > 0) return batch;
-            _inFlight--;
-            return null;
-        }
-    }
-
-    private sealed class Waiting(Operation operation, CancellationToken cancellationToken) : TaskCompletionSource<Result>
-    {
-        /// <summary>An operation whose caller has given up is sent as an empty one, which changes nothing.</summary>
-        public Operation Operation => cancellationToken.IsCancellationRequested ? new Operation() : operation;
-
-        public int Bytes { get; } = operation.CalculateSize() + sizeof(int);
     }
 }

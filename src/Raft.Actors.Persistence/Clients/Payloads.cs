@@ -13,7 +13,7 @@ internal static class Payloads
     {
         var serializer = system.Serialization.FindSerializerFor(value);
         var bytes = serializer.ToBinary(value);
-        RequireAtMost(Limits.Payload, bytes.Length, $"The serialized {value.GetType().Name}");
+        if (bytes.Length > Limits.Payload) RequireAtMost(Limits.Payload, bytes.Length, $"The serialized {value.GetType().Name}");
         return new Payload
         {
             Serializer = serializer.Identifier,

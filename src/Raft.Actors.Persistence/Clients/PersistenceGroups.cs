@@ -12,6 +12,7 @@ namespace Raft.Actors.Persistence.Clients;
 internal sealed class PersistenceGroups : IExtension
 {
     public const string Journal = "akka.persistence.journal.raft";
+    public const string SnapshotStore = "akka.persistence.snapshot-store.raft";
 
     private readonly GroupClient[] _groups;
     private readonly Lock _gate = new();

@@ -1,12 +1,11 @@
 using System.Collections.Immutable;
-using System.Text;
 using Akka;
 using Akka.Actor;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
-using Google.Protobuf;
 using Raft.Actors.Persistence.Clients;
 using Raft.Actors.Persistence.Protocol;
+using Raft.Actors.Runtime;
 
 namespace Raft.Actors.Persistence.Plugins;
 
@@ -16,6 +15,9 @@ internal sealed class RaftJournal : AsyncWriteJournal
     private readonly ExtendedActorSystem _system = (ExtendedActorSystem)Context.System;
     private readonly PersistenceGroups _groups = PersistenceGroups.Of(Context.System);
     private readonly CallOrder _order = new();
+
+    /// <summary>The first answer lets an actor send its next write, whose answers must not overtake the others.</summary>
+    private readonly Lock _answering = new();
 
     public override Task<long> ReadHighestSequenceNrAsync(
         string persistenceId, long fromSequenceNr, CancellationToken cancellationToken) =>
@@ -47,26 +49,23 @@ internal sealed class RaftJournal : AsyncWriteJournal
         }
     }
 
+    /// <summary>
+    /// Takes writes from Akka.Persistence's own path. That one answers all actors in the order of their writes, so a group
+    /// without a leader, or one large event, would delay all. It also costs a timer, tasks and two messages for each write.
+    /// </summary>
+    protected override bool AroundReceive(Receive receive, object message)
+    {
+        if (message is not WriteMessages request) return base.AroundReceive(receive, message);
+        _ = WriteAsync(request, Self);
+        return true;
+    }
+
     protected override async Task<IImmutableList<Exception>> WriteMessagesAsync(
         IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken)
     {
-        var (appends, rejections, bytes) = (new List<Append>(1), new List<Exception>(1), 0L);
-        foreach (var write in messages)
-        {
-            if (appends is not [.., var last] || last.PersistenceId != write.PersistenceId || bytes >= Limits.Part)
-            {
-                appends.Add(last = new Append { PersistenceId = write.PersistenceId, After = write.LowestSequenceNr - 1 });
-                bytes = 0;
-            }
-
-            // A rejected write takes its numbers too. Otherwise another writer could take them, and both would go on.
-            last.Through = write.HighestSequenceNr;
-            rejections.Add(TryAdd(write, last, ref bytes)!);
-        }
-
-        await Task.WhenAll(appends.GroupBy(append => append.PersistenceId)
-            .Select(own => _order.RunAsync(own.Key, () => AppendAsync(own, cancellationToken)))).ConfigureAwait(false);
-        return rejections.Exists(rejection => rejection is not null) ? [.. rejections] : null!;
+        var appends = new Appends(_system, messages);
+        await StoreAsync(appends.All).ConfigureAwait(false);
+        return [.. appends.Rejections!];
     }
 
     /// <summary>The bound is fixed first, so that a deletion of everything never takes later events.</summary>
@@ -79,57 +78,38 @@ internal sealed class RaftJournal : AsyncWriteJournal
         await group.DeleteAsync(new Operation { DeleteEvents = delete }, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <returns>Why the write is rejected; null if its events were added.</returns>
-    private Exception? TryAdd(AtomicWrite write, Append append, ref long bytes)
+    private async Task WriteAsync(WriteMessages request, IActorRef self)
     {
         try
         {
-            Event[] events = [.. ((IEnumerable<IPersistentRepresentation>)write.Payload).Select(EventOf)];
-            var size = events.Sum(e => (long)e.CalculateSize() - (e.Payload.Data.Length is > Limits.Part and var n ? n : 0));
-            Payloads.RequireAtMost(Limits.AtomicWrite, size, "The atomic write");
-            append.Events.Add(events);
-            bytes += size;
-            return null;
+            var appends = new Appends(_system, PreparePersistentBatch(request.Messages));
+            await StoreAsync(appends.All).ConfigureAwait(false);
+            lock (_answering) request.Succeed(appends.Rejections, self);
         }
-#pragma warning disable CA1031 // A serializer may throw anything; only this write is rejected.
+#pragma warning disable CA1031 // Whatever went wrong, the persistent actor must learn it.
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            return e;
+            lock (_answering) request.Fail(e, self);
         }
     }
 
-    private Event EventOf(IPersistentRepresentation written)
-    {
-        var stored = new Event
-        {
-            SequenceNr = written.SequenceNr,
-            Timestamp = written.Timestamp > 0 ? written.Timestamp : _system.Scheduler.Now.UtcTicks,
-            Writer = written.WriterGuid ?? "",
-            Manifest = written.Manifest ?? "",
-            Payload = Payloads.Serialize(_system, written.Payload is Tagged wrapped ? wrapped.Payload : written.Payload),
-        };
-        if (written.Payload is Tagged tagged) stored.Tags.Add(tagged.Tags);
-        var metadata = stored.CalculateSize() - stored.Payload.Data.Length + Encoding.UTF8.GetByteCount(written.PersistenceId);
-        Payloads.RequireAtMost(Limits.Metadata, metadata, "The persistence id with the event's manifests and tags");
-        return stored;
-    }
+    private Task StoreAsync(List<Append> appends) => appends is [var only]
+        ? _order.RunAsync(only.PersistenceId, () => AppendAsync(only.PersistenceId, appends))
+        : Task.WhenAll(appends.GroupBy(append => append.PersistenceId)
+            .Select(own => _order.RunAsync(own.Key, () => AppendAsync(own.Key, [.. own]))));
 
     /// <summary>A conflict is a failure, which stops the actor. After a rejection it would go on with its old state.</summary>
-    private async Task<Done> AppendAsync(IGrouping<string, Append> appends, CancellationToken token)
+    private async Task<Done> AppendAsync(string persistenceId, List<Append> appends)
     {
-        var group = await _groups.GetAsync(appends.Key).ConfigureAwait(false);
+        var group = await _groups.GetAsync(persistenceId).ConfigureAwait(false);
         foreach (var append in appends)
         {
-            Payloads.RequireAtMost(Limits.Metadata, Encoding.UTF8.GetByteCount(appends.Key), "The persistence id");
-            foreach (var stored in append.Events) await group.ShrinkAsync(stored.Payload, token).ConfigureAwait(false);
-            var operation = append.CalculateSize() <= Limits.Part + Limits.Metadata
-                ? new Operation { Append = append }
-                : new Operation { UploadedAppend = await group.UploadAsync(append.ToByteArray(), token).ConfigureAwait(false) };
-            var result = await group.SendAsync(operation, token).ConfigureAwait(false);
+            var operation = await Appends.PrepareAsync(group, append, CancellationToken.None).ConfigureAwait(false);
+            var result = await group.SendAsync(operation, CancellationToken.None).ConfigureAwait(false);
             if (result.Outcome == Outcome.Conflict)
                 throw new InvalidOperationException(
-                    $"Another writer has stored events of {appends.Key} up to sequence number {result.Value}, so event "
+                    $"Another writer has stored events of {persistenceId} up to sequence number {result.Value}, so event "
                     + $"{append.After + 1} was not stored. The actor has to recover again.");
             GroupClient.Require(result);
         }
