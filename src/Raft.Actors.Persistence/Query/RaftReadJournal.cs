@@ -10,7 +10,8 @@ namespace Raft.Actors.Persistence.Query;
 
 /// <summary>
 /// The queries of the journal of <c>WithRaftPersistence</c>. They see every write that was acknowledged before they began. The
-/// events of one group come in the order of their writes; several groups have no common order. Offsets are exclusive.
+/// events of one group come in the order of their writes; those of several groups are merged by their timestamps, or as they
+/// arrive if a live query waits for them. Offsets are exclusive.
 /// </summary>
 public sealed class RaftReadJournal :
     IPersistenceIdsQuery, ICurrentPersistenceIdsQuery, IEventsByPersistenceIdQuery, ICurrentEventsByPersistenceIdQuery,
@@ -60,32 +61,44 @@ public sealed class RaftReadJournal :
     private static Read ReadOf(Selection selection, string name, long after, bool isLive) =>
         new() { Selection = selection, Name = name, After = after, To = long.MaxValue, Max = long.MaxValue, Waits = isLive };
 
-    private Source<string, NotUsed> Ids(bool isLive) => OfAllGroups(
-        group => GroupPages.Rows(_groups, group, ReadOf(Selection.PersistenceIds, "", 0, isLive)).Select(row => row.Owner));
+    private Source<string, NotUsed> Ids(bool isLive) => OfAllGroups(group =>
+        GroupPages.Rows(_groups, group, ReadOf(Selection.PersistenceIds, "", 0, isLive), isLive).Select(row => row.Owner));
 
     private Source<EventEnvelope, NotUsed> ById(string persistenceId, long from, long to, bool isLive)
     {
         var read = ReadOf(Selection.ByPersistenceId, persistenceId, Math.Max(1, from) - 1, isLive);
         read.To = to;
-        return Events(PersistenceGroups.NumberOf(persistenceId, _groups.Count), read)
+        return Events(PersistenceGroups.NumberOf(persistenceId, _groups.Count), read, isLive)
             .SelectMany(found => Envelopes(found, Offset.Sequence(found.Row.Number)));
     }
 
+    /// <summary>A live query merges by time only what exists at its start: later it would wait for a quiet group.</summary>
     private Source<EventEnvelope, NotUsed> After(Offset? offset, Selection selection, string name, bool isLive)
     {
         var start = PositionsOf(offset);
         var last = (offset as FromEnd)?.Count ?? 0;
-        return OfAllGroups(group => Events(group, new Read(ReadOf(selection, name, start[group], isLive)) { Last = last }))
-            .StatefulSelectMany<Found, EventEnvelope, NotUsed>(() =>
-            {
-                long[] positions = [.. start];
-                return found =>
+        bool[] phases = isLive && _groups.Count > 1 ? [false, true] : [isLive];
+        return Source.Single(start).ConcatMany(first =>
+        {
+            long[] positions = [.. first];
+            Source<Found, NotUsed> Of(int group, bool waits) =>
+                Events(group, new Read(ReadOf(selection, name, positions[group], waits)) { Last = last }, isLive);
+
+            return Source.From(phases).ConcatMany(waits =>
+                (waits ? OfAllGroups(group => Of(group, waits)) : ByTime(0, _groups.Count, group => Of(group, waits)))
+                .SelectMany(found =>
                 {
                     positions[found.Group] = found.Row.Id;
                     return Envelopes(found, RaftOffset.Of(positions));
-                };
-            });
+                }));
+        });
     }
+
+    /// <summary>Keeps the order of each group, whatever the clocks of the writers say.</summary>
+    private static Source<Found, NotUsed> ByTime(int first, int count, Func<int, Source<Found, NotUsed>> of) => count == 1
+        ? of(first)
+        : ByTime(first, count / 2, of).MergeSorted(
+            ByTime(first + (count / 2), count - (count / 2), of), (a, b) => a.Stored.Timestamp.CompareTo(b.Stored.Timestamp));
 
     private long[] PositionsOf(Offset? offset) => offset switch
     {
@@ -101,7 +114,7 @@ public sealed class RaftReadJournal :
     private Source<T, NotUsed> OfAllGroups<T>(Func<int, Source<T, NotUsed>> of) =>
         _groups.Count == 1 ? of(0) : Source.From(Enumerable.Range(0, _groups.Count)).MergeMany(_groups.Count, of);
 
-    private Source<Found, NotUsed> Events(int number, Read read) => GroupPages.Rows(_groups, number, read)
+    private Source<Found, NotUsed> Events(int number, Read read, bool isLive) => GroupPages.Rows(_groups, number, read, isLive)
         .SelectAsync(1, async row =>
         {
             var (group, stored) = (await _groups.GetAsync(number).ConfigureAwait(false), Event.Parser.ParseFrom(row.Body));

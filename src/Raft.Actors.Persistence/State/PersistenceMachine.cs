@@ -1,6 +1,7 @@
 using System.Buffers;
 using Google.Protobuf;
 using Raft.Actors.Persistence.Protocol;
+using Raft.Actors.Persistence.Storage;
 using Raft.Actors.StateMachines;
 
 namespace Raft.Actors.Persistence.State;
@@ -9,21 +10,25 @@ namespace Raft.Actors.Persistence.State;
 /// The state machine of a group of <c>WithRaftPersistence</c> (docs/design/persistence.md). Its state is in a file that follows
 /// from snapshot and log, and that no other instance reads.
 /// </summary>
-/// <param name="path">The file; empty for a temporary one. It is created at the first use.</param>
-internal sealed class PersistenceMachine(string path)
+internal sealed class PersistenceMachine
     : ICapturingStateMachine, ISizedStateMachine, IWaitingStateMachine, ISkippingStateMachine, IDisposable
 {
+    private readonly string _path;
     private Store? _store;
     private IStateMachineTurns? _turns;
     private WaitingReads? _waiting;
     private bool _isRestoring;
+
+    /// <summary>Removes the file of a killed process, whose replica may have moved elsewhere since.</summary>
+    /// <param name="path">The file; empty for a temporary one. It is created at the first use.</param>
+    public PersistenceMachine(string path) => Database.Remove(_path = path);
 
     public long StateBytes => _store?.Tables.All.Sum(table => table.Bytes) ?? 0;
 
     /// <summary>A skipped command would take acknowledged events away from later ones.</summary>
     public bool CanSkip => false;
 
-    private Store Store => _store ??= new Store(path) { Appended = append => _waiting?.OnAppended(append) };
+    private Store Store => _store ??= new Store(_path) { Appended = append => _waiting?.OnAppended(append) };
 
     public bool NeedsSpace(ReadOnlyMemory<byte> command) => Command.Parser.ParseFrom(command.Span).Operations.Any(
         operation => operation is { DeleteEvents: null, DeleteSnapshots: null, Open: 0 });
@@ -40,6 +45,7 @@ internal sealed class PersistenceMachine(string path)
         var page = Answer(request);
         if (page.Rows.Count > 0 || page.Position >= read.To) pending.Answer(page.ToByteArray());
         else _waiting!.Add(read, () => pending.Answer((_isRestoring ? page : Answer(request)).ToByteArray()));
+        (read.After, read.Last) = (page.Position, 0);
         return true;
     }
 
@@ -51,6 +57,7 @@ internal sealed class PersistenceMachine(string path)
         _isRestoring = !isLast;
         Store.Restore(ref snapshot);
         if (isLast && !snapshot.IsEmpty) throw new FormatException("A snapshot ends within a record.");
+        if (isLast) _waiting?.WakeAll();
     }
 
     public void Skip(CommandContext context, ReadOnlyMemory<byte> command) => throw new NotSupportedException();

@@ -36,6 +36,11 @@ internal sealed class WaitingReads(IStateMachineTurns turns)
         foreach (var tag in append.Events.SelectMany(added => added.Tags)) Wake((Selection.ByTag, tag));
     }
 
+    public void WakeAll()
+    {
+        foreach (var key in _waiting.Keys.ToArray()) Wake(key);
+    }
+
     /// <summary>The answers wait for a later turn, so that they have all commands of this one.</summary>
     private void Wake((Selection, string) key)
     {
