@@ -10,6 +10,7 @@ internal static class PersistenceArrows
         ("State", ["Protocol", "Storage"]),
         ("Clients", ["Protocol"]),
         ("Plugins", ["Clients", "Protocol"]),
+        ("Import", ["Clients", "Protocol"]),
         ("Query", ["Clients", "Protocol"]),
         (Arrows.Root, ["Clients", "Protocol", "State"]),
     ]);

@@ -1,0 +1,71 @@
+using Akka.Actor;
+using Akka.Persistence;
+
+namespace Raft.Actors.Persistence.Import;
+
+/// <summary>Reads another journal and its snapshot store as a recovering actor does. Thread-safe.</summary>
+internal sealed class SourcePlugins
+{
+    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+
+    private readonly ActorSystem _system;
+    private readonly IActorRef _journal;
+    private readonly IActorRef? _snapshots;
+    private readonly CancellationToken _token;
+
+    /// <exception cref="InvalidOperationException">The journal would not return its events as they are stored.</exception>
+    public SourcePlugins(ActorSystem system, string journal, string? snapshotStore, CancellationToken token)
+    {
+        if (system.Settings.Config.GetConfig($"{journal}.event-adapter-bindings")?.AsEnumerable().Any() == true)
+            throw new InvalidOperationException(
+                $"{journal} has event adapters, so its events would be adapted twice. Give them only to the Raft journal.");
+        var plugins = Akka.Persistence.Persistence.Instance.Apply(system);
+        (_system, _journal, _token, Name) = (system, plugins.JournalFor(journal), token, journal);
+        _snapshots = snapshotStore is null ? null : plugins.SnapshotStoreFor(snapshotStore);
+    }
+
+    public string Name { get; }
+
+    /// <summary>The highest sequence number is reliable only if it is at least <paramref name="from"/>.</summary>
+    public async Task<Replay> ReplayAsync(string persistenceId, long from, long to, long max)
+    {
+        var done = new TaskCompletionSource<Replay>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var reader = _system.ActorOf(Props.Create(() => new Reader(done)));
+        try
+        {
+            _journal.Tell(new ReplayMessages(from, to, max, persistenceId, reader), reader);
+            return await done.Task.WaitAsync(Patience, _token).ConfigureAwait(false);
+        }
+        finally
+        {
+            _system.Stop(reader);
+        }
+    }
+
+    public async Task<SelectedSnapshot?> NewestSnapshotAsync(string persistenceId)
+    {
+        if (_snapshots is null) return null;
+        var load = new LoadSnapshot(persistenceId, SnapshotSelectionCriteria.Latest, long.MaxValue);
+        var answer = await _snapshots.Ask(load, Patience, _token).ConfigureAwait(false);
+        return answer is LoadSnapshotResult result ? result.Snapshot : throw new InvalidOperationException(
+            $"The snapshot of {persistenceId} can't be read.", (answer as LoadSnapshotFailed)?.Cause);
+    }
+
+    private sealed class Reader(TaskCompletionSource<Replay> done) : UntypedActor
+    {
+        private readonly List<IPersistentRepresentation> _events = [];
+
+        protected override void OnReceive(object message)
+        {
+            switch (message)
+            {
+                case ReplayedMessage replayed: _events.Add(replayed.Persistent); break;
+                case RecoverySuccess success: done.TrySetResult(new Replay(_events, success.HighestSequenceNr)); break;
+                case ReplayMessagesFailure failure: done.TrySetException(failure.Cause); break;
+            }
+        }
+    }
+}
+
+/// <summary>Events of an actor, and its highest sequence number.</summary>
+internal sealed record Replay(List<IPersistentRepresentation> Events, long Highest);
