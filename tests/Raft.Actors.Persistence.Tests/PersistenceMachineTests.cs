@@ -64,11 +64,88 @@ public sealed class PersistenceMachineTests : IDisposable
         Assert.Equal((Outcome.PartsMissing, 0), (late.Outcome, _machine.StateBytes));
     }
 
-    private static Operation Append(long after) => new()
+    /// <summary>One id has several full runs of the index, and the others exceed what it keeps in memory.</summary>
+    [Fact]
+    public void Each_persistence_id_has_its_own_events_after_a_deletion_within_a_run_and_after_a_restore()
+    {
+        for (var i = 0; i < 5000; i++) Apply(i % 10 == 0 ? Append(i / 10) : Append(0, $"other {i}"));
+        Apply(new Operation { DeleteEvents = new DeleteEvents { PersistenceId = "a", To = 200 } });
+        Apply(Append(500));
+        AssertEvents();
+
+        var snapshot = new ArrayBufferWriter<byte>();
+        ((IStateMachine)_machine).TakeSnapshot(snapshot);
+        var bytes = new ReadOnlySequence<byte>(snapshot.WrittenMemory);
+        _machine.RestoreNext(ref bytes, isFirst: true, isLast: true);
+
+        Assert.All(["other 1", "other 4999"], id => Assert.Equal(Outcome.Conflict, Apply(Append(0, id)).Outcome));
+        AssertEvents();
+
+        void AssertEvents()
+        {
+            Assert.Equal(Enumerable.Range(201, 301), NumbersOf("a", 0, long.MaxValue));
+            Assert.Equal(Enumerable.Range(300, 101), NumbersOf("a", 299, 400));
+            Assert.All(["other 1", "other 4999"], id => Assert.Equal([1], NumbersOf(id, 0, long.MaxValue)));
+        }
+    }
+
+    [Fact]
+    public void A_read_of_the_newest_event_that_has_to_wait_gets_all_that_follow()
+    {
+        var waiting = Wait(new Read { Last = 1 });
+
+        for (var i = 0; i < 3; i++) Apply(Append(i));
+
+        Assert.Equal([1, 2, 3], waiting.Run().Rows.Select(row => row.Number));
+    }
+
+    [Fact]
+    public void A_waiting_read_gets_the_events_of_an_installed_snapshot()
+    {
+        using var leader = new PersistenceMachine("");
+        leader.Apply(new CommandContext(new LogIndex(1)), new Command { Operations = { Append(0) } }.ToByteArray());
+        var snapshot = new ArrayBufferWriter<byte>();
+        ((IStateMachine)leader).TakeSnapshot(snapshot);
+        var waiting = Wait(new Read());
+
+        var bytes = new ReadOnlySequence<byte>(snapshot.WrittenMemory);
+        _machine.RestoreNext(ref bytes, isFirst: true, isLast: true);
+
+        Assert.Single(waiting.Run().Rows);
+    }
+
+    [Fact]
+    public void A_file_that_a_killed_process_has_left_is_removed_even_if_no_node_starts()
+    {
+        using var folder = new TempFolder(isInMemory: true);
+        File.WriteAllText(folder.File("left.cache"), "rows");
+
+        using var tried = new PersistenceMachine(folder.File("left.cache"));
+
+        Assert.False(File.Exists(folder.File("left.cache")));
+    }
+
+    private IEnumerable<int> NumbersOf(string id, long after, long to)
+    {
+        var read = new Read { Selection = Selection.ByPersistenceId, Name = id, After = after, To = to, Max = long.MaxValue };
+        var page = Page.Parser.ParseFrom(_machine.Query(new Request { Read = read }.ToByteArray()).Span);
+        return page.Rows.Select(row => (int)row.Number);
+    }
+
+    private Waiting Wait(Read read)
+    {
+        var waiting = new Waiting();
+        _machine.Attach(waiting);
+        (read.To, read.Max, read.Waits) = (long.MaxValue, long.MaxValue, true);
+        Assert.True(_machine.TryBeginQuery(new Request { Read = read }.ToByteArray(), waiting));
+        return waiting;
+    }
+
+    private static Operation Append(long after, string id = "a") => new()
     {
         Append = new()
         {
-            PersistenceId = "a",
+            PersistenceId = id,
             After = after,
             Through = after + 1,
             Events = { new Event { SequenceNr = after + 1 } },
@@ -80,5 +157,32 @@ public sealed class PersistenceMachineTests : IDisposable
         var command = new Command { Operations = { operation } }.ToByteArray();
         var results = _machine.Apply(new CommandContext(new LogIndex(++_index), time: time), command);
         return Results.Parser.ParseFrom(results.Span).Operations[0];
+    }
+
+    /// <summary>A query, and the turns of an actor whose clock stands still.</summary>
+    private sealed class Waiting : IStateMachineTurns, IPendingQuery
+    {
+        private readonly List<Action> _posted = [];
+        private Page? _answer;
+
+        public TimeSpan Now => default;
+
+        public DateTimeOffset UtcNow => default;
+
+        public Page Run()
+        {
+            _posted.ForEach(action => action());
+            return Assert.IsType<Page>(_answer);
+        }
+
+        public void Post(Action action) => _posted.Add(action);
+
+        public IDisposable Schedule(TimeSpan delay, Action action) => Stream.Null;
+
+        public void Answer(ReadOnlyMemory<byte> answer) => _answer = Page.Parser.ParseFrom(answer.Span);
+
+        public void Refuse(string why) => Assert.Fail(why);
+
+        public void Overload() => Assert.Fail("The query found no room.");
     }
 }

@@ -3,6 +3,7 @@ using Akka.Persistence.Query;
 using Akka.Streams.Dsl;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
+using Raft.Actors.Persistence.Clients;
 using Raft.Actors.Persistence.Query;
 using Xunit;
 
@@ -83,13 +84,50 @@ public sealed class PluginTests : IDisposable
             var rest = service.AllAsync(service.Queries.EventsByTag("red", RaftOffset.Parse($"{begun[^1].Offset}")).Take(6));
             await service.Open("late").WriteAsync("red late");
 
-            Assert.Equal(texts.Append("red late").Order(), begun.Concat(await rest).Select(e => (string)e.Event).Order());
+            Assert.Equal(texts.Append("red late"), begun.Concat(await rest).Select(e => (string)e.Event));
             Assert.Equal(13, (await service.AllAsync(service.Queries.CurrentPersistenceIds())).Length);
             Assert.Equal(2, RaftGroups.Get(service.System).Names.Count);
         }
 
-        await using var changed = await Service.StartAsync(_folder, groups: 3);
-        var refusal = await Record.ExceptionAsync(() => changed.AllAsync(changed.Queries.CurrentPersistenceIds()));
-        Assert.Contains("set Groups to 2", Assert.IsType<RaftConfigurationException>(refusal.GetBaseException()).Message);
+        foreach (var groups in (int[])[3, 1])
+        {
+            await using var changed = await Service.StartAsync(_folder, groups);
+            var refusal = await Record.ExceptionAsync(() => changed.AllAsync(changed.Queries.CurrentPersistenceIds()));
+            Assert.Contains("set Groups to 2", Assert.IsType<RaftConfigurationException>(refusal.GetBaseException()).Message);
+            await changed.Open("late").WatchAsync().WaitAsync(Service.Patience);
+        }
+
+        await using var corrected = await Service.StartAsync(_folder, groups: 2);
+        Assert.Equal("red late", await corrected.Open("late").ReadAsync());
+    }
+
+    [Fact, Trait(Lane.Name, Lane.Soak)]
+    public async Task A_group_without_a_leader_does_not_delay_the_writes_of_another()
+    {
+        await using var service = await Service.StartAsync(_folder, groups: 2);
+        IActorRef In(int group) =>
+            service.Open(Enumerable.Range(0, 99).Select(i => $"{i}").First(id => PersistenceGroups.NumberOf(id, 2) == group));
+        var (served, stuck) = (In(0), In(1));
+        await Task.WhenAll(served.ReadAsync(), stuck.ReadAsync());
+        await RaftGroups.Get(service.System).GetGroup("persistence-1").Node.GracefulStop(Service.Patience);
+
+        var waiting = stuck.WriteAsync("one");
+        for (var i = 0; i < 5; i++) Assert.Equal("done", await served.WriteAsync("two"));
+
+        Assert.False(waiting.IsCompleted);
+    }
+
+    [Fact, Trait(Lane.Name, Lane.Soak)]
+    public async Task Above_the_quota_a_write_fails_until_events_are_deleted()
+    {
+        await using var service = await Service.StartAsync(_folder, hocon: "raft.max-state-bytes = 50000");
+        Assert.Equal("done", await service.Open("large").WriteAsync(new string('x', 60_000)));
+        Assert.Contains("exceeds its quota", await service.Open("a").WriteAsync("one"));
+
+        var probe = new Probe(service);
+        probe.Journal(new Akka.Persistence.DeleteMessagesTo("large", 1, probe.Ref));
+        await probe.ExpectAsync<Akka.Persistence.DeleteMessagesSuccess>();
+
+        Assert.Equal("done", await service.Open("a").WriteAsync("one"));
     }
 }

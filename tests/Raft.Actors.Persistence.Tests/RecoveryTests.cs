@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Persistence.Query;
 using Raft.Actors.Hosting;
+using Raft.Actors.Persistence.Query;
 using Raft.Actors.Sqlite;
 using Xunit;
 
@@ -41,13 +42,16 @@ public sealed class RecoveryTests : IDisposable
             await node.RestoreAsync(backup, ["n1"]);
 
         await using var restored = await Service.StartAsync(empty, groups);
+        var live = restored.Follow(restored.Queries.EventsByTag("red", RaftOffset.Parse($"{lost}")));
         var recovered = restored.Open("a");
         Assert.Equal($"{large} red kept", await recovered.ReadAsync());
         Assert.Equal("done", await recovered.WriteAsync("red new"));
         var news = Assert.Single(await restored.AllAsync(restored.Queries.CurrentEventsByTag("red", lost)));
         Assert.Equal(("red new", 3), (news.Event, news.SequenceNr));
+        Assert.Equal(news.Offset, (await live.NextAsync()).Offset);
     }
 
+    /// <summary>More actors wait for the node than may recover at once, and it has to recover too.</summary>
     [Fact]
     public async Task A_node_restarts_until_it_can_create_its_cache_file()
     {
@@ -55,10 +59,11 @@ public sealed class RecoveryTests : IDisposable
         Directory.CreateDirectory(Cache);
 
         await using var service = await Service.StartAsync(_folder);
+        IActorRef[] diaries = [.. Enumerable.Range(0, 60).Select(_ => service.Open("a"))];
         await service.RestartOfNodeAsync();
         Directory.Delete(Cache);
 
-        Assert.Equal("one", await service.Open("a").ReadAsync());
+        Assert.All(await Task.WhenAll(diaries.Select(diary => diary.ReadAsync())), texts => Assert.Equal("one", texts));
     }
 
     /// <summary>The events exceed SQLite's cache, so the oldest ones are only in the file.</summary>

@@ -1,4 +1,6 @@
+using System.Threading.Channels;
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Event;
 using Akka.Hosting;
 using Akka.Persistence;
@@ -22,23 +24,28 @@ internal sealed class Service(IHost host) : IAsyncDisposable
 
     public RaftReadJournal Queries => System.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier);
 
-    public static async Task<Service> StartAsync(
-        TempFolder folder, int groups = 1, bool isSqliteFirst = true, bool isDefault = true)
-    {
-        var builder = new HostApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
-        builder.Services.AddAkka("test", akka =>
+    public static Task<Service> StartAsync(
+        TempFolder folder, int groups = 1, bool isSqliteFirst = true, bool isDefault = true, Config? hocon = null) =>
+        StartAsync(akka =>
         {
-            akka.AddHocon("akka { loglevel = OFF, stdout-loglevel = OFF }", HoconAddMode.Append);
+            if (hocon is not null) akka.AddHocon(hocon, HoconAddMode.Prepend);
             if (isSqliteFirst) akka.WithSqliteJournal(folder.Path);
             var member = $"n1=127.0.0.1:{RaftProcess.FreePorts(1)}";
             akka.WithRaftPersistence(persistence =>
             {
                 (persistence.Groups, persistence.IsDefaultPlugin) = (groups, isDefault);
                 persistence.Raft = raft => (raft.NodeId, raft.Members) = ("n1", [member]);
-                persistence.Journal = journal => journal.AddWriteEventAdapter<Tagger>("tagger", [typeof(string)]);
+                persistence.Journal = journal => journal.AddWriteEventAdapter<Tagger>("tagger", [typeof(string)])
+                    .AddEventAdapter<Splitter>("splitter", [typeof(int)]);
             });
             if (!isSqliteFirst) akka.WithSqliteJournal(folder.Path);
         });
+
+    public static async Task<Service> StartAsync(Action<AkkaConfigurationBuilder> configure)
+    {
+        var builder = new HostApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
+        builder.Services.AddAkka(
+            "test", akka => configure(akka.AddHocon("akka { loglevel = OFF, stdout-loglevel = OFF }", HoconAddMode.Append)));
         var host = builder.Build();
         await host.StartAsync();
         return new Service(host);
@@ -50,6 +57,14 @@ internal sealed class Service(IHost host) : IAsyncDisposable
 
     public async Task<T[]> AllAsync<T>(Source<T, Akka.NotUsed> source) =>
         [.. await source.RunWith(Sink.Seq<T>(), System.Materializer()).WaitAsync(Patience)];
+
+    /// <summary>Runs a live query until the service stops.</summary>
+    public Inbox<T> Follow<T>(Source<T, Akka.NotUsed> source)
+    {
+        var inbox = new Inbox<T>();
+        _ = source.RunForeach(inbox.Add, System.Materializer()).ContinueWith(inbox.End, TaskScheduler.Default);
+        return inbox;
+    }
 
     /// <summary>Completes when the node next fails because it has lost its cache file.</summary>
     public Task RestartOfNodeAsync()
@@ -63,6 +78,24 @@ internal sealed class Service(IHost host) : IAsyncDisposable
     {
         await host.StopAsync();
         host.Dispose();
+    }
+}
+
+internal sealed class Inbox<T>
+{
+    private readonly Channel<T> _items = Channel.CreateUnbounded<T>();
+
+    public void Add(T item) => _items.Writer.TryWrite(item);
+
+    public void End(Task source) => _items.Writer.TryComplete(source.Exception);
+
+    public Task<T> NextAsync() => _items.Reader.ReadAsync().AsTask().WaitAsync(Service.Patience);
+
+    public async Task<List<T>> NextAsync(int count)
+    {
+        var items = new List<T>();
+        while (items.Count < count) items.Add(await NextAsync());
+        return items;
     }
 }
 
@@ -86,6 +119,16 @@ internal sealed class Tagger : IWriteEventAdapter
         string text when text.StartsWith("red", StringComparison.Ordinal) => new Tagged(evt, ["red"]),
         _ => evt,
     };
+}
+
+/// <summary>Reads a number as two events: the manifest that it has written, and the number.</summary>
+internal sealed class Splitter : IEventAdapter
+{
+    public string Manifest(object evt) => "v1";
+
+    public object ToJournal(object evt) => evt;
+
+    public IEventSequence FromJournal(object evt, string manifest) => EventSequence.Create(manifest, $"{evt}");
 }
 
 /// <summary>Persists an array of texts at once. It answers anything else with its texts.</summary>
