@@ -47,7 +47,10 @@ internal sealed class JournalCluster(string name, IEnumerable<WorkerProcess> nod
             var heap = (await cluster.Workers[1].AskAsync(JournalNode.Fill, [0], token))[0] / MiB;
             var resident = cluster.Workers[1].Memory / MiB;
             var replay = await cluster.Workers[0].AskAsync(JournalNode.Replay, [], token);
-            Console.WriteLine($"{replay[0]} events: replayed in {replay[1]} ms; live heap {heap} MiB, resident {resident} MiB");
+            var snapshot = (await cluster.Workers[1].AskAsync(JournalNode.Snapshot, [], token))[0];
+            Console.WriteLine(
+                $"{replay[0]} events: replayed in {replay[1]} ms; live heap {heap} MiB, resident {resident} MiB; "
+                + $"a snapshot takes {snapshot} ms");
         }
     }
 

@@ -7,6 +7,7 @@ using Akka.Persistence;
 using Akka.Persistence.Sql;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Raft.Actors.Hosting;
 using Raft.Actors.Persistence;
 using Raft.Benchmarks.Processes;
 
@@ -23,6 +24,9 @@ internal static class JournalNode
 
     /// <summary>The order to recover that actor. The answer is its events and the milliseconds.</summary>
     public const string Replay = "replay";
+
+    /// <summary>The order to take a snapshot of the group. The answer is the milliseconds.</summary>
+    public const string Snapshot = "snapshot";
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
@@ -76,7 +80,14 @@ internal static class JournalNode
             },
             async (order, numbers) =>
             {
-                var (clock, actor) = (Stopwatch.StartNew(), Open("large"));
+                var clock = Stopwatch.StartNew();
+                if (order == Snapshot)
+                {
+                    await RaftGroups.Get(system).GetGroup().TakeSnapshotAsync(Patience);
+                    return [clock.ElapsedMilliseconds];
+                }
+
+                var actor = Open("large");
                 var events = await actor.Ask<long>(0, Patience);
                 if (order == Replay) return [events, clock.ElapsedMilliseconds];
                 for (; events < numbers[0]; events += 400) await actor.Ask<long>(400, Patience);
