@@ -32,8 +32,8 @@ public sealed class RaftEndpointOptions
 
     /// <summary>
     /// Whether endpoints that change something are mapped: leadership transfers, snapshots, changes of the members, drains,
-    /// drops of effects, and writes of keys; also backups and receipts. Off by default, because everyone who reaches the
-    /// endpoints could use them. Require authorization before you turn it on.
+    /// drops of effects, writes of keys, leases and locks; also backups and receipts. Off by default, because everyone who
+    /// reaches the endpoints could use them. Require authorization before you turn it on.
     /// </summary>
     public bool AllowChanges { get; set; }
 
@@ -66,8 +66,8 @@ public sealed class RaftEndpointOptions
     public bool IsKeyValueStore { get; set; }
 
     /// <summary>
-    /// The maximum number of clients of <c>/api/changes</c>, 512 by default; further ones get 503. Each one holds a connection.
-    /// The streams of dashboards don't count.
+    /// The maximum number of clients of <c>/api/changes</c> and of waits for locks, 512 by default; further ones get 503. Each
+    /// one holds a connection. The streams of dashboards don't count.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is less than 1.</exception>
     public int MaxWatches
