@@ -23,6 +23,9 @@ internal sealed class EventStreams(CancellationToken stopping)
     /// <summary>The maximum number of open streams.</summary>
     public int Limit { get; init; } = ApiLimits.MaxEventStreams;
 
+    /// <summary>Whether a further stream would be refused.</summary>
+    public bool IsFull => Volatile.Read(ref _open) >= Limit;
+
     /// <summary>What the streams are, for the refusal at the limit.</summary>
     public string Kind { get; init; } = "event streams";
 

@@ -69,11 +69,20 @@ internal sealed class LockRoutes(Func<HttpRequest, KeyValueClient> store, EventS
             throw RequestProblemException.BadRequest("Invalid revision", "lease and revision are both given. Use one of them.");
 
         var locks = store(request).Locks;
-        async Task<LockState> AskAsync(CancellationToken token) => lease != 0
-            ? await locks.WaitAsync(name, lease, wait, token).ConfigureAwait(false)
-            : new(LockStatus.Absent, 0, await locks.WaitForHolderAsync(name, revision, wait, token).ConfigureAwait(false));
-        var asked = wait == TimeSpan.Zero ? AskAsync(cancellationToken) : watches.WaitAsync(AskAsync, cancellationToken);
-        return RaftJson.Answer(LockStateAnswer.Of(name, await asked.ConfigureAwait(false)));
+        async Task<LockState> AskAsync(TimeSpan time, CancellationToken token) => lease != 0
+            ? await locks.WaitAsync(name, lease, time, token).ConfigureAwait(false)
+            : new(LockStatus.Absent, 0, await locks.WaitForHolderAsync(name, revision, time, token).ConfigureAwait(false));
+
+        // At the limit the first of a queue must still learn that it holds the lock, or those behind it keep their places.
+        if (wait == TimeSpan.Zero || watches.IsFull)
+        {
+            var now = await AskAsync(TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
+            var isOver = lease != 0 ? now.Status != LockStatus.Waiting : (now.Holder?.Revision ?? 0) != revision;
+            if (wait == TimeSpan.Zero || isOver) return RaftJson.Answer(LockStateAnswer.Of(name, now));
+        }
+
+        var state = await watches.WaitAsync(token => AskAsync(wait, token), cancellationToken).ConfigureAwait(false);
+        return RaftJson.Answer(LockStateAnswer.Of(name, state));
     }
 
     private async Task<IResult> GetContendersAsync(HttpRequest request, CancellationToken cancellationToken)

@@ -41,7 +41,7 @@ internal static class TransactionBody
             $"{path[2..]} must be Base64. For plain text, use the field text.",
         ['$', '.', .. var path] =>
             $"The transaction is invalid at {path} in line {e.LineNumber + 1}. It must be like {Example}.",
-        _ => $"The transaction must be JSON like {Example}.",
+        _ => $"The transaction is invalid in line {(e.LineNumber ?? 0) + 1}. It must be JSON like {Example}.",
     };
 
     private static Compare Read(Comparison? given, string at)

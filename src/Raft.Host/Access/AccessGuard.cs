@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.Metadata;
+using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Host.Api;
@@ -34,7 +35,8 @@ internal sealed class AccessGuard(ApiOptions options, TokenCache? tokens, AuditT
     }
 
     private static bool IsStream(HttpContext context) => context.GetEndpoint()!.Metadata
-        .GetOrderedMetadata<IProducesResponseTypeMetadata>().Any(answer => answer.ContentTypes.Contains("text/event-stream"));
+        .GetOrderedMetadata<IProducesResponseTypeMetadata>().Any(answer => answer.ContentTypes.Contains("text/event-stream")
+            || (answer.Type == typeof(LockStateAnswer) && HttpMethods.IsGet(context.Request.Method)));
 
     private static RequestProblemException Unauthorized(HttpContext context) => BearerToken.Unauthorized(
         context, "The token is wrong or revoked, or has expired. An administrator creates one with raft token create.");
@@ -98,7 +100,7 @@ internal sealed class AccessGuard(ApiOptions options, TokenCache? tokens, AuditT
                 "This listener serves only /metrics, /health/live and /health/ready. The API is at the address in RAFT_HTTP.");
     }
 
-    /// <summary>A stream of events ends when its token is revoked or expires.</summary>
+    /// <summary>A stream of events, or a wait for a lock, ends when its token is revoked or expires.</summary>
     private async Task StreamAsync(HttpContext context, RequestDelegate next)
     {
         var secret = BearerToken.Of(context.Request);

@@ -12,10 +12,14 @@ internal static class StoreConnection
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Runs an action with a client of some nodes.</summary>
+    /// <param name="nodes">The URLs of their dashboards.</param>
+    /// <param name="action">Returns the exit code.</param>
+    /// <param name="variables">The certificates and the token; null for those of the environment.</param>
     /// <exception cref="CommandFailedException">A request failed.</exception>
-    public static async Task<int> UseAsync(IReadOnlyList<Uri> nodes, Func<RaftKeyValueClient, Task<int>> action)
+    public static async Task<int> UseAsync(
+        IReadOnlyList<Uri> nodes, Func<RaftKeyValueClient, Task<int>> action, Variables? variables = null)
     {
-        var variables = new Variables(Environment.GetEnvironmentVariable);
+        variables ??= new Variables(Environment.GetEnvironmentVariable);
         var settings = new ConnectionSettings(nodes, ApiEnvironment.Prefix(variables), Timeout);
         using var credentials = new Credentials(nodes, variables);
         using var store = new RaftKeyValueClient(settings, credentials, TimeProvider.System);

@@ -4,9 +4,12 @@ using Raft.Actors.Clients;
 using Raft.Client;
 using Raft.Coordination;
 using Raft.Host.Api;
+using Raft.Host.Client;
 using Raft.Host.Http;
 using Raft.Host.Tests.Http;
 using Raft.Host.Tests.Security;
+using Raft.Programs.Configuration;
+using Raft.Programs.Security;
 using Xunit;
 
 namespace Raft.Host.Tests.Coordination;
@@ -52,6 +55,39 @@ public sealed class StoreAccessTests
     }
 
     [Fact]
+    public async Task A_wait_ends_with_its_token()
+    {
+        await using var guarded = await GuardedNode.StartAsync();
+        var token = await guarded.CreateAsync("r", "read");
+        await new KeyValueClient(guarded.Node.Client).Leases.GrantAsync(TimeSpan.FromHours(1));
+        Assert.Equal(200, await guarded.StatusAsync(token, "GET /api/locks"));
+
+        var waiting = guarded.StatusAsync(token, $"GET {Wait}");
+        await guarded.StatusAsync(guarded.Root, "DELETE /api/tokens/r");
+
+        // On a busy machine the revocation can come first.
+        Assert.True(await Record.ExceptionAsync(() => waiting) is HttpRequestException || await waiting == 401);
+    }
+
+    [Fact]
+    public async Task The_client_of_the_commands_uses_HTTPS_and_outlasts_a_new_root_token()
+    {
+        await using var secure = await HttpsNode.StartAsync();
+        var variables = new Variables(name => name == "RAFT_CERTS" ? Path.GetDirectoryName(secure.Folder.RootToken) : null);
+        var former = secure.Root;
+
+        async Task<int> RenewAsync(RaftKeyValueClient store)
+        {
+            var lease = await store.Leases.GrantAsync(TimeSpan.FromHours(1));
+            secure.Folder.ReplaceRootToken();
+            await Eventually.TrueAsync(async () => await HttpsNode.StatusAsync(secure.Secure, former, "POST /api/txn") == 401);
+            return (await store.Leases.KeepAliveAsync(lease))!.Value.Hours;
+        }
+
+        Assert.Equal(1, await StoreConnection.UseAsync([secure.Secure.BaseAddress!], RenewAsync, variables));
+    }
+
+    [Fact]
     public async Task A_service_offers_the_changes_only_with_AllowChanges()
     {
         await using var node = await TestNode.StartAsync();
@@ -81,7 +117,8 @@ public sealed class StoreAccessTests
         using var gone = new CancellationTokenSource();
 
         var first = await OccupyAsync(node.Http, url, gone.Token);
-        Assert.Equal(HttpStatusCode.OK, (await node.Http.GetAsync($"{url}/api/holders/free")).StatusCode);
+        foreach (var needsNoWait in new[] { "/api/holders/free", $"{Wait}&revision=5", $"{Wait}&lease=5" })
+            Assert.Equal(HttpStatusCode.OK, (await node.Http.GetAsync(url + needsNoWait)).StatusCode);
         await gone.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
         await Eventually.TrueAsync(

@@ -2,6 +2,8 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
 using Raft.Actors.Remote.Addresses;
+using Raft.Client;
+using Raft.Coordination;
 using Raft.Host.Api;
 using Raft.Host.Hosting;
 using Raft.Host.Tests.Commands;
@@ -40,6 +42,23 @@ public sealed class GatewayTests(ThreeNodes nodes) : IClassFixture<ThreeNodes>, 
         Assert.Equal("leader", status.GetProperty("role").GetString());
         Assert.NotEmpty(log.GetProperty("entries").EnumerateArray());
         Assert.Equal(HttpStatusCode.OK, ready.StatusCode);
+    }
+
+    [Fact]
+    public async Task A_lock_that_is_held_at_a_node_is_handed_over_to_one_who_waits_at_the_gateway()
+    {
+        using var atNode = new RaftKeyValueClient($"Endpoints={_nodes.Urls[0]};Timeout=60");
+        using var atGateway = new RaftKeyValueClient($"Endpoints={_gateway.Url};Timeout=60");
+        var options = new LockOptions { TimeToLive = TimeSpan.FromHours(1) };
+        var first = await atNode.Coordinator.AcquireAsync("a", options);
+        var waiting = atGateway.Coordinator.AcquireAsync("a", options);
+        await Eventually.TrueAsync(async () => (await atGateway.Locks.GetContendersAsync("a")).Contenders.Count == 2);
+
+        await first.DisposeAsync();
+
+        await using var second = await waiting;
+        Assert.True(second.FencingToken > first.FencingToken);
+        Assert.Equal(options.TimeToLive, await atGateway.Leases.KeepAliveAsync(second.Lease));
     }
 
     [Theory]
