@@ -176,7 +176,8 @@ public sealed class ApprovedOutputTests(CommandCluster cluster) : IClassFixture<
     [InlineData(
         "{seenFrom: string, severity: string, findings: [{severity: string, subject: string, nodeId: ", "doctor")]
     [InlineData("{key: string, revision: number, index: number, term: number}", "kv", "put", "json", "x")]
-    [InlineData("{key: string, revision: number, value: string, consistency: string, index: number}", "kv", "get", "colour")]
+    [InlineData("{key: string, revision: number, value: string, consistency: string, index: number, "
+        + "version: number, createRevision: number, lease: number}", "kv", "get", "colour")]
     [InlineData("{keys: [{key: string, revision: number, bytes: number}], cursor: ", "kv", "list", "--limit", "1")]
     public async Task For_programs_there_is_JSON(string shape, params string[] args)
     {
