@@ -60,6 +60,27 @@ public sealed class StoreScenarioTests
     }
 
     [Fact]
+    public void A_limited_client_does_not_revoke_a_lease_that_gets_another_key_while_its_request_is_under_way()
+    {
+        using var store = new StoreScenario();
+        var shop = new Scope { Prefixes = { "shop/" } };
+        var lease = ResultOf(store.Propose(new Command(Grant) { Scope = shop })).Lease;
+        var followers = store.Cluster.Others(store.Leader);
+        store.Cluster.HoldDisk(followers);
+        store.Propose(new Command { Lock = new Contender { Name = "bank", Lease = lease } }).ExpectUnderWay();
+        var revoke = store.Propose(new Command { RevokeLease = lease, Scope = shop });
+        revoke.ExpectUnderWay();
+
+        store.Cluster.ReleaseDisk(followers);
+
+        Assert.Equal(StoreOutcome.LeaseOutOfScope, ResultOf(revoke).Outcome);
+        store.Cluster.Isolate(store.Leader);
+        store.AwaitSuccessor();
+        Assert.Equal(StoreOutcome.LeaseOutOfScope, ResultOf(store.Ask(new KeyQuery { KeepAlive = lease, Scope = shop })).Outcome);
+        Assert.True(store.KeepAlive(lease));
+    }
+
+    [Fact]
     public void A_lease_expires_in_a_group_that_hibernates_and_its_lock_passes_to_the_waiter()
     {
         using var store = new StoreScenario(Hibernating);
