@@ -6,12 +6,14 @@ using Akka.Event;
 using Raft.Actors.Clients;
 using Raft.Actors.Nodes;
 using Raft.Actors.Remote.Dispatching;
+using Raft.Actors.StateMachines;
 
 namespace Raft.Host.Dev;
 
 /// <summary>
-/// The scheduler of a <c>raft dev</c> node. The Raft node and its clients get the time of the <see cref="DevClock"/>. All other
-/// actors get the real time, so that connections, gossip and the dashboard work while Raft stands still.
+/// The scheduler of a <c>raft dev</c> node. The Raft node, its clients, and its state machine, which times the leases, get the
+/// time of the <see cref="DevClock"/>. All other actors get the real time, so that connections, gossip and the dashboard work
+/// while Raft stands still.
 /// </summary>
 /// <param name="config">The configuration of the ActorSystem.</param>
 /// <param name="log">The log for exceptions of scheduled actions.</param>
@@ -29,7 +31,7 @@ internal sealed class DevScheduler(Config config, ILoggingAdapter log) : Schedul
 
     private IScheduler OfCaller =>
         InternalCurrentActorCellKeeper.Current?.Props.Type is { } actor
-        && (actor == typeof(RaftNode) || actor == typeof(RaftClientActor))
+        && (actor == typeof(RaftNode) || actor == typeof(RaftClientActor) || actor == typeof(StateMachineActor))
             ? _raft
             : _real;
 
