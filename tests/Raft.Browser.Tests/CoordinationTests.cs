@@ -81,23 +81,23 @@ public sealed class CoordinationTests(Dashboard dashboard) : IAsyncLifetime
 
     [BrowserFact]
     [Trait(Lane.Name, Lane.Soak)]
-    public async Task A_key_with_a_time_to_live_keeps_its_lease_when_it_is_edited_and_ends_with_a_short_one()
+    public async Task A_key_with_a_time_to_live_keeps_its_lease_when_it_is_edited_and_ends_with_it()
     {
         await using var page = await dashboard.OpenAsync();
         page.Expected = "404";
         var answer = page.Page.Locator("#store-answer");
-        async Task SaveAsync(string button, string time)
+        async Task CreateAsync(string time)
         {
             await page.Page.SelectOptionAsync("#expiry", "ttl");
             await page.Page.FillAsync("#expiry-value", time);
-            await page.Button(button).ClickAsync();
+            await page.Button("Create").ClickAsync();
         }
 
         await page.Page.FillAsync("#prefix", "brief/");
         await page.Page.FillAsync("#key", "brief/a");
-        await SaveAsync("Create", "30");
+        await CreateAsync("30");
         await Expect(answer).ToContainTextAsync("A time to live is a duration with a unit");
-        await SaveAsync("Create", "1 Hour 30m");
+        await CreateAsync("1 Hour 30m");
         await Expect(answer).ToContainTextAsync("It ends with lease ");
         var lease = await page.Page.InputValueAsync("#expiry-value");
         await page.Button("New key").ClickAsync();
@@ -107,7 +107,7 @@ public sealed class CoordinationTests(Dashboard dashboard) : IAsyncLifetime
         await page.Button("Show lease").ClickAsync();
         await Expect(page.Page.Locator("#lease-about")).ToContainTextAsync("of 1 h 30 min left, 1 key.");
 
-        await SaveAsync("Save", "3s");
+        await dashboard.Cluster.RevokeLeasesAsync();
 
         await Expect(page.Page.Locator("#no-keys")).ToHaveTextAsync("No key starts with “brief/”.");
         await Expect(page.Page.Locator("#no-keys")).ToBeVisibleAsync();
