@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Raft.Aspire.Client;
@@ -10,12 +11,25 @@ internal sealed class ReadHealthCheck(Raft.Client.RaftKeyValueClient client) : I
     {
         try
         {
-            await client.GetAsync("health-check", cancellationToken).ConfigureAwait(false);
+            await ReadAsync(cancellationToken).ConfigureAwait(false);
             return HealthCheckResult.Healthy();
         }
         catch (Raft.Client.RaftRequestException e)
         {
             return new HealthCheckResult(context.Registration.FailureStatus, e.Message);
+        }
+    }
+
+    private async Task ReadAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await client.GetAsync("health-check", cancellationToken).ConfigureAwait(false);
+        }
+        catch (Raft.Client.RaftRequestException e) when (e.StatusCode == HttpStatusCode.Forbidden)
+        {
+            // A token with prefixes may not read that key. It may ask for a lease, which needs a majority too.
+            await client.Leases.GetAsync(lease: long.MaxValue, cancellationToken: cancellationToken).ConfigureAwait(false);
         }
     }
 }

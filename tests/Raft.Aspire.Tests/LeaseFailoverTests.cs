@@ -1,5 +1,6 @@
 using System.Net;
 using System.Threading.Channels;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Time.Testing;
 using Raft.Client;
 using Raft.Coordination;
@@ -112,6 +113,20 @@ public sealed class LeaseFailoverTests : IDisposable
 
         Assert.True((await Assert.ThrowsAsync<RaftRequestException>(() => call)).IsOutcomeUnknown);
         Assert.Equal(first.Message.Headers.GetValues("Idempotency-Key"), second.Message.Headers.GetValues("Idempotency-Key"));
+    }
+
+    [Theory]
+    [InlineData("No such lease", HttpStatusCode.NotFound, HealthStatus.Healthy)]
+    [InlineData("Forbidden", HttpStatusCode.Forbidden, HealthStatus.Unhealthy)]
+    public async Task The_health_check_of_a_limited_token_asks_for_a_lease(string title, HttpStatusCode code, HealthStatus health)
+    {
+        var check = new Raft.Aspire.Client.ReadHealthCheck(_store);
+        var result = check.CheckHealthAsync(new() { Registration = new("raft", check, failureStatus: null, tags: null) });
+
+        (await NextAsync("a")).Answer("""{"title":"Forbidden"}""", HttpStatusCode.Forbidden);
+        (await NextAsync("a")).Answer($$"""{"title":"{{title}}"}""", code);
+
+        Assert.Equal(health, (await result).Status);
     }
 
     private async Task<Request> NextAsync(string node)

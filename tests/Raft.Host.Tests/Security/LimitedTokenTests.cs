@@ -6,6 +6,7 @@ using Raft.Actors.Clients;
 using Raft.Actors.Clients.KeyValue;
 using Raft.Actors.StateMachines.KeyValue.Keys;
 using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Client;
 using Raft.Host.Access.Proto;
 using Raft.Host.Tests.Http;
 using Xunit;
@@ -175,6 +176,21 @@ public sealed class LimitedTokenTests(LimitedTokenTests.Tenants tenants) : IClas
             Assert.Equal((line, 403), (line, await _node.StatusAsync(_shop, line)));
         foreach (var line in OfLock("shop/till").Concat(OfLease(own)))
             Assert.Equal((line, 200), (line, await _node.StatusAsync(_shop, line)));
+    }
+
+    [Fact]
+    public async Task A_client_with_it_holds_a_lock_whose_key_is_listed_with_its_lease()
+    {
+        var token = await _node.CreateLimitedAsync("jobs", "write", "jobs/");
+        using var client = new RaftKeyValueClient($"Endpoints={_node.Node.Url};Token={token}");
+
+        await using var held = await client.Coordinator.AcquireAsync("jobs/nightly");
+
+        var key = Assert.Single((await _node.JsonAsync(token, "GET /api/kv?prefix=jobs/")).GetProperty("keys").EnumerateArray());
+        Assert.Equal(held.Lease, key.GetProperty("lease").GetInt64());
+        Assert.Null(await client.Leases.GetAsync(long.MaxValue));
+        var refusal = await Assert.ThrowsAsync<RaftRequestException>(() => client.Coordinator.AcquireAsync("bank/vault"));
+        Assert.Contains("The lock 'bank/vault' is outside", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
