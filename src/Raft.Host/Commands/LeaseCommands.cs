@@ -120,7 +120,8 @@ internal static class LeaseCommands
         {
             var (path, key) = (PathOf(call.Parsed.GetRequiredValue(id)), call.Parsed.GetValue(idempotencyKey));
             var (lease, text) = await call.Api
-                .WriteAsync<RevokedLeaseAnswer>(HttpMethod.Delete, path, content: null, key, cancellationToken).ConfigureAwait(false);
+                .WriteAsync<RevokedLeaseAnswer>(HttpMethod.Delete, path, content: null, key, cancellationToken)
+                .ConfigureAwait(false);
             await call.Out.WriteLineAsync(call.IsJson ? text : $"Lease {lease.Id} is revoked.").ConfigureAwait(false);
         });
         return command;
