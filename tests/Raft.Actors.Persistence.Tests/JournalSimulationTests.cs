@@ -25,7 +25,7 @@ public sealed class JournalSimulationTests
 
     [Fact]
     public void A_write_ends_the_wait_of_the_live_queries_that_it_concerns() =>
-        Simulate(() => new Followers(maxDelay: TimeSpan.FromSeconds(1)), FaultOptions.None, seeds: 1);
+        Simulate(() => new Followers(maxDelay: TimeSpan.FromMilliseconds(300)), FaultOptions.None, seeds: 1);
 
     private static void Simulate(Func<Workload> workload, FaultOptions faults, int seeds)
     {
@@ -132,7 +132,7 @@ public sealed class JournalSimulationTests
 
             var append = new Append { PersistenceId = random.Next(3) == 0 ? "shared" : $"{client}", After = _written };
             for (var left = random.Next(1, 5); left > 0; left--)
-                append.Events.Add(new Event { SequenceNr = ++_written, Tags = { random.Next(4) == 0 ? "red" : "blue" } });
+                append.Events.Add(new Event { SequenceNr = ++_written, Tags = { random.Next(10) == 0 ? "red" : "blue" } });
             append.Through = _written;
             var operation = new Operation { Append = append };
             return new(RequestType.Command, new Command { Operations = { operation } }.ToByteArray(), "write", operation);
@@ -147,21 +147,23 @@ public sealed class JournalSimulationTests
         {
             foreach (var call in history)
             {
-                if (PageOf(call) is not { } page || call.Request.Tag is not Read read) continue;
+                if (call.Request.Tag is not Read read) continue;
+                var news = history.SelectMany(write => Concerning(read, write)).Where(e => e.Position > read.After).ToArray();
+                var known = news.Min(e => e.Write.ReturnedAt);
+                var delay = call.ReturnedAt - (known < call.InvokedAt ? call.InvokedAt : known);
+                Require(!(delay > maxDelay), "a read went on waiting after a write");
+                if (PageOf(call) is not { } page) continue;
                 var isOfId = read.Selection == Selection.ByPersistenceId;
                 long[] positions = [read.After, .. page.Rows.Select(row => isOfId ? row.Number : row.Id), page.Position + 1];
                 Require(positions.SequenceEqual(positions.Distinct().Order()), "a page is out of order");
-                foreach (var (write, position, number) in history.SelectMany(write => Concerning(read, write)))
-                {
-                    if (position <= read.After) continue;
+                foreach (var (_, position, number) in news)
                     Require(position > page.Position || page.Rows.Any(row => row.Number == number), "an event was passed over");
-                    var since = write.ReturnedAt > call.InvokedAt ? write.ReturnedAt : call.InvokedAt;
-                    Require(call.ReturnedAt - since <= maxDelay, "a read went on waiting after a write");
-                }
             }
 
             return history.Count;
         }
+
+        internal override bool MayWait(Request request) => request.Tag is Read;
 
         /// <summary>Sequence numbers are unique among all persistence ids here.</summary>
         private static IEnumerable<(Call Write, long Position, long Number)> Concerning(Read read, Call write)

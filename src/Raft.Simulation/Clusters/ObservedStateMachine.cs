@@ -38,6 +38,7 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
             IVersionedStateMachine versions and ILeadingStateMachine duties and ICanonicalStateMachine
                 when group.Workload.HasDuties => new Leading(group, node, versions, duties),
             ICanonicalStateMachine => new Canonical(group, node, inner),
+            IWaitingStateMachine waiting => new Waiting(group, node, waiting),
             _ => new ObservedStateMachine(group, node, inner),
         };
     }
@@ -82,6 +83,20 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
 
     private sealed class Canonical(SimulatedGroup group, SimulatedNode? node, IStateMachine inner)
         : ObservedStateMachine(group, node, inner), ICanonicalStateMachine;
+
+    private sealed class Waiting(SimulatedGroup group, SimulatedNode? node, IWaitingStateMachine inner)
+        : ObservedStateMachine(group, node, inner), IWaitingStateMachine
+    {
+        private readonly IWaitingStateMachine _waiting = inner;
+
+        public void Attach(IStateMachineTurns turns) => _waiting.Attach(turns);
+
+        public void Detach() => _waiting.Detach();
+
+        public bool MayWait(ReadOnlySpan<byte> query) => _waiting.MayWait(query);
+
+        public bool TryBeginQuery(ReadOnlyMemory<byte> query, IPendingQuery pending) => _waiting.TryBeginQuery(query, pending);
+    }
 
     private sealed class Leading(
         SimulatedGroup group, SimulatedNode? node, IVersionedStateMachine versions, ILeadingStateMachine duties)

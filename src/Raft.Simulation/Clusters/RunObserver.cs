@@ -306,7 +306,8 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
     /// <summary>A request ended.</summary>
     public void OnReturned(Operation operation)
     {
-        operation.MayHaveWaited = group.Workload is IDecidingWorkload deciding && deciding.HasWaitedSince(operation.InvokedAt);
+        operation.MayHaveWaited = group.Workload.MayWait(operation.Request)
+            || (group.Workload is IDecidingWorkload deciding && deciding.HasWaitedSince(operation.InvokedAt));
         foreach (var check in _checks.OnReturned) check.OnReturned(operation);
     }
 

@@ -51,6 +51,9 @@ public abstract class Workload
     /// <summary>Whether its store gets versions and duties, whose messages would change the runs of recorded seeds.</summary>
     internal virtual bool HasDuties => false;
 
+    /// <summary>Returns whether a request waits for later commands on purpose, so that its answer need not be prompt.</summary>
+    internal virtual bool MayWait(Request request) => false;
+
     /// <summary>Called before a run with the number of this workload's group, and with the workloads of all groups.</summary>
     internal virtual void Join(int group, IReadOnlyList<Workload> all) { }
 }
