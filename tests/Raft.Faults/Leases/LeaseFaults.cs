@@ -23,6 +23,7 @@ internal sealed class LeaseFaults(FaultNetwork network, HttpClient http, string 
         new("split", Embedded, service => SplitAsync(service, 0, [1, 2], [1, 2])),
         new("split-on-raft", OnRaft, service => SplitAsync(service, 3, [4, 5], [4, 5, .. RaftNodes])),
         new("downed-voters", Embedded with { HasResolver = true }, DownedVotersAsync),
+        new("downed-voters-tls", Embedded with { HasResolver = true, HasTls = true }, DownedVotersAsync),
         new("placed", Embedded with { HasResolver = true, IsPlaced = true }, PlacedAsync),
         new("resolver-on-raft", OnRaft with { HasResolver = true }, ResolverOnRaftAsync),
     ];

@@ -11,6 +11,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Raft.Actors.Lease;
+using Raft.Actors.Remote;
 using Raft.Actors.Sqlite;
 using Raft.Faults.Cluster;
 using Raft.Faults.Network;
@@ -25,6 +26,8 @@ internal sealed record ServiceSettings
     public int[] Voters { get; init; } = [];
 
     public bool IsPlaced { get; init; }
+
+    public bool HasTls { get; init; }
 
     public string? ConnectionString { get; init; }
 
@@ -90,6 +93,7 @@ internal static class LeasedService
             };
         var used = settings.UsesLease ? lease : null;
         if (!settings.HasResolver) akka.AddHocon("akka.cluster.downing-provider-class = \"\"", HoconAddMode.Prepend);
+        if (settings.HasTls) akka.WithRaftTls(Path.Combine(start.Folder, "certs"), tls => tls.CreateCertificates = true);
         akka.ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
             .AddHocon($"akka.remote.dot-netty.tcp.hostname = {FaultNetwork.AddressOf(node)}", HoconAddMode.Prepend)
             .WithClustering(new ClusterOptions
