@@ -18,7 +18,7 @@ public sealed class RaftDistributedLock : IDistributedLock
 
     /// <summary>
     /// The lock's name in the store. It is the one that was given, unless that is empty, <c>.</c> or <c>..</c>, longer than
-    /// 1,007 bytes of UTF-8, or has a null character or a lone surrogate. Then it is its beginning and a hash.
+    /// 1,002 bytes of UTF-8, or has a null character or a lone surrogate. Then it is its beginning and a hash.
     /// </summary>
     public string Name { get; }
 

@@ -10,7 +10,7 @@ namespace Raft.DistributedLock;
 /// </summary>
 internal static class SafeName
 {
-    private const int MaxBytes = 1007;
+    private const int MaxBytes = 1002;
 
     /// <summary>So many characters stay, to recognise the lock and to match the prefix of a token.</summary>
     private const int Kept = 300;

@@ -32,7 +32,7 @@ public sealed class CoordinationTests(Dashboard dashboard) : IAsyncLifetime
         await Expect(rows).ToContainTextAsync([$"Holder{holder}{token}worker-3", $"Waiter 1{next}", "worker-2"]);
         await page.TabToAsync("#contenders button");
         await keyboard.PressAsync("Enter");
-        await Expect(page.Page.Locator("#lease-keys")).ToHaveTextAsync($"jobs/nightly/{holder:x}");
+        await Expect(page.Page.Locator("#lease-keys")).ToHaveTextAsync($"jobs/nightly/lock-{holder:x}");
         await LookTests.HasNoViolationAsync(page.Page, "#leases", "#locks");
         await Pictures.TakeAsync(page.Page, "dashboard-locks", "#leases", "#locks");
         await page.TabToAsync("#leases .danger");

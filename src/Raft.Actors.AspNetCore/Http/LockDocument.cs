@@ -107,7 +107,7 @@ internal static class LockDocument
         Problems = KeyValueDocument.Reading([]),
     };
 
-    private static ContenderAnswer Contender => new($"{Lock}/1a", Lease: 26, FencingToken: 27, [.. "web-1"u8], Revision: 27);
+    private static ContenderAnswer Contender => new($"{Lock}/lock-1a", Lease: 26, FencingToken: 27, [.. "web-1"u8], Revision: 27);
 
     private static OpenApiParameter Name => ApiDocument.Path(
         "name", $"The name of the lock or election, encoded like a key. 1 to {LockClient.MaxNameBytes} bytes.", Lock);

@@ -186,7 +186,7 @@ public sealed class DistributedLockTests(EmbeddedLocks service) : IClassFixture<
 
         Assert.Equal(longest, _locks.CreateLock(longest).Name);
         Assert.Equal(
-            $"{longest[..300]}~f1c3c538a108b63152d6a7f3eb8c1a2ec3559183fbe19e893bebd5e3bd203a9f",
+            $"{longest[..300]}~1b1e95bcc37a06506d8e2564ad79eb254b10d72dac9001da3364a7e359c37a3e",
             _locks.CreateLock($"{longest}x").Name);
     }
 

@@ -19,7 +19,7 @@ public sealed class StoreDescriptionTests
         var contender = new Contender { Name = "job", Lease = 26, Value = ByteString.CopyFromUtf8("n1") };
 
         Assert.Equal(("put a (3 bytes) with lease 7, get b", true, "a", "red"), Shown(Txn(Put, KeyOperation.Get("b"))));
-        Assert.Equal(("lock job with lease 26", true, "job/1a", "n1"), Shown(new Command { Lock = contender }));
+        Assert.Equal(("lock job with lease 26", true, "job/lock-1a", "n1"), Shown(new Command { Lock = contender }));
     }
 
     [Fact]

@@ -98,6 +98,29 @@ public sealed class StoreLeaseTests
     }
 
     [Fact]
+    public void A_lock_leaves_the_numbered_keys_below_its_name_alone()
+    {
+        var lease = _store.Grant(10);
+        Run(KeyOperation.Put($"orders/{lease}", "tea"u8.ToArray()));
+
+        _store.Apply(new Command { Lock = new Contender { Name = "orders", Lease = lease } });
+        _store.Apply(new Command { RevokeLease = lease });
+
+        var order = Assert.Single(Run(KeyOperation.Get($"orders/{lease}")).Results[0].Entries);
+        Assert.Equal("tea", order.Value.ToStringUtf8());
+    }
+
+    [Fact]
+    public void A_key_that_ends_with_the_number_of_its_lease_holds_no_lock()
+    {
+        var lease = _store.Grant(10);
+
+        Run(KeyOperation.Put($"workers/{lease}", default, lease));
+
+        Assert.Equal(0, _store.Counts.Locks);
+    }
+
+    [Fact]
     public void Leases_locks_and_waiters_are_counted_also_after_a_snapshot()
     {
         long[] leases = [_store.Grant(1), _store.Grant(60), _store.Grant(60), _store.Grant(60)];

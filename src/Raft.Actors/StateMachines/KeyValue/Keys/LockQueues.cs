@@ -3,13 +3,14 @@ using System.Globalization;
 namespace Raft.Actors.StateMachines.KeyValue.Keys;
 
 /// <summary>
-/// The contenders of each lock, oldest first. A contender is a key <c>name/lease</c>, with the lease in hexadecimal, that is
-/// attached to this lease; the clients of etcd use the same keys. This is only an index of the keys, and in no snapshot.
+/// The contenders of each lock, oldest first. A contender is a key <c>name/lock-ID</c>, with its lease's id in hexadecimal,
+/// that is attached to this lease. Ids are small numbers, so without <c>lock-</c> the lock <c>orders</c> would replace keys such
+/// as <c>orders/17</c>. This is only an index of the keys, and in no snapshot.
 /// </summary>
 internal sealed class LockQueues
 {
     /// <summary>The most bytes that a contender's key has besides the name.</summary>
-    public const int SuffixBytes = 17;
+    public const int SuffixBytes = 22;
 
     private readonly OrderedMap<Queue> _queues = new();
 
@@ -22,7 +23,7 @@ internal sealed class LockQueues
     /// <summary>The contenders behind their holders.</summary>
     public int Waiters { get; private set; }
 
-    public static string KeyOf(string name, long lease) => string.Create(CultureInfo.InvariantCulture, $"{name}/{lease:x}");
+    public static string KeyOf(string name, long lease) => string.Create(CultureInfo.InvariantCulture, $"{name}/lock-{lease:x}");
 
     public static string NameOf(string key) => key[..key.LastIndexOf('/')];
 
