@@ -22,7 +22,7 @@ internal sealed partial class NoiseFilter : LogFilterBase
     private static readonly string[] FailedConnection =
     [
         "AssociationError", "Tried to associate with unreachable", "Association with remote system", "Removing receive buffers",
-        "Disassociated",
+        "Disassociated", "Quarantined address",
     ];
 
     /// <summary>These may name a random port in place of the peer. Akka.Remote also reports the association that fails.</summary>

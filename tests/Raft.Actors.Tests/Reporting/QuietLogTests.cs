@@ -121,6 +121,19 @@ public sealed class QuietLogTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task Attempts_to_reach_a_downed_node_are_not_logged_one_by_one()
+    {
+        var filter = (await StartAsync("n1")).Settings.LogFilter;
+        const string Rest = "is still unreachable or has not been restarted. Keeping it quarantined.";
+        bool IsKept(int port) => filter.ShouldTryKeepMessage(
+            new Info("remoting", typeof(RemoteTransport), $"Quarantined address [akka.tcp://app@127.0.0.1:{port}] {Rest}"),
+            out _);
+
+        Assert.False(IsKept(_ports[1]));
+        Assert.True(IsKept(1));
+    }
+
+    [Fact]
     public async Task The_debug_level_shows_the_lines_of_Akka()
     {
         await StartAsync("n1", LogLevel.DebugLevel);
