@@ -11,25 +11,33 @@ namespace Raft.Host.Locking;
 internal sealed class CommandGuard : IAsyncDisposable
 {
     private const string Shell = "/bin/sh";
+    private const string Uptime = "/proc/uptime";
 
     /// <summary>
-    /// The first line names the command, and each further one the seconds until the deadline. If this process ends before it has
-    /// named the command, the guard finds its session by the variable in the first argument. Without timeout there is no
-    /// deadline.
+    /// Each line has the deadline and, once it runs, the command. Until then the guard finds its session by the variable in the
+    /// first argument. The deadline is a reading of the machine's uptime in hundredths of a second, so a line that is written or
+    /// read late does not postpone it. Without that clock or timeout there is no deadline.
     /// </summary>
     private const string Script = """
         trap '' HUP INT QUIT TERM
         exec >/dev/null 2>&1
-        if ! read -r command; then
-          for environ in $(grep -lxzF -e "$1" /proc/[0-9]*/environ); do
-            read -r fields <"${environ%/*}/stat" && set -- ${fields##*) } && [ "$environ" = "/proc/$4/environ" ] && command=$4
+        command=
+        if [ -r /proc/uptime ] && timeout -s KILL 59.5 true; then
+          next='trap "" HUP INT QUIT TERM; read -r line && echo "$line"'
+          read -r line
+          while [ -n "$line" ]; do
+            command=${line#*:}
+            read -r now idle </proc/uptime
+            left=$((${line%:*} - ${now%.*}${now#*.}))
+            [ "$left" -gt 0 ] || break
+            line=$(timeout -s KILL "$((left / 100)).$((left / 10 % 10))$((left % 10))" "$0" -c "$next") || break
           done
-        elif timeout -s KILL 59.5 true && read -r left; then
-          next='trap "" HUP INT QUIT TERM; read -r left && echo "$left"'
-          while left=$(timeout -s KILL "$left" "$0" -c "$next"); do :; done
         else
-          while read -r left; do :; done
+          while read -r line; do command=${line#*:}; done
         fi
+        [ -n "$command" ] || for environ in $(grep -lxzF -e "$1" /proc/[0-9]*/environ); do
+          read -r fields <"${environ%/*}/stat" && set -- ${fields##*) } && [ "$environ" = "/proc/$4/environ" ] && command=$4
+        done
         [ -n "$command" ] || exit
         kill -KILL "-$command" || kill -KILL "$command"
         for stat in /proc/[0-9]*/stat; do
@@ -53,11 +61,15 @@ internal sealed class CommandGuard : IAsyncDisposable
         return new CommandGuard(Process.Start(start)!);
     }
 
-    /// <summary>Names the command. <see cref="Extend"/> must follow.</summary>
-    public void Watch(Process command) => Tell(command.Id);
-
-    /// <summary>Moves the deadline. To timeout, zero would mean never.</summary>
-    public void Extend(TimeSpan left) => Tell(Math.Max(Math.Round(left.TotalSeconds, 3), 0.001));
+    /// <summary>Moves the deadline.</summary>
+    /// <param name="left">Returns the time that is left. It is asked after the clock, so a suspension shortens that time.</param>
+    /// <param name="command">The command; null before it has started.</param>
+    public void Extend(Func<TimeSpan> left, Process? command)
+    {
+        var now = File.Exists(Uptime) ? double.Parse(File.ReadAllText(Uptime).Split(' ')[0], CultureInfo.InvariantCulture) : 0;
+        var line = string.Create(CultureInfo.InvariantCulture, $"{(long)((now + left().TotalSeconds) * 100)}:{command?.Id}\n");
+        Try(() => _pipe.Write(Encoding.ASCII.GetBytes(line)));
+    }
 
     /// <summary>Closes the pipe, as the end of this process does.</summary>
     public void Close() => Try(_pipe.Close);
@@ -81,7 +93,4 @@ internal sealed class CommandGuard : IAsyncDisposable
             // The guard has ended: the deadline has passed, or somebody has killed it.
         }
     }
-
-    private void Tell(double number) => Try(() => _pipe.Write(
-        Encoding.ASCII.GetBytes(number.ToString("0.###\n", CultureInfo.InvariantCulture))));
 }

@@ -37,13 +37,13 @@ internal sealed class LockedCommand(IReadOnlyList<string> words, TimeSpan timeTo
     {
         if (held.Remaining <= Grace) throw Lost(held, "before the command began");
         await using var guard = CommandGuard.Start($"{KeyVariable}={held.Key}");
+        guard?.Extend(() => held.Remaining, command: null);
         using var command = Start(held);
-        guard?.Watch(command);
         var exited = command.WaitForExitAsync();
         bool isInTime;
         using (signals.ForwardTo(signal => Posix.Signal(command, signal)))
         {
-            await SuperviseAsync(held, guard, exited).ConfigureAwait(false);
+            await SuperviseAsync(held, guard, command, exited).ConfigureAwait(false);
             isInTime = exited.IsCompleted && held.IsHeld;
             await TerminateAsync(command, held).ConfigureAwait(false);
             Kill(command);
@@ -92,12 +92,12 @@ internal sealed class LockedCommand(IReadOnlyList<string> words, TimeSpan timeTo
     }
 
     /// <summary>Waits until the command has ended, or only the grace is left of the lock.</summary>
-    private async Task SuperviseAsync(LockHandle held, CommandGuard? guard, Task exited)
+    private async Task SuperviseAsync(LockHandle held, CommandGuard? guard, Process command, Task exited)
     {
         while (true)
         {
+            guard?.Extend(() => held.Remaining, command);
             var left = held.Remaining;
-            guard?.Extend(left);
             if (left <= Grace || exited.IsCompleted) return;
             var pause = TimeSpan.FromTicks(Math.Min((left - Grace + LookInterval).Ticks, (timeToLive / 4).Ticks));
             await exited.WaitAsync(pause, held.Lost).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

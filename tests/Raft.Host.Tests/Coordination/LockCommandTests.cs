@@ -84,6 +84,7 @@ public sealed class LockCommandTests(SharedNode shared) : IClassFixture<SharedNo
     [InlineData("ends")]
     [InlineData("is suspended")]
     [InlineData("ends before it has named the command")]
+    [InlineData("is suspended before it has named the command")]
     public async Task The_guard_kills_a_command_with_its_orphans_when_raft(string fate)
     {
         var start = Posix.InOwnSession("sh", ["-c", WithOrphan, Note]);
@@ -92,13 +93,10 @@ public sealed class LockCommandTests(SharedNode shared) : IClassFixture<SharedNo
         using var command = Process.Start(start)!;
         var orphan = await NoteAsync();
 
-        if (fate is "ends" or "is suspended")
-        {
-            guard.Watch(command);
-            guard.Extend(TimeSpan.FromHours(1));
-        }
+        var named = fate is "ends" or "is suspended" ? command : null;
+        guard.Extend(() => TimeSpan.FromHours(1), named);
 
-        if (fate == "is suspended") guard.Extend(TimeSpan.Zero);
+        if (fate.StartsWith("is suspended", StringComparison.Ordinal)) guard.Extend(() => TimeSpan.Zero, named);
         else guard.Close();
 
         await Eventually.TrueAsync(() => command.HasExited && HookScript.HasEnded(orphan));
