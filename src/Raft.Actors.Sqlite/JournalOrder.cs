@@ -25,9 +25,10 @@ internal static class JournalOrder
     /// <exception cref="SqliteException">The journal can't be read.</exception>
     public static void Require(SqliteConnection connection)
     {
-        var table = JournalFile.Query(connection, $"{Totals} NOT INDEXED");
+        // One statement sees one state of the journal, which its nodes may be writing.
         var name = JournalFile.Query(connection, IndexName);
-        if (name.Length == 0 || table != JournalFile.Query(connection, $"{Totals} INDEXED BY {name}"))
+        var comparison = $"SELECT ({Totals} NOT INDEXED) = ({Totals} INDEXED BY {name})";
+        if (name.Length == 0 || JournalFile.Query(connection, comparison) != "1")
             throw new JournalDamagedException(
                 $"{connection.DataSource} is damaged: its index does not list the events in its table");
     }
