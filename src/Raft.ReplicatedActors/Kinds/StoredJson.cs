@@ -25,19 +25,26 @@ internal sealed class StoredJson(JsonContracts contracts)
             if (codec.Find(type) is null)
                 throw new ActorDefinitionException(
                     $"The codec does not know {type.Name}: add [JsonSerializable(typeof({type.Name}))].");
-            check.Require(type);
+            check.Require(type, type.Name);
         }
     }
 
-    private void Require(Type type)
+    /// <param name="type">The type.</param>
+    /// <param name="member">The member that holds it, or its own name.</param>
+    private void Require(Type type, string member)
     {
         if (!_seen.Add(type)) return;
         var json = contracts.Writing.GetTypeInfo(type);
-        if (json.ElementType is { } element) Require(element);
+        if (json.ElementType is { } element) Require(element, member);
         if (json.Kind != JsonTypeInfoKind.Object || Nullable.GetUnderlyingType(type) is not null) return;
+        if (Fields.IsOfDotNet(type) && json.PolymorphismOptions is null
+            && (ReadingProblem(json) is not null || Fields.Of(type).Any(field => !field.IsPublic && IsLost(json, field))))
+            throw new ActorDefinitionException(
+                $"JSON does not keep {member}: use another type than {type.Name}, add a [JsonConverter], or mark it with "
+                + "[JsonIgnore] if it need not be kept.");
         if (json.PolymorphismOptions is { } polymorphism)
         {
-            foreach (var derived in polymorphism.DerivedTypes) Require(derived.DerivedType);
+            foreach (var derived in polymorphism.DerivedTypes) Require(derived.DerivedType, member);
         }
         else if (ReadingProblem(json) is { } why)
         {
@@ -51,7 +58,13 @@ internal sealed class StoredJson(JsonContracts contracts)
                 + "of the constructor; "
                 + (lost is { IsPublic: true, IsInitOnly: false } ? "or use [JsonInclude] or the option IncludeFields; " : "")
                 + "or mark it with [JsonIgnore] if it need not be kept.");
-        foreach (var property in json.Properties.Where(property => property.Get is not null)) Require(property.PropertyType);
+        foreach (var property in json.Properties.Where(property => property.Get is not null))
+        {
+            // The type need not suit JSON if the property has a converter.
+            if (property.CustomConverter is not null) continue;
+            var name = (property.AttributeProvider as MemberInfo)?.Name ?? property.Name;
+            Require(property.PropertyType, Fields.IsOfDotNet(type) ? member : $"{type.Name}.{name}");
+        }
     }
 
     /// <summary>Reads an empty object. Only an unsuitable constructor is a problem of the type.</summary>

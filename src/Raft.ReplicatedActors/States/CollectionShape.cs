@@ -34,12 +34,18 @@ internal abstract class CollectionShape(Type definition)
     private static readonly Type[] Sequences =
         [typeof(ReadOnlyCollection<>), typeof(ImmutableStack<>), typeof(IImmutableStack<>)];
 
+    /// <summary>LINQ's <c>Contains</c> asks a set behind these, so its comparer counts.</summary>
+    private static readonly Type[] Views = [typeof(IEnumerable<string>), typeof(IReadOnlyCollection<string>)];
+
     private static readonly Type[] All = [.. Hashed, .. Sorted, .. HashedReadOnly, .. Sequences, typeof(ICollection<>)];
 
     /// <summary>How such a collection compares if it is stored without a mark; null if it is a sequence.</summary>
-    public KeyComparison? Implied { get; } = Sequences.Contains(definition) || definition == typeof(ICollection<>)
-        ? null
-        : new KeyComparison(Sorted.Contains(definition), Comparer: null);
+    public KeyComparison? Implied { get; } = Hashed.Contains(definition) || HashedReadOnly.Contains(definition)
+        ? new KeyComparison(IsSorted: false, Comparer: null)
+        : Sorted.Contains(definition) ? new KeyComparison(IsSorted: true, Comparer: null) : null;
+
+    /// <summary>Whether it only enumerates, so that a list can stand in for most collections.</summary>
+    public bool IsView { get; } = !All.Contains(definition);
 
     /// <summary>Whether it needs the converter even without a mark.</summary>
     public bool NeedsConverter { get; } = HashedReadOnly.Contains(definition) || Sequences.Contains(definition);
@@ -47,7 +53,7 @@ internal abstract class CollectionShape(Type definition)
     /// <summary>Returns null for all other types.</summary>
     public static CollectionShape? Of(Type type)
     {
-        if (!type.IsGenericType || !All.Contains(type.GetGenericTypeDefinition())) return null;
+        if (!type.IsGenericType || !(All.Contains(type.GetGenericTypeDefinition()) || Views.Contains(type))) return null;
         var arguments = type.GetGenericArguments();
         var shape = arguments.Length == 1 ? typeof(SetShape<,>) : typeof(DictionaryShape<,,>);
         return (CollectionShape)Activator.CreateInstance(shape.MakeGenericType([type, .. arguments]))!;
@@ -87,7 +93,7 @@ internal abstract class CollectionShape<TCollection, TItem, TPlain>()
 
     public override object? Like(object? initial, object? read)
     {
-        if (initial is null || read is not IEnumerable<TItem> items) return read;
+        if (IsView || initial is null || read is not IEnumerable<TItem> items) return read;
         var keys = KeyComparison.Of(initial);
         if (keys is null || keys == Implied || KeyComparison.Of(read) != Implied) return read;
         var like = Create(items, keys);

@@ -20,7 +20,7 @@ internal static class Doubts
         if (json.Kind == JsonTypeInfoKind.None || Nullable.GetUnderlyingType(json.Type) is not null) return;
         var report = json.Kind == JsonTypeInfoKind.Object
             ? OfDerivedType(json) + OfNamelessType(json.Type)
-            : OfComparer(json, shape) + OfUnreadable(json, shape);
+            : OfComparer(json, shape) + OfUnreadable(json, shape) + OfDerivedCollection(json);
         foreach (var field in Fields.Of(json.Type).Where(field => IsUnwritten(json, field))) report += OfField(json.Type, field);
         if (report is not null) json.OnSerializing += report;
     }
@@ -67,6 +67,10 @@ internal static class Doubts
         return value =>
         {
             if (KeyComparison.Of(value) is not { } keys || keys == shape?.Implied) return;
+            if (shape is { IsView: true } && (keys.Comparer is null || keys.Mark == 0)) return;
+
+            // A dictionary that is declared as a collection of pairs is read as a list of them.
+            if (json.Kind == JsonTypeInfoKind.Enumerable && value is IDictionary) return;
             if (shape is not null && keys.Mark > 0)
             {
                 JsonOutput.Mark(keys.Mark);
@@ -86,9 +90,27 @@ internal static class Doubts
     private static Action<object>? OfUnreadable(JsonTypeInfo json, CollectionShape? shape)
     {
         var type = json.Type;
-        var isRead = shape is not null || type.IsArray || type.IsValueType || type.Namespace == "System.Collections.Immutable"
-            || (type.IsInterface ? Fields.IsOfDotNet(type) : json.CreateObject is not null && CanAdd(type));
+        var isRead = shape is not null || type.IsArray || type.Namespace == "System.Collections.Immutable"
+            || type.Name is "Memory`1" or "ReadOnlyMemory`1"
+            || (type.IsInterface ? Fields.IsOfDotNet(type) : !type.IsValueType && json.CreateObject is not null && CanAdd(type));
+        if (json.KeyType == typeof(object)) return InStates(new("Declare the type of the dictionary's keys."));
         return isRead ? null : InStates(new($"Use a list or a dictionary in place of {type.Name}, or add a [JsonConverter]."));
+    }
+
+    /// <summary>Only its elements are written, and they are read into the declared class.</summary>
+    private static Action<object>? OfDerivedCollection(JsonTypeInfo json)
+    {
+        var declared = json.Type;
+        if (declared.IsSealed || declared.IsInterface || json.PolymorphismOptions is not null) return null;
+        return value =>
+        {
+            var type = value.GetType();
+            if (type == declared || !JsonOutput.IsState || Fields.IsOfDotNet(type)) return;
+            if (Fields.Of(type).Any(field => field.DeclaringType!.IsSubclassOf(declared) && !Fields.IsIgnored(field)))
+                JsonOutput.Report(new(
+                    $"It holds a {type.Name}, which would be read as a {declared.Name}: keep the collection in a property of a "
+                    + "class that is no collection."));
+        };
     }
 
     private static bool CanAdd(Type collection) => collection.GetInterfaces().Any(one => one.Name == typeof(ICollection<>).Name)

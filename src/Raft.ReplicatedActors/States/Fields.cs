@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Raft.ReplicatedActors.States;
 
@@ -26,6 +27,18 @@ internal static class Fields
         field.DeclaringType!.GetProperty(NameOf(field), Own) ?? (MemberInfo)field;
 
     public static bool IsIgnored(FieldInfo field) => MemberOf(field).IsDefined(typeof(JsonIgnoreAttribute));
+
+    /// <summary>Whether the program has given the member up, and not only its null or default value.</summary>
+    public static bool IsAlwaysIgnored(MemberInfo member) =>
+        (member is FieldInfo field ? MemberOf(field) : member).GetCustomAttribute<JsonIgnoreAttribute>(inherit: false)?.Condition
+        is JsonIgnoreCondition.Always or JsonIgnoreCondition.WhenWriting or JsonIgnoreCondition.WhenReading;
+
+    /// <summary>The field that has the value of a JSON property; null if only its accessors know.</summary>
+    public static FieldInfo? Behind(JsonPropertyInfo property) => property.AttributeProvider switch
+    {
+        PropertyInfo member => member.DeclaringType!.GetField($"<{member.Name}>k__BackingField", Own),
+        var member => member as FieldInfo,
+    };
 
     public static bool IsOfDotNet(Type type) =>
         type.Namespace is { } name && (name == "System" || name.StartsWith("System.", StringComparison.Ordinal));

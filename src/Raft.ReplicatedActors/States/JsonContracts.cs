@@ -17,6 +17,8 @@ internal sealed class JsonContracts
 
     private readonly JsonSerializerOptions _plain;
     private readonly ConcurrentDictionary<string, bool> _discriminators = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<Type, StoredType> _types = new();
+    private readonly ConcurrentDictionary<Type, TypeGraph> _graphs = new();
 
     private JsonContracts(JsonSerializerOptions plain)
     {
@@ -37,12 +39,28 @@ internal sealed class JsonContracts
     public JsonSerializerOptions ReadingComparers { get; }
 
     /// <summary>With <c>$id</c> and <c>$ref</c>, no part of the JSON can be read or moved by itself.</summary>
-    private bool HasReferences => _plain.ReferenceHandler is { } handler && handler != ReferenceHandler.IgnoreCycles;
+    public bool HasReferences => _plain.ReferenceHandler is { } handler && handler != ReferenceHandler.IgnoreCycles;
 
     public static JsonContracts Of(JsonRaftCodec codec) => Known.GetValue(codec.Options, plain => new JsonContracts(plain));
 
+    /// <summary>How deep JSON may be nested. In the options, 0 stands for the default.</summary>
+    public static int MaxDepthOf(JsonSerializerOptions options) => options.MaxDepth > 0 ? options.MaxDepth : 64;
+
     /// <summary>Whether a property of this name says which derived type an object has.</summary>
     public bool IsDiscriminator(string name) => _discriminators.ContainsKey(name);
+
+    public StoredType TypeOf(Type type) => _types.GetOrAdd(type, static (one, self) => self.NewType(one), this);
+
+    public TypeGraph GraphOf(Type root) => _graphs.GetOrAdd(root, static (one, self) => new TypeGraph(self.TypeOf(one)), this);
+
+    /// <summary>A boxed value of a nullable type is one of the underlying type.</summary>
+    private StoredType NewType(Type type)
+    {
+        var json = Writing.GetTypeInfo(type);
+        return Nullable.GetUnderlyingType(type) is { } underlying && Fields.IsOfDotNet(json.Converter.GetType())
+            ? TypeOf(underlying)
+            : new StoredType(json, this);
+    }
 
     private JsonSerializerOptions Derive(Func<Type, JsonSerializerOptions, JsonTypeInfo> contract)
     {
@@ -50,6 +68,9 @@ internal sealed class JsonContracts
         {
             TypeInfoResolver = new Resolver(contract),
             NumberHandling = _plain.NumberHandling | JsonNumberHandling.AllowNamedFloatingPointLiterals,
+
+            // The policy changes keys as they are written, and nothing changes them back.
+            DictionaryKeyPolicy = null,
         };
         options.MakeReadOnly();
         return options;
@@ -60,6 +81,7 @@ internal sealed class JsonContracts
         var json = Find(type, options);
         if (type == typeof(object) && _plain.ReferenceHandler is null) return Doubts.ForObject(json, _plain);
         if (json.PolymorphismOptions is { } polymorphism) _discriminators[polymorphism.TypeDiscriminatorPropertyName] = true;
+        if (HasProperties(json)) OmittedDefaults.WriteWhereNeeded(json, Reading);
         Doubts.AddTo(json, HasReferences ? null : ShapeOf(json));
         return json;
     }

@@ -33,7 +33,8 @@ internal sealed class JsonOutput
     private object? _root;
     private bool _isState;
 
-    private JsonOutput() => _writer = new Utf8JsonWriter(_bytes);
+    /// <summary>The serializer does not count the levels within a <see cref="JsonElement"/>, but reading does.</summary>
+    private JsonOutput(int maxDepth) => _writer = new Utf8JsonWriter(_bytes, new JsonWriterOptions { MaxDepth = maxDepth });
 
     /// <summary>Whether a state is being written, of which more must survive than of a message.</summary>
     public static bool IsState => _current is { _isState: true };
@@ -71,7 +72,8 @@ internal sealed class JsonOutput
 
     private static byte[] Write<T>(T value, JsonTypeInfo<T> json, bool isState, Doubt? sought, out Dictionary<Doubt, int>? doubts)
     {
-        var (outer, output) = (_current, _idle ?? new JsonOutput());
+        var maxDepth = JsonContracts.MaxDepthOf(json.Options);
+        var (outer, output) = (_current, _idle?._writer.Options.MaxDepth == maxDepth ? _idle : new JsonOutput(maxDepth));
         (_current, _idle) = (output, null);
         (output._isState, output._sought, output._root) = (isState, sought, typeof(T).IsValueType ? null : (object?)value);
         try

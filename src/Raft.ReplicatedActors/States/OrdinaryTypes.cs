@@ -17,7 +17,8 @@ internal static class OrdinaryTypes
             return json.Properties.Any(property => property.Get is not null) ? json : WithItems(json);
         foreach (var property in json.Properties)
         {
-            if (property is { Get: not null, Set: null } && IsCollection(property.PropertyType) && FieldOf(property) is { } field)
+            if (property is { Get: not null, Set: null } && IsCollection(property.PropertyType)
+                && Fields.Behind(property) is { } field)
                 property.Set = field.SetValue;
         }
 
@@ -69,7 +70,7 @@ internal static class OrdinaryTypes
                 if (!shape.TryRefill(get(target), read)) set?.Invoke(target, read);
             };
         }
-        else if (set is not null && FieldOf(property) is { } field)
+        else if (set is not null && Fields.Behind(property) is { } field)
         {
             property.Set = (target, read) => set(target, shape.Like(field.GetValue(target), read));
         }
@@ -80,12 +81,6 @@ internal static class OrdinaryTypes
             ?? owner.Options.PreferredObjectCreationHandling) == JsonObjectCreationHandling.Populate;
 
     private static bool IsCollection(Type type) => type != typeof(string) && type.IsAssignableTo(typeof(IEnumerable));
-
-    private static FieldInfo? FieldOf(JsonPropertyInfo property) => property.AttributeProvider switch
-    {
-        PropertyInfo member => member.DeclaringType!.GetField($"<{member.Name}>k__BackingField", Fields.Own),
-        var member => member as FieldInfo,
-    };
 
     private static object Created(object target, Action<object, object?> set, CollectionShape shape)
     {

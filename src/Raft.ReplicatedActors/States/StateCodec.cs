@@ -20,14 +20,24 @@ internal sealed class StateCodec : IStateCodec
     /// <summary>The program's codec.</summary>
     public IRaftCodec Plain { get; }
 
+    /// <summary>What the writer puts in place of half a surrogate pair.</summary>
+    private static ReadOnlySpan<byte> ReplacementCharacter => "\\uFFFD"u8;
+
     public static StateCodec Of(IRaftCodec codec) => codec as StateCodec ?? new StateCodec(codec);
 
     /// <inheritdoc/>
     /// <exception cref="ActorDefinitionException">The value would not be read as it was written.</exception>
     public void Write<T>(IBufferWriter<byte> bytes, T value)
     {
-        if (_json is null) Plain.Write(bytes, value);
-        else bytes.Write(WriteChecked(value, isState: false));
+        if (_json is null)
+        {
+            Plain.Write(bytes, value);
+            return;
+        }
+
+        var written = JsonOutput.Write(value, Contract<T>(), isState: false, out var doubts);
+        if (doubts is not null) ReadBack(value, written, isState: false, doubts);
+        bytes.Write(written);
     }
 
     /// <inheritdoc/>
@@ -48,43 +58,65 @@ internal sealed class StateCodec : IStateCodec
     public ReadOnlyMemory<byte> WriteState<T>(T state, object? unknown)
     {
         if (_json is null) return Plain.Write(state);
-        byte[] written;
-        try
-        {
-            written = WriteChecked(state, isState: true);
-        }
-        catch (Exception e) when (e is JsonException or NotSupportedException)
-        {
-            var remedy = e.Message.Contains("polymorphic", StringComparison.Ordinal) ? " Add a [JsonDerivedType] for it." : "";
-            throw new ActorDefinitionException($"{typeof(T).Name} can't be written as JSON: {e.Message}{remedy}");
-        }
-
+        var written = WriteChecked(state);
         if (unknown is not UnknownMembers members) return written;
         var known = JsonOutput.Write(ReadJson<T>(members.Stored.Span, out _), Contract<T>(), isState: true, out _);
         return members.AddTo(written, known);
     }
 
-    /// <summary>
-    /// A doubt is no loss yet: the property may be computed, or a constructor may restore it. So a doubtful value is read and
-    /// written again, and is sound if that raises the same doubts.
-    /// </summary>
-    private byte[] WriteChecked<T>(T value, bool isState)
+    /// <summary>Whether no code can change a state that this codec has read.</summary>
+    /// <param name="declared">The type as which it was read.</param>
+    /// <param name="state">The state.</param>
+    public bool IsImmutable(Type declared, object state) =>
+        _json?.GraphOf(declared).IsImmutable == true || Immutability.IsDeep(state.GetType());
+
+    /// <summary>Reading a state back costs more than writing it, so only one that may differ is read and compared.</summary>
+    private byte[] WriteChecked<T>(T state)
     {
-        var json = Contract<T>();
-        var written = JsonOutput.Write(value, json, isState, out var doubts);
-        if (doubts is null) return written;
+        var graph = _json!.GraphOf(typeof(T));
+        byte[] written;
+        Dictionary<Doubt, int>? doubts;
+        try
+        {
+            written = JsonOutput.Write(state, Contract<T>(), isState: true, out doubts);
+        }
+        catch (Exception e) when (WriteFailures.Is(e))
+        {
+            throw new ActorDefinitionException(WriteFailures.Explain(e, _json, graph.Root, state));
+        }
+
+        var mayDiffer = doubts is not null || graph.MayDiffer || written.AsSpan().IndexOf(ReplacementCharacter) >= 0
+            || HasReference(written) || Sharing.IsIn(graph, state);
+        if (mayDiffer && Differences.Find(graph.Root, state, ReadBack(state, written, isState: true, doubts)) is { } difference)
+            throw new ActorDefinitionException(difference);
+        return written;
+    }
+
+    /// <summary>A reference can't be read everywhere, for example not into a parameter of a constructor.</summary>
+    private bool HasReference(ReadOnlySpan<byte> written) => _json!.HasReferences && written.IndexOf("\"$ref\""u8) >= 0;
+
+    /// <summary>
+    /// Returns the copy of a value. A doubt is no loss yet: the property may be computed, or a constructor may restore it. So the
+    /// copy of a doubtful value is written again, and is sound if that raises the same doubts.
+    /// </summary>
+    private T ReadBack<T>(T value, byte[] written, bool isState, Dictionary<Doubt, int>? doubts)
+    {
         T copy;
         try
         {
             copy = ReadJson<T>(written, out _);
         }
-        catch (Exception e) when (e is FormatException or ArgumentException or InvalidOperationException)
+        catch (Exception e) when (e is not (OutOfMemoryException or ThreadInterruptedException))
         {
+            var remedy = doubts?.Keys.First().Why ?? (HasReference(written)
+                ? "With ReferenceHandler.Preserve, give shared objects to setters, not to constructors."
+                : "Its constructors and setters must accept every value that it can hold.");
             throw new ActorDefinitionException(
-                $"{typeof(T).Name} can be written as JSON, but not read: {e.GetBaseException().Message} "
-                + doubts.Keys.First().Why);
+                $"{typeof(T).Name} can be written as JSON, but not read: {e.GetBaseException().Message} {remedy}");
         }
 
+        if (doubts is null) return copy;
+        var json = Contract<T>();
         JsonOutput.Write(copy, json, isState, out var again);
         foreach (var (doubt, count) in doubts)
         {
@@ -93,7 +125,7 @@ internal sealed class StateCodec : IStateCodec
                     $"JSON does not keep {typeof(T).Name}{JsonOutput.PathOf(doubt, value, json, isState)}. {doubt.Why}");
         }
 
-        return written;
+        return copy;
     }
 
     private T ReadJson<T>(ReadOnlySpan<byte> bytes, out ICollection<string>? unknown)

@@ -55,7 +55,7 @@ public sealed partial class OrdinaryTypesTests
 
         static void Finds<T>(T dictionary)
             where T : IEnumerable<KeyValuePair<string, int>> =>
-            Assert.Equal(1, ((IReadOnlyDictionary<string, int>)Copy(new[] { dictionary, dictionary })[1])["b"]);
+            Assert.Equal(1, ((IReadOnlyDictionary<string, int>)Copy(new[] { default, dictionary })[1]!)["b"]);
     }
 
     [Fact]

@@ -1,0 +1,85 @@
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Raft.ReplicatedActors.States;
+
+/// <summary>All types that a state may contain. It says up front which checks their values need; most need none.</summary>
+internal sealed class TypeGraph
+{
+    private const int Many = 2;
+
+    /// <summary>For each type, at how many paths it may occur.</summary>
+    private readonly Dictionary<StoredType, int> _paths = [];
+    private readonly HashSet<StoredType> _shareable;
+    private readonly HashSet<StoredType> _leading;
+
+    public TypeGraph(StoredType root)
+    {
+        Root = root;
+        Count(root, paths: 1);
+        var types = _paths.Keys;
+        _shareable = [.. types.Where(IsShareable)];
+        _leading = [.. types.Where(type => _shareable.Contains(type) || Below(type).Overlaps(_shareable))];
+        var cutsCycles = root.Json.Options.ReferenceHandler == ReferenceHandler.IgnoreCycles;
+        MayDiffer = types.Any(type => !PlainTypes.IsRestored(type) || (cutsCycles && Below(type).Contains(type)));
+        IsImmutable = !root.IsOpaque && root.Derived.Length == 0 && Immutability.IsDeep(root.Type, IsReadExactly);
+    }
+
+    public StoredType Root { get; }
+
+    /// <summary>Whether only a comparison shows if a value is read as it was written.</summary>
+    public bool MayDiffer { get; }
+
+    /// <summary>Whether nothing can change a value that JSON has read.</summary>
+    public bool IsImmutable { get; }
+
+    /// <summary>Whether two paths may lead to one value of the type, in a way that matters.</summary>
+    public bool MayBeShared(StoredType type) => _shareable.Contains(type);
+
+    /// <summary>Whether that holds for the type, or for one that it contains.</summary>
+    public bool LeadsToShared(StoredType type) => _leading.Contains(type);
+
+    private static IEnumerable<StoredType> PartsOf(StoredType type) =>
+        type.Members.Select(member => member.Type).Concat(type.Derived).Append(type.Element).OfType<StoredType>();
+
+    private static HashSet<StoredType> Below(StoredType type)
+    {
+        var (found, open) = (new HashSet<StoredType>(), new Stack<StoredType>([type]));
+        while (open.TryPop(out var next))
+        {
+            foreach (var part in PartsOf(next).Where(found.Add)) open.Push(part);
+        }
+
+        return found;
+    }
+
+    /// <summary>One collection may be declared as several types, and be seen through its keys or values.</summary>
+    private static bool MayBeOneCollection(StoredType one, StoredType other) =>
+        one.Identity.IsCollection && other.Identity.IsCollection && ItemsOf(one)
+            .Any(item => ItemsOf(other).Any(another => item.IsAssignableTo(another) || item.IsAssignableFrom(another)));
+
+    private static IEnumerable<Type> ItemsOf(StoredType collection) =>
+        new[] { collection.Json.KeyType, collection.Json.ElementType ?? collection.Type }.OfType<Type>();
+
+    /// <summary>Whether JSON creates objects of this very class, although it may not be sealed.</summary>
+    private bool IsReadExactly(Type declared) =>
+        _paths.Keys.Any(type => type.Type == declared && type is { Json.Kind: JsonTypeInfoKind.Object, Derived.Length: 0 });
+
+    private void Count(StoredType type, int paths)
+    {
+        var known = _paths.GetValueOrDefault(type);
+        var added = Math.Min(known + paths, Many) - known;
+        if (added == 0) return;
+        _paths[type] = known + added;
+        foreach (var part in PartsOf(type)) Count(part, part == type.Element ? Many : added);
+    }
+
+    private bool IsShareable(StoredType type)
+    {
+        var identity = type.Identity;
+        var isInSet = identity.IsEquality
+            && _paths.Keys.Any(set => set.Identity.IsSet && set.Element!.Type.IsAssignableFrom(type.Type));
+        return (_paths[type] == Many && (identity.IsMutable || isInSet)) || _paths.Keys.Any(other =>
+            other != type && (identity.IsMutable || other.Identity.IsMutable) && MayBeOneCollection(type, other));
+    }
+}
