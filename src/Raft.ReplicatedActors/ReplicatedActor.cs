@@ -8,6 +8,9 @@ public abstract class ReplicatedActor
 {
     internal abstract Type StateType { get; }
 
+    /// <summary>The state; null if none has been loaded or created.</summary>
+    internal abstract object? CurrentState { get; }
+
     /// <summary>Throws if a handler has changed a collection in a field, which would be lost; null if there is none.</summary>
     internal Action? RequireUnchangedFields { get; set; }
 
@@ -73,6 +76,8 @@ public abstract class ReplicatedActor<TState> : ReplicatedActor
     protected virtual TState NewState() => DefaultState<TState>.Create();
 
     internal sealed override Type StateType => typeof(TState);
+
+    internal sealed override object? CurrentState => _state;
 
     internal sealed override void RequireState() => _ = State;
 

@@ -4,13 +4,13 @@ using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
-using Outcome = Raft.ReplicatedActors.Protocol.Outcome;
+using Raft.ReplicatedActors.States;
 
 namespace Raft.ReplicatedActors.Activations;
 
 /// <summary>
 /// Runs the queries of a node on committed state, beside the commands and each other. They have objects of their own, so one that
-/// changes the state by mistake changes nothing that is stored. Used on the turn.
+/// changes the state by mistake changes nothing that is stored, nor what a later query sees. Used on the turn.
 /// </summary>
 /// <param name="place">Where the handlers run.</param>
 /// <param name="store">The group's state.</param>
@@ -91,8 +91,7 @@ internal sealed class Queries(Workplace place, ActorStore store, int maxIdle)
         _pending--;
         job.Outcome.Position = job.Position.ToMark();
         job.Pending.Answer(job.Outcome.ToByteArray());
-        if (job is { Kept: { } kept, Before: not null, Outcome.OutcomeCase: Outcome.OutcomeOneofCase.Result })
-            _idle.Add(job.Key, kept);
+        if (job is { Kept: { } kept, Before: not null, IsReusable: true }) _idle.Add(job.Key, kept);
         else place.End(job.Kept);
         var lane = (job.Key, job.Handler.IsAsynchronous);
         var busy = _busy[lane];
@@ -112,18 +111,33 @@ internal sealed class Queries(Workplace place, ActorStore store, int maxIdle)
         /// <summary>Its number on this node, and the log time of the state.</summary>
         public (long Number, TimeSpan Time) Origin { get; init; }
 
+        /// <summary>Whether the handler has succeeded, and left the collections in the actor's fields as they were.</summary>
+        public bool IsReusable { get; private set; }
+
         public override CommandContext NewCommandContext() =>
             new(new LogIndex(Origin.Number), default, Origin.Time, new GroupId($"{Key}@{UtcNow.UtcTicks}"));
 
-        protected override Handled Succeed(ReplicatedActor actor, ActorContext? context, ReadOnlyMemory<byte> result) =>
-            new(Outcomes.Done(result));
+        protected override Handled Succeed(ReplicatedActor actor, ActorContext? context, ReadOnlyMemory<byte> result)
+        {
+            IsReusable = true;
+            if (actor.RequireUnchangedFields is { } check)
+            {
+                actor.OnChangedField = _ => IsReusable = false;
+                check();
+                actor.OnChangedField = null;
+            }
 
-        /// <summary>A large state is not read again for each query.</summary>
+            return new(Outcomes.Done(result));
+        }
+
+        /// <summary>A state is read again for each query, unless no earlier one can have changed it.</summary>
         protected override void Load(ActorInstance instance, ReadOnlyMemory<byte> state)
         {
-            if (instance.LoadedFrom?.Equals(state) == true) return;
+            var actor = instance.Actor;
+            if (instance.Loaded is var (bytes, value) && bytes.Equals(state) && value == actor.CurrentState) return;
             base.Load(instance, state);
-            instance.LoadedFrom = state;
+            var codec = StateCodec.Of(Place.Catalog.Codec);
+            instance.Loaded = actor.CurrentState is { } read && codec.IsImmutable(actor.StateType, read) ? (state, read) : null;
         }
 
         protected override void End(Handled handled, ActorInstance? instance)

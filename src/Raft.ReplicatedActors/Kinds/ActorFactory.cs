@@ -82,8 +82,8 @@ internal sealed class ActorInstance(ReplicatedActor actor, AsyncServiceScope? sc
 {
     public ReplicatedActor Actor { get; } = ActorFields.Watch(actor);
 
-    /// <summary>The bytes from which its state was read last, if only queries have seen it since.</summary>
-    public ReadOnlyMemory<byte>? LoadedFrom { get; set; }
+    /// <summary>The state that was read last for a query, and its bytes; null unless that state is immutable.</summary>
+    public (ReadOnlyMemory<byte> Bytes, object State)? Loaded { get; set; }
 
     /// <summary>Whether <see cref="EndAsync"/> has anything to do.</summary>
     public bool IsDisposable => scope is not null || Actor is IDisposable or IAsyncDisposable;

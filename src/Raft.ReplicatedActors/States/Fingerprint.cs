@@ -35,7 +35,7 @@ internal static class Fingerprint
         if (Parts.GetOrAdd(type, PartsOf) is not { } fields)
         {
             // The order of a hash table may differ in its copy.
-            var factor = value is IList ? 31 : 1;
+            var factor = value is IList || type.Name is "Queue`1" or "Stack`1" or "LinkedList`1" ? 31 : 1;
             foreach (var item in (IEnumerable)value) hash = (hash * factor) + HashCode.Combine(Of(item, byIdentity, depth - 1));
             return hash;
         }

@@ -1,0 +1,160 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Tests.Fixtures;
+using Xunit;
+
+namespace Raft.ReplicatedActors.Tests.States;
+
+/// <summary>No query sees what an earlier one has changed, and an immutable state is not read again.</summary>
+public sealed class QueryIsolationTests
+{
+    private static readonly string[] Kinds = ["sort", "pop", "assign", "reset", "element", "share", "field", "rotate"];
+
+    public static IEnumerable<object[]> Mistakes => Kinds.SelectMany(kind => new object[][] { [kind, true], [kind, false] });
+
+    [Theory]
+    [MemberData(nameof(Mistakes))]
+    public async Task A_query_does_not_see_what_an_earlier_one_has_changed(string mistake, bool isJson)
+    {
+        using var bank = NewBank<Pile>(isJson);
+        var pile = bank.Actors.Get<Pile>("ann");
+        await pile.TellAsync(new Create());
+        var stored = await pile.AskAsync(new Look("nothing"));
+
+        var changed = await pile.AskAsync(new Look(mistake));
+
+        Assert.NotEqual(stored, changed);
+        Assert.Equal(stored, await pile.AskAsync(new Look("nothing")));
+        Assert.Equal(changed, await pile.AskAsync(new Look(mistake)));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_immutable_state_is_read_again_only_after_a_query_has_replaced_it(bool isJson)
+    {
+        using var bank = NewBank<Ledger>(isJson);
+        var ledger = bank.Actors.Get<Ledger>("ann");
+        await ledger.TellAsync(new Create());
+
+        Assert.Equal("1, new", await ledger.AskAsync(new Look("nothing")));
+        Assert.Equal("1, known", await ledger.AskAsync(new Look("assign")));
+        Assert.Equal("1, new", await ledger.AskAsync(new Look("nothing")));
+    }
+
+    [Fact]
+    public async Task A_query_does_not_see_a_change_that_the_bytes_of_the_state_would_not_show()
+    {
+        using var bank = NewBank<Pager>(isJson: true);
+        var pager = bank.Actors.Get<Pager>("ann");
+        await pager.TellAsync(new Create());
+
+        Assert.Equal(("1", "1"), (await pager.AskAsync(new Look("")), await pager.AskAsync(new Look(""))));
+    }
+
+    [Fact]
+    public void A_state_counts_as_immutable_only_if_all_that_it_may_hold_is()
+    {
+        Assert.True(IsImmutable(new Holder<ImmutableDictionary<string, Holder<Entry>>>()));
+        Assert.True(IsImmutable(new Holder<(decimal, DateTime?, DayOfWeek)>()));
+        Assert.False(IsImmutable(new Holder<IReadOnlyList<int>>()));
+        Assert.False(IsImmutable(new Holder<ImmutableArray<Tally>>()));
+        Assert.False(IsImmutable(new Holder<Memory<int>>()));
+        Assert.False(IsImmutable(new Holder<(int, int[])>()));
+        Assert.False(IsImmutable(new Holder<SharingTests.Part>()));
+
+        static bool IsImmutable(object state) => Storage.Default.Codec.IsImmutable(state.GetType(), state);
+    }
+
+    private static Bank NewBank<TActor>(bool isJson)
+        where TActor : ReplicatedActor =>
+        new(actors => actors.Add<TActor>().Codec = isJson ? actors.Codec : new OwnCodec(), decides: true);
+
+    public sealed record Create : ICommand;
+
+    public sealed record Look(string Mistake) : IQuery<string>;
+
+    public sealed class Tally
+    {
+        public int Count { get; set; }
+    }
+
+    public sealed record PileState(List<int> Items, ImmutableList<Tally> Tallies);
+
+    public sealed class Pile : ReplicatedActor<PileState>
+    {
+        private readonly List<int> _seen = [];
+        private readonly Queue<int> _turns = new([1, 2]);
+
+        public void Handle(Create create) => State = new([3, 1, 2], [new Tally(), new Tally()]);
+
+        public string Handle(Look look)
+        {
+            Action? mistake = look.Mistake switch
+            {
+                "sort" => State.Items.Sort,
+                "pop" => () => State.Items.RemoveAt(0),
+                "assign" => () => State = State with { Items = [7] },
+                "reset" => () => State = null!,
+                "element" => () => State.Tallies[0].Count++,
+                "share" => () => State = State with { Tallies = [State.Tallies[0], State.Tallies[0]] },
+                "field" => () => _seen.Add(1),
+                "rotate" => () => _turns.Enqueue(_turns.Dequeue()),
+                _ => null,
+            };
+            mistake?.Invoke();
+            return $"{JsonSerializer.Serialize(State)} {State.Tallies.Distinct().Count()} {_seen.Count} {_turns.Peek()}";
+        }
+
+        protected override PileState NewState() => new([], []);
+    }
+
+    public sealed record Entry(string Text, DateTimeOffset? Time);
+
+    public sealed record LedgerState(ImmutableList<Entry> Entries);
+
+    public sealed class Ledger : ReplicatedActor<LedgerState>
+    {
+        [NotStored]
+        private LedgerState? _last;
+
+        public void Handle(Create create) => State = new([new Entry("opened", Time: null)]);
+
+        public string Handle(Look look)
+        {
+            var answer = $"{State.Entries.Count}, {(ReferenceEquals(_last, State) ? "known" : "new")}";
+            if (look.Mistake == "assign") State = NewState();
+            _last = State;
+            return answer;
+        }
+
+        protected override LedgerState NewState() => new([]);
+    }
+
+    public record Holder<T>(T? Value = default);
+
+    public sealed class PagerState
+    {
+        [JsonIgnore]
+        public int Cursor { get; set; }
+    }
+
+    public sealed class Pager : ReplicatedActor<PagerState>
+    {
+        public void Handle(Create create) => State = new();
+
+        public string Handle(Look look) => $"{++State.Cursor}";
+    }
+
+    private sealed class OwnCodec : IRaftCodec
+    {
+        private readonly JsonRaftCodec _json = new(JsonSerializerOptions.Default);
+
+        public void Write<T>(IBufferWriter<byte> bytes, T value) => _json.Write(bytes, value);
+
+        public T Read<T>(ReadOnlySequence<byte> bytes) => _json.Read<T>(bytes);
+    }
+}
