@@ -60,6 +60,10 @@ public sealed record EmitEffect<TEffect>(TEffect Effect) : ActorAction, IEmitEff
 {
     string IEmitEffect.Name => StoredNameAttribute.Of(typeof(TEffect));
 
+    object IEmitEffect.Effect => Effect;
+
+    ActorAction IEmitEffect.With(object effect) => new EmitEffect<TEffect>((TEffect)effect);
+
     ReadOnlyMemory<byte> IEmitEffect.Write(IRaftCodec codec) => codec.Write(Effect);
 }
 
@@ -75,6 +79,10 @@ internal interface IEmitEffect
 {
     /// <summary>The name of the effect's type in the log.</summary>
     string Name { get; }
+
+    object Effect { get; }
+
+    ActorAction With(object effect);
 
     ReadOnlyMemory<byte> Write(IRaftCodec codec);
 }

@@ -7,12 +7,16 @@ namespace Raft.ReplicatedActors;
 /// What a handler knows of its message, and how an actor acts on others. What it sends leaves after the command is committed,
 /// and not if the handler throws. The context of a query only reads.
 /// </summary>
+/// <remarks>
+/// A message is serialized at the call, so later changes to it are not sent. Several tasks of a handler may send at the same
+/// time. Once the handler has ended, a method that would make something happen throws <see cref="InvalidOperationException"/>.
+/// </remarks>
 /// <param name="name">The actor's name.</param>
 /// <param name="command">The command's place in the log; null for a unit test of an actor.</param>
 /// <param name="version">The version of the group.</param>
 public sealed class ActorContext(string name, CommandContext? command = null, int version = 1)
 {
-    private readonly List<ActorAction> _actions = [];
+    private readonly RecordedActions _actions = [];
     private readonly IActorClient? _actors;
     private readonly DateTimeOffset? _utcNow;
     private readonly CancellationToken _cancellationToken;
@@ -64,7 +68,11 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     public Random Random => Command.Random;
 
     /// <summary>Returns a new id that repeats in a simulation (RFC 9562, version 8). It is not secret.</summary>
-    public Guid NewGuid() => Command.NewGuid();
+    public Guid NewGuid()
+    {
+        var source = Command;
+        lock (source) return source.NewGuid();
+    }
 
     /// <summary>
     /// Returns another actor, whose answers an asynchronous handler can await. A command takes effect there once, even if this
@@ -80,7 +88,8 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
 
     /// <summary>
     /// What the handler wants to happen, in order. Unit tests compare it with what they expect, for example <c>new
-    /// TellActor(typeof(Account), "bob", new Deposit(5))</c>.
+    /// TellActor(typeof(Account), "bob", new Deposit(5))</c>. In a unit test, a message that was changed after the call
+    /// appears as it was at the call, if JSON can copy it.
     /// </summary>
     public IReadOnlyList<ActorAction> Actions => _actions;
 
@@ -194,22 +203,39 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     /// <summary>Whether every node runs the handler, as before the switch.</summary>
     internal bool IsReplayed { get; init; }
 
-    private CommandContext Command => _command ??= Scope?.NewCommandContext() ?? new CommandContext(new LogIndex(1));
+    private CommandContext Command => _command
+        ?? LazyInitializer.EnsureInitialized(ref _command, () => Scope?.NewCommandContext() ?? new(new LogIndex(1)));
 
     /// <summary>The exception for what works only when the leader alone runs the handlers.</summary>
     internal static ActorDefinitionException NotYet(string what) =>
         new($"{what} is available only when all members of the group run this release of Raft.ReplicatedActors.");
 
+    /// <summary>Returns the actions for the decision. Any later one is refused.</summary>
+    internal IReadOnlyList<RecordedAction> Close() => _actions.Close();
+
+    /// <summary>Before the switch, messages are written when the handler has returned, as nodes of db5aba17 do it.</summary>
     /// <exception cref="ActorDefinitionException">The context is that of a query.</exception>
-    internal void Add(ActorAction action) => _actions.Add(Scope is { IsQuery: true }
-        ? throw new ActorDefinitionException("The context of a query only reads: use a command to make something happen.")
-        : action);
+    /// <exception cref="InvalidOperationException">The handler has ended.</exception>
+    internal void Add(ActorAction action)
+    {
+        if (Scope is { IsQuery: true })
+            throw new ActorDefinitionException("The context of a query only reads: use a command to make something happen.");
+        if (_actions.IsClosed || Scope is { IsEnded: true }) throw Ended();
+        var recorded = Scope?.Record(action) ?? (IsReplayed ? new RecordedAction(action) : new UnitTestAction(action));
+        if (Scope is { IsEnded: true } || !_actions.TryAdd(recorded)) throw Ended();
+    }
+
+    private InvalidOperationException Ended() =>
+        new($"The handler of the actor '{name}' has ended, so its context can't make anything happen: await the task in it.");
 }
 
 /// <summary>What a running handler gives to its context. Thread-safe.</summary>
 internal interface IHandlerScope
 {
     bool IsQuery { get; }
+
+    /// <summary>Whether the handler has returned, has failed, or is abandoned.</summary>
+    bool IsEnded { get; }
 
     DateTimeOffset UtcNow { get; }
 
@@ -220,4 +246,7 @@ internal interface IHandlerScope
 
     /// <summary>Returns the log time, and sources of ids and random numbers that no other handler has.</summary>
     CommandContext NewCommandContext();
+
+    /// <summary>Serializes the messages of an action. This may throw anything.</summary>
+    RecordedAction Record(ActorAction action);
 }

@@ -126,7 +126,7 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
         if (IsQuery) return new Handled(Outcomes.Done(result));
         if (decider.IsUpgraded) actor.OnChangedField = Place.Host.OnUnstoredField;
         var state = actor.Save(Place.Catalog.Codec);
-        return new Handled(Outcomes.Done(result), Changes.Of(this, state, context?.Actions), state);
+        return new Handled(Outcomes.Done(result), Changes.Of(this, state, context), state);
     }
 
     protected override void End(Handled handled, ActorInstance? instance)

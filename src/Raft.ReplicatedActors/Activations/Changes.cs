@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using Raft.Actors.Telemetry;
-using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.States;
 
@@ -18,16 +17,17 @@ internal static class Changes
     /// <summary>Returns the change of a handler that has succeeded.</summary>
     /// <param name="job">The handler's job.</param>
     /// <param name="state">The new state.</param>
-    /// <param name="actions">What the handler wants to happen; null if it has no context.</param>
-    /// <exception cref="ActorDefinitionException">A receiver does not handle its message, or the change is too large.</exception>
+    /// <param name="context">The handler's context, which is closed from here on; null if it has none.</param>
+    /// <exception cref="ActorDefinitionException">The change is too large.</exception>
     /// <exception cref="ArgumentOutOfRangeException">The delay of a reminder is negative or too long.</exception>
-    public static ActorChange Of(ActorJob job, ReadOnlyMemory<byte> state, IReadOnlyList<ActorAction>? actions)
+    public static ActorChange Of(ActorJob job, ReadOnlyMemory<byte> state, ActorContext? context)
     {
+        var actions = context?.Close();
         var change = Begin(job);
         change.Fired = job.Call.Reminder;
         DatedReminders.Renew(job, change);
-        for (var i = 0; i < actions?.Count; i++) Add(job, change, actions[i]);
-        if (actions?.Count > 0) change.Events = job.Place.Catalog.Events.Write(job.Place.Catalog.Codec, actions);
+        for (var i = 0; i < actions?.Count; i++) Add(job, change, (WrittenAction)actions[i]);
+        if (actions?.Count > 0) change.Events = job.Place.Catalog.Events.Collect(EventsOf(actions));
         if (change.Events is { } events && job.Place.Host.Group >= job.Place.Catalog.Groups) events.Slot = job.Slot;
         if (!change.IsDeleted) RequireRoom(job, state);
         if (!change.IsDeleted && actions?.Count > 0) DatedReminders.RequireRoom(job, change);
@@ -73,10 +73,12 @@ internal static class Changes
         BaseHash = job.Before is { Revision: 0 } unaligned ? unaligned.Hash() : 0,
     };
 
-    private static void Add(ActorJob job, ActorChange change, ActorAction action)
+    private static IEnumerable<PublishedEvent> EventsOf(IReadOnlyList<RecordedAction> actions) =>
+        actions.Select(action => ((WrittenAction)action).Event).OfType<PublishedEvent>();
+
+    private static void Add(ActorJob job, ActorChange change, WrittenAction written)
     {
-        var catalog = job.Place.Catalog;
-        var sent = new ActionEffects(catalog, catalog.Codec, job.Call, job.Version).Of(action);
+        var (action, sent, own) = (written.Action, written.Effect, written.Command);
 
         // A reminder that sets itself again would make a trace without an end.
         if (job.Span is { } span && sent is { Call: null or { Reminder: "" } }) sent.Trace = Spans.ParentOf(span).Value;
@@ -91,14 +93,11 @@ internal static class Changes
                 var remind = new DelayedEffect { Reminder = set.Reminder, Delay = delay, Effect = effect };
                 change.Steps.Add(new ActorStep { Remind = remind });
                 break;
-            case SetReminderAt at: change.Steps.Add(DatedReminders.Set(job, at.Reminder, at.Date, default, at.Message)); break;
+            case SetReminderAt at: change.Steps.Add(DatedReminders.Set(at.Reminder, at.Date, default, own!)); break;
             case SetReminderEvery every:
-                change.Steps.Add(DatedReminders.Set(job, every.Reminder, job.UtcNow + every.Period, every.Period, every.Message));
+                change.Steps.Add(DatedReminders.Set(every.Reminder, job.UtcNow + every.Period, every.Period, own!));
                 break;
-            case StartTimer start:
-                var tick = job.Kind.CallOf(job.Place.Catalog.Codec, job.Call.Name, start.Message);
-                (job.TimerChanges ??= []).Add(new TimerChange(start.Timer, start.Period, tick));
-                break;
+            case StartTimer start: (job.TimerChanges ??= []).Add(new TimerChange(start.Timer, start.Period, own)); break;
             case StopTimer stop: (job.TimerChanges ??= []).Add(new TimerChange(stop.Timer, default, Call: null)); break;
             case CancelReminder cancel: change.Steps.Add(new ActorStep { CancelReminder = cancel.Reminder }); break;
             case PublishEvent: break;

@@ -12,10 +12,8 @@ internal static class DatedReminders
     private static readonly long LastDate = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
     /// <summary>The date is rounded up, so that the reminder never comes early.</summary>
-    /// <exception cref="ActorDefinitionException">The actor does not handle the command.</exception>
-    public static ActorStep Set(ActorJob job, string name, DateTimeOffset date, TimeSpan period, ICommand message)
+    public static ActorStep Set(string name, DateTimeOffset date, TimeSpan period, Call call)
     {
-        var call = job.Kind.CallOf(job.Place.Catalog.Codec, job.Call.Name, message);
         var due = date.ToUnixTimeMilliseconds() + (date.UtcTicks % TimeSpan.TicksPerMillisecond == 0 ? 0 : 1);
         return new ActorStep
         {

@@ -156,6 +156,8 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
 
     public abstract CommandContext NewCommandContext();
 
+    public RecordedAction Record(ActorAction action) => new WrittenAction(this, action);
+
     /// <summary>Returns what a handler that has not thrown leaves behind. This runs on its thread, and may throw.</summary>
     protected abstract Handled Succeed(ReplicatedActor actor, ActorContext? context, ReadOnlyMemory<byte> result);
 

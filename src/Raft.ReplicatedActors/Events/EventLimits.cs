@@ -1,4 +1,3 @@
-using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Events;
@@ -23,19 +22,20 @@ internal sealed record EventLimits(int Count, int Bytes, TimeSpan Age)
         : Age < TimeSpan.FromSeconds(1) ? throw new ActorDefinitionException($"KeepEventsFor is {Age}; use a second or more.")
         : this;
 
-    /// <summary>Writes what a handler has published; null if there is nothing.</summary>
+    /// <exception cref="ActorDefinitionException">The event is too large.</exception>
+    public static PublishedEvent RequireSize(PublishedEvent written) => written.Payload.Length <= MaxEventBytes
+        ? written
+        : throw new ActorDefinitionException(
+            $"The event {written.Type} has {written.Payload.Length} bytes; at most {MaxEventBytes} are allowed.");
+
+    /// <summary>Collects what a handler has published; null if there is nothing.</summary>
     /// <exception cref="ActorDefinitionException">No subscriber could get all of it.</exception>
-    public PublishedEvents? Write(IRaftCodec codec, IEnumerable<ActorAction> actions)
+    public PublishedEvents? Collect(IEnumerable<PublishedEvent> events)
     {
         PublishedEvents? published = null;
         var bytes = 0L;
-        foreach (var action in actions)
+        foreach (var written in events)
         {
-            if (action is not PublishEvent { Event: var value }) continue;
-            var written = EventType.Of(value.GetType()).Write(codec, value);
-            if (written.Payload.Length > MaxEventBytes)
-                throw new ActorDefinitionException(
-                    $"The event {written.Type} has {written.Payload.Length} bytes; at most {MaxEventBytes} are allowed.");
             published ??= new PublishedEvents { MaxCount = Count, MaxBytes = Bytes, MaxAge = (long)Age.TotalMilliseconds };
             published.Events.Add(written);
             bytes += KeptEvent.BytesOf(written);

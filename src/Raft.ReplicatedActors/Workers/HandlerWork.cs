@@ -5,7 +5,8 @@ namespace Raft.ReplicatedActors.Workers;
 
 /// <summary>
 /// The stretches of one job. As the context of an asynchronous handler it brings what follows each await back to the workers, one
-/// at a time, so that concurrent tasks of a handler can share its state.
+/// at a time, so that concurrent tasks of a handler can share its state. What a synchronous handler has started continues in
+/// the thread pool, because the handler may block on it; there this context only keeps an exception from ending the process.
 /// </summary>
 /// <param name="runner">The runner.</param>
 /// <param name="job">The job.</param>
@@ -23,6 +24,12 @@ internal sealed class HandlerWork(WorkerRunner runner, HandlerJob job) : Synchro
 
     public override void Post(SendOrPostCallback d, object? state)
     {
+        if (!job.MayAwait)
+        {
+            base.Post(_ => RunInThreadPool(d, state), state: null);
+            return;
+        }
+
         lock (job)
         {
             (_posted ??= new()).Enqueue((d, state));
@@ -40,7 +47,7 @@ internal sealed class HandlerWork(WorkerRunner runner, HandlerJob job) : Synchro
         var (isAsynchronous, isMarked) = (job.MayAwait, job.IsMarked);
         if (isMarked) runner.Marker.Enter(job.Place.Host.Group ?? 0, job.AttemptId);
         Volatile.Write(ref _stretch, Running);
-        if (isAsynchronous) SetSynchronizationContext(this);
+        if (isAsynchronous || job.Handler.NeedsContext) SetSynchronizationContext(this);
         try
         {
             RunNext();
@@ -52,7 +59,7 @@ internal sealed class HandlerWork(WorkerRunner runner, HandlerJob job) : Synchro
             job.Place.OnFailure(e, job.Key);
         }
 
-        if (isAsynchronous) SetSynchronizationContext(null);
+        SetSynchronizationContext(null);
         if (isMarked) runner.Marker.Leave(job.Place.Host.Group ?? 0, job.AttemptId);
         if (Interlocked.Exchange(ref _stretch, 0) == Stuck) runner.CountStuck(job.Key, -1);
         if (isAsynchronous && HasMore()) runner.Pool.Enqueue(this);
@@ -95,6 +102,23 @@ internal sealed class HandlerWork(WorkerRunner runner, HandlerJob job) : Synchro
         (SendOrPostCallback Callback, object? State) next;
         lock (job) next = _posted!.Dequeue();
         next.Callback(next.State);
+    }
+
+    private void RunInThreadPool(SendOrPostCallback callback, object? state)
+    {
+        SetSynchronizationContext(this);
+        try
+        {
+            callback(state);
+        }
+#pragma warning disable CA1031 // An async void method throws here, for example when it uses the context too late.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            job.Place.OnFailure(e, job.Key);
+        }
+
+        SetSynchronizationContext(null);
     }
 
     private bool HasMore()

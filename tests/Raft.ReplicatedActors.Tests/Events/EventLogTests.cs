@@ -134,7 +134,7 @@ public sealed class EventLogTests
 
         Assert.Equal([2, 1, 0], [Read(cursor).Length, Read(cursor).Length, Read(cursor).Length]);
         Assert.Throws<ActorDefinitionException>(() => Say(new string('x', EventLimits.MaxEventBytes)));
-        Assert.Throws<ActorDefinitionException>(() => _limits.Write(Codec, Enumerable.Repeat(new PublishEvent("x"), 101)));
+        Assert.Throws<ActorDefinitionException>(() => _limits.Collect(Enumerable.Repeat(Written("x"), 101)));
     }
 
     [Fact]
@@ -208,11 +208,14 @@ public sealed class EventLogTests
             stored => EventReader<Room, LineSaid>.TryRead(Codec, stored.Event, out var said) ? said.Text : "?"),
     ];
 
+    private static PublishedEvent Written(string text) =>
+        EventLimits.RequireSize(EventType.Of(typeof(LineSaid)).Write(Codec, new LineSaid(text)));
+
     private EventLogs NewLogs() => new(key => !_deleted.Contains(key));
 
     private void Say(string text, string room = "main") => _logs.Publish(
         $"Room/{room}",
-        _limits.Write(Codec, [new PublishEvent(new LineSaid(text))])!,
+        _limits.Collect([Written(text)])!,
         new CommandContext(new LogIndex(++_index), new Term(1), _time));
 
     private EventCursor Begin(string room = "main")

@@ -1,0 +1,37 @@
+using Raft.ReplicatedActors.Events;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Activations;
+
+/// <summary>An action whose messages are serialized at the call, so that the handler may go on to change them.</summary>
+internal sealed class WrittenAction : RecordedAction
+{
+    /// <summary>Runs the program's codec, which may throw anything.</summary>
+    /// <exception cref="ActorDefinitionException">The receiver does not handle the message, or an event is too large.</exception>
+    /// <exception cref="ActorRefusedException">The receiver's name has no placement key.</exception>
+    public WrittenAction(HandlerJob job, ActorAction action)
+        : base(action)
+    {
+        var catalog = job.Place.Catalog;
+        Call Own(ICommand message) => job.Kind.CallOf(catalog.Codec, job.Call.Name, message);
+        switch (action)
+        {
+            case SetReminderAt at: Command = Own(at.Message); break;
+            case SetReminderEvery every: Command = Own(every.Message); break;
+            case StartTimer start: Command = Own(start.Message); break;
+            case PublishEvent { Event: var value }:
+                Event = EventLimits.RequireSize(EventType.Of(value.GetType()).Write(catalog.Codec, value));
+                break;
+            default: Effect = new ActionEffects(catalog, catalog.Codec, job.Call, job.Version).Of(action); break;
+        }
+    }
+
+    /// <summary>What goes into the outbox: a message to an actor, a reminder with a delay, or an emitted effect.</summary>
+    public ActorEffect? Effect { get; }
+
+    /// <summary>The command of a timer, or of a reminder with a date.</summary>
+    public Call? Command { get; }
+
+    public PublishedEvent? Event { get; }
+}

@@ -1,0 +1,59 @@
+using System.Collections;
+
+namespace Raft.ReplicatedActors;
+
+/// <summary>An action, together with what its messages contained at the time of the call.</summary>
+/// <param name="action">The action.</param>
+internal class RecordedAction(ActorAction action)
+{
+    public virtual ActorAction Action => action;
+}
+
+/// <summary>The actions of one handler, in order. Thread-safe.</summary>
+internal sealed class RecordedActions : IReadOnlyList<ActorAction>
+{
+    private readonly List<RecordedAction> _actions = [];
+    private volatile bool _isClosed;
+
+    public bool IsClosed => _isClosed;
+
+    public int Count
+    {
+        get
+        {
+            lock (_actions) return _actions.Count;
+        }
+    }
+
+    public ActorAction this[int index]
+    {
+        get
+        {
+            lock (_actions) return _actions[index].Action;
+        }
+    }
+
+    /// <returns>False if the list is closed.</returns>
+    public bool TryAdd(RecordedAction action)
+    {
+        lock (_actions)
+        {
+            if (!_isClosed) _actions.Add(action);
+            return !_isClosed;
+        }
+    }
+
+    /// <summary>Returns every action that was accepted, and accepts no more.</summary>
+    public IReadOnlyList<RecordedAction> Close()
+    {
+        lock (_actions) _isClosed = true;
+        return _actions;
+    }
+
+    public IEnumerator<ActorAction> GetEnumerator()
+    {
+        for (var i = 0; i < Count; i++) yield return this[i];
+    }
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+}
