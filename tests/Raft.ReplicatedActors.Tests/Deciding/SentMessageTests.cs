@@ -82,7 +82,8 @@ public sealed class SentMessageTests : IDisposable
     {
         _script.Run = context =>
         {
-            Assert.Throws<ActorDefinitionException>(() => context.Tell<Sender>("ann", new Batch([1]), ifRefused: new CloseRoom()));
+            Assert.Throws<ActorDefinitionException>(
+                () => context.Tell<Sender>("ann", new Batch([1]), ifRefused: new CloseRoom()));
             Assert.Throws<ActorDefinitionException>(() => context.Publish(new string('x', 200_000)));
             context.Tell<Sender>("ann", new Batch([2]));
         };
