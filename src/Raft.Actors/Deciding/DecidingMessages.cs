@@ -18,6 +18,9 @@ internal sealed record BeginDeciding(
 
     /// <inheritdoc cref="IDecidingLeader.AllReadMoves"/>
     public bool AllReadMoves { get; init; }
+
+    /// <inheritdoc cref="IDecidingLeader.MembersFormat"/>
+    public int MembersFormat { get; init; }
 }
 
 /// <summary>The leader knows more about the other members.</summary>
@@ -30,6 +33,9 @@ internal sealed record ReadersChanged(DecisionReaders Readers, NodeId[] NonReade
 
     /// <inheritdoc cref="IDecidingLeader.AllReadMoves"/>
     public bool AllReadMoves { get; init; }
+
+    /// <inheritdoc cref="IDecidingLeader.MembersFormat"/>
+    public int MembersFormat { get; init; }
 }
 
 /// <summary>The leader has stepped down, and has answered the clients of all commands that are not in its log.</summary>

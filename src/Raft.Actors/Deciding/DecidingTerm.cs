@@ -42,6 +42,9 @@ internal sealed class DecidingTerm(
     public int MaxDecisionBytes => settings.MaxEntryBytes;
 
     /// <inheritdoc/>
+    public int MaxCommandBytes => settings.MaxCommandBytes;
+
+    /// <inheritdoc/>
     public long MaxStateBytes => settings.MaxStateBytes;
 
     /// <inheritdoc/>
@@ -56,14 +59,17 @@ internal sealed class DecidingTerm(
     /// <inheritdoc/>
     public bool AllReadMoves { get; private set; } = begin.AllReadMoves;
 
+    /// <inheritdoc/>
+    public int MembersFormat { get; private set; } = begin.MembersFormat;
+
     /// <summary>Whether the state machine works on commands.</summary>
     public bool IsWorking => _undecided.Count > 0;
 
     public void OnReaders(ReadersChanged changed)
     {
-        var isNews = Readers != changed.Readers || IsConfirmed != changed.IsConfirmed;
+        var isNews = Readers != changed.Readers || IsConfirmed != changed.IsConfirmed || MembersFormat != changed.MembersFormat;
         (Readers, NonReaders, IsConfirmed) = (changed.Readers, changed.NonReaders, changed.IsConfirmed);
-        AllReadMoves = changed.AllReadMoves;
+        (AllReadMoves, MembersFormat) = (changed.AllReadMoves, changed.MembersFormat);
         if (_hasBegun && isNews) machine.OnReadersChanged();
     }
 

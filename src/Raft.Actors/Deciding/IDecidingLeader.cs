@@ -20,6 +20,9 @@ internal interface IDecidingLeader
     /// <summary>Maximum size of one decision or entry in bytes.</summary>
     int MaxDecisionBytes { get; }
 
+    /// <summary>Maximum size of a client's command in bytes.</summary>
+    int MaxCommandBytes { get; }
+
     /// <summary>The quota of the state in bytes; 0 for none. The leader checks it only for the commands of clients.</summary>
     long MaxStateBytes { get; }
 
@@ -34,6 +37,9 @@ internal interface IDecidingLeader
 
     /// <summary>Whether all other members have said in this term that they can apply moves.</summary>
     bool AllReadMoves { get; }
+
+    /// <summary>The newest format of decisions that all other members have said in this term that they can apply.</summary>
+    int MembersFormat { get; }
 
     /// <summary>Whether the group may still remember an idempotency key that was used at this log time or before.</summary>
     bool KeepsKeysFrom(TimeSpan time);

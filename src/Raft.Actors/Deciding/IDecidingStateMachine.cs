@@ -14,10 +14,13 @@ internal interface IDecidingStateMachine : IWaitingStateMachine
     /// </summary>
     bool WantsSnapshot { get; set; }
 
+    /// <summary>The newest format of decisions that this release applies. Read on the node's thread; it never changes.</summary>
+    int LatestFormat => 0;
+
     /// <summary>This node leads, and has applied everything up to the first entry of its term.</summary>
     void BeginTerm(IDecidingLeader leader);
 
-    /// <summary><see cref="IDecidingLeader.Readers"/> or <see cref="IDecidingLeader.IsConfirmed"/> has changed.</summary>
+    /// <summary>The leader knows more about what the other members read, or they have confirmed its state.</summary>
     void OnReadersChanged();
 
     /// <summary>

@@ -12,7 +12,7 @@ namespace Raft.Actors.Delivery;
 /// Delivers the effects of committed commands while this process's node leads. An effect that was delivered is removed from the
 /// state of the group by an entry of the log. If the leader changes before that entry is committed, the next leader delivers the
 /// effect again. An effect that can't be delivered holds up no other: a delivery has a timeout, the next one waits for a pause,
-/// and effects that have failed get at most half of the places.
+/// and effects that have failed get at most half of the places. Only within a lane does an effect wait for earlier ones.
 /// </summary>
 internal sealed class EffectDelivery : ReceiveActor, IWithTimers
 {
@@ -26,26 +26,27 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
     private readonly Func<Effect, CancellationToken, Task> _deliver;
     private readonly IHeldCalls? _calls;
     private readonly EffectRetries _retries;
+    private readonly Func<Effect, EffectLane?>? _laneOf;
+    private readonly EffectLanes _lanes;
     private readonly Dictionary<Guid, Attempt> _inProgress = [];
     private readonly List<Guid> _delivered = [];
     private readonly HashSet<string> _holders = [];
     private IReadOnlyList<Guid> _removing = [];
 
-    /// <summary>The effects that are in progress, have failed, or are about to be removed.</summary>
+    /// <summary>The effects that are in progress, have failed, wait in their lane, or are about to be removed.</summary>
     private ImmutableHashSet<Guid> _taken = [];
     private bool _leads;
     private TimeSpan _leadsSince;
     private bool _isAsking;
+    private int _asked;
     private bool _mustAskAgain;
 
     /// <param name="settings">The settings of the node.</param>
-    /// <param name="deliver">Delivers an effect.</param>
-    /// <param name="calls">What a hold covers besides the effects; null for nothing.</param>
-    public EffectDelivery(RaftSettings settings, Func<Effect, CancellationToken, Task> deliver, IHeldCalls? calls = null)
+    /// <param name="effects">How to deliver.</param>
+    public EffectDelivery(RaftSettings settings, DeliverEffects effects)
     {
-        _calls = calls;
-        _settings = settings;
-        _deliver = deliver;
+        (_settings, _deliver, _calls, _laneOf) = (settings, effects.Deliver, effects.Calls, effects.LaneOf);
+        _lanes = new EffectLanes(maxWindow: Math.Max(1, settings.MaxEffectsInProgress / 2));
         _retries = new EffectRetries(settings.EffectRetryInterval, settings.EffectBackoffMax, settings.EffectTimeout);
         Receive<NodeHasRole>(OnRoleChanged);
         Receive<DueEffects>(OnDue);
@@ -105,6 +106,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
         _inProgress.Clear();
         _delivered.Clear();
         _retries.Clear();
+        _lanes.Clear();
         _holders.Clear();
         _calls?.Open();
         Timers.CancelAll();
@@ -117,7 +119,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
         // The answer to the former question may lack what this one is about.
         _mustAskAgain = _isAsking;
         if (_isAsking) return;
-        _isAsking = true;
+        (_isAsking, _asked) = (true, Room);
         var again = _retries.NextAt <= Now ? _retries.Due(Now, RoomForRetries) : [];
         Context.Parent.Tell(new TakeEffects(new WantedEffects(_taken, Room, again)));
     }
@@ -136,10 +138,31 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
 
         var first = again.Count > 0 && _settings.MaxEffectsInProgress > 1 && Retrying == 0 ? 1 : 0;
         var untried = due.Effects.Where(effect => !_taken.Contains(effect.Id));
-        foreach (var effect in again.Take(first).Concat(untried).Concat(again.Skip(first)).Take(Room)) Deliver(effect);
+        foreach (var effect in again.Take(first).Concat(InLanes(untried)).Concat(again.Skip(first)).Take(Room)) Deliver(effect);
         if (due.NextIn is { } wait) Timers.StartSingleTimer(EffectsEmitted.Instance, EffectsEmitted.Instance, wait);
         AwaitRetry();
-        if (_mustAskAgain) Ask();
+
+        // Effects that wait in their lanes have left their places to those that the answer had no room for.
+        if (_mustAskAgain || (_laneOf is not null && due.Effects.Count >= _asked)) Ask();
+    }
+
+    /// <summary>Returns the effects that can be delivered now: of these, and of those that have waited in their lanes.</summary>
+    private IEnumerable<Effect> InLanes(IEnumerable<Effect> untried)
+    {
+        foreach (var effect in untried)
+        {
+            if (_laneOf?.Invoke(effect) is not { } lane)
+            {
+                yield return effect;
+                continue;
+            }
+
+            _taken = _taken.Add(effect.Id);
+            _lanes.Add(effect, lane);
+            if (_lanes.Next() is { } next) yield return next;
+        }
+
+        while (_lanes.Next() is { } waited) yield return waited;
     }
 
     private void Deliver(Effect effect)
@@ -183,6 +206,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
     /// <summary>An effect that keeps failing is logged ever more rarely.</summary>
     private void OnFailed(Effect effect, string reason, Exception? cause, bool isTimeout = false)
     {
+        if (_lanes.TakeBack(effect.Id)) return;
         var failed = _retries.OnFailed(effect, reason, isTimeout, Now);
         if (int.IsPow2(failed.Attempts))
             _log.Warning(
@@ -302,6 +326,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
     {
         if (_inProgress.Remove(effect, out var attempt)) Cancel(attempt);
         _retries.Remove(effect);
+        _lanes.Remove(effect);
         _delivered.Add(effect);
         RemoveDelivered();
     }
@@ -334,6 +359,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
     private void Forget(Guid withdrawn)
     {
         _retries.Remove(withdrawn);
+        _lanes.Remove(withdrawn);
         _taken = _taken.Remove(withdrawn);
     }
 
@@ -361,23 +387,3 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
     /// <param name="Failure">Why it failed, if it threw an exception.</param>
     private sealed record Ended(Attempt Attempt, bool IsDelivered, Exception? Failure);
 }
-
-/// <summary>
-/// Makes this process deliver effects while its node leads. The answer is a <see cref="Status"/> with the actor that does so,
-/// which the sender stops in the end.
-/// </summary>
-/// <param name="Deliver">Delivers an effect.</param>
-/// <param name="Calls">What a hold covers besides the effects; null for nothing.</param>
-internal sealed record DeliverEffects(Func<Effect, CancellationToken, Task> Deliver, IHeldCalls? Calls = null);
-
-/// <summary>The node's role, term or leader has changed.</summary>
-/// <param name="Role">Its current role.</param>
-internal sealed record NodeHasRole(RaftRole Role);
-
-/// <summary>Asks the delivery for an array of <see cref="FailedEffect"/>, first those that have failed most often.</summary>
-/// <param name="Max">The number of effects to return at most.</param>
-internal sealed record GetFailedEffects(int Max);
-
-/// <summary>Makes the delivery remove an effect that has failed. The answer says whether it had one.</summary>
-/// <param name="Id">The effect.</param>
-internal sealed record DropEffect(Guid Id);

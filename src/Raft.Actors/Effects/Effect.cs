@@ -29,6 +29,11 @@ public sealed record Effect(Guid Id, TimeSpan Due, ReadOnlyMemory<byte> Payload)
     /// <summary>Whether a delivery may have begun before: this leader has tried, or it was due under an earlier one.</summary>
     internal bool IsRepeated { get; init; }
 
+    /// <summary>
+    /// The previous effect of its lane, if that is still being delivered. The receiver must not take this one before it.
+    /// </summary>
+    internal (Guid Id, TimeSpan Due)? After { get; init; }
+
     /// <summary>Whether both effects have the same id, time and bytes.</summary>
     public bool Equals(Effect? other) =>
         other is not null && Id == other.Id && Due == other.Due && Payload.Span.SequenceEqual(other.Payload.Span);

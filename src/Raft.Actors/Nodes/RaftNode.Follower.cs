@@ -121,7 +121,7 @@ internal sealed partial class RaftNode
             ReadsMembers = true,
             ReadsDecisions = _machine.Decides,
             ReadsMoves = _machine.Decides,
-            MachineVersion = _machine.Versioned?.LatestVersion ?? 0,
+            MachineVersion = _machine.LatestVersion,
             KeepsLeaderFor = _settings.IsPreVoteOn ? _settings.ElectionTimeoutMin : TimeSpan.Zero,
         };
 

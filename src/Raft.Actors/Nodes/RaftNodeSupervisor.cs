@@ -142,7 +142,7 @@ internal sealed class RaftNodeSupervisor(
             return;
         }
 
-        var delivery = ActorProps.Create(() => new EffectDelivery(settings, effects.Deliver, effects.Calls));
+        var delivery = ActorProps.Create(() => new EffectDelivery(settings, effects));
         Sender.Tell(new Status.Success(Context.ActorOf(delivery.WithDispatcher(RaftDispatchers.Nodes), EffectDelivery.Name)));
     }
 

@@ -28,6 +28,7 @@ internal sealed class LeaderDecisions
     private long _tickets;
     private bool _isConfirmed;
     private bool _allReadMoves;
+    private int _format;
     private bool _hasEnded;
 
     public LeaderDecisions(
@@ -37,11 +38,12 @@ internal sealed class LeaderDecisions
         (_node, _leader, _queue, _machine, _transfer) = (node, leader, queue, machine, transfer);
         (queue.Decide, queue.IsAwaited) = (OnAdmitted, machine.IsAwaited);
         (_readers, _nonReaders, _isConfirmed) = (Readers(), NonReaders(), leader.Followers.Count == 0);
-        (var now, _allReadMoves) = (node.Now, AllReadMoves());
+        (var now, _allReadMoves, _format) = (node.Now, AllReadMoves(), MembersFormat());
         machine.TellDecider(new BeginDeciding(leader.Term, cluster, leader.Clock.At(now), now, _readers, _nonReaders)
         {
             IsConfirmed = _isConfirmed,
             AllReadMoves = _allReadMoves,
+            MembersFormat = _format,
         });
     }
 
@@ -52,8 +54,9 @@ internal sealed class LeaderDecisions
     public void OnAccepted(AppendAccepted reply)
     {
         var progress = _leader.Followers[reply.From];
-        if (!reply.ReadsMembers || (progress.ReadsDecisions, progress.ReadsMoves) == (reply.ReadsDecisions, reply.ReadsMoves))
-            return;
+        var known = (progress.ReadsDecisions, progress.ReadsMoves, progress.MachineVersion);
+        if (!reply.ReadsMembers || known == (reply.ReadsDecisions, reply.ReadsMoves, reply.MachineVersion)) return;
+        progress.MachineVersion = reply.MachineVersion;
         progress.ReadsMoves = reply.ReadsMoves;
         progress.ReadsDecisions = reply.ReadsDecisions;
         CheckReaders();
@@ -62,13 +65,19 @@ internal sealed class LeaderDecisions
     /// <summary>Tells the state machine if the members or what they read have changed, or they have confirmed it.</summary>
     public void CheckReaders()
     {
-        var (readers, nonReaders, allReadMoves) = (Readers(), NonReaders(), AllReadMoves());
+        var (readers, nonReaders, allReadMoves, format) = (Readers(), NonReaders(), AllReadMoves(), MembersFormat());
         var isConfirmed = _isConfirmed || _machine.ConfirmedAt >= _leader.FirstIndexOfTerm;
         if (readers == _readers && nonReaders.SequenceEqual(_nonReaders) && isConfirmed == _isConfirmed
-            && allReadMoves == _allReadMoves)
+            && allReadMoves == _allReadMoves && format == _format)
             return;
         (_readers, _nonReaders, _isConfirmed, _allReadMoves) = (readers, nonReaders, isConfirmed, allReadMoves);
-        _machine.TellDecider(new ReadersChanged(readers, nonReaders) { IsConfirmed = isConfirmed, AllReadMoves = allReadMoves });
+        _format = format;
+        _machine.TellDecider(new ReadersChanged(readers, nonReaders)
+        {
+            IsConfirmed = isConfirmed,
+            AllReadMoves = allReadMoves,
+            MembersFormat = format,
+        });
     }
 
     /// <summary>A decision of an earlier term rests on a state that other leaders may have changed since.</summary>
@@ -143,6 +152,9 @@ internal sealed class LeaderDecisions
         [.. _leader.Followers.Where(one => one.Value is { Removed: null, ReadsDecisions: not true }).Select(one => one.Key)];
 
     private bool AllReadMoves() => _leader.Followers.Values.All(progress => progress.Removed is not null || progress.ReadsMoves);
+
+    private int MembersFormat() => _leader.Followers.Values.Where(progress => progress.Removed is null)
+        .Select(progress => progress.MachineVersion ?? 0).Append(_machine.LatestVersion).Min();
 
     private DecisionReaders Readers()
     {

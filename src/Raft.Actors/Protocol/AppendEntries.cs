@@ -72,7 +72,7 @@ internal sealed record AppendAccepted(
     /// <summary>Whether it can also apply the entries that move actors to another group.</summary>
     public bool ReadsMoves { get; init; }
 
-    /// <summary>The newest version of commands that the follower's state machine can apply; 0 if it has no versions.</summary>
+    /// <summary>The newest version of commands or decisions that the follower's state machine can apply; 0 for none.</summary>
     public int MachineVersion { get; init; }
 
     /// <summary>

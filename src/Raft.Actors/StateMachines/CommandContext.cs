@@ -122,6 +122,9 @@ public sealed class CommandContext(LogIndex index, Term term = default, TimeSpan
         init => _changes = value;
     }
 
+    /// <summary>The undelivered effects of earlier commands, only to be read; null outside a group.</summary>
+    internal Outbox? Outbox { get; init; }
+
     /// <summary>The command's entry, for a message about a command that fails.</summary>
     internal LogEntry? Entry { get; set; }
 
@@ -138,7 +141,7 @@ public sealed class CommandContext(LogIndex index, Term term = default, TimeSpan
     internal bool IsVoid { get; set; }
 
     /// <summary>The context of the same command, for another state machine.</summary>
-    internal CommandContext Again() => new(index, term, time, group);
+    internal CommandContext Again() => new(index, term, time, group) { Outbox = Outbox };
 
     private byte[] Hash(ulong number)
     {

@@ -122,7 +122,7 @@ internal sealed class GroupState
     }
 
     private CommandContext ContextOf(LogEntry entry) =>
-        new(entry.Index, entry.Term, entry.Time, _group) { Changes = _changes.Published };
+        new(entry.Index, entry.Term, entry.Time, _group) { Changes = _changes.Published, Outbox = _outbox };
 
     private void KeepEffects(CommandContext context)
     {

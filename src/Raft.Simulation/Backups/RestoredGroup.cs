@@ -54,6 +54,10 @@ internal sealed class RestoredGroup : IStateMachineTurns, IDecidingLeader, IHand
 
     public bool AllReadMoves => true;
 
+    public int MembersFormat => int.MaxValue;
+
+    public int MaxCommandBytes => int.MaxValue;
+
     public ReadOnlyMemory<byte> Command { get; private set; }
 
     public string? Identity => null;

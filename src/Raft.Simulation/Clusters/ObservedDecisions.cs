@@ -18,6 +18,8 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
         set => _machine.WantsSnapshot = value;
     }
 
+    public int LatestFormat => _machine.LatestFormat;
+
     public LogIndex ComparesAt => (_machine as IPartlyCanonicalStateMachine)?.ComparesAt ?? LogIndex.Zero;
 
     public IStateCapture? CaptureCanonical() => (_machine as IPartlyCanonicalStateMachine)?.CaptureCanonical();
@@ -55,6 +57,8 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
 
         public int MaxDecisionBytes => leader.MaxDecisionBytes;
 
+        public int MaxCommandBytes => leader.MaxCommandBytes;
+
         public long MaxStateBytes => leader.MaxStateBytes;
 
         public DecisionReaders Readers => leader.Readers;
@@ -64,6 +68,8 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
         public bool IsConfirmed => leader.IsConfirmed;
 
         public bool AllReadMoves => leader.AllReadMoves;
+
+        public int MembersFormat => leader.MembersFormat;
 
         public bool KeepsKeysFrom(TimeSpan time) => leader.KeepsKeysFrom(time);
 

@@ -20,7 +20,7 @@ public sealed class EffectDeliveryTests() : PatientTestKit(ConfigurationFactory.
     public void An_effect_that_is_emitted_while_the_leader_asks_is_asked_for_next()
     {
         var settings = new RaftSettings(Sys.Settings.Config);
-        var delivery = ChildActorOf(ActorProps.Create(() => new EffectDelivery(settings, (_, _) => Task.CompletedTask)));
+        var delivery = ChildActorOf(ActorProps.Create(() => new EffectDelivery(settings, new((_, _) => Task.CompletedTask))));
         ExpectMsg<TakeEffects>();
 
         delivery.Tell(EffectsEmitted.Instance);
@@ -95,7 +95,7 @@ public sealed class EffectDeliveryTests() : PatientTestKit(ConfigurationFactory.
     private IActorRef Delivery(Func<Effect, Task> deliver, IHeldCalls? calls = null)
     {
         var settings = new RaftSettings(Sys.Settings.Config);
-        var delivery = ChildActorOf(ActorProps.Create(() => new EffectDelivery(settings, (effect, _) => deliver(effect), calls)));
+        var delivery = ChildActorOf(ActorProps.Create(() => new EffectDelivery(settings, new((one, _) => deliver(one), calls))));
         ExpectMsg<TakeEffects>();
         return delivery;
     }

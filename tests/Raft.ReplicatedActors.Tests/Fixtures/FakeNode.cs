@@ -52,6 +52,10 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public bool AllReadMoves { get; set; } = true;
 
+    public int MembersFormat { get; set; } = int.MaxValue;
+
+    public int MaxCommandBytes { get; set; } = 384 << 10;
+
     /// <summary>Whether entries wait for <see cref="Commit"/>.</summary>
     public bool HoldsCommits { get; set; }
 
