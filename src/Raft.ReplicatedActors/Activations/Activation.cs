@@ -38,8 +38,11 @@ internal sealed class Activation
     /// <summary>Whether its slot is leaving the group, so that nothing that its handlers do counts.</summary>
     public bool IsEvicted { get; set; }
 
-    /// <summary>The timers of the object, by their names; null for none.</summary>
+    /// <summary>Its timers, by their names; null for none.</summary>
     public Dictionary<string, ActivationTimer>? Timers { get; set; }
+
+    /// <summary>Whether a decision that is not applied yet starts or stops timers, so that ticks must wait for it.</summary>
+    public bool ChangesTimers { get; set; }
 
     public LinkedListNode<Activation> IdleNode { get; }
 

@@ -1,6 +1,6 @@
 namespace Raft.ReplicatedActors.Activations;
 
-/// <summary>The activations of a leader. An idle one stays for a while, because it has the actor's object.</summary>
+/// <summary>The activations of a leader. An idle one stays for a while, because it has the actor's object and timers.</summary>
 /// <param name="place">Where the handlers run.</param>
 /// <param name="maxIdle">The number of idle activations.</param>
 internal sealed class ActivationTable(Workplace place, int maxIdle)
@@ -19,6 +19,8 @@ internal sealed class ActivationTable(Workplace place, int maxIdle)
 
     /// <summary>Learns the key of each new activation; null for nobody.</summary>
     public Action<string>? OnActivated { get; set; }
+
+    public Activation? Find(string key) => _all.GetValueOrDefault(key);
 
     /// <summary>Returns the activation of an actor that gets work; null if too many others have some.</summary>
     /// <param name="key">The actor.</param>
@@ -42,7 +44,7 @@ internal sealed class ActivationTable(Workplace place, int maxIdle)
         if (activation.IdleNode.List is not null) return;
         (activation.IdleSince, activation.Tentative) = (place.Turns.Now, null);
         _idle.AddLast(activation.IdleNode);
-        if (activation.Instance is null) Remove(activation);
+        if (activation is { Instance: null, Timers: null or { Count: 0 } }) Remove(activation);
         else if (_idle.Count > maxIdle) Remove(_idle.First!.Value);
         if (_idle.Count > 0) _timer ??= place.Turns.Schedule(IdleTime, RemoveOld);
     }

@@ -3,7 +3,7 @@ using Raft.ReplicatedActors.Protocol;
 namespace Raft.ReplicatedActors.Activations;
 
 /// <summary>
-/// A timer of an actor's object. It waits from the end of one tick to the next, so ticks never pile up. Used on the turn.
+/// A timer of an activation. It waits from the end of one tick to the next, so ticks never pile up. Used on the turn.
 /// </summary>
 /// <param name="decider">The leader's term.</param>
 /// <param name="change">What the handler has asked for.</param>
@@ -12,16 +12,21 @@ internal sealed class ActivationTimer(Decider decider, TimerChange change)
     /// <summary>The number of timers of one actor.</summary>
     public const int MaxPerActor = 100;
 
+    /// <summary>The pause of a timer whose ticks keep failing doubles up to this, so that it does not flood the log.</summary>
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(1);
+
     private IDisposable? _scheduled;
+    private TimeSpan _backoff;
 
     public bool IsStopped { get; private set; }
 
-    /// <summary>Starts and stops the timers of a job that has ended. If its object is given up, all stop.</summary>
-    public static void OnEnded(ActorJob job)
+    /// <summary>Starts and stops the timers of a job that has taken effect.</summary>
+    public static void OnApplied(ActorJob job)
     {
-        if (job.Outcome.HasFailed || job.Change.IsDeleted) StopAll(job.Activation);
-        else if (job is { TimerChanges: { } changes, Outcome.HasResult: true }) Change(job, changes);
-        job.Timer?.Await();
+        foreach (var inner in job.Inner is null ? job.Transaction?.TimerJobs ?? [] : []) OnApplied(inner);
+        if (!job.ChangesTimers || job.Activation.IsEvicted) return;
+        if (job.Change.IsDeleted) StopAll(job.Activation);
+        else Change(job, job.TimerChanges!);
     }
 
     public static void StopAll(Activation activation)
@@ -32,9 +37,12 @@ internal sealed class ActivationTimer(Decider decider, TimerChange change)
     }
 
     /// <summary>Waits for the next tick.</summary>
-    public void Await()
+    /// <param name="hasFailed">Whether the handler of the last one has failed.</param>
+    public void Await(bool hasFailed = false)
     {
-        if (!IsStopped) _scheduled = decider.Place.Turns.Schedule(change.Period, Tick);
+        var pause = hasFailed && _backoff > change.Period ? _backoff : change.Period;
+        _backoff = !hasFailed ? default : 2 * pause < MaxBackoff ? 2 * pause : MaxBackoff;
+        if (!IsStopped) _scheduled = decider.Place.Turns.Schedule(pause, Tick);
     }
 
     private static void Change(ActorJob job, List<TimerChange> changes)

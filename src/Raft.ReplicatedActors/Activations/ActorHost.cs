@@ -22,6 +22,18 @@ internal sealed record ActorHost
     /// <summary>Learns of a reminder or a timer whose command was not handled, and why.</summary>
     public Action<Call, string> OnLost { get; init; } = (_, _) => { };
 
+    /// <summary>Learns, on the leader, of a message or reminder that has gone into an inbox, or has failed there again.</summary>
+    public Action<Call, InboxMessage> OnKept { get; init; } = (_, _) => { };
+
+    /// <summary>Learns how many messages the inboxes of the group's kinds have; none once the node has stopped.</summary>
+    public Action<IReadOnlyList<InboxCounts>> OnInboxes { get; init; } = _ => { };
+
+    /// <summary>Learns that a group with data of an earlier release has raised its format.</summary>
+    public Action OnFormatRaised { get; init; } = () => { };
+
+    /// <summary>The newest format that the process says it applies. A simulation lowers it for an earlier release.</summary>
+    public int LatestFormat { get; init; } = Formats.Latest;
+
     /// <summary>Learns that a group with commands of an earlier release has applied the switch: its upgrade is over.</summary>
     public Action OnSwitched { get; init; } = () => { };
 

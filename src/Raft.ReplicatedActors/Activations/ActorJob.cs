@@ -16,6 +16,8 @@ namespace Raft.ReplicatedActors.Activations;
 internal sealed class ActorJob(Decider decider, Activation activation, Call call, (ActorKind, MessageHandler)? found)
     : HandlerJob(decider.Place, call, activation.Key, found)
 {
+    private const int MaxFollowers = 64;
+
     public Decider Decider => decider;
 
     public Activation Activation => activation;
@@ -26,11 +28,26 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     /// <summary>The reminder with a date that brings the command; null if none does.</summary>
     public DatedReminder? Dated { get; init; }
 
+    /// <summary>The message in the actor's inbox that is tried again; null for any other command.</summary>
+    public InboxMessage? Retried { get; init; }
+
+    /// <summary>Whether the command is a message of an actor or a reminder, which nobody else would send again.</summary>
+    public override bool IsDurable => Retried is not null || Dated is not null || Call.Source.Length > 0;
+
+    /// <summary>Whether the command may come again after its handler has failed.</summary>
+    public bool MayBeRetried => IsDurable || Call.IsRetried;
+
+    /// <summary>Whether the message goes into the inbox without an attempt, behind an earlier one of its sender.</summary>
+    public bool IsBehind { get; set; }
+
     /// <summary>The timer that brings the command; null if none does.</summary>
     public ActivationTimer? Timer { get; init; }
 
     /// <summary>The timers that the handler has started and stopped; null for none.</summary>
     public List<TimerChange>? TimerChanges { get; set; }
+
+    /// <summary>Once the job has ended: whether its decision starts or stops timers of its actor.</summary>
+    public bool ChangesTimers => Outcome.HasResult && (TimerChanges is not null || Change.IsDeleted);
 
     /// <summary>Why the command fails without its handler; null if it does not.</summary>
     public string? Refusal { get; set; }
@@ -71,7 +88,8 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     /// Whether the handler must see committed state. One that awaits can tell the outside what it sees, and reminders get their
     /// ids only when they are applied.
     /// </summary>
-    public bool NeedsCommitted => Call.Reminder.Length > 0 || (HasHandler && Handler.IsAsynchronous);
+    public bool NeedsCommitted => Call.Reminder.Length > 0 || Retried is not null || (HasHandler && Handler.IsAsynchronous)
+        || (Timer is not null && activation.ChangesTimers);
 
     /// <summary>Whether the job can start as soon as the previous one ends, without a look at the group's state.</summary>
     public bool CanFollow => HasHandler && !NeedsCommitted && RepeatableId == Guid.Empty && !IsMarked && Timer is null;
@@ -85,6 +103,9 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     /// <summary>Once the job has ended: whether it was a repetition or outdated, so that nothing builds on it.</summary>
     public bool IsIgnored { get; private set; }
 
+    /// <summary>Once the job has ended: the exception of its handler, for operators; null if there was none.</summary>
+    public string? Error { get; private set; }
+
     /// <summary>Once the job has ended: its part of the decision.</summary>
     public ActorChange Change { get; private set; } = null!;
 
@@ -96,12 +117,28 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
 
     /// <summary>Once the job has ended: whether it is a tick that has left nothing for the log.</summary>
     public bool IsIdleTick => Timer is not null && Transaction is null && Change.StateCase == ActorChange.StateOneofCase.None
-        && Calls?.Close() is not { Count: > 0 };
+        && Calls?.Close() is not { Count: > 0 } && (TimerChanges is null || activation.Unsettled == 0);
 
     protected override TraceParent? Trace => Command?.Trace ?? base.Trace;
 
     public override CommandContext NewCommandContext() =>
         new(new LogIndex(Number), decider.Term, Time, new GroupId(decider.Source));
+
+    public string NewIdentity() => RepeatableId != Guid.Empty
+        ? RepeatableId.ToString()
+        : FormerIdentity ?? Command?.Identity ?? $"{decider.Source}/{decider.Term.Value}/{Number}";
+
+    /// <summary>Makes followers of the jobs that wait behind this one.</summary>
+    public void AddFollowers()
+    {
+        var (last, count) = (this, 0);
+        foreach (var next in activation.Waiting)
+        {
+            if (!next.CanFollow || ++count > MaxFollowers) return;
+            (next.Time, next.UtcNow, next.Follower) = (Time, UtcNow, null);
+            last = last.Follower = next;
+        }
+    }
 
     /// <summary>Ends the job without its handler, or replaces what came out of it. On the turn.</summary>
     /// <param name="outcome">The answer.</param>
@@ -141,7 +178,7 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
 
     private void Keep(Handled handled, bool isHandled)
     {
-        Outcome = handled.Outcome;
+        (Outcome, Error) = (handled.Outcome, handled.Error);
         Change = handled.Change ?? Changes.None(this, endsReminder: isHandled);
         var state = handled.Change is null ? Before.GetValueOrDefault().State : handled.State;
         After = Change.StateCase switch

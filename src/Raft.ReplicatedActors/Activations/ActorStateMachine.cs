@@ -25,10 +25,7 @@ internal sealed class ActorStateMachine
     private readonly ActorStore _store;
     private readonly DecisionApplier _applier;
     private readonly ReplayedCalls _replayed;
-    private bool _restoresOverOldState;
-
-    /// <summary>While a snapshot is restored: this replica's own copies that it replaces.</summary>
-    private List<(string Key, ActorRecord Record)>? _doubtful;
+    private readonly Restoration _restoration;
 
     /// <summary>Null unless a node runs the state machine.</summary>
     private (Workplace Place, Queries Queries, EventPolls Polls, SlotGate Slots)? _node;
@@ -47,6 +44,7 @@ internal sealed class ActorStateMachine
         (_catalog, _maxActive, _onFailure, _host) = (catalog, maxActive, onFailure, host ?? new ActorHost());
         var placement = new PlacementCheck(catalog, _host.Group) { RunElsewhere = check => _host.Runner.Resume(check) };
         _store = new ActorStore(catalog, recent) { Placement = placement };
+        _restoration = new Restoration(_store, _host);
         _applier = new DecisionApplier(_store, catalog, _host.OnReplaced)
         {
             Moves = new MoveApplier(_store)
@@ -76,7 +74,16 @@ internal sealed class ActorStateMachine
     public bool IsSwitched => _store.IsSwitched;
 
     /// <summary>Which slots the group has.</summary>
-    public GroupSlots Slots => _store.Slots.Describe(_store.Version);
+    public GroupSlots Slots => _store.OwnSlots;
+
+    /// <inheritdoc cref="ActorStore.Format"/>
+    public int Format => _store.Format;
+
+    /// <inheritdoc/>
+    public int LatestFormat => _host.LatestFormat;
+
+    /// <inheritdoc cref="ActorStore.Inboxes"/>
+    public Inboxes Inboxes => _store.Inboxes;
 
     /// <summary>The index of the newest command since this object exists.</summary>
     public LogIndex LastApplied { get; private set; }
@@ -104,7 +111,7 @@ internal sealed class ActorStateMachine
     /// <summary>A handler must declare that it frees space: once it has called others, it is too late to refuse.</summary>
     public bool NeedsSpace(ReadOnlyMemory<byte> command) => Entries.ParseCommand(command) switch
     {
-        { Call: { Released.Count: 0 } call } => !_catalog.FreesSpace(call.Kind, call.Type),
+        { Call: { Released.Count: 0, Resolve: null } call } => !_catalog.FreesSpace(call.Kind, call.Type),
         var other => other?.Move?.Prepare is { IsTarget: true },
     };
 
@@ -133,6 +140,7 @@ internal sealed class ActorStateMachine
         // The switch mends replicas whose handlers gave different results, but a sum of those would differ for good.
         context.MayDiffer = !_store.IsSwitched || outcome.OutcomeCase != Outcome.OutcomeOneofCase.Result;
         _term?.Gate.OnApplied();
+        if (_store.Actors.Due.HasChanged) _term?.Decider.OnInboxesChanged();
         return outcome.ToByteArray();
     }
 
@@ -154,7 +162,9 @@ internal sealed class ActorStateMachine
         IMessage answer = parsed.QueryCase switch
         {
             ActorQuery.QueryOneofCase.Call => _replayed.Ask(parsed.Call),
-            ActorQuery.QueryOneofCase.Overview => reports.Overview(_store.IsSwitched, _term?.Gate.WaitsFor ?? []),
+            ActorQuery.QueryOneofCase.Overview => Overview(reports),
+            ActorQuery.QueryOneofCase.Inboxes => InboxReports.List(_store, parsed.Inboxes),
+            ActorQuery.QueryOneofCase.Waits => WaitsOf(ActorKey.Of(parsed.Waits.Kind, parsed.Waits.Name)),
             ActorQuery.QueryOneofCase.List => reports.List(parsed.List, _store.Slots.IsPrepared ? Slots : null),
             ActorQuery.QueryOneofCase.Describe => reports.Describe(parsed.Describe, _store.Version, _node?.Place.Turns.UtcNow),
             ActorQuery.QueryOneofCase.Poll => _store.Events.Read(parsed.Poll),
@@ -190,13 +200,9 @@ internal sealed class ActorStateMachine
     {
         if (isFirst) _replayed.Clear();
         if (isFirst) _node?.Polls.Release();
-        if (isFirst) _restoresOverOldState = _store.Version > 0 && !_store.IsSwitched;
-        if (isFirst) _doubtful ??= Alignment.Doubtful(_store);
+        if (isFirst) _restoration.Begin();
         _store.RestoreNext(ref snapshot, isFirst, isLast);
-        if (isLast) ReportReplaced();
-
-        // The node that is upgraded last often gets the switch within the leader's snapshot.
-        if (isLast && _restoresOverOldState && _store.IsSwitched) _host.OnSwitched();
+        if (isLast) _restoration.End();
     }
 
     /// <inheritdoc/>
@@ -206,6 +212,7 @@ internal sealed class ActorStateMachine
         var polls = new EventPolls(_store.Events, turns);
         _node = (place, new Queries(place, _store, _maxActive), polls, new SlotGate(place, _store));
         _store.Events.OnPublished = _node.Value.Polls.OnPublished;
+        _store.Inboxes.OnCounted = () => _host.OnInboxes([.. _store.Inboxes.Counts.Select(counts => counts.Clone())]);
     }
 
     /// <inheritdoc/>
@@ -214,6 +221,7 @@ internal sealed class ActorStateMachine
         EndTerm();
         _node?.Place.Stop();
         _node?.Queries.Clear();
+        _host.OnInboxes([]);
         _node?.Polls.Release();
         _replayed.Clear();
         _node = null;
@@ -227,6 +235,7 @@ internal sealed class ActorStateMachine
         var gate = new CommandGate(_store, leader, decider, moves);
         _term = (decider, gate, new Aligner(_store, leader, decider), moves);
         moves.Begin();
+        gate.Begin();
         _host.Hold.OnTermBegun(
             mayHavePredecessor: _store.IsSwitched && CallHold.CanCall(_catalog),
             age => decider.Place.Turns.Post(() => gate.Fence(age)));
@@ -260,13 +269,14 @@ internal sealed class ActorStateMachine
         if (Entries.ParseCommand(decision)?.Decision is { } lost) OnSettled(lost, isApplied: false);
     }
 
-    /// <summary>Nothing tells a copy that differed from one that is only outdated, so both are kept.</summary>
-    private void ReportReplaced()
+    private GroupOverview Overview(GroupReports reports) => new(reports.Overview(_store.IsSwitched, _term?.Gate.WaitsFor ?? []))
     {
-        var replaced = _doubtful?.FindAll(own => _store.Actors.Find(own.Key)?.Hash() != own.Record.Hash());
-        _doubtful = null;
-        if (replaced is { Count: > 0 }) _host.OnReplaced(replaced);
-    }
+        Format = _store.Format,
+        Inboxes = { _store.Inboxes.Counts },
+    };
+
+    private ActorWaits WaitsOf(string key) =>
+        _term?.Decider is { } decider ? decider.Cycles.WaitsOf(decider.Activations.Find(key)) : new ActorWaits();
 
     private void OnLeft(SlotRange slots)
     {
@@ -288,7 +298,9 @@ internal sealed class ActorStateMachine
     private Outcome Apply(CommandContext context, ActorCommand? command, bool isSkipped)
     {
         if (command is not { Groups: > 0, Version: > 0 }) return Outcomes.Refused("The command is not one of actors.");
+        if (command.Format > 0) RaiseFormat(command.Format);
         if (command.Switch is { Version: > 0 } begun) return Switch(command.Groups, begun.Version);
+        if (command.Format > 0) return Outcomes.Done(default);
         if (command.Prepared is { } prepared) return Prepare(prepared.Group);
         if (_store.Version == 0) _store.Begin(command.Groups, command.Version);
         if (command.Groups != _store.Groups) return Outcomes.Refused(GroupCount.Refusal(_store.Groups, command.Groups));
@@ -300,6 +312,13 @@ internal sealed class ActorStateMachine
                 _store.Calls.Release(command.Call);
                 if (_store.Slots.IsPrepared) _store.Calls.ShutOutFormerOwners(command.Call);
                 break;
+
+            case ActorCommand.CommandOneofCase.Call when command.Call.Resolve is not null && _store.Format >= Formats.Inboxes:
+                return _store.Inboxes.Resolve(context, command.Call);
+            case ActorCommand.CommandOneofCase.RetryWaiting: _store.Inboxes.RetryWaiting(); break;
+            case ActorCommand.CommandOneofCase.RequireDelivered when _store.Format >= Formats.Inboxes:
+                if (context.Outbox?.Find(ReceivedMessages.IdOf(command.RequireDelivered)) is null) break;
+                return Outcomes.Refused("The sender has moved, and its former group has yet to deliver an earlier message.");
 
             // Only a leader of an earlier release appends it, before it stops at the switch. The client sends it again.
             case ActorCommand.CommandOneofCase.Call: context.IsVoid = true; break;
@@ -319,6 +338,7 @@ internal sealed class ActorStateMachine
                 break;
             case ActorCommand.CommandOneofCase.RaiseVersion:
                 _store.Begin(_store.Groups, Math.Max(_store.Version, command.Version));
+                _store.Inboxes.RetryWaiting();
                 return Outcomes.Done(_store.Slots.IsPrepared ? Slots.ToByteArray() : default);
             case ActorCommand.CommandOneofCase.Move when _store.Slots.IsPrepared:
                 return _applier.Moves.Apply(context, command.Move);
@@ -328,6 +348,13 @@ internal sealed class ActorStateMachine
         }
 
         return Outcomes.Done(default);
+    }
+
+    private void RaiseFormat(int format)
+    {
+        var isUpgrade = format > _store.Format && _store.Version > 0;
+        _store.RaiseFormat(format);
+        if (isUpgrade) _host.OnFormatRaised();
     }
 
     private Outcome Prepare(int group)

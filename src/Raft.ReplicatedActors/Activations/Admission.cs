@@ -46,8 +46,9 @@ internal sealed class Admission(Workplace place, ActorStore store, IDecidingLead
     /// <summary>Whether an earlier leader may have begun a command, although its client does not say so.</summary>
     /// <param name="call">The command.</param>
     /// <param name="dated">The reminder with a date that brings it; null if none does.</param>
-    public bool MayBeRepeated(Call call, DatedReminder? dated) => dated is not null
-        ? dated.Due <= _began.Date.ToUnixTimeMilliseconds()
+    /// <param name="retried">The message of an inbox that brings it; null if none does.</param>
+    public bool MayBeRepeated(Call call, DatedReminder? dated, InboxMessage? retried) => (dated?.Due ?? retried?.Due) is { } due
+        ? due <= _began.Date.ToUnixTimeMilliseconds()
         : call.IsRepeated || (call.Reminder.Length > 0 && call.Due <= (_began.LogTime + LostTime).TotalMilliseconds);
 
     /// <summary>A job is queued. Its attempt is noted at once, so that those of a busy actor share a write.</summary>

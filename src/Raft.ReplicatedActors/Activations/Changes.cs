@@ -82,7 +82,7 @@ internal static class Changes
 
         // A reminder that sets itself again would make a trace without an end.
         if (job.Span is { } span && sent is { Call: null or { Reminder: "" } }) sent.Trace = Spans.ParentOf(span).Value;
-        if (action is TellActor) sent!.Call!.Origin = job.Decider.Source;
+        if (action is TellActor) (sent!.Call!.Origin, sent.Call.Sender) = (job.Decider.Source, job.Key);
         var effect = sent?.ToByteString();
         switch (action)
         {

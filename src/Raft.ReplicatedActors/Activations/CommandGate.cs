@@ -31,6 +31,7 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
     private int? _awaited;
     private bool _hasPassed;
     private bool _hasFenced;
+    private bool _hasRaisedFormat;
     private bool _isOver;
     private IDisposable? _report;
     private IDisposable? _comparison;
@@ -40,14 +41,18 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
     public IReadOnlyList<string> WaitsFor =>
         store.IsSwitched ? [] : [.. leader.NonReaders.Select(node => node.Value).Order(StringComparer.Ordinal)];
 
+    /// <summary>The newest format that all members apply.</summary>
+    private int Format => Math.Min(leader.MembersFormat, decider.Place.Host.LatestFormat);
+
     private bool AwaitsComparison => store.Unaligned is not null && !leader.IsConfirmed;
 
     public void Admit(IUndecidedCommand command)
     {
         if (Entries.ParseCommand(command.Command) is not { Groups: > 0, Version: > 0, Switch: null, Attempt: null } parsed
-            || parsed.Prepared is not null
+            || parsed.Prepared is not null || parsed.Format != 0
             || parsed.CommandCase is ActorCommand.CommandOneofCase.Decision or ActorCommand.CommandOneofCase.Part
-                or ActorCommand.CommandOneofCase.Fence or ActorCommand.CommandOneofCase.Compare)
+                or ActorCommand.CommandOneofCase.Fence or ActorCommand.CommandOneofCase.Compare
+                or ActorCommand.CommandOneofCase.RetryWaiting)
         {
             command.Refuse("The command is not one of actors.");
             return;
@@ -59,17 +64,27 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
         else if (!store.IsSwitched) AdmitBeforeSwitch(command, parsed.Call);
         else if (parsed.Call is not { } call || parsed.Groups != store.Groups) command.Pass();
         else if (call.Released.Count > 0) AdmitRelease(command, call);
+        else if (call.Resolve is not null) AdmitOrder(command, parsed);
         else if (call.Version > store.Version) RaiseVersionFor(command, call.Version);
         else if (command.IsRepeated && IsFenced(command, call)) command.GiveUp(TooLate);
         else if (!IsPlacedHere(command, call) || !moves.Admits(command, call)) return;
         else if (IsFull(call) || decider.Submit(call, command) is null) command.Overload();
     }
 
-    /// <summary>Appends a comparison or the switch if its time has come.</summary>
+    /// <summary>This leader may have the build that messages wait for.</summary>
+    public void Begin()
+    {
+        if (!store.Inboxes.HasWaiting) return;
+        var entry = new ActorCommand { Groups = store.Groups, Version = store.Version, RetryWaiting = new Empty() };
+        leader.Append(entry.ToByteArray());
+    }
+
+    /// <summary>Appends a comparison, the switch or a newer format if its time has come.</summary>
     /// <param name="first">A command from which a new group gets its options; null if there is none.</param>
     public void Review(ActorCommand? first = null)
     {
         if (AwaitsComparison) Compare();
+        if (store.IsSwitched) RaiseFormat();
         if (store.IsSwitched || _awaited is not null) return;
         var isNew = store.Version == 0;
         if (!isNew && leader.Readers is not DecisionReaders.All) _report ??= decider.Place.Turns.Schedule(ReportDelay, Report);
@@ -88,6 +103,7 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
             Version = int.MaxValue,
             RaiseVersion = new Empty(),
             Switch = new Switch { Version = isNew ? first!.Version : store.Version },
+            Format = isNew ? Format : 0,
         }.ToByteArray());
     }
 
@@ -138,6 +154,16 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
         if (_comparisonTime < MaxComparisonTime) _comparisonTime *= 2;
     }
 
+    /// <summary>Earlier releases stop at the entry, as they do at the switch.</summary>
+    private void RaiseFormat()
+    {
+        if (_hasRaisedFormat || store.Format >= Format) return;
+        _hasRaisedFormat = true;
+        var entry = new ActorCommand { Groups = store.Groups, Version = int.MaxValue, RaiseVersion = new Empty() };
+        entry.Format = Format;
+        leader.Append(entry.ToByteArray());
+    }
+
     private void Report()
     {
         if (WaitsFor is { Count: > 0 } members) decider.Place.Host.OnSwitchWaits(members);
@@ -153,6 +179,15 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
     private void AdmitRelease(IUndecidedCommand command, Call release)
     {
         if (moves.Admits(command, release)) command.Pass();
+    }
+
+    /// <summary>An operator resends or discards a message. What its sender gets back must name this cluster.</summary>
+    private void AdmitOrder(IUndecidedCommand command, ActorCommand order)
+    {
+        if (!moves.Admits(command, order.Call)) return;
+        order.Call.Origin = decider.Source;
+        if (store.Format >= Formats.Inboxes) command.Append(order.ToByteArray());
+        else command.Refuse("The group keeps no failed messages until all its members run this release.");
     }
 
     /// <summary>Every node will run the handler, so what only a leader can run must not reach the log.</summary>

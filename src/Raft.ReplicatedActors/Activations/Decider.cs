@@ -15,14 +15,14 @@ internal sealed class Decider
     /// <summary>The number of commands that can wait for one actor, except in a burst.</summary>
     public const int MaxWaiting = 1024;
 
-    private const int MaxFollowers = 64;
-
     private readonly ActorStore _store;
     private readonly IDecidingLeader _leader;
     private readonly ActivationTable _activations;
     private readonly DecisionWriter _writer;
     private readonly TransactionLocks _locks = new();
     private readonly ReminderClock _reminders;
+    private readonly MessageKeeper _keeper;
+    private readonly Screening _screening;
 
     /// <summary>The jobs whose decisions are appended but not applied, by their numbers.</summary>
     private readonly Dictionary<long, ActorJob> _unsettled = [];
@@ -38,7 +38,9 @@ internal sealed class Decider
         _writer = new DecisionWriter(store, leader);
         Admission = new Admission(place, store, leader, Wake);
         Date = store.DateAt(place.Turns.UtcNow).UtcTicks;
-        _reminders = new ReminderClock(this, store.Actors);
+        (_keeper, Cycles) = (new MessageKeeper(store, this), new Cycles(this, _locks));
+        _screening = new Screening(store, place.Catalog, _keeper);
+        _reminders = new ReminderClock(this, store.Actors, store.Inboxes);
         _reminders.Begin();
     }
 
@@ -50,6 +52,8 @@ internal sealed class Decider
     public string Source { get; }
 
     public Admission Admission { get; }
+
+    public Cycles Cycles { get; }
 
     /// <summary>The newest result of <see cref="UtcNow"/>, in ticks.</summary>
     public long Date { get; private set; }
@@ -89,8 +93,14 @@ internal sealed class Decider
     /// <param name="command">Gets the decision; null if nobody waits for it.</param>
     /// <param name="dated">The reminder with a date that brings the command.</param>
     /// <param name="timer">The timer that brings it.</param>
+    /// <param name="retried">The message of an inbox that brings it.</param>
     /// <returns>The job; null if a limit is reached, and then the command is not answered.</returns>
-    public ActorJob? Submit(Call call, IUndecidedCommand? command, DatedReminder? dated = null, ActivationTimer? timer = null)
+    public ActorJob? Submit(
+        Call call,
+        IUndecidedCommand? command,
+        DatedReminder? dated = null,
+        ActivationTimer? timer = null,
+        InboxMessage? retried = null)
     {
         if (IsLeaving?.Invoke(call) == true) return null;
         var activation = _activations.Wake(ActorKey.Of(call.Kind, call.Name), isAwaited: call.Chain.Count > 0);
@@ -102,7 +112,8 @@ internal sealed class Decider
             Command = command,
             Dated = dated,
             Timer = timer,
-            IsRepeated = command is { IsRepeated: true } || Admission.MayBeRepeated(call, dated),
+            Retried = retried,
+            IsRepeated = command is { IsRepeated: true } || Admission.MayBeRepeated(call, dated, retried),
             Version = _store.Version,
             UtcNow = new DateTimeOffset(Date, TimeSpan.Zero),
         };
@@ -110,6 +121,7 @@ internal sealed class Decider
         Place.Host.Hold.OnQueued(job);
         activation.Waiting.Enqueue(job);
         Pump(activation);
+        if (call.Chain.Count > 0 && activation.Waiting.Count > 0) Cycles.Watch(activation);
         return job;
     }
 
@@ -135,6 +147,20 @@ internal sealed class Decider
         transaction.OnCalled();
         (activation.Joining ??= new Queue<ActorJob>()).Enqueue(job);
         Pump(activation);
+    }
+
+    /// <summary>Refuses a job in the queue of a busy actor. That changes nothing, so it need not wait its turn.</summary>
+    public void RefuseOutOfTurn(ActorJob job, Outcome refusal)
+    {
+        if (job.Activation.Running is { Follower: not null } || (job.Transaction is not null && _locks.Before(job) is null))
+            return;
+        job.Activation.Waiting.Remove(job);
+        if (job.Transaction is { } transaction) _locks.Withdraw(transaction);
+        job.Transaction = null;
+        job.Give(_store.Actors.Find(job.Key), instance: null);
+        job.Conclude(refusal, isHandled: false);
+        Append(job);
+        Pump(job.Activation);
     }
 
     /// <summary>A job that was started has ended.</summary>
@@ -166,6 +192,8 @@ internal sealed class Decider
         _reminders.OnSettled(job, isApplied);
         Place.Host.Hold.Leave(job);
         if (!isApplied) _writer.OnLost(job);
+        if (isApplied) ActivationTimer.OnApplied(job);
+        if (isApplied && job.Change.Inbox?.Kept is { } kept) Place.Host.OnKept(job.Call, kept);
         var isSound = isApplied || job.IsIgnored;
         if (job.Transaction is null) Settle(job.Activation, isSound);
         else job.Transaction.Held.ForEach(held => Settle(held, isSound));
@@ -177,6 +205,7 @@ internal sealed class Decider
         _isOver = true;
         _reminders.End();
         Admission.End();
+        Cycles.End();
         foreach (var activation in _activations.All) activation.Abandon("The node is no longer the leader.");
         _activations.Clear();
     }
@@ -196,6 +225,9 @@ internal sealed class Decider
         _activations.Remove(activation);
         return jobs;
     }
+
+    /// <summary>An entry that is no decision has changed inboxes.</summary>
+    public void OnInboxesChanged() => _reminders.Begin();
 
     /// <summary>Actors have arrived, with their reminders and the date that they have seen.</summary>
     public void OnArrived()
@@ -222,7 +254,7 @@ internal sealed class Decider
 
     private void Settle(Activation activation, bool isApplied)
     {
-        activation.Unsettled--;
+        if (--activation.Unsettled == 0) activation.ChangesTimers = false;
         if (!isApplied) activation.MustSettle = activation.IsSpoiled = true;
         if (!activation.IsEvicted) Pump(activation);
     }
@@ -233,7 +265,7 @@ internal sealed class Decider
         while (activation.Running is null && Next(activation) is { } job)
         {
             job.Give(activation.Tentative, instance: null);
-            if (!IsAnswered(job))
+            if (!_screening.IsAnswered(job))
             {
                 Start(job);
                 return;
@@ -254,7 +286,6 @@ internal sealed class Decider
             Answer(late.Dequeue().Inner!.Value.Answer, Outcomes.Failed(Transaction.Ended));
         if (activation.Holder is not null) return activation.Joining is { Count: > 0 } joining ? joining.Dequeue() : null;
 
-        // This stops the object's timers, so it must come before a waiting tick is admitted.
         if (activation.Unsettled == 0) DropIfSpoiled(activation);
         var queue = activation.Joining is { Count: > 0 } ? activation.Joining : activation.Waiting;
         if (queue == activation.Waiting && !IsAdmitted(queue)) return null;
@@ -272,13 +303,13 @@ internal sealed class Decider
         return queue.Dequeue();
     }
 
-    /// <summary>Removes the first jobs as long as they are put off, or ticks of a timer that has stopped.</summary>
+    /// <summary>Removes the first jobs as long as they are put off, too early, or ticks of a timer that has stopped.</summary>
     /// <returns>Whether the one after them need not wait.</returns>
     private bool IsAdmitted(Queue<ActorJob> queue)
     {
         while (queue.TryPeek(out var job) && job.Transaction is null)
         {
-            var verdict = job.Timer is { IsStopped: true } ? Verdict.PutOff : Admission.Judge(job);
+            var verdict = job.Timer is { IsStopped: true } || IsEarly(job.Call) ? Verdict.PutOff : Admission.Judge(job);
             if (verdict != Verdict.PutOff) return verdict == Verdict.GoOn;
             GiveBack(queue.Dequeue());
             job.Timer?.Await();
@@ -288,19 +319,9 @@ internal sealed class Decider
         return true;
     }
 
-    /// <summary>Concludes a job whose handler must not run, or does not exist.</summary>
-    private bool IsAnswered(ActorJob job)
-    {
-        var call = job.Call;
-        if (_store.Calls.IsOfFormerOwner(call)) job.ShutOut();
-        else if (_store.AnswerToRepetition(call) is { } first) job.Conclude(first, isHandled: false);
-        else if (call.Reminder.Length > 0 && job.Before?.EffectOf(call.Reminder) != ReceivedMessages.IdOf(call.Effect))
-            job.Conclude(Outcomes.Done(default), isHandled: false);
-        else if (!job.HasHandler) job.Conclude(Outcomes.Unknown(call, job.Version), isHandled: true);
-        else if (job.Refusal is { } why) job.Conclude(Outcomes.Failed(why), isHandled: true);
-        else return false;
-        return true;
-    }
+    /// <summary>Whether a message has overtaken the one before it. Its sender then repeats it after that one.</summary>
+    private bool IsEarly(Call call) => !_store.Received.HasPredecessorOf(call)
+        && !_unsettledIds.Contains(ReceivedMessages.IdOf(call.AfterEffect)) && !_store.Received.Has(call);
 
     private void Start(ActorJob job)
     {
@@ -308,33 +329,19 @@ internal sealed class Decider
         job.Give(activation.Tentative, activation.Instance);
         (activation.Running, activation.Instance) = (job, null);
         (job.Time, job.UtcNow, job.Follower) = (_leader.LogTime, UtcNow(), null);
-        if (job.Handler.IsAsynchronous) job.Identity ??= IdentityOf(job);
-        else if (job.Inner is null) AddFollowers(job);
+        if (job.Handler.IsAsynchronous) job.Identity ??= job.NewIdentity();
+        else if (job.Inner is null) job.AddFollowers();
         Place.Start(job);
     }
-
-    private static void AddFollowers(ActorJob first)
-    {
-        var (last, count) = (first, 0);
-        foreach (var next in first.Activation.Waiting)
-        {
-            if (!next.CanFollow || ++count > MaxFollowers) return;
-            (next.Time, next.UtcNow, next.Follower) = (first.Time, first.UtcNow, null);
-            last = last.Follower = next;
-        }
-    }
-
-    private string IdentityOf(ActorJob job) => job.RepeatableId != Guid.Empty
-        ? job.RepeatableId.ToString()
-        : job.FormerIdentity ?? job.Command?.Identity ?? $"{Source}/{Term.Value}/{job.Number}";
 
     /// <summary>Appends the decision of a job that has ended, or gives its answer to its caller within a transaction.</summary>
     private void Finish(ActorJob job)
     {
         var transaction = job.Transaction;
-        if (job.Refusal is null) ActivationTimer.OnEnded(job);
+        job.Timer?.Await(job.Outcome.HasFailed);
         if (job.IsIdleTick)
         {
+            ActivationTimer.OnApplied(job);
             Place.Host.Hold.Leave(job);
             return;
         }
@@ -348,21 +355,43 @@ internal sealed class Decider
         }
 
         transaction?.End(job);
+        if (_keeper.Review(job) is { } why)
+        {
+            GiveUp(job, why);
+        }
+        else
+        {
+            job.Activation.Tentative = job.After;
+            Append(job);
+        }
+
+        if (transaction is not null && _locks.Release(transaction) is { } next) Pump(next.Activation);
+    }
+
+    private void Append(ActorJob job)
+    {
         var activation = job.Activation;
-        activation.Tentative = job.After;
         _unsettled.Add(job.Number, job);
         if (job.RepeatableId != Guid.Empty) _unsettledIds.Add(job.RepeatableId);
-        if (transaction is null) activation.Unsettled++;
+        if (job.Transaction is null) activation.Unsettled++;
         var isLarge = _writer.Append(job);
-        activation.MustSettle |= isLarge || job.MustSettle;
+        activation.MustSettle |= isLarge || job.MustSettle || job.Change.Inbox is not null;
         activation.IsSpoiled |= job.Change.IsDeleted;
-        if (transaction is not null && _locks.Release(transaction) is { } next) Pump(next.Activation);
+        activation.ChangesTimers |= job.ChangesTimers;
+    }
+
+    /// <summary>A message or reminder gets no decision, so it comes again after a pause.</summary>
+    private void GiveUp(ActorJob job, string why)
+    {
+        Place.Host.Hold.Leave(job);
+        job.Command?.GiveUp(why);
+        _reminders.OnSettled(job, isApplied: false);
+        foreach (var held in job.Transaction?.Held ?? []) Settle(held, isApplied: true);
     }
 
     private void DropIfSpoiled(Activation activation)
     {
         if (!activation.IsSpoiled) return;
-        ActivationTimer.StopAll(activation);
         Place.End(activation.Instance);
         (activation.Instance, activation.IsSpoiled) = (null, false);
     }

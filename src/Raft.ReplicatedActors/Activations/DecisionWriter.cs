@@ -48,43 +48,59 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
 
     private Decision DecisionOf(ActorJob job)
     {
+        var isKept = job.Change.Inbox?.Kept is not null;
         var decision = new Decision
         {
             Term = leader.Term.Value,
             Number = job.Number,
-            Outcome = job.Outcome.ToByteString(),
-            OutcomeCase = (int)job.Outcome.OutcomeCase,
+            Outcome = (isKept ? Outcomes.Done(default) : AnswerOf(job)).ToByteString(),
+            OutcomeCase = (int)(isKept ? Outcome.OutcomeOneofCase.Failed : job.Outcome.OutcomeCase),
         };
         if (job.Transaction is { } transaction) decision.Changes.Add(transaction.Changes);
         decision.Changes.Add(job.Change);
         var call = job.Call;
         if (job.IsMarked) decision.Attempt = ActorKey.Bytes(job.AttemptId);
         if (job.HasHandler && (job.Handler.NeedsContext || job.Transaction is not null)) decision.Date = job.Decider.Date;
-        if (call.Source.Length > 0 || call.Reminder.Length > 0 || call.Caller is not null) decision.Envelope = EnvelopeOf(call);
-        if (job.Outcome.OutcomeCase != Outcome.OutcomeOneofCase.Result && call.IfRefused is { } back)
-            decision.Effects.Add(new ActorEffect { Call = new Call(back) { Origin = job.Decider.Source } }.ToByteString());
+        if (job.IsDurable || call.Caller is not null) decision.Envelope = EnvelopeOf(job).ToByteString();
+        if (!isKept && !job.Outcome.HasResult && Lanes.RefusalOf(call, job.Decider.Source) is { } back)
+            decision.Effects.Add(back);
         if (job.Calls is { } calls) AddReleases(job, calls.Close(), decision);
         return decision;
     }
 
-    private static ByteString EnvelopeOf(Call call) => new Call
-    {
-        Reminder = call.Reminder,
-        Effect = call.Effect,
-        Source = call.Source,
-        Due = call.Due,
-        DeliveredBefore = call.DeliveredBefore,
-        CallId = call.CallId,
-        Caller = call.Caller,
-    }.ToByteString();
+    /// <summary>A caller that will send a failed command again keeps its journal for it.</summary>
+    private static Outcome AnswerOf(ActorJob job) => job.Call.IsRetried && !job.Outcome.IsFinal() && !job.IsIgnored
+        ? new Outcome(job.Outcome) { Awaited = { job.Calls?.Awaited() ?? job.Call.Awaited } }
+        : job.Outcome;
 
-    /// <summary>Once the decision is applied its handler never runs again, so its calls can be forgotten.</summary>
+    private Call EnvelopeOf(ActorJob job)
+    {
+        var call = job.Call;
+        var envelope = new Call
+        {
+            Reminder = Lanes.ReminderOf(job.Retried?.Lane ?? "") ?? call.Reminder,
+            Effect = call.Effect,
+            Source = call.Source,
+            Due = call.Due,
+            DeliveredBefore = call.DeliveredBefore,
+            CallId = call.CallId,
+            Caller = call.Caller,
+        };
+
+        // Earlier releases would apply a decision that this one finds out of order.
+        if (store.Format >= Formats.Inboxes && !job.IsIgnored && !store.Received.HasPredecessorOf(call))
+            (envelope.AfterEffect, envelope.AfterDue) = (call.AfterEffect, call.AfterDue);
+        return envelope;
+    }
+
+    /// <summary>Once the decision is applied, its handler never runs again or has a journal of its calls.</summary>
     private void AddReleases(ActorJob job, IReadOnlyList<SentCall> calls, Decision decision)
     {
         if (calls.Count == 0 || _doubtful.Count >= AnsweredCalls.MaxCalls) return;
         var (owners, own) = (job.Place.Host.Routes?.Owners, store.Slots.Owners);
         var slots = store.Slots.Group >= store.Groups ? own.RunAround(job.Slot).ToSpan() : null;
-        var answered = calls.Where(call => call.IsAnswered && !_doubtful.Contains(call.Id));
+        var answered = calls.Where(call =>
+            call.IsAnswered && !_doubtful.Contains(call.Id) && (!call.IsNeeded || job.Outcome.IsFinal()));
         foreach (var ofGroup in answered.GroupBy(call => owners?.OwnerOf(call.Slot) ?? Slot.FirstOwnerOf(call.Slot)))
         {
             var release = new Call

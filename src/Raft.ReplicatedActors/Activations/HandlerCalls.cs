@@ -1,10 +1,12 @@
 using System.Buffers;
 using System.IO.Hashing;
 using System.Text;
+using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
 using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Activations;
@@ -26,6 +28,10 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
     private volatile string? _obstacle;
     private List<SentCall>? _sent;
     private Dictionary<(string Key, string Type), int>? _counts;
+    private CallJournal? _journal;
+
+    /// <summary>The keys of the actors whose answer it waits for, once for each call that holds up an actor.</summary>
+    private List<string>? _awaiting;
 
     /// <summary>Why a call last had to be sent again, as a sentence; null if none had to.</summary>
     public string? Obstacle => _obstacle;
@@ -69,9 +75,55 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
     {
         var isCommand = consistency is null;
         Admit(call, isCommand);
-        if (job is ActorJob { Transaction: { } transaction } caller)
-            return Outcomes.ResultOf(await JoinAsync(caller, transaction, call, isCommand).ConfigureAwait(true));
+        var holdsUp = job is ActorJob && (isCommand || job is ActorJob { Transaction: not null });
+        var awaited = holdsUp ? ActorKey.Of(call.Kind, call.Name) : null;
+        Note(awaited, isBegun: true);
+        try
+        {
+            return job is ActorJob { Transaction: { } transaction } caller
+                ? Outcomes.ResultOf(await JoinAsync(caller, transaction, call, isCommand).ConfigureAwait(true))
+                : await SendOutsideAsync(call, key, consistency, cancellationToken).ConfigureAwait(true);
+        }
+        finally
+        {
+            Note(awaited, isBegun: false);
+        }
+    }
 
+    public Task<ActorWaits> GetWaitsAsync(string key) => job.Place.Host.Calls().GetWaitsAsync(key);
+
+    /// <summary>Returns the keys of the actors that must answer before the handler can go on.</summary>
+    public IReadOnlyList<string> Awaiting()
+    {
+        lock (_lock) return [.. _awaiting?.Distinct() ?? []];
+    }
+
+    /// <summary>Returns what the next attempt must know of the commands of this one, which has ended.</summary>
+    public IReadOnlyList<AwaitedCall> Awaited()
+    {
+        lock (_lock) return [.. _journal?.All ?? job.Call.Awaited];
+    }
+
+    /// <summary>Returns the commands that were sent. The job has ended, so no more are.</summary>
+    public IReadOnlyList<SentCall> Close()
+    {
+        lock (_lock) return _sent is null ? [] : [.. _sent];
+    }
+
+    private void Note(string? awaited, bool isBegun)
+    {
+        if (awaited is null) return;
+        lock (_lock)
+        {
+            if (isBegun) (_awaiting ??= []).Add(awaited);
+            else _awaiting!.Remove(awaited);
+        }
+    }
+
+    private async Task<ReadOnlyMemory<byte>> SendOutsideAsync(
+        Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken)
+    {
+        var isCommand = consistency is null;
         using var linked = cancellationToken.CanBeCanceled
             ? CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, job.CancellationToken)
             : null;
@@ -92,11 +144,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
         }
     }
 
-    /// <summary>Returns the commands that were sent. The job has ended, so no more are.</summary>
-    public IReadOnlyList<SentCall> Close()
-    {
-        lock (_lock) return _sent is null ? [] : [.. _sent];
-    }
+    private static Exception Refusal(string why) => Outcomes.CallRefused(why).ToException();
 
     /// <summary>What has no end of its own ends with the handler's time.</summary>
     private CancellationToken Or(CancellationToken given) => given.CanBeCanceled ? given : job.CancellationToken;
@@ -127,11 +175,11 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
         if (isCommand) call.Version = job.Version;
         var key = ActorKey.Of(call.Kind, call.Name);
         if ((isCommand || job is ActorJob { Transaction: not null }) && call.Chain.Contains(key))
-            throw new ActorRefusedException(
-                $"These actors would wait for each other: {string.Join(" → ", call.Chain)} → {key}. Use Tell for one call.");
+            throw Cycles.Refusal([.. call.Chain, key]).ToException();
         if (call.Chain.Count >= MaxChain)
-            throw new ActorRefusedException(
-                $"More than {MaxChain} actors would wait in a row: {string.Join(" → ", call.Chain.Take(4))} → … → {key}.");
+            throw Refusal(
+                $"More than {MaxChain} actors would wait in a row: "
+                + $"{string.Join(" → ", call.Chain.Take(4))} → … → {key}.");
     }
 
     private void RequireOpen()
@@ -144,12 +192,12 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
     {
         var placement = job.Place.Catalog.Find(call.Kind)!.PlacementOf(call.Name);
         if (placement != transaction.Key)
-            throw new ActorRefusedException(
+            throw Refusal(
                 $"A transaction of the placement key '{transaction.Key}' can't call {ActorKey.Of(call.Kind, call.Name)}, which "
                 + (placement is null ? "has none" : $"has the key '{placement}'")
                 + ": use Tell, which is sent after the commit.");
         if (!transaction.TryCount())
-            throw new ActorRefusedException($"A transaction can make at most {Transaction.MaxCalls} calls.");
+            throw Refusal($"A transaction can make at most {Transaction.MaxCalls} calls.");
         if (job.Span is { } span) call.Trace = Spans.ParentOf(span).Value;
         var answer = new TaskCompletionSource<Outcome>();
         job.Place.Turns.Post(() => caller.Decider.Join(caller, call, isCommand, answer));
@@ -157,30 +205,31 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
     }
 
     /// <summary>
-    /// Sends a call until it is answered or the handler's time is up. Its failure would fail the handler, and so spend the
-    /// message or reminder that drove it. The receiver recognises a command by its id or its key.
+    /// Sends a call until it is answered or the handler's time is up. Its failure would fail the handler, and so spend an
+    /// attempt of the message or reminder that drove it. The receiver recognises a command by its id or its key.
     /// </summary>
     private async Task<ReadOnlyMemory<byte>> SendUntilAnsweredAsync(
         ActorJob caller, Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken stop)
     {
-        // The number of a command, as long as no earlier attempt can be on its way.
-        int? number = consistency is null && key is null ? Register(caller, call) : null;
+        var (number, noted) = consistency is null && key is null ? Register(caller, call) : default;
+        if (noted is { Outcome.IsEmpty: false }) return Outcomes.ResultOf(noted.Outcome.Memory);
         for (var pause = FirstPause; ; pause = 2 * pause < MaxPause ? 2 * pause : MaxPause)
         {
             try
             {
                 stop.ThrowIfCancellationRequested();
                 var result = await job.Place.Host.Calls().CallAsync(call, key, consistency, stop).ConfigureAwait(true);
-                OnAnswered(number);
+                OnAnswered(number, noted, Outcomes.Done(result));
                 return result;
             }
-            catch (Exception e) when (e is ActorRefusedException or ActorFailedException)
+            catch (Exception e) when (Outcomes.Of(e) is { } outcome)
             {
-                OnAnswered(number);
+                OnAnswered(number, noted, outcome);
                 throw;
             }
             catch (RaftClientException e) when (e is not (RequestRefusedException or OutcomeUnknownException { IsFinal: true }))
             {
+                // An earlier attempt may be on its way now, so the receiver must not forget the command.
                 if (e is not (OverloadedException or NoSpaceException)) number = null;
                 _obstacle = $"Its call of {call.Type} was held up: {e.Message}";
             }
@@ -216,7 +265,8 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
     /// The id counts the calls of each type to each actor separately, because concurrent calls may begin in another order when
     /// the handler runs again. The content is no part of it: it may have a new Guid or date.
     /// </summary>
-    private int Register(ActorJob caller, Call call)
+    /// <returns>The number of the command, and its entry in the journal if the handler has one.</returns>
+    private (int? Number, AwaitedCall? Noted) Register(ActorJob caller, Call call)
     {
         var (key, slot) = (ActorKey.Of(call.Kind, call.Name), job.Place.Catalog.SlotOf(call.Kind, call.Name));
         call.CallerSlot = caller.Slot;
@@ -225,21 +275,38 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
             RequireOpen();
             (_sent, _counts) = (_sent ?? [], _counts ?? []);
             if (_sent.Count == MaxCommands)
-                throw new ActorRefusedException($"A handler can await at most {MaxCommands} commands: use Tell for more.");
+                throw Refusal($"A handler can await at most {MaxCommands} commands: use Tell for more.");
             var count = _counts[(key, call.Type)] = _counts.GetValueOrDefault((key, call.Type)) + 1;
-            var text = $"{count} {job.Key.Length} {key.Length} {call.Type.Length} {job.Key}{key}{call.Type}{caller.Identity}";
-            var id = new Guid(XxHash128.Hash(Encoding.UTF8.GetBytes(text)), bigEndian: true);
-            (call.CallId, call.IsRepeated) = (ActorKey.Bytes(id), job.IsRepeated);
+            var position = $"{count} {job.Key.Length} {key.Length} {call.Type.Length} {job.Key}{key}{call.Type}";
+            call.CallId = ByteString.CopyFrom(XxHash128.Hash(Encoding.UTF8.GetBytes(position + caller.Identity)));
+            var noted = caller.MayBeRetried ? Journal(call, position) : null;
+            if (noted is { Outcome.IsEmpty: false }) return (null, noted);
+            var id = ReceivedMessages.IdOf(call.CallId);
+            call.IsRepeated = job.IsRepeated;
             call.Caller = new Caller { Source = caller.Decider.Source, Term = caller.Decider.Term.Value };
             _sent.Add(new SentCall(id, slot, call.Kind, call.Name, IsAnswered: false));
-            return _sent.Count - 1;
+            return (_sent.Count - 1, noted);
         }
     }
 
-    private void OnAnswered(int? number)
+    private AwaitedCall Journal(Call call, string position)
     {
-        if (number is not { } at) return;
-        lock (_lock) _sent![at] = _sent[at] with { IsAnswered = true };
+        _journal ??= new CallJournal(job.Call.Awaited);
+        var noted = _journal.Begin(XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(position)), call.CallId);
+        (call.CallId, call.IsRetried) = (noted.Id, true);
+        call.Awaited.Add(noted.Awaited.Select(inner => inner.Clone()));
+        return noted;
+    }
+
+    /// <summary>An answer after the job's end is not in the journal that is kept, so it must not be released either.</summary>
+    private void OnAnswered(int? number, AwaitedCall? noted, Outcome outcome)
+    {
+        lock (_lock)
+        {
+            if (job.IsEnded) return;
+            var isNeeded = noted is not null && !_journal!.End(noted, outcome);
+            if (number is { } at) _sent![at] = _sent[at] with { IsAnswered = true, IsNeeded = isNeeded };
+        }
     }
 }
 
@@ -249,4 +316,8 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
 /// <param name="Kind">The receiver's kind.</param>
 /// <param name="Name">The receiver's name.</param>
 /// <param name="IsAnswered">Whether it was answered, and no other attempt is on its way.</param>
-internal readonly record struct SentCall(Guid Id, int Slot, string Kind, string Name, bool IsAnswered);
+internal readonly record struct SentCall(Guid Id, int Slot, string Kind, string Name, bool IsAnswered)
+{
+    /// <summary>Whether another attempt of the handler would have to get the answer from the receiver again.</summary>
+    public bool IsNeeded { get; init; }
+}

@@ -53,6 +53,9 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
 
     public bool IsMarked => AttemptId != Guid.Empty;
 
+    /// <summary>Whether no caller would learn of a failure.</summary>
+    public virtual bool IsDurable => false;
+
     /// <summary>Whether it is abandoned and its time is up.</summary>
     public bool IsTimedOut { get; set; }
 
@@ -229,14 +232,34 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
     private ActorContext? NewContext() =>
         Handler.NeedsContext ? new ActorContext(call.Name, command: null, Version) { Scope = this } : null;
 
+    /// <summary>An answer that the handler got from another actor, and did not catch, keeps its reason.</summary>
     private Handled Failure(Exception failure)
     {
-        if (failure is ActorRefusedException) return new Handled(Outcomes.Refused(failure.Message));
+        var passed = Outcomes.Of(failure);
+        if (passed is { HasRefused: true })
+            return new Handled(new Outcome { Refused = passed.Refused, Setback = passed.Setback });
         if (!IsAbandoned) place.OnFailure(failure, key);
         else if (failure is ThreadInterruptedException)
             place.OnFailure(new TimeoutException($"The handler of {call.Type} was blocked here after its time.", failure), key);
-        return new Handled(
-            failure is ActorFailedException ? Outcomes.Failed(failure.Message) : Outcomes.Failed(Kind.Name, failure));
+        var outcome = passed is null ? Outcomes.Failed(Kind.Name, failure) : Outcomes.Failed(passed.Failed);
+        outcome.Setback = passed?.Setback ?? (IsReadable() ? Setback.None : Setback.Unsupported);
+        return new Handled(outcome) { Error = passed is null ? $"{failure.GetType().Name}: {failure.Message}" : null };
+    }
+
+    /// <summary>Whether the message can be read. The type of an exception does not tell: a handler may throw any.</summary>
+    private bool IsReadable()
+    {
+        try
+        {
+            Handler.Decode(place.Catalog.Codec, call.Message.Memory);
+            return true;
+        }
+#pragma warning disable CA1031 // The user's codec or constructor may throw anything.
+        catch (Exception)
+#pragma warning restore CA1031
+        {
+            return false;
+        }
     }
 
     private void Return(Handled handled, ActorInstance? instance)
@@ -264,4 +287,8 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
 /// <param name="Outcome">The answer.</param>
 /// <param name="Change">What a command that succeeded has changed; otherwise null.</param>
 /// <param name="State">The actor's state after that change.</param>
-internal readonly record struct Handled(Outcome Outcome, ActorChange? Change = null, ReadOnlyMemory<byte> State = default);
+internal readonly record struct Handled(Outcome Outcome, ActorChange? Change = null, ReadOnlyMemory<byte> State = default)
+{
+    /// <summary>The type and the message of an exception, which callers are not told; null if there was none.</summary>
+    public string? Error { get; init; }
+}

@@ -28,6 +28,14 @@ internal sealed class JobQueue<TJob>(int limit) : Queue<TJob>
         return true;
     }
 
+    /// <summary>Takes a job out of the middle.</summary>
+    public void Remove(TJob job)
+    {
+        var all = ToArray();
+        Clear();
+        foreach (var other in all.Where(other => other != job)) Enqueue(other);
+    }
+
     private void Watch(IStateMachineTurns turns, Action<TJob> giveBack)
     {
         var first = Peek();

@@ -172,8 +172,11 @@ internal sealed class LeaderMoves(ActorStore store, IDecidingLeader leader, Deci
     /// <summary>An actor whose slot the program does not know would stay behind, and be lost when its kind is back.</summary>
     private string? ObstacleOf(CutSlots cut, SlotRange slots) =>
         cut.Target <= Host.Group || cut.Target < store.Groups ? "Slots move only to an added group with a higher number."
+        : cut.TargetFormat < Math.Max(store.Format, Math.Min(leader.MembersFormat, Host.LatestFormat))
+            ? "Some members of the target run an earlier release, or have not answered its leader."
         : store.Groups != decider.Place.Catalog.Groups ? "The process of its leader has another number of Groups."
-        : store.Actors.Kinds.Keys.Order(StringComparer.Ordinal).Select(ProblemOfKind).FirstOrDefault(why => why is not null)
+        : store.Actors.Kinds.Keys.Concat(store.Inboxes.Counts.Select(counts => counts.Kind)).Order(StringComparer.Ordinal)
+            .Select(ProblemOfKind).FirstOrDefault(why => why is not null)
             ?? (slots.Count == 0 ? $"It has no slot of at most {Host.MoveLimits.SlotBytes >> 20} MiB left." : null);
 
     private string? ProblemOfKind(string kind) => decider.Place.Catalog.Find(kind) is { } known

@@ -4,18 +4,23 @@ using Raft.ReplicatedActors.Protocol;
 namespace Raft.ReplicatedActors.Activations;
 
 /// <summary>
-/// Fires the reminders whose date has come, the oldest first and one at a time for each actor. A reminder's decision removes it
-/// or gives it its next date, so it takes effect once, and waiting writes nothing. Used on the turn, for one term.
+/// Fires the reminders whose date has come, and the next attempts of the messages in inboxes: the oldest first, and one at a time
+/// for each actor. The decision removes either or gives it its next date, so it takes effect once, and waiting writes nothing.
+/// Used on the turn, for one term.
 /// </summary>
 /// <param name="decider">The leader's term.</param>
 /// <param name="actors">The group's actors.</param>
-internal sealed class ReminderClock(Decider decider, StoredActors actors)
+/// <param name="inboxes">Their inboxes.</param>
+internal sealed class ReminderClock(Decider decider, StoredActors actors, Inboxes inboxes)
 {
     /// <summary>The number of reminders that are under way, so that callers' commands never queue behind more.</summary>
     public const int Window = 256;
 
     /// <summary>Slow ones leave the window, up to this number, so that they don't hold up all others.</summary>
     private const int MaxUnderWay = 4096;
+
+    /// <summary>The number of lanes of an inbox that take turns while some are put off.</summary>
+    private const int MaxCandidates = 16;
 
     /// <summary>When a reminder counts as slow, and when one that was put off is tried again.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
@@ -32,7 +37,7 @@ internal sealed class ReminderClock(Decider decider, StoredActors actors)
 
     private TimeSpan Now => decider.Place.Turns.Now;
 
-    /// <summary>The term begins, or actors have arrived.</summary>
+    /// <summary>The term begins, or an entry that is no decision has changed dates.</summary>
     public void Begin()
     {
         if (actors.Due.All.Any()) LookSoon();
@@ -41,14 +46,16 @@ internal sealed class ReminderClock(Decider decider, StoredActors actors)
     /// <summary>A job has left its actor: its decision was applied, or it has had no effect.</summary>
     public void OnSettled(ActorJob job, bool isApplied)
     {
-        if (job.Dated is not null)
+        var isOwn = job.Dated is not null || job.Retried is not null;
+        if (isOwn)
         {
             _underWay.Remove(job.Key);
             if (!isApplied) _putOff[job.Key] = (Now, job.RepeatableId);
-            else if (job.Outcome.HasRefused) decider.Place.Host.OnLost(job.Call, job.Outcome.Refused);
+            else if (job is { Outcome.HasResult: false, Change.Inbox: null or { Kept: null }, Call.IfRefused: null })
+                decider.Place.Host.OnLost(job.Call, job.Outcome.Refused + job.Outcome.Failed);
         }
 
-        if (job.Dated is not null || actors.Due.HasChanged) LookSoon();
+        if (isOwn || actors.Due.HasChanged) LookSoon();
     }
 
     public void End()
@@ -56,6 +63,16 @@ internal sealed class ReminderClock(Decider decider, StoredActors actors)
         _isOver = true;
         _alarm?.Timer.Dispose();
     }
+
+    private static Call CallOf(string kind, string name, Reminder reminder) => new()
+    {
+        Kind = kind,
+        Name = name,
+        Type = reminder.Dated!.Type,
+        Message = reminder.Dated.Message,
+        Reminder = reminder.Name,
+        Effect = ActorKey.Bytes(reminder.Effect),
+    };
 
     /// <summary>Looks on a later turn, once for all the decisions that are applied together.</summary>
     private void LookSoon()
@@ -77,7 +94,7 @@ internal sealed class ReminderClock(Decider decider, StoredActors actors)
         var room = Math.Min(Window - _underWay.Values.Count(at => now - at < Timeout), MaxUnderWay - _underWay.Count);
         var (fired, wait, isAnyDue) = (new List<string>(), (TimeSpan?)null, false);
         var isFull = decider.IsFull;
-        foreach (var (due, key) in actors.Due.All)
+        foreach (var (due, key, _) in actors.Due.All)
         {
             if (due > date)
             {
@@ -93,32 +110,31 @@ internal sealed class ReminderClock(Decider decider, StoredActors actors)
 
         if (!isAnyDue) _putOff.Clear();
         if (wait is { } time) Arm(now, time);
-        foreach (var key in fired) Fire(key, date, isFull);
+        foreach (var key in fired.Distinct()) Fire(key, date, isFull);
     }
 
-    /// <summary>Above the quota, only reminders that free space are due.</summary>
-    private IEnumerable<Reminder> DueOf(string key, long date, bool isFull) => actors.Find(key)!.Value.Reminders!.Where(one =>
-        one.Dated?.Due <= date && (!isFull || decider.Place.Catalog.FreesSpace(ActorKey.Parse(key).Kind, one.Dated.Type)));
+    /// <summary>Above the quota, only commands that free space are due.</summary>
+    private IEnumerable<Work> DueOf(string key, long date, bool isFull)
+    {
+        var (inbox, (kind, name)) = (inboxes.Of(key), ActorKey.Parse(key));
+        var reminders = (actors.Find(key)?.Reminders ?? []).Where(one => one.Dated?.Due <= date)
+            .Select(one => new Work(one.Dated!.Due, one.Effect, () => CallOf(kind, name, one)) { Dated = one.Dated });
+        var retries = inbox.Due.TakeWhile(lane => lane.Due <= date).Select(lane => inbox.FirstOf(lane.Lane)!)
+            .Select(one => new Work(one.Due, ReceivedMessages.IdOf(one.Id), () => Inbox.CallOf(one)) { Retried = one });
+        bool Fits(Work work) => !isFull || decider.Place.Catalog.FreesSpace(kind, work.NewCall().Type);
+        return reminders.Where(Fits).Concat(retries.Where(Fits).Take(MaxCandidates));
+    }
 
-    /// <summary>After a reminder that was put off, the actor's others get their turn.</summary>
+    /// <summary>After a command that was put off, the actor's others get their turn.</summary>
     private void Fire(string key, long date, bool isFull)
     {
-        var due = DueOf(key, date, isFull).OrderBy(one => one.Dated!.Due).ToList();
-        var after = _putOff.Remove(key, out var last) ? due.FindIndex(one => one.Effect == last.Reminder) : -1;
-        var (reminder, (kind, name)) = (due[(after + 1) % due.Count], ActorKey.Parse(key));
-        var call = new Call
-        {
-            Kind = kind,
-            Name = name,
-            Type = reminder.Dated!.Type,
-            Message = reminder.Dated.Message,
-            Reminder = reminder.Name,
-            Effect = ActorKey.Bytes(reminder.Effect),
-        };
+        var due = DueOf(key, date, isFull).OrderBy(one => one.Due).ToList();
+        var after = _putOff.Remove(key, out var last) ? due.FindIndex(one => one.Id == last.Reminder) : -1;
+        var work = due[(after + 1) % due.Count];
         _underWay[key] = Now;
-        if (decider.Submit(call, command: null, reminder.Dated) is not null) return;
+        if (decider.Submit(work.NewCall(), command: null, work.Dated, retried: work.Retried) is not null) return;
         _underWay.Remove(key);
-        _putOff[key] = (Now, reminder.Effect);
+        _putOff[key] = (Now, work.Id);
     }
 
     private void Arm(TimeSpan now, TimeSpan wait)
@@ -132,5 +148,12 @@ internal sealed class ReminderClock(Decider decider, StoredActors actors)
     {
         _alarm = null;
         Look();
+    }
+
+    private readonly record struct Work(long Due, Guid Id, Func<Call> NewCall)
+    {
+        public DatedReminder? Dated { get; init; }
+
+        public InboxMessage? Retried { get; init; }
     }
 }

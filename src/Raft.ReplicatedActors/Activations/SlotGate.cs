@@ -24,7 +24,7 @@ internal sealed class SlotGate(Workplace place, ActorStore store)
     /// <returns>Whether the query goes on.</returns>
     public bool Admits(IPendingQuery pending, ActorQuery query)
     {
-        if (query.Describe is { } actor) return Admits(pending, actor.Kind, actor.Name);
+        if ((query.Describe ?? query.Waits) is { } actor) return Admits(pending, actor.Kind, actor.Name);
         if (query.List is not { FollowsMoves: false } || store.Slots.Moves == 0) return true;
         pending.Refuse(Redirects.Sentence);
         return false;

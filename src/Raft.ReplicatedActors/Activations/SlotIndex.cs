@@ -24,15 +24,15 @@ internal sealed class SlotIndex(ActorStore store, ActorCatalog catalog, IStateMa
     /// <summary>Whether it is no longer used, so that it reads no further.</summary>
     public bool IsDropped { get; set; }
 
-    /// <summary>Reads the keys of all actors, and those of the events of deleted ones.</summary>
+    /// <summary>Reads the keys of all actors, and those of the events and inboxes that have no actor.</summary>
     public void Build(Action onComplete) => Read(
         first => store.Actors.From(first).Select(actor => actor.Key),
         "",
-        () => Read(store.Events.KeysFrom, "", () =>
+        () => Read(store.Events.KeysFrom, "", () => Read(store.Inboxes.KeysFrom, "", () =>
         {
             IsComplete = true;
             onComplete();
-        }));
+        })));
 
     public void Add(string key)
     {
@@ -86,7 +86,8 @@ internal sealed class SlotIndex(ActorStore store, ActorCatalog catalog, IStateMa
         {
             if (sum.Keys > 0 && slot != sum.Slot) yield return sum;
             if (slot != sum.Slot) sum = (slot, 0, 0);
-            sum = (slot, sum.Bytes + key.Length + store.Events.BytesOf(key) + (store.Actors.Find(key)?.Bytes ?? 0), sum.Keys + 1);
+            var bytes = store.Events.BytesOf(key) + store.Inboxes.Of(key).Bytes + (store.Actors.Find(key)?.Bytes ?? 0);
+            sum = (slot, sum.Bytes + key.Length + bytes, sum.Keys + 1);
         }
 
         if (sum.Keys > 0) yield return sum;

@@ -34,6 +34,9 @@ internal sealed class Transaction(ActorJob root, string key)
     /// <summary>The changes of the calls; none if the transaction has failed.</summary>
     public List<ActorChange> Changes { get; } = [];
 
+    /// <summary>The calls that have started or stopped timers; none if the transaction has failed.</summary>
+    public List<ActorJob> TimerJobs { get; } = [];
+
     /// <summary>Counts a call. Thread-safe.</summary>
     /// <returns>False if there are too many.</returns>
     public bool TryCount() => Interlocked.Increment(ref _calls) <= MaxCalls;
@@ -68,6 +71,7 @@ internal sealed class Transaction(ActorJob root, string key)
         job.Change.Follows = !_changed.Add(job.Activation);
         job.Activation.IsSpoiled |= job.Change.IsDeleted;
         Changes.Add(job.Change);
+        if (job.ChangesTimers) TimerJobs.Add(job);
         _bytes += job.Change.CalculateSize();
         if (_bytes > Activations.Changes.MaxBytes) _failure ??= Activations.Changes.TooLarge(root).Message;
         return job.Outcome;
@@ -87,6 +91,7 @@ internal sealed class Transaction(ActorJob root, string key)
         }
 
         if (!isDone) Changes.Clear();
+        if (!isDone) TimerJobs.Clear();
         foreach (var held in Held)
         {
             (held.Holder, held.MustSettle) = (null, true);
@@ -118,6 +123,14 @@ internal sealed class TransactionLocks
 
         return _ofKey[job.Transaction.Key].Peek() == job.Transaction;
     }
+
+    /// <summary>Returns the transaction that keeps a job from beginning its own; null if there is none.</summary>
+    public Transaction? Before(ActorJob job) =>
+        job.Transaction is { } own && _ofKey[own.Key].Peek() is var first && first != own ? first : null;
+
+    /// <summary>A transaction that has not begun never will.</summary>
+    public void Withdraw(Transaction transaction) =>
+        _ofKey[transaction.Key] = new Queue<Transaction>(_ofKey[transaction.Key].Where(other => other != transaction));
 
     /// <summary>The actors of a transaction's placement key have left the group.</summary>
     public void Forget(Transaction transaction) => _ofKey.Remove(transaction.Key);

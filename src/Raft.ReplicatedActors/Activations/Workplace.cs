@@ -77,8 +77,8 @@ internal sealed class Workplace(
         var started = turns.Now - host.HandlerTimeout;
         foreach (var (job, _) in _running.Where(job => job.Value <= started).ToArray())
         {
-            // A message or reminder that failed because the process stood still would be lost. A caller can try again.
-            if (!job.HasBegun && (job.Call.Source.Length > 0 || job.Call.Reminder.Length > 0))
+            // A process that stood still must not cost a message or reminder an attempt. A caller can try again.
+            if (!job.HasBegun && job.IsDurable)
             {
                 _running[job] = turns.Now;
                 continue;

@@ -17,9 +17,6 @@ namespace Raft.ReplicatedActors.Clients;
 internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter meter, GroupCount count)
     : IActorClient, IActorCalls
 {
-    /// <summary>No handler has a type that ends like this, so every version refuses it.</summary>
-    private const string TooLarge = "(too large)";
-
     /// <summary>A client that reaches only the first groups.</summary>
     public ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClient> groups, CallMeter meter, GroupCount count)
         : this(catalog, Router.Of(groups), meter, count)
@@ -143,6 +140,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
     /// <exception cref="ActorRefusedException">The group would refuse the command before the actor has it.</exception>
     public async Task<Outcome> SendAsync(ActorCommand command, CancellationToken cancellationToken)
     {
+        if (command.Call.Barrier is { } earlier) return await PassAsync(earlier, cancellationToken).ConfigureAwait(false);
         var slot = SlotOf(command.Call);
         await ConfirmAsync(Slot.FirstOwnerOf(slot), cancellationToken).ConfigureAwait(false);
         Applied<ReadOnlyMemory<byte>> applied;
@@ -152,11 +150,31 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         }
         catch (RequestRefusedException e) when (command.Call.IfRefused is not null && Redirects.Read(e.Message) is null)
         {
-            (command.Call.Type, command.Call.Message) = ($"{command.Call.Type} {TooLarge}", ByteString.Empty);
+            command.Call.Shape = "";
+            (command.Call.Type, command.Call.Message) = ($"{command.Call.Type} {Outcomes.TooLarge}", ByteString.Empty);
             applied = await router.ProposeAsync(slot, command, key: null, cancellationToken).ConfigureAwait(false);
         }
 
         return Outcome.Parser.ParseFrom(applied.Result.Span);
+    }
+
+    public async Task<ActorWaits> GetWaitsAsync(string key)
+    {
+        var (kind, name) = ActorKey.Parse(key);
+        var query = new ActorQuery { Waits = new DescribeActor { Kind = kind, Name = name } }.ToByteArray();
+        var asked = router.QueryAsync(catalog.SlotOf(kind, name), query, ReadConsistency.Linearizable, CancellationToken.None);
+        return ActorWaits.Parser.ParseFrom((await asked.ConfigureAwait(false)).Answer.Span);
+    }
+
+    /// <summary>Asks the group that a sender has left, which alone knows for sure, even after a restore.</summary>
+    /// <exception cref="ActorRefusedException">It has yet to deliver the effect.</exception>
+    private async Task<Outcome> PassAsync(EarlierEffect earlier, CancellationToken cancellationToken)
+    {
+        var command = catalog.NewCommand();
+        command.RequireDelivered = earlier.Id;
+        var applied = await router.ClientOf(earlier.Group).ProposeAsync(command.ToByteArray(), cancellationToken)
+            .ConfigureAwait(false);
+        return Outcomes.Done(Outcomes.ResultOf(applied.Result));
     }
 
     /// <summary>Within a handler, the call is one of that handler.</summary>

@@ -17,6 +17,11 @@ internal interface IActorCalls
     /// <exception cref="RaftClientException">The group did not answer.</exception>
     Task<ReadOnlyMemory<byte>> CallAsync(
         Call call, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken);
+
+    /// <summary>Asks the leader of an actor's group what the actor waits for.</summary>
+    /// <param name="key">The actor's key.</param>
+    /// <exception cref="RaftClientException">The group did not answer.</exception>
+    Task<ActorWaits> GetWaitsAsync(string key);
 }
 
 /// <summary>Calls with the application's filters around them.</summary>

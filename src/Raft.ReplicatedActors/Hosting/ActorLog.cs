@@ -61,6 +61,25 @@ internal static partial class ActorLog
     [LoggerMessage(51, LogLevel.Information, "The slots of {Name} are spread evenly over {Groups} groups.")]
     public static partial void SlotsSpread(ILogger log, string name, int groups);
 
+    [LoggerMessage(
+        70,
+        LogLevel.Information,
+        "The actors of {Group} now keep failed messages and the shapes of their data; earlier releases can't run this group.")]
+    public static partial void FormatRaised(ILogger log, string group);
+
+    [LoggerMessage(
+        71,
+        LogLevel.Error,
+        "{Actor} has parked {Message} after {Attempts} attempts; later messages of its sender wait until it is resent or "
+        + "discarded. {Why}")]
+    public static partial void Parked(ILogger log, string actor, string message, int attempts, string why);
+
+    [LoggerMessage(72, LogLevel.Warning, "Messages of {Group} wait for a build that can handle them. {Why}")]
+    public static partial void MessagesWait(ILogger log, string group, string why);
+
+    [LoggerMessage(73, LogLevel.Error, "This build can't use some data of {Group}, and leaves it alone. {Why}")]
+    public static partial void Misread(ILogger log, string group, string why);
+
     /// <summary>Returns a function that passes on each text that differs from the one before. Thread-safe.</summary>
     public static Action<string> OnChange(Action<string> log)
     {

@@ -85,7 +85,11 @@ internal sealed class HostedActors : IExtension
                 new DeliveryShares(share, time => Pause.ForAsync(time)),
                 (call, why) => ActorLog.MessageLost(log, ActorKey.Of(call.Kind, call.Name), call.Type, why));
             Task DeliverAsync(int number, RaftGroup node, CancellationToken stops) => node.DeliverAsync(
-                new DeliverEffects((effect, stop) => effects.DeliverAsync(number, effect, stop), actors.HoldOf(number)), stops);
+                new DeliverEffects((effect, stop) => effects.DeliverAsync(number, effect, stop), actors.HoldOf(number))
+                {
+                    LaneOf = Lanes.InOutbox,
+                },
+                stops);
             set?.RunWithEachNode(DeliverAsync);
             foreach (var work in slots?.Start() ?? []) _ = ObserveAsync(work, actors.Name, log);
             foreach (var (number, node) in nodes.Index()) _ = ObserveAsync(DeliverAsync(number, node, default), actors.Name, log);
@@ -139,6 +143,8 @@ internal sealed class HostedActors : IExtension
         var meter = new CallMeter(
             actors.Catalog, names, group.Settings.NodeId.Value, () => _system.Scheduler.HighResMonotonicClock);
         _system.RegisterOnTermination(meter.Dispose);
+        actors.Inboxes.Start(group.Settings.NodeId.Value);
+        _system.RegisterOnTermination(actors.Inboxes.Dispose);
         _system.ActorOf(Props.Create(() => new CallReporter(meter)), CallReporter.NameOf(actors.Name));
         var calls = new CallsOfProcesses(group, actors.Name, CallReporter.QuestionIn(_system));
         return new Access(

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Logging;
 using Raft.Actors.Hosting;
 using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Inspection;
@@ -96,6 +97,9 @@ public static class ReplicatedActorsExtensions
             Runner = actors.Runner,
             NotesAttempts = true,
             OnLost = (call, why) => ActorLog.MessageLost(log, ActorKey.Of(call.Kind, call.Name), call.Type, why),
+            OnKept = NewKeptReport(actors, actors.NameOf(group), log),
+            OnInboxes = counts => actors.Inboxes.OnCounted(actors.NameOf(group), counts),
+            OnFormatRaised = () => ActorLog.FormatRaised(log, actors.NameOf(group)),
             OnSwitched = () => ActorLog.Switched(log, actors.NameOf(group)),
             OnSwitchWaits = members => ActorLog.SwitchWaits(log, actors.NameOf(group), members),
             OnWouldFail = ActorLog.OnceEach(why => ActorLog.WouldFail(log, actors.NameOf(group), why)),
@@ -119,6 +123,19 @@ public static class ReplicatedActorsExtensions
             host)
         {
             OnGroups = stored => actors.Count.OnStored(group, stored),
+        };
+    }
+
+    /// <summary>Each failure of a handler is logged anyway, with its exception.</summary>
+    private static Action<Call, InboxMessage> NewKeptReport(NamedActors actors, string group, ILogger log)
+    {
+        var onWaiting = ActorLog.OnceEach(why => ActorLog.MessagesWait(log, group, why));
+        return (call, kept) =>
+        {
+            if (kept.Status != InboxStatus.Queued) actors.Inboxes.OnFailed(group, call.Kind, kept.Status);
+            if (kept.Status == InboxStatus.Waiting) onWaiting(kept.Error);
+            if (kept.Status == InboxStatus.Parked)
+                ActorLog.Parked(log, ActorKey.Of(call.Kind, call.Name), call.Type, kept.Failures, kept.Error);
         };
     }
 

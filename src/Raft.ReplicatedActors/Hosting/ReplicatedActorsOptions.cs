@@ -124,6 +124,24 @@ public sealed class ReplicatedActorsOptions
     }
 
     /// <summary>
+    /// Says how often the actors of a class try a message of another actor, or a reminder, whose handler fails. A message that
+    /// this build can't handle or read waits for another build, whatever the policy.
+    /// </summary>
+    /// <typeparam name="TActor">A class that was added.</typeparam>
+    /// <param name="policy">The policy. A class without one has <c>new RetryPolicy()</c>.</param>
+    /// <exception cref="ActorDefinitionException">The class was not added, or a value of the policy is out of range.</exception>
+    public ReplicatedActorsOptions Retry<TActor>(RetryPolicy policy)
+        where TActor : ReplicatedActor
+    {
+        ArgumentNullException.ThrowIfNull(policy);
+        var name = typeof(TActor).Name;
+        var kind = _kinds.Values.FirstOrDefault(kind => kind.Actor == typeof(TActor))
+            ?? throw new ActorDefinitionException($"Call Add<{name}>() before Retry<{name}>(…).");
+        kind.Retry = policy.Checked();
+        return this;
+    }
+
+    /// <summary>
     /// Says what to do with the effects of a type that actors emit. The leader does it after the command is committed, and at
     /// least once: again if it throws, or if the leader changes meanwhile.
     /// </summary>

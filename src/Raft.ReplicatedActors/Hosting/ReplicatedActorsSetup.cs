@@ -36,6 +36,8 @@ internal sealed record NamedActors(
     /// <inheritdoc cref="ReplicatedActorsOptions.MaxGroups"/>
     public required int MaxGroups { get; init; }
 
+    public InboxMeter Inboxes { get; } = new();
+
     /// <summary>What this process has heard of the owners of slots.</summary>
     public SlotRoutes Routes { get; } = new();
 

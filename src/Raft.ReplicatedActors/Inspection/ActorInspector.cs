@@ -37,7 +37,7 @@ public sealed class ActorInspector
         IReadOnlyList<string> names,
         Router router,
         Func<CancellationToken, Task<IReadOnlyList<ProcessCalls>>> calls) =>
-        (_catalog, _names, _router, _calls) = (catalog, names, router, calls);
+        (_catalog, _names, _router, _calls, Messages) = (catalog, names, router, calls, new FailedMessages(catalog, router));
 
     /// <summary>An inspector that reaches only the first groups.</summary>
     internal ActorInspector(
@@ -48,6 +48,9 @@ public sealed class ActorInspector
         : this(catalog, names, Router.Of(groups), calls)
     {
     }
+
+    /// <summary>The messages and reminders whose handlers have failed.</summary>
+    public FailedMessages Messages { get; }
 
     /// <summary>
     /// Gets all kinds of actors and the busiest actors, as this process's nodes see them; and the calls of all processes that
@@ -67,12 +70,14 @@ public sealed class ActorInspector
         var groups = answers.Select(GroupOverview.Parser.ParseFrom).ToArray();
         var kinds = groups.SelectMany(group => group.Kinds).ToLookup(kind => kind.Kind, StringComparer.Ordinal);
         var calls = processes.SelectMany(process => process.Kinds).ToLookup(kind => kind.Kind, StringComparer.Ordinal);
+        var failed = groups.SelectMany(group => group.Inboxes).ToLookup(kind => kind.Kind, StringComparer.Ordinal);
         var busiest = groups.SelectMany((group, i) => group.Busiest.Select(actor => BusyActor.Of(actor, names[i])));
         return new ActorsOverview(
             [
                 .. _catalog.Kinds.Select(kind => kind.Name).Union(kinds.Select(kind => kind.Key))
+                    .Union(failed.Select(kind => kind.Key))
                     .Order(StringComparer.Ordinal)
-                    .Select(name => KindOverview.Of(name, [.. kinds[name]], [.. calls[name]])),
+                    .Select(name => KindOverview.Of(name, [.. kinds[name]], [.. calls[name]], [.. failed[name]])),
             ],
             [
                 .. busiest.OrderByDescending(actor => actor.CommandsPerMinute)
@@ -83,6 +88,8 @@ public sealed class ActorInspector
         {
             Unswitched = groups.Index().Where(group => !group.Item.IsSwitched).ToDictionary(
                 group => names[group.Index], IReadOnlyList<string> (group) => [.. group.Item.WaitsFor], StringComparer.Ordinal),
+            Misread = [.. groups.SelectMany(group => group.Misread).Distinct().Order(StringComparer.Ordinal)],
+            AwaitingUpgrade = [.. names.Where((_, group) => groups[group].Format < Formats.Latest)],
         };
     }
 

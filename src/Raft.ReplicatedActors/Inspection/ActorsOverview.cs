@@ -16,6 +16,17 @@ public sealed record ActorsOverview(
     /// </summary>
     public IReadOnlyDictionary<string, IReadOnlyList<string>> Unswitched { get; init; } =
         ReadOnlyDictionary<string, IReadOnlyList<string>>.Empty;
+
+    /// <summary>
+    /// The stored states, messages and events that the build of the answering process would misread, and therefore leaves alone.
+    /// Each is a sentence with the type, the member and the remedy.
+    /// </summary>
+    public IReadOnlyList<string> Misread { get; init; } = [];
+
+    /// <summary>
+    /// The groups that neither park messages nor record shapes yet, because a member runs an earlier release or has not answered.
+    /// </summary>
+    public IReadOnlyList<string> AwaitingUpgrade { get; init; } = [];
 }
 
 /// <summary>A kind of actors.</summary>
@@ -28,13 +39,19 @@ public sealed record ActorsOverview(
 public sealed record KindOverview(
     string Name, long Actors, long Bytes, long CommandsPerMinute, CallStatistics Commands, CallStatistics Queries)
 {
-    internal static KindOverview Of(string name, KindInGroup[] groups, KindCalls[] calls) => new(
+    /// <summary>The messages and reminders that these actors have accepted and could not handle yet.</summary>
+    public FailedMessageCounts FailedMessages { get; init; } = new(0, 0, 0, 0);
+
+    internal static KindOverview Of(string name, KindInGroup[] groups, KindCalls[] calls, InboxCounts[] inboxes) => new(
         name,
         groups.Sum(kind => kind.Actors),
         groups.Sum(kind => kind.Bytes),
         groups.Sum(kind => kind.CommandsPerMinute),
         CallStatistics.Of([.. calls.Select(kind => kind.Commands)]),
-        CallStatistics.Of([.. calls.Select(kind => kind.Queries)]));
+        CallStatistics.Of([.. calls.Select(kind => kind.Queries)]))
+    {
+        FailedMessages = FailedMessageCounts.Of(inboxes),
+    };
 }
 
 /// <summary>Calls since the start of the processes that made them.</summary>

@@ -48,6 +48,7 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
         call.Due = (long)effect.Due.TotalMilliseconds;
         call.DeliveredBefore = (long)effect.DeliveredBefore.TotalMilliseconds;
         call.IsRepeated = effect.IsRepeated;
+        if (effect.After is var (id, due)) (call.AfterEffect, call.AfterDue) = (ActorKey.Bytes(id), (long)due.TotalMilliseconds);
         var command = NewCommand();
         command.Call = call;
         return command;

@@ -37,6 +37,8 @@ internal sealed class ActorKind
     /// <summary>Returns the placement key of a name; null if each actor has a place of its own.</summary>
     public Func<string, string>? Placement { get; set; }
 
+    public RetryPolicy Retry { get; set; } = new();
+
     /// <summary>Why this process must not use the kind: it has seen an actor that its placement would not find.</summary>
     public string? Misplaced
     {

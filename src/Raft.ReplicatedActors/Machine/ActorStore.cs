@@ -19,6 +19,7 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
 
     private long _date;
     private EventLogs? _events;
+    private Inboxes? _inboxes;
 
     public StoredActors Actors { get; } = new();
 
@@ -26,9 +27,11 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
 
     public EventLogs Events => _events ??= new EventLogs(key => Actors.Find(key) is not null);
 
-    /// <summary>The size of all states, events and reminders with a date.</summary>
-    public long Bytes =>
-        Actors.Kinds.Values.Sum(kind => kind.Bytes + (ActorOverhead * kind.Actors)) + Events.Bytes + Actors.Due.Bytes;
+    public Inboxes Inboxes => _inboxes ??= new Inboxes(Actors.Due);
+
+    /// <summary>The size of all states, events, inboxes and reminders with a date.</summary>
+    public long Bytes => Actors.Kinds.Values.Sum(kind => kind.Bytes + (ActorOverhead * kind.Actors))
+        + Events.Bytes + Inboxes.Bytes + Actors.Due.Bytes;
 
     public ReceivedMessages Received { get; } = new();
 
@@ -53,6 +56,12 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
 
     /// <summary>The version of the group; 0 before its first command.</summary>
     public int Version { get; private set; }
+
+    /// <summary>One of <see cref="Formats"/>; 0 as long as a member may run a8431fab.</summary>
+    public int Format { get; private set; }
+
+    /// <summary>Which slots the group has.</summary>
+    public GroupSlots OwnSlots => new(Slots.Describe(Version)) { Format = Format };
 
     /// <summary>Whether the log has decisions from here on; otherwise it has calls, whose handlers every node runs.</summary>
     public bool IsSwitched { get; set; }
@@ -81,6 +90,11 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
                 $"the actors have version {version}, and this program has version {catalog.Version}; start the newer program");
     }
 
+    /// <exception cref="InvalidOperationException">This release can't apply the entries that follow.</exception>
+    public void RaiseFormat(int format) => Format = format <= Formats.Latest
+        ? Math.Max(Format, format)
+        : throw new InvalidOperationException("a newer release has written the data of these actors; start that release");
+
     /// <summary>Returns the date that follows another one when a clock shows a reading; both in ticks.</summary>
     public static long Advance(long date, long reading) => reading < date && date - reading <= MaxTicksAhead ? date : reading;
 
@@ -98,7 +112,7 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
         if (Groups == catalog.Groups) Placement.OnStored(kind, name, Slots.Owners);
     }
 
-    public IStateCapture Capture() => new ActorsCapture(Header(), Actors.Capture(Write), Events);
+    public IStateCapture Capture() => new ActorsCapture(Header(), Actors.Capture(Write), Events, Inboxes.Capture());
 
     /// <inheritdoc cref="ICapturingStateMachine.RestoreNext"/>
     /// <exception cref="FormatException">The bytes are no snapshot of actors.</exception>
@@ -108,6 +122,7 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
         {
             Actors.Clear();
             Events.Clear();
+            Inboxes.Clear();
             recent.Clear();
             Restore(new SnapshotHeader());
             (Groups, Version, Newest) = (0, 0, default);
@@ -116,7 +131,8 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
         if (Version == 0 && SnapshotRecords.TryRead(SnapshotHeader.Parser, ref snapshot, out var header))
         {
             Restore(header);
-            Begin(header.Groups, header.Slots?.Slots.Version ?? (IsSwitched ? header.VersionAfterSwitch : header.Version));
+            var version = header.Slots?.Slots.Version ?? (IsSwitched ? header.VersionAfterSwitch : header.Version);
+            Begin(header.Groups, Format > 0 ? header.VersionInFormat : version);
         }
 
         while (Version > 0 && SnapshotRecords.TryRead(StoredActor.Parser, ref snapshot, out var actor)) Restore(actor);
@@ -124,12 +140,18 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
             throw new FormatException($"The snapshot of the actors ends within one: {snapshot.Length} bytes are left.");
     }
 
-    /// <summary>Adds an actor, or its events, from a snapshot or a cargo.</summary>
+    /// <summary>Adds an actor, its events or its inbox, from a snapshot or a cargo.</summary>
     public void Restore(StoredActor actor)
     {
         if (actor.Events is { } events)
         {
             Events.Restore(actor.Key, events);
+            return;
+        }
+
+        if (actor.Inbox is { } inbox)
+        {
+            Inboxes.Restore(actor.Key, inbox);
             return;
         }
 
@@ -144,7 +166,9 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
         var header = new SnapshotHeader { Groups = Groups, Version = Version, Date = _date };
         if (IsSwitched) (header.Version, header.VersionAfterSwitch) = (int.MaxValue, Version);
         (header.IsUpgraded, header.Unaligned) = (IsUpgraded, Unaligned is null ? null : new AlignedKeys { First = Unaligned });
-        if (Slots.ToStored(Version) is { } slots) (header.Slots, header.VersionAfterSwitch) = (slots, int.MaxValue);
+        if (Format > 0) (header.Format, header.VersionInFormat, header.VersionAfterSwitch) = (Format, Version, int.MaxValue);
+        if (Slots.ToStored(Format > 0 ? int.MaxValue : Version) is { } slots)
+            (header.Slots, header.VersionAfterSwitch) = (slots, int.MaxValue);
         header.Received.Add(Received.State());
         header.Parts.Add(Parts);
         header.Attempts.Add(Attempts.All);
@@ -154,7 +178,8 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
 
     private void Restore(SnapshotHeader header)
     {
-        IsSwitched = header.VersionAfterSwitch > 0;
+        (IsSwitched, Format) = (header.VersionAfterSwitch > 0, 0);
+        RaiseFormat(header.Format);
         (IsUpgraded, Unaligned) = (header.IsUpgraded, header.Unaligned?.First);
         Slots.Restore(header.Slots);
         Received.Restore(header.Received);
@@ -172,25 +197,29 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
         return key.Length + record.State.Length;
     }
 
-    /// <summary>The header, the actors, and their events.</summary>
-    private sealed class ActorsCapture(SnapshotHeader? header, IStateCapture actors, EventLogs events) : IStateCapture
+    /// <summary>The header, the actors, their events and their inboxes.</summary>
+    private sealed class ActorsCapture(SnapshotHeader? header, IStateCapture actors, EventLogs events, IStateCapture inboxes)
+        : IStateCapture
     {
         private readonly IStateCapture _events = events.Capture(header);
         private SnapshotHeader? _header = header;
         private bool _hasActors = true;
+        private bool _hasEvents = true;
 
         public bool WriteNext(IBufferWriter<byte> snapshot, int bytes)
         {
             if (_header is not null) SnapshotRecords.Write(snapshot, _header);
             _header = null;
             _hasActors = _hasActors && actors.WriteNext(snapshot, bytes);
-            return _hasActors || _events.WriteNext(snapshot, bytes);
+            _hasEvents = _hasActors || (_hasEvents && _events.WriteNext(snapshot, bytes));
+            return _hasEvents || inboxes.WriteNext(snapshot, bytes);
         }
 
         public void Dispose()
         {
             actors.Dispose();
             _events.Dispose();
+            inboxes.Dispose();
         }
     }
 }

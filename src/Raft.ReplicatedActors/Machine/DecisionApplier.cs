@@ -36,7 +36,9 @@ internal sealed class DecisionApplier(
         answer = default;
         if (decision is { Aligned: not null }) return Align(context, decision);
         if (decision is { Cut: not null }) return Cut(context, decision);
-        if (decision is not { Changes.Count: > 0 } || decision.Term != context.Term.Value || !HasBases(decision))
+        var envelope = decision is { Envelope.IsEmpty: false } ? Call.Parser.ParseFrom(decision.Envelope) : null;
+        if (decision is not { Changes.Count: > 0 } || decision.Term != context.Term.Value || !HasBases(decision)
+            || !IsInOrder(decision.Changes[^1], envelope))
         {
             context.IsVoid = true;
             return false;
@@ -44,7 +46,6 @@ internal sealed class DecisionApplier(
 
         if (decision.Date > 0) store.OnDecidedAt(decision.Date);
         if (!decision.Attempt.IsEmpty) store.Attempts.Remove(ReceivedMessages.IdOf(decision.Attempt));
-        var envelope = decision.Envelope.IsEmpty ? null : Call.Parser.ParseFrom(decision.Envelope);
         if (envelope is not null && Receive(context, envelope, decision) is { } first)
         {
             answer = first.ToByteArray();
@@ -104,6 +105,11 @@ internal sealed class DecisionApplier(
         return true;
     }
 
+    /// <summary>The decision of the previous message may have been lost, and an operator may have discarded this one.</summary>
+    private bool IsInOrder(ActorChange change, Call? envelope) => change.Inbox?.Tried is { } tried
+        ? store.Inboxes.IsFirst(ActorKey.Of(change.Kind, change.Name), tried)
+        : envelope is null || store.Received.HasPredecessorOf(envelope);
+
     /// <summary>Remembers a command of an actor.</summary>
     /// <returns>The answer if it has come before, or comes too late; otherwise null.</returns>
     private Outcome? Receive(CommandContext context, Call envelope, Decision decision)
@@ -123,16 +129,20 @@ internal sealed class DecisionApplier(
         context.CommandType = type;
 
         // A reminder that was replaced or removed after its command was sent has reached no handler.
-        if (sender is not { Reminder.Length: > 0 } || change.Fired.Length > 0)
+        var isOutdated = sender is { Reminder.Length: > 0 } && change.Fired.Length == 0 && change.Inbox is null;
+        if (!isOutdated && change.Inbox?.Kept is not { Status: InboxStatus.Queued })
             store.Recent.Add(context, key, type, sender, outcome);
-        if (change.StateCase == ActorChange.StateOneofCase.None)
-        {
-            store.Newest = (key, exists ? record : null);
-            return;
-        }
+        if (change.StateCase == ActorChange.StateOneofCase.None) store.Newest = (key, exists ? record : null);
+        else Apply(context, key, change, exists ? record : null);
+        if (change.Inbox is { } inbox) store.Inboxes.Apply(key, inbox);
+    }
 
+    private void Apply(CommandContext context, string key, ActorChange change, ActorRecord? before)
+    {
+        var (exists, record) = (before is not null, before.GetValueOrDefault());
         if (exists && record.Revision == 0 && record.Hash() != change.BaseHash) onReplaced([(key, record)]);
         record = Perform(context, change, Revise(change, record));
+        for (var i = 0; i < change.Steps.Count; i++) EndRetries(key, change.Steps[i]);
         if (change.Events is { } events) store.Events.Publish(key, events, context);
         store.Newest = (key, change.IsDeleted ? null : record);
         if (change.IsDeleted)
@@ -140,11 +150,18 @@ internal sealed class DecisionApplier(
             foreach (var reminder in record.Reminders ?? []) context.Withdraw(reminder.Effect);
             store.Actors.Remove(change.Kind, key);
             store.Events.OnDeleted(key);
+            store.Inboxes.OnDeleted(key);
             return;
         }
 
         store.Actors.Set(change.Kind, key, record);
         if (!exists) store.OnCreated(change.Kind, change.Name);
+    }
+
+    private void EndRetries(string key, ActorStep step)
+    {
+        if (step.StepCase != ActorStep.StepOneofCase.Emit)
+            store.Inboxes.OnCancelled(key, step.Remind?.Reminder ?? step.RemindAt?.Name ?? step.CancelReminder);
     }
 
     private static ActorRecord Revise(ActorChange change, ActorRecord before)

@@ -1,16 +1,16 @@
 namespace Raft.ReplicatedActors.Machine;
 
 /// <summary>
-/// The actors that have reminders with a date, ordered by the first of those. Every node keeps it up to date, so a new leader
-/// need not look at all actors.
+/// The actors that have reminders with a date or messages to try again, ordered by the first date. Every node keeps it up to
+/// date, so a new leader need not look at all actors.
 /// </summary>
 internal sealed class DueActors
 {
-    private readonly SortedSet<(long Due, string Key)> _actors = new(Comparer<(long Due, string Key)>.Create(
-        static (a, b) => a.Due != b.Due ? a.Due.CompareTo(b.Due) : string.CompareOrdinal(a.Key, b.Key)));
+    private readonly SortedSet<DueActor> _actors = new(Comparer<DueActor>.Create(static (a, b) =>
+        (a.Due, a.IsInbox).CompareTo((b.Due, b.IsInbox)) is var order and not 0 ? order : string.CompareOrdinal(a.Key, b.Key)));
 
-    /// <summary>The dates are Unix times in milliseconds.</summary>
-    public IEnumerable<(long Due, string Key)> All => _actors;
+    /// <summary>An actor can appear twice: for its reminders, and for its inbox.</summary>
+    public IEnumerable<DueActor> All => _actors;
 
     /// <summary>Whether an actor has got another date since the leader last looked.</summary>
     public bool HasChanged { get; set; }
@@ -22,8 +22,15 @@ internal sealed class DueActors
     {
         if (ReferenceEquals(before, after)) return;
         Bytes += BytesOf(after) - BytesOf(before);
-        if (FirstOf(before) is { } former) _actors.Remove((former, key));
-        if (FirstOf(after) is { } first) HasChanged |= _actors.Add((first, key));
+        if (FirstOf(before) is { } former) _actors.Remove(new(former, key, IsInbox: false));
+        if (FirstOf(after) is { } first) HasChanged |= _actors.Add(new(first, key, IsInbox: false));
+    }
+
+    /// <summary>The next attempt in an actor's inbox has another date; null stands for none.</summary>
+    public void ReplaceInbox(string key, long? before, long? after)
+    {
+        if (before is { } former) _actors.Remove(new(former, key, IsInbox: true));
+        if (after is { } first) HasChanged |= _actors.Add(new(first, key, IsInbox: true));
     }
 
     public void Clear()
@@ -37,3 +44,9 @@ internal sealed class DueActors
 
     private static long? FirstOf(IReadOnlyList<Reminder>? reminders) => reminders?.Min(reminder => reminder.Dated?.Due);
 }
+
+/// <summary>An actor that has work at a date.</summary>
+/// <param name="Due">The date, as Unix time in milliseconds.</param>
+/// <param name="Key">The actor's key.</param>
+/// <param name="IsInbox">Whether the work is a message in its inbox; otherwise it is a reminder.</param>
+internal readonly record struct DueActor(long Due, string Key, bool IsInbox);

@@ -27,10 +27,12 @@ internal sealed class MoveApplier(ActorStore store)
         shared.Received.Add(store.Received.State());
         shared.Attempts.Add(store.Attempts.All.Where(attempt => attempt.HasEnded));
         store.Calls.Export(shared, cut.Keys.ToHashSet(StringComparer.Ordinal));
+        if (store.Format >= Formats.Inboxes) cargo.Lanes.Add(LanesOf(context, cut));
         store.Events.Export(shared, slots);
         foreach (var (key, slot) in cut.Keys.Zip(cut.Slots))
         {
             if (store.Events.Take(key, slot) is { } events) cargo.Actors.Add(new StoredActor { Key = key, Events = events });
+            if (store.Inboxes.Take(key) is { } inbox) cargo.Actors.Add(new StoredActor { Key = key, Inbox = inbox });
             if (store.Actors.Find(key) is not { } record) continue;
             cargo.Actors.Add(record.ToStored(key));
             store.Actors.Remove(ActorKey.Parse(key).Kind, key);
@@ -47,13 +49,17 @@ internal sealed class MoveApplier(ActorStore store)
         {
             store.Slots.OnFinished(finished);
             OnFinished();
-            return Outcomes.Done(store.Slots.Describe(store.Version).ToByteArray());
+            return Outcomes.Done(store.OwnSlots.ToByteArray());
         }
 
         return step.Part is { } part && Receive(context, part) is { } received
             ? Outcomes.Done(new CargoReceipt { Received = received }.ToByteArray())
             : Outcomes.Refused("The command is not a valid step of a move.");
     }
+
+    /// <summary>Undelivered messages stay in this outbox, and their senders' next ones must not overtake them.</summary>
+    private IEnumerable<LaneEnd> LanesOf(CommandContext context, Cut cut) =>
+        Lanes.EndsIn(context.Outbox?.All ?? [], store.Slots.Group!.Value, cut.Keys.ToHashSet(StringComparer.Ordinal));
 
     private static Cargo? Assemble(IReadOnlyList<CargoPart> parts)
     {
@@ -64,7 +70,10 @@ internal sealed class MoveApplier(ActorStore store)
             at += part.Bytes.Length;
         }
 
-        return Entries.ParseCargo(bytes) is { Shared: not null } cargo && cargo.Actors.All(IsValid) ? cargo : null;
+        return Entries.ParseCargo(bytes) is { Shared: not null } cargo && cargo.Actors.All(IsValid)
+            && cargo.Lanes.All(lane => lane.Receiver.Contains('/', StringComparison.Ordinal))
+                ? cargo
+                : null;
     }
 
     private static bool IsValid(StoredActor actor) => actor.Key.Contains('/', StringComparison.Ordinal)
@@ -107,6 +116,8 @@ internal sealed class MoveApplier(ActorStore store)
             store.Restore(actor);
         }
 
+        store.Inboxes.RetryWaiting();
+        foreach (var lane in cargo.Lanes) context.Emit(Lanes.BarrierFor(lane));
         OnArrived();
     }
 }

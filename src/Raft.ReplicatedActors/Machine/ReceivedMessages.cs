@@ -53,6 +53,10 @@ internal sealed class ReceivedMessages
         return HasFromFormerCluster(call);
     }
 
+    /// <summary>Whether the message before this one has come, if the sender names one. Changes nothing.</summary>
+    public bool HasPredecessorOf(Call call) => call.AfterEffect.IsEmpty
+        || Has(new Call { Source = call.Source, Origin = call.Origin, Due = call.AfterDue, Effect = call.AfterEffect });
+
     /// <summary>The state for a snapshot.</summary>
     public IEnumerable<ReceivedFrom> State() => _sources.Select(source => source.Value.State(source.Key));
 

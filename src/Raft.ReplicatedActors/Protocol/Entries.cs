@@ -14,6 +14,9 @@ internal static class Entries
     /// <summary>Returns what moves with slots; null if the bytes are none.</summary>
     public static Cargo? ParseCargo(ReadOnlyMemory<byte> bytes) => Parse(Cargo.Parser, bytes);
 
+    /// <summary>Returns an effect; null if the bytes are none.</summary>
+    public static ActorEffect? ParseEffect(ReadOnlyMemory<byte> bytes) => Parse(ActorEffect.Parser, bytes);
+
     private static T? Parse<T>(MessageParser<T> parser, ReadOnlyMemory<byte> bytes)
         where T : class, IMessage<T>
     {

@@ -5,6 +5,9 @@ namespace Raft.ReplicatedActors.Protocol;
 /// <summary>What an actor answers, and how the caller gets it.</summary>
 internal static class Outcomes
 {
+    /// <summary>Ends the type of a message that has lost its content. No handler has it, so every build refuses it.</summary>
+    public const string TooLarge = "(too large)";
+
     public static Outcome Done(ReadOnlyMemory<byte> result) => new() { Result = UnsafeByteOperations.UnsafeWrap(result) };
 
     public static Outcome Refused(string why) => new() { Refused = why };
@@ -17,9 +20,34 @@ internal static class Outcomes
         : $"{kind} failed ({failure.GetType().Name}); its state is unchanged. The log of the node has the exception.");
 
     /// <summary>The answer to a message that has no handler.</summary>
-    public static Outcome Unknown(Call call, int version) => Refused(
-        $"{call.Kind} does not handle {call.Type} in version {version} of its group. If it is new, raise the version when all "
-        + "nodes run the new program.");
+    public static Outcome Unknown(Call call, int version) => new()
+    {
+        Refused = $"{call.Kind} does not handle {call.Type} in version {version} of its group. If it is new, raise the version "
+            + "when all nodes run the new program.",
+        Setback = call.Type.EndsWith(TooLarge, StringComparison.Ordinal) ? Setback.None : Setback.Unsupported,
+    };
+
+    /// <summary>The answer of an actor whose state or message this build can't read.</summary>
+    public static Outcome Unreadable(string why) => new() { Failed = why, Setback = Setback.Unsupported };
+
+    /// <summary>The answer to a handler's call that the library refuses.</summary>
+    public static Outcome CallRefused(string why) => new() { Refused = why, Setback = Setback.CallRefused };
+
+    /// <summary>Whether the handler has succeeded or refused on purpose, so that another attempt would be wrong.</summary>
+    public static bool IsFinal(this Outcome outcome) => !outcome.HasFailed && outcome.Setback == Setback.None;
+
+    /// <summary>Returns the exception for an answer without a result.</summary>
+    public static Exception ToException(this Outcome outcome) => outcome.HasRefused
+        ? new ActorRefusedException(outcome.Refused) { Outcome = outcome }
+        : new ActorFailedException(outcome.Failed) { Outcome = outcome };
+
+    /// <summary>Returns the answer that an exception stands for; null if it is not one of actors.</summary>
+    public static Outcome? Of(Exception failure) => failure switch
+    {
+        ActorRefusedException refused => refused.Outcome as Outcome ?? Refused(refused.Message),
+        ActorFailedException failed => failed.Outcome as Outcome ?? Failed(failed.Message),
+        _ => null,
+    };
 
     /// <summary>Returns the result.</summary>
     /// <exception cref="ActorRefusedException">The actor refused.</exception>
@@ -27,13 +55,6 @@ internal static class Outcomes
     public static ReadOnlyMemory<byte> ResultOf(ReadOnlyMemory<byte> bytes) => ResultOf(Outcome.Parser.ParseFrom(bytes.Span));
 
     /// <inheritdoc cref="ResultOf(ReadOnlyMemory{byte})"/>
-    public static ReadOnlyMemory<byte> ResultOf(Outcome outcome)
-    {
-        return outcome.OutcomeCase switch
-        {
-            Outcome.OutcomeOneofCase.Refused => throw new ActorRefusedException(outcome.Refused),
-            Outcome.OutcomeOneofCase.Failed => throw new ActorFailedException(outcome.Failed),
-            _ => outcome.Result.Memory,
-        };
-    }
+    public static ReadOnlyMemory<byte> ResultOf(Outcome outcome) =>
+        outcome.HasRefused || outcome.HasFailed ? throw outcome.ToException() : outcome.Result.Memory;
 }

@@ -92,6 +92,7 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, P
         if (!Equals(had, census.Groups[move.Target].Owners)) return false;
 
         var cut = new CutSlots { Moves = census.Groups[move.Source].Moves, Target = move.Target, Slots = move.Slots };
+        cut.TargetFormat = census.Groups[move.Target].Format;
         await TakeAsync(census, move.Source, new MoveStep { Cut = cut }, cancellationToken).ConfigureAwait(false);
         for (var wait = time.Begin(); census.Groups[move.Source].Outgoing is not null;)
         {

@@ -40,6 +40,9 @@ internal interface IDecidingWorkload : IHostedWorkload
     /// <summary>Delivers an effect from the process of a node; null if the simulation's own client shall do it.</summary>
     Task? DeliverAsync(NodeMachine node, Effect effect);
 
+    /// <inheritdoc cref="DeliverEffects.LaneOf"/>
+    EffectLane? LaneOf(Effect effect);
+
     /// <summary>Returns the settings of one of the group's clients.</summary>
     ClientSettings SettingsOf(int client);
 

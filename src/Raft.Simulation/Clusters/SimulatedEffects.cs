@@ -36,8 +36,9 @@ internal sealed class SimulatedEffects : ClientMachine
     public void DeliverFrom(SimulatedNode node)
     {
         Func<Effect, CancellationToken, Task> deliver = (effect, _) => DeliverAsync(node, effect);
-        var calls = (Group.Workload as IDecidingWorkload)?.CallsOf(node);
-        node.Supervisor!.Tell(new DeliverEffects(deliver, calls), ActorRefs.NoSender);
+        var deciding = Group.Workload as IDecidingWorkload;
+        var effects = new DeliverEffects(deliver, deciding?.CallsOf(node)) { LaneOf = deciding is null ? null : deciding.LaneOf };
+        node.Supervisor!.Tell(effects, ActorRefs.NoSender);
     }
 
     public void OnApplied(CommandContext context)

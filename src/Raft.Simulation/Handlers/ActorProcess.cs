@@ -71,6 +71,8 @@ internal sealed class ActorProcess : IActorCalls, IDisposable
         }
     }
 
+    public Task<ActorWaits> GetWaitsAsync(string key) => Client.GetWaitsAsync(key);
+
     public void Dispose() => _meter?.Dispose();
 
     private ActorClient NewClient()

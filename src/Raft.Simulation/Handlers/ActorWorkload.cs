@@ -78,6 +78,9 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
     public virtual Task? DeliverAsync(NodeMachine node, Effect effect) => null;
 
     /// <inheritdoc/>
+    public EffectLane? LaneOf(Effect effect) => Lanes.InOutbox(effect);
+
+    /// <inheritdoc/>
     public virtual ClientSettings SettingsOf(int client) => Group.Settings.Client;
 
     /// <inheritdoc/>

@@ -147,7 +147,7 @@ public sealed class DecisionTests : WorkerTests
     {
         Node.Readers = DecisionReaders.SomeCannot;
         Now(Bank["ann"].AskAsync(new Deposit(100)));
-        Node.Readers = DecisionReaders.All;
+        (Node.Readers, Node.MembersFormat) = (DecisionReaders.All, 0);
         Node.FailOver();
         Node.HoldsCommits = true;
         _ = Bank["ann"].TellAsync(new Close());

@@ -100,7 +100,7 @@ public sealed class SwitchTests : WorkerTests
         Node.Run();
 
         Assert.Equal((7, 7), (Now(after), CountOf("ann")));
-        Assert.NotNull(Entries.ParseCommand(Node.Log[^2].Command)!.Switch);
+        Assert.NotNull(Entries.ParseCommand(Node.Log[^3].Command)!.Switch);
     }
 
     [Fact]

@@ -122,6 +122,7 @@ public sealed class UpgradeTests : IDisposable
     public void A_later_leader_neither_decides_nor_aligns_until_the_replicas_have_confirmed_it()
     {
         Tell("ann", new Put(1));
+        _old.Node.MembersFormat = 0;
         Switch();
         _old.Node.IsConfirmed = false;
         _old.Restart();

@@ -126,17 +126,15 @@ public sealed class DatedReminderTests : IDisposable
         Assert.Equal(["dated 10", "delayed 20"], await _bank.RungAsync());
     }
 
-    [Theory]
-    [InlineData("fail")]
-    [InlineData("refuse")]
-    public async Task A_periodic_reminder_goes_on_after_a_failure_and_another_one_ends(string sound)
+    [Fact]
+    public async Task A_periodic_reminder_goes_on_after_a_refusal_and_another_one_ends()
     {
-        await _bank.TellAsync(new RingEvery("bell", Ten, sound));
-        await _bank.TellAsync(new RingAt("once", Start + Ten, sound));
+        await _bank.TellAsync(new RingEvery("bell", Ten, "refuse"));
+        await _bank.TellAsync(new RingAt("once", Start + Ten, "refuse"));
 
         _bank.At(10, 20, 30);
 
-        Assert.Equal(4, _bank.Failures.Count + _bank.Lost.Count);
+        Assert.Equal(4, _bank.Lost.Count);
         Assert.Equal("bell", Assert.Single((await _bank.Inspector.FindAsync(nameof(Alarm), "a")).Reminders).Name);
     }
 

@@ -38,20 +38,39 @@ public sealed class TimerTests : IDisposable
 
     [Theory]
     [InlineData("failover")]
-    [InlineData("failure")]
     [InlineData("eviction")]
     [InlineData("deletion")]
-    public async Task A_timer_ends_with_the_object_of_its_actor(string end)
+    public async Task A_timer_ends_with_the_activation_of_its_actor(string end)
     {
         await _bank.TellAsync(new TickEvery("tick", Second));
 
         if (end == "failover") _bank.Node.FailOver();
-        if (end == "failure") await Assert.ThrowsAsync<ActorFailedException>(() => _bank.TellAsync(new Ring("fail")));
         if (end == "eviction") await _bank.TellAsync(new Ring("ring"), "another");
         if (end == "deletion") await _bank.TellAsync(new Ring("delete"));
         _bank.At(1, 2);
 
         Assert.Empty(await _bank.RungAsync());
+    }
+
+    [Fact]
+    public async Task A_timer_goes_on_after_a_command_has_failed()
+    {
+        await _bank.TellAsync(new TickEvery("tick", Second));
+
+        await Assert.ThrowsAsync<ActorFailedException>(() => _bank.TellAsync(new Ring("fail")));
+        _bank.At(1, 2);
+
+        Assert.Equal(["ring 1", "ring 2"], await _bank.RungAsync());
+    }
+
+    [Fact]
+    public async Task A_timer_goes_on_after_a_tick_has_failed()
+    {
+        await _bank.TellAsync(new TickEvery("tick", Second, "fail"));
+
+        _bank.At(1, 2, 3);
+
+        Assert.Equal(3, _bank.Failures.Count);
     }
 
     [Fact]

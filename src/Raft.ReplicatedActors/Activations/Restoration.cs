@@ -1,0 +1,34 @@
+using Raft.ReplicatedActors.Machine;
+
+namespace Raft.ReplicatedActors.Activations;
+
+/// <summary>Tells the process what a snapshot has changed in place of the entries that this replica never gets.</summary>
+/// <param name="store">The group's state.</param>
+/// <param name="host">The process.</param>
+internal sealed class Restoration(ActorStore store, ActorHost host)
+{
+    private bool _isOverOldState;
+    private bool _isOverOldFormat;
+
+    /// <summary>This replica's own copies that the snapshot replaces.</summary>
+    private List<(string Key, ActorRecord Record)>? _doubtful;
+
+    public void Begin()
+    {
+        _isOverOldState = store.Version > 0 && !store.IsSwitched;
+        _isOverOldFormat = store.Version > 0 && store.Format == 0;
+        _doubtful ??= Alignment.Doubtful(store);
+    }
+
+    public void End()
+    {
+        // Nothing tells a copy that differed from one that is only outdated, so both are kept.
+        var replaced = _doubtful?.FindAll(own => store.Actors.Find(own.Key)?.Hash() != own.Record.Hash());
+        _doubtful = null;
+        if (replaced is { Count: > 0 }) host.OnReplaced(replaced);
+
+        // The node that is upgraded last often gets the switch within the leader's snapshot.
+        if (_isOverOldState && store.IsSwitched) host.OnSwitched();
+        if (_isOverOldFormat && store.Format > 0) host.OnFormatRaised();
+    }
+}

@@ -1,0 +1,149 @@
+using System.Buffers;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Machine;
+
+/// <summary>
+/// The inboxes of a group's actors, as a part of its replicated state. An inbox does not depend on its actor: the message that
+/// would create the actor can fail, and the messages behind a deletion find a new one.
+/// </summary>
+/// <param name="due">Learns when an inbox next has work.</param>
+internal sealed class Inboxes(DueActors due)
+{
+    private readonly CapturableMap<Inbox> _inboxes = new();
+    private readonly SortedDictionary<string, InboxCounts> _counts = new(StringComparer.Ordinal);
+
+    /// <summary>The size of all messages.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>The number of messages of each kind that has some.</summary>
+    public IEnumerable<InboxCounts> Counts => _counts.Values;
+
+    public bool HasWaiting => _counts.Values.Any(counts => counts.Waiting > 0);
+
+    /// <summary>Learns of each change of the counts.</summary>
+    public Action OnCounted { get; set; } = () => { };
+
+    public Inbox Of(string key) => _inboxes.Count > 0 && _inboxes.TryGetValue(key, out var inbox) ? inbox : Inbox.Empty;
+
+    /// <summary>The keys of the actors that have messages, from one on, in order.</summary>
+    public IEnumerable<string> KeysFrom(string first) => _inboxes.KeysFrom(first);
+
+    /// <summary>Whether a message is still the first of its lane. An operator may have discarded it.</summary>
+    public bool IsFirst(string key, InboxMessage message) => Of(key).FirstOf(message.Lane)?.Id == message.Id;
+
+    /// <summary>The newer firing of a reminder replaces the one that has failed.</summary>
+    public void Apply(string key, InboxChange change)
+    {
+        var lane = (change.Tried ?? change.Kept).Lane;
+        var replaces = change.Tried is not null || Lanes.ReminderOf(lane) is not null;
+        if (replaces && Of(key).FirstOf(lane) is not null) ReplaceFirst(key, lane, change.Kept);
+        else if (change.Tried is null) Append(key, change.Kept);
+    }
+
+    /// <summary>A reminder was cancelled or replaced, so a firing of it that has failed is not tried again.</summary>
+    public void OnCancelled(string key, string reminder)
+    {
+        if (Of(key) is { Count: > 0 } inbox && Lanes.OfReminder(reminder) is var lane && inbox.FirstOf(lane) is not null)
+            ReplaceFirst(key, lane, message: null);
+    }
+
+    /// <summary>The reminders of an actor end with it.</summary>
+    public void OnDeleted(string key)
+    {
+        foreach (var lane in Of(key).Lanes.Keys.Where(lane => Lanes.ReminderOf(lane) is not null))
+            ReplaceFirst(key, lane, message: null);
+    }
+
+    /// <summary>Another build or version may handle what has waited for one.</summary>
+    public void RetryWaiting()
+    {
+        if (!HasWaiting) return;
+        foreach (var key in KeysFrom("").ToArray())
+        {
+            foreach (var first in Of(key).Firsts.Where(first => first.Status == InboxStatus.Waiting))
+                ReplaceFirst(key, first.Lane, new InboxMessage(first) { Due = 0, Waits = 0 });
+        }
+    }
+
+    /// <summary>Does what an operator has ordered. A message that is resent gets all attempts of its policy again.</summary>
+    public Outcome Resolve(CommandContext context, Call order)
+    {
+        var key = ActorKey.Of(order.Kind, order.Name);
+        if (Of(key).Firsts.FirstOrDefault(first => first.Id == order.Resolve.Id) is not { } found)
+            return Outcomes.Refused("The actor has no failed message with this id.");
+        var resent = new InboxMessage(found) { Status = InboxStatus.Retrying, Due = 0, Failures = 0, Waits = 0 };
+        ReplaceFirst(key, found.Lane, order.Resolve.IsDiscarded ? null : resent);
+        if (order.Resolve.IsDiscarded && Lanes.RefusalOf(Inbox.CallOf(found), order.Origin) is { } back)
+            context.Emit(back.Memory);
+        return Outcomes.Done(default);
+    }
+
+    /// <summary>Removes the inbox of an actor that moves to another group, and returns it; null if it is empty.</summary>
+    public StoredInbox? Take(string key)
+    {
+        if (Of(key) is not { Count: > 0 } inbox) return null;
+        foreach (var message in inbox.All) Count(key, message, -1);
+        Set(key, Inbox.Empty);
+        return new StoredInbox { Messages = { inbox.All } };
+    }
+
+    public void Restore(string key, StoredInbox stored)
+    {
+        foreach (var message in stored.Messages) Append(key, message);
+    }
+
+    public void Clear()
+    {
+        _inboxes.Clear();
+        _counts.Clear();
+        Bytes = 0;
+        OnCounted();
+    }
+
+    public IStateCapture Capture() => _inboxes.Capture(Write);
+
+    private static int Write(IBufferWriter<byte> snapshot, string key, Inbox inbox)
+    {
+        SnapshotRecords.Write(snapshot, new StoredActor { Key = key, Inbox = new StoredInbox { Messages = { inbox.All } } });
+        return key.Length + (int)inbox.Bytes;
+    }
+
+    private void Append(string key, InboxMessage message)
+    {
+        Count(key, message, 1);
+        Set(key, Of(key).Append(message));
+    }
+
+    private void ReplaceFirst(string key, string lane, InboxMessage? message)
+    {
+        Count(key, Of(key).FirstOf(lane)!, -1);
+        if (message is not null) Count(key, message, 1);
+        Set(key, Of(key).ReplaceFirst(lane, message));
+    }
+
+    private void Set(string key, Inbox inbox)
+    {
+        var former = Of(key);
+        Bytes += inbox.Bytes - former.Bytes;
+        due.ReplaceInbox(key, former.Due.IsEmpty ? null : former.Due.Min.Due, inbox.Due.IsEmpty ? null : inbox.Due.Min.Due);
+        if (inbox.Count == 0) _inboxes.Remove(key);
+        else _inboxes.Set(key, inbox);
+        OnCounted();
+    }
+
+    private void Count(string key, InboxMessage message, int change)
+    {
+        var kind = ActorKey.Parse(key).Kind;
+        if (!_counts.TryGetValue(kind, out var counts)) _counts[kind] = counts = new InboxCounts { Kind = kind };
+        _ = message.Status switch
+        {
+            InboxStatus.Retrying => counts.Retrying += change,
+            InboxStatus.Waiting => counts.Waiting += change,
+            InboxStatus.Parked => counts.Parked += change,
+            _ => counts.Queued += change,
+        };
+        if (counts is { Queued: 0, Retrying: 0, Waiting: 0, Parked: 0 }) _counts.Remove(kind);
+    }
+}

@@ -1,0 +1,13 @@
+namespace Raft.ReplicatedActors.Protocol;
+
+/// <summary>
+/// What the entries of a group may contain. A leader raises the format by an entry, once all members have said that they can
+/// apply it.
+/// </summary>
+internal static class Formats
+{
+    /// <summary>The group keeps failed messages in inboxes, and records the shapes of its data.</summary>
+    public const int Inboxes = 1;
+
+    public const int Latest = Inboxes;
+}
