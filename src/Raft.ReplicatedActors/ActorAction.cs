@@ -58,7 +58,7 @@ public sealed record CancelReminder(string Reminder) : ActorAction;
 public sealed record EmitEffect<TEffect>(TEffect Effect) : ActorAction, IEmitEffect
     where TEffect : notnull
 {
-    string IEmitEffect.Name => StoredNameAttribute.Of(typeof(TEffect));
+    Type IEmitEffect.Type => typeof(TEffect);
 
     object IEmitEffect.Effect => Effect;
 
@@ -77,8 +77,10 @@ public sealed record PublishEvent(object Event) : ActorAction;
 /// <summary>An effect of any type.</summary>
 internal interface IEmitEffect
 {
-    /// <summary>The name of the effect's type in the log.</summary>
-    string Name { get; }
+    Type Type { get; }
+
+    /// <summary>The names of the effect's type in the log.</summary>
+    StoredName StoredName => StoredName.Of(Type);
 
     object Effect { get; }
 

@@ -28,15 +28,17 @@ public sealed class ActorSubscription<TEvent> : IAsyncEnumerable<ActorEvent<TEve
     private readonly Func<EventPosition?, IAsyncEnumerable<ActorEvent<TEvent>>> _watch;
     private readonly Func<EventPosition?, CancellationToken, Task<EventPosition>> _find;
     private readonly EventPosition? _after;
+    private readonly Type _actor;
 
     internal ActorSubscription(
+        Type actor,
         Func<EventPosition?, IAsyncEnumerable<ActorEvent<TEvent>>> watch,
         Func<EventPosition?, CancellationToken, Task<EventPosition>> find,
-        EventPosition? after) => (_watch, _find, _after) = (watch, find, after);
+        EventPosition? after) => (_actor, _watch, _find, _after) = (actor, watch, find, after);
 
     /// <summary>Returns the same subscription from another position.</summary>
     /// <param name="position">The position.</param>
-    public ActorSubscription<TEvent> After(EventPosition position) => new(_watch, _find, position);
+    public ActorSubscription<TEvent> After(EventPosition position) => new(_actor, _watch, _find, position);
 
     /// <summary>
     /// Checks the subscription's position, or gets the present one if it has none. Pass the result to <see cref="After"/> to be
@@ -46,6 +48,22 @@ public sealed class ActorSubscription<TEvent> : IAsyncEnumerable<ActorEvent<TEve
     /// <exception cref="EventsLostException">The events after the position are lost.</exception>
     /// <exception cref="RaftClientException">No node answered, or this process has too many subscriptions.</exception>
     public Task<EventPosition> GetStartAsync(CancellationToken cancellationToken = default) => _find(_after, cancellationToken);
+
+    /// <summary>
+    /// Returns a name that tells the class of an event from the other classes of this subscription, for those who get it as text:
+    /// <c>Created</c>, <c>Changed&lt;Order&gt;</c>, or <c>Shop.Orders.Created</c> if there are two of that name.
+    /// </summary>
+    /// <param name="value">The event.</param>
+    public string NameOf(TEvent value)
+    {
+        ArgumentNullException.ThrowIfNull(value);
+        var (type, name) = (value.GetType(), StoredName.Of(value.GetType()));
+        var hasNamesake = ProgramTypes.Named(name.Short, _actor.Assembly, typeof(TEvent).Assembly, type.Assembly)
+            .Where(other => !other.IsAbstract && other.IsAssignableTo(typeof(TEvent)))
+            .Select(StoredName.Of)
+            .Any(other => other.Local == name.Local && other.Full != name.Full);
+        return hasNamesake ? name.Full : name.Local;
+    }
 
     /// <inheritdoc/>
     public IAsyncEnumerator<ActorEvent<TEvent>> GetAsyncEnumerator(CancellationToken cancellationToken = default) =>

@@ -3,8 +3,8 @@ using System.Reflection;
 namespace Raft.ReplicatedActors;
 
 /// <summary>
-/// The name by which the log knows an actor, a command, a query or an emitted effect. Without it that is the name of the class.
-/// Set it to the old name when you rename a class.
+/// The name by which the log knows an actor, a command, a query, an event or an emitted effect. Without it that is the name of
+/// the class. Set it to the old name when you rename a class. A generic class keeps its type arguments after the name.
 /// </summary>
 /// <param name="name">The name.</param>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Struct, Inherited = false)]
@@ -13,6 +13,6 @@ public sealed class StoredNameAttribute(string name) : Attribute
     /// <summary>The name.</summary>
     public string Name => name;
 
-    /// <summary>Returns the name of a class in the log.</summary>
+    /// <summary>Returns <see cref="StoredName.Short"/>, without working out the other names.</summary>
     internal static string Of(Type type) => type.GetCustomAttribute<StoredNameAttribute>()?.Name ?? type.Name;
 }

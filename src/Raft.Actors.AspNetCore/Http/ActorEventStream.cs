@@ -1,5 +1,4 @@
 using System.Net.ServerSentEvents;
-using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
@@ -43,10 +42,10 @@ internal sealed class ActorEventStream<TEvent>(ActorSubscription<TEvent> subscri
     private static SseItem<string> Progress(EventPosition position) =>
         new($"{position}", "position") { EventId = $"{position}", ReconnectionInterval = ApiLimits.EventRetry };
 
-    private static SseItem<string> ItemOf(ActorEvent<TEvent> next, JsonSerializerOptions json)
+    private SseItem<string> ItemOf(ActorEvent<TEvent> next, JsonSerializerOptions json)
     {
         var type = next.Event!.GetType();
-        var name = type == typeof(TEvent) ? null : type.GetCustomAttribute<StoredNameAttribute>()?.Name ?? type.Name;
+        var name = type == typeof(TEvent) ? null : subscription.NameOf(next.Event);
         return new(JsonSerializer.Serialize(next.Event, json.GetTypeInfo(type)), name) { EventId = $"{next.Position}" };
     }
 

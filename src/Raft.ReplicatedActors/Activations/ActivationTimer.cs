@@ -60,7 +60,7 @@ internal sealed class ActivationTimer(Decider decider, TimerChange change)
     private void Tick()
     {
         var call = change.Call!;
-        var lacksSpace = decider.IsFull && !decider.Place.Catalog.FreesSpace(call.Kind, call.Type);
+        var lacksSpace = decider.IsFull && !decider.Place.Catalog.FreesSpace(call);
         if (lacksSpace || decider.Submit(call, command: null, timer: this) is null) Await();
     }
 

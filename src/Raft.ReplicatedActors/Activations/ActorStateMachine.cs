@@ -111,7 +111,7 @@ internal sealed class ActorStateMachine
     /// <summary>A handler must declare that it frees space: once it has called others, it is too late to refuse.</summary>
     public bool NeedsSpace(ReadOnlyMemory<byte> command) => Entries.ParseCommand(command) switch
     {
-        { Call: { Released.Count: 0, Resolve: null } call } => !_catalog.FreesSpace(call.Kind, call.Type),
+        { Call: { Released.Count: 0, Resolve: null } call } => !_catalog.FreesSpace(call),
         var other => other?.Move?.Prepare is { IsTarget: true },
     };
 

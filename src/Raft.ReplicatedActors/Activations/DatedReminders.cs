@@ -23,6 +23,7 @@ internal static class DatedReminders
                 Due = Math.Min(due, LastDate),
                 Period = (long)period.TotalMilliseconds,
                 Type = call.Type,
+                FullType = call.FullType,
                 Message = call.Message,
             },
         };

@@ -36,7 +36,7 @@ internal sealed class Queries(Workplace place, ActorStore store, int maxIdle)
     {
         if (place.Catalog.FindHandler(call, isCommand: false, store.Version) is not { } found)
         {
-            pending.Answer(Outcomes.Unknown(call, store.Version).ToByteArray());
+            pending.Answer(place.Catalog.Unknown(call, store.Version).ToByteArray());
             return;
         }
 

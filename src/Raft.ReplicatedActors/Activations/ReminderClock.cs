@@ -69,6 +69,7 @@ internal sealed class ReminderClock(Decider decider, StoredActors actors, Inboxe
         Kind = kind,
         Name = name,
         Type = reminder.Dated!.Type,
+        FullType = reminder.Dated.FullType,
         Message = reminder.Dated.Message,
         Reminder = reminder.Name,
         Effect = ActorKey.Bytes(reminder.Effect),
@@ -121,7 +122,7 @@ internal sealed class ReminderClock(Decider decider, StoredActors actors, Inboxe
             .Select(one => new Work(one.Dated!.Due, one.Effect, () => CallOf(kind, name, one)) { Dated = one.Dated });
         var retries = inbox.Due.TakeWhile(lane => lane.Due <= date).Select(lane => inbox.FirstOf(lane.Lane)!)
             .Select(one => new Work(one.Due, ReceivedMessages.IdOf(one.Id), () => Inbox.CallOf(one)) { Retried = one });
-        bool Fits(Work work) => !isFull || decider.Place.Catalog.FreesSpace(kind, work.NewCall().Type);
+        bool Fits(Work work) => !isFull || decider.Place.Catalog.FreesSpace(work.NewCall());
         return reminders.Where(Fits).Concat(retries.Where(Fits).Take(MaxCandidates));
     }
 

@@ -14,14 +14,14 @@ internal sealed class WrittenAction : RecordedAction
         : base(action)
     {
         var catalog = job.Place.Catalog;
-        Call Own(ICommand message) => job.Kind.CallOf(catalog.Codec, job.Call.Name, message);
+        Call Own(ICommand message) => job.Kind.CallOf(catalog.Codec, job.Call.Name, message, isQualified: true);
         switch (action)
         {
             case SetReminderAt at: Command = Own(at.Message); break;
             case SetReminderEvery every: Command = Own(every.Message); break;
             case StartTimer start: Command = Own(start.Message); break;
             case PublishEvent { Event: var value }:
-                Event = EventLimits.RequireSize(EventType.Of(value.GetType()).Write(catalog.Codec, value));
+                Event = EventLimits.RequireSize(EventType.Of(value.GetType()).Write(catalog.Codec, value, job.Kind.Actor));
                 break;
             default: Effect = new ActionEffects(catalog, catalog.Codec, job.Call, job.Version).Of(action); break;
         }

@@ -53,7 +53,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         string name, IQuery<TAnswer> query, CancellationToken cancellationToken)
         where TActor : ReplicatedActor
     {
-        var call = catalog.KindOf(typeof(TActor)).CallOf(catalog.Codec, name, query);
+        var call = catalog.KindOf(typeof(TActor)).CallOf(catalog.Codec, name, query, query.GetType().IsGenericType);
         var outcome = await Filters.OutgoingAsync(
             new ActorMessage(typeof(TActor), name, query),
             () => MeasureAsync(call, key: null, ReadConsistency.Linearizable, static (done, _) => done, cancellationToken),
@@ -150,7 +150,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         }
         catch (RequestRefusedException e) when (command.Call.IfRefused is not null && Redirects.Read(e.Message) is null)
         {
-            command.Call.Shape = "";
+            command.Call.Shape = command.Call.FullType = "";
             (command.Call.Type, command.Call.Message) = ($"{command.Call.Type} {Outcomes.TooLarge}", ByteString.Empty);
             applied = await router.ProposeAsync(slot, command, key: null, cancellationToken).ConfigureAwait(false);
         }
@@ -182,7 +182,9 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         string name, object message, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken cancellationToken)
         where TActor : ReplicatedActor
     {
-        var call = catalog.KindOf(typeof(TActor)).CallOf(catalog.Codec, name, message);
+        // A key belongs to the bytes of its command, which must be those that an earlier release or build has sent.
+        var isQualified = key is null && message.GetType().IsGenericType;
+        var call = catalog.KindOf(typeof(TActor)).CallOf(catalog.Codec, name, message, isQualified);
         var calls = AmbientCalls.Of(catalog) ?? this;
         return Filters.IsEmpty
             ? calls.CallAsync(call, key, consistency, cancellationToken)

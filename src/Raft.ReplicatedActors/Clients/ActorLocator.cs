@@ -26,35 +26,38 @@ internal sealed class ActorLocator(string service, AskGroup ask, TimeSpan startT
 
     /// <summary>Returns what all actors of a kind have in common.</summary>
     /// <exception cref="ActorDefinitionException">The nodes don't have the kind.</exception>
-    public async ValueTask<ActorLocation> LayoutOfAsync(string kind, CancellationToken cancellationToken) =>
-        _kinds.TryGetValue(kind, out var known)
+    public async ValueTask<ActorLocation> LayoutOfAsync(StoredName kind, CancellationToken cancellationToken) =>
+        _kinds.TryGetValue(kind.Full, out var known)
             ? known
-            : _kinds[kind] = await LocateAsync(kind, name: "", cancellationToken).ConfigureAwait(false);
+            : _kinds[kind.Full] = await LocateAsync(kind, name: "", cancellationToken).ConfigureAwait(false);
 
     /// <summary>Returns the slot of an actor.</summary>
     /// <exception cref="ActorDefinitionException">The nodes don't have the kind.</exception>
     /// <exception cref="ActorRefusedException">The name has no placement key.</exception>
-    public async ValueTask<int> SlotOfAsync(string kind, string name, CancellationToken cancellationToken)
+    public async ValueTask<int> SlotOfAsync(StoredName kind, string name, CancellationToken cancellationToken)
     {
         var layout = await LayoutOfAsync(kind, cancellationToken).ConfigureAwait(false);
-        if (!layout.IsPlaced) return Slot.Of(ActorKey.Of(kind, name), layout.Groups);
-        if (_placed.TryGetValue((kind, name), out var slot)) return slot;
+        if (!layout.IsPlaced) return Slot.Of(ActorKey.Of(layout.Kind, name), layout.Groups);
+        if (_placed.TryGetValue((layout.Kind, name), out var slot)) return slot;
         var location = await LocateAsync(kind, name, cancellationToken).ConfigureAwait(false);
         if (location.Refused.Length > 0) throw new ActorRefusedException(location.Refused);
         if (!location.HasSlot) return SlotRange.OfFirstGroup(location.Group).First;
         if (Interlocked.Increment(ref _added) % MaxPlaced == 0) _placed.Clear();
-        return _placed[(kind, name)] = location.Slot;
+        return _placed[(layout.Kind, name)] = location.Slot;
     }
 
-    private async Task<ActorLocation> LocateAsync(string kind, string name, CancellationToken cancellationToken)
+    private async Task<ActorLocation> LocateAsync(StoredName kind, string name, CancellationToken cancellationToken)
     {
-        var query = new ActorQuery { Locate = new LocateActor { Kind = kind, Name = name } }.ToByteArray();
+        var actor = new LocateActor { Kind = kind.Short, FullKind = kind.Qualified, Name = name };
+        var query = new ActorQuery { Locate = actor }.ToByteArray();
         var began = clock();
         do
         {
             var location = ActorLocation.Parser.ParseFrom((await AskAsync(query, cancellationToken).ConfigureAwait(false)).Span);
             if (!location.IsKnown)
-                throw new ActorDefinitionException($"The nodes of {service} have no actors of the kind {kind}: add it there.");
+                throw new ActorDefinitionException(
+                    $"The nodes of {service} have no actors of the kind {kind.Local}: add it there.");
+            if (location.Kind.Length == 0) location.Kind = kind.Short;
             if (location.Groups > 0) return location;
             await Pause.ForAsync(RetryPause, cancellationToken).ConfigureAwait(false);
         }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
+using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
@@ -76,12 +77,12 @@ internal sealed class RemoteActorClient : IActorClient, IDisposable
 
     public Task<EventPosition> GetPositionAsync<TActor>(string name, EventPosition? after, CancellationToken cancellationToken)
         where TActor : ReplicatedActor =>
-        _watches.GetPositionAsync(new EventCursor(Kind<TActor>.Name, name, after), AskingFor<TActor>(name), cancellationToken);
+        _watches.GetPositionAsync(CursorOf<TActor>(name, after), AskingFor<TActor>(name), cancellationToken);
 
     public IAsyncEnumerable<ActorEvent<TEvent>> WatchAsync<TActor, TEvent>(
         string name, EventPosition? after, CancellationToken cancellationToken)
         where TActor : ReplicatedActor => _watches.WatchAsync<TActor, TEvent>(
-            () => new EventCursor(Kind<TActor>.Name, name, after),
+            () => CursorOf<TActor>(name, after),
             new ActorCatalog([], Codec, groups: 0, version: 0).Codec,
             AskingFor<TActor>(name),
             cancellationToken);
@@ -91,7 +92,7 @@ internal sealed class RemoteActorClient : IActorClient, IDisposable
         where TActor : ReplicatedActor
     {
         var layout = await _locator.LayoutOfAsync(Kind<TActor>.Name, cancellationToken).ConfigureAwait(false);
-        var list = new ListActors { Kind = Kind<TActor>.Name, Prefix = prefix, After = after };
+        var list = new ListActors { Kind = layout.Kind, Prefix = prefix, After = after };
         var names = ActorListing.ListAsync(RouterOf(layout), Asking, list, cancellationToken);
         await foreach (var name in names.ConfigureAwait(false)) yield return name;
     }
@@ -105,15 +106,21 @@ internal sealed class RemoteActorClient : IActorClient, IDisposable
         foreach (var kind in _kinds.Values.Where(kind => kind.IsValueCreated)) kind.Value.Meter.Dispose();
     }
 
+    private static EventCursor CursorOf<TActor>(string name, EventPosition? after) => new(Kind<TActor>.Name.Local, name, after);
+
     private AskGroup Asking(int group) => async (query, cancellationToken) =>
         (await Group(group).QueryAsync(query, ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false)).Answer;
 
     /// <summary>A subscription repeats its query, and so also waits for a service that is not reachable yet.</summary>
     private AskGroup AskingFor<TActor>(string name) => async (query, cancellationToken) =>
     {
-        var router = RouterOf(await _locator.LayoutOfAsync(Kind<TActor>.Name, cancellationToken).ConfigureAwait(false));
+        var layout = await _locator.LayoutOfAsync(Kind<TActor>.Name, cancellationToken).ConfigureAwait(false);
         var slot = await _locator.SlotOfAsync(Kind<TActor>.Name, name, cancellationToken).ConfigureAwait(false);
-        var asked = router.QueryAsync(slot, query, ReadConsistency.Linearizable, cancellationToken);
+
+        // The cursor was made before the nodes had said under which name they store the kind.
+        var poll = ActorQuery.Parser.ParseFrom(query.Span);
+        poll.Poll.Kind = layout.Kind;
+        var asked = RouterOf(layout).QueryAsync(slot, poll.ToByteArray(), ReadConsistency.Linearizable, cancellationToken);
         return (await asked.ConfigureAwait(false)).Answer;
     };
 
@@ -128,7 +135,7 @@ internal sealed class RemoteActorClient : IActorClient, IDisposable
 
     private KindClients Open(Type actor, ActorLocation layout)
     {
-        var catalog = new ActorCatalog([ActorKind.ForClient(actor)], Codec, layout.Groups, layout.Version);
+        var catalog = new ActorCatalog([ActorKind.ForClient(actor, layout.Kind)], Codec, layout.Groups, layout.Version);
         int[] numbers = [.. Enumerable.Range(0, layout.Groups)];
         var router = RouterOf(layout);
         var count = new GroupCount(layout.Groups);
@@ -148,6 +155,6 @@ internal sealed class RemoteActorClient : IActorClient, IDisposable
 
     private static class Kind<TActor>
     {
-        public static readonly string Name = StoredNameAttribute.Of(typeof(TActor));
+        public static readonly StoredName Name = StoredName.Of(typeof(TActor));
     }
 }

@@ -6,51 +6,47 @@ using Raft.ReplicatedActors.Protocol;
 namespace Raft.ReplicatedActors.Events;
 
 /// <summary>Picks and reads the events that a subscriber wants.</summary>
-/// <typeparam name="TActor">The class of the actor. The classes of events are in its assembly, or in that of TEvent.</typeparam>
+/// <typeparam name="TActor">The class of the actor. Its assembly, or that of TEvent, knows the classes of events.</typeparam>
 /// <typeparam name="TEvent">A class of events, a base class or an interface.</typeparam>
 internal static class EventReader<TActor, TEvent>
 {
-    private static readonly string Wanted = StoredNameAttribute.Of(typeof(TEvent));
-
-    private static readonly ILookup<string, Type> Classes = Candidates()
-        .Where(type => type is { IsAbstract: false, ContainsGenericParameters: false } && type.IsAssignableTo(typeof(TEvent)))
-        .Distinct()
-        .ToLookup(StoredNameAttribute.Of, StringComparer.Ordinal);
+    private static readonly StoredName Wanted = StoredName.Of(typeof(TEvent));
+    private static readonly Assembly[] Assemblies = [typeof(TActor).Assembly, typeof(TEvent).Assembly];
+    private static readonly Type[] Unlisted = typeof(TEvent).IsAbstract ? [typeof(string)] : [typeof(TEvent), typeof(string)];
 
     /// <summary>Reads an event, unless it is of another type.</summary>
-    /// <exception cref="ActorDefinitionException">The subscriber wants the event, but has no class for it, or two.</exception>
+    /// <exception cref="ActorDefinitionException">The subscriber may want the event, but has no class for it, or two.</exception>
     /// <exception cref="FormatException">The bytes are not such an event.</exception>
     public static bool TryRead(IRaftCodec codec, PublishedEvent published, [MaybeNullWhen(false)] out TEvent read)
     {
-        read = default;
-        var classes = Classes[published.Type].ToArray();
-        if (classes.Length == 0 && typeof(TEvent) != typeof(object) && !EventType.Derives(published, Wanted)) return false;
-        read = classes is [var only]
-            ? (TEvent)EventType.Of(only).Read(codec, published)
-            : throw new ActorDefinitionException(classes.Length == 0
-                ? $"{typeof(TActor).Name} has published a {published.Type}, but the assemblies of {typeof(TActor).Name} and "
-                    + $"{typeof(TEvent).Name} have no such class. Update this program, or watch a narrower type."
-                : $"There are {classes.Length} classes named {published.Type}: watch a narrower type than {Wanted}.");
-        return true;
+        var type = ClassOf(codec, published);
+        read = type is null ? default : (TEvent)EventType.Of(type).Read(codec, published);
+        return type is not null;
     }
 
-    private static IEnumerable<Type> Candidates() => typeof(TEvent).IsSealed
-        ? [typeof(TEvent)]
-        : new[] { typeof(TActor).Assembly, typeof(TEvent).Assembly }
-            .Where(assembly => assembly != typeof(object).Assembly)
-            .SelectMany(TypesIn)
-            .Concat([typeof(TEvent), typeof(string)]);
-
-    /// <summary>A client may lack what the actors depend on.</summary>
-    private static IEnumerable<Type> TypesIn(Assembly assembly)
+    private static Type? ClassOf(IRaftCodec codec, PublishedEvent published)
     {
-        try
+        var stored = new StoredValue(published.Type, published.Qualified, published.Payload);
+        if (typeof(TEvent).IsSealed && stored.FullName == Wanted.Full) return typeof(TEvent);
+        var (types, isCertain) = stored.Identify(codec, Unlisted, Assemblies);
+        return Array.FindAll(types, type => type.IsAssignableTo(typeof(TEvent))) switch
         {
-            return assembly.GetTypes();
-        }
-        catch (ReflectionTypeLoadException e)
-        {
-            return e.Types.OfType<Type>();
-        }
+            [] when typeof(TEvent) != typeof(object) && !Derives(published, isKnown: types.Length > 0) => null,
+            [] => throw new ActorDefinitionException(
+                $"{typeof(TActor).Name} has published a {stored.FullName}, but the assemblies of {typeof(TActor).Name} and "
+                + $"{typeof(TEvent).Name} have no such class. Update this program, or watch a narrower type."),
+            _ when !isCertain => throw stored.Doubt("event", types),
+            [var only] => only,
+            var classes => throw new ActorDefinitionException(
+                $"There are {classes.Length} classes named {published.Type}: watch a narrower type than {Wanted.Local}."),
+        };
     }
+
+    /// <summary>Whether the publisher says that the event is of the wanted class or interface, which may have moved.</summary>
+    private static bool Derives(PublishedEvent published, bool isKnown) =>
+        published.Qualified?.Bases.Contains(Wanted.Full) == true
+        || (!isKnown && (published.Qualified?.Bases.Any(IsFormerName) ?? published.Bases.Split('\n').Contains(Wanted.Short)));
+
+    private static bool IsFormerName(string full) => StoredName.LocalOf(full) == Wanted.Local
+        && ProgramTypes.Named(Wanted.Short, Assemblies).All(type => StoredName.Of(type).Full != full);
 }

@@ -3,6 +3,7 @@ using Raft.Actors.Effects;
 using Raft.Actors.Protocol;
 using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
@@ -11,7 +12,7 @@ namespace Raft.ReplicatedActors.Hosting;
 /// <summary>Delivers what actors send: commands to other actors, and effects for the outside.</summary>
 /// <param name="catalog">The program's actors.</param>
 /// <param name="client">Sends commands to actors.</param>
-/// <param name="receivers">The receivers of effects, by the name of the effect.</param>
+/// <param name="receivers">The receivers of effects, by the full name of the effect.</param>
 /// <param name="services">The application's services.</param>
 /// <param name="shares">Limits the deliveries to an actor that is stuck.</param>
 /// <param name="onLost">Called when an actor refuses a message that nobody gets back, with the message and the reason.</param>
@@ -35,10 +36,20 @@ internal sealed class ActorEffects(
     private Task DeliverAsync(int group, Effect effect, ActorEffect parsed, CancellationToken cancellationToken)
     {
         if (catalog.CommandOf(group, effect) is { } command) return SendAsync(group, command, cancellationToken);
-        return receivers.TryGetValue(parsed.Emitted, out var receiver)
-            ? receiver.Deliver(services, catalog.Codec, parsed.Payload.Memory, effect.Id, cancellationToken)
-            : throw new ActorDefinitionException(
-                $"Nobody receives the effect {parsed.Emitted}: call Deliver<{parsed.Emitted}>(…) in WithReplicatedActors.");
+        var receiver = ReceiverOf(new StoredValue(parsed.Emitted, parsed.Qualified, parsed.Payload));
+        return receiver.Deliver(services, catalog.Codec, parsed.Payload.Memory, effect.Id, cancellationToken);
+    }
+
+    /// <exception cref="ActorDefinitionException">There is none, or the effect's type is in doubt.</exception>
+    private EffectReceiver ReceiverOf(StoredValue effect)
+    {
+        if (receivers.TryGetValue(effect.FullName, out var receiver)) return receiver;
+        var (types, isCertain) = effect.Identify(
+            catalog.Codec, receivers.Values.Select(one => one.Effect), [.. catalog.Kinds.Select(kind => kind.Actor.Assembly)]);
+        if (!isCertain) throw effect.Doubt("effect", types);
+        var name = types is [var type, ..] ? StoredName.Of(type).Full : effect.FullName;
+        return receivers.GetValueOrDefault(name) ?? throw new ActorDefinitionException(
+            $"Nobody receives the effect {name}: call Deliver<{StoredName.LocalOf(name)}>(…) in WithReplicatedActors.");
     }
 
     private async Task SendAsync(int group, ActorCommand command, CancellationToken cancellationToken)

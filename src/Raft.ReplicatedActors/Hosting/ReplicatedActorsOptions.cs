@@ -13,7 +13,7 @@ namespace Raft.ReplicatedActors.Hosting;
 /// <summary>The actors of a service, and how they are replicated. All processes need the same options.</summary>
 public sealed class ReplicatedActorsOptions
 {
-    private readonly Dictionary<string, ActorKind> _kinds = new(StringComparer.Ordinal);
+    private readonly List<ActorKind> _kinds = [];
     private readonly Dictionary<string, EffectReceiver> _receivers = new(StringComparer.Ordinal);
 
     /// <summary>
@@ -95,9 +95,23 @@ public sealed class ReplicatedActorsOptions
     public ReplicatedActorsOptions Add<TActor>()
         where TActor : ReplicatedActor
     {
+        KindNames.Add(_kinds, ActorKind.Of<TActor>());
+        return this;
+    }
+
+    /// <summary>
+    /// Adds a class of actors under a name of your choice, where <see cref="StoredNameAttribute"/> can't: for one instantiation
+    /// of a generic class, or a class of another library. The name can't change once the class has actors.
+    /// </summary>
+    /// <typeparam name="TActor">The class.</typeparam>
+    /// <param name="storedName">The name: 1 to 200 characters, without '/'.</param>
+    /// <exception cref="ActorDefinitionException">The class or the name can't be used; the message says why.</exception>
+    public ReplicatedActorsOptions Add<TActor>(string storedName)
+        where TActor : ReplicatedActor
+    {
         var kind = ActorKind.Of<TActor>();
-        if (!_kinds.TryAdd(kind.Name, kind))
-            throw new ActorDefinitionException($"There are two actors named {kind.Name}: give one of them another [StoredName].");
+        kind.GivenName = KindNames.Checked(storedName);
+        KindNames.Add(_kinds, kind);
         return this;
     }
 
@@ -117,7 +131,7 @@ public sealed class ReplicatedActorsOptions
     {
         ArgumentNullException.ThrowIfNull(key);
         var name = typeof(TActor).Name;
-        var kind = _kinds.Values.FirstOrDefault(kind => kind.Actor == typeof(TActor))
+        var kind = _kinds.Find(kind => kind.Actor == typeof(TActor))
             ?? throw new ActorDefinitionException($"Call Add<{name}>() before PlaceBy<{name}>(…).");
         kind.Placement = kind.Placement is null ? key : throw new ActorDefinitionException($"{name} is placed twice.");
         return this;
@@ -135,7 +149,7 @@ public sealed class ReplicatedActorsOptions
     {
         ArgumentNullException.ThrowIfNull(policy);
         var name = typeof(TActor).Name;
-        var kind = _kinds.Values.FirstOrDefault(kind => kind.Actor == typeof(TActor))
+        var kind = _kinds.Find(kind => kind.Actor == typeof(TActor))
             ?? throw new ActorDefinitionException($"Call Add<{name}>() before Retry<{name}>(…).");
         kind.Retry = policy.Checked();
         return this;
@@ -156,10 +170,10 @@ public sealed class ReplicatedActorsOptions
     public ReplicatedActorsOptions Deliver<TEffect>(
         Func<IServiceProvider, Func<TEffect, Guid, CancellationToken, Task>> deliver)
     {
-        var name = StoredNameAttribute.Of(typeof(TEffect));
-        return _receivers.TryAdd(name, EffectReceiver.Of(deliver))
+        var name = StoredName.Of(typeof(TEffect));
+        return _receivers.TryAdd(name.Full, EffectReceiver.Of(deliver))
             ? this
-            : throw new ActorDefinitionException($"The effect {name} has two receivers: remove one of them.");
+            : throw new ActorDefinitionException($"The effect {name.Local} has two receivers: remove one of them.");
     }
 
     internal IReadOnlyDictionary<string, EffectReceiver> Receivers => _receivers;
@@ -169,7 +183,7 @@ public sealed class ReplicatedActorsOptions
     /// </exception>
     internal ActorCatalog ToCatalog()
     {
-        var types = _kinds.Values.SelectMany(kind => kind.StoredTypes).Concat(_receivers.Values.Select(r => r.Effect));
+        var types = _kinds.SelectMany(kind => kind.StoredTypes).Concat(_receivers.Values.Select(r => r.Effect));
         if (Codec is JsonRaftCodec json) StoredJson.Require(json, types);
         return NewCatalog();
     }
@@ -185,12 +199,12 @@ public sealed class ReplicatedActorsOptions
         : MaxHandlerThreads < 1 ? throw new ActorDefinitionException($"MaxHandlerThreads is {MaxHandlerThreads}; use 1 or more.")
         : HandlerTimeout.TotalMilliseconds is < 1 or > 600_000
             ? throw new ActorDefinitionException($"HandlerTimeout is {HandlerTimeout}; use 1 millisecond to 10 minutes.")
-        : _kinds.Values.FirstOrDefault(kind => kind.Placement is null && kind.Handlers.Any(h => h.IsTransaction)) is { } unplaced
+        : _kinds.Find(kind => kind.Placement is null && kind.Handlers.Any(h => h.IsTransaction)) is { } unplaced
             ? throw new ActorDefinitionException(
                 $"{unplaced.Actor.Name} has a [Transaction], so it needs a placement: call PlaceBy<{unplaced.Actor.Name}>(…).")
         : MaxStateBytes is < 1 or > Changes.MaxBytes
             ? throw new ActorDefinitionException($"MaxStateBytes is {MaxStateBytes}; use 1 to {Changes.MaxBytes}.")
-        : new ActorCatalog(_kinds.Values, Codec, Groups, Version)
+        : new ActorCatalog(_kinds, Codec, Groups, Version)
         {
             Events = new EventLimits(KeptEvents, KeptEventBytes, KeepEventsFor).Checked(),
             MaxStateBytes = MaxStateBytes,

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Kinds;
@@ -11,6 +12,9 @@ namespace Raft.ReplicatedActors.Kinds;
 /// <param name="version">The version of the group.</param>
 internal readonly struct ActionEffects(ActorCatalog catalog, IRaftCodec codec, Call call, int version)
 {
+    /// <summary>Whether every node runs the handler, and so must write what earlier releases write: no full names.</summary>
+    public bool IsReplayed { get; init; }
+
     /// <summary>Returns the effect of an action; null if it has none.</summary>
     /// <exception cref="ActorDefinitionException">The receiver does not handle the message.</exception>
     /// <exception cref="ActorRefusedException">The receiver's name has no placement key.</exception>
@@ -20,7 +24,8 @@ internal readonly struct ActionEffects(ActorCatalog catalog, IRaftCodec codec, C
         SetReminder set => new ActorEffect { Call = Own(set.Message, set.Reminder) },
         IEmitEffect emit => new ActorEffect
         {
-            Emitted = emit.Name,
+            Emitted = emit.StoredName.Short,
+            Qualified = IsReplayed ? null : EventType.Of(emit.Type).QualifiedFor(catalog.Find(call.Kind)!.Actor),
             Payload = UnsafeByteOperations.UnsafeWrap(emit.Write(codec)),
         },
         _ => null,
@@ -29,7 +34,7 @@ internal readonly struct ActionEffects(ActorCatalog catalog, IRaftCodec codec, C
     /// <summary>A command to the actor itself.</summary>
     public Call Own(ICommand message, string reminder = "")
     {
-        var sent = catalog.Find(call.Kind)!.CallOf(codec, call.Name, message);
+        var sent = catalog.Find(call.Kind)!.CallOf(codec, call.Name, message, isQualified: !IsReplayed);
         (sent.Reminder, sent.Version) = (reminder, version);
         return sent;
     }
@@ -38,7 +43,7 @@ internal readonly struct ActionEffects(ActorCatalog catalog, IRaftCodec codec, C
     {
         // A message without a group could never be delivered.
         _ = kind.PlacementOf(tell.Name);
-        var sent = kind.CallOf(codec, tell.Name, tell.Message);
+        var sent = kind.CallOf(codec, tell.Name, tell.Message, isQualified: !IsReplayed);
         sent.Version = version;
         if (tell.IfRefused is { } back) sent.IfRefused = Own(back);
         return sent;

@@ -63,14 +63,21 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
     public ActorKind? Find(string name) => _byName.GetValueOrDefault(name);
 
     /// <summary>Whether a command may run in a group that exceeds its quota.</summary>
-    public bool FreesSpace(string kind, string type) => Find(kind)?.Find(type) is { FreesSpace: true };
+    public bool FreesSpace(Call call) => Find(call.Kind)?.Find(call.Type, call.FullType) is { FreesSpace: true };
 
     /// <summary>Returns the handler of a message that a group of this version knows; null if there is none.</summary>
     public (ActorKind Kind, MessageHandler Handler)? FindHandler(Call call, bool isCommand, int groupVersion) =>
-        Find(call.Kind) is { } kind && kind.Find(call.Type) is { } handler
+        Find(call.Kind) is { } kind && kind.Find(call.Type, call.FullType) is { } handler
         && handler.IsCommand == isCommand && Math.Max(kind.Since, handler.Since) <= Math.Max(groupVersion, 1)
             ? (kind, handler)
             : null;
+
+    /// <summary>The answer to a message that has no handler.</summary>
+    public Outcome Unknown(Call call, int groupVersion) =>
+        call.FullType.Length == 0 && Find(call.Kind) is { } kind && kind.Find(call.Type) is null
+        && kind.Handlers.Where(one => one.StoredName.Short == call.Type).Select(one => one.Name).ToArray() is [_, _, ..] names
+            ? Outcomes.Ambiguous(call, names)
+            : Outcomes.Unknown(call, groupVersion);
 
     /// <summary>The number of the first group that has an actor.</summary>
     /// <exception cref="ActorRefusedException">The name has no placement key.</exception>

@@ -8,7 +8,7 @@ namespace Raft.ReplicatedActors.Kinds;
 internal sealed class ActorKind
 {
     private readonly IReadOnlyDictionary<Type, MessageHandler> _byType;
-    private readonly Dictionary<string, MessageHandler> _byName;
+    private readonly HandlerNames _byName;
     private volatile string? _misplaced;
     private int _unchecked;
 
@@ -16,13 +16,19 @@ internal sealed class ActorKind
     {
         Factory = new ActorFactory(actor);
         _byType = HandlerFinder.Find(actor);
-        _byName = _byType.Values.ToDictionary(handler => handler.Name, StringComparer.Ordinal);
+        _byName = new HandlerNames(_byType.Values);
         (Actor, Name, Since) = (actor, StoredNameAttribute.Of(actor), SinceAttribute.Of(actor));
     }
 
     public Type Actor { get; }
 
-    public string Name { get; }
+    /// <summary>The name in the keys of its actors. <see cref="KindNames"/> sets it, before there is a catalog.</summary>
+    public string Name { get; set; }
+
+    /// <summary>The name with which the class was added; null if it has the default.</summary>
+    public string? GivenName { get; set; }
+
+    public StoredName StoredName => StoredName.Of(Actor);
 
     /// <summary>The version of the program that introduced it.</summary>
     public int Since { get; }
@@ -62,11 +68,15 @@ internal sealed class ActorKind
 
     /// <summary>The kind in a process that only sends messages, and may lack what the actor's constructor needs.</summary>
     /// <exception cref="ActorDefinitionException">The class can't be used.</exception>
-    public static ActorKind ForClient(Type actor) => new(actor);
+    public static ActorKind ForClient(Type actor, string name) => new(actor) { Name = name };
 
     /// <summary>Returns a message to an actor of this kind, as it is in the log.</summary>
+    /// <param name="codec">Writes the message.</param>
+    /// <param name="name">The actor's name.</param>
+    /// <param name="message">The message.</param>
+    /// <param name="isQualified">Whether it gets its full name, so that a build with other handlers can tell what it is.</param>
     /// <exception cref="ActorDefinitionException">The actor does not handle such messages.</exception>
-    public Call CallOf(IRaftCodec codec, string name, object message)
+    public Call CallOf(IRaftCodec codec, string name, object message, bool isQualified = false)
     {
         var handler = HandlerOf(message.GetType());
         return new Call
@@ -74,6 +84,7 @@ internal sealed class ActorKind
             Kind = Name,
             Name = name,
             Type = handler.Name,
+            FullType = isQualified ? handler.FullType : "",
             Message = UnsafeByteOperations.UnsafeWrap(handler.Encode(codec, message)),
         };
     }
@@ -107,5 +118,5 @@ internal sealed class ActorKind
         : throw new ActorDefinitionException($"{Name} does not handle {message.Name}: add a method Handle({message.Name}).");
 
     /// <summary>Returns the handler of a message in the log; null if this program has none.</summary>
-    public MessageHandler? Find(string message) => _byName.GetValueOrDefault(message);
+    public MessageHandler? Find(string message, string full = "") => _byName.Find(message, full);
 }

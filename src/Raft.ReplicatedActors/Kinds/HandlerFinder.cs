@@ -18,13 +18,15 @@ internal static class HandlerFinder
         ActorFields.RequireNoState(actor);
         var handlers = new Dictionary<Type, MessageHandler>();
         var names = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var method in actor.GetMethods().Where(method => method.Name == MethodName))
+        var methods = Array.FindAll(actor.GetMethods(), method => method.Name == MethodName);
+        StoredName[] all = [.. methods.SelectMany(one => one.GetParameters().Take(1)).Select(p => StoredName.Of(p.ParameterType))];
+        foreach (var method in methods)
         {
             var message = method.GetParameters() is [var first, ..] ? first.ParameterType : null;
             if (message is null || Problem(method, message) is { } problem)
                 throw new ActorDefinitionException($"{actor.Name}.{MethodName}({message?.Name}) {Problem(method, message)}.");
-            var handler = Create(actor, method, message);
-            if (!names.Add(handler.Name))
+            var handler = Create(actor, method, message, StoredName.Of(message).Among(all));
+            if (!names.Add(handler.StoredName.Full))
                 throw new ActorDefinitionException(
                     $"{actor.Name} handles two messages named {handler.Name}: give one of them another [StoredName].");
             handlers.Add(message, handler);
@@ -56,13 +58,12 @@ internal static class HandlerFinder
         return new HandlerMethod(method).ProblemFor(result, IsCommand(message));
     }
 
-    private static MessageHandler Create(Type actor, MethodInfo method, Type message)
+    private static MessageHandler Create(Type actor, MethodInfo method, Type message, string name)
     {
         var form = new HandlerMethod(method);
         var result = form.Result == typeof(void) ? typeof(NoResult) : form.Result;
         var since = method.GetCustomAttribute<SinceAttribute>()?.Version ?? SinceAttribute.Of(message);
-        return (MessageHandler)Generic.MakeGenericMethod(actor, message, result)
-            .Invoke(null, [form, StoredNameAttribute.Of(message), since])!;
+        return (MessageHandler)Generic.MakeGenericMethod(actor, message, result).Invoke(null, [form, name, since])!;
     }
 
     private static MessageHandler<TActor, TMessage, TResult> Create<TActor, TMessage, TResult>(

@@ -9,7 +9,14 @@ namespace Raft.ReplicatedActors.Kinds;
 /// <param name="method">The method.</param>
 internal abstract class MessageHandler(string name, int since, HandlerMethod method)
 {
+    /// <summary>The shortest name that tells the message from the others of its kind. A new handler can change it.</summary>
     public string Name => name;
+
+    /// <summary>The names of the message's type, which depend on no other handler.</summary>
+    public abstract StoredName StoredName { get; }
+
+    /// <summary>The full name for a message that may outlast this build; empty if <see cref="Name"/> is the same.</summary>
+    public string FullType => StoredName.Full == name ? "" : StoredName.Full;
 
     public int Since => since;
 
@@ -63,6 +70,8 @@ internal sealed class MessageHandler<TActor, TMessage, TResult>(string name, int
 {
     private readonly Func<TActor, TMessage, ActorContext?, ValueTask<TResult>> _handle =
         method.Compile<TActor, TMessage, TResult>();
+
+    public override StoredName StoredName { get; } = StoredName.Of(typeof(TMessage));
 
     public override bool IsCommand { get; } = typeof(ICommand).IsAssignableFrom(typeof(TMessage));
 

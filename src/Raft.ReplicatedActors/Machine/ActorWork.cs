@@ -39,7 +39,7 @@ internal sealed class ActorWork(ActorCatalog catalog, Call call, CommandContext 
     private ActorRecord? Perform(ReadOnlyMemory<byte> state)
     {
         // All messages are written before the first one leaves: this can fail.
-        var effects = new ActionEffects(catalog, catalog.LegacyCodec, call, version);
+        var effects = new ActionEffects(catalog, catalog.LegacyCodec, call, version) { IsReplayed = true };
         var actions = Context.Actions.Select(action => (Action: action, Effect: effects.Of(action)?.ToByteArray())).ToArray();
         if (actions.Any(one => one.Effect is null && one.Action is not (CancelReminder or DeleteActor)))
             throw ActorContext.NotYet("What the handler asked of its context");

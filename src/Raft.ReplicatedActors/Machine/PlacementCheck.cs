@@ -24,7 +24,9 @@ internal sealed class PlacementCheck(ActorCatalog catalog, int? group)
     /// <summary>The group has got an actor, while it has the slots that a map says.</summary>
     public void OnStored(string kind, string name, SlotMap owners)
     {
-        if (group is null || catalog.Find(kind) is not { Misplaced: null } known) return;
+        var known = catalog.Find(kind);
+        if (known is null) CheckName(kind);
+        if (group is null || known is not { Misplaced: null }) return;
         if (known.Placement is null)
         {
             Check(known, name, owners);
@@ -51,17 +53,19 @@ internal sealed class PlacementCheck(ActorCatalog catalog, int? group)
     /// <param name="version">The version of the group.</param>
     public ActorLocation Locate(LocateActor actor, int groups, int version)
     {
-        var kind = catalog.Find(actor.Kind);
+        var kind = KindNames.Find(catalog, actor.Kind, actor.FullKind);
+        var name = kind?.Name ?? actor.Kind;
         var location = new ActorLocation
         {
             Groups = groups == catalog.Groups && kind?.Misplaced is null ? groups : 0,
             Version = version,
+            Kind = name,
             IsKnown = kind is not null,
             IsPlaced = kind?.Placement is not null,
         };
         try
         {
-            if (actor.Name.Length > 0) location.Group = Slot.FirstOwnerOf(location.Slot = catalog.SlotOf(actor.Kind, actor.Name));
+            if (actor.Name.Length > 0) location.Group = Slot.FirstOwnerOf(location.Slot = catalog.SlotOf(name, actor.Name));
         }
         catch (ActorRefusedException e)
         {
@@ -69,6 +73,15 @@ internal sealed class PlacementCheck(ActorCatalog catalog, int? group)
         }
 
         return location;
+    }
+
+    /// <summary>A generic class would find empty actors if it had been stored under its other name.</summary>
+    private void CheckName(string stored)
+    {
+        foreach (var kind in catalog.Kinds)
+        {
+            if (KindNames.ProblemOf(kind, stored) is { } problem) kind.Misplaced ??= problem;
+        }
     }
 
     private void CheckAll()

@@ -22,9 +22,17 @@ internal static class Outcomes
     /// <summary>The answer to a message that has no handler.</summary>
     public static Outcome Unknown(Call call, int version) => new()
     {
-        Refused = $"{call.Kind} does not handle {call.Type} in version {version} of its group. If it is new, raise the version "
-            + "when all nodes run the new program.",
+        Refused = $"{call.Kind} does not handle {(call.FullType.Contains('<') ? call.FullType : call.Type)} in version "
+            + $"{version} of its group. If it is new, raise the version when all nodes run the new program.",
         Setback = call.Type.EndsWith(TooLarge, StringComparison.Ordinal) ? Setback.None : Setback.Unsupported,
+    };
+
+    /// <summary>The answer to a message whose sender knew only one of the types that have its name here.</summary>
+    public static Outcome Ambiguous(Call call, IEnumerable<string> names) => new()
+    {
+        Refused = $"{call.Kind} can't tell whether {call.Type} is {string.Join(" or ", names.Order(StringComparer.Ordinal))}: "
+            + "update the sender, or handle a stored message with a build that has only its type.",
+        Setback = Setback.Unsupported,
     };
 
     /// <summary>The answer of an actor whose state or message this build can't read.</summary>

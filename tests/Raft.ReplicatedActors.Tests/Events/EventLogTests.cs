@@ -177,7 +177,8 @@ public sealed class EventLogTests
     [Fact]
     public void An_event_of_the_watched_interface_that_the_subscriber_has_no_class_for_is_not_skipped()
     {
-        var newer = EventType.Of(typeof(LineSaid)).Write(Codec, new LineSaid("a"));
+        var newer = EventType.Of(typeof(LineSaid)).Write(Codec, new LineSaid("a"), typeof(Room));
+        newer.Qualified = new QualifiedType(newer.Qualified) { Name = "Chat.LineShouted" };
         newer.Type = "LineShouted";
 
         Assert.False(EventReader<Room, LinesCounted>.TryRead(Codec, newer, out _));
@@ -209,7 +210,7 @@ public sealed class EventLogTests
     ];
 
     private static PublishedEvent Written(string text) =>
-        EventLimits.RequireSize(EventType.Of(typeof(LineSaid)).Write(Codec, new LineSaid(text)));
+        EventLimits.RequireSize(EventType.Of(typeof(LineSaid)).Write(Codec, new LineSaid(text), typeof(Room)));
 
     private EventLogs NewLogs() => new(key => !_deleted.Contains(key));
 
