@@ -19,7 +19,8 @@ internal static class HandlerFinder
         var handlers = new Dictionary<Type, MessageHandler>();
         var names = new HashSet<string>(StringComparer.Ordinal);
         var methods = Array.FindAll(actor.GetMethods(), method => method.Name == MethodName);
-        StoredName[] all = [.. methods.SelectMany(one => one.GetParameters().Take(1)).Select(p => StoredName.Of(p.ParameterType))];
+        StoredName[] all =
+            [.. methods.SelectMany(one => one.GetParameters().Take(1)).Select(p => StoredName.Of(p.ParameterType))];
         foreach (var method in methods)
         {
             var message = method.GetParameters() is [var first, ..] ? first.ParameterType : null;

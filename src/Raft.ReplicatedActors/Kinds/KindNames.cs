@@ -1,11 +1,11 @@
 namespace Raft.ReplicatedActors.Kinds;
 
-/// <summary>The rules for the names of kinds. The name is a part of each actor's key, so it can't change with the class.</summary>
+/// <summary>The rules for the names of kinds. It is a part of each actor's key, so it can't change with the class.</summary>
 internal static class KindNames
 {
     private const int MaxLength = 200;
 
-    /// <summary>Adds a kind. Instantiations of one generic class are named with their type arguments once there are two.</summary>
+    /// <summary>Adds a kind. Two instantiations of one generic class are named with their type arguments.</summary>
     /// <exception cref="ActorDefinitionException">Two kinds would have one name. Nothing is changed.</exception>
     public static void Add(List<ActorKind> kinds, ActorKind added)
     {
@@ -15,7 +15,7 @@ internal static class KindNames
             throw new ActorDefinitionException($"There are two actors named {added.StoredName.Local}: add the class only once.");
         if (names.CountBy(name => name).FirstOrDefault(name => name.Value > 1).Key is { } shared)
             throw new ActorDefinitionException(
-                $"There are two actors named {shared}: give the newer one another name, with [StoredName] or Add<…>(\"name\").");
+                $"There are two actors named {shared}: name the newer one with [StoredName] or Add<…>(\"name\").");
         for (var i = 0; i < all.Length; i++) all[i].Name = names[i];
         kinds.Add(added);
     }
