@@ -1,4 +1,3 @@
-using Raft.ReplicatedActors.Hosting;
 using Raft.Simulation.Banking;
 using Raft.Simulation.Handlers;
 using Raft.Simulation.Moving;
@@ -18,14 +17,12 @@ internal static class Accounts
     /// <summary>The workload <c>slots</c>: the same bank, while its groups are split.</summary>
     public static ActorSimulation Splitting { get; } = Of(program => new SlotsWorkload(program));
 
-    private static ActorSimulation Of(Func<ActorProgram, ActorWorkload> workload) => new ActorSimulation(Actors(), workload)
-        .Calls(_ => throw new NotSupportedException("The workload chooses the calls."))
-        .AtTheEnd(states => All(states).Sum(a => a.Money - AccountState.Start) is not 0 and var more
-            ? $"the accounts have {more} more than at the start"
-            : null);
+    private static ActorSimulation Of(Func<ActorProgram, ActorWorkload> workload) =>
+        new ActorSimulation(ClerkBuild.Second.NewOptions(), workload)
+            .Calls(_ => throw new NotSupportedException("The workload chooses the calls."))
+            .AtTheEnd(states => All(states).Sum(a => a.Money - AccountState.Start) is not 0 and var more
+                ? $"the accounts have {more} more than at the start"
+                : null);
 
     private static IEnumerable<AccountState> All(ActorStates states) => states.Of<Account, AccountState>().Values;
-
-    private static ReplicatedActorsOptions Actors() => new ReplicatedActorsOptions { HandlerTimeout = Account.TimeLimit }
-        .Add<Account>().PlaceBy<Account>(Account.BranchOf).Add<Journal>().Add<Card>().PlaceBy<Card>(Account.BranchOf);
 }

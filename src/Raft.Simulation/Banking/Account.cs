@@ -6,9 +6,17 @@ namespace Raft.Simulation.Banking;
 /// <param name="IsChanged">Whether it runs the changed program, which has another rule and uses what is new.</param>
 /// <param name="Audit">Learns what handlers see; null where no node runs them.</param>
 /// <param name="Time">The clock of the process.</param>
-/// <param name="Cards">Learns what the handlers of cards see; null where no node runs them.</param>
-internal sealed record Office(bool IsChanged, Audit? Audit, TimeProvider? Time, CardAudit? Cards = null)
+internal sealed record Office(bool IsChanged, Audit? Audit, TimeProvider? Time)
 {
+    /// <summary>Learns what the handlers of cards see; null where no node runs them.</summary>
+    public CardAudit? Cards { get; init; }
+
+    /// <summary>Lets the handlers of mail fail; null where no node runs them.</summary>
+    public MailAudit? Mail { get; init; }
+
+    /// <summary>The build of the clerks that the process has.</summary>
+    public ClerkBuild Clerks { get; init; } = ClerkBuild.Second;
+
 #pragma warning disable RS0030 // The time is that of the simulation.
     public Task WaitAsync(TimeSpan time, CancellationToken stop) => Task.Delay(time, Time!, stop);
 #pragma warning restore RS0030
@@ -87,6 +95,23 @@ internal sealed class Account(Office office) : ReplicatedActor<AccountState>
         office.Audit?.OnRinging(ring, context.UtcNow);
         Change(context, ring.Number, Parts.Ring, amount: 0);
     }
+
+    public Receipt Handle(Post post, ActorContext context)
+    {
+        Handle(new PostMore(post, Batch: 0), context);
+        return new Receipt(State.Stamp());
+    }
+
+    /// <summary>The batches follow each other for a while, so that a failover or a move can come between two.</summary>
+    public void Handle(PostMore more, ActorContext context)
+    {
+        var (post, batch) = more;
+        Change(context, post.Number, Post.PartOf(batch), amount: 0);
+        foreach (var mail in post.Batches[batch]) office.Clerks.Send(context, post.To, mail);
+        if (batch + 1 < post.Batches.Count) context.Remind($"post {post.Number}", post.Pause, more with { Batch = batch + 1 });
+    }
+
+    public void Handle(ReturnMail back, ActorContext context) => Change(context, back.Mail.Number, back.Mail.Part(), amount: 0);
 
     [Transaction]
     public async Task<Receipt> Handle(MoveMoney move, ActorContext context)

@@ -40,12 +40,15 @@ internal sealed class Audit(SimulatedGroup group)
     /// <summary>Returns the refusal of a handler that has seen the state with this stamp.</summary>
     public static ActorRefusedException Refusal(int stamp) => new($"{RefusedAt}{stamp}");
 
+    /// <summary>Learns of each committed step, with the key of its actor and the client's command that has caused it.</summary>
+    public Action<string, Step, INumbered> OnStep { get; set; } = (_, _, _) => { };
+
     public void OnInvoked(INumbered command) => _commands.Add(command.Number, command);
 
     /// <summary>An entry is applied for the first time, and has changed these actors.</summary>
     public void OnCommitted(long index, IReadOnlyList<(string Key, Trail State)> changed)
     {
-        List<Step> steps = [];
+        List<(string Key, Step Step)> steps = [];
         foreach (var (key, state) in changed)
         {
             if (!_histories.TryGetValue(key, out var history)) _histories[key] = history = [];
@@ -56,12 +59,12 @@ internal sealed class Audit(SimulatedGroup group)
                     $"the last committed step of {key} is {before?.ToString() ?? "none"}",
                     $"after entry {index} its steps are {string.Join(", ", state.Steps)}");
             history.AddRange(added.Select(step => (index, (Step?)step)));
-            steps.AddRange(added);
+            steps.AddRange(added.Select(step => (key, step)));
             if (state is AccountState { Limit: AccountState.ChangedLimit } or CardState) EventsOf(key).AddRange(added);
         }
 
-        foreach (var step in steps) Count(index, step);
-        if (steps is not [var first, ..] || _commands[first.Command] is not MoveMoney move) return;
+        foreach (var (key, step) in steps) Count(index, key, step);
+        if (steps is not [var (_, first), ..] || _commands[first.Command] is not MoveMoney move) return;
         if (!_atomic.Holds(!move.Fails && steps.Count == 3))
             _atomic.Violated($"{move} has three steps or none", $"entry {index} has {string.Join(", ", steps)}");
     }
@@ -150,7 +153,7 @@ internal sealed class Audit(SimulatedGroup group)
         }
     }
 
-    private void Count(long index, Step step)
+    private void Count(long index, string key, Step step)
     {
         _stamps.Add(step.Stamp);
         var command = _commands[step.Command];
@@ -161,5 +164,6 @@ internal sealed class Audit(SimulatedGroup group)
             _once.Violated(
                 $"entry {_effects[(step.Command, step.Part)].Index} has the effect '{step.Part}' of {command}",
                 $"entry {index} has it again");
+        else OnStep(key, step, command);
     }
 }

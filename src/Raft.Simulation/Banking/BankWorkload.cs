@@ -3,7 +3,9 @@ using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
+using Raft.Simulation.Checks;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Handlers;
 using Raft.Simulation.Workloads;
@@ -29,17 +31,22 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
     private BankWorkload _first = null!;
     private Audit _audit = null!;
     private CardAudit _cards = null!;
+    private MailAudit _mail = null!;
+    private Postmaster _postmaster = null!;
     private Rollout _rollout = null!;
+    private ClerkDeploys _deploys = null!;
     private int _commands;
 
     /// <inheritdoc/>
-    public override IEnumerable<WorkloadRule> Rules => [.. base.Rules, .. _audit.Rules, .. _cards.Rules, _rollout.Rule];
+    public override IEnumerable<WorkloadRule> Rules =>
+        [.. base.Rules, .. _audit.Rules, .. _cards.Rules, .. _mail.Rules, _rollout.Rule];
 
     /// <inheritdoc/>
     public override string? Unfinished => _audit.OpenAlarm is { } alarm
         ? $"the reminder of {alarm} has not come"
         : _cards.Waiting is { } card ? $"a reminder of {card} has not come"
-        : _subscribers.Find(subscriber => subscriber.IsBehind) is { } behind ? $"{behind} lacks events" : null;
+        : _subscribers.Find(subscriber => subscriber.IsBehind) is { } behind ? $"{behind} lacks events"
+        : _mail.Unfinished;
 
     protected Audit Audit => _audit;
 
@@ -55,6 +62,9 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
         _first = (BankWorkload)group.World.Groups[0].Workload;
         (_audit, _rollout) = (_first._audit ?? new Audit(group), _first._rollout ?? new Rollout(group.World));
         _cards = _first._cards ?? new CardAudit(group, _audit);
+        _mail = _first._mail ?? new MailAudit(group, _audit, Catalog.Codec);
+        _postmaster = _first._postmaster ?? new Postmaster(group.World, _mail, ProcessOf);
+        _deploys = _first._deploys ?? new ClerkDeploys(group.World);
         var random = group.Random("subscribers");
         var accounts = Enumerable.Range(0, Accounts).Select(number => (nameof(Account), Account.NameOf(number)));
         foreach (var (kind, name) in accounts.Concat(Card.Names.Select(card => (nameof(Card), card))))
@@ -71,7 +81,7 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
         if (_rollout.Of(process) != Deployment.Earlier) return machine;
         var own = ProcessOf(process);
         if (Group.Number == 0 && node.Number == 0) own.Run(() => _ = own.Client.StartAsync());
-        return new EarlierRelease(machine, () => _rollout.OnUnreadable(node));
+        return new EarlierRelease(machine, () => _rollout.OnUnreadable(node, "the switch to decisions"));
     }
 
     /// <inheritdoc/>
@@ -99,8 +109,16 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
     }
 
     /// <inheritdoc/>
+    public override void OnApplied(NodeView node, CommandContext context, ReadOnlyMemory<byte> command, IStateMachine machine)
+    {
+        _rollout.OnApplied(Group.NodeOf(node.Id), ActorsOf(machine));
+        base.OnApplied(node, context, command, machine);
+    }
+
+    /// <inheritdoc/>
     public override long Verify(IReadOnlyList<Operation> history)
     {
+        if (_postmaster.Failure is { } failure) throw new InvalidOperationException(failure.ToString(), failure);
         foreach (var operation in history)
         {
             if (operation.Request.Tag is not ActorCall { Message: INumbered command }) continue;
@@ -113,14 +131,30 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
     }
 
     /// <inheritdoc/>
-    public override void OnFaultsEnded() => _rollout.OnFaultsEnded();
+    public override void OnFaultsEnded()
+    {
+        _rollout.OnFaultsEnded();
+        _deploys.OnFaultsEnded();
+        _postmaster.HaveFaultsEnded = true;
+    }
+
+    /// <inheritdoc/>
+    protected override ActorCatalog CatalogOf(HostProcess process) => _deploys.Of(process).Catalogs.For(Catalog.Groups);
+
+    /// <inheritdoc/>
+    protected override ActorHost Complete(ActorHost host, HostProcess process) =>
+        _rollout.Of(process) < Deployment.Upgraded ? host with { LatestFormat = 0 } : host;
 
     /// <inheritdoc/>
     protected override void AddServices(IServiceCollection services, HostProcess? process) => services.AddSingleton(provider =>
         process is null
             ? new Office(IsChanged: false, Audit: null, Time: null)
-            : new Office(
-                _rollout.Of(process) == Deployment.Changed, _audit, provider.GetRequiredService<TimeProvider>(), _cards));
+            : new Office(_rollout.Of(process) == Deployment.Changed, _audit, provider.GetRequiredService<TimeProvider>())
+            {
+                Cards = _cards,
+                Mail = _mail,
+                Clerks = _deploys.Of(process),
+            });
 
     /// <inheritdoc/>
     protected override ActorStateMachine ActorsOf(IStateMachine machine) =>
@@ -147,6 +181,7 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
         }
 
         _audit.OnCommitted(context.Index.Value, changed);
+        _mail.OnCommitted(Group.Number, isFirstGroup: Group.Number < Catalog.Groups, machine);
     }
 
     /// <inheritdoc/>
@@ -173,6 +208,7 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
     {
         nameof(Account) => Catalog.Codec.Read<AccountState>(new ReadOnlySequence<byte>(state)),
         nameof(Card) => Catalog.Codec.Read<CardState>(new ReadOnlySequence<byte>(state)),
+        nameof(Clerk) => Catalog.Codec.Read<ClerkState>(new ReadOnlySequence<byte>(state)),
         _ => Catalog.Codec.Read<JournalState>(new ReadOnlySequence<byte>(state)),
     };
 
@@ -181,7 +217,7 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
         var (name, other) = (Account.NameOf(random.Next(Accounts)), Account.NameOf(random.Next(Accounts)));
         var (journal, amount) = ($"j{random.Next(Journals) + 1}", random.Next(AccountState.Start));
         var length = random.Next(Group.Settings.MaxEntryBytes < LongestText ? LongestText : LongestText / 5);
-        return random.Next(_rollout.IsSwitched ? 130 : 60) switch
+        return random.Next(_rollout.IsSwitched ? 144 : 60) switch
         {
             < 12 => ActorCall.To<Account, Receipt>(name, new Look()),
             < 20 => ActorCall.To<Account>(name, new SetMoneyAside(number, amount / 2)),
@@ -192,7 +228,8 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
             < 81 => ActorCall.To<Account>(name, new MoveMoney(number, amount / 3, Fails: random.Next(5) == 0)),
             < 96 => ActorCall.To<Account>(name, new Report(number, journal, TimeSpan.FromMilliseconds(3 * amount))),
             < 100 => ActorCall.To<Account>(name, new Misbehave(number, Hangs: random.Next(2) == 0, Listens: random.Next(2) == 0)),
-            _ => NextCardCall(random, number),
+            < 130 => NextCardCall(random, number),
+            _ => MailCalls.Next(random, number),
         };
     }
 }

@@ -9,11 +9,19 @@ namespace Raft.Simulation.Banking;
 /// <param name="Count">How often it has come.</param>
 internal sealed record Appointment(int Number, long Due, int Period = 0, int Count = 0);
 
+/// <summary>A timer as its actor expects it, unless it has ended with its activation.</summary>
+/// <param name="StartedBy">The stamp of the command that has started it.</param>
+/// <param name="Period">The pause between its ticks.</param>
+/// <param name="Count">The ticks that have changed the state.</param>
+internal sealed record Ticking(int StartedBy, TimeSpan Period, int Count = 0);
+
 /// <summary>The state of a card.</summary>
 /// <param name="Text">Differs for each creation of the card, and is so long that a change is written as a difference.</param>
 /// <param name="Billing">Its periodic reminder; null if it has none.</param>
 /// <param name="Expiry">The reminder that deletes it; null if it has none.</param>
-internal sealed record CardState(string Text = "", Appointment? Billing = null, Appointment? Expiry = null) : Trail;
+/// <param name="Timer">Its timer; null if it has none.</param>
+internal sealed record CardState(
+    string Text = "", Appointment? Billing = null, Appointment? Expiry = null, Ticking? Timer = null) : Trail;
 
 /// <summary>An actor with reminders of all kinds and a timer, which is deleted and created again. It holds no money.</summary>
 internal sealed class Card(Office office) : ReplicatedActor<CardState>
@@ -26,11 +34,11 @@ internal sealed class Card(Office office) : ReplicatedActor<CardState>
 
     /// <summary>Reminders and timers end by themselves, so that a run comes to rest.</summary>
     private const int Bills = 3;
-    private const int Ticks = 6;
+    private const int Ticks = 3;
 
-    /// <summary>The stamp that has started the timer of this object, and its ticks so far; null if it has none.</summary>
+    /// <summary>When this object has last started a timer or got a tick, and whether that tick has changed nothing.</summary>
     [NotStored]
-    private (int StartedBy, TimeSpan Period, long LastAt, int Count)? _timer;
+    private (long At, bool WasIdle)? _last;
 
     /// <summary>They share a placement key.</summary>
     public static IReadOnlyList<string> Names { get; } = ["c-0", "c-1"];
@@ -77,8 +85,9 @@ internal sealed class Card(Office office) : ReplicatedActor<CardState>
     {
         var (before, period) = (new Receipt(State.Stamp()), TimeSpan.FromMilliseconds(tick.Milliseconds));
         var after = Change(context, tick.Number, tick.Part);
-        _timer = period == TimeSpan.Zero ? null : (after.Stamp, period, office.Time!.GetTimestamp(), 0);
-        if (_timer is null) context.StopTimer(Timer);
+        State = State with { Timer = period == TimeSpan.Zero ? null : new Ticking(after.Stamp, period) };
+        _last = (office.Time!.GetTimestamp(), WasIdle: false);
+        if (State.Timer is null) context.StopTimer(Timer);
         else context.StartTimer(Timer, period, new Tick(tick.Number, after.Stamp));
         return tick.Part == Parts.Own ? after : before;
     }
@@ -86,11 +95,13 @@ internal sealed class Card(Office office) : ReplicatedActor<CardState>
     /// <summary>Every other tick changes nothing that is stored.</summary>
     public void Handle(Tick tick, ActorContext context)
     {
-        var (startedBy, period, lastAt, count) = _timer.GetValueOrDefault();
-        office.Cards?.OnTick(tick, startedBy, period, office.Time!.GetElapsedTime(lastAt));
-        _timer = ++count == Ticks ? null : (startedBy, period, office.Time!.GetTimestamp(), count);
-        if (count % 2 == 0) Change(context, tick.Number, $"tick {count}");
-        if (_timer is null) context.StopTimer(Timer);
+        office.Cards?.OnTick(tick, State.Timer, _last is var (at, _) ? office.Time!.GetElapsedTime(at) : null);
+        _last = (office.Time!.GetTimestamp(), WasIdle: _last is { WasIdle: false });
+        if (_last is { WasIdle: true } || State.Timer is not { } timer) return;
+        var count = timer.Count + 1;
+        State = State with { Timer = count == Ticks ? null : timer with { Count = count } };
+        Change(context, tick.Number, $"tick {count}");
+        if (State.Timer is null) context.StopTimer(Timer);
     }
 
     public Receipt Handle(Shred _, ActorContext context) => Delete(context);
@@ -126,7 +137,6 @@ internal sealed class Card(Office office) : ReplicatedActor<CardState>
         office.Cards?.OnDeleting(State.Stamp());
         context.Publish(Step.Deletion(State.Stamp()));
         context.Delete();
-        _timer = null;
         return new Receipt(State.Stamp());
     }
 }

@@ -55,17 +55,18 @@ internal sealed class CardAudit(SimulatedGroup group, Audit audit)
         else if (expected!.Due > 0) audit.OnDue(number, DateTimeOffset.FromUnixTimeMilliseconds(expected.Due), now);
     }
 
-    /// <summary>A tick comes to an object.</summary>
+    /// <summary>A tick comes to a card.</summary>
     /// <param name="tick">The tick.</param>
-    /// <param name="startedBy">The stamp that has started the object's timer; 0 if it has none.</param>
-    /// <param name="period">That timer's period.</param>
-    /// <param name="pause">The time since its start or its last tick. The clock's drift may have changed meanwhile.</param>
-    public void OnTick(Tick tick, int startedBy, TimeSpan period, TimeSpan pause)
+    /// <param name="timer">The timer that the card's state expects; null if it expects none.</param>
+    /// <param name="pause">
+    /// The time since its start or its last tick, during which the clock's drift may have changed; null for a new object.
+    /// </param>
+    public void OnTick(Tick tick, Ticking? timer, TimeSpan? pause)
     {
-        if (!_timers.Holds(tick.StartedBy == startedBy))
-            _timers.Violated($"the timer of {tick} was stopped, replaced, or given up with its object", "it ticks");
-        else if (pause < period / 2)
-            _timers.Violated($"the timer of {tick} pauses for {period}", $"it ticks after {pause}");
+        if (!_timers.Holds(tick.StartedBy == timer?.StartedBy))
+            _timers.Violated($"the timer of {tick} was stopped, replaced, or never committed", "it ticks");
+        else if (pause < timer!.Period / 2)
+            _timers.Violated($"the timer of {tick} pauses for {timer.Period}", $"it ticks after {pause}");
     }
 
     /// <summary>A handler deletes the state with this stamp, which may never be committed.</summary>

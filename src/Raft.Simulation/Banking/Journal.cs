@@ -14,6 +14,15 @@ internal sealed class Journal(Office office) : ReplicatedActor<JournalState>
         return new Receipt(State.Stamp());
     }
 
+    /// <summary>The callee of a handler that is retried has itself awaited a call before it fails.</summary>
+    public async Task Handle(Countersign sign, ActorContext context)
+    {
+        var (number, part) = (sign.Mail.Number, sign.Mail.Part());
+        await context.Get<Journal>(sign.Witness).AskAsync(new Note(number, $"witness of {part}", SentBy: 0)).ConfigureAwait(true);
+        office.Mail?.OnCountersigning(sign.Mail);
+        State = State with { Steps = State.Then(context, number, $"signature of {part}") };
+    }
+
     public Receipt Handle(Rewrite rewrite, ActorContext context)
     {
         var text = string.Concat(Enumerable.Range(0, rewrite.Length).Select(_ => (char)('a' + context.Random.Next(26))));

@@ -1,5 +1,7 @@
 using Raft.Actors.Protocol;
 using Raft.Actors.Serialization;
+using Raft.ReplicatedActors.Activations;
+using Raft.ReplicatedActors.Protocol;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Engine;
 
@@ -8,8 +10,11 @@ namespace Raft.Simulation.Banking;
 /// <summary>What a process runs.</summary>
 internal enum Deployment
 {
-    /// <summary>The first program on the earlier release.</summary>
+    /// <summary>The first program on db5aba17, which does not decide.</summary>
     Earlier,
+
+    /// <summary>The first program as on a8431fab, which reports no format and so has no inboxes.</summary>
+    Previous,
 
     /// <summary>The first program on this release.</summary>
     Upgraded,
@@ -19,12 +24,13 @@ internal enum Deployment
 }
 
 /// <summary>
-/// The operator of a run. In some runs the members begin with the earlier release and are upgraded one by one. When each has
+/// The operator of a run. In some runs the members begin with an earlier release and are upgraded one by one. When each has
 /// a snapshot after the switch, they get the changed program in the same way.
 /// </summary>
 internal sealed class Rollout
 {
-    private const double Mixed = 0.35;
+    private const double FromEarlier = 0.3;
+    private const double FromPrevious = 0.3;
 
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LongestRestart = TimeSpan.FromMilliseconds(500);
@@ -36,7 +42,8 @@ internal sealed class Rollout
 
     /// <summary>For each group, the index of its switch; zero before it, and null before its first command.</summary>
     private readonly LogIndex?[] _switches;
-    private readonly bool _isMixed;
+    private readonly Deployment _first;
+    private readonly bool _skipsPrevious;
     private bool _hasEnded;
 
     public Rollout(SimulatedWorld world)
@@ -44,20 +51,27 @@ internal sealed class Rollout
         (_world, _random, _switches) = (world, world.Random("rollout"), new LogIndex?[world.Groups.Count]);
         var first = world.Groups[0];
         Rule = new WorkloadRule("all members read what is written", first);
-        _isMixed = !world.Options.IsWithoutFaults && first.Settings.BootstrapExpect == 0 && _random.Chance(Mixed);
+        _first = world.Options.IsWithoutFaults || first.Settings.BootstrapExpect > 0 ? Deployment.Changed
+            : _random.Chance(FromEarlier) ? Deployment.Earlier
+            : _random.Chance(FromPrevious) ? Deployment.Previous
+            : Deployment.Changed;
+        _skipsPrevious = _random.Chance(0.5);
         foreach (var node in first.Nodes)
         {
             var isMember = first.Settings.Members.Any(member => member.Id == node.View.Id);
-            _installed[node.Host] = !_isMixed ? Deployment.Changed : isMember ? Deployment.Earlier : Deployment.Upgraded;
+            _installed[node.Host] = isMember ? _first : OfOthers;
         }
 
-        if (_isMixed) world.Loop.Schedule(_random.Between(LongestPause, 2 * LongestPause), Continue);
+        if (_first != Deployment.Changed) world.Loop.Schedule(_random.Between(LongestPause, 2 * LongestPause), Continue);
     }
 
     public WorkloadRule Rule { get; }
 
     /// <summary>Whether all groups decide, so that clients may use what is new.</summary>
-    public bool IsSwitched => !_isMixed || _switches.All(index => index > LogIndex.Zero);
+    public bool IsSwitched => _first != Deployment.Earlier || _switches.All(index => index > LogIndex.Zero);
+
+    /// <summary>What a process gets that is no member at the start.</summary>
+    private Deployment OfOthers => _first == Deployment.Changed ? _first : Deployment.Upgraded;
 
     /// <summary>
     /// Returns what a process runs. One that has entries from before the switch and no later snapshot keeps the first program: a
@@ -66,8 +80,8 @@ internal sealed class Rollout
     public Deployment Of(HostProcess process)
     {
         if (_running.TryGetValue(process, out var running)) return running;
-        var installed = _installed.GetValueOrDefault(process.Host, _isMixed ? Deployment.Upgraded : Deployment.Changed);
-        var replays = _isMixed && installed == Deployment.Changed && process.Host.Nodes.Cast<SimulatedNode>()
+        var installed = _installed.GetValueOrDefault(process.Host, OfOthers);
+        var replays = (_first, installed) == (Deployment.Earlier, Deployment.Changed) && process.Host.Nodes.Cast<SimulatedNode>()
             .Any(node => node.View.Disk.Log.LastIndex > LogIndex.Zero && !HasSnapshot(node));
         return _running[process] = replays ? Deployment.Upgraded : installed;
     }
@@ -77,24 +91,32 @@ internal sealed class Rollout
     {
         if (_switches[group.Number] > LogIndex.Zero) return;
         _switches[group.Number] = isSwitched ? index : LogIndex.Zero;
-        if (isSwitched && _isMixed) Rule.Holds(true);
+        if (isSwitched && _first != Deployment.Changed) Rule.Holds(true);
     }
 
-    /// <summary>A node of the earlier release would halt. That is right only if it was removed at some time.</summary>
-    public void OnUnreadable(NodeMachine node)
+    /// <summary>A node of an earlier release would halt. That is right only if it was removed at some time.</summary>
+    public void OnUnreadable(NodeMachine node, string what)
     {
         var log = node.Group.Nodes.MaxBy(other => other.View.State.CommitIndex)!.View.Log;
         var wasRemoved = log.Range(log.FirstIndex, log.LastIndex).Any(entry =>
             entry.Kind == EntryKind.Configuration && !MembersCodec.Decode(entry.Command)!.Contains(node.Settings.NodeId));
         if (!Rule.Holds(wasRemoved))
-            Rule.Violated($"the member {node} runs the earlier release", "it gets the switch to decisions, and halts");
+            Rule.Violated($"the member {node} runs an earlier release", $"it gets {what}, and halts");
+    }
+
+    /// <summary>A node has applied an entry.</summary>
+    public void OnApplied(NodeMachine node, ActorStateMachine machine)
+    {
+        if (machine.Format > machine.LatestFormat) OnUnreadable(node, $"the format {machine.Format}");
+        if (machine.Format < Formats.Inboxes && !Rule.Holds(!machine.Inboxes.Counts.Any()))
+            Rule.Violated($"{node} may have members that know no inboxes", "it has a message in one");
     }
 
     /// <summary>Upgrades the remaining processes at once.</summary>
     public void OnFaultsEnded()
     {
         _hasEnded = true;
-        foreach (var host in _world.Hosts.Where(host => _installed[host] == Deployment.Earlier))
+        foreach (var host in _world.Hosts.Where(host => _installed[host] < Deployment.Upgraded))
         {
             _installed[host] = Deployment.Upgraded;
             host.Crash("upgrade");
@@ -108,12 +130,13 @@ internal sealed class Rollout
     {
         if (_hasEnded) return;
         var oldest = _installed.Values.Min();
-        var mayGoOn = oldest == Deployment.Earlier
+        var mayGoOn = oldest < Deployment.Upgraded || _first != Deployment.Earlier
             ? _switches.All(index => index is not null)
             : _world.Groups.All(group => group.Members.All(HasSnapshot));
         if (oldest == Deployment.Changed) return;
         SimulatedHost[] hosts = [.. _world.Hosts.Where(host => _installed[host] == oldest)];
-        if (mayGoOn) Deploy(hosts[_random.Next(hosts.Length)], oldest + 1);
+        var next = oldest == Deployment.Earlier && _skipsPrevious ? Deployment.Upgraded : oldest + 1;
+        if (mayGoOn) Deploy(hosts[_random.Next(hosts.Length)], next);
         _world.Loop.Schedule(_random.Between(LongestRestart, LongestPause), Continue);
     }
 
@@ -122,7 +145,7 @@ internal sealed class Rollout
     {
         _installed[host] = deployment;
         if (host.Process is null) return;
-        var why = deployment == Deployment.Upgraded ? "upgrade" : "deployment of a changed rule";
+        var why = deployment < Deployment.Changed ? "upgrade" : "deployment of a changed rule";
         host.Crash(why);
         _world.Loop.Schedule(_random.Between(TimeSpan.Zero, LongestRestart), () => host.Start(why));
     }

@@ -5,6 +5,7 @@ using Raft.Actors.Protocol;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.Simulation.Clusters;
@@ -37,8 +38,12 @@ internal sealed class ActorProcess : IActorCalls, IDisposable
 
     public ActorClient Client => field ??= NewClient();
 
+    public FailedMessages Messages => new(_catalog, Routing);
+
     /// <summary>Reaches the groups; null if no slots move. Set it before the client is used.</summary>
     public Router? Router { get; set; }
+
+    private Router Routing => Router ??= Router.Of([.. _world.Groups.Select(_process.ClientOf)]);
 
     /// <summary>Returns silent loggers and further services. As in a killed process, nobody disposes of them.</summary>
     public static IServiceProvider ServicesOf(Action<IServiceCollection> add)
@@ -79,7 +84,7 @@ internal sealed class ActorProcess : IActorCalls, IDisposable
     {
         string[] groups = [.. _world.Groups.Select(group => group.Settings.Group.Value)];
         _meter = new CallMeter(_catalog, groups, _process.Machines[0].Name, () => _world.Loop.Now);
-        return new ActorClient(_catalog, Router ?? Router.Of([.. _world.Groups.Select(_process.ClientOf)]), _meter, Count)
+        return new ActorClient(_catalog, Routing, _meter, Count)
         {
             Filters = _filters,
             Watches = new(int.MaxValue, () => _world.Loop.Now) { PauseAsync = (time, _) => _process.Tasks.PauseAsync(time) },

@@ -56,7 +56,9 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
 
     /// <summary>Creates a state machine that no node runs.</summary>
     public override IStateMachine CreateStateMachine() => NewMachine(
-        new ActorHost { Services = ActorProcess.ServicesOf(services => AddServices(services, process: null)) }, _ => { });
+        Catalog,
+        new ActorHost { Services = ActorProcess.ServicesOf(services => AddServices(services, process: null)) },
+        _ => { });
 
     /// <inheritdoc/>
     public virtual IStateMachine CreateStateMachine(NodeMachine node)
@@ -64,7 +66,7 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
         var process = ProcessOf(node.Host.Process!);
         var host = new ActorHost { Group = Group.Number, HandlerTimeout = program.Catalogs.Options.HandlerTimeout };
         host = host with { Hold = HoldOf(node.Host.Process!) };
-        _machines.Add(NewMachine(Complete(process.Complete(host), node.Host.Process!), stored =>
+        _machines.Add(NewMachine(CatalogOf(node.Host.Process!), Complete(process.Complete(host), node.Host.Process!), stored =>
         {
             if (Group.Number < Catalog.Groups) process.Count.OnStored(Group.Number, stored);
         }));
@@ -92,7 +94,7 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
         : null;
 
     /// <inheritdoc/>
-    public void OnApplied(NodeView node, CommandContext context, ReadOnlyMemory<byte> command, IStateMachine machine)
+    public virtual void OnApplied(NodeView node, CommandContext context, ReadOnlyMemory<byte> command, IStateMachine machine)
     {
         var actors = ActorsOf(machine);
         if (_replicas.OnApplied(node, context.Index, actors)) OnCommitted(context, actors);
@@ -139,6 +141,9 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
     /// <summary>Returns the option <c>Groups</c>.</summary>
     protected virtual int FirstGroupsOf(SimulatedWorld world) => world.Groups.Count;
 
+    /// <summary>Returns the actors as the build of a process has them.</summary>
+    protected virtual ActorCatalog CatalogOf(HostProcess process) => Catalog;
+
     /// <summary>Adds what a process gives the handlers of this group.</summary>
     protected virtual ActorHost Complete(ActorHost host, HostProcess process) => host;
 
@@ -174,8 +179,8 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
         is RaftUnavailableException or OutcomeUnknownException or OverloadedException or NoSpaceException
         or ActorFailedException or TimeoutException { StackTrace: null };
 
-    private ActorStateMachine NewMachine(ActorHost host, Action<int> onGroups) => new(
-        Catalog, MaxActive[_machines.Count % MaxActive.Length], new RecentCommands(max: 0, () => TimeSpan.Zero), OnFailure, host)
+    private ActorStateMachine NewMachine(ActorCatalog catalog, ActorHost host, Action<int> onGroups) => new(
+        catalog, MaxActive[_machines.Count % MaxActive.Length], new RecentCommands(max: 0, () => TimeSpan.Zero), OnFailure, host)
     {
         OnGroups = onGroups,
     };
@@ -195,12 +200,17 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
     private static string Describe(ActorCommand command) => command switch
     {
         { Call: { Released.Count: > 0 } call } => $"forget {call.Released.Count} calls",
+        { Call: { Resolve: { } order } call } =>
+            $"{ActorKey.Of(call.Kind, call.Name)}: {(order.IsDiscarded ? "discard" : "resend")} a message",
         { Call: { } call } => $"{ActorKey.Of(call.Kind, call.Name)}: {call.Type} {call.Message.ToStringUtf8()}",
+        { RequireDelivered.IsEmpty: false } => "ask whether a message was delivered",
         { Decision.Cut: not null } or { Move: not null } or { Prepared: not null } => "step of a move",
         { Decision.Aligned: not null } => "align the replicas",
         { Decision.Changes: [.., var last] } => $"{ActorKey.Of(last.Kind, last.Name)}: outcome of {last.Type}",
         { Decision: not null } or { Part: not null } => "part of an outcome",
         { Switch: not null } => "switch to outcomes",
+        { Format: > 0 } => "raise the format",
+        { RetryWaiting: not null } => "retry the messages that wait for a build",
         { Start: not null } => "start",
         { Compare: not null } => "compare the replicas",
         { HasFence: true } => "shut out interrupted commands",

@@ -2,18 +2,20 @@ using System.Text;
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Protocol;
 using Raft.Simulation.Checks;
 using Raft.Simulation.Clusters;
 
 namespace Raft.Simulation.Handlers;
 
-/// <summary>After the same entry, all nodes have the same actors, with the same bytes, revisions and reminders.</summary>
+/// <summary>After the same entry, all nodes have the same actors, with the same bytes, revisions, reminders and inboxes.</summary>
 /// <param name="group">The group.</param>
 internal sealed class ReplicaComparison(SimulatedGroup group)
 {
     private const int ShownBytes = 300;
 
     private readonly Dictionary<LogIndex, (NodeId Node, (string Key, ActorRecord Record)[] Actors)> _first = [];
+    private readonly Dictionary<LogIndex, (string Key, InboxMessage Message)[]> _inboxes = [];
 
     public WorkloadRule Rule { get; } = new("replicas are equal", group);
 
@@ -21,12 +23,17 @@ internal sealed class ReplicaComparison(SimulatedGroup group)
     public bool OnApplied(NodeView node, LogIndex index, ActorStateMachine machine)
     {
         (string Key, ActorRecord Record)[] actors = [.. machine.Actors];
+        (string Key, InboxMessage Message)[] kept =
+            [.. machine.Inboxes.KeysFrom("").SelectMany(key => machine.Inboxes.Of(key).All, (key, message) => (key, message))];
+        _inboxes.TryAdd(index, kept);
         if (_first.TryAdd(index, (node.Id, actors))) return true;
         var (other, expected) = _first[index];
         var at = 0;
         while (at < actors.Length && at < expected.Length && AreEqual(actors[at], expected[at])) at++;
         if (!Rule.Holds(at == actors.Length && at == expected.Length))
             Rule.Violated($"after entry {index}, {other} has {Text(expected, at)}", $"{node} has {Text(actors, at)}");
+        else if (!kept.SequenceEqual(_inboxes[index]))
+            Rule.Violated($"after entry {index}, {other} has the messages [{Text(_inboxes[index])}]", $"{node} has [{Text(kept)}]");
         return false;
     }
 
@@ -35,6 +42,9 @@ internal sealed class ReplicaComparison(SimulatedGroup group)
         && left.Record.Revision == right.Record.Revision
         && left.Record.State.Span.SequenceEqual(right.Record.State.Span)
         && (left.Record.Reminders ?? []).SequenceEqual(right.Record.Reminders ?? []);
+
+    private static string Text((string Key, InboxMessage Message)[] kept) =>
+        string.Join(", ", kept.Select(one => $"{one.Message.Lane} to {one.Key}: {one.Message.Status}"));
 
     private static string Text((string Key, ActorRecord Record)[] actors, int at)
     {

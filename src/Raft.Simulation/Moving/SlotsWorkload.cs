@@ -98,7 +98,7 @@ internal sealed class SlotsWorkload(ActorProgram program) : BankWorkload(program
     protected override int FirstGroupsOf(SimulatedWorld world) => 1;
 
     /// <inheritdoc/>
-    protected override ActorHost Complete(ActorHost host, HostProcess process) => host with
+    protected override ActorHost Complete(ActorHost host, HostProcess process) => base.Complete(host, process) with
     {
         Routes = RouterOf(process).Routes,
         NameOfGroup = group => Group.World.Groups[group].Settings.Group.Value,

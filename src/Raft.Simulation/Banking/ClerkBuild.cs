@@ -1,0 +1,50 @@
+using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Hosting;
+using Raft.Simulation.Handlers;
+
+namespace Raft.Simulation.Banking;
+
+/// <summary>A build of the bank. The builds differ in the class of their clerks.</summary>
+internal abstract class ClerkBuild
+{
+    /// <summary>Short, so that a run sees all attempts.</summary>
+    public static RetryPolicy Policy { get; } = new() { MaxAttempts = 3, FirstDelay = TimeSpan.FromMilliseconds(100) };
+
+    public static ClerkBuild First { get; } = new With<FirstClerk>();
+
+    public static ClerkBuild Second { get; } = new With<Clerk>();
+
+    /// <summary>All runs share them.</summary>
+    public abstract ActorCatalogs Catalogs { get; }
+
+    public abstract ReplicatedActorsOptions NewOptions();
+
+    /// <summary>Sends mail from an account, which gets it back if it is refused or discarded.</summary>
+    public abstract void Send(ActorContext context, string clerk, Mail mail);
+
+    private sealed class With<TClerk> : ClerkBuild
+        where TClerk : ReplicatedActor
+    {
+        public With() => Catalogs = new ActorCatalogs(NewOptions());
+
+        public override ActorCatalogs Catalogs { get; }
+
+        /// <summary>Cards keep the behaviour of earlier releases, by which a failure ends a firing.</summary>
+        public override ReplicatedActorsOptions NewOptions() => new ReplicatedActorsOptions { HandlerTimeout = Account.TimeLimit }
+            .Add<Account>().PlaceBy<Account>(Account.BranchOf)
+            .Add<Journal>()
+            .Add<Card>().PlaceBy<Card>(Account.BranchOf).Retry<Card>(RetryPolicy.Never)
+            .Add<TClerk>().Retry<TClerk>(Policy);
+
+        public override void Send(ActorContext context, string clerk, Mail mail)
+        {
+            ICommand message = mail.Kind switch
+            {
+                MailKind.Contract => new Contract(mail),
+                MailKind.Parcel when this == Second => new Parcel(mail),
+                _ => new Letter(mail),
+            };
+            context.Tell<TClerk>(clerk, message, ifRefused: new ReturnMail(mail));
+        }
+    }
+}

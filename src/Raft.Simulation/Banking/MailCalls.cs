@@ -1,0 +1,38 @@
+using Raft.Simulation.Workloads;
+
+namespace Raft.Simulation.Banking;
+
+/// <summary>Draws the commands that cause mail. They use few senders and receivers, so that their mail meets in lanes.</summary>
+internal static class MailCalls
+{
+    private const int MaxBatches = 4;
+    private const int BatchSize = 2;
+
+    private static readonly MailKind[] Messages =
+        [MailKind.Letter, MailKind.Letter, MailKind.Letter, MailKind.Junk, MailKind.Parcel, MailKind.Parcel, MailKind.Contract];
+
+    private static readonly MailKind[] Reminders = [MailKind.Delayed, MailKind.Dated, MailKind.Periodic];
+
+    public static ActorCall Next(Random random, int number)
+    {
+        var (clerk, pause) = ($"k{random.Next(2) + 1}", TimeSpan.FromMilliseconds(random.Next(400)));
+        if (random.Next(3) == 0)
+        {
+            // Discarding a periodic reminder's firing does not end the reminder.
+            var kind = Reminders[random.Next(Reminders.Length)];
+            var failures = kind == MailKind.Periodic ? random.Next(5) : Failures(random, oneIn: 1);
+            return ActorCall.To<Clerk>(clerk, new SetChore(number, new Mail(number, Index: 0, kind, failures), pause));
+        }
+
+        Mail[] mail =
+        [
+            .. Enumerable.Range(0, BatchSize * random.Next(1, MaxBatches + 1))
+                .Select(index => new Mail(number, index, Messages[random.Next(Messages.Length)], Failures(random, oneIn: 4))),
+        ];
+        return ActorCall.To<Account>(Account.NameOf(2 * random.Next(2)), new Post(number, clerk, [.. mail.Chunk(BatchSize)], pause));
+    }
+
+    /// <summary>Mail that fails succeeds within its policy, or after a resend, or never.</summary>
+    private static int Failures(Random random, int oneIn) =>
+        random.Next(oneIn) > 0 ? 0 : random.Next(6) == 0 ? Mail.Always : random.Next(1, ClerkBuild.Policy.MaxAttempts + 2);
+}

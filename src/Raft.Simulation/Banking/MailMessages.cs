@@ -1,0 +1,63 @@
+using Raft.ReplicatedActors;
+
+namespace Raft.Simulation.Banking;
+
+/// <summary>How mail reaches a clerk, and what the handler does with it.</summary>
+internal enum MailKind
+{
+    Letter,
+
+    /// <summary>A letter that the clerk refuses once its handler no longer fails.</summary>
+    Junk,
+
+    /// <summary>A message that only the second build knows.</summary>
+    Parcel,
+
+    /// <summary>A message whose handler awaits calls before it fails.</summary>
+    Contract,
+
+    /// <summary>A reminder with a delay in log time.</summary>
+    Delayed,
+
+    /// <summary>A reminder with a date.</summary>
+    Dated,
+
+    /// <summary>A periodic reminder, which its first success cancels.</summary>
+    Periodic,
+}
+
+/// <summary>The content of a message or reminder for a clerk.</summary>
+/// <param name="Number">The client's command that has caused it.</param>
+/// <param name="Index">Its place among the mail of that command.</param>
+/// <param name="Kind">How it is sent and handled.</param>
+/// <param name="Failures">The number of runs of its handler that fail.</param>
+internal sealed record Mail(int Number, int Index, MailKind Kind, int Failures)
+{
+    public const int Always = int.MaxValue;
+
+    /// <summary>Names the step of the clerk that handles it, or of the sender that gets it back.</summary>
+    public string Part() => $"mail {Index}";
+}
+
+/// <summary>Makes an account send mail to a clerk, with a pause after each batch.</summary>
+internal sealed record Post(int Number, string To, IReadOnlyList<IReadOnlyList<Mail>> Batches, TimeSpan Pause) : INumbered
+{
+    public static string PartOf(int batch) => batch == 0 ? Parts.Own : $"batch {batch}";
+
+    public override string ToString() => $"Post {{ Number = {Number}, To = {To}, Batches = {Batches.Count} }}";
+}
+
+/// <summary>Replaces the reminder of a clerk.</summary>
+internal sealed record SetChore(int Number, Mail Mail, TimeSpan Delay) : INumbered;
+
+internal sealed record PostMore(Post Post, int Batch) : ICommand;
+
+internal sealed record Letter(Mail Mail) : ICommand;
+
+internal sealed record Parcel(Mail Mail) : ICommand;
+
+internal sealed record Contract(Mail Mail) : ICommand;
+
+internal sealed record Countersign(Mail Mail, string Witness) : ICommand;
+
+internal sealed record ReturnMail(Mail Mail) : ICommand;
