@@ -83,7 +83,7 @@ internal sealed class MailAudit
         }
     }
 
-    /// <summary>Nobody hears of a reminder that is discarded, and one with a date may never come after a clock has jumped.</summary>
+    /// <summary>Nobody hears of a discarded reminder, and one with a date may never come after a clock has jumped.</summary>
     private bool IsOpen(Fate fate) => !fate.HasEnded && fate.Mail.Kind switch
     {
         MailKind.Delayed => !fate.MayBeDiscarded,
@@ -133,7 +133,7 @@ internal sealed class MailAudit
         End(fate);
     }
 
-    /// <summary>An earlier message that is on its way back has ended at the clerk, which only its sender's step will show.</summary>
+    /// <summary>Earlier mail that is refused or discarded may still be on its way back to its sender.</summary>
     private void OnHandled(Fate fate)
     {
         var lane = _sent.Values.Where(other => other.Lane == fate.Lane).ToList();

@@ -29,7 +29,8 @@ internal static class MailCalls
             .. Enumerable.Range(0, BatchSize * random.Next(1, MaxBatches + 1))
                 .Select(index => new Mail(number, index, Messages[random.Next(Messages.Length)], Failures(random, oneIn: 4))),
         ];
-        return ActorCall.To<Account>(Account.NameOf(2 * random.Next(2)), new Post(number, clerk, [.. mail.Chunk(BatchSize)], pause));
+        var sender = Account.NameOf(2 * random.Next(2));
+        return ActorCall.To<Account>(sender, new Post(number, clerk, [.. mail.Chunk(BatchSize)], pause));
     }
 
     /// <summary>Mail that fails succeeds within its policy, or after a resend, or never.</summary>

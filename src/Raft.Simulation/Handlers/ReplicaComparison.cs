@@ -8,7 +8,7 @@ using Raft.Simulation.Clusters;
 
 namespace Raft.Simulation.Handlers;
 
-/// <summary>After the same entry, all nodes have the same actors, with the same bytes, revisions, reminders and inboxes.</summary>
+/// <summary>After the same entry, all nodes have the same actors: bytes, revisions, reminders and inboxes.</summary>
 /// <param name="group">The group.</param>
 internal sealed class ReplicaComparison(SimulatedGroup group)
 {
@@ -33,7 +33,7 @@ internal sealed class ReplicaComparison(SimulatedGroup group)
         if (!Rule.Holds(at == actors.Length && at == expected.Length))
             Rule.Violated($"after entry {index}, {other} has {Text(expected, at)}", $"{node} has {Text(actors, at)}");
         else if (!kept.SequenceEqual(_inboxes[index]))
-            Rule.Violated($"after entry {index}, {other} has the messages [{Text(_inboxes[index])}]", $"{node} has [{Text(kept)}]");
+            Rule.Violated($"after entry {index}, {other} keeps [{Text(_inboxes[index])}]", $"{node} has [{Text(kept)}]");
         return false;
     }
 
