@@ -14,9 +14,20 @@ public sealed class ActorRefusedException(string message) : Exception(message)
 /// A handler failed with an exception that is not an <see cref="ActorRefusedException"/>: a defect of the actor. The state is
 /// unchanged. The node's log contains the exception.
 /// </summary>
-/// <param name="message">Which handler failed, as a sentence.</param>
-public sealed class ActorFailedException(string message) : Exception(message)
+public sealed class ActorFailedException : Exception
 {
+    /// <summary>Creates the exception.</summary>
+    /// <param name="message">Which handler failed, as a sentence.</param>
+    public ActorFailedException(string message)
+        : base(message)
+    {
+    }
+
+    internal ActorFailedException(string message, Exception cause)
+        : base(message, cause)
+    {
+    }
+
     /// <summary>The answer that it stands for; null if the program has created it.</summary>
     internal object? Outcome { get; init; }
 }

@@ -17,10 +17,19 @@ public abstract class ReplicatedActor
     /// <summary>If set, it learns of such a change instead, and the command succeeds as it did in db5aba17.</summary>
     internal Action<string>? OnChangedField { get; set; }
 
+    /// <summary>What a use of the state throws, because the stored one can't be read; otherwise null.</summary>
+    internal ActorFailedException? Unreadable { get; private protected set; }
+
     /// <exception cref="ActorDefinitionException">The state of a new actor can't be created.</exception>
     internal abstract void RequireState();
 
     internal abstract void Load(IRaftCodec codec, ReadOnlyMemory<byte> state);
+
+    /// <summary>Takes a state that a migration has made.</summary>
+    internal abstract void Adopt(object state);
+
+    /// <summary>Leaves the object without a state. It must not be used for another handler.</summary>
+    internal abstract void Withhold(ActorFailedException why);
 
     internal abstract ReadOnlyMemory<byte> Save(IRaftCodec codec);
 }
@@ -68,7 +77,7 @@ public abstract class ReplicatedActor<TState> : ReplicatedActor
     /// <summary>The state. A new actor has <see cref="NewState"/>.</summary>
     protected TState State
     {
-        get => _state ??= NewState();
+        get => _state ??= Unreadable is { } why ? throw why : NewState();
         set => _state = value;
     }
 
@@ -85,6 +94,10 @@ public abstract class ReplicatedActor<TState> : ReplicatedActor
         (_state, _unknownMembers) = codec is IStateCodec states
             ? (states.ReadState<TState>(state, out var unknown), unknown)
             : (codec.Read<TState>(new ReadOnlySequence<byte>(state)), null);
+
+    internal sealed override void Adopt(object state) => (_state, _unknownMembers) = ((TState)state, null);
+
+    internal sealed override void Withhold(ActorFailedException why) => (_state, Unreadable) = (null, why);
 
     internal sealed override ReadOnlyMemory<byte> Save(IRaftCodec codec)
     {

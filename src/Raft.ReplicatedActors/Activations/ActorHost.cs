@@ -28,6 +28,9 @@ internal sealed record ActorHost
     /// <summary>Learns how many messages the inboxes of the group's kinds have; none once the node has stopped.</summary>
     public Action<IReadOnlyList<InboxCounts>> OnInboxes { get; init; } = _ => { };
 
+    /// <summary>Learns, once each, what this build would misread of the group's data.</summary>
+    public Action<string> OnMisread { get; init; } = _ => { };
+
     /// <summary>Learns that a group with data of an earlier release has raised its format.</summary>
     public Action OnFormatRaised { get; init; } = () => { };
 

@@ -119,6 +119,12 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     public bool IsIdleTick => Timer is not null && Transaction is null && Change.StateCase == ActorChange.StateOneofCase.None
         && Calls?.Close() is not { Count: > 0 } && (TimerChanges is null || activation.Unsettled == 0);
 
+    public override bool RecordsShapes => decider.RecordsShapes;
+
+    /// <summary>A message would be tried again and again, each time up to its first use of the state.</summary>
+    protected override bool MayDelete =>
+        !IsQuery && !MayBeRetried && Timer is null && Handler is { NeedsContext: true, IsAsynchronous: false };
+
     protected override TraceParent? Trace => Command?.Trace ?? base.Trace;
 
     public override CommandContext NewCommandContext() =>
@@ -162,8 +168,12 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     {
         if (IsQuery) return new Handled(Outcomes.Done(result));
         if (decider.IsUpgraded) actor.OnChangedField = Place.Host.OnUnstoredField;
-        var state = actor.Save(Place.Catalog.Codec);
-        return new Handled(Outcomes.Done(result), Changes.Of(this, state, context), state);
+        var (states, before) = (Place.Catalog.Shapes.StatesOf(Kind), Before.GetValueOrDefault());
+        var (state, shape) = actor.Unreadable is null
+            ? states.Save(actor, before.State, before.Shape)
+            : (default, states.Current);
+        var change = Changes.Of(this, state, shape, context);
+        return actor.Unreadable is { } why && !change.IsDeleted ? throw why : new Handled(Outcomes.Done(result), change, state);
     }
 
     protected override void End(Handled handled, ActorInstance? instance)
@@ -188,6 +198,7 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
             _ => new ActorRecord(state, DatedReminders.After(this, Change))
             {
                 Revision = Change.BaseRevision + 1,
+                Shape = Change.HasShape ? Change.Shape : Before?.Shape ?? 0,
             },
         };
     }

@@ -28,7 +28,7 @@ internal sealed class ActorStateMachine
     private readonly Restoration _restoration;
 
     /// <summary>Null unless a node runs the state machine.</summary>
-    private (Workplace Place, Queries Queries, EventPolls Polls, SlotGate Slots)? _node;
+    private (Workplace Place, Queries Queries, EventPolls Polls, SlotGate Slots, ShapeWatch Shapes)? _node;
 
     /// <summary>Null unless that node leads.</summary>
     private (Decider Decider, CommandGate Gate, Aligner Aligner, LeaderMoves Moves)? _term;
@@ -208,9 +208,11 @@ internal sealed class ActorStateMachine
     /// <inheritdoc/>
     public void Attach(IStateMachineTurns turns)
     {
-        var place = new Workplace(_catalog, _host, turns, _onFailure);
+        var place = new Workplace(_catalog, _host, turns, _onFailure) { Shapes = _store.Shapes };
+        var shapes = new ShapeWatch(place, _store.Shapes);
         var polls = new EventPolls(_store.Events, turns);
-        _node = (place, new Queries(place, _store, _maxActive), polls, new SlotGate(place, _store));
+        _node = (place, new Queries(place, _store, _maxActive), polls, new SlotGate(place, _store), shapes);
+        shapes.Begin();
         _store.Events.OnPublished = _node.Value.Polls.OnPublished;
         _store.Inboxes.OnCounted = () => _host.OnInboxes([.. _store.Inboxes.Counts.Select(counts => counts.Clone())]);
     }
@@ -221,6 +223,7 @@ internal sealed class ActorStateMachine
         EndTerm();
         _node?.Place.Stop();
         _node?.Queries.Clear();
+        _node?.Shapes.End();
         _host.OnInboxes([]);
         _node?.Polls.Release();
         _replayed.Clear();
@@ -273,6 +276,7 @@ internal sealed class ActorStateMachine
     {
         Format = _store.Format,
         Inboxes = { _store.Inboxes.Counts },
+        Misread = { _node?.Shapes.Misread ?? [] },
     };
 
     private ActorWaits WaitsOf(string key) =>

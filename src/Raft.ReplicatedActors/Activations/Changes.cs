@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Shapes;
 using Raft.ReplicatedActors.States;
 
 namespace Raft.ReplicatedActors.Activations;
@@ -17,10 +18,11 @@ internal static class Changes
     /// <summary>Returns the change of a handler that has succeeded.</summary>
     /// <param name="job">The handler's job.</param>
     /// <param name="state">The new state.</param>
+    /// <param name="shape">Its shape.</param>
     /// <param name="context">The handler's context, which is closed from here on; null if it has none.</param>
     /// <exception cref="ActorDefinitionException">The change is too large.</exception>
     /// <exception cref="ArgumentOutOfRangeException">The delay of a reminder is negative or too long.</exception>
-    public static ActorChange Of(ActorJob job, ReadOnlyMemory<byte> state, ActorContext? context)
+    public static ActorChange Of(ActorJob job, ReadOnlyMemory<byte> state, NamedShape shape, ActorContext? context)
     {
         var actions = context?.Close();
         var change = Begin(job);
@@ -32,7 +34,9 @@ internal static class Changes
         if (!change.IsDeleted) RequireRoom(job, state);
         if (!change.IsDeleted && actions?.Count > 0) DatedReminders.RequireRoom(job, change);
         var isRevised = actions?.Count > (job.TimerChanges?.Count ?? 0) || change.Fired.Length > 0;
-        if (!change.IsDeleted) SetState(job, change, state, isRevised);
+        if (!change.IsDeleted) SetShape(job, change, shape);
+        if (!change.IsDeleted) SetState(job, change, state, isRevised || change.HasShape);
+        ShapeRecorder.Add(job, change, actions);
         if (state.Length > MaxBytes || (actions?.Count > 0 && change.CalculateSize() > MaxBytes)) throw TooLarge(job);
         return change;
     }
@@ -91,7 +95,7 @@ internal static class Changes
                 ArgumentOutOfRangeException.ThrowIfGreaterThan(set.Delay, MaxDelay);
                 var delay = (long)Math.Ceiling(set.Delay.TotalMilliseconds);
                 var remind = new DelayedEffect { Reminder = set.Reminder, Delay = delay, Effect = effect };
-                change.Steps.Add(new ActorStep { Remind = remind });
+                change.Steps.Add(new ActorStep { Remind = remind, Shape = written.ShapeId });
                 break;
             case SetReminderAt at: change.Steps.Add(DatedReminders.Set(at.Reminder, at.Date, default, own!)); break;
             case SetReminderEvery every:
@@ -106,6 +110,19 @@ internal static class Changes
         }
     }
 
+    /// <exception cref="ActorFailedException">Members of the group would lose the version of the state.</exception>
+    private static void SetShape(ActorJob job, ActorChange change, NamedShape shape)
+    {
+        if (job.RecordsShapes)
+        {
+            if (shape.Id != job.Before?.Shape) change.Shape = shape.Id;
+        }
+        else if (shape.Version > 1)
+        {
+            throw Outcomes.Unreadable(ShapeRecorder.NoVersionsYet(job.Call.Kind)).ToException();
+        }
+    }
+
     /// <summary>The first change after the switch has all of the actor, which heals replicas that differed.</summary>
     private static void SetState(ActorJob job, ActorChange change, ReadOnlyMemory<byte> state, bool isRevised)
     {
@@ -113,6 +130,11 @@ internal static class Changes
         {
             change.Whole = UnsafeByteOperations.UnsafeWrap(state);
             if (job.Before is { Reminders: not null } old) change.Reminders.Add(old.KeptReminders);
+        }
+        else if (change.HasShape && NamedShape.VersionOf(change.Shape) != NamedShape.VersionOf(before.Shape))
+        {
+            // Equal bytes may mean something else now, and queries know a state that they have read by its memory.
+            change.Whole = UnsafeByteOperations.UnsafeWrap(state);
         }
         else if (before.State.Span.SequenceEqual(state.Span))
         {

@@ -27,11 +27,14 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
     /// <summary>The commands that wait for an entry of the gate. The leader's limit of pending proposals bounds them.</summary>
     private readonly Queue<IUndecidedCommand> _held = new();
 
+    private readonly TimeSpan _began = decider.Place.Turns.Now;
+
     /// <summary>The version that the group has after that entry; null if none is under way.</summary>
     private int? _awaited;
     private bool _hasPassed;
     private bool _hasFenced;
     private bool _hasRaisedFormat;
+    private bool _hasReviewedShapes;
     private bool _isOver;
     private IDisposable? _report;
     private IDisposable? _comparison;
@@ -61,6 +64,7 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
         Review(parsed);
         if (_awaited is not null || AwaitsComparison) _held.Enqueue(command);
         else if (parsed.Move is { } step && (parsed.Groups == store.Groups || !store.IsSwitched)) moves.OnStep(command, step);
+        else if (AwaitsFormat(parsed.Call)) command.Overload();
         else if (!store.IsSwitched) AdmitBeforeSwitch(command, parsed.Call);
         else if (parsed.Call is not { } call || parsed.Groups != store.Groups) command.Pass();
         else if (call.Released.Count > 0) AdmitRelease(command, call);
@@ -85,6 +89,7 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
     {
         if (AwaitsComparison) Compare();
         if (store.IsSwitched) RaiseFormat();
+        if (!_hasReviewedShapes && (_hasReviewedShapes = decider.RecordsShapes)) ShapeRecorder.Review(store, decider);
         if (store.IsSwitched || _awaited is not null) return;
         var isNew = store.Version == 0;
         if (!isNew && leader.Readers is not DecisionReaders.All) _report ??= decider.Place.Turns.Schedule(ReportDelay, Report);
@@ -195,8 +200,9 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
     {
         var isAsynchronous = call is not null
             && decider.Place.Catalog.FindHandler(call, isCommand: true, int.MaxValue) is { Handler.IsAsynchronous: true };
-        if (call?.Caller is not null || (isAsynchronous && call!.Source.Length > 0)) command.Overload();
+        if (call?.Caller is not null || ((isAsynchronous || HasVersions(call)) && call!.Source.Length > 0)) command.Overload();
         else if (isAsynchronous) command.Refuse(ActorContext.NotYet($"The asynchronous handler of {call!.Type}").Message);
+        else if (HasVersions(call)) command.Refuse(ShapeRecorder.NoVersionsYet(call!.Kind));
         else if (call is not null && store.Received.HasFromFormerCluster(call)) Ignore(command);
         else
         {
@@ -223,6 +229,13 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
         && call is { Source.Length: 0, Reminder.Length: 0, Chain.Count: 0 }
         && decider.Place.Catalog.FindHandler(call, isCommand: true, store.Version) is (_, var handler)
         && CallHold.CanCall(handler);
+
+    /// <summary>The members of a new group are about to say that they can store the version of a state.</summary>
+    private bool AwaitsFormat(Call? call) =>
+        !decider.RecordsShapes && HasVersions(call) && decider.Place.Turns.Now - _began < ReportDelay;
+
+    private bool HasVersions(Call? call) => call is not null && decider.Place.Catalog.Find(call.Kind) is { } kind
+        && decider.Place.Catalog.Shapes.StatesOf(kind).Current.Version > 1;
 
     private bool IsFull(Call call) => call.Caller is not null && store.Calls.IsFullFor(call, leader.LogTime);
 

@@ -25,6 +25,7 @@ internal static class DatedReminders
                 Type = call.Type,
                 FullType = call.FullType,
                 Message = call.Message,
+                Shape = call.ShapeId,
             },
         };
     }

@@ -64,6 +64,9 @@ internal sealed class Decider
     /// <inheritdoc cref="ActorStore.IsUpgraded"/>
     public bool IsUpgraded => _store.IsUpgraded;
 
+    /// <summary>Thread-safe.</summary>
+    public bool RecordsShapes => _store.Format >= Formats.Inboxes;
+
     public ActivationTable Activations => _activations;
 
     /// <summary>Says whether the slot of a message is leaving; null while none is.</summary>

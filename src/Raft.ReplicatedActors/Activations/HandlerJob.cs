@@ -56,6 +56,9 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
     /// <summary>Whether no caller would learn of a failure.</summary>
     public virtual bool IsDurable => false;
 
+    /// <summary>Whether what the handler stores and sends gets its shape.</summary>
+    public virtual bool RecordsShapes => false;
+
     /// <summary>Whether it is abandoned and its time is up.</summary>
     public bool IsTimedOut { get; set; }
 
@@ -106,6 +109,9 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
 
     /// <summary>The caller's span; null if there is none.</summary>
     protected virtual TraceParent? Trace => call.Trace.Length > 0 ? new TraceParent(call.Trace) : null;
+
+    /// <summary>Whether the handler runs even if the state can't be read, since it may delete the actor without a look.</summary>
+    protected virtual bool MayDelete => false;
 
     /// <summary>Gives the job what it works on, before it starts.</summary>
     /// <param name="before">The actor; null if it does not exist.</param>
@@ -170,8 +176,9 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
     protected abstract void End(Handled handled, ActorInstance? instance);
 
     /// <summary>Gives an object the state that the handler must see.</summary>
-    protected virtual void Load(ActorInstance instance, ReadOnlyMemory<byte> state) =>
-        instance.Actor.Load(place.Catalog.Codec, state);
+    /// <exception cref="ActorFailedException">This build can't read it.</exception>
+    protected virtual void Load(ActorInstance instance, ActorRecord stored) =>
+        place.Catalog.Shapes.StatesOf(Kind).Load(instance.Actor, stored.State, stored.Shape, place.Shapes.History);
 
     private async Task RunAsync(ActorInstance? instance)
     {
@@ -218,6 +225,7 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
     /// <summary>A new actor gets a new object, because its constructor may set the state.</summary>
     private ReplicatedActor Activate(ref ActorInstance? instance)
     {
+        RequireShapeOfMessage();
         if (Before is null && instance is not null)
         {
             place.End(instance);
@@ -225,8 +233,25 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
         }
 
         instance ??= Kind.Factory.Create(place.Host.Services);
-        if (Before is { } before) Load(instance, before.State);
+        try
+        {
+            if (Before is { } before) Load(instance, before);
+        }
+        catch (ActorFailedException unreadable) when (MayDelete)
+        {
+            instance.Actor.Withhold(unreadable);
+        }
+
         return instance.Actor;
+    }
+
+    /// <summary>A stored message without a shape is from an earlier release; a caller's may be from any build.</summary>
+    private void RequireShapeOfMessage()
+    {
+        if (call.ShapeId == 0 && !IsDurable) return;
+        var reader = place.Catalog.Shapes.Of(Kind, Handler);
+        if (place.Shapes.History.FindMisreading(reader, call.Message.Memory, call.ShapeId, call.Shape) is { } why)
+            throw Outcomes.Unreadable(why).ToException();
     }
 
     private ActorContext? NewContext() =>
@@ -266,6 +291,7 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
     {
         var isInTime = Interlocked.CompareExchange(ref _state, Returned, Open) == Open;
         var isSound = isInTime && handled.Outcome.OutcomeCase != Outcome.OutcomeOneofCase.Failed;
+        isSound &= instance?.Actor.Unreadable is null;
         if (!isSound) place.End(instance);
         if (isInTime) End(handled, isSound ? instance : null);
     }

@@ -131,11 +131,11 @@ internal sealed class Queries(Workplace place, ActorStore store, int maxIdle)
         }
 
         /// <summary>A state is read again for each query, unless no earlier one can have changed it.</summary>
-        protected override void Load(ActorInstance instance, ReadOnlyMemory<byte> state)
+        protected override void Load(ActorInstance instance, ActorRecord stored)
         {
-            var actor = instance.Actor;
+            var (actor, state) = (instance.Actor, stored.State);
             if (instance.Loaded is var (bytes, value) && bytes.Equals(state) && value == actor.CurrentState) return;
-            base.Load(instance, state);
+            base.Load(instance, stored);
             var codec = StateCodec.Of(Place.Catalog.Codec);
             instance.Loaded = actor.CurrentState is { } read && codec.IsImmutable(actor.StateType, read) ? (state, read) : null;
         }

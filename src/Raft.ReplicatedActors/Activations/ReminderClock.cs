@@ -71,6 +71,7 @@ internal sealed class ReminderClock(Decider decider, StoredActors actors, Inboxe
         Type = reminder.Dated!.Type,
         FullType = reminder.Dated.FullType,
         Message = reminder.Dated.Message,
+        ShapeId = reminder.Dated.Shape,
         Reminder = reminder.Name,
         Effect = ActorKey.Bytes(reminder.Effect),
     };

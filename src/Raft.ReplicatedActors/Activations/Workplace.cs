@@ -1,6 +1,7 @@
 using Raft.Actors.Formatting;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Machine;
 
 namespace Raft.ReplicatedActors.Activations;
 
@@ -22,6 +23,8 @@ internal sealed class Workplace(
     public ActorCatalog Catalog => catalog;
 
     public ActorHost Host => host;
+
+    public GroupShapes Shapes { get; init; } = new(catalog.Shapes);
 
     public IStateMachineTurns Turns => turns;
 

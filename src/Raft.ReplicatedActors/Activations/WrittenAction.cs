@@ -25,6 +25,8 @@ internal sealed class WrittenAction : RecordedAction
                 break;
             default: Effect = new ActionEffects(catalog, catalog.Codec, job.Call, job.Version).Of(action); break;
         }
+
+        if (job.RecordsShapes) ShapeId = AddShape(catalog.Shapes);
     }
 
     /// <summary>What goes into the outbox: a message to an actor, a reminder with a delay, or an emitted effect.</summary>
@@ -34,4 +36,15 @@ internal sealed class WrittenAction : RecordedAction
     public Call? Command { get; }
 
     public PublishedEvent? Event { get; }
+
+    /// <summary>The id of the shape of its message, event or effect; 0 if it has none.</summary>
+    public ulong ShapeId { get; }
+
+    private ulong AddShape(ProgramShapes shapes) => Action switch
+    {
+        PublishEvent { Event: var value } => Event!.Shape = shapes.Of(ShapeRole.Event, "", value.GetType()).Id,
+        IEmitEffect emit => Effect!.Shape = shapes.Of(ShapeRole.Effect, "", emit.Type).Id,
+        StartTimer => 0,
+        _ => (Command ?? Effect?.Call) is { } call ? shapes.AddId(call).ShapeId : 0,
+    };
 }

@@ -17,6 +17,9 @@ namespace Raft.ReplicatedActors.Clients;
 internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter meter, GroupCount count)
     : IActorClient, IActorCalls
 {
+    /// <summary>A smaller message is not near any sensible limit.</summary>
+    private const int LargeBytes = 512;
+
     /// <summary>A client that reaches only the first groups.</summary>
     public ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClient> groups, CallMeter meter, GroupCount count)
         : this(catalog, Router.Of(groups), meter, count)
@@ -146,11 +149,11 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         Applied<ReadOnlyMemory<byte>> applied;
         try
         {
-            applied = await router.ProposeAsync(slot, command, key: null, cancellationToken).ConfigureAwait(false);
+            applied = await ProposeAsync(slot, command, key: null, cancellationToken).ConfigureAwait(false);
         }
         catch (RequestRefusedException e) when (command.Call.IfRefused is not null && Redirects.Read(e.Message) is null)
         {
-            command.Call.Shape = command.Call.FullType = "";
+            command.Call.FullType = "";
             (command.Call.Type, command.Call.Message) = ($"{command.Call.Type} {Outcomes.TooLarge}", ByteString.Empty);
             applied = await router.ProposeAsync(slot, command, key: null, cancellationToken).ConfigureAwait(false);
         }
@@ -185,6 +188,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         // A key belongs to the bytes of its command, which must be those that an earlier release or build has sent.
         var isQualified = key is null && message.GetType().IsGenericType;
         var call = catalog.KindOf(typeof(TActor)).CallOf(catalog.Codec, name, message, isQualified);
+        if (key is null) catalog.Shapes.AddText(catalog.Shapes.AddId(call));
         var calls = AmbientCalls.Of(catalog) ?? this;
         return Filters.IsEmpty
             ? calls.CallAsync(call, key, consistency, cancellationToken)
@@ -227,17 +231,44 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         return result;
     }
 
+    /// <summary>A message that fits the limit of size by itself must not be refused because of its shape.</summary>
+    private static async Task<T> SendLargeAsync<T>(Call call, Func<Task<T>> send)
+    {
+        try
+        {
+            return await send().ConfigureAwait(false);
+        }
+        catch (RequestRefusedException e) when (!call.Shape.IsEmpty && Redirects.Read(e.Message) is null)
+        {
+            call.Shape = ByteString.Empty;
+            call.IfRefused?.Shape = ByteString.Empty;
+            if (call.Source.Length == 0) call.ShapeId = 0;
+            return await send().ConfigureAwait(false);
+        }
+    }
+
+    private static bool IsLarge(Call call) => call.Message.Length + call.Shape.Length >= LargeBytes || call.IfRefused is not null;
+
     private Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(
-        int slot, Call call, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        router.QueryAsync(slot, new ActorQuery { Call = call }.ToByteArray(), consistency, cancellationToken);
+        int slot, Call call, ReadConsistency consistency, CancellationToken cancellationToken)
+    {
+        Task<Answered<ReadOnlyMemory<byte>>> Ask() =>
+            router.QueryAsync(slot, new ActorQuery { Call = call }.ToByteArray(), consistency, cancellationToken);
+        return IsLarge(call) ? SendLargeAsync(call, Ask) : Ask();
+    }
 
     private Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
         int slot, Call call, IdempotencyKey? key, CancellationToken cancellationToken)
     {
         var command = catalog.NewCommand();
         command.Call = call;
-        return router.ProposeAsync(slot, command, key, cancellationToken);
+        return ProposeAsync(slot, command, key, cancellationToken);
     }
+
+    private Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
+        int slot, ActorCommand command, IdempotencyKey? key, CancellationToken cancellationToken) => IsLarge(command.Call)
+        ? SendLargeAsync(command.Call, () => router.ProposeAsync(slot, command, key, cancellationToken))
+        : router.ProposeAsync(slot, command, key, cancellationToken);
 
     private EventCursor CursorOf<TActor>(string name, EventPosition? after) =>
         new(catalog.KindOf(typeof(TActor)).Name, name, after);

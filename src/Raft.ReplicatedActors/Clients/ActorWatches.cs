@@ -54,7 +54,7 @@ internal sealed class ActorWatches(int max, Func<TimeSpan> clock)
                 foreach (var stored in cursor.OnAnswer(await PollAsync(cursor, ask, cancellationToken).ConfigureAwait(false)))
                 {
                     cancellationToken.ThrowIfCancellationRequested();
-                    if (EventReader<TActor, TEvent>.TryRead(codec, stored.Event, out var read))
+                    if (EventReader<TActor, TEvent>.TryRead(codec, cursor, stored.Event, out var read))
                         yield return new ActorEvent<TEvent>(read, stored.Mark.ToPosition());
                 }
             }

@@ -1,5 +1,7 @@
 using Google.Protobuf;
+using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Shapes;
 
 namespace Raft.ReplicatedActors.Events;
 
@@ -12,6 +14,9 @@ namespace Raft.ReplicatedActors.Events;
 /// <param name="after">The position to begin at; null for the one at which the first query finds the actor.</param>
 internal sealed class EventCursor(string kind, string name, EventPosition? after)
 {
+    private readonly Dictionary<Type, NamedShape> _readers = [];
+    private ShapeHistory _shapes = ShapeHistory.Empty;
+
     /// <summary>The position after the events that were returned; null until it is known.</summary>
     public EventPosition? Position { get; private set; } = after;
 
@@ -43,6 +48,18 @@ internal sealed class EventCursor(string kind, string name, EventPosition? after
                 + "deleted, or the position is from another actor or from before a restore. Read the actor's state again, and "
                 + "watch from there.");
         Position = page.Next.ToPosition();
+        foreach (var shape in page.Shapes.Where(one => _shapes.Find(one.Id) is null)) _shapes = _shapes.With(new(shape));
         return page.Events;
+    }
+
+    /// <summary>Checks an event that was returned, before it is read.</summary>
+    /// <exception cref="ActorDefinitionException">The type would misread it.</exception>
+    public void RequireShape(IRaftCodec codec, PublishedEvent published, Type type)
+    {
+        if (published.Shape == 0) return;
+        if (!_readers.TryGetValue(type, out var reader))
+            _readers[type] = reader = NamedShape.Of(codec, ShapeRole.Event, "", type);
+        if (_shapes.FindMisreading(reader, published.Payload.Memory, published.Shape) is { } why)
+            throw new ActorDefinitionException(why);
     }
 }

@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.IO.Hashing;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Shapes;
 
 namespace Raft.ReplicatedActors.Events;
 
@@ -43,6 +44,12 @@ internal sealed class EventLogs(Func<string, bool> exists)
     /// <summary>Learns the key of an actor that has new events.</summary>
     public Action<string> OnPublished { get; set; } = _ => { };
 
+    /// <summary>Learns the id of an event's shape, with 1 if the event is added and -1 if it is dropped.</summary>
+    public Action<ulong, int> OnCounted { get; init; } = (_, _) => { };
+
+    /// <summary>Returns the group's shapes.</summary>
+    public Func<ShapeHistory> Shapes { get; init; } = () => ShapeHistory.Empty;
+
     /// <summary>Returns the position after the newest event of an actor.</summary>
     public EventPosition EndOf(string key) => _logs.TryGetValue(key, out var log) ? log.End : new EventPosition(_published, 0);
 
@@ -55,9 +62,9 @@ internal sealed class EventLogs(Func<string, bool> exists)
             log = EventLog.From(new EventPosition(ForgottenOf(slot), 0)) with { Slot = slot };
         var expires = MillisecondsOf(command.Time) + published.MaxAge;
         foreach (var next in published.Events)
-            log = log.With(new KeptEvent(new EventPosition(++_published, TagOf(log.End, next, command)), next, expires));
+            log = With(log, new KeptEvent(new EventPosition(++_published, TagOf(log.End, next, command)), next, expires));
         while (log.Events.Count > 1 && (log.Events.Count > published.MaxCount || log.Bytes > published.MaxBytes))
-            log = log.WithoutOldest();
+            log = WithoutOldest(log);
         Set(key, log);
         OnPublished(key);
     }
@@ -76,7 +83,7 @@ internal sealed class EventLogs(Func<string, bool> exists)
         {
             var key = _oldest.Min.Key;
             var log = _logs[key];
-            while (!log.Events.IsEmpty && log.Events[0].Expires <= now) log = log.WithoutOldest();
+            while (!log.Events.IsEmpty && log.Events[0].Expires <= now) log = WithoutOldest(log);
             Set(key, log);
             if (!exists(key)) OnDeleted(key);
         }
@@ -106,6 +113,7 @@ internal sealed class EventLogs(Func<string, bool> exists)
             bytes += next.Bytes;
         }
 
+        page.Shapes.Add(Shapes().WithNamesakes(page.Events.Select(stored => stored.Event.Shape)).Select(shape => shape.Stored));
         return page;
     }
 
@@ -132,7 +140,7 @@ internal sealed class EventLogs(Func<string, bool> exists)
 
     public void Restore(string key, StoredEvents stored) => Set(key, stored.Events.Aggregate(
         EventLog.From(stored.Floor.ToPosition()) with { Slot = stored.HasSlot ? stored.Slot : null },
-        (log, next) => log.With(KeptEvent.Of(next))));
+        (log, next) => With(log, KeptEvent.Of(next))));
 
     /// <summary>The keys of the actors that have a log, from one on, in order.</summary>
     public IEnumerable<string> KeysFrom(string first) => _logs.KeysFrom(first);
@@ -143,6 +151,7 @@ internal sealed class EventLogs(Func<string, bool> exists)
     public StoredEvents? Take(string key, int slot)
     {
         if (!_logs.TryGetValue(key, out var log)) return null;
+        foreach (var kept in log.Events) OnCounted(kept.Event.Shape, -1);
         Set(key, EventLog.From(log.End));
         _logs.Remove(key);
         return (log with { Slot = slot }).ToStored();
@@ -183,6 +192,18 @@ internal sealed class EventLogs(Func<string, bool> exists)
         BinaryPrimitives.WriteInt64LittleEndian(source[(2 * sizeof(long))..], command.Time.Ticks);
         BinaryPrimitives.WriteUInt64LittleEndian(source[(3 * sizeof(long))..], XxHash3.HashToUInt64(next.Payload.Span));
         return Math.Max(1, XxHash3.HashToUInt64(source, unchecked((long)previous.Tag)));
+    }
+
+    private EventLog With(EventLog log, KeptEvent next)
+    {
+        OnCounted(next.Event.Shape, 1);
+        return log.With(next);
+    }
+
+    private EventLog WithoutOldest(EventLog log)
+    {
+        OnCounted(log.Events[0].Event.Shape, -1);
+        return log.WithoutOldest();
     }
 
     private void Set(string key, EventLog log)

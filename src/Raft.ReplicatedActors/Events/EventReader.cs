@@ -15,11 +15,15 @@ internal static class EventReader<TActor, TEvent>
     private static readonly Type[] Unlisted = typeof(TEvent).IsAbstract ? [typeof(string)] : [typeof(TEvent), typeof(string)];
 
     /// <summary>Reads an event, unless it is of another type.</summary>
-    /// <exception cref="ActorDefinitionException">The subscriber may want the event, but has no class for it, or two.</exception>
+    /// <exception cref="ActorDefinitionException">
+    /// The subscriber may want the event, but has no class for it, or two, or one that would misread it.
+    /// </exception>
     /// <exception cref="FormatException">The bytes are not such an event.</exception>
-    public static bool TryRead(IRaftCodec codec, PublishedEvent published, [MaybeNullWhen(false)] out TEvent read)
+    public static bool TryRead(
+        IRaftCodec codec, EventCursor cursor, PublishedEvent published, [MaybeNullWhen(false)] out TEvent read)
     {
         var type = ClassOf(codec, published);
+        if (type is not null) cursor.RequireShape(codec, published, type);
         read = type is null ? default : (TEvent)EventType.Of(type).Read(codec, published);
         return type is not null;
     }

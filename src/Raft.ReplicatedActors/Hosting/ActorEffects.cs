@@ -37,6 +37,7 @@ internal sealed class ActorEffects(
     {
         if (catalog.CommandOf(group, effect) is { } command) return SendAsync(group, command, cancellationToken);
         var receiver = ReceiverOf(new StoredValue(parsed.Emitted, parsed.Qualified, parsed.Payload));
+        if (catalog.Shapes.FindMisreading(receiver.Effect, parsed) is { } why) throw new ActorDefinitionException(why);
         return receiver.Deliver(services, catalog.Codec, parsed.Payload.Memory, effect.Id, cancellationToken);
     }
 

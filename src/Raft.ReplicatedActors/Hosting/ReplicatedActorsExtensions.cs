@@ -99,6 +99,7 @@ public static class ReplicatedActorsExtensions
             OnLost = (call, why) => ActorLog.MessageLost(log, ActorKey.Of(call.Kind, call.Name), call.Type, why),
             OnKept = NewKeptReport(actors, actors.NameOf(group), log),
             OnInboxes = counts => actors.Inboxes.OnCounted(actors.NameOf(group), counts),
+            OnMisread = why => ActorLog.Misread(log, actors.NameOf(group), why),
             OnFormatRaised = () => ActorLog.FormatRaised(log, actors.NameOf(group)),
             OnSwitched = () => ActorLog.Switched(log, actors.NameOf(group)),
             OnSwitchWaits = members => ActorLog.SwitchWaits(log, actors.NameOf(group), members),

@@ -5,6 +5,7 @@ using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Shapes;
 using Raft.ReplicatedActors.Slots;
 using Raft.ReplicatedActors.Workers;
 
@@ -14,6 +15,7 @@ namespace Raft.ReplicatedActors.Hosting;
 public sealed class ReplicatedActorsOptions
 {
     private readonly List<ActorKind> _kinds = [];
+    private readonly List<Migration> _migrations = [];
     private readonly Dictionary<string, EffectReceiver> _receivers = new(StringComparer.Ordinal);
 
     /// <summary>
@@ -156,6 +158,44 @@ public sealed class ReplicatedActorsOptions
     }
 
     /// <summary>
+    /// Says how a stored state becomes one of the next version. It runs when an actor is next used, and that actor's next command
+    /// stores the result. Keep the old type and the migration as long as an idle actor or a backup may have the old version.
+    /// </summary>
+    /// <example>
+    /// <code>
+    /// public sealed record ContactV1(string Phone = "");
+    ///
+    /// [StateVersion(2)]
+    /// public sealed record Contact(string[] Phones);
+    /// </code>
+    /// <code>actors.Migrate((ContactV1 old) =&gt; new Contact([old.Phone]), back: now =&gt; new ContactV1(now.Phones[0]));</code>
+    /// </example>
+    /// <typeparam name="TOld">The type as it was, under any name.</typeparam>
+    /// <typeparam name="TNew">The type of the state, or the old type of a later migration.</typeparam>
+    /// <param name="forward">Returns the new state. It runs for each query until a command stores it, so keep it pure.</param>
+    /// <param name="back">
+    /// Returns the old state. With it, a state is stored in the old version whenever <paramref name="forward"/> gives it back
+    /// exactly, so that the previous build can use the actor in a rolling deployment and after a rollback. Without it, that build
+    /// leaves a migrated actor alone.
+    /// </param>
+    /// <exception cref="ActorDefinitionException">The version does not increase, or the new type has a migration.</exception>
+    public ReplicatedActorsOptions Migrate<TOld, TNew>(Func<TOld, TNew> forward, Func<TNew, TOld>? back = null)
+        where TOld : class
+        where TNew : class
+    {
+        ArgumentNullException.ThrowIfNull(forward);
+        var (from, to) = (typeof(TOld), typeof(TNew));
+        if (StateVersionAttribute.Of(from) is var version && StateVersionAttribute.Of(to) <= version)
+            throw new ActorDefinitionException(
+                $"{to.Name} needs a higher version than {from.Name}: give it [StateVersion({version + 1})].");
+        if (_migrations.Find(other => other.To == to) is { } taken)
+            throw new ActorDefinitionException(
+                $"{to.Name} has a migration from {taken.From.Name} already: migrate each version to the next one.");
+        _migrations.Add(new Migration<TOld, TNew>(forward, back));
+        return this;
+    }
+
+    /// <summary>
     /// Says what to do with the effects of a type that actors emit. The leader does it after the command is committed, and at
     /// least once: again if it throws, or if the leader changes meanwhile.
     /// </summary>
@@ -184,8 +224,16 @@ public sealed class ReplicatedActorsOptions
     internal ActorCatalog ToCatalog()
     {
         var types = _kinds.SelectMany(kind => kind.StoredTypes).Concat(_receivers.Values.Select(r => r.Effect));
-        if (Codec is JsonRaftCodec json) StoredJson.Require(json, types);
-        return NewCatalog();
+        if (Codec is JsonRaftCodec json) StoredJson.Require(json, types.Concat(_migrations.Select(one => one.From)));
+        var states = _kinds.Select(kind => kind.Factory.StateType).Concat(_migrations.Select(one => one.From)).ToHashSet();
+        if (_migrations.Find(one => !states.Contains(one.To)) is { } stray)
+            throw new ActorDefinitionException(
+                $"The migration from {stray.From.Name} leads to {stray.To.Name}, which is not the state of an added actor.");
+        var catalog = NewCatalog();
+
+        // A wrong [StateVersion] must stop the start, not each call.
+        foreach (var kind in _kinds) catalog.Shapes.StatesOf(kind);
+        return catalog;
     }
 
     private ActorCatalog NewCatalog() =>
@@ -208,5 +256,6 @@ public sealed class ReplicatedActorsOptions
         {
             Events = new EventLimits(KeptEvents, KeptEventBytes, KeepEventsFor).Checked(),
             MaxStateBytes = MaxStateBytes,
+            Migrations = [.. _migrations],
         };
 }

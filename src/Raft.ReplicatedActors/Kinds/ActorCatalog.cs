@@ -2,6 +2,7 @@ using Raft.Actors.Effects;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Shapes;
 using Raft.ReplicatedActors.States;
 
 namespace Raft.ReplicatedActors.Kinds;
@@ -16,6 +17,7 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
     private readonly StateCodec _codec = StateCodec.Of(codec);
     private readonly Dictionary<Type, ActorKind> _byType = kinds.ToDictionary(kind => kind.Actor);
     private readonly Dictionary<string, ActorKind> _byName = kinds.ToDictionary(kind => kind.Name, StringComparer.Ordinal);
+    private ProgramShapes? _shapes;
 
     public IReadOnlyCollection<ActorKind> Kinds => kinds;
 
@@ -29,6 +31,10 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
     public int Version => version;
 
     public EventLimits Events { get; init; } = EventLimits.Default;
+
+    public IReadOnlyCollection<Migration> Migrations { get; init; } = [];
+
+    public ProgramShapes Shapes => _shapes ?? Interlocked.CompareExchange(ref _shapes, new(this, _codec), null) ?? _shapes;
 
     /// <summary>The size beyond which no state grows.</summary>
     public int MaxStateBytes { get; init; } = int.MaxValue;
@@ -48,6 +54,7 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
         call.Due = (long)effect.Due.TotalMilliseconds;
         call.DeliveredBefore = (long)effect.DeliveredBefore.TotalMilliseconds;
         call.IsRepeated = effect.IsRepeated;
+        Shapes.AddText(call);
         if (effect.After is var (id, due)) (call.AfterEffect, call.AfterDue) = (ActorKey.Bytes(id), (long)due.TotalMilliseconds);
         var command = NewCommand();
         command.Call = call;

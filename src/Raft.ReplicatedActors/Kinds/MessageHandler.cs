@@ -32,6 +32,9 @@ internal abstract class MessageHandler(string name, int since, HandlerMethod met
     /// <summary>Whether it takes commands; otherwise it takes queries.</summary>
     public abstract bool IsCommand { get; }
 
+    /// <summary>The type of the message.</summary>
+    public abstract Type Message { get; }
+
     /// <summary>The types of the message and of its result.</summary>
     public abstract IEnumerable<Type> Types { get; }
 
@@ -74,6 +77,8 @@ internal sealed class MessageHandler<TActor, TMessage, TResult>(string name, int
     public override StoredName StoredName { get; } = StoredName.Of(typeof(TMessage));
 
     public override bool IsCommand { get; } = typeof(ICommand).IsAssignableFrom(typeof(TMessage));
+
+    public override Type Message => typeof(TMessage);
 
     public override IEnumerable<Type> Types =>
         typeof(TResult) == typeof(NoResult) ? [typeof(TMessage)] : [typeof(TMessage), typeof(TResult)];

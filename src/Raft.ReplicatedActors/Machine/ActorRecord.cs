@@ -12,6 +12,9 @@ internal readonly record struct ActorRecord(ReadOnlyMemory<byte> State, IReadOnl
     /// <summary>Counts the decisions that have changed the actor; 0 if none has since the switch.</summary>
     public long Revision { get; init; }
 
+    /// <summary>The id of the state's shape; 0 if it was written without one.</summary>
+    public ulong Shape { get; init; }
+
     /// <summary>The reminders of an actor of revision 0, as the log has them. None of those has a date.</summary>
     public IEnumerable<KeptReminder> KeptReminders => (Reminders ?? [])
         .Select(one => new KeptReminder { Name = one.Name, Effect = ActorKey.Bytes(one.Effect), Due = one.StoredDue });
@@ -23,13 +26,14 @@ internal readonly record struct ActorRecord(ReadOnlyMemory<byte> State, IReadOnl
     {
         Reminder[]? reminders = actor.Reminders.Count == 0
             ? null
-            : [.. actor.Reminders.Select(one => Reminder.Of(one.Name, one.Effect, one.Due) with { Dated = one.Dated })];
-        return new ActorRecord(actor.State.Memory, reminders) { Revision = actor.Revision };
+            : [.. actor.Reminders.Select(Reminder.Of)];
+        return new ActorRecord(actor.State.Memory, reminders) { Revision = actor.Revision, Shape = actor.Shape };
     }
 
     public StoredActor ToStored(string key)
     {
         var actor = new StoredActor { Key = key, State = UnsafeByteOperations.UnsafeWrap(State), Revision = Revision };
+        actor.Shape = Shape;
         foreach (var one in Reminders ?? [])
             actor.Reminders.Add(new StoredReminder
             {
@@ -37,6 +41,7 @@ internal readonly record struct ActorRecord(ReadOnlyMemory<byte> State, IReadOnl
                 Effect = ActorKey.Bytes(one.Effect),
                 Due = one.StoredDue,
                 Dated = one.Dated,
+                Shape = one.Dated is null ? one.Shape : 0,
             });
         return actor;
     }
@@ -78,8 +83,18 @@ internal readonly record struct Reminder(string Name, Guid Effect, TimeSpan? Due
     /// <summary>The date and the command of a reminder that no effect brings; otherwise null. It never changes.</summary>
     public DatedReminder? Dated { get; init; }
 
+    /// <summary>The id of its command's shape; 0 if it was written without one.</summary>
+    public ulong Shape
+    {
+        get => Dated?.Shape ?? field;
+        init;
+    }
+
     /// <summary>The due time as it is stored: in milliseconds, 0 if it is not known.</summary>
     public long StoredDue => (long)(Due?.TotalMilliseconds ?? 0);
+
+    public static Reminder Of(StoredReminder stored) =>
+        Of(stored.Name, stored.Effect, stored.Due) with { Dated = stored.Dated, Shape = stored.Shape };
 
     public static Reminder Of(string name, ByteString effect, long due) =>
         new(name, ReceivedMessages.IdOf(effect), due == 0 ? null : TimeSpan.FromMilliseconds(due));

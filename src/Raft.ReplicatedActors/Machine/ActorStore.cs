@@ -18,14 +18,21 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
     private const long MaxTicksAhead = TimeSpan.TicksPerHour;
 
     private long _date;
+    private StoredActors? _actors;
     private EventLogs? _events;
     private Inboxes? _inboxes;
 
-    public StoredActors Actors { get; } = new();
+    public GroupShapes Shapes { get; } = new(catalog.Shapes);
+
+    public StoredActors Actors => _actors ??= new StoredActors(Shapes);
 
     public Attempts Attempts { get; } = new();
 
-    public EventLogs Events => _events ??= new EventLogs(key => Actors.Find(key) is not null);
+    public EventLogs Events => _events ??= new EventLogs(key => Actors.Find(key) is not null)
+    {
+        OnCounted = Shapes.OnEvent,
+        Shapes = () => Shapes.History,
+    };
 
     public Inboxes Inboxes => _inboxes ??= new Inboxes(Actors.Due);
 
@@ -171,6 +178,7 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
             (header.Slots, header.VersionAfterSwitch) = (slots, int.MaxValue);
         header.Received.Add(Received.State());
         header.Parts.Add(Parts);
+        header.Shapes.Add(Shapes.Stored);
         header.Attempts.Add(Attempts.All);
         Calls.WriteTo(header);
         return header;
@@ -185,6 +193,7 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
         Received.Restore(header.Received);
         Parts.Clear();
         Parts.AddRange(header.Parts);
+        Shapes.Restore(header.Shapes);
         Calls.Restore(header);
         Attempts.Restore(header.Attempts);
         _date = header.Date;

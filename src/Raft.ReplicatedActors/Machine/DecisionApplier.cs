@@ -36,6 +36,7 @@ internal sealed class DecisionApplier(
         answer = default;
         if (decision is { Aligned: not null }) return Align(context, decision);
         if (decision is { Cut: not null }) return Cut(context, decision);
+        if (decision is { Shapes.Count: > 0 }) return Record(decision.Shapes);
         var envelope = decision is { Envelope.IsEmpty: false } ? Call.Parser.ParseFrom(decision.Envelope) : null;
         if (decision is not { Changes.Count: > 0 } || decision.Term != context.Term.Value || !HasBases(decision)
             || !IsInOrder(decision.Changes[^1], envelope))
@@ -76,6 +77,12 @@ internal sealed class DecisionApplier(
     {
         if (context.Term.Value != decision.Term) return false;
         Moves.Cut(context, decision.Cut);
+        return true;
+    }
+
+    private bool Record(IReadOnlyList<StoredShape> shapes)
+    {
+        for (var i = 0; i < shapes.Count; i++) store.Shapes.Record(shapes[i]);
         return true;
     }
 
@@ -141,6 +148,7 @@ internal sealed class DecisionApplier(
     {
         var (exists, record) = (before is not null, before.GetValueOrDefault());
         if (exists && record.Revision == 0 && record.Hash() != change.BaseHash) onReplaced([(key, record)]);
+        Record(change.Shapes);
         record = Perform(context, change, Revise(change, record));
         for (var i = 0; i < change.Steps.Count; i++) EndRetries(key, change.Steps[i]);
         if (change.Events is { } events) store.Events.Publish(key, events, context);
@@ -173,6 +181,7 @@ internal sealed class DecisionApplier(
             _ => before.State,
         };
         var after = before with { State = state, Revision = change.BaseRevision + 1 };
+        if (change.HasShape) after = after with { Shape = change.Shape };
         return change.BaseRevision > 0 || change.IsDeleted ? after : after with { Reminders = Reminder.AllOf(change.Reminders) };
     }
 
@@ -187,8 +196,9 @@ internal sealed class DecisionApplier(
                 case ActorStep.StepOneofCase.Emit: context.Emit(step.Emit.Memory); break;
                 case ActorStep.StepOneofCase.Remind:
                     var (name, delay) = (step.Remind.Reminder, TimeSpan.FromMilliseconds(step.Remind.Delay));
-                    record = Cancel(context, record, name)
-                        .With(new Reminder(name, context.Emit(step.Remind.Effect.Memory, delay), context.Time + delay));
+                    record = Cancel(context, record, name);
+                    var effect = context.Emit(step.Remind.Effect.Memory, delay);
+                    record = record.With(new Reminder(name, effect, context.Time + delay) { Shape = step.Shape });
                     break;
                 case ActorStep.StepOneofCase.RemindAt:
                     record = Cancel(context, record, step.RemindAt.Name)

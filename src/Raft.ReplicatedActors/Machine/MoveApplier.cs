@@ -25,6 +25,7 @@ internal sealed class MoveApplier(ActorStore store)
         var shared = new SnapshotHeader { Version = store.Version, IsUpgraded = store.IsUpgraded, Date = store.Date };
         var cargo = new Cargo { Shared = shared, Time = (long)context.Time.TotalMilliseconds };
         shared.Received.Add(store.Received.State());
+        shared.Shapes.Add(store.Shapes.Stored);
         shared.Attempts.Add(store.Attempts.All.Where(attempt => attempt.HasEnded));
         store.Calls.Export(shared, cut.Keys.ToHashSet(StringComparer.Ordinal));
         if (store.Format >= Formats.Inboxes) cargo.Lanes.Add(LanesOf(context, cut));
@@ -108,6 +109,7 @@ internal sealed class MoveApplier(ActorStore store)
         store.Attempts.Import(shared.Attempts);
         store.Calls.Import(shared, context.Time);
         store.Events.Import(shared);
+        foreach (var shape in shared.Shapes) store.Shapes.Record(shape);
         foreach (var actor in cargo.Actors)
         {
             foreach (var reminder in actor.Reminders.Where(reminder => reminder.Due > 0))

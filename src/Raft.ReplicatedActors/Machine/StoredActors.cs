@@ -5,7 +5,8 @@ using Raft.Actors.StateMachines;
 namespace Raft.ReplicatedActors.Machine;
 
 /// <summary>All actors of a group as bytes, by their keys; and the sums of each kind, so that nobody has to count them.</summary>
-internal sealed class StoredActors
+/// <param name="shapes">Counts the shapes that they have.</param>
+internal sealed class StoredActors(GroupShapes shapes)
 {
     private readonly CapturableMap<ActorRecord> _actors = new();
     private readonly Dictionary<string, KindSum> _kinds = new(StringComparer.Ordinal);
@@ -32,7 +33,9 @@ internal sealed class StoredActors
 
     public void Set(string kind, string key, ActorRecord record)
     {
-        Due.Replace(key, Subtract(kind, key), record.Reminders);
+        var former = Subtract(kind, key);
+        Due.Replace(key, former?.Reminders, record.Reminders);
+        shapes.OnReplaced(kind, former, record);
         ref var sum = ref CollectionsMarshal.GetValueRefOrAddDefault(_kinds, kind, out _);
         sum = new KindSum(sum.Actors + 1, sum.Bytes + record.State.Length);
         _actors.Set(key, record);
@@ -40,7 +43,9 @@ internal sealed class StoredActors
 
     public void Remove(string kind, string key)
     {
-        Due.Replace(key, Subtract(kind, key), after: null);
+        var former = Subtract(kind, key);
+        Due.Replace(key, former?.Reminders, after: null);
+        shapes.OnReplaced(kind, former, after: null);
         _actors.Remove(key);
     }
 
@@ -54,14 +59,14 @@ internal sealed class StoredActors
     /// <inheritdoc cref="CapturableMap{TValue}.Capture"/>
     public IStateCapture Capture(Func<IBufferWriter<byte>, string, ActorRecord, int> write) => _actors.Capture(write);
 
-    /// <returns>The reminders that the actor had.</returns>
-    private IReadOnlyList<Reminder>? Subtract(string kind, string key)
+    /// <returns>The actor as it was; null if there was none.</returns>
+    private ActorRecord? Subtract(string kind, string key)
     {
         if (!_actors.TryGetValue(key, out var former)) return null;
         ref var sum = ref CollectionsMarshal.GetValueRefOrNullRef(_kinds, kind);
         sum = new KindSum(sum.Actors - 1, sum.Bytes - former.State.Length);
         if (sum.Actors == 0) _kinds.Remove(kind);
-        return former.Reminders;
+        return former;
     }
 }
 

@@ -73,7 +73,8 @@ internal sealed class Subscriber : ClientMachine
     {
         foreach (var stored in _cursor.OnAnswer(answer))
         {
-            if (EventReader<Account, Step>.TryRead(_codec, stored.Event, out var step)) _audit.OnEvent(Key, _count++, step);
+            if (EventReader<Account, Step>.TryRead(_codec, _cursor, stored.Event, out var step))
+                _audit.OnEvent(Key, _count++, step);
             if (!_random.Chance(Resuming)) continue;
             _cursor = new EventCursor(_kind, _actor, EventPosition.Parse(stored.Mark.ToPosition().ToString()));
             return;

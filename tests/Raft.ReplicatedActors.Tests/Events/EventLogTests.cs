@@ -180,9 +180,10 @@ public sealed class EventLogTests
         var newer = EventType.Of(typeof(LineSaid)).Write(Codec, new LineSaid("a"), typeof(Room));
         newer.Qualified = new QualifiedType(newer.Qualified) { Name = "Chat.LineShouted" };
         newer.Type = "LineShouted";
+        var cursor = new EventCursor("Room", "a", after: null);
 
-        Assert.False(EventReader<Room, LinesCounted>.TryRead(Codec, newer, out _));
-        Assert.Throws<ActorDefinitionException>(() => EventReader<Room, IRoomEvent>.TryRead(Codec, newer, out _));
+        Assert.False(EventReader<Room, LinesCounted>.TryRead(Codec, cursor, newer, out _));
+        Assert.Throws<ActorDefinitionException>(() => EventReader<Room, IRoomEvent>.TryRead(Codec, cursor, newer, out _));
     }
 
     [Theory]
@@ -206,7 +207,7 @@ public sealed class EventLogTests
     private static string[] TextsOf(EventCursor cursor, ReadOnlyMemory<byte> answer) =>
     [
         .. cursor.OnAnswer(answer).Select(
-            stored => EventReader<Room, LineSaid>.TryRead(Codec, stored.Event, out var said) ? said.Text : "?"),
+            stored => EventReader<Room, LineSaid>.TryRead(Codec, cursor, stored.Event, out var said) ? said.Text : "?"),
     ];
 
     private static PublishedEvent Written(string text) =>

@@ -60,6 +60,7 @@ internal sealed class Bank : IRaftClient
             OnSwitchWaits = Awaited.AddRange,
             OnWouldFail = why => Warnings.Add($"would fail: {why}"),
             OnUnstoredField = Warnings.Add,
+            OnMisread = Warnings.Add,
             OnLost = (call, why) => Lost.Add($"{call.Type}: {why}"),
         };
         Machine = NewMachine();
@@ -145,9 +146,11 @@ internal sealed class Bank : IRaftClient
     }
 
     /// <summary>Replaces the state machine by one that is restored from its snapshot, in parts of this size.</summary>
-    public void Restart(int partBytes = int.MaxValue)
+    /// <param name="partBytes">The size.</param>
+    /// <param name="from">The bank whose snapshot it is, as for the deployment of another build; null for this one.</param>
+    public void Restart(int partBytes = int.MaxValue, Bank? from = null)
     {
-        var snapshot = Snapshot();
+        var snapshot = (from ?? this).Snapshot();
         Machine = NewMachine();
         var unread = Array.Empty<byte>();
         for (var at = 0; at < snapshot.Length || at == 0; at += partBytes)

@@ -1,0 +1,58 @@
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Shapes;
+
+namespace Raft.ReplicatedActors.Activations;
+
+/// <summary>Writes down the shapes that a group lacks. <see cref="GroupShapes"/> records them.</summary>
+internal static class ShapeRecorder
+{
+    /// <summary>Adds the shapes of what a handler has stored and sent. This runs on the handler's thread.</summary>
+    public static void Add(ActorJob job, ActorChange change, IReadOnlyList<RecordedAction>? actions)
+    {
+        if (change.HasShape) Add(job, change, change.Shape);
+        for (var i = 0; i < actions?.Count; i++)
+        {
+            var written = (WrittenAction)actions[i];
+            Add(job, change, written.Effect?.Call?.IfRefused?.ShapeId ?? 0);
+            Add(job, change, written.ShapeId);
+        }
+    }
+
+    /// <summary>
+    /// Records what a new leader's build says about data that it may never write. Data of earlier releases is assumed to have its
+    /// shapes. And its state's shape shows later builds which members had already been removed.
+    /// </summary>
+    public static void Review(ActorStore store, Decider decider)
+    {
+        var (catalog, decision) = (decider.Place.Catalog, new Decision());
+        foreach (var kind in catalog.Kinds.OrderBy(kind => kind.Name, StringComparer.Ordinal))
+            decision.Shapes.Add(MissingOf(kind, catalog.Shapes, store.Shapes));
+        if (decision.Shapes.Count == 0) return;
+        foreach (var shape in decision.Shapes) shape.Since = decider.UtcNow().ToUnixTimeMilliseconds();
+        decider.Append(decision);
+    }
+
+    public static string NoVersionsYet(string kind) =>
+        $"{kind} has a [StateVersion], which its group can store only once all members run this release and have been reached.";
+
+    private static void Add(ActorJob job, ActorChange change, ulong id)
+    {
+        if (id == 0 || job.Place.Shapes.History.Find(id) is not null || change.Shapes.Any(shape => shape.Id == id)) return;
+        var own = job.Place.Catalog.Shapes.Find(id)!.Stored;
+        change.Shapes.Add(new StoredShape(own) { Since = job.UtcNow.ToUnixTimeMilliseconds(), IsAssumed = false });
+    }
+
+    private static IEnumerable<StoredShape> MissingOf(ActorKind kind, ProgramShapes program, GroupShapes group)
+    {
+        var (states, history) = (program.StatesOf(kind), group.History);
+        IEnumerable<NamedShape> assumed = group.HasUnshaped(kind.Name) && history.AssumedFor(states.Current) is null
+            ? program.CommandsOf(kind).Prepend(states.First)
+            : [];
+        var changed = states.Shapes.Where(own => history.Find(own.Id) is null
+            && history.All.Any(other => other.Version == own.Version && other.IsNamedLike(own)));
+        return assumed.Select(shape => new StoredShape(shape.Stored) { IsAssumed = true })
+            .Concat(changed.Select(shape => shape.Stored.Clone()));
+    }
+}

@@ -1,0 +1,179 @@
+using System.Text.Json;
+
+namespace Raft.ReplicatedActors.Shapes;
+
+/// <summary>Finds what a type would misread of the values that another shape has written. It never changes once made.</summary>
+internal sealed class Comparison
+{
+    private const int MaxDepth = 1024;
+
+    /// <summary>A sender's shape could pair each of its types with each of ours. Places beyond count as unknown.</summary>
+    private const int MaxPlaces = 20_000;
+
+    private readonly Dictionary<(Shape Shape, string Stored, string Current, string Label), Reading> _readings = [];
+    private readonly Queue<Place> _open = new();
+    private readonly List<string> _reasons = [];
+    private readonly Reading _root;
+    private readonly bool _isSafe;
+
+    /// <param name="stored">The shape that wrote.</param>
+    /// <param name="current">The shape that reads.</param>
+    /// <param name="history">Other shapes that the data of this name has had, the oldest first.</param>
+    public Comparison(Shape stored, Shape current, IEnumerable<(Shape Shape, bool IsLater)> history)
+    {
+        Other[] others = [.. history.Select(other => new Other(TypeInShape.RootOf(other.Shape), other.IsLater))];
+        _root = Add(new Place(TypeInShape.RootOf(stored), TypeInShape.RootOf(current), current.Root, others));
+        while (_open.TryDequeue(out var place)) Compare(place);
+        _isSafe = _readings.Values.All(reading => reading.Misreadings.Count == 0);
+        _readings.Clear();
+    }
+
+    /// <summary>What would be misread wherever a value has it, as clauses.</summary>
+    public IReadOnlyList<string> Reasons => _reasons;
+
+    /// <summary>Returns why a value would be misread, as a clause; null if it is read as it was written.</summary>
+    public string? FindIn(ReadOnlyMemory<byte> value)
+    {
+        if (_isSafe) return null;
+        try
+        {
+            using var json = JsonDocument.Parse(value, new JsonDocumentOptions { MaxDepth = MaxDepth });
+            return _root.FindIn(json.RootElement)?.Why;
+        }
+        catch (JsonException)
+        {
+            return _reasons.FirstOrDefault();
+        }
+    }
+
+    private static bool IsPresent(JsonElement value) => value.ValueKind != JsonValueKind.Null;
+
+    private static bool Has(JsonElement value, string member) =>
+        value.ValueKind == JsonValueKind.Object && value.TryGetProperty(member, out var found) && IsPresent(found);
+
+    private static bool HasDuplicates(JsonElement list) => list.ValueKind == JsonValueKind.Array
+        && list.EnumerateArray().DistinctBy(item => item.GetRawText()).Count() < list.GetArrayLength();
+
+    private static Misreading Retyped(Place place, Func<JsonElement, bool> affects) => new(
+        $"{place.Label} has changed from {place.Stored.Reference} to {place.Current.Reference}", affects);
+
+    /// <summary>An object has one reading wherever it is; anything else is named by the member that has it.</summary>
+    private Reading Add(Place place)
+    {
+        var isObject = place is { Stored.Type.Members: not null, Current.Type.Members: not null };
+        var key = (place.Stored.Shape, place.Stored.Reference, place.Current.Reference, isObject ? "" : place.Label);
+        if (_readings.TryGetValue(key, out var reading)) return reading;
+        reading = _readings[key] = new Reading();
+        if (_readings.Count < MaxPlaces) _open.Enqueue(place with { Reading = reading });
+        return reading;
+    }
+
+    private Reading? Add(Place outer, Func<TypeInShape, TypeInShape?> step, string label) =>
+        (step(outer.Stored), step(outer.Current)) is ({ } stored, { } current)
+            ? Add(new Place(stored, current, label, outer.OthersAt(step)) { IsGuessed = outer.IsGuessed })
+            : null;
+
+    private void Note(Place place, params IEnumerable<Misreading> found)
+    {
+        foreach (var one in found)
+        {
+            place.Reading.Misreadings.Add(one);
+            if (!place.IsGuessed && !_reasons.Contains(one.Why)) _reasons.Add(one.Why);
+        }
+    }
+
+    private void Compare(Place place)
+    {
+        var (stored, current) = (place.Stored, place.Current);
+        if (stored.IsAny || current.IsAny) return;
+        if (stored.AcceptsNull && !current.AcceptsNull) Note(place, Retyped(place, value => !IsPresent(value)));
+        switch (stored.Type, current.Type)
+        {
+            case (null, null) when Scalars.Includes(current.Name, stored.Name): break;
+            case (null, null):
+                Note(place, Retyped(place, value => IsPresent(value) && !Scalars.Keeps(current.Name, value)));
+                break;
+            case ({ Numbers: not null } was, { Numbers: not null } now):
+                Note(place, EnumChanges.Between(was, now, place.Label, current.Name));
+                break;
+            case ({ Texts: not null }, null) when current.Name == "string": break;
+            case ({ Members: not null }, { Members: not null }): CompareObjects(place); break;
+            case ({ Items: not null } was, { Items: not null } now) when was.Keys is null == now.Keys is null:
+                if (now.Unique && !was.Unique) Note(place, Retyped(place, HasDuplicates));
+                place.Reading.Keys = Add(place, type => type.Keys, $"a key of {place.Subject}");
+                place.Reading.Items = Add(place, type => type.Items, $"an element of {place.Subject}");
+                break;
+            default: Note(place, Retyped(place, IsPresent)); break;
+        }
+    }
+
+    private void CompareObjects(Place place)
+    {
+        var (stored, current, owner) = (place.Stored, place.Current, place.Current.Name);
+        foreach (var name in stored.Type!.Members!.Keys)
+        {
+            if (Add(place, type => type.Member(name), $"{owner}.{name}") is { } member) place.Reading.Members[name] = member;
+        }
+
+        var later = place.Others.Where(other => other.IsLater).Select(other => other.Type);
+        foreach (var (name, added) in RenamedMembers.Between(stored, current, later))
+            Note(place, new Misreading(
+                $"{owner}.{name} is gone and {added} is new, which looks like a rename (keep the stored name with "
+                + $"[JsonPropertyName(\"{name}\")], or keep {name} with [JsonIgnore] if it is given up)",
+                value => Has(value, name)));
+        foreach (var name in (current.Type!.Required ?? []).Where(name => stored.Member(name) is null))
+            Note(place, new Misreading(
+                $"{owner}.{name} is new and required",
+                value => value.ValueKind == JsonValueKind.Object && !value.TryGetProperty(name, out _)));
+        CompareKept(place);
+        CompareDerived(place);
+    }
+
+    /// <summary>A build writes back the members that it does not know, so a value can have more than its shape.</summary>
+    private void CompareKept(Place place)
+    {
+        foreach (var name in place.Current.Type!.Members!.Keys.Where(name => !place.Stored.Knows(name)))
+        {
+            if (place.Others.Select(other => other.Type.Member(name)).FirstOrDefault(one => one is not null) is { } first)
+                place.Reading.Members[name] = Add(
+                    new Place(first, place.Current.Member(name)!.Value, $"{place.Current.Name}.{name}", []) { IsGuessed = true });
+        }
+    }
+
+    private void CompareDerived(Place place)
+    {
+        var (was, now, owner) = (place.Stored.Type!, place.Current.Type!, place.Current.Name);
+        place.Reading.Discriminator = was.Discriminator;
+        if (now.Abstract && !was.Abstract)
+            Note(place, Retyped(place, value => IsPresent(value) && Reading.DiscriminatorIn(value, now.Discriminator) is null));
+        foreach (var (id, name) in was.Derived ?? [])
+        {
+            var heir = was.Discriminator == now.Discriminator ? now.Derived?.GetValueOrDefault(id) : null;
+            if (heir is not null && (heir == name || !now.Derived!.ContainsValue(name)))
+                place.Reading.Derived[id] = Add(place, type => type.Derived(id), heir)!;
+            else
+                Note(place, new Misreading(
+                    $"{owner} has stored {name} with {was.Discriminator} {id}, which is now {heir ?? "unknown"}",
+                    value => Reading.DiscriminatorIn(value, was.Discriminator) == id));
+        }
+    }
+
+    /// <param name="Type">What another shape has at a place.</param>
+    /// <param name="IsLater">Whether that shape came after the one that wrote.</param>
+    private readonly record struct Other(TypeInShape Type, bool IsLater);
+
+    /// <summary>A place in a value, with the types that have written it and would read it.</summary>
+    private sealed record Place(TypeInShape Stored, TypeInShape Current, string Label, Other[] Others)
+    {
+        public Reading Reading { get; init; } = null!;
+
+        /// <summary>Whether it is not known that any value has something at this place.</summary>
+        public bool IsGuessed { get; init; }
+
+        /// <summary>The member that has the place, however deep in its collections that is.</summary>
+        public string Subject => Label[(Label.LastIndexOf(" of ", StringComparison.Ordinal) is >= 0 and var at ? at + 4 : 0)..];
+
+        public Other[] OthersAt(Func<TypeInShape, TypeInShape?> step) =>
+            [.. Others.Where(one => step(one.Type) is not null).Select(one => one with { Type = step(one.Type)!.Value })];
+    }
+}

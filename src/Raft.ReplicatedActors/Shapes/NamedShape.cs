@@ -1,0 +1,72 @@
+using System.IO.Hashing;
+using System.Text;
+using Google.Protobuf;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Shapes;
+
+/// <summary>The shape of a state, message, event or effect, with the name under which such data is stored.</summary>
+/// <param name="stored">What the log has of it. It never changes.</param>
+internal sealed class NamedShape(StoredShape stored)
+{
+    private const int HashBits = 48;
+
+    private Shape? _shape;
+
+    public StoredShape Stored => stored;
+
+    public ulong Id => stored.Id;
+
+    public int Version => VersionOf(Id);
+
+    public Shape Shape => _shape ??= Shape.Parse(stored.Text);
+
+    /// <summary>What has this shape, to begin a sentence.</summary>
+    public string Subject => stored.Role switch
+    {
+        ShapeRole.State => $"The stored state of {stored.Kind}",
+        ShapeRole.Message => $"The message {stored.Type} to {stored.Kind}",
+        ShapeRole.Event => $"The stored event {stored.Type}",
+        _ => $"The stored effect {stored.Type}",
+    };
+
+    /// <summary>Returns the version of a state. One that was written without a shape has version 1.</summary>
+    public static int VersionOf(ulong id) => Math.Max(1, (int)(id >> HashBits));
+
+    /// <param name="codec">The program's codec.</param>
+    /// <param name="role">What the type is for.</param>
+    /// <param name="kind">The kind of actors that has such data; empty for an event or an effect.</param>
+    /// <param name="type">The type.</param>
+    public static NamedShape Of(IRaftCodec codec, ShapeRole role, string kind, Type type)
+    {
+        var (name, isState) = (StoredName.Of(type), role == ShapeRole.State);
+        var stored = new StoredShape { Role = role, Kind = kind, Text = ShapeBuilder.Of(codec, type).ToText() };
+        if (!isState) (stored.Type, stored.FullType) = (name.Short, name.Full);
+        return Of(stored, isState ? StateVersionAttribute.Of(type) : 1);
+    }
+
+    /// <summary>Gives a shape its id.</summary>
+    public static NamedShape Of(StoredShape stored, int version)
+    {
+        var hash = new XxHash3();
+        hash.Append(Encoding.UTF8.GetBytes($"{(int)stored.Role}/{stored.Kind}/{stored.FullType}/"));
+        hash.Append(stored.Text.Span);
+        stored.Id = ((ulong)version << HashBits) | (hash.GetCurrentHashAsUInt64() >> (64 - HashBits));
+        return new NamedShape(stored);
+    }
+
+    /// <summary>Returns the shape that came with a value, for which this one is the reader.</summary>
+    public NamedShape WithText(ulong id, ByteString text) => new(new StoredShape(stored) { Id = id, Text = text });
+
+    /// <summary>Whether another shape is for data of the same name, in a namespace that may have changed.</summary>
+    public bool IsNamedLike(NamedShape other) =>
+        (stored.Role, stored.Kind, stored.Type) == (other.Stored.Role, other.Stored.Kind, other.Stored.Type)
+        && StoredName.LocalOf(stored.FullType) == StoredName.LocalOf(other.Stored.FullType);
+
+    /// <summary>Returns the sentence for data of this shape that would be misread.</summary>
+    /// <param name="why">A clause of a <see cref="Comparison"/>.</param>
+    public string Misread(string why) => $"{Subject} would be misread: {why}. " + (stored.Role == ShapeRole.State
+        ? "Undo the change, or give the state a new [StateVersion] and a migration."
+        : "Undo the change, and use a new type for the new form.");
+}

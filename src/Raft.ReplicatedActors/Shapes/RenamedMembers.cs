@@ -1,0 +1,49 @@
+namespace Raft.ReplicatedActors.Shapes;
+
+/// <summary>
+/// Finds the members of an object that seem to have a new name, so that their stored values would go unread. To remove a member
+/// is harmless, and so is to add one; the two together are a rename if the new one could take the old one's value.
+/// </summary>
+internal static class RenamedMembers
+{
+    /// <param name="stored">The object that wrote.</param>
+    /// <param name="current">The object that reads.</param>
+    /// <param name="later">What it was in between. A build that had neither member shows that they are unrelated.</param>
+    public static IEnumerable<(string Removed, string Added)> Between(
+        TypeInShape stored, TypeInShape current, IEnumerable<TypeInShape> later)
+    {
+        var before = stored.Type!.Members!.Keys;
+        var names = current.Type!.IgnoresCase ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
+        string[] added = [.. current.Type.Members!.Keys.Except(before, names)];
+        foreach (var removed in before.Where(name => !current.Knows(name)))
+        {
+            var heir = added.Where(name => !later.Any(one => HasNeither(one, name, removed)))
+                .OrderByDescending(name => AreSimilar(name, removed))
+                .FirstOrDefault(name => CouldTake(name, current.Member(name)!.Value, removed, stored.Member(removed)!.Value));
+            if (heir is not null) yield return (removed, heir);
+        }
+    }
+
+    private static bool HasNeither(TypeInShape type, string one, string other) =>
+        type.Type?.Members is not null && type.Member(one) is null && type.Member(other) is null;
+
+    private static bool CouldTake(string name, TypeInShape type, string removed, TypeInShape former) =>
+        AreSimilar(name, removed) || AreAlike(type, former)
+        || (type.Items is { } items && AreAlike(items, former))
+        || type.Member(removed) is not null
+        || former.Member(name) is not null;
+
+    private static bool AreSimilar(string one, string other) =>
+        one.Contains(other, StringComparison.OrdinalIgnoreCase) || other.Contains(one, StringComparison.OrdinalIgnoreCase);
+
+    private static bool AreAlike(TypeInShape one, TypeInShape other) => (one.Type, other.Type) switch
+    {
+        _ when one.Name == other.Name => true,
+        (null, null) => Scalars.AreAlike(one.Name, other.Name),
+        ({ Numbers: { } left }, { Numbers: { } right }) => left.Keys.Intersect(right.Keys).Any(),
+        ({ Members: { } left }, { Members: { } right }) => left.Keys.Intersect(right.Keys).Any(),
+        ({ Items: { } left }, { Items: { } right }) => left == right || Scalars.AreAlike(left, right)
+            || (one.Items?.Type?.Members is { } mine && other.Items?.Type?.Members?.Keys.Intersect(mine.Keys).Any() == true),
+        _ => false,
+    };
+}

@@ -1,0 +1,125 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.States;
+
+namespace Raft.ReplicatedActors.Shapes;
+
+/// <summary>Makes the shape of a type from the contracts that store it.</summary>
+internal sealed class ShapeBuilder
+{
+    /// <summary>A generic type can contain ever larger instantiations of itself. Those beyond count as unknown.</summary>
+    private const int MaxTypes = 500;
+    private const int MaxNameLength = 200;
+
+    private readonly JsonContracts _contracts;
+    private readonly SortedDictionary<string, ShapeType> _types = new(StringComparer.Ordinal);
+    private readonly Dictionary<(Type Type, Type? Converter, bool IsKey), string> _names = [];
+
+    private ShapeBuilder(JsonContracts contracts) => _contracts = contracts;
+
+    /// <summary>Returns the shape; <see cref="Shape.Unknown"/> unless the codec is JSON.</summary>
+    public static Shape Of(IRaftCodec codec, Type type)
+    {
+        if (StateCodec.Of(codec).Plain is not JsonRaftCodec json) return Shape.Unknown;
+        var builder = new ShapeBuilder(JsonContracts.Of(json));
+        var root = builder.Add(type);
+        return new Shape(root, builder._types.Count > 0 ? builder._types : null);
+    }
+
+    private static SortedDictionary<string, T> Sorted<T>(IEnumerable<(string Key, T Value)> entries) =>
+        new(entries.ToDictionary(StringComparer.Ordinal), StringComparer.Ordinal);
+
+    private static string[]? NamesOf(IEnumerable<JsonPropertyInfo> properties) =>
+        properties.Select(property => property.Name).Order(StringComparer.Ordinal).ToArray() is [_, ..] names ? names : null;
+
+    private static bool IsRead(JsonTypeInfo json, JsonPropertyInfo property) => property.Set is not null
+        || (property.Get is not null && (property.AssociatedParameter is not null || OrdinaryTypes.IsPopulated(json, property)));
+
+    private static bool IsSet(Type type) => type.GetInterfaces().Append(type).Any(one => one.IsGenericType
+        && one.Name is "ISet`1" or "IReadOnlySet`1" or "IImmutableSet`1");
+
+    /// <param name="type">The type.</param>
+    /// <param name="converter">The converter of the member that has it; null if there is none.</param>
+    /// <param name="isKey">Whether it is the key of a dictionary, where an enum is always text.</param>
+    /// <returns>The reference to the type.</returns>
+    private string Add(Type type, JsonConverter? converter = null, bool isKey = false)
+    {
+        var underlying = Nullable.GetUnderlyingType(type);
+        var plain = underlying ?? type;
+        var json = _contracts.Writing.GetTypeInfo(plain);
+        var isConverted = !Fields.IsOfDotNet((converter ?? _contracts.Writing.GetTypeInfo(type).Converter).GetType())
+            || !Fields.IsOfDotNet(json.Converter.GetType());
+        if (isConverted && !plain.IsEnum) return Shape.Any;
+        var name = json.Kind == JsonTypeInfoKind.None && !plain.IsEnum
+            ? Scalars.NameOf(plain) ?? Shape.Any
+            : Define(json, type, plain.IsEnum ? converter : null, isKey && plain.IsEnum);
+        return underlying is null || name == Shape.Any ? name : $"{name}?";
+    }
+
+    private string Define(JsonTypeInfo json, Type declared, JsonConverter? converter, bool isKey)
+    {
+        var key = (json.Type, converter?.GetType(), isKey);
+        if (_names.TryGetValue(key, out var name)) return name;
+        var local = StoredName.Of(json.Type).Local;
+        if (_names.Count == MaxTypes || local.Length > MaxNameLength) return Shape.Any;
+        name = local;
+        for (var i = 2; _types.ContainsKey(name) || Scalars.IsName(name) || name == Shape.Any; i++) name = $"{local}#{i}";
+        var type = _types[_names[key] = name] = new ShapeType();
+        if (json.Type.IsEnum) DescribeEnum(type, json.Type, declared, converter, isKey);
+        else if (json.Kind == JsonTypeInfoKind.Object) DescribeObject(type, json);
+        else
+        {
+            type.Keys = json.KeyType is { } keys ? Add(keys, isKey: true) : null;
+            (type.Items, type.Unique) = (Add(json.ElementType!), IsSet(json.Type));
+        }
+
+        return name;
+    }
+
+    private void DescribeObject(ShapeType type, JsonTypeInfo json)
+    {
+        var properties = json.Properties.Where(property => !property.IsExtensionData)
+            .OrderBy(property => property.Name, StringComparer.Ordinal).ToLookup(property => IsRead(json, property));
+        type.Members = Sorted(properties[true].Select(one => (one.Name, Add(one.PropertyType, one.CustomConverter))));
+        (type.Ignored, type.Required) = (NamesOf(properties[false]), NamesOf(properties[true].Where(one => one.IsRequired)));
+        (type.IgnoresCase, type.Abstract) = (json.Options.PropertyNameCaseInsensitive, json.Type.IsAbstract);
+        if (json.PolymorphismOptions is not { } polymorphism) return;
+        type.Discriminator = polymorphism.TypeDiscriminatorPropertyName;
+        type.Derived = Sorted(polymorphism.DerivedTypes.Where(derived => derived.TypeDiscriminator is not null)
+            .Select(derived => (Id: FormattableString.Invariant($"{derived.TypeDiscriminator}"), derived.DerivedType))
+            .DistinctBy(derived => derived.Id).OrderBy(derived => derived.Id, StringComparer.Ordinal)
+            .Select(derived => (derived.Id, Add(derived.DerivedType))));
+    }
+
+    /// <summary>Only writing each member tells what converters, attributes and policies make of it.</summary>
+    private void DescribeEnum(ShapeType type, Type plain, Type declared, JsonConverter? converter, bool isKey)
+    {
+        var options = _contracts.Writing;
+        if (converter is not null) (options = new JsonSerializerOptions(options)).Converters.Insert(0, converter);
+        var written = Enum.GetNames(plain).Select(name => (Name: name, Value: Enum.Parse(plain, name)))
+            .Select(one => (one.Name, one.Value, Json: Write(one.Value, declared, options))).ToArray();
+        type.Flags = plain.IsDefined(typeof(FlagsAttribute), inherit: false);
+        type.Numbers = Sorted(written.Select(one => (one.Name, one.Json.ValueKind == JsonValueKind.Number
+            && one.Json.TryGetDecimal(out var number) ? number : Convert.ToDecimal(one.Value, CultureInfo.InvariantCulture))));
+        var texts = Sorted(written.Where(one => isKey || one.Json.ValueKind == JsonValueKind.String)
+            .Select(one => (one.Name, one.Json.ValueKind == JsonValueKind.String ? one.Json.GetString()! : $"{one.Value}")));
+        type.Texts = texts.Count > 0 ? texts : null;
+    }
+
+    private static JsonElement Write(object value, Type type, JsonSerializerOptions options)
+    {
+        try
+        {
+            return JsonSerializer.SerializeToElement(value, options.GetTypeInfo(type));
+        }
+#pragma warning disable CA1031 // The program's converter may reject a member that it never stores.
+        catch (Exception)
+#pragma warning restore CA1031
+        {
+            return default;
+        }
+    }
+}

@@ -1,0 +1,68 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Google.Protobuf;
+
+namespace Raft.ReplicatedActors.Shapes;
+
+/// <summary>Some recorded shapes, and what a type would misread of their data. It never changes, and is thread-safe.</summary>
+/// <param name="shapes">The shapes, by their ids.</param>
+internal sealed class ShapeHistory(ImmutableDictionary<ulong, NamedShape> shapes)
+{
+    /// <summary>Senders can bring any number of shapes.</summary>
+    private const int MaxComparisons = 1024;
+
+    private readonly ConcurrentDictionary<(ulong Stored, ulong Reader), Comparison> _comparisons = new();
+    private readonly ConcurrentDictionary<ulong, NamedShape?> _assumed = new();
+    private readonly ConcurrentDictionary<ulong, NamedShape[]> _namesakes = new();
+
+    public static ShapeHistory Empty { get; } = new([]);
+
+    public int Count => shapes.Count;
+
+    /// <summary>All shapes, the oldest first.</summary>
+    public IEnumerable<NamedShape> All => shapes.Values.OrderBy(shape => shape.Stored.Since).ThenBy(shape => shape.Id);
+
+    public NamedShape? Find(ulong id) => shapes.GetValueOrDefault(id);
+
+    public ShapeHistory With(NamedShape shape) => new(shapes.SetItem(shape.Id, shape));
+
+    public ShapeHistory Without(ulong id) => new(shapes.Remove(id));
+
+    /// <summary>Returns the shapes with some ids, and all others of their names.</summary>
+    public IEnumerable<NamedShape> WithNamesakes(IEnumerable<ulong> ids) => ids.Distinct().Select(Find).OfType<NamedShape>()
+        .SelectMany(shape => _namesakes.GetOrAdd(shape.Id, _ => [.. All.Where(shape.IsNamedLike)])).Distinct();
+
+    /// <summary>Returns the shape that data of a name has if it was written without one; null if there is none.</summary>
+    public NamedShape? AssumedFor(NamedShape named) => _assumed.GetOrAdd(
+        named.Id,
+        static (_, state) => state.Self.All.FirstOrDefault(one => one.Stored.IsAssumed && one.IsNamedLike(state.Named)),
+        (Self: this, Named: named));
+
+    /// <summary>Returns why a value would be misread, as a sentence; null if it is not, or if its shape is not known.</summary>
+    /// <param name="reader">The shape of the type that would read it.</param>
+    /// <param name="value">The value.</param>
+    /// <param name="id">The id of the shape that has written it; 0 for the assumed one.</param>
+    /// <param name="text">That shape, if it came with the value.</param>
+    public string? FindMisreading(NamedShape reader, ReadOnlyMemory<byte> value, ulong id, ByteString? text = null)
+    {
+        if (id == reader.Id || (id == 0 && shapes.Count == 0)) return null;
+        var stored = id == 0 ? AssumedFor(reader) : Find(id) ?? (text is { Length: > 0 } ? reader.WithText(id, text) : null);
+        return stored is not null && stored.Id != reader.Id && Compare(stored, reader).FindIn(value) is { } why
+            ? reader.Misread(why)
+            : null;
+    }
+
+    /// <summary>Returns a sentence for each thing that a type would misread in some values of a shape.</summary>
+    public IEnumerable<string> Misreadings(NamedShape stored, NamedShape reader) =>
+        stored.Id == reader.Id ? [] : Compare(stored, reader).Reasons.Select(reader.Misread);
+
+    private Comparison Compare(NamedShape stored, NamedShape reader)
+    {
+        if (_comparisons.TryGetValue((stored.Id, reader.Id), out var known)) return known;
+        if (_comparisons.Count >= MaxComparisons) _comparisons.Clear();
+        var since = Find(stored.Id)?.Stored.Since ?? long.MaxValue;
+        var others = All.Where(other => other.Id != stored.Id && other.Version == reader.Version && other.IsNamedLike(reader))
+            .Select(other => (other.Shape, other.Stored.Since > since));
+        return _comparisons[(stored.Id, reader.Id)] = new Comparison(stored.Shape, reader.Shape, others);
+    }
+}

@@ -1,0 +1,114 @@
+using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.States;
+
+namespace Raft.ReplicatedActors.Shapes;
+
+/// <summary>The versions of one kind's state that this program has, and the migrations between them. Thread-safe.</summary>
+internal sealed class StateVersions
+{
+    private readonly StateCodec _codec;
+    private readonly string _kind;
+
+    /// <summary>The oldest first. Each migration leads from the shape with its index to the next.</summary>
+    private readonly List<NamedShape> _shapes = [];
+    private readonly List<Migration> _migrations = [];
+
+    /// <param name="codec">The program's codec.</param>
+    /// <param name="kind">The name of the kind.</param>
+    /// <param name="state">The type of its state.</param>
+    /// <param name="migrations">All migrations of the program; each raises the version, and no two lead to one type.</param>
+    public StateVersions(StateCodec codec, string kind, Type state, IReadOnlyCollection<Migration> migrations)
+    {
+        (_codec, _kind) = (codec, kind);
+        _shapes.Add(NamedShape.Of(codec, ShapeRole.State, kind, state));
+        while (migrations.FirstOrDefault(one => one.To == state) is { } migration)
+        {
+            _migrations.Insert(0, migration);
+            _shapes.Insert(0, NamedShape.Of(codec, ShapeRole.State, kind, state = migration.From));
+        }
+    }
+
+    public NamedShape Current => _shapes[^1];
+
+    public IReadOnlyList<NamedShape> Shapes => _shapes;
+
+    /// <summary>The shape of states that were written without one, as far as this program knows.</summary>
+    public NamedShape First => _shapes[0].Version == 1
+        ? _shapes[0]
+        : NamedShape.Of(new StoredShape { Kind = _kind, Text = Shape.Unknown.ToText() }, version: 1);
+
+    /// <summary>Returns a sentence for each thing that this program would misread in some states of a shape.</summary>
+    public IEnumerable<string> Misreadings(NamedShape stored, ShapeHistory history) => IndexOf(stored.Id) switch
+    {
+        < 0 => [NoWayFrom(stored.Version)],
+        var index when stored.Stored.IsAssumed && IsDeclared(index) => [],
+        var index => history.Misreadings(stored, _shapes[index]),
+    };
+
+    /// <summary>Gives an actor its stored state, after the migrations that it needs.</summary>
+    /// <param name="actor">The actor.</param>
+    /// <param name="state">The state.</param>
+    /// <param name="id">The id of its shape.</param>
+    /// <param name="history">The group's shapes.</param>
+    /// <exception cref="ActorFailedException">This program can't read the state, or would misread it.</exception>
+    public void Load(ReplicatedActor actor, ReadOnlyMemory<byte> state, ulong id, ShapeHistory history)
+    {
+        var index = IndexOf(id);
+        var why = index < 0 ? NoWayFrom(NamedShape.VersionOf(id))
+            : id == 0 && IsDeclared(index) ? null
+            : history.FindMisreading(_shapes[index], state, id);
+        if (why is not null) throw Outcomes.Unreadable(why).ToException();
+        try
+        {
+            if (index == _migrations.Count) actor.Load(_codec, state);
+            else actor.Adopt(Migrate(state, index));
+        }
+        catch (Exception e) when (e is not (OutOfMemoryException or ThreadInterruptedException))
+        {
+            // The message of the exception may show the state, which is not for callers.
+            var verb = index == _migrations.Count ? "read" : "migrated";
+            var outcome = Outcomes.Unreadable($"The stored state of {_kind} can't be {verb} by this build ({e.GetType().Name}); "
+                + "it is unchanged. The log of the node has the exception.");
+            throw new ActorFailedException(outcome.Failed, e) { Outcome = outcome };
+        }
+    }
+
+    /// <summary>Writes an actor's state, in the oldest version that loses nothing, so that earlier builds can read it.</summary>
+    /// <param name="actor">The actor.</param>
+    /// <param name="former">Its previous state; empty for a new actor.</param>
+    /// <param name="formerId">The id of that state's shape.</param>
+    public (ReadOnlyMemory<byte> State, NamedShape Shape) Save(ReplicatedActor actor, ReadOnlyMemory<byte> former, ulong formerId)
+    {
+        var (state, index) = (actor.Save(_codec), _migrations.Count);
+        for (; index > 0 && _migrations[index - 1].HasWayBack; index--)
+        {
+            var sameVersion = IndexOf(formerId) == index - 1 ? former : default;
+            if (_migrations[index - 1].Back(_codec, state, sameVersion) is not { } earlier) break;
+            state = earlier;
+        }
+
+        return (state, _shapes[index]);
+    }
+
+    private object Migrate(ReadOnlyMemory<byte> stored, int index)
+    {
+        var state = _migrations[index].Read(_codec, stored);
+        for (; index < _migrations.Count; index++) state = _migrations[index].Forward(state);
+        return state;
+    }
+
+    /// <summary>An assumed shape can be wrong. A migration's own type for the old states then says what they are.</summary>
+    private bool IsDeclared(int index) => index < _migrations.Count;
+
+    private int IndexOf(ulong id)
+    {
+        var index = _shapes.Count - 1;
+        while (index >= 0 && _shapes[index].Version != NamedShape.VersionOf(id)) index--;
+        return index;
+    }
+
+    private string NoWayFrom(int version) =>
+        $"The stored state of {_kind} has version {version}, and " + (version > Current.Version
+            ? $"this build has only version {Current.Version}. Deploy a build that has version {version}."
+            : $"this build has no migration from there to version {Current.Version}. Add it with Migrate.");
+}

@@ -1,0 +1,228 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Shapes;
+using Raft.ReplicatedActors.States;
+using Xunit;
+
+namespace Raft.ReplicatedActors.Tests.Shapes;
+
+public sealed class ComparisonTests
+{
+    private static readonly JsonSerializerOptions Plain = JsonSerializerOptions.Default;
+    private static readonly JsonSerializerOptions Camel = new() { PropertyNamingPolicy = JsonNamingPolicy.CamelCase };
+    private static readonly JsonSerializerOptions Texts = new() { Converters = { new JsonStringEnumConverter() } };
+    private static readonly JsonSerializerOptions References = new() { ReferenceHandler = ReferenceHandler.Preserve };
+
+    public enum Plan { Free, Paid, Banned }
+
+    public enum Inserted { Free, Trial, Paid, Banned }
+
+    public enum Appended { Free, Paid, Banned, Gold }
+
+    public enum Replaced { Free, Paid, Gold }
+
+    [Flags]
+    public enum Rights { None = 0, Read = 1, Write = 2, Admin = 4 }
+
+    [Flags]
+    public enum Swapped { None = 0, Read = 1, Admin = 2, Write = 4 }
+
+    [Fact]
+    public void Ordinary_changes_misread_nothing()
+    {
+        AssertSafe<Score, ScoreAndName>();
+        AssertSafe<ScoreAndName, Score>();
+        AssertSafe<Score, KeptName>();
+        AssertSafe<Score, GivenUp>();
+        AssertSafe<Score, Box<string>>();
+        AssertSafe<Box<int>, Box<long>>();
+        AssertSafe<Box<int>, Box<int?>>();
+        AssertSafe<Box<long>, Box<decimal>>();
+        AssertSafe<Box<float>, Box<double>>();
+        AssertSafe<Box<Guid>, Box<string>>();
+        AssertSafe<Box<int[]>, Box<IReadOnlyList<long>>>();
+        AssertSafe<Box<Dictionary<int, Score>>, Box<SortedDictionary<long, ScoreAndName>>>();
+        AssertSafe<Box<Plan>, Box<Appended>>();
+        AssertSafe<Box<Score>, Box<JsonElement>>();
+        AssertSafe<Tree<int>, Tree<long>>();
+        AssertSafe<Box<Figure>, Box<Figure>>();
+        AssertSafe<Box<Plan>, Box<Inserted>>(Texts, Texts);
+        AssertSafe<Box<Plan>, Box<Plan>>(Plain, Texts);
+        AssertSafe<Box<Dictionary<Plan, int>>, Box<Dictionary<Inserted, int>>>();
+        AssertSafe<Score, Score>(Plain, JsonSerializerOptions.Web);
+    }
+
+    [Fact]
+    public void A_renamed_member_is_found_wherever_it_is()
+    {
+        const string Why = "Credits.Points is gone and Credit is new";
+        Assert.StartsWith(Why, Find<Score, Credits>(new(1)));
+        Assert.StartsWith(Why, Find<Box<Score>, Box<Credits>>(new(new(1))));
+        Assert.StartsWith(Why, Find<List<Score[]>, List<Credits[]>>([[], [new(1)]]));
+        Assert.StartsWith(Why, Find<Dictionary<string, Score>, Dictionary<string, Credits>>(new() { ["a"] = new(1) }));
+        Assert.StartsWith(Why, Find<Tree<Score?>, Tree<Credits?>>(new(null, [new(null, [new(new(1), [])])])));
+        Assert.StartsWith(Why, Find<List<Score>, List<Credits>>([new(1)], References, References));
+        Assert.Null(Find<List<Score>, List<Credits>>([]));
+    }
+
+    [Fact]
+    public void A_member_that_moves_or_changes_its_spelling_counts_as_renamed()
+    {
+        Assert.Contains("Points is gone and Value is new", Find<Score, Box<Score>>(new(1)));
+        Assert.Contains("Value is gone and Points is new", Find<Box<Score>, Score>(new(new(1))));
+        Assert.Contains("Points is gone and Value is new", Find<Score, Box<List<long>>>(new(1)));
+        Assert.Contains("Points is gone and points is new", Find<Score, Score>(new(1), Plain, Camel));
+    }
+
+    [Fact]
+    public void A_build_that_had_neither_member_shows_that_they_are_unrelated()
+    {
+        var (stored, current) = (ShapeOf<Score>(Plain), ShapeOf<Credits>(Plain));
+
+        Assert.Empty(new Comparison(stored, current, [(ShapeOf<Box<string>>(Plain), IsLater: true)]).Reasons);
+        Assert.NotEmpty(new Comparison(stored, current, [(ShapeOf<Box<string>>(Plain), IsLater: false)]).Reasons);
+        Assert.NotEmpty(new Comparison(stored, current, [(ShapeOf<Both>(Plain), IsLater: true)]).Reasons);
+    }
+
+    [Fact]
+    public void A_member_that_an_older_build_wrote_back_is_compared_with_the_shape_that_introduced_it()
+    {
+        var comparison = new Comparison(
+            ShapeOf<Score>(Plain), ShapeOf<Tiered<Inserted>>(Plain), [(ShapeOf<Tiered<Plan>>(Plain), IsLater: true)]);
+
+        Assert.Contains("Banned as 2", comparison.FindIn("""{"Points":1,"Tier":2}"""u8.ToArray()));
+        Assert.Null(comparison.FindIn("""{"Points":1}"""u8.ToArray()));
+    }
+
+    [Fact]
+    public void An_enum_is_misread_only_in_the_members_that_have_changed()
+    {
+        Assert.Equal(
+            "Box<Inserted>.Value has stored Banned as 2, which is now Inserted.Paid (keep Banned = 2)",
+            Find<Box<Plan>, Box<Inserted>>(new(Plan.Banned)));
+        Assert.Null(Find<Box<Plan>, Box<Inserted>>(new(Plan.Free)));
+        Assert.Contains("is now Replaced.Gold", Find<Box<Plan?>, Box<Replaced?>>(new(Plan.Banned)));
+        Assert.Contains("Plan no longer has", Find<Box<Appended>, Box<Plan>>(new(Appended.Gold)));
+        Assert.Null(Find<Box<Appended>, Box<Plan>>(new(Appended.Banned)));
+        Assert.Contains("Write as 2", Find<Box<Rights>, Box<Swapped>>(new(Rights.Read | Rights.Write)));
+        Assert.Null(Find<Box<Rights>, Box<Swapped>>(new(Rights.Read)));
+    }
+
+    [Fact]
+    public void An_enum_that_is_stored_as_text_needs_its_texts()
+    {
+        Assert.Contains("\"Banned\"", Find<Box<Plan>, Box<Replaced>>(new(Plan.Banned), Texts, Texts));
+        Assert.Contains("\"Banned\"", Find<Box<Plan>, Box<Plan>>(new(Plan.Banned), Texts, Plain));
+        Assert.Contains("\"Banned\"", Find<Named<Plan>, Named<Replaced>>(new(Plan.Banned)));
+        Assert.Contains("a key of", Find<Dictionary<Plan, int>, Dictionary<Replaced, int>>(new() { [Plan.Banned] = 1 }));
+        AssertSafe<Named<Plan>, Named<Inserted>>();
+    }
+
+    [Fact]
+    public void A_changed_type_is_misread_where_it_loses_something()
+    {
+        Assert.Equal(
+            "Box<List<String>>.Value has changed from string to List<String>", Find<Box<string>, Box<List<string>>>(new("555")));
+        Assert.NotNull(Find<Box<long>, Box<int>>(new(long.MaxValue)));
+        Assert.Null(Find<Box<long>, Box<int>>(new(7)));
+        Assert.NotNull(Find<Box<decimal>, Box<float>>(new(1234567.89m)));
+        Assert.NotNull(Find<Box<long>, Box<double>>(new(long.MaxValue - 1)));
+        Assert.NotNull(Find<Box<int?>, Box<int>>(new(null)));
+        Assert.Null(Find<Box<int?>, Box<int>>(new(1)));
+        Assert.NotNull(Find<Box<int>, Box<Plan>>(new(1)));
+        Assert.NotNull(Find<Box<DateTime>, Box<DateTimeOffset>>(new(new DateTime(2030, 1, 1, 0, 0, 0, DateTimeKind.Unspecified))));
+        Assert.NotNull(Find<Box<List<int>>, Box<HashSet<int>>>(new([1, 1])));
+        Assert.Null(Find<Box<List<int>>, Box<HashSet<int>>>(new([1, 2])));
+        Assert.NotNull(Find<Box<Dictionary<string, int>>, Box<Score>>(new(new() { ["a"] = 1 })));
+        Assert.Equal("Demanding.Name is new and required", Find<Score, Demanding>(new(1)));
+    }
+
+    [Fact]
+    public void A_derived_type_must_keep_its_discriminator_and_its_members()
+    {
+        Assert.Contains("Square with $type 2, which is now unknown", Find<Figure, Fewer.Figure>(new Square(1)));
+        Assert.Contains("Radius is gone and Diameter is new", Find<Figure, Fewer.Figure>(new Circle(1)));
+        Assert.Contains("which is now Square", Find<Figure, Crossed.Figure>(new Circle(1)));
+    }
+
+    [Fact]
+    public void The_text_of_a_shape_does_not_depend_on_the_order_of_members_and_never_changes()
+    {
+        Assert.Equal(
+            """{"root":"ScoreAndName","types":{"ScoreAndName":{"members":{"Name":"string","Points":"int"}}}}""",
+            ShapeOf<ScoreAndName>(Plain).ToText().ToStringUtf8());
+    }
+
+    private static Shape ShapeOf<T>(JsonSerializerOptions options) =>
+        Shape.Parse(ShapeBuilder.Of(new JsonRaftCodec(options), typeof(T)).ToText());
+
+    private static Comparison Compare<TOld, TNew>(JsonSerializerOptions? old, JsonSerializerOptions? now) =>
+        new(ShapeOf<TOld>(old ?? Plain), ShapeOf<TNew>(now ?? Plain), []);
+
+    private static void AssertSafe<TOld, TNew>(JsonSerializerOptions? old = null, JsonSerializerOptions? now = null) =>
+        Assert.Empty(Compare<TOld, TNew>(old, now).Reasons);
+
+    private static string? Find<TOld, TNew>(TOld value, JsonSerializerOptions? old = null, JsonSerializerOptions? now = null)
+    {
+        var comparison = Compare<TOld, TNew>(old, now);
+        Assert.NotEmpty(comparison.Reasons);
+        return comparison.FindIn(StateCodec.Of(new JsonRaftCodec(old ?? Plain)).Write(value));
+    }
+
+    public sealed record Box<T>(T Value);
+
+    public sealed record Named<T>([property: JsonConverter(typeof(JsonStringEnumConverter))] T Value);
+
+    public sealed record Tree<T>(T Value, Tree<T>[] Children);
+
+    public sealed record Score(int Points);
+
+    public sealed record Credits(long Credit);
+
+    public sealed record Both(int Points, long Credit);
+
+    public sealed record Tiered<T>(int Points, T Tier);
+
+    public sealed record ScoreAndName(int Points, string Name);
+
+    public sealed record KeptName([property: JsonPropertyName("Points")] int Credit);
+
+    public sealed record GivenUp(int Credit)
+    {
+        [JsonIgnore]
+        public int Points { get; set; }
+    }
+
+    public sealed record Demanding(int Points)
+    {
+        public required string Name { get; init; }
+    }
+
+    [JsonDerivedType(typeof(Circle), 1)]
+    [JsonDerivedType(typeof(Square), 2)]
+    public abstract record Figure;
+
+    public sealed record Circle(int Radius) : Figure;
+
+    public sealed record Square(int Side) : Figure;
+
+    public static class Fewer
+    {
+        [JsonDerivedType(typeof(Circle), 1)]
+        public abstract record Figure;
+
+        public sealed record Circle(int Diameter) : Figure;
+    }
+
+    public static class Crossed
+    {
+        [JsonDerivedType(typeof(Square), 1)]
+        [JsonDerivedType(typeof(Circle), 2)]
+        public abstract record Figure;
+
+        public sealed record Circle(int Radius) : Figure;
+
+        public sealed record Square(int Radius) : Figure;
+    }
+}
