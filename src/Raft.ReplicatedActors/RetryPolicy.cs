@@ -4,7 +4,7 @@ namespace Raft.ReplicatedActors;
 /// What happens when the handler of an actor's message or of a reminder fails: it throws anything but an
 /// <see cref="ActorRefusedException"/>, or exceeds its time. The default tries for about an hour and then parks the message.
 /// </summary>
-/// <example><code>actors.Add&lt;Billing&gt;().Retry&lt;Billing&gt;(new RetryPolicy { MaxAttempts = 5 });</code></example>
+/// <example><code>actors.Retry&lt;Account&gt;(new RetryPolicy { MaxAttempts = 5 });</code></example>
 public sealed record RetryPolicy
 {
     private static readonly TimeSpan LongestDelay = TimeSpan.FromDays(1);

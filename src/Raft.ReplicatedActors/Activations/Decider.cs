@@ -23,10 +23,8 @@ internal sealed class Decider
     private readonly ReminderClock _reminders;
     private readonly MessageKeeper _keeper;
     private readonly Screening _screening;
-
-    /// <summary>The jobs whose decisions are appended but not applied, by their numbers.</summary>
-    private readonly Dictionary<long, ActorJob> _unsettled = [];
-    private readonly HashSet<Guid> _unsettledIds = [];
+    private readonly UnsettledJobs _unsettled = new();
+    private readonly JobPicker _picker;
     private long _jobs;
     private bool _isOver;
 
@@ -41,6 +39,7 @@ internal sealed class Decider
         (_keeper, Cycles) = (new MessageKeeper(store, this), new Cycles(this, _locks));
         _screening = new Screening(store, place.Catalog, _keeper);
         _reminders = new ReminderClock(this, store.Actors, store.Inboxes);
+        _picker = new JobPicker(this, store, _locks, _unsettled, _reminders);
         _reminders.Begin();
     }
 
@@ -82,11 +81,7 @@ internal sealed class Decider
     }
 
     /// <summary>Returns the keys of the actors whose deletion is appended but not applied.</summary>
-    public HashSet<string> Deleting() =>
-    [
-        .. _unsettled.Values.SelectMany(job => (job.Transaction?.Changes ?? []).Append(job.Change))
-            .Where(change => change.IsDeleted).Select(change => ActorKey.Of(change.Kind, change.Name)),
-    ];
+    public HashSet<string> Deleting() => _unsettled.Deleting();
 
     /// <summary>Returns the date, which stands still while the clock is behind one that a handler has seen.</summary>
     public DateTimeOffset UtcNow() => new(Date = ActorStore.Advance(Date, Place.Turns.UtcNow.UtcTicks), TimeSpan.Zero);
@@ -109,7 +104,7 @@ internal sealed class Decider
         var activation = _activations.Wake(ActorKey.Of(call.Kind, call.Name), isAwaited: call.Chain.Count > 0);
         var found = Place.Catalog.FindHandler(call, isCommand: true, _store.Version);
         var isQuick = command is not null && found is { Handler.IsAsynchronous: false };
-        if (activation is null || (activation.Waiting.IsFull && !(isQuick && TakesBurst(activation)))) return null;
+        if (activation is null || (activation.Waiting.IsFull && !(isQuick && _picker.TakesBurst(activation)))) return null;
         var job = new ActorJob(this, activation, call, found)
         {
             Command = command,
@@ -135,7 +130,7 @@ internal sealed class Decider
         var isOpen = !_isOver && !transaction.IsOver && caller.Activation.Running == caller;
         if (!isOpen || _activations.Wake(ActorKey.Of(call.Kind, call.Name), isAwaited: true) is not { } activation)
         {
-            Answer(answer, Outcomes.Failed(isOpen ? "Too many actors of the group are busy." : Transaction.Ended));
+            Place.Answer(answer, Outcomes.Failed(isOpen ? "Too many actors of the group are busy." : Transaction.Ended));
             return;
         }
 
@@ -174,7 +169,7 @@ internal sealed class Decider
         if (_isOver || activation.IsEvicted)
         {
             Place.End(job.Kept);
-            if (job.Inner is { } inner) Answer(inner.Answer, Outcomes.Failed(Transaction.Ended));
+            if (job.Inner is { } inner) Place.Answer(inner.Answer, Outcomes.Failed(Transaction.Ended));
             return;
         }
 
@@ -190,8 +185,7 @@ internal sealed class Decider
     /// <param name="isApplied">Whether it has taken effect.</param>
     public void OnSettled(long number, bool isApplied)
     {
-        if (!_unsettled.Remove(number, out var job)) return;
-        if (job.RepeatableId != Guid.Empty) _unsettledIds.Remove(job.RepeatableId);
+        if (_unsettled.Take(number) is not { } job) return;
         _reminders.OnSettled(job, isApplied);
         Place.Host.Hold.Leave(job);
         if (!isApplied) _writer.OnLost(job);
@@ -239,16 +233,6 @@ internal sealed class Decider
         _reminders.Begin();
     }
 
-    /// <summary>An asynchronous handler takes a commit at least, which is too slow for a longer queue.</summary>
-    private bool TakesBurst(Activation activation) => activation.Running is not { Handler.IsAsynchronous: true }
-        && activation.Waiting.MayExceed(Place.Turns, GiveBack);
-
-    private static void GiveBack(ActorJob job)
-    {
-        job.Place.Host.Hold.Leave(job);
-        job.Command?.Overload();
-    }
-
     /// <summary>An actor without jobs may have been removed meanwhile.</summary>
     private void Wake(Activation activation)
     {
@@ -265,7 +249,7 @@ internal sealed class Decider
     /// <summary>Starts the actor's next job if it can start, after answering those that need no handler.</summary>
     private void Pump(Activation activation)
     {
-        while (activation.Running is null && Next(activation) is { } job)
+        while (activation.Running is null && _picker.Next(activation) is { } job)
         {
             job.Give(activation.Tentative, instance: null);
             if (!_screening.IsAnswered(job))
@@ -278,53 +262,9 @@ internal sealed class Decider
         }
 
         if (!activation.IsIdle) return;
-        DropIfSpoiled(activation);
+        Place.DropIfSpoiled(activation);
         _activations.Rest(activation);
     }
-
-    /// <summary>Takes the next job from the actor's queues; null if there is none, or it must wait.</summary>
-    private ActorJob? Next(Activation activation)
-    {
-        while (activation.Joining is { Count: > 0 } late && late.Peek().Transaction!.IsOver)
-            Answer(late.Dequeue().Inner!.Value.Answer, Outcomes.Failed(Transaction.Ended));
-        if (activation.Holder is not null) return activation.Joining is { Count: > 0 } joining ? joining.Dequeue() : null;
-
-        if (activation.Unsettled == 0) DropIfSpoiled(activation);
-        var queue = activation.Joining is { Count: > 0 } ? activation.Joining : activation.Waiting;
-        if (queue == activation.Waiting && !IsAdmitted(queue)) return null;
-        if (!queue.TryPeek(out var job) || !_locks.MayStart(job)) return null;
-        if (activation.Unsettled == 0)
-        {
-            (activation.Tentative, activation.MustSettle) = (_store.Actors.Find(activation.Key), false);
-        }
-        else if (activation.MustSettle || job.NeedsCommitted || job.Inner is not null || _unsettledIds.Contains(job.RepeatableId))
-        {
-            return null;
-        }
-
-        job.Transaction?.Hold(activation);
-        return queue.Dequeue();
-    }
-
-    /// <summary>Removes the first jobs as long as they are put off, too early, or ticks of a timer that has stopped.</summary>
-    /// <returns>Whether the one after them need not wait.</returns>
-    private bool IsAdmitted(Queue<ActorJob> queue)
-    {
-        while (queue.TryPeek(out var job) && job.Transaction is null)
-        {
-            var verdict = job.Timer is { IsStopped: true } || IsEarly(job.Call) ? Verdict.PutOff : Admission.Judge(job);
-            if (verdict != Verdict.PutOff) return verdict == Verdict.GoOn;
-            GiveBack(queue.Dequeue());
-            job.Timer?.Await();
-            _reminders.OnSettled(job, isApplied: false);
-        }
-
-        return true;
-    }
-
-    /// <summary>Whether a message has overtaken the one before it. Its sender then repeats it after that one.</summary>
-    private bool IsEarly(Call call) => !_store.Received.HasPredecessorOf(call)
-        && !_unsettledIds.Contains(ReceivedMessages.IdOf(call.AfterEffect)) && !_store.Received.Has(call);
 
     private void Start(ActorJob job)
     {
@@ -353,7 +293,7 @@ internal sealed class Decider
         {
             job.Activation.Tentative = job.After;
             job.Activation.IsSpoiled |= transaction!.IsOver;
-            Answer(inner.Answer, transaction.OnAnswered(job));
+            Place.Answer(inner.Answer, transaction.OnAnswered(job));
             return;
         }
 
@@ -374,8 +314,7 @@ internal sealed class Decider
     private void Append(ActorJob job)
     {
         var activation = job.Activation;
-        _unsettled.Add(job.Number, job);
-        if (job.RepeatableId != Guid.Empty) _unsettledIds.Add(job.RepeatableId);
+        _unsettled.Add(job);
         if (job.Transaction is null) activation.Unsettled++;
         var isLarge = _writer.Append(job);
         activation.MustSettle |= isLarge || job.MustSettle || job.Change.Inbox is not null;
@@ -391,14 +330,4 @@ internal sealed class Decider
         _reminders.OnSettled(job, isApplied: false);
         foreach (var held in job.Transaction?.Held ?? []) Settle(held, isApplied: true);
     }
-
-    private void DropIfSpoiled(Activation activation)
-    {
-        if (!activation.IsSpoiled) return;
-        Place.End(activation.Instance);
-        (activation.Instance, activation.IsSpoiled) = (null, false);
-    }
-
-    private void Answer(TaskCompletionSource<Outcome> answer, Outcome outcome) =>
-        Place.Host.Runner.Resume(() => answer.TrySetResult(outcome));
 }

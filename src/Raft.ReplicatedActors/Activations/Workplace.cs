@@ -2,6 +2,7 @@ using Raft.Actors.Formatting;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Activations;
 
@@ -54,6 +55,18 @@ internal sealed class Workplace(
     {
         if (instance is { IsDisposable: true }) EndElsewhere(instance);
     }
+
+    /// <summary>Disposes of an actor's object that has seen a command which took no effect.</summary>
+    public void DropIfSpoiled(Activation activation)
+    {
+        if (!activation.IsSpoiled) return;
+        End(activation.Instance);
+        (activation.Instance, activation.IsSpoiled) = (null, false);
+    }
+
+    /// <summary>Answers a call within a transaction. Its handler must not continue on the turn.</summary>
+    public void Answer(TaskCompletionSource<Outcome> answer, Outcome outcome) =>
+        host.Runner.Resume(() => answer.TrySetResult(outcome));
 
     /// <summary>The state machine's actor stops.</summary>
     public void Stop()

@@ -112,6 +112,7 @@ internal static class ActorGuide
     public static void Configure(ReplicatedActorsOptions actors, WebApplicationBuilder builder)
     {
         actors.Add<Account>().PlaceBy<Account>(name => name.Split('/')[0]);
+        actors.Retry<Account>(new RetryPolicy { MaxAttempts = 5 });
         builder.Services.AddSingleton<IActorFilter, FrozenAccounts>();
     }
 
