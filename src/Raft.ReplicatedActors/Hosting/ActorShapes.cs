@@ -33,7 +33,9 @@ public static class ActorShapes
         var isNew = !File.Exists(file);
         var recorded = isNew ? [] : Read(file);
         var history = recorded.Aggregate(ShapeHistory.Empty, (known, shape) => known.With(shape));
-        if (recorded.SelectMany(shape => catalog.Shapes.Misreadings(shape, history)).Distinct().ToArray() is [_, ..] found)
+        var gone = recorded.Where(shape => shape.Stored.Kind.Length == 0 && !own.Any(shape.IsNamedLike)).Select(NotListed);
+        string[] found = [.. recorded.SelectMany(shape => catalog.Shapes.Misreadings(shape, history)).Union(gone)];
+        if (found.Length > 0)
             throw new ActorDefinitionException(
                 $"{string.Join(Environment.NewLine, found)}{Environment.NewLine}If no such data is stored anywhere, remove its "
                 + $"entries from {file}.");
@@ -47,6 +49,9 @@ public static class ActorShapes
         .. Sorted(effects).Select(type => catalog.Shapes.Of(ShapeRole.Effect, "", type)),
         .. Sorted(events.SelectMany(ClassesOf)).Select(type => catalog.Shapes.Of(ShapeRole.Event, "", type)),
     ];
+
+    private static string NotListed(NamedShape shape) =>
+        $"{shape.Subject} is not among the program's types. If it was renamed, give it [StoredName(\"{shape.Stored.Type}\")].";
 
     private static IEnumerable<Type> Sorted(IEnumerable<Type> types) =>
         types.Distinct().OrderBy(type => StoredName.Of(type).Full, StringComparer.Ordinal);

@@ -91,8 +91,8 @@ internal sealed class ProgramShapes(ActorCatalog catalog, StateCodec codec)
     private IEnumerable<string> MisreadingsOfValue(NamedShape shape, ShapeHistory history)
     {
         var stored = shape.Stored;
-        var named = ProgramTypes.Named(stored.Type, catalog.Kinds.Select(kind => kind.Actor.Assembly))
-            .Concat(_own.Keys.Select(key => key.Type)).Distinct()
+        var named = _own.Keys.Where(key => key.Role == stored.Role).Select(key => key.Type)
+            .Union(ProgramTypes.Named(stored.Type, catalog.Kinds.Select(kind => kind.Actor.Assembly)))
             .Where(type => StoredName.Of(type).Local == StoredName.LocalOf(stored.FullType)).ToArray();
         var type = Array.Find(named, one => StoredName.Of(one).Full == stored.FullType) ?? (named is [var only] ? only : null);
         return type is null ? [] : history.Misreadings(shape, Of(stored.Role, stored.Kind, type));

@@ -116,6 +116,23 @@ internal static class ActorGuide
         builder.Services.AddSingleton<IActorFilter, FrozenAccounts>();
     }
 
+    public sealed record ContactV1(string Phone = "");
+
+    [StateVersion(2)]
+    public sealed record Contact(string[] Phones);
+
+    public static void AddActors(ReplicatedActorsOptions actors)
+    {
+        actors.Add<Account>();
+        actors.Migrate((ContactV1 old) => new Contact([old.Phone]), back: now => new ContactV1(now.Phones[0]));
+    }
+
+    public static void VerifyShapes()
+    {
+        ActorShapes.Verify("shapes.json", AddActors, typeof(ItemAdded));
+        ActorShapes.Verify("shapes.json", actors => actors.Add<Account>());
+    }
+
     public static async Task ListAsync(IActorClient actors)
     {
         await foreach (var name in actors.ListAsync<Account>(prefix: "north/")) Console.WriteLine(name);

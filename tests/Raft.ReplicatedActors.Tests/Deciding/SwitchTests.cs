@@ -100,7 +100,8 @@ public sealed class SwitchTests : WorkerTests
         Node.Run();
 
         Assert.Equal((7, 7), (Now(after), CountOf("ann")));
-        Assert.NotNull(Entries.ParseCommand(Node.Log[^3].Command)!.Switch);
+        Assert.NotNull(Entries.ParseCommand(Node.Log[^4].Command)!.Switch);
+        Assert.NotEmpty(Entries.ParseCommand(Node.Log[^2].Command)!.Decision.Shapes);
     }
 
     [Fact]

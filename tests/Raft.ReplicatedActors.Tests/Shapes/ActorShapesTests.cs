@@ -20,7 +20,7 @@ public sealed class ActorShapesTests : IDisposable
         File.WriteAllText(_file, "\uFEFF" + File.ReadAllText(_file).ReplaceLineEndings("\r\n"));
         var before = File.ReadAllBytes(_file);
 
-        ActorShapes.Verify(_file, actors => actors.Add<Counter<CustomerV1>>("Customer"), typeof(Chosen));
+        Verify(actors => actors.Add<Counter<CustomerV1>>("Customer"));
 
         Assert.Equal(before, File.ReadAllBytes(_file));
     }
@@ -34,15 +34,14 @@ public sealed class ActorShapesTests : IDisposable
         Assert.Contains("no migration", Failure(actors => actors.Add<Counter<CustomerV2>>("Customer")));
         Assert.Contains("has no class", Failure(actors => actors.Add<Counter<CustomerV1>>("Client")));
         Assert.Equal(before, File.ReadAllText(_file));
-        ActorShapes.Verify(
-            _file, actors => actors.Add<Counter<CustomerV2>>("Customer").Migrate<CustomerV1, CustomerV2>(CustomerV2.From));
+        Verify(actors => actors.Add<Counter<CustomerV2>>("Customer").Migrate<CustomerV1, CustomerV2>(CustomerV2.From));
     }
 
     [Fact]
     public void A_compatible_change_is_added_to_the_file_and_so_protected()
     {
-        ActorShapes.Verify(_file, actors => actors.Add<Counter<PlanOnly>>("Customer"));
-        ActorShapes.Verify(_file, actors => actors.Add<Counter<RenamedState>>("Customer"));
+        Verify(actors => actors.Add<Counter<PlanOnly>>("Customer"));
+        Verify(actors => actors.Add<Counter<RenamedState>>("Customer"));
 
         Assert.Contains("Credit is gone and Points is new", Failure(actors => actors.Add<Counter<CustomerV1>>("Customer")));
     }
@@ -54,6 +53,7 @@ public sealed class ActorShapesTests : IDisposable
 
         Assert.Contains("The message Choose to Customer would be misread", why);
         Assert.Contains("The stored event Chosen would be misread", why);
+        Assert.Contains("The stored event Chosen is not among", Failure(actors => actors.Add<FirstCustomer>()));
     }
 
     [Theory]
@@ -71,6 +71,8 @@ public sealed class ActorShapesTests : IDisposable
     }
 
     public void Dispose() => _folder.Delete(recursive: true);
+
+    private void Verify(Action<ReplicatedActorsOptions> configure) => ActorShapes.Verify(_file, configure, typeof(Chosen));
 
     private string Failure(Action<ReplicatedActorsOptions> configure, params Type[] events) =>
         Assert.Throws<ActorDefinitionException>(() => ActorShapes.Verify(_file, configure, events)).Message;

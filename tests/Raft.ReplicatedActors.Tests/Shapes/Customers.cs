@@ -17,6 +17,7 @@ public sealed record Note(string Text) : ICommand;
 
 public sealed record Choose(Plan Plan) : ICommand;
 
+[StoredName("Chosen")]
 public sealed record Chosen(Plan Plan);
 
 public sealed record Announce(Plan Plan) : ICommand;
