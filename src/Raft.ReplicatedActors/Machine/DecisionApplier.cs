@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Google.Protobuf.Collections;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
@@ -80,7 +81,7 @@ internal sealed class DecisionApplier(
         return true;
     }
 
-    private bool Record(IReadOnlyList<StoredShape> shapes)
+    private bool Record(RepeatedField<StoredShape> shapes)
     {
         for (var i = 0; i < shapes.Count; i++) store.Shapes.Record(shapes[i]);
         return true;

@@ -25,8 +25,17 @@ internal sealed class ShapeBuilder
     {
         if (StateCodec.Of(codec).Plain is not JsonRaftCodec json) return Shape.Unknown;
         var builder = new ShapeBuilder(JsonContracts.Of(json));
-        var root = builder.Add(type);
-        return new Shape(root, builder._types.Count > 0 ? builder._types : null);
+        try
+        {
+            var root = builder.Add(type);
+            return new Shape(root, builder._types.Count > 0 ? builder._types : null);
+        }
+#pragma warning disable CA1031 // A type that JSON rejects fails where it is written or read, and must not stop a node here.
+        catch (Exception e) when (e is not (OutOfMemoryException or ThreadInterruptedException))
+#pragma warning restore CA1031
+        {
+            return Shape.Unknown;
+        }
     }
 
     private static SortedDictionary<string, T> Sorted<T>(IEnumerable<(string Key, T Value)> entries) =>
