@@ -132,9 +132,7 @@ public sealed class ReplicatedActorsOptions
         where TActor : ReplicatedActor
     {
         ArgumentNullException.ThrowIfNull(key);
-        var name = typeof(TActor).Name;
-        var kind = _kinds.Find(kind => kind.Actor == typeof(TActor))
-            ?? throw new ActorDefinitionException($"Call Add<{name}>() before PlaceBy<{name}>(…).");
+        var (kind, name) = (AddedBefore(nameof(PlaceBy), typeof(TActor)), typeof(TActor).Name);
         kind.Placement = kind.Placement is null ? key : throw new ActorDefinitionException($"{name} is placed twice.");
         return this;
     }
@@ -150,10 +148,7 @@ public sealed class ReplicatedActorsOptions
         where TActor : ReplicatedActor
     {
         ArgumentNullException.ThrowIfNull(policy);
-        var name = typeof(TActor).Name;
-        var kind = _kinds.Find(kind => kind.Actor == typeof(TActor))
-            ?? throw new ActorDefinitionException($"Call Add<{name}>() before Retry<{name}>(…).");
-        kind.Retry = policy.Checked();
+        AddedBefore(nameof(Retry), typeof(TActor)).Retry = policy.Checked();
         return this;
     }
 
@@ -235,6 +230,9 @@ public sealed class ReplicatedActorsOptions
         foreach (var kind in _kinds) catalog.Shapes.StatesOf(kind);
         return catalog;
     }
+
+    private ActorKind AddedBefore(string method, Type actor) => _kinds.Find(kind => kind.Actor == actor)
+        ?? throw new ActorDefinitionException($"Call Add<{actor.Name}>() before {method}<{actor.Name}>(…).");
 
     private ActorCatalog NewCatalog() =>
         _kinds.Count == 0 ? throw new ActorDefinitionException("There are no actors: call Add<TActor>() in WithReplicatedActors.")

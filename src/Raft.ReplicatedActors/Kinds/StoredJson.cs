@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Raft.Actors.StateMachines;
@@ -67,25 +66,7 @@ internal sealed class StoredJson(JsonContracts contracts)
         }
     }
 
-    /// <summary>Reads an empty object. Only an unsuitable constructor is a problem of the type.</summary>
-    private static string? ReadingProblem(JsonTypeInfo json)
-    {
-        try
-        {
-            JsonSerializer.Deserialize("{}"u8, json);
-            return null;
-        }
-        catch (Exception e) when (e is InvalidOperationException or NotSupportedException)
-        {
-            return e.Message;
-        }
-#pragma warning disable CA1031 // A constructor may reject what an empty object does not have.
-        catch (Exception)
-#pragma warning restore CA1031
-        {
-            return null;
-        }
-    }
+    private static string? ReadingProblem(JsonTypeInfo json) => EmptyObject.Read(json.Type, json.Options).Problem;
 
     /// <summary>A private read-only field may be no part of the state; <see cref="Doubts"/> looks at its values.</summary>
     private static bool IsLost(JsonTypeInfo json, FieldInfo field)

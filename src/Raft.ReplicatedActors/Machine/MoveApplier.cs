@@ -27,8 +27,9 @@ internal sealed class MoveApplier(ActorStore store)
         shared.Received.Add(store.Received.State());
         shared.Shapes.Add(store.Shapes.Stored);
         shared.Attempts.Add(store.Attempts.All.Where(attempt => attempt.HasEnded));
-        store.Calls.Export(shared, cut.Keys.ToHashSet(StringComparer.Ordinal));
-        if (store.Format >= Formats.Inboxes) cargo.Lanes.Add(LanesOf(context, cut));
+        var keys = cut.Keys.ToHashSet(StringComparer.Ordinal);
+        store.Calls.Export(shared, keys);
+        if (store.Format >= Formats.Inboxes) cargo.Lanes.Add(LanesOf(context, keys));
         store.Events.Export(shared, slots);
         foreach (var (key, slot) in cut.Keys.Zip(cut.Slots))
         {
@@ -59,8 +60,8 @@ internal sealed class MoveApplier(ActorStore store)
     }
 
     /// <summary>Undelivered messages stay in this outbox, and their senders' next ones must not overtake them.</summary>
-    private IEnumerable<LaneEnd> LanesOf(CommandContext context, Cut cut) =>
-        Lanes.EndsIn(context.Outbox?.All ?? [], store.Slots.Group!.Value, cut.Keys.ToHashSet(StringComparer.Ordinal));
+    private IEnumerable<LaneEnd> LanesOf(CommandContext context, HashSet<string> senders) =>
+        Lanes.EndsIn(context.Outbox?.All ?? [], store.Slots.Group!.Value, senders);
 
     private static Cargo? Assemble(IReadOnlyList<CargoPart> parts)
     {

@@ -22,7 +22,7 @@ internal static class OmittedDefaults
     {
         var omitted = json.Properties.Where(property => property.Get is not null && Applies(property)).ToArray();
         if (omitted.Length == 0) return;
-        var initial = ReadEmpty(json.Type, reading);
+        var initial = EmptyObject.Read(json.Type, reading).Value;
         foreach (var property in omitted.Where(property => property.Set is not null || property.AssociatedParameter is not null))
         {
             var type = property.PropertyType;
@@ -41,21 +41,6 @@ internal static class OmittedDefaults
         ?? (property.ShouldSerialize is null or { Target: Rule }
             ? property.Options.DefaultIgnoreCondition
             : JsonIgnoreCondition.Never);
-
-    /// <summary>Returns null if an object needs some of its members, such as required ones.</summary>
-    private static object? ReadEmpty(Type type, JsonSerializerOptions reading)
-    {
-        try
-        {
-            return JsonSerializer.Deserialize("{}"u8, reading.GetTypeInfo(type));
-        }
-#pragma warning disable CA1031 // A constructor may reject what an empty object does not have.
-        catch (Exception)
-#pragma warning restore CA1031
-        {
-            return null;
-        }
-    }
 
     /// <summary>It compares bits, because 0.00m and -0.0 equal the default without being it.</summary>
     private sealed class Rule(bool isRestored, object? zero)
