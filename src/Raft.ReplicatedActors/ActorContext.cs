@@ -94,17 +94,18 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     public IReadOnlyList<ActorAction> Actions => _actions;
 
     /// <summary>
-    /// Sends a command to another actor, which handles it once. There is no transaction over two actors: this actor's new state
-    /// is visible before the other one has the command.
+    /// Sends a command to another actor, where it takes effect once, after the earlier ones from this actor. There is no
+    /// transaction over two actors: this actor's new state is visible before the other one has the command.
     /// </summary>
     /// <typeparam name="TActor">The class of the other actor.</typeparam>
     /// <param name="to">The name of the other actor.</param>
     /// <param name="message">The command.</param>
     /// <param name="ifRefused">
-    /// A command that comes back to this actor if the other one refuses or fails, for example to give back what was taken.
-    /// Without it, the refusal appears only in a node's log.
+    /// A command that comes back to this actor if the other one refuses the message, or an operator or its
+    /// <see cref="RetryPolicy"/> ends it; for example to give back what was taken. Without it, a refusal is only logged.
     /// </param>
-    /// <exception cref="ActorRefusedException">The name is empty or too long.</exception>
+    /// <exception cref="ActorRefusedException">The name is empty or too long, or too many messages are undelivered.</exception>
+    /// <exception cref="ActorDefinitionException">The message is too large for the log, and could not come back.</exception>
     public void Tell<TActor>(string to, ICommand message, ICommand? ifRefused = null)
         where TActor : ReplicatedActor
     {
@@ -153,9 +154,9 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     }
 
     /// <summary>
-    /// Sends a command to this actor again and again, as long as this object lives: until the leader changes, a handler fails, or
-    /// the actor is evicted or deleted. The timer is not stored, and a tick that changes nothing writes nothing to the log. Ticks
-    /// keep the actor from being idle. A timer with the same name is replaced; an actor can have 100.
+    /// Sends a command to this actor again and again, also after a handler has failed: until the leader changes, or the actor is
+    /// evicted or deleted. The timer is not stored, and a tick that changes nothing writes nothing to the log. Ticks keep the
+    /// actor from being idle. A timer with the same name is replaced; an actor can have 100.
     /// </summary>
     /// <param name="timer">The timer's name.</param>
     /// <param name="period">The pause before each tick, from 1 millisecond to 10 minutes.</param>

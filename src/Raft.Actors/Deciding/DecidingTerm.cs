@@ -1,4 +1,5 @@
 using Raft.Actors.Configuration;
+using Raft.Actors.Effects;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replication;
 using Raft.Actors.StateMachines;
@@ -76,6 +77,9 @@ internal sealed class DecidingTerm(
     /// <inheritdoc/>
     public bool KeepsKeysFrom(TimeSpan time) => state.Sessions.KeepsKeysFrom(time, LogTime);
 
+    /// <inheritdoc/>
+    public void Measure(LaneSizes sizes) => state.Outbox.Measure(sizes, LogTime);
+
     public void OnAdmitted(IReadOnlyList<AdmittedCommand> commands)
     {
         foreach (var command in commands) _arrived.Enqueue(new UndecidedCommand(this, command));
@@ -107,6 +111,7 @@ internal sealed class DecidingTerm(
     public void End()
     {
         _hasEnded = true;
+        state.Outbox.Measure(sizes: null, LogTime);
         if (_hasBegun) machine.EndTerm();
     }
 

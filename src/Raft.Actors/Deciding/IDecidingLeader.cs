@@ -1,3 +1,4 @@
+using Raft.Actors.Effects;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Deciding;
@@ -43,6 +44,9 @@ internal interface IDecidingLeader
 
     /// <summary>Whether the group may still remember an idempotency key that was used at this log time or before.</summary>
     bool KeepsKeysFrom(TimeSpan time);
+
+    /// <summary>Keeps the sizes of the lanes of the outbox up to date, until the term ends.</summary>
+    void Measure(LaneSizes sizes);
 
     /// <summary>Appends a command that has neither a client nor an origin.</summary>
     void Append(ReadOnlyMemory<byte> entry);

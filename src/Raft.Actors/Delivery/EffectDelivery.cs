@@ -39,6 +39,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
     private TimeSpan _leadsSince;
     private bool _isAsking;
     private int _asked;
+    private int _round;
     private bool _mustAskAgain;
 
     /// <param name="settings">The settings of the node.</param>
@@ -102,7 +103,7 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
     private void StopLeading()
     {
         foreach (var attempt in _inProgress.Values) Cancel(attempt);
-        (_leads, _removing, _taken) = (false, [], []);
+        (_leads, _removing, _taken, _round) = (false, [], [], _round + 1);
         _inProgress.Clear();
         _delivered.Clear();
         _retries.Clear();
@@ -121,12 +122,14 @@ internal sealed class EffectDelivery : ReceiveActor, IWithTimers
         if (_isAsking) return;
         (_isAsking, _asked) = (true, Room);
         var again = _retries.NextAt <= Now ? _retries.Due(Now, RoomForRetries) : [];
-        Context.Parent.Tell(new TakeEffects(new WantedEffects(_taken, Room, again)));
+        Context.Parent.Tell(new TakeEffects(new WantedEffects(_taken, Room, again) { Round = _round }));
     }
 
     /// <summary>Untried effects go first, except for one place: or a busy group would never try the others again.</summary>
     private void OnDue(DueEffects due)
     {
+        // An answer from an earlier term lacks what was taken then, so its effects would overtake those.
+        if (due.Round is { } round && round != _round) return;
         _isAsking = false;
         if (!_leads || IsHeld) return;
         var again = new List<Effect>();

@@ -9,6 +9,7 @@ internal sealed class Outbox
     private readonly SortedSet<Position> _effects = [];
     private readonly Dictionary<Guid, Position> _positions = [];
     private long _added;
+    private LaneSizes? _sizes;
 
     /// <summary>All effects, in order.</summary>
     public IEnumerable<Effect> All => _effects.Select(position => position.Effect);
@@ -26,17 +27,30 @@ internal sealed class Outbox
     public TimeSpan DeliveredBefore(TimeSpan now) =>
         _effects.Count > 0 && _effects.Min.Effect.Due is var first && first < now ? first : now;
 
+    /// <summary>Keeps the sizes of the lanes up to date, until it is called again.</summary>
+    /// <param name="sizes">Empty sizes; null to stop.</param>
+    /// <param name="now">The log time. Effects that are due later are timers, and there may be too many to look at.</param>
+    public void Measure(LaneSizes? sizes, TimeSpan now)
+    {
+        _sizes = sizes;
+        if (sizes is null) return;
+        foreach (var effect in All.TakeWhile(effect => effect.Due <= now)) sizes.Add(effect);
+    }
+
     public void Add(Effect effect)
     {
         var position = new Position(effect, _added++);
         _effects.Add(position);
         _positions.Add(effect.Id, position);
+        _sizes?.Add(effect);
     }
 
     /// <summary>Removes an effect. An id that the outbox does not have changes nothing: effects can be delivered twice.</summary>
     public void Remove(Guid id)
     {
-        if (_positions.Remove(id, out var position)) _effects.Remove(position);
+        if (!_positions.Remove(id, out var position)) return;
+        _effects.Remove(position);
+        _sizes?.Remove(position.Effect);
     }
 
     /// <summary>Replaces the effects by those of a snapshot.</summary>
@@ -48,6 +62,7 @@ internal sealed class Outbox
         {
             _effects.Clear();
             _positions.Clear();
+            _sizes = null;
         }
 
         foreach (var effect in effects) Add(effect);

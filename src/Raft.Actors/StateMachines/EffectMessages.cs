@@ -22,7 +22,11 @@ internal sealed record GetEffects(IActorRef Requester, ClusterId Cluster, TimeSp
 /// <param name="Except">Effects that it has had already.</param>
 /// <param name="Max">The number of others to return at most.</param>
 /// <param name="Again">Effects that it wants to try again.</param>
-internal sealed record WantedEffects(IReadOnlySet<Guid> Except, int Max, IReadOnlyList<Guid> Again);
+internal sealed record WantedEffects(IReadOnlySet<Guid> Except, int Max, IReadOnlyList<Guid> Again)
+{
+    /// <summary>How often the requester has forgotten what it has had.</summary>
+    public int Round { get; init; }
+}
 
 /// <summary>The next effects to deliver.</summary>
 /// <param name="Effects">Effects that are due.</param>
@@ -31,6 +35,9 @@ internal sealed record DueEffects(IReadOnlyList<Effect> Effects, TimeSpan? NextI
 {
     /// <summary>The effects to try again; null for one that was withdrawn meanwhile.</summary>
     public IReadOnlyList<(Guid Id, Effect? Effect)> Again { get; init; } = [];
+
+    /// <summary>The <see cref="WantedEffects.Round"/> of the question; null if the answer does not depend on it.</summary>
+    public int? Round { get; init; }
 }
 
 /// <summary>Commands have emitted effects.</summary>

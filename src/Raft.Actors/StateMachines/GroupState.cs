@@ -38,6 +38,9 @@ internal sealed class GroupState
     /// <summary>The sessions and idempotency keys, to read them.</summary>
     public SessionTable Sessions => _sessions;
 
+    /// <summary>The undelivered effects, to read and to measure them.</summary>
+    public Outbox Outbox => _outbox;
+
     /// <inheritdoc cref="SessionTable.Now"/>
     public TimeSpan Now => _sessions.Now;
 
@@ -71,6 +74,7 @@ internal sealed class GroupState
         var due = _outbox.Due(get.Time, get.Wanted.Except, get.Wanted.Max, out var nextIn);
         return new DueEffects([.. due.Select(effect => Stamped(effect, effect.Due <= get.LedSince))], nextIn)
         {
+            Round = get.Wanted.Round,
             Again = [.. get.Wanted.Again.Select(id => (id, _outbox.Find(id) is { } effect ? Stamped(effect, true) : null))],
         };
     }

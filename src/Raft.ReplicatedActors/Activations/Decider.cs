@@ -35,6 +35,7 @@ internal sealed class Decider
         _activations = new ActivationTable(place, maxIdle);
         _writer = new DecisionWriter(store, leader);
         Admission = new Admission(place, store, leader, Wake);
+        Outbox = new OutboxLimits(leader);
         Date = store.DateAt(place.Turns.UtcNow).UtcTicks;
         (_keeper, Cycles) = (new MessageKeeper(store, this), new Cycles(this, _locks));
         _screening = new Screening(store, place.Catalog, _keeper);
@@ -53,6 +54,8 @@ internal sealed class Decider
     public Admission Admission { get; }
 
     public Cycles Cycles { get; }
+
+    public OutboxLimits Outbox { get; }
 
     /// <summary>The newest result of <see cref="UtcNow"/>, in ticks.</summary>
     public long Date { get; private set; }

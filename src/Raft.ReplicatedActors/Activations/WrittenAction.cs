@@ -8,8 +8,8 @@ namespace Raft.ReplicatedActors.Activations;
 internal sealed class WrittenAction : RecordedAction
 {
     /// <summary>Runs the program's codec, which may throw anything.</summary>
-    /// <exception cref="ActorDefinitionException">The receiver does not handle the message, or an event is too large.</exception>
-    /// <exception cref="ActorRefusedException">The receiver's name has no placement key.</exception>
+    /// <exception cref="ActorDefinitionException">The receiver does not handle the message, or it is too large.</exception>
+    /// <exception cref="ActorRefusedException">The receiver's name has no placement key, or the outbox has no room.</exception>
     public WrittenAction(HandlerJob job, ActorAction action)
         : base(action)
     {
@@ -27,6 +27,7 @@ internal sealed class WrittenAction : RecordedAction
         }
 
         if (job.RecordsShapes) ShapeId = AddShape(catalog.Shapes);
+        if (Effect?.Call is { } sent) ((ActorJob)job).Decider.Outbox.Require(job.Key, sent);
     }
 
     /// <summary>What goes into the outbox: a message to an actor, a reminder with a delay, or an emitted effect.</summary>

@@ -31,8 +31,11 @@ internal static class Lanes
 
     /// <summary>Returns the lane of an effect in the outbox of its sender's group; null if it needs no order.</summary>
     public static EffectLane? InOutbox(Effect effect) => MessageIn(effect) is { } call
-        ? new EffectLane($"{call.Sender.Length} {call.Sender}{ActorKey.Of(call.Kind, call.Name)}", call.Barrier is not null)
+        ? new EffectLane(Between(call.Sender, ActorKey.Of(call.Kind, call.Name)), call.Barrier is not null)
         : null;
+
+    /// <summary>Returns the name of a lane in an outbox, from the keys of two actors.</summary>
+    public static string Between(string sender, string receiver) => $"{sender.Length} {sender}{receiver}";
 
     /// <summary>Returns the last message of each lane of some senders.</summary>
     /// <param name="outbox">The effects of a group, in order.</param>

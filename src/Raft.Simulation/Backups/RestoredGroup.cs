@@ -92,6 +92,11 @@ internal sealed class RestoredGroup : IStateMachineTurns, IDecidingLeader, IHand
 
     public bool KeepsKeysFrom(TimeSpan time) => false;
 
+    /// <summary>No lane of a restored group comes near its limit.</summary>
+    public void Measure(LaneSizes sizes)
+    {
+    }
+
     public void Pass() => Append(Command);
 
     public void Overload() => Refuse("The group is overloaded.");

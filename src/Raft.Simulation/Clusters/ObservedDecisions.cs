@@ -1,4 +1,5 @@
 using Raft.Actors.Deciding;
+using Raft.Actors.Effects;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 
@@ -72,6 +73,8 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
         public int MembersFormat => leader.MembersFormat;
 
         public bool KeepsKeysFrom(TimeSpan time) => leader.KeepsKeysFrom(time);
+
+        public void Measure(LaneSizes sizes) => leader.Measure(sizes);
 
         public void Append(ReadOnlyMemory<byte> entry)
         {

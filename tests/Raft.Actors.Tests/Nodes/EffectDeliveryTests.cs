@@ -30,6 +30,21 @@ public sealed class EffectDeliveryTests() : PatientTestKit(ConfigurationFactory.
     }
 
     [Fact]
+    public void A_leader_ignores_the_answer_to_a_question_of_its_former_term()
+    {
+        var (first, second) = (new Effect(Guid.NewGuid(), default, default), new Effect(Guid.NewGuid(), default, default));
+        var delivery = Delivery(_ => Task.CompletedTask);
+        delivery.Tell(new NodeHasRole(RaftRole.Follower));
+        delivery.Tell(new NodeHasRole(RaftRole.Leader));
+        var round = ExpectMsg<TakeEffects>().Wanted.Round;
+
+        delivery.Tell(new DueEffects([second], NextIn: null) { Round = 0 });
+        delivery.Tell(new DueEffects([first], NextIn: null) { Round = round });
+
+        Assert.Equal([first.Id], EffectIds.Decode(ExpectMsg<Propose>().Proposals[0].Command));
+    }
+
+    [Fact]
     public void A_hold_begins_no_delivery_and_removes_no_effect_until_it_ends()
     {
         var (first, second) = (new Effect(Guid.NewGuid(), default, default), new Effect(Guid.NewGuid(), default, default));

@@ -30,7 +30,7 @@ internal static class ActorsArrows
         ("Watching", ["Protocol"]),
         ("StateMachines", ["Protocol", "Effects", "Sessions", "Stacks", "Storage", "Telemetry", "Watching"]),
         ("Configuration", ["Protocol", "Membership", "Signing", "StateMachines"]),
-        ("Deciding", ["Protocol", "Replication", "Sessions", "StateMachines", "Configuration"]),
+        ("Deciding", ["Protocol", "Effects", "Replication", "Sessions", "StateMachines", "Configuration"]),
         ("Integrity", ["Protocol", "Quorums", "Configuration", "StateMachines", "Telemetry"]),
         ("Serialization", ["Protocol", "Events"]),
         ("Links", ["Protocol", "Membership", "Configuration", "Dispatching"]),

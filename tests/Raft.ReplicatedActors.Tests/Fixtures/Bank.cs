@@ -22,7 +22,7 @@ internal sealed class Bank : IRaftClient
 {
     private readonly ActorCatalog _catalog;
     private readonly int _maxActive;
-    private readonly List<Effect> _effects = [];
+    private readonly Outbox _outbox;
     private readonly ActorEffects _delivery;
     private readonly CallMeter _meter;
     private readonly GroupCount _count;
@@ -36,7 +36,8 @@ internal sealed class Bank : IRaftClient
         string group = "accounts-0",
         bool decides = false,
         IServiceCollection? services = null,
-        bool notesAttempts = false)
+        bool notesAttempts = false,
+        Bank[]? groups = null)
     {
         var options = new ReplicatedActorsOptions { Groups = 1 };
         options.Add<Account>().Deliver<Receipt>((receipt, _, _) =>
@@ -48,6 +49,7 @@ internal sealed class Bank : IRaftClient
         (_catalog, _maxActive) = (options.ToCatalog(), maxActive);
         _count = new GroupCount(_catalog.Groups);
         _node = decides ? new FakeNode(() => Now, Keep) : null;
+        _outbox = _node?.Outbox ?? new Outbox();
         _host = new ActorHost
         {
             Group = _catalog.Groups == 1 ? 0 : null,
@@ -65,8 +67,8 @@ internal sealed class Bank : IRaftClient
         };
         Machine = NewMachine();
         _node?.Start(Machine);
-        _meter = new CallMeter(_catalog, [group], "n1", () => Now);
-        var client = new ActorClient(_catalog, [this], _meter, _count);
+        _meter = new CallMeter(_catalog, [.. Enumerable.Repeat(group, groups?.Length ?? 1)], "n1", () => Now);
+        var client = new ActorClient(_catalog, groups ?? [this], _meter, _count);
         Inspector = new ActorInspector(
             _catalog, [group], [this], _ => Task.FromResult<IReadOnlyList<ProcessCalls>>([_meter.Report()]));
         _delivery = new ActorEffects(
@@ -128,19 +130,36 @@ internal sealed class Bank : IRaftClient
     public async Task DeliverAsync(Bank? to = null)
     {
         var delivery = (to ?? this)._delivery;
-        while (_effects.Find(effect => effect.Due <= Now) is { } due)
+        while (_outbox.All.FirstOrDefault() is { } due && due.Due <= Now)
         {
-            _effects.Remove(due);
+            _outbox.Remove(due.Id);
             await delivery.DeliverAsync(group: 0, due, CancellationToken.None);
             await delivery.DeliverAsync(group: 0, due, CancellationToken.None);
         }
     }
 
+    /// <summary>Delivers one effect, once. It stays in the outbox if that fails.</summary>
+    public async Task DeliverAsync(Effect effect)
+    {
+        await _delivery.DeliverAsync(group: 0, effect, CancellationToken.None).ConfigureAwait(false);
+        _outbox.Remove(effect.Id);
+    }
+
+    /// <summary>Becomes the leader of another bank's group, as a process with another build does.</summary>
+    public void TakeOver(Bank former)
+    {
+        Now = former.Now;
+        Machine.RestoreFrom(former);
+        _outbox.Restore([.. former._outbox.All], isFirst: true);
+        Node.Follow(former.Node);
+        Node.FailOver();
+    }
+
     /// <summary>Sends the effects that are due twice, without waiting for the answers.</summary>
     public Task BeginDelivery()
     {
-        var due = _effects.FindAll(effect => effect.Due <= Now);
-        _effects.RemoveAll(due.Contains);
+        var due = _outbox.All.Where(effect => effect.Due <= Now).ToList();
+        due.ForEach(effect => _outbox.Remove(effect.Id));
         return Task.WhenAll(
             [.. due.Concat(due).Select(effect => _delivery.DeliverAsync(group: 0, effect, CancellationToken.None))]);
     }
@@ -205,8 +224,8 @@ internal sealed class Bank : IRaftClient
 
     private void Keep(CommandContext context)
     {
-        _effects.AddRange(context.Emitted);
-        _effects.RemoveAll(effect => context.Withdrawn.Contains(effect.Id));
+        foreach (var effect in context.Emitted) _outbox.Add(effect);
+        foreach (var effect in context.Withdrawn) _outbox.Remove(effect);
     }
 
     private ActorStateMachine NewMachine() => new(

@@ -1,5 +1,6 @@
 using Raft.Actors.Clients;
 using Raft.Actors.Deciding;
+using Raft.Actors.Effects;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations;
@@ -69,6 +70,9 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public int Uncommitted => _uncommitted.Count;
 
+    /// <summary>The effects that are not delivered. Whoever gets the contexts of the entries fills it.</summary>
+    public Outbox Outbox { get; } = new();
+
     /// <summary>The committed entries.</summary>
     public List<LogEntry> Log { get; } = [];
 
@@ -85,7 +89,16 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
         Run();
     }
 
+    /// <summary>Continues the log and the terms of another leader of the group.</summary>
+    public void Follow(FakeNode former)
+    {
+        Log.AddRange(former.Log);
+        Term = former.Term;
+    }
+
     public bool KeepsKeysFrom(TimeSpan time) => false;
+
+    public void Measure(LaneSizes sizes) => Outbox.Measure(sizes, clock());
 
     public void FailOver() => Start(_machine!);
 
@@ -198,7 +211,7 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
     private void ApplyNext()
     {
         var (bytes, command) = _uncommitted.Dequeue();
-        var context = new CommandContext(new LogIndex(Log.Count + 1), Term, clock());
+        var context = new CommandContext(new LogIndex(Log.Count + 1), Term, clock()) { Outbox = Outbox };
         Log.Add(new LogEntry(context.Index, Term, EntryKind.Command, bytes) { Time = clock() });
         var result = _machine!.Apply(context, bytes);
         onApplied(context);
