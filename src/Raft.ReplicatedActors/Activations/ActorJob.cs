@@ -52,6 +52,9 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     /// <summary>Why the command fails without its handler; null if it does not.</summary>
     public string? Refusal { get; set; }
 
+    /// <summary>Whether it is parked with that <see cref="Refusal"/>, because its handler keeps ending processes.</summary>
+    public bool EndsProcess { get; set; }
+
     /// <summary>For a call within a transaction: its answer, and the job that waits for it.</summary>
     public (TaskCompletionSource<Outcome> Answer, ActorJob Caller)? Inner { get; init; }
 

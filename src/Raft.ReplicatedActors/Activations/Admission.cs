@@ -9,9 +9,9 @@ namespace Raft.ReplicatedActors.Activations;
 
 /// <summary>
 /// Says whether a command's handler may run. A command that comes again may have ended the previous leader's process, so the log
-/// notes the attempt first; a process that ends within it says so at its next start. Only a caller ever gets a failure from here.
-/// A message or a reminder is put off instead, because a process may have been killed for another reason. Used on the turn, for
-/// one term.
+/// notes the attempt first; a process that ends within it says so at its next start. A caller then gets a failure. A message or a
+/// reminder is put off instead, because a process may have been killed for another reason, and is parked if it happens again and
+/// again. Used on the turn, for one term.
 /// </summary>
 /// <param name="place">Where the handlers run.</param>
 /// <param name="store">The group's state.</param>
@@ -24,6 +24,9 @@ internal sealed class Admission(Workplace place, ActorStore store, IDecidingLead
 
     /// <summary>How long a message is put off after it has ended a process; four times as long after each further one.</summary>
     public static readonly TimeSpan FirstPause = TimeSpan.FromMinutes(10);
+
+    /// <summary>How many processes a message ends before it is parked, if its group has inboxes.</summary>
+    public const int MaxEndings = 3;
 
     private const int MaxGraceDoublings = 6;
     private static readonly TimeSpan MaxPause = TimeSpan.FromDays(1);
@@ -63,7 +66,8 @@ internal sealed class Admission(Workplace place, ActorStore store, IDecidingLead
     /// <summary>Judges the next job of an actor. If it must wait, the actor is woken later.</summary>
     public Verdict Judge(ActorJob job)
     {
-        job.Refusal = null;
+        (job.Refusal, job.EndsProcess) = (null, false);
+        if (FollowsEnding(job)) return Verdict.PutOff;
         if (place.Host.Runner.RefusalFor(job.Key) is { } refusal) return Reject(job, refusal);
         if (!job.IsMarked) return Verdict.GoOn;
         var attempt = store.Attempts.Find(job.AttemptId);
@@ -93,11 +97,23 @@ internal sealed class Admission(Workplace place, ActorStore store, IDecidingLead
 
     private static ByteString ProgramOf(ActorJob job) => ActorKey.Bytes(job.Kind.Actor.Module.ModuleVersionId);
 
+    /// <summary>Each firing of a periodic reminder is a new command, which would end processes anew.</summary>
+    private bool FollowsEnding(ActorJob job) => job.Dated is { Period: > 0 } dated
+        && store.Inboxes.Of(job.Key).FirstOf(Lanes.OfReminder(dated.Name)) is { EndsProcess: true };
+
     private Verdict AfterEnding(ActorJob job, Attempt attempt)
     {
+        if (attempt.Program != ProgramOf(job)) return Begin(job);
+        if (job.IsDurable && attempt.Endings >= MaxEndings && store.Format >= Formats.Inboxes)
+        {
+            job.Refusal = $"{attempt.Endings} processes ended while {job.Call.Kind} handled {job.Call.Type}.";
+            job.EndsProcess = true;
+            return Verdict.GoOn;
+        }
+
         var minutes = Math.Min(FirstPause.TotalMinutes * Math.Pow(4, attempt.Endings - 1), MaxPause.TotalMinutes);
         var until = DateTimeOffset.FromUnixTimeMilliseconds(attempt.Date).AddMinutes(minutes);
-        if (attempt.Program != ProgramOf(job) || place.Turns.UtcNow >= until) return Begin(job);
+        if (place.Turns.UtcNow >= until) return Begin(job);
         var why = $"A process ended while {job.Call.Kind} handled {job.Call.Type}" + (IsOfCaller(job)
             ? ", so that is not run again; the state is unchanged."
             : $". The message is kept, and runs again at {until:u} or as soon as another build of the actor's assembly leads.");

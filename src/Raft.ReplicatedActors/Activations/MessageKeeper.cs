@@ -78,6 +78,13 @@ internal sealed class MessageKeeper(ActorStore store, Decider decider)
             return kept;
         }
 
+        if (job.EndsProcess)
+        {
+            // A policy's pauses are too short for that, and a process may have been killed for another reason.
+            (kept.Status, kept.EndsProcess, kept.Failures) = (InboxStatus.Parked, true, kept.Failures + Admission.MaxEndings);
+            return kept;
+        }
+
         var policy = job.Kind.Retry;
         if (++kept.Failures >= policy.MaxAttempts) kept.Status = InboxStatus.Parked;
         else (kept.Status, kept.Due) = (InboxStatus.Retrying, now + (long)policy.DelayAfter(kept.Failures).TotalMilliseconds);

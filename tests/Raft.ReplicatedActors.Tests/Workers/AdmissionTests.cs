@@ -2,6 +2,7 @@ using System.Buffers;
 using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Tests.Fixtures;
 using Raft.ReplicatedActors.Tests.Time;
@@ -137,6 +138,38 @@ public sealed class AdmissionTests : IDisposable
     }
 
     [Fact]
+    public async Task A_message_within_which_three_processes_ended_is_parked_and_can_be_resent()
+    {
+        await BeginAsync(SendMessageAsync);
+        await EndThreeProcessesAsync(start: 0, () => _ = SendMessageAsync());
+        await SendMessageAsync();
+
+        var parked = Assert.Single((await _bank.Inspector.Messages.ListAsync()).Messages);
+        Assert.Equal((FailedMessageStatus.Parked, "3 processes ended while Alarm handled Ring."), (parked.Status, parked.Error));
+        Assert.Empty(await _bank.RungAsync());
+        await _bank.Inspector.Messages.ResendAsync(parked.Kind, parked.Name, parked.Id);
+        await _bank.DeliverAsync();
+        Assert.Equal(["ring 3000"], await _bank.RungAsync());
+        Assert.Equal(4, Attempts.Count);
+    }
+
+    [Fact]
+    public async Task A_periodic_reminder_within_which_three_processes_ended_is_parked_and_rests_until_that_is_resolved()
+    {
+        await _bank.TellAsync(new RingEvery("bell", TimeSpan.FromSeconds(1)));
+        Node.HoldsCommits = true;
+        _bank.At(1);
+        await EndThreeProcessesAsync(start: 1, () => { });
+        _bank.At(3002, 4000, 5000);
+
+        var parked = Assert.Single((await _bank.Inspector.Messages.ListAsync()).Messages);
+        Assert.Empty(await _bank.RungAsync());
+        await _bank.Inspector.Messages.DiscardAsync(parked.Kind, parked.Name, parked.Id);
+        _bank.At(5001);
+        Assert.Equal(["ring 5001"], await _bank.RungAsync());
+    }
+
+    [Fact]
     public async Task Without_a_thread_a_caller_gets_a_sentence_and_a_message_waits()
     {
         await _bank.TellAsync(new Silence("bell"));
@@ -165,6 +198,23 @@ public sealed class AdmissionTests : IDisposable
         Node.FailOver();
         Node.Commit(1);
         Assert.Equal((1, 1), (Attempts.Count, Node.Uncommitted));
+    }
+
+    /// <summary>The command runs again after 10 and 40 minutes, and each time its process ends.</summary>
+    private async Task EndThreeProcessesAsync(int start, Action send)
+    {
+        LoseNotedAttempt();
+        foreach (var second in (int[])[600, 3000, 0])
+        {
+            Node.HoldsCommits = false;
+            Node.FailOver();
+            await ReportEndingAsync();
+            if (second == 0) return;
+            Node.HoldsCommits = true;
+            _bank.At(start + second);
+            send();
+            Node.Commit(1);
+        }
     }
 
     private Task SendMessageAsync()
