@@ -264,12 +264,14 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
 
     /// <summary>
     /// The id counts the calls of each type to each actor separately, because concurrent calls may begin in another order when
-    /// the handler runs again. The content is no part of it: it may have a new Guid or date.
+    /// the handler runs again. The content is no part of it: it may have a new Guid or date. The type counts by its short name,
+    /// the only one that is the same in every release, and whatever other handlers the receiver has.
     /// </summary>
     /// <returns>The number of the command, and its entry in the journal if the handler has one.</returns>
     private (int? Number, AwaitedCall? Noted) Register(ActorJob caller, Call call)
     {
         var (key, slot) = (ActorKey.Of(call.Kind, call.Name), job.Place.Catalog.SlotOf(call.Kind, call.Name));
+        var type = job.Place.Catalog.Find(call.Kind)!.Find(call.Type, call.FullType)!.StoredName.Short;
         call.CallerSlot = caller.Slot;
         lock (_lock)
         {
@@ -277,8 +279,8 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
             (_sent, _counts) = (_sent ?? [], _counts ?? []);
             if (_sent.Count == MaxCommands)
                 throw Refusal($"A handler can await at most {MaxCommands} commands: use Tell for more.");
-            var count = _counts[(key, call.Type)] = _counts.GetValueOrDefault((key, call.Type)) + 1;
-            var position = $"{count} {job.Key.Length} {key.Length} {call.Type.Length} {job.Key}{key}{call.Type}";
+            var count = _counts[(key, type)] = _counts.GetValueOrDefault((key, type)) + 1;
+            var position = $"{count} {job.Key.Length} {key.Length} {type.Length} {job.Key}{key}{type}";
             call.CallId = ByteString.CopyFrom(XxHash128.Hash(Encoding.UTF8.GetBytes(position + caller.Identity)));
             var noted = caller.MayBeRetried ? Journal(call, position) : null;
             if (noted is { Outcome.IsEmpty: false }) return (null, noted);

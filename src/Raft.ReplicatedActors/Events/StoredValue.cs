@@ -53,17 +53,17 @@ internal readonly record struct StoredValue(string Name, QualifiedType? Type, By
         };
 
     /// <summary>
-    /// Of several types with the name, only one that writes these very bytes can be the one. A generic type always has rivals,
-    /// because generic methods make instantiations that no assembly lists.
+    /// Of several types with the name, each that keeps all of the value may be the one: an exact fit proves nothing, because
+    /// the true type may have gained a member since. A generic type always has rivals, because generic methods make
+    /// instantiations that no assembly lists.
     /// </summary>
     private (Type[], bool) Unqualified(IRaftCodec codec, Type[] named)
     {
         var value = this;
         if (named.Length == 0) return (named, true);
-        if (AreOne(named)) return (named, !named[0].IsGenericType || FitOf(codec, named[0]) != Fit.None);
-        var fits = named.ToLookup(type => value.FitOf(codec, type));
-        Type[] best = [.. fits.Contains(Fit.Exact) ? fits[Fit.Exact] : fits[Fit.Whole]];
-        return best.Length > 0 ? (best, AreOne(best)) : (named, false);
+        if (AreOne(named)) return (named, !named[0].IsGenericType || Fits(codec, named[0]));
+        var fitting = Array.FindAll(named, type => value.Fits(codec, type));
+        return fitting.Length > 0 ? (fitting, AreOne(fitting)) : (named, false);
     }
 
     /// <summary>A type has moved if it alone has taken the place of the stored one among the types of its name.</summary>
@@ -74,32 +74,24 @@ internal readonly record struct StoredValue(string Name, QualifiedType? Type, By
             named, type => StoredName.Of(type) is var name && name.Local == local && !stored.Namesakes.Contains(name.Full));
         if (heirs.Length == 0) return (heirs, true);
         var othersStay = stored.Namesakes.All(other => Array.Exists(named, type => StoredName.Of(type).Full == other));
-        return (heirs, AreOne(heirs) && othersStay && (StoredName.IsGiven(heirs[0]) || FitOf(codec, heirs[0]) != Fit.None));
+        return (heirs, AreOne(heirs) && othersStay && (StoredName.IsGiven(heirs[0]) || Fits(codec, heirs[0])));
     }
 
-    private Fit FitOf(IRaftCodec codec, Type type)
+    /// <summary>Whether a type keeps all that is stored. It may have more.</summary>
+    private bool Fits(IRaftCodec codec, Type type)
     {
         try
         {
             var again = EventType.Of(type).Rewrite(codec, Payload.Memory);
-            if (again.Span.SequenceEqual(Payload.Span)) return Fit.Exact;
+            if (again.Span.SequenceEqual(Payload.Span)) return true;
             using JsonDocument stored = JsonDocument.Parse(Payload.Memory), read = JsonDocument.Parse(again);
-            return HasAllOf(stored.RootElement, read.RootElement) ? Fit.Whole : Fit.None;
+            return HasAllOf(stored.RootElement, read.RootElement);
         }
 #pragma warning disable CA1031 // A codec or a constructor may throw anything at the bytes of another type.
         catch (Exception e) when (e is not OutOfMemoryException)
 #pragma warning restore CA1031
         {
-            return Fit.None;
+            return false;
         }
-    }
-
-    private enum Fit
-    {
-        None,
-
-        /// <summary>The type keeps all that is stored, and has more.</summary>
-        Whole,
-        Exact,
     }
 }
