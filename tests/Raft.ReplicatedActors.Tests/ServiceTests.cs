@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Tests.Fixtures;
+using Raft.ReplicatedActors.Tests.Mail;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests;
@@ -20,6 +21,7 @@ public sealed class ServiceTests : IAsyncLifetime
         var builder = Host.CreateApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
         builder.Services.AddHealthChecks();
         builder.Services.AddReplicatedActors();
+        builder.Services.AddSingleton(new Desk { Failing = { "300" } });
         builder.Services.AddAkka("bank", akka => akka
             .AddHocon(
                 """
@@ -36,6 +38,8 @@ public sealed class ServiceTests : IAsyncLifetime
                     _receipt.TrySetResult(receipt);
                     return Task.CompletedTask;
                 });
+                var twice = new RetryPolicy { MaxAttempts = 2, FirstDelay = TimeSpan.FromMilliseconds(20), Parks = false };
+                actors.Add<Clerk>().Retry<Clerk>(twice);
                 var port = RaftProcess.FreePorts(1);
                 actors.Raft = raft =>
                 {
@@ -52,6 +56,21 @@ public sealed class ServiceTests : IAsyncLifetime
     {
         await _host.StopAsync();
         _host.Dispose();
+    }
+
+    [Fact]
+    public async Task More_messages_than_can_be_under_way_arrive_in_order_although_one_of_them_fails()
+    {
+        var actors = _host.Services.GetRequiredService<IActorClient>();
+        var texts = Enumerable.Range(0, 600).Select(i => $"{i}").ToArray();
+
+        await actors.Get<Clerk>("ann").TellAsync(new Send("bob", texts)).WaitAsync(Patience);
+
+        using var limit = new CancellationTokenSource(Patience);
+        List<string> notes = [];
+        while (!notes.Contains(texts[^1]))
+            notes = await actors.Get<Clerk>("bob").AskAsync(new GetNotes(), cancellationToken: limit.Token);
+        Assert.Equal(texts.Where(text => text != "300"), notes);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Google.Protobuf;
+using Raft.Actors.Effects;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Kinds;
@@ -55,6 +56,41 @@ public sealed class CargoTests
         Assert.False(_target.Calls.IsOfFormerOwner(From(3)));
     }
 
+    [Fact]
+    public void An_inbox_moves_in_its_order_even_if_its_actor_does_not_exist_yet()
+    {
+        InboxMessage[] messages =
+        [
+            new() { Id = ByteString.CopyFromUtf8("b"), Lane = "Account/bob", Status = InboxStatus.Retrying, Due = 7 },
+            new() { Id = ByteString.CopyFromUtf8("a"), Lane = "Account/bob" },
+        ];
+        foreach (var message in messages) _source.Inboxes.Apply(Key, new InboxChange { Kept = message });
+
+        Move();
+
+        Assert.Equal(messages, _target.Inboxes.Of(Key).All);
+        Assert.Equal((7, Key), _target.Actors.Due.All.Select(due => (due.Due, due.Key)).Single());
+        Assert.Equal((0, 0), (_source.Inboxes.Bytes, _source.Actors.Due.All.Count()));
+    }
+
+    [Fact]
+    public void The_next_message_of_a_sender_that_has_moved_waits_for_its_last_one_in_the_source()
+    {
+        static Effect Message(string from, string to) => new(
+            Guid.NewGuid(),
+            TimeSpan.Zero,
+            new ActorEffect { Call = new Call { Sender = from, Kind = "Account", Name = to } }.ToByteArray());
+        Effect[] undelivered = [Message(Key, "bob"), Message(Key, "bob"), Message("Account/stays", "bob")];
+        _source.RaiseFormat(Formats.Inboxes);
+
+        var barrier = Assert.Single(Move(undelivered));
+
+        Assert.Equal(Lanes.InOutbox(Message(Key, "bob"))!.Value with { IsBarrier = true }, Lanes.InOutbox(barrier));
+        Assert.Equal(
+            new EarlierEffect { Group = 0, Id = ActorKey.Bytes(undelivered[1].Id) },
+            ActorEffect.Parser.ParseFrom(barrier.Payload.Span).Call.Barrier);
+    }
+
     private static ActorStore GroupOf(int number)
     {
         var catalog = new ActorCatalog([], new JsonRaftCodec(JsonSerializerOptions.Default), groups: 1, version: 1);
@@ -64,12 +100,15 @@ public sealed class CargoTests
         return store;
     }
 
-    private void Move()
+    /// <returns>What the target emits.</returns>
+    private IReadOnlyList<Effect> Move(params Effect[] undelivered)
     {
-        var context = new CommandContext(new LogIndex(1));
+        var context = new CommandContext(new LogIndex(1)) { Outbox = new Outbox() };
+        context.Outbox.Restore(undelivered, isFirst: true);
         var cut = new Cut { Move = new SlotMove { Slots = Moved, Target = 1 }, Keys = { Key }, Slots = { 5 } };
         new MoveApplier(_source).Cut(context, cut);
         var part = new CargoPart { Slots = Moved, Length = _source.Slots.Cargo.Length, Bytes = _source.Slots.Cargo };
         new MoveApplier(_target).Apply(context, new MoveStep { Part = part });
+        return context.Emitted;
     }
 }
