@@ -22,6 +22,8 @@ public sealed class EventNameTests : IDisposable
             .Deliver<Orders.Created>(KeepAsync).Deliver<Users.Created>(KeepAsync).Deliver<Users.Closed>(KeepAsync),
         decides: true);
 
+    private static EventCursor Cursor => new(nameof(Tenant), "t", EventPosition.Oldest);
+
     public void Dispose() => _bank.Dispose();
 
     [Theory]
@@ -108,6 +110,14 @@ public sealed class EventNameTests : IDisposable
         Assert.Equal([new(1, 0)], Read<Shipped>([moved]));
     }
 
+    [Fact]
+    public void An_event_is_read_by_a_renamed_class_that_keeps_its_old_name()
+    {
+        var old = Old("Billed", """{"Id":1}""");
+
+        Assert.Equal([new(1), new(1)], Read<Invoiced>([old, new(old) { Qualified = new() { Name = "Shop.Billed" } }]));
+    }
+
     private static PublishedEvent Old(string type, string json) => new() { Type = type, Payload = ByteString.CopyFromUtf8(json) };
 
     private static Effect OldEffect(string type, string json) => new(
@@ -115,7 +125,7 @@ public sealed class EventNameTests : IDisposable
 
     private static List<T> Read<T>(IEnumerable<PublishedEvent> events)
         where T : class =>
-        [.. events.Select(one => EventReader<Tenant, T>.TryRead(Codec, one, out var read) ? read : null).OfType<T>()];
+        [.. events.Select(one => EventReader<Tenant, T>.TryRead(Codec, Cursor, one, out var read) ? read : null).OfType<T>()];
 
     private IEnumerable<PublishedEvent> Published() => _bank.Node.Log
         .SelectMany(entry => ActorCommand.Parser.ParseFrom(entry.Command.Span).Decision?.Changes ?? [])

@@ -6,6 +6,9 @@ public sealed record User(int Id, string Name);
 
 public sealed record Shipped(int Id, int Parcels);
 
+[StoredName("Billed")]
+public sealed record Invoiced(int Id);
+
 public sealed record Changed<T>(T Value);
 
 public sealed record Put<T>(T Value) : ICommand;
