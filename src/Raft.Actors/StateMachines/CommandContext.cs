@@ -141,7 +141,8 @@ public sealed class CommandContext(LogIndex index, Term term = default, TimeSpan
     internal bool IsVoid { get; set; }
 
     /// <summary>The context of the same command, for another state machine.</summary>
-    internal CommandContext Again() => new(index, term, time, group) { Outbox = Outbox };
+    /// <param name="outbox">A copy of <see cref="Outbox"/>, if that one applies the command later.</param>
+    internal CommandContext Again(Outbox? outbox = null) => new(index, term, time, group) { Outbox = outbox ?? Outbox };
 
     private byte[] Hash(ulong number)
     {

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Raft.Actors.Effects;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Simulation.Checks;
@@ -17,6 +18,7 @@ internal sealed class StateReplay(Workload workload)
 
     private readonly List<(CommandContext Context, ReadOnlyMemory<byte> Command)> _commands = [];
     private IStateMachine _machine = workload.CreateStateMachine();
+    private Outbox _outbox = new();
     private int _replayed;
 
     public long Examined { get; private set; }
@@ -26,7 +28,12 @@ internal sealed class StateReplay(Workload workload)
 
     public void OnApplied(CommandContext context, ReadOnlyMemory<byte> command)
     {
-        if (_commands.Count == 0 || context.Index > _commands[^1].Context.Index) _commands.Add((context.Again(), command));
+        if (_commands.Count > 0 && context.Index <= _commands[^1].Context.Index) return;
+
+        // A command may read the outbox, which the node goes on changing.
+        var effects = context.Outbox?.All ?? [];
+        if (!effects.SequenceEqual(_outbox.All)) (_outbox = new Outbox()).Restore([.. effects], isFirst: true);
+        _commands.Add((context.Again(_outbox), command));
     }
 
     /// <param name="node">The node that wrote or read the snapshot.</param>
