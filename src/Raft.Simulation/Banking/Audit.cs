@@ -24,6 +24,7 @@ internal sealed class Audit(SimulatedGroup group)
     private readonly WorkloadRule _atomic = new("transactions are all or nothing", group);
     private readonly WorkloadRule _dates = new("reminders are not early", group);
     private readonly WorkloadRule _events = new("events come once and in order", group);
+    private readonly WorkloadRule _queries = new("queries change nothing", group);
     private readonly Dictionary<string, List<Step>> _published = [];
     private readonly SortedSet<int> _alarms = [];
     private readonly Dictionary<string, List<(long Index, Step? Step)>> _histories = [];
@@ -31,7 +32,7 @@ internal sealed class Audit(SimulatedGroup group)
     private readonly Dictionary<int, INumbered> _commands = [];
     private readonly HashSet<int> _stamps = [0];
 
-    public IEnumerable<WorkloadRule> Rules => [_base, _once, _seen, _atomic, _dates, _events];
+    public IEnumerable<WorkloadRule> Rules => [_base, _once, _seen, _atomic, _dates, _events, _queries];
 
     /// <summary>A reminder with a date that is still to come; null if there is none, or a clock has jumped.</summary>
     public INumbered? OpenAlarm =>
@@ -80,6 +81,13 @@ internal sealed class Audit(SimulatedGroup group)
     public void OnSeen(int stamp, string what)
     {
         if (!_seen.Holds(_stamps.Contains(stamp))) _seen.Violated($"no committed state has the stamp {stamp}", $"{what} has it");
+    }
+
+    /// <summary>A command or a query begins with this state.</summary>
+    public void OnOpened(JournalState journal)
+    {
+        if (!_queries.Holds(journal.Bookmarks.Count == 0))
+            _queries.Violated("only queries add bookmarks to a journal", $"another handler finds {journal.Bookmarks.Count}");
     }
 
     /// <summary>Returns the events of an actor's committed commands.</summary>

@@ -12,16 +12,18 @@ internal abstract class Desk<TState>(Office office) : ReplicatedActor<TState>
 
     public Receipt Handle(SetChore set, ActorContext context)
     {
-        var letter = new Letter(set.Mail);
+        var letter = Letter.Of(set.Mail);
         if (set.Mail.Kind == MailKind.Delayed) context.Remind(Chore, set.Delay, letter);
         else if (set.Mail.Kind == MailKind.Dated) context.RemindAt(Chore, context.UtcNow + set.Delay, letter);
         else context.RemindEvery(Chore, TimeSpan.FromSeconds(1), letter);
+        letter.Pages.Clear();
         Change(context, set.Number, Parts.Own);
         return new Receipt(State.Stamp());
     }
 
     public void Handle(Letter letter, ActorContext context)
     {
+        office.Mail?.OnRead(letter);
         office.Mail?.OnRun(letter.Mail);
         Finish(context, letter.Mail);
     }
@@ -56,5 +58,5 @@ internal sealed class FirstClerk(Office office) : Desk<ClerkState>(office);
 /// <summary>The clerk of the second build.</summary>
 internal sealed class Clerk(Office office) : Desk<ClerkState>(office)
 {
-    public void Handle(Parcel parcel, ActorContext context) => Handle(new Letter(parcel.Mail), context);
+    public void Handle(Parcel parcel, ActorContext context) => Handle(Letter.Of(parcel.Mail), context);
 }

@@ -42,9 +42,10 @@ internal abstract class ClerkBuild
             {
                 MailKind.Contract => new Contract(mail),
                 MailKind.Parcel when this == Second => new Parcel(mail),
-                _ => new Letter(mail),
+                _ => Letter.Of(mail),
             };
             context.Tell<TClerk>(clerk, message, ifRefused: new ReturnMail(mail));
+            (message as Letter)?.Pages.Clear();
         }
     }
 }

@@ -2,7 +2,11 @@ using Raft.ReplicatedActors;
 
 namespace Raft.Simulation.Banking;
 
-internal sealed record JournalState(string Text = "") : Trail;
+internal sealed record JournalState(string Text = "") : Trail
+{
+    /// <summary>Only queries add to it, so it must always be found empty.</summary>
+    public List<int> Bookmarks { get; init; } = [];
+}
 
 /// <summary>An actor with a large state, of which a note changes little.</summary>
 internal sealed class Journal(Office office) : ReplicatedActor<JournalState>
@@ -10,6 +14,7 @@ internal sealed class Journal(Office office) : ReplicatedActor<JournalState>
     public Receipt Handle(Note note, ActorContext context)
     {
         office.Audit?.OnSeen(note.SentBy, "the call of a handler");
+        office.Audit?.OnOpened(State);
         State = State with { Steps = State.Then(context, note.Number, note.Part) };
         return new Receipt(State.Stamp());
     }
@@ -32,6 +37,8 @@ internal sealed class Journal(Office office) : ReplicatedActor<JournalState>
 
     public async Task<Receipt> Handle(Look _)
     {
+        office.Audit?.OnOpened(State);
+        State.Bookmarks.Add(State.Stamp());
         await Task.Yield();
         return new Receipt(State.Stamp());
     }

@@ -20,6 +20,7 @@ internal sealed class MailAudit
     private readonly WorkloadRule _order;
     private readonly WorkloadRule _policy;
     private readonly WorkloadRule _parking;
+    private readonly WorkloadRule _copies;
 
     /// <summary>All mail that was sent, in that order.</summary>
     private readonly OrderedDictionary<Mail, Fate> _sent = [];
@@ -35,9 +36,10 @@ internal sealed class MailAudit
         _order = new WorkloadRule("messages keep their order", group);
         _policy = new WorkloadRule("retries follow the policy", group);
         _parking = new WorkloadRule("parked messages stay", group);
+        _copies = new WorkloadRule("messages arrive as they were sent", group);
     }
 
-    public IEnumerable<WorkloadRule> Rules => [_ends, _order, _policy, _parking];
+    public IEnumerable<WorkloadRule> Rules => [_ends, _order, _policy, _parking, _copies];
 
     public bool HasKeptMessages => _groups.Values.Any(group => group.HasKept);
 
@@ -49,10 +51,16 @@ internal sealed class MailAudit
         : HasKeptMessages ? "an inbox is not empty" : null;
 
     /// <summary>Returns the mail in any message for a clerk.</summary>
-    public Mail MailIn(ReadOnlyMemory<byte> message) => _codec.Read<Letter>(new ReadOnlySequence<byte>(message)).Mail;
+    public Mail MailIn(ReadOnlyMemory<byte> message) => _codec.Read<Parcel>(new ReadOnlySequence<byte>(message)).Mail;
 
     /// <summary>A handler of the mail begins, on a leader that may have been deposed.</summary>
     public void OnRun(Mail mail) => _sent[mail].Runs++;
+
+    public void OnRead(Letter letter)
+    {
+        if (!_copies.Holds(letter.Pages.SequenceEqual([letter.Mail.Number])))
+            _copies.Violated($"the letter with {letter.Mail} had one page at the call", $"it arrives with {letter.Pages.Count}");
+    }
 
     public bool Fails(Mail mail) => _sent[mail].Runs <= mail.Failures;
 

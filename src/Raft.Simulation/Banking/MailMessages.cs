@@ -52,7 +52,13 @@ internal sealed record SetChore(int Number, Mail Mail, TimeSpan Delay) : INumber
 
 internal sealed record PostMore(Post Post, int Batch) : ICommand;
 
-internal sealed record Letter(Mail Mail) : ICommand;
+/// <summary>Mail for any build of the clerk.</summary>
+/// <param name="Mail">The content.</param>
+/// <param name="Pages">Has the number of the mail when the letter is sent. Its sender then clears it.</param>
+internal sealed record Letter(Mail Mail, List<int> Pages) : ICommand
+{
+    public static Letter Of(Mail mail) => new(mail, [mail.Number]);
+}
 
 internal sealed record Parcel(Mail Mail) : ICommand;
 
