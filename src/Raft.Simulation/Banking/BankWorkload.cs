@@ -35,6 +35,7 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
     private Postmaster _postmaster = null!;
     private Rollout _rollout = null!;
     private ClerkDeploys _deploys = null!;
+    private ActorCall? _repeated;
     private int _commands;
 
     /// <inheritdoc/>
@@ -62,9 +63,9 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
         _first = (BankWorkload)group.World.Groups[0].Workload;
         (_audit, _rollout) = (_first._audit ?? new Audit(group), _first._rollout ?? new Rollout(group.World));
         _cards = _first._cards ?? new CardAudit(group, _audit);
-        _mail = _first._mail ?? new MailAudit(group, _audit, Catalog.Codec);
-        _postmaster = _first._postmaster ?? new Postmaster(group.World, _mail, ProcessOf);
         _deploys = _first._deploys ?? new ClerkDeploys(group.World);
+        _mail = _first._mail ?? new MailAudit(group, _audit, Catalog.Codec) { OnParcelSent = _deploys.OnParcelSent };
+        _postmaster = _first._postmaster ?? new Postmaster(group.World, _mail, ProcessOf);
         var random = group.Random("subscribers");
         var accounts = Enumerable.Range(0, Accounts).Select(number => (nameof(Account), Account.NameOf(number)));
         foreach (var (kind, name) in accounts.Concat(Card.Names.Select(card => (nameof(Card), card))))
@@ -188,7 +189,13 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
     protected override bool IsExplained(Exception failure) => failure is PlannedFailureException || base.IsExplained(failure);
 
     /// <summary>Returns the next message of a client, with a number of its own.</summary>
-    protected ActorCall NextCall(Random random) => NextCall(random, ++_first._commands);
+    /// <remarks>The query of a journal comes twice, so that the second one may get the objects of the first.</remarks>
+    protected ActorCall NextCall(Random random)
+    {
+        var call = _repeated ?? NextCall(random, ++_first._commands);
+        _repeated = _repeated is null && call.Message is Look && call.Actor == typeof(Journal) ? call : null;
+        return call;
+    }
 
     private static ActorCall NextCardCall(Random random, int number)
     {

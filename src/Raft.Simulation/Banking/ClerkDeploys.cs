@@ -1,3 +1,4 @@
+using Raft.Actors.Protocol;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Engine;
 
@@ -18,6 +19,7 @@ internal sealed class ClerkDeploys
     private readonly Dictionary<HostProcess, ClerkBuild> _running = [];
     private ClerkBuild _wanted = ClerkBuild.Second;
     private bool _hasEnded;
+    private bool _hasRolledBack;
 
     public ClerkDeploys(SimulatedWorld world)
     {
@@ -29,6 +31,22 @@ internal sealed class ClerkDeploys
 
     public ClerkBuild Of(HostProcess process) =>
         _running.GetValueOrDefault(process) ?? (_running[process] = InstalledOn(process.Host));
+
+    /// <summary>
+    /// A parcel is handled so soon that it would hardly ever meet the first build. So once in a run, all processes are rolled
+    /// back while one is under way.
+    /// </summary>
+    public void OnParcelSent()
+    {
+        if (_hasRolledBack || _installed.Count == 0 || !_world.Hosts.Any(LeadsWithSecondBuild)) return;
+        _hasRolledBack = true;
+        _world.Loop.Schedule(TimeSpan.Zero, () =>
+        {
+            if (_hasEnded) return;
+            _wanted = ClerkBuild.First;
+            foreach (var host in Outdated()) Deploy(host);
+        });
+    }
 
     public void OnFaultsEnded()
     {
@@ -44,22 +62,25 @@ internal sealed class ClerkDeploys
 
     private void ContinueSoon() => _world.Loop.Schedule(_random.Between(LongestRestart, LongestPause), Continue);
 
+    private bool LeadsWithSecondBuild(SimulatedHost host) => host.Process is { } process && Of(process) == ClerkBuild.Second
+        && host.Nodes.Cast<SimulatedNode>().Any(node => node.View.State.Role == RaftRole.Leader);
+
+    private SimulatedHost[] Outdated() => [.. _world.Hosts.Where(host => InstalledOn(host) != _wanted)];
+
     private void Continue()
     {
-        const string Why = "deployment of another build";
         if (_hasEnded) return;
         ContinueSoon();
-        SimulatedHost[] hosts = [.. _world.Hosts.Where(host => InstalledOn(host) != _wanted)];
-        if (hosts.Length == 0)
-        {
-            _wanted = _wanted == ClerkBuild.Second ? ClerkBuild.First : ClerkBuild.Second;
-            return;
-        }
+        if (Outdated() is { Length: > 0 } hosts) Deploy(hosts[_random.Next(hosts.Length)]);
+        else _wanted = _wanted == ClerkBuild.Second ? ClerkBuild.First : ClerkBuild.Second;
+    }
 
-        var next = hosts[_random.Next(hosts.Length)];
-        _installed[next] = _wanted;
-        if (next.Process is null) return;
-        next.Crash(Why);
-        _world.Loop.Schedule(_random.Between(TimeSpan.Zero, LongestRestart), () => next.Start(Why));
+    private void Deploy(SimulatedHost host)
+    {
+        const string Why = "deployment of another build";
+        _installed[host] = _wanted;
+        if (host.Process is null) return;
+        host.Crash(Why);
+        _world.Loop.Schedule(_random.Between(TimeSpan.Zero, LongestRestart), () => host.Start(Why));
     }
 }

@@ -41,6 +41,9 @@ internal sealed class MailAudit
 
     public IEnumerable<WorkloadRule> Rules => [_ends, _order, _policy, _parking, _copies];
 
+    /// <summary>Learns that a step which sends a parcel is committed.</summary>
+    public required Action OnParcelSent { get; init; }
+
     public bool HasKeptMessages => _groups.Values.Any(group => group.HasKept);
 
     public bool HasClockJumped => _group.Observer.Faults.ContainsKey(FaultKind.ClockJump);
@@ -132,6 +135,7 @@ internal sealed class MailAudit
     {
         fate.IsOrdered = !_groups.Values.Any(group => group.IsOld);
         _sent[fate.Mail] = fate;
+        if (fate.Mail.Kind == MailKind.Parcel) OnParcelSent();
     }
 
     private void OnReturned(Fate fate)

@@ -1,4 +1,3 @@
-using Raft.Actors;
 using Raft.Actors.Clients;
 using Raft.ReplicatedActors.Inspection;
 using Raft.Simulation.Clusters;
