@@ -107,8 +107,9 @@ internal sealed class Account(Office office) : ReplicatedActor<AccountState>
     {
         var (post, batch) = more;
         Change(context, post.Number, Post.PartOf(batch), amount: 0);
-        foreach (var mail in post.Batches[batch]) office.Clerks.Send(context, post.To, mail);
-        if (batch + 1 < post.Batches.Count) context.Remind($"post {post.Number}", post.Pause, more with { Batch = batch + 1 });
+        var batches = post.Batches();
+        foreach (var mail in batches[batch]) office.Clerks.Send(context, post.To, mail);
+        if (batch + 1 < batches.Count) context.Remind($"post {post.Number}", post.Pause, more with { Batch = batch + 1 });
     }
 
     public void Handle(ReturnMail back, ActorContext context) => Change(context, back.Mail.Number, back.Mail.Part(), amount: 0);

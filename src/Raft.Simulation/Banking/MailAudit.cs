@@ -107,7 +107,7 @@ internal sealed class MailAudit
     {
         if (command is SetChore chore) OnStep(key, step, chore);
         if (command is not Post post) return;
-        foreach (var (batch, mail) in post.Batches.Index().SelectMany(one => one.Item, (one, mail) => (one.Index, mail)))
+        foreach (var (batch, mail) in post.Batches().Index().SelectMany(one => one.Item, (one, mail) => (one.Index, mail)))
         {
             if (step.Part == Post.PartOf(batch)) OnSent(new Fate(mail) { Lane = (key, post.To) });
             else if (step.Part != mail.Part()) continue;

@@ -1,3 +1,4 @@
+using Raft.Actors.StateMachines;
 using Raft.Simulation.Workloads;
 
 namespace Raft.Simulation.Banking;
@@ -24,13 +25,15 @@ internal static class MailCalls
             return ActorCall.To<Clerk>(clerk, new SetChore(number, new Mail(number, Index: 0, kind, failures), pause));
         }
 
-        Mail[] mail =
-        [
-            .. Enumerable.Range(0, BatchSize * random.Next(1, MaxBatches + 1))
-                .Select(index => new Mail(number, index, Messages[random.Next(Messages.Length)], Failures(random, oneIn: 4))),
-        ];
         var sender = Account.NameOf(2 * random.Next(2));
-        return ActorCall.To<Account>(sender, new Post(number, clerk, [.. mail.Chunk(BatchSize)], pause));
+        return ActorCall.To<Account>(sender, new Post(number, clerk, random.Next(), pause));
+    }
+
+    public static IReadOnlyList<Mail[]> BatchesOf(Post post)
+    {
+        var random = new StableRandom((ulong)post.Seed);
+        Mail Draw(int index) => new(post.Number, index, Messages[random.Next(Messages.Length)], Failures(random, oneIn: 4));
+        return [.. Enumerable.Range(0, BatchSize * random.Next(1, MaxBatches + 1)).Select(Draw).Chunk(BatchSize)];
     }
 
     /// <summary>Mail that fails succeeds within its policy, or after a resend, or never.</summary>

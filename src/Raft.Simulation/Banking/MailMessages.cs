@@ -40,11 +40,12 @@ internal sealed record Mail(int Number, int Index, MailKind Kind, int Failures)
 }
 
 /// <summary>Makes an account send mail to a clerk, with a pause after each batch.</summary>
-internal sealed record Post(int Number, string To, IReadOnlyList<IReadOnlyList<Mail>> Batches, TimeSpan Pause) : INumbered
+/// <remarks>The mail is drawn from a seed, since all of it would exceed the smallest limit of a command.</remarks>
+internal sealed record Post(int Number, string To, int Seed, TimeSpan Pause) : INumbered
 {
     public static string PartOf(int batch) => batch == 0 ? Parts.Own : $"batch {batch}";
 
-    public override string ToString() => $"Post {{ Number = {Number}, To = {To}, Batches = {Batches.Count} }}";
+    public IReadOnlyList<Mail[]> Batches() => MailCalls.BatchesOf(this);
 }
 
 /// <summary>Replaces the reminder of a clerk.</summary>
