@@ -166,7 +166,8 @@ internal sealed class ActorStateMachine
             ActorQuery.QueryOneofCase.Inboxes => InboxReports.List(_store, parsed.Inboxes),
             ActorQuery.QueryOneofCase.Waits => WaitsOf(ActorKey.Of(parsed.Waits.Kind, parsed.Waits.Name)),
             ActorQuery.QueryOneofCase.List => reports.List(parsed.List, _store.Slots.IsPrepared ? Slots : null),
-            ActorQuery.QueryOneofCase.Describe => reports.Describe(parsed.Describe, _store.Version, _node?.Place.Turns.UtcNow),
+            ActorQuery.QueryOneofCase.Describe => reports.Describe(parsed.Describe, _store.Version, _node?.Place.Turns.UtcNow)
+                .WithInbox(_store, parsed.Describe),
             ActorQuery.QueryOneofCase.Poll => _store.Events.Read(parsed.Poll),
             ActorQuery.QueryOneofCase.Locate => _store.Placement.Locate(parsed.Locate, _store.Groups, _store.Version),
             ActorQuery.QueryOneofCase.Slots => Slots,

@@ -26,6 +26,7 @@ public sealed class ActorInspector
     private readonly ActorCatalog _catalog;
     private readonly IReadOnlyList<string> _names;
     private readonly Router _router;
+    private readonly KnownKinds _kinds;
     private readonly Func<CancellationToken, Task<IReadOnlyList<ProcessCalls>>> _calls;
 
     /// <param name="catalog">The program's actors.</param>
@@ -36,8 +37,11 @@ public sealed class ActorInspector
         ActorCatalog catalog,
         IReadOnlyList<string> names,
         Router router,
-        Func<CancellationToken, Task<IReadOnlyList<ProcessCalls>>> calls) =>
-        (_catalog, _names, _router, _calls, Messages) = (catalog, names, router, calls, new FailedMessages(catalog, router));
+        Func<CancellationToken, Task<IReadOnlyList<ProcessCalls>>> calls)
+    {
+        (_catalog, _names, _router, _calls) = (catalog, names, router, calls);
+        (_kinds, Messages) = (new KnownKinds(catalog, router), new FailedMessages(catalog, router));
+    }
 
     /// <summary>An inspector that reaches only the first groups.</summary>
     internal ActorInspector(
@@ -63,22 +67,16 @@ public sealed class ActorInspector
         var asked = _calls(cancellationToken);
         int[] numbers = [.. _router.Owners];
         string[] names = [.. numbers.Select(_names.NameOf)];
-        var query = new ActorQuery { Overview = new Empty() };
-        var answers = await Task.WhenAll(numbers.Select(group => AskAsync(group, query, cancellationToken)))
+        var groups = await Task
+            .WhenAll(numbers.Select(one => _kinds.OverviewOfAsync(one, ReadConsistency.Stale, cancellationToken)))
             .ConfigureAwait(false);
         var processes = await asked.ConfigureAwait(false);
-        var groups = answers.Select(GroupOverview.Parser.ParseFrom).ToArray();
         var kinds = groups.SelectMany(group => group.Kinds).ToLookup(kind => kind.Kind, StringComparer.Ordinal);
         var calls = processes.SelectMany(process => process.Kinds).ToLookup(kind => kind.Kind, StringComparer.Ordinal);
         var failed = groups.SelectMany(group => group.Inboxes).ToLookup(kind => kind.Kind, StringComparer.Ordinal);
         var busiest = groups.SelectMany((group, i) => group.Busiest.Select(actor => BusyActor.Of(actor, names[i])));
         return new ActorsOverview(
-            [
-                .. _catalog.Kinds.Select(kind => kind.Name).Union(kinds.Select(kind => kind.Key))
-                    .Union(failed.Select(kind => kind.Key))
-                    .Order(StringComparer.Ordinal)
-                    .Select(name => KindOverview.Of(name, [.. kinds[name]], [.. calls[name]], [.. failed[name]])),
-            ],
+            [.. _kinds.In(groups).Select(name => KindOverview.Of(name, [.. kinds[name]], [.. calls[name]], [.. failed[name]]))],
             [
                 .. busiest.OrderByDescending(actor => actor.CommandsPerMinute)
                     .ThenBy(actor => actor.Name, StringComparer.Ordinal)
@@ -125,7 +123,7 @@ public sealed class ActorInspector
             .OrderBy(actor => actor.Name, StringComparer.Ordinal)
             .Take(limit + 1)
             .ToArray();
-        if (found.Length == 0) await RequireAsync(kind, cancellationToken).ConfigureAwait(false);
+        if (found.Length == 0) await _kinds.RequireAsync(kind, cancellationToken).ConfigureAwait(false);
         return found.Length > limit
             ? new ActorPage(found[..limit], found[limit - 1].Name)
             : new ActorPage(found, Next: null);
@@ -155,17 +153,8 @@ public sealed class ActorInspector
         var (group, answered) = await _router.LocateAsync(slot, query, consistency, cancellationToken).ConfigureAwait(false);
         var actor = InspectedActor.Of(
             kind, name, _names.NameOf(group), answered.AppliedIndex, ActorDescription.Parser.ParseFrom(answered.Answer.Span));
-        if (actor.State is null) await RequireAsync(kind, cancellationToken).ConfigureAwait(false);
+        if (actor.State is null) await _kinds.RequireAsync(kind, cancellationToken).ConfigureAwait(false);
         return actor;
-    }
-
-    /// <summary>The state can have kinds that the program does not have any more.</summary>
-    private async Task RequireAsync(string kind, CancellationToken cancellationToken)
-    {
-        if (_catalog.Find(kind) is not null) return;
-        var kinds = (await GetOverviewAsync(cancellationToken).ConfigureAwait(false)).Kinds.Select(known => known.Name).ToArray();
-        if (!kinds.Contains(kind))
-            throw new ActorDefinitionException($"There are no actors of the kind {kind}. There are {string.Join(", ", kinds)}.");
     }
 
     private async Task<byte[]> AskAsync(int group, ActorQuery query, CancellationToken cancellationToken)

@@ -64,7 +64,7 @@ public enum FailedMessageStatus
     Parked = InboxStatus.Parked,
 }
 
-/// <summary>Which failed messages to list.</summary>
+/// <summary>Which failed messages to list, resend or discard.</summary>
 public sealed record FailedMessageFilter
 {
     /// <summary>The kind of the receivers; null for all.</summary>
@@ -81,6 +81,11 @@ public sealed record FailedMessageFilter
 /// <param name="Messages">The messages, ordered by their receivers.</param>
 /// <param name="Next">Pass it as <c>after</c> to get the next page; null if this is the last one.</param>
 public sealed record FailedMessagePage(IReadOnlyList<FailedMessage> Messages, string? Next);
+
+/// <summary>The result of resending or discarding many failed messages.</summary>
+/// <param name="Count">The number of messages that were resent or discarded.</param>
+/// <param name="Next">If the limit was reached, pass it as <c>after</c> to go on; null if no message is left.</param>
+public sealed record ResolvedMessages(int Count, string? Next);
 
 /// <summary>The numbers of messages that actors have accepted and could not handle yet.</summary>
 /// <param name="Retrying">See <see cref="FailedMessageStatus.Retrying"/>.</param>

@@ -16,11 +16,14 @@ namespace Raft.ReplicatedActors.Inspection;
 /// <example>
 /// <code>
 /// var page = await inspector.Messages.ListAsync(new() { Status = FailedMessageStatus.Parked });
-/// foreach (var parked in page.Messages) await inspector.Messages.ResendAsync(parked.Kind, parked.Name, parked.Id);
+/// await inspector.Messages.ResendAllAsync(new() { Kind = "Account", Status = FailedMessageStatus.Parked });
 /// </code>
 /// </example>
 public sealed class FailedMessages
 {
+    /// <summary>The number of orders that are under way at a time.</summary>
+    private const int OrdersPerPage = 100;
+
     private static readonly Comparer<FailedInGroup> Order = Comparer<FailedInGroup>.Create((a, b) =>
         string.CompareOrdinal(a.Key, b.Key) is var order and not 0
             ? order
@@ -28,8 +31,10 @@ public sealed class FailedMessages
 
     private readonly ActorCatalog _catalog;
     private readonly Router _router;
+    private readonly KnownKinds _kinds;
 
-    internal FailedMessages(ActorCatalog catalog, Router router) => (_catalog, _router) = (catalog, router);
+    internal FailedMessages(ActorCatalog catalog, Router router) =>
+        (_catalog, _router, _kinds) = (catalog, router, new KnownKinds(catalog, router));
 
     /// <summary>Lists failed messages. Those that only wait behind one are counted there.</summary>
     /// <param name="filter">Which ones; null for all.</param>
@@ -37,26 +42,27 @@ public sealed class FailedMessages
     /// <param name="limit">
     /// The maximum number of messages in the page, from 1 to <see cref="ActorInspector.MaxPage"/>. Large ones make it shorter.
     /// </param>
+    /// <param name="consistency">
+    /// How recent the list must be. <see cref="ReadConsistency.Stale"/> needs no leader, and wakes no idle group.
+    /// </param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="ArgumentException">The filter has a name without a kind, or no page gave this position.</exception>
+    /// <exception cref="ArgumentException">
+    /// The filter has a name without a kind, or an undefined status; or no page has returned this position.
+    /// </exception>
+    /// <exception cref="ActorDefinitionException">There is no such kind.</exception>
     /// <exception cref="RaftClientException">A group did not answer.</exception>
     public async Task<FailedMessagePage> ListAsync(
-        FailedMessageFilter? filter = null, string after = "", int limit = 100, CancellationToken cancellationToken = default)
+        FailedMessageFilter? filter = null,
+        string after = "",
+        int limit = 100,
+        ReadConsistency consistency = ReadConsistency.Linearizable,
+        CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(limit, ActorInspector.MaxPage);
-        var query = new ActorQuery { Inboxes = QueryOf(filter ?? new(), after, limit) }.ToByteArray();
-        var answers = await _router
-            .CoverAsync([SlotRange.All(_router.Groups)], group => AskAsync(group, query, cancellationToken), cancellationToken)
-            .ConfigureAwait(false);
-
-        // Beyond the end of a page that has more, messages of its group would be missing.
-        var end = answers.Where(one => one.Answer.HasMore).Select(one => one.Answer.Messages[^1]).Min(Order);
-        var found = answers.SelectMany(one => one.Answer.Messages).Where(one => end is null || Order.Compare(one, end) <= 0)
-            .DistinctBy(one => (one.Key, one.Message.Lane)).Order(Order).ToArray();
-        var page = found[..Math.Min(limit, found.Length)];
-        return new FailedMessagePage(
-            [.. page.Select(FailedMessage.Of)], end is null && page.Length == found.Length ? null : PositionOf(page[^1]));
+        var query = QueryOf(filter ??= new(), after, limit);
+        if (filter.Kind is { } kind) await _kinds.RequireAsync(kind, cancellationToken).ConfigureAwait(false);
+        return await PageAsync(filter, query, consistency, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Has a message tried again at once, with all attempts of its policy. It does not wait for the handler.</summary>
@@ -65,20 +71,43 @@ public sealed class FailedMessages
     /// <param name="id">The message.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>False if the actor has no failed message with this id, perhaps because an attempt has just succeeded.</returns>
-    /// <exception cref="RaftClientException">The group did not answer.</exception>
+    /// <exception cref="ActorDefinitionException">There is no such kind.</exception>
+    /// <exception cref="RaftClientException">The group did not answer, or refused.</exception>
     public Task<bool> ResendAsync(string kind, string name, Guid id, CancellationToken cancellationToken = default) =>
-        ResolveAsync(kind, name, new ResolveMessage { Id = ActorKey.Bytes(id) }, cancellationToken);
+        ResolveAsync(kind, name, id, discards: false, cancellationToken);
 
     /// <summary>
     /// Ends a message for good, as a refusal would: its sender gets its <c>ifRefused</c>, and the messages behind it go on.
     /// </summary>
     /// <inheritdoc cref="ResendAsync" path="/*[not(self::summary)]"/>
     public Task<bool> DiscardAsync(string kind, string name, Guid id, CancellationToken cancellationToken = default) =>
-        ResolveAsync(kind, name, new ResolveMessage { Id = ActorKey.Bytes(id), IsDiscarded = true }, cancellationToken);
+        ResolveAsync(kind, name, id, discards: true, cancellationToken);
+
+    /// <summary>Resends the messages that a filter lists, a page at a time. One that fails again is not resent twice.</summary>
+    /// <param name="filter">Which ones.</param>
+    /// <param name="after">The <see cref="ResolvedMessages.Next"/> of a call that has reached its limit; otherwise empty.</param>
+    /// <param name="limit">The maximum number of messages, from 1.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="ArgumentException">As in <see cref="ListAsync"/>. Nothing was changed.</exception>
+    /// <exception cref="ActorDefinitionException">There is no such kind. Nothing was changed.</exception>
+    /// <exception cref="RaftClientException">A group did not answer, or refused. Some messages may be done.</exception>
+    public Task<ResolvedMessages> ResendAllAsync(
+        FailedMessageFilter filter, string after = "", int limit = int.MaxValue, CancellationToken cancellationToken = default) =>
+        ResolveAllAsync(filter, after, limit, discards: false, cancellationToken);
+
+    /// <summary>
+    /// Discards the messages that a filter lists, a page at a time. Those behind them go on, and are kept if they fail too.
+    /// </summary>
+    /// <inheritdoc cref="ResendAllAsync" path="/*[not(self::summary)]"/>
+    public Task<ResolvedMessages> DiscardAllAsync(
+        FailedMessageFilter filter, string after = "", int limit = int.MaxValue, CancellationToken cancellationToken = default) =>
+        ResolveAllAsync(filter, after, limit, discards: true, cancellationToken);
 
     private static ListInboxes QueryOf(FailedMessageFilter filter, string after, int limit)
     {
         if (filter is { Kind: null, Name: not null }) throw new ArgumentException("A name needs a kind.", nameof(filter));
+        if (filter.Status is { } given && !Enum.IsDefined(given))
+            throw new ArgumentException($"The status is {given}; use Retrying, Waiting, Parked or null.", nameof(filter));
         var position = PositionIn(after);
         var list = new ListInboxes
         {
@@ -108,28 +137,124 @@ public sealed class FailedMessages
         }
     }
 
-    private async Task<(InboxPage, GroupSlots?)> AskAsync(int group, byte[] query, CancellationToken cancellationToken)
+    /// <summary>Only a build that has a kind knows where its actors are placed.</summary>
+    private List<SlotRange> SlotsOf(FailedMessageFilter filter) =>
+        filter is not { Kind: { } kind, Name: { } name } || _catalog.Find(kind) is null ? [SlotRange.All(_router.Groups)]
+        : _catalog.FindSlotOf(kind, name) is { } slot ? [new SlotRange(slot, slot + 1)]
+        : [];
+
+    private async Task<FailedMessagePage> PageAsync(
+        FailedMessageFilter filter, ListInboxes list, ReadConsistency consistency, CancellationToken cancellationToken)
     {
-        try
+        var answers = await _router
+            .CoverAsync(SlotsOf(filter), group => AskAsync(group, list, consistency, cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
+
+        // Beyond the end of a page that has more, messages of its group would be missing.
+        var end = answers.Where(one => one.Answer.HasMore).Select(one => one.Answer.Messages[^1]).Min(Order);
+        var found = answers.SelectMany(one => one.Answer.Messages).Where(one => end is null || Order.Compare(one, end) <= 0)
+            .DistinctBy(one => (one.Key, one.Message.Lane)).Order(Order).ToArray();
+        var page = found[..Math.Min(list.Limit, found.Length)];
+        return new FailedMessagePage(
+            [.. page.Select(FailedMessage.Of)], end is null && page.Length == found.Length ? null : PositionOf(page[^1]));
+    }
+
+    private async Task<(InboxPage, GroupSlots?)> AskAsync(
+        int group, ListInboxes list, ReadConsistency consistency, CancellationToken cancellationToken)
+    {
+        async Task<T> QueryAsync<T>(ActorQuery query, MessageParser<T> parser)
+            where T : IMessage<T>
         {
-            var answered = await _router.ClientOf(group).QueryAsync(query, ReadConsistency.Linearizable, cancellationToken)
-                .ConfigureAwait(false);
-            var page = InboxPage.Parser.ParseFrom(answered.Answer.Span);
+            var asked = _router.ClientOf(group).QueryAsync(query.ToByteArray(), consistency, cancellationToken);
+            return parser.ParseFrom((await asked.ConfigureAwait(false)).Answer.Span);
+        }
+
+        async Task<(InboxPage, GroupSlots?)> ListAsync()
+        {
+            var page = await QueryAsync(new ActorQuery { Inboxes = list }, InboxPage.Parser).ConfigureAwait(false);
             return (page, page.Slots);
         }
-        catch (RequestRefusedException e) when (e.Message.Contains("of a newer version", StringComparison.Ordinal))
+
+        try
         {
-            // The leader runs an earlier release, so its group has no inboxes.
-            return (new InboxPage(), null);
+            return await ListAsync().ConfigureAwait(false);
+        }
+        catch (RequestRefusedException)
+        {
+            // An earlier release refuses the query. Its group has no inboxes, but its slots may have moved to one that has.
+            // If the upgrade has ended meanwhile, the second answer counts.
+            var overview = await _kinds.OverviewOfAsync(group, consistency, cancellationToken).ConfigureAwait(false);
+            if (overview.Format >= Formats.Inboxes) return await ListAsync().ConfigureAwait(false);
+            if (!overview.IsSwitched) return (new InboxPage(), null);
+            var slots = await QueryAsync(new ActorQuery { Slots = new Empty() }, GroupSlots.Parser).ConfigureAwait(false);
+            return (new InboxPage(), slots.IsPrepared ? slots : null);
         }
     }
 
-    private async Task<bool> ResolveAsync(string kind, string name, ResolveMessage order, CancellationToken cancellationToken)
+    private async Task<ResolvedMessages> ResolveAllAsync(
+        FailedMessageFilter filter, string after, int limit, bool discards, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(filter);
+        ArgumentNullException.ThrowIfNull(after);
+        ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1);
+        if (filter.Kind is { } kind) await _kinds.RequireAsync(kind, cancellationToken).ConfigureAwait(false);
+        var done = new ResolvedMessages(Count: 0, after);
+        while (done.Next is { } next && limit > 0)
+        {
+            var list = QueryOf(filter, next, Math.Min(limit, OrdersPerPage));
+            var page = await PageAsync(filter, list, ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
+            var orders = page.Messages.Select(one => OrderAsync(one.Kind, one.Name, one.Id, discards, cancellationToken));
+            var found = await Task.WhenAll(orders).ConfigureAwait(false);
+            done = new ResolvedMessages(done.Count + found.Count(isFound => isFound), page.Next);
+            limit -= found.Length;
+        }
+
+        return done;
+    }
+
+    private async Task<bool> ResolveAsync(string kind, string name, Guid id, bool discards, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(kind);
+        ArgumentNullException.ThrowIfNull(name);
+        await _kinds.RequireAsync(kind, cancellationToken).ConfigureAwait(false);
+        return await OrderAsync(kind, name, id, discards, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task<bool> OrderAsync(string kind, string name, Guid id, bool discards, CancellationToken cancellationToken)
     {
         if (_catalog.FindSlotOf(kind, name) is not { } slot) return false;
         var command = _catalog.NewCommand();
-        command.Call = new Call { Kind = kind, Name = name, Resolve = order };
+        command.Call = new Call { Kind = kind, Name = name, Resolve = new() { Id = ActorKey.Bytes(id), IsDiscarded = discards } };
         var applied = await _router.ProposeAsync(slot, command, key: null, cancellationToken).ConfigureAwait(false);
-        return Outcome.Parser.ParseFrom(applied.Result.Span).HasResult;
+        var outcome = Outcome.Parser.ParseFrom(applied.Result.Span);
+        if (!outcome.HasResult) throw await RefusalAsync(slot, outcome, cancellationToken).ConfigureAwait(false);
+        if (ResolvedMessage.Parser.ParseFrom(outcome.Result).IsFound) return true;
+        if (_catalog.Find(kind) is null) await RequireGoneAsync(kind, name, id, cancellationToken).ConfigureAwait(false);
+        return false;
+    }
+
+    /// <summary>An earlier release takes the order for a command without a type, and says that it has no handler.</summary>
+    private async Task<RequestRefusedException> RefusalAsync(int slot, Outcome outcome, CancellationToken cancellationToken)
+    {
+        var group = _router.Routes.Owners.OwnerOf(slot);
+        var overview = await _kinds.OverviewOfAsync(group, ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
+        return new RequestRefusedException(overview.Format < Formats.Inboxes
+            ? "The group keeps no failed messages until all its members run this release."
+            : outcome.Refused + outcome.Failed);
+    }
+
+    /// <summary>The order for an actor of a kind that this build lacks goes to the wrong group if the kind was placed.</summary>
+    private async Task RequireGoneAsync(string kind, string name, Guid id, CancellationToken cancellationToken)
+    {
+        var filter = new FailedMessageFilter { Kind = kind, Name = name };
+        for (var after = ""; after is not null;)
+        {
+            var list = QueryOf(filter, after, ActorInspector.MaxPage);
+            var page = await PageAsync(filter, list, ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
+            if (page.Messages.Any(message => message.Id == id))
+                throw new RequestRefusedException(
+                    $"This build has no {kind}, so it can't reach the group of this actor. Use a build that has the kind.");
+            after = page.Next;
+        }
     }
 }

@@ -30,6 +30,12 @@ public sealed record InspectedActor(
     IReadOnlyList<HandledCommand> Commands,
     LogIndex CommandsSince)
 {
+    /// <summary>
+    /// The number of messages in its inbox: those that have failed, and those behind them. An actor that does not exist can have
+    /// some. <see cref="ActorInspector.Messages"/> lists them.
+    /// </summary>
+    public int InboxMessages { get; init; }
+
     internal static InspectedActor Of(
         string kind, string name, string group, LogIndex index, ActorDescription description) => new(
         kind,
@@ -40,7 +46,10 @@ public sealed record InspectedActor(
         description.HasState ? description.State.Memory : default(ReadOnlyMemory<byte>?),
         [.. description.Reminders.Select(PendingReminder.Of)],
         [.. description.Commands.Select(HandledCommand.Of)],
-        new LogIndex(description.CommandsSince));
+        new LogIndex(description.CommandsSince))
+        {
+            InboxMessages = description.InboxMessages,
+        };
 }
 
 /// <summary>A reminder that has not fired yet.</summary>

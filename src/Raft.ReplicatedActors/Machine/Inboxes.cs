@@ -1,4 +1,5 @@
 using System.Buffers;
+using Google.Protobuf;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Protocol;
 
@@ -71,13 +72,13 @@ internal sealed class Inboxes(DueActors due)
     public Outcome Resolve(CommandContext context, Call order)
     {
         var key = ActorKey.Of(order.Kind, order.Name);
-        if (Of(key).Firsts.FirstOrDefault(first => first.Id == order.Resolve.Id) is not { } found)
-            return Outcomes.Refused("The actor has no failed message with this id.");
+        var found = Of(key).Firsts.FirstOrDefault(first => first.Id == order.Resolve.Id && first.Status != InboxStatus.Queued);
+        if (found is null) return Outcomes.Done(new ResolvedMessage().ToByteArray());
         var resent = new InboxMessage(found) { Status = InboxStatus.Retrying, Due = 0, Failures = 0, Waits = 0 };
         ReplaceFirst(key, found.Lane, order.Resolve.IsDiscarded ? null : resent);
         if (order.Resolve.IsDiscarded && Lanes.RefusalOf(Inbox.CallOf(found), order.Origin) is { } back)
             context.Emit(back.Memory);
-        return Outcomes.Done(default);
+        return Outcomes.Done(new ResolvedMessage { IsFound = true }.ToByteArray());
     }
 
     /// <summary>Removes the inbox of an actor that moves to another group, and returns it; null if it is empty.</summary>

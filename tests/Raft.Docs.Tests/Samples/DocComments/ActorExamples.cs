@@ -51,6 +51,8 @@ internal static class ActorExamples
     public static async Task InspectAsync(ActorInspector inspector)
     {
         var account = await inspector.FindAsync("Account", "ann");
+        var page = await inspector.Messages.ListAsync(new() { Status = FailedMessageStatus.Parked });
+        await inspector.Messages.ResendAllAsync(new() { Kind = "Account", Status = FailedMessageStatus.Parked });
     }
 
     public static void Test()

@@ -1,0 +1,36 @@
+using Google.Protobuf;
+using Raft.Actors.Protocol;
+using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Protocol;
+
+namespace Raft.ReplicatedActors.Inspection;
+
+/// <summary>The kinds that an operator can name: those of the program, and those that only the groups still have.</summary>
+/// <param name="catalog">The program's actors.</param>
+/// <param name="router">Reaches the groups.</param>
+internal sealed class KnownKinds(ActorCatalog catalog, Router router)
+{
+    /// <summary>Returns the names in order.</summary>
+    public IEnumerable<string> In(IEnumerable<GroupOverview> groups) => catalog.Kinds.Select(kind => kind.Name)
+        .Union(groups.SelectMany(group => group.Kinds.Select(kind => kind.Kind).Concat(group.Inboxes.Select(kind => kind.Kind))))
+        .Order(StringComparer.Ordinal);
+
+    /// <exception cref="ActorDefinitionException">There is no such kind.</exception>
+    public async Task RequireAsync(string kind, CancellationToken cancellationToken)
+    {
+        if (catalog.Find(kind) is not null) return;
+        var asked = router.Owners.Select(group => OverviewOfAsync(group, ReadConsistency.Stale, cancellationToken));
+        string[] kinds = [.. In(await Task.WhenAll(asked).ConfigureAwait(false))];
+        if (!kinds.Contains(kind))
+            throw new ActorDefinitionException($"There are no actors of the kind {kind}. There are {string.Join(", ", kinds)}.");
+    }
+
+    /// <summary>Every release with actors answers this query.</summary>
+    public async Task<GroupOverview> OverviewOfAsync(int group, ReadConsistency consistency, CancellationToken cancellationToken)
+    {
+        var query = new ActorQuery { Overview = new Empty() }.ToByteArray();
+        var answered = await router.ClientOf(group).QueryAsync(query, consistency, cancellationToken).ConfigureAwait(false);
+        return GroupOverview.Parser.ParseFrom(answered.Answer.Span);
+    }
+}
