@@ -72,7 +72,8 @@ public static class RaftEndpointExtensions
             MaxWatches = (options.MaxWatches, $"{nameof(RaftEndpointOptions)}.{nameof(options.MaxWatches)}"),
         };
         routes.Map(api);
-        if (options.Diagnostics) new OperatorRoutes(routes.Choice, SettingNames.OfService).Map(routes.OfAnyGroup(api));
+        if (options.Diagnostics)
+            new OperatorRoutes(routes.Choice, SettingNames.OfService, routes.Actors).Map(routes.OfAnyGroup(api));
         if (options.AllowChanges)
             new ReceiptRoutes(routes.Choice, KeysOf, RaftSettings.SignLogOption).Map(routes.OfAnyGroup(api));
         if (options.Dashboard) DashboardRoutes.Map(group, new DashboardPage());

@@ -32,8 +32,9 @@ public sealed class RaftEndpointOptions
 
     /// <summary>
     /// Whether endpoints that change something are mapped: leadership transfers, snapshots, changes of the members, drains,
-    /// drops of effects, writes of keys, leases and locks; also backups and receipts. Off by default, because everyone who
-    /// reaches the endpoints could use them. Require authorization before you turn it on.
+    /// drops of effects, resending and discarding of failed messages, writes of keys, leases and locks; also backups and
+    /// receipts. Off by default, because everyone who reaches the endpoints could use them. Require authorization before you
+    /// turn it on.
     /// </summary>
     public bool AllowChanges { get; set; }
 
@@ -82,8 +83,9 @@ public sealed class RaftEndpointOptions
 
     /// <summary>
     /// The replicated actors to show: the name that was passed to <c>WithReplicatedActors</c>. Their kinds, states and last
-    /// commands are then mapped at <c>/api/kinds</c> and shown on the dashboard, whichever of their groups it belongs to. Null,
-    /// the default, shows none, because everyone who reaches the endpoints could read the states.
+    /// commands are then mapped at <c>/api/kinds</c> and shown on the dashboard, whichever of their groups it belongs to. So are
+    /// their failed messages, at <c>/api/messages</c> and in the doctor's findings. Null, the default, shows none, because
+    /// everyone who reaches the endpoints could read the states and the messages.
     /// </summary>
     public string? Actors { get; set; }
 

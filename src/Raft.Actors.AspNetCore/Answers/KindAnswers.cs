@@ -15,12 +15,17 @@ internal sealed record KindsAnswer(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<UnswitchedGroupAnswer>? Unswitched { get; init; }
 
+    [Description("A sentence for each stored type that the build would misread, and so leaves alone; absent if there are none.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Misread { get; init; }
+
     public static KindsAnswer Of(ActorsOverview overview) =>
         new([.. overview.Kinds.Select(KindAnswer.Of)], [.. overview.Busiest.Select(BusyActorAnswer.Of)], overview.Processes)
         {
             Unswitched = overview.Unswitched.Count == 0
                 ? null
                 : [.. overview.Unswitched.Select(group => new UnswitchedGroupAnswer(group.Key, group.Value))],
+            Misread = overview.Misread.Count == 0 ? null : overview.Misread,
         };
 }
 
@@ -38,8 +43,15 @@ internal sealed record KindAnswer(
     [property: Description("Commands of callers since the start of `processes`.")] CallsAnswer Commands,
     [property: Description("Queries of callers since the start of `processes`.")] CallsAnswer Queries)
 {
+    [Description("The messages that these actors could not handle yet; absent if there are none.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public FailedMessageCountsAnswer? FailedMessages { get; init; }
+
     public static KindAnswer Of(KindOverview kind) => new(
-        kind.Name, kind.Actors, kind.Bytes, kind.CommandsPerMinute, CallsAnswer.Of(kind.Commands), CallsAnswer.Of(kind.Queries));
+        kind.Name, kind.Actors, kind.Bytes, kind.CommandsPerMinute, CallsAnswer.Of(kind.Commands), CallsAnswer.Of(kind.Queries))
+    {
+        FailedMessages = FailedMessageCountsAnswer.Of(kind.FailedMessages),
+    };
 }
 
 /// <summary>Calls by their outcome, and the latencies of the newest ones.</summary>

@@ -36,6 +36,9 @@ internal sealed record ReplicatedActorAnswer(
         "The log index since which the responding node remembers all commands of the group; 0 if it remembers none.")]
     long CommandsSince)
 {
+    [Description("The number of its failed messages, and of those behind them.")]
+    public int InboxMessages { get; init; }
+
     public static ReplicatedActorAnswer Of(InspectedActor actor)
     {
         var json = actor.State is { } state ? Parse(state) : null;
@@ -51,7 +54,10 @@ internal sealed record ReplicatedActorAnswer(
             json is null ? actor.State?.ToArray() : null,
             [.. actor.Reminders.Select(ReminderAnswer.Of)],
             [.. actor.Commands.Select(HandledCommandAnswer.Of)],
-            actor.CommandsSince.Value);
+            actor.CommandsSince.Value)
+        {
+            InboxMessages = actor.InboxMessages,
+        };
     }
 
     private static JsonElement? Parse(ReadOnlyMemory<byte> state)

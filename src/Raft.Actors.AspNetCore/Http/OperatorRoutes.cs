@@ -4,15 +4,18 @@ using Microsoft.AspNetCore.Routing;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Doctor;
+using Raft.Actors.Groups;
 using Raft.Actors.Inspection;
 using Raft.Actors.Protocol;
+using Raft.ReplicatedActors.Inspection;
 
 namespace Raft.Actors.AspNetCore.Http;
 
 /// <summary>Serves <c>/api/actors</c> and <c>/api/doctor</c>. They show whole processes.</summary>
 /// <param name="group">Chooses the group.</param>
 /// <param name="names">What the advice calls the settings.</param>
-internal sealed class OperatorRoutes(GroupChoice group, SettingNames names)
+/// <param name="inspector">Returns the inspector of the service's replicated actors; null to leave them out.</param>
+internal sealed class OperatorRoutes(GroupChoice group, SettingNames names, Func<ActorInspector>? inspector = null)
 {
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -45,13 +48,19 @@ internal sealed class OperatorRoutes(GroupChoice group, SettingNames names)
 
     private async Task<IResult> DoctorAsync(HttpRequest request, CancellationToken cancellationToken)
     {
-        if (group.AllOf(request) is { } groups)
-        {
-            var (first, findings) = await ServiceDiagnosis.RunAsync(groups.All, cancellationToken).ConfigureAwait(false);
-            return RaftJson.Answer(DoctorAnswer.Of(first, findings));
-        }
+        var ofGroups = group.AllOf(request) is { } groups
+            ? ServiceDiagnosis.RunAsync(groups.All, cancellationToken)
+            : DiagnoseAsync(group.Of(request), cancellationToken);
+        var ofActors = inspector is null
+            ? []
+            : await ActorFindings.GatherAsync(inspector().GetOverviewAsync, cancellationToken).ConfigureAwait(false);
+        var (facts, findings) = await ofGroups.ConfigureAwait(false);
+        return RaftJson.Answer(DoctorAnswer.Of(facts, [.. findings.Concat(ofActors).OrderByDescending(one => one.Severity)]));
+    }
 
-        var facts = await Diagnosis.GatherAsync(group.Of(request), cancellationToken).ConfigureAwait(false);
-        return RaftJson.Answer(DoctorAnswer.Of(facts, Diagnosis.Of(facts with { Names = names })));
+    private async Task<(ClusterFacts, IReadOnlyList<Finding>)> DiagnoseAsync(IRaftGroup one, CancellationToken cancellationToken)
+    {
+        var facts = await Diagnosis.GatherAsync(one, cancellationToken).ConfigureAwait(false);
+        return (facts, Diagnosis.Of(facts with { Names = names }));
     }
 }

@@ -77,7 +77,7 @@ internal sealed class RaftRoutes
         if (Groups is not null) new GroupsRoutes(Groups, Choice).Map(routes, AllowChanges);
         if (AllGroups) new PlacementRoutes(Groups!).Map(routes, AllowChanges);
         if (HasEffects) new EffectsRoutes(Group, Groups).Map(routes, AllowChanges);
-        if (Actors is not null) new ReplicatedActorRoutes(Actors).Map(routes);
+        if (Actors is not null) new ReplicatedActorRoutes(Actors).Map(routes, AllowChanges);
         if (!AllowChanges) return;
         new LeadershipRoutes(Choice).Map(anyGroup);
         new MembersRoutes(Choice).Map(anyGroup);

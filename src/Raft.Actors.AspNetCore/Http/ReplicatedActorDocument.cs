@@ -88,7 +88,7 @@ internal static class ReplicatedActorDocument
 
     private const string NoKind = "There are no actors of this kind.";
 
-    private static ProblemExample NoSuchKind =>
+    public static ProblemExample NoSuchKind =>
         new("No such kind", "There are no actors of the kind account. There are Account, Register.");
 
     private static OpenApiParameter Kind => ApiDocument.Path(

@@ -15,13 +15,16 @@ namespace Raft.Actors.AspNetCore.Http;
 /// <param name="inspector">Returns the inspector of the actors.</param>
 internal sealed class ReplicatedActorRoutes(Func<ActorInspector> inspector)
 {
-    public void Map(IEndpointRouteBuilder routes)
+    /// <param name="routes">The route group at the prefix of the API.</param>
+    /// <param name="allowChanges">Whether failed messages can be resent and discarded.</param>
+    public void Map(IEndpointRouteBuilder routes, bool allowChanges)
     {
         routes.MapGet("/kinds", KindsAsync).Produces<KindsAnswer>().Documented(ReplicatedActorDocument.Kinds);
         routes.MapGet("/kinds/{kind}", ListAsync).Produces<ActorPageAnswer>().Documented(ReplicatedActorDocument.List);
         routes.MapGet("/kinds/{kind}/actor", FindAsync)
             .Produces<ReplicatedActorAnswer>()
             .Documented(ReplicatedActorDocument.Find);
+        new FailedMessageRoutes(inspector).Map(routes, allowChanges);
     }
 
     private async Task<IResult> KindsAsync(CancellationToken cancellationToken) =>
@@ -45,13 +48,14 @@ internal sealed class ReplicatedActorRoutes(Func<ActorInspector> inspector)
         var consistency = QueryParameters.Consistency(request);
         var actor = await OfKindAsync(inspector().FindAsync(kind, name, consistency, cancellationToken)).ConfigureAwait(false);
         ReadHeaders.Write(request.HttpContext.Response, consistency, actor.Index.Value);
-        return actor is { State: null, Commands.Count: 0 }
+        return actor is { State: null, Commands.Count: 0, InboxMessages: 0 }
             ? throw new RequestProblemException(
                 StatusCodes.Status404NotFound, "No such actor", $"There is no {kind} '{name}'. Names are case-sensitive.")
             : RaftJson.Answer(ReplicatedActorAnswer.Of(actor));
     }
 
-    private static async Task<T> OfKindAsync<T>(Task<T> read)
+    /// <exception cref="RequestProblemException">There is no such kind.</exception>
+    internal static async Task<T> OfKindAsync<T>(Task<T> read)
     {
         try
         {

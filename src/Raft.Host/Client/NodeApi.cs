@@ -275,7 +275,12 @@ internal sealed class NodeApi : IDisposable
         request.Method == HttpMethod.Get ? ""
         : IsOfKey(request) ? "; the write may or may not have been applied. Read the key before you repeat it"
         : "; the request may or may not have been carried out. "
-            + $"Check raft {(IsOfLeaseOrLock(request) ? "lease list" : "status")} before you repeat it";
+            + $"Check raft {CommandThatShows(request)} before you repeat it";
+
+    private static string CommandThatShows(HttpRequestMessage request) =>
+        IsOfLeaseOrLock(request) ? "lease list"
+        : request.RequestUri!.OriginalString.StartsWith("/api/messages/", StringComparison.Ordinal) ? "messages"
+        : "status";
 
     private sealed record Outcome(HttpResponseMessage? Response, CommandFailedException? Failure);
 

@@ -67,6 +67,7 @@ internal static class RaftCommandLine
             (PlacementCommand.Create(), "Show which process holds and leads what, or the plan"),
             (DrainCommand.Create(), "Move all replicas off a process of a service"),
             (EffectsCommand.Create(), "List or drop the effects that a service can't deliver"),
+            (MessagesCommand.Create(), "List, resend or discard the failed messages of actors"),
             (TransferCommand.Create(), "Transfer leadership to another node"),
             (SnapshotCommand.Create(), "Take a snapshot of a node, and shorten its log"),
             (BackupCommand.Create(), "Write the state of a running cluster to a file"),

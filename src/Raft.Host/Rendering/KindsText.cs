@@ -15,6 +15,7 @@ internal static class KindsText
     private static readonly string[] CallHeadings =
         ["KIND", "CALLS", "#DONE", "#REFUSED", "#FAILED", "#UNANSWERED", "#MEDIAN", "#99 %"];
 
+    private static readonly string[] FailedHeadings = ["FAILED MESSAGES", "#RETRYING", "#WAITING", "#PARKED", "#BEHIND"];
     private static readonly string[] BusyHeadings = ["BUSIEST", "NAME", "GROUP", "#COMMANDS/MIN"];
     private static readonly string[] ActorHeadings = ["NAME", "GROUP", "#BYTES"];
     private static readonly string[] CommandHeadings = ["#INDEX", "#AGO", "COMMAND", "FROM", "OUTCOME"];
@@ -40,6 +41,7 @@ internal static class KindsText
             output.WriteLine(Terminal.Printable($"{group} has not switched from db5aba17: {why}"));
         }
 
+        WriteTrouble(output, answer);
         if (answer.Busiest.Count == 0) return;
         output.WriteLine();
         Terminal.WriteTable(output, BusyHeadings, answer.Busiest.Select(actor => new TableRow(
@@ -55,7 +57,7 @@ internal static class KindsText
     /// <summary>Writes an actor with its state.</summary>
     public static void Write(TextWriter output, ReplicatedActorAnswer actor)
     {
-        var state = actor.Exists ? $"{Readable.Bytes(actor.Bytes)}, " : "deleted, ";
+        var state = actor.Exists ? $"{Readable.Bytes(actor.Bytes)}, " : actor.InboxMessages > 0 ? "no state, " : "deleted, ";
         output.WriteLine(Terminal.Printable(
             $"{actor.Kind} {actor.Name}: {state}group {actor.Group} at index {actor.Index}, version {actor.Version}"));
         if (actor.State is { } json)
@@ -75,6 +77,8 @@ internal static class KindsText
             output.WriteLine(Terminal.Printable($"reminder {reminder.Name}{due}{date}{period}"));
         }
 
+        if (actor.InboxMessages > 0)
+            Terminal.WriteLine(output, $"messages in its inbox: {Readable.Number(actor.InboxMessages)}", Tone.Warning);
         output.WriteLine();
         Terminal.WriteTable(output, CommandHeadings, actor.Commands.Select(command => new TableRow(
             command.Outcome == "done" ? Tone.Plain : Tone.Warning,
@@ -86,6 +90,26 @@ internal static class KindsText
         output.WriteLine(actor.CommandsSince == 0
             ? "The node has handled no commands since its start."
             : $"The node remembers the commands since index {actor.CommandsSince}.");
+    }
+
+    private static void WriteTrouble(TextWriter output, KindsAnswer answer)
+    {
+        foreach (var sentence in answer.Misread ?? []) Terminal.WriteLine(output, Terminal.Printable(sentence), Tone.Bad);
+        if (answer.Kinds.All(kind => kind.FailedMessages is null)) return;
+        output.WriteLine();
+        Terminal.WriteTable(
+            output,
+            FailedHeadings,
+            from kind in answer.Kinds
+            let failed = kind.FailedMessages
+            where failed is not null
+            select new TableRow(
+                Tone.Warning,
+                kind.Kind,
+                Readable.Number(failed.Retrying),
+                Readable.Number(failed.Waiting),
+                Readable.Number(failed.Parked),
+                Readable.Number(failed.Behind)));
     }
 
     private static TableRow Row(string kind, string type, CallsAnswer calls) => new(

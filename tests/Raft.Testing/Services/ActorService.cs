@@ -12,13 +12,15 @@ using Xunit;
 namespace Raft.Testing.Services;
 
 /// <summary>A service with replicated actors, on one node with a journal in memory. It shows them at <c>/raft</c>.</summary>
-public sealed class ActorService : IAsyncLifetime
+public class ActorService : IAsyncLifetime
 {
     private WebApplication _app = null!;
 
     public Uri Url { get; private set; } = null!;
 
     public IActorClient Actors => _app.Services.GetRequiredService<IActorClient>();
+
+    protected IServiceProvider Services => _app.Services;
 
     public async Task InitializeAsync()
     {
@@ -40,7 +42,7 @@ public sealed class ActorService : IAsyncLifetime
             .WithReplicatedActors("bank", actors =>
             {
                 actors.Groups = 2;
-                actors.Add<Account>();
+                Add(actors.Add<Account>());
                 var port = RaftProcess.FreePorts(1);
                 actors.Raft = raft =>
                 {
@@ -53,12 +55,23 @@ public sealed class ActorService : IAsyncLifetime
         _app.MapOpenApi();
         _app.MapRaft("/raft", options => (options.AllGroups, options.Actors) = (true, "bank"));
         _app.MapRaft("/group", options => options.Group = "bank-0");
+        Map(_app);
         await _app.StartAsync();
         Url = new Uri(_app.Urls.Single());
         await Actors.Get<Account>("ann").AskAsync(new Deposit(5));
     }
 
     public async Task DisposeAsync() => await _app.DisposeAsync();
+
+    /// <summary>Adds further kinds.</summary>
+    protected virtual void Add(ReplicatedActorsOptions actors)
+    {
+    }
+
+    /// <summary>Maps further endpoints.</summary>
+    protected virtual void Map(WebApplication app)
+    {
+    }
 }
 
 public sealed record Deposit(int Amount) : ICommand<int>;

@@ -41,8 +41,8 @@ export class ActorPanel {
 }
 
 function partsOf(actor, state) {
-  const { group, index, version, exists, bytes, stateBytes, reminders, commands, commandsSince } = actor;
-  const size = exists ? sizeOf(bytes) : "deleted";
+  const { group, index, version, exists, bytes, stateBytes, reminders, commands, commandsSince, inboxMessages } = actor;
+  const size = exists ? sizeOf(bytes) : inboxMessages > 0 ? "no state" : "deleted";
   const known = commandsSince === 0
     ? "The node has handled no commands since its start."
     : `The node remembers the commands since index ${commandsSince.toLocaleString("en")}.`;
@@ -52,6 +52,9 @@ function partsOf(actor, state) {
       textContent: `${size}, group ${group} at index ${index.toLocaleString("en")}, version ${version}`,
     }),
     ...(exists ? [scrolled("State", make("pre", { textContent: stateBytes === null ? state : `Base64: ${stateBytes}` }))] : []),
+    ...(inboxMessages > 0
+      ? [make("p", { className: "problem", textContent: `Messages in its inbox: ${inboxMessages.toLocaleString("en")}` })]
+      : []),
     ...reminders.map(({ name, dueInSeconds, dueAt, periodSeconds }) => make("p", {
       textContent: `Reminder ${name}${dueInSeconds === null ? "" : ` in ${timeOf(dueInSeconds)}`}`
         + (dueAt ? `, at ${new Date(dueAt).toLocaleString()}` : "")

@@ -3,12 +3,14 @@ import { ActorPanel } from "./actor-panel.js";
 import { get } from "./api.js";
 import { sizeOf } from "./bytes.js";
 import { byId, make, mark, refill, say } from "./dom.js";
+import { FailedMessages } from "./failed-messages.js";
 
 const pause = 3000;
 const page = 50;
 
 export class Actors {
   #panel = new ActorPanel();
+  #failed = new FailedMessages();
   #found = [];
   #next = null;
   #asked = 0;
@@ -19,6 +21,7 @@ export class Actors {
     byId("actor-kind").addEventListener("change", () => this.#find());
     byId("actor-prefix").addEventListener("input", () => this.#find());
     byId("more-actors").addEventListener("click", () => this.#more());
+    byId("kinds-about").after(this.#failed.element);
     byId("actors").hidden = false;
     while (true) {
       if (!document.hidden) await this.#refresh();
@@ -27,13 +30,15 @@ export class Actors {
   }
 
   async #refresh() {
+    let overview;
     try {
-      this.#draw(await get("kinds"));
+      overview = await get("kinds");
+      this.#draw(overview);
     } catch (e) {
       say(byId("kinds-about"), e.message);
       return;
     }
-    await Promise.all([this.#find(), this.#panel.refresh()]);
+    await Promise.all([this.#find(), this.#panel.refresh(), this.#failed.take(overview)]);
   }
 
   #draw({ kinds, busiest, processes }) {

@@ -1,0 +1,94 @@
+using Raft.Actors.AspNetCore.Api;
+using Raft.Actors.Clients;
+using Raft.Actors.Doctor;
+using Raft.Actors.Formatting;
+using Raft.ReplicatedActors.Inspection;
+
+namespace Raft.Actors.AspNetCore.Http;
+
+/// <summary>The doctor's findings about the replicated actors of a service.</summary>
+internal static class ActorFindings
+{
+    private const string Messages = "messages";
+
+    /// <summary>Ends within a few seconds, whichever nodes are down.</summary>
+    public static async Task<IReadOnlyList<Finding>> GatherAsync(
+        Func<CancellationToken, Task<ActorsOverview>> overview, CancellationToken cancellationToken)
+    {
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        patience.CancelAfter(ApiLimits.NodeTimeout);
+        try
+        {
+            return [.. Of(await overview(patience.Token).ConfigureAwait(false))];
+        }
+        catch (Exception e) when (
+            e is RaftClientException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        {
+            return
+            [
+                new Finding(
+                    Severity.Warning,
+                    Messages,
+                    null,
+                    "A group of the actors did not respond, so their failed messages and stored types were not checked.",
+                    "Run the doctor again when the other findings are resolved, or ask another process."),
+            ];
+        }
+    }
+
+    public static IEnumerable<Finding> Of(ActorsOverview overview)
+    {
+        foreach (var sentence in overview.Misread)
+            yield return new Finding(
+                Severity.Problem,
+                "stored types",
+                null,
+                sentence,
+                "The stored data is intact. Roll back, or deploy a build that reads it: see docs/actors/change.md.");
+
+        var failed = overview.Kinds.SelectMany(OfKind).ToArray();
+        foreach (var finding in failed) yield return finding;
+        if (failed.Length == 0) yield return new Finding(Severity.Ok, Messages, null, "No actor has a failed message.");
+        if (overview.AwaitingUpgrade.Count == 0) yield break;
+        yield return new Finding(
+            Severity.Note,
+            "upgrade",
+            null,
+            "Failed messages are not parked, nor stored types recorded, until all members run this release and have responded.",
+            "Finish the rolling update, and start the members that are down.")
+        {
+            Groups = overview.AwaitingUpgrade,
+        };
+    }
+
+    /// <summary>The commands name no kind: a stored name can be any text, and advice gets pasted into shells.</summary>
+    private static IEnumerable<Finding> OfKind(KindOverview kind)
+    {
+        var (retrying, waiting, parked, behind) = kind.FailedMessages;
+        string Has(long count, string status) =>
+            $"{kind.Name} has {Readable.Number(count)} {(count == 1 ? "message" : "messages")} {status}.";
+        var held = behind == 0 ? "" : $" Later ones of the same senders are held up: {Readable.Number(behind)}.";
+        if (parked > 0)
+            yield return new Finding(
+                Severity.Warning,
+                Messages,
+                null,
+                Has(parked, "parked after the last attempt") + held,
+                "Read the errors with raft messages --status parked. Remove their cause, then use raft messages resend.");
+        if (waiting > 0)
+            yield return new Finding(
+                Severity.Warning,
+                Messages,
+                null,
+                Has(waiting, "waiting for a build that knows the type and can read the state") + (parked > 0 ? "" : held),
+                "raft messages --status waiting says what is missing. Finish the deploy, or return to a build that has it; "
+                + "the messages then go on by themselves.");
+        if (retrying > 0)
+            yield return new Finding(
+                Severity.Note,
+                Messages,
+                null,
+                Has(retrying, "to try again after a failure") + (parked + waiting > 0 ? "" : held),
+                "raft messages --status retrying shows the errors.");
+    }
+}
