@@ -38,6 +38,8 @@
       href: actors/calls.md
     - name: Reminders and timers
       href: actors/reminders.md
+    - name: Failed messages
+      href: actors/failed-messages.md
     - name: Subscriptions
       href: actors/subscriptions.md
     - name: A client that is not a node

@@ -94,7 +94,7 @@ internal static class Hosting
         {
             options.AllGroups = true;                      // or options.Group = "seats", for only that one
             options.Diagnostics = true;                    // raft doctor, raft actors
-            options.AllowChanges = true;                   // transfers, snapshots, members, backups, receipts
+            options.AllowChanges = true;                   // transfers, snapshots, members, backups, receipts, failed messages
             options.Hosts.Add("*.example.com");            // host names that browsers use
         }).RequireAuthorization("operators");
     }

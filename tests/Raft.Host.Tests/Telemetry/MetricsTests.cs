@@ -59,7 +59,12 @@ public sealed partial class MetricsTests(ThreeNodes nodes) : IClassFixture<Three
             .ToArray();
 
         Assert.InRange(queries.Length, 15, 100);
-        Assert.All(queries, query =>
+        var ofActors = Assert.Single(queries, query => query.Contains(Actors, StringComparison.Ordinal));
+        var documented = await DocumentAsync("observe.md");
+        Assert.All(
+            MetricName().Matches(ofActors).Concat(LabelName().Matches(ofActors)),
+            name => Assert.Contains($"`{name.Value}`", documented, StringComparison.Ordinal));
+        Assert.All(queries.Except([ofActors]), query =>
         {
             var names = MetricName().Matches(query).Select(m => m.Value).ToArray();
             Assert.NotEmpty(names);
