@@ -172,6 +172,8 @@
       href: design/placement.md
     - name: State machines and actors
       href: design/actors.md
+    - name: Shapes and migrations
+      href: design/shapes.md
     - name: Slots
       href: design/slots.md
     - name: Security

@@ -227,7 +227,7 @@ public sealed class ReplicatedActorsOptions
         var catalog = NewCatalog();
 
         // A wrong [StateVersion] must stop the start, not each call.
-        foreach (var kind in _kinds) catalog.Shapes.StatesOf(kind);
+        foreach (var shape in catalog.Shapes.OfActors()) catalog.Shapes.Learn(shape);
         return catalog;
     }
 

@@ -63,7 +63,7 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
         _first = (BankWorkload)group.World.Groups[0].Workload;
         (_audit, _rollout) = (_first._audit ?? new Audit(group), _first._rollout ?? new Rollout(group.World));
         _cards = _first._cards ?? new CardAudit(group, _audit);
-        _deploys = _first._deploys ?? new ClerkDeploys(group.World);
+        _deploys = _first._deploys ?? new ClerkDeploys(group.World) { HasShapes = () => _mail.HasShapes };
         _mail = _first._mail ?? new MailAudit(group, _audit, Catalog.Codec) { OnParcelSent = _deploys.OnParcelSent };
         _postmaster = _first._postmaster ?? new Postmaster(group.World, _mail, ProcessOf);
         var random = group.Random("subscribers");
@@ -215,7 +215,7 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
     {
         nameof(Account) => Catalog.Codec.Read<AccountState>(new ReadOnlySequence<byte>(state)),
         nameof(Card) => Catalog.Codec.Read<CardState>(new ReadOnlySequence<byte>(state)),
-        nameof(Clerk) => Catalog.Codec.Read<ClerkState>(new ReadOnlySequence<byte>(state)),
+        nameof(Clerk) => Catalog.Codec.Read<FirstLedger>(new ReadOnlySequence<byte>(state)),
         _ => Catalog.Codec.Read<JournalState>(new ReadOnlySequence<byte>(state)),
     };
 

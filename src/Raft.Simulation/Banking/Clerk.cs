@@ -2,11 +2,9 @@ using Raft.ReplicatedActors;
 
 namespace Raft.Simulation.Banking;
 
-internal sealed record ClerkState : Trail;
-
 /// <summary>What all builds of the clerk have: handlers of messages and reminders that fail as their mail says.</summary>
 internal abstract class Desk<TState>(Office office) : ReplicatedActor<TState>
-    where TState : Trail, new()
+    where TState : Ledger
 {
     private const string Chore = "chore";
 
@@ -47,16 +45,23 @@ internal abstract class Desk<TState>(Office office) : ReplicatedActor<TState>
         if (mail.Kind == MailKind.Periodic) context.CancelReminder(Chore);
     }
 
-    private void Change(ActorContext context, int command, string part) =>
-        State = State with { Steps = State.Then(context, command, part) };
+    private void Change(ActorContext context, int command, string part)
+    {
+        office.Mail?.OnLoaded(context.Name, State);
+        State = (TState)State.Counted(command) with { Steps = State.Then(context, command, part) };
+    }
 }
 
 /// <summary>The clerk of the first build, which knows no parcels.</summary>
 [StoredName(nameof(Clerk))]
-internal sealed class FirstClerk(Office office) : Desk<ClerkState>(office);
+internal sealed class FirstClerk(Office office) : Desk<FirstLedger>(office);
+
+/// <summary>The clerk of a build that would misread the states of the first.</summary>
+[StoredName(nameof(Clerk))]
+internal sealed class FaultyClerk(Office office) : Desk<RenamedLedger>(office);
 
 /// <summary>The clerk of the second build.</summary>
-internal sealed class Clerk(Office office) : Desk<ClerkState>(office)
+internal sealed class Clerk(Office office) : Desk<SecondLedger>(office)
 {
     public void Handle(Parcel parcel, ActorContext context) => Handle(Letter.Of(parcel.Mail), context);
 }

@@ -10,9 +10,12 @@ internal abstract class ClerkBuild
     /// <summary>Short, so that a run sees all attempts.</summary>
     public static RetryPolicy Policy { get; } = new() { MaxAttempts = 3, FirstDelay = TimeSpan.FromMilliseconds(100) };
 
-    public static ClerkBuild First { get; } = new With<FirstClerk>();
+    public static ClerkBuild First { get; } = new With<FirstClerk>(actors => actors);
 
-    public static ClerkBuild Second { get; } = new With<Clerk>();
+    public static ClerkBuild Second { get; } =
+        new With<Clerk>(actors => actors.Migrate<FirstLedger, SecondLedger>(SecondLedger.From, SecondLedger.Back));
+
+    public static ClerkBuild Faulty { get; } = new With<FaultyClerk>(actors => actors);
 
     /// <summary>All runs share them.</summary>
     public abstract ActorCatalogs Catalogs { get; }
@@ -25,12 +28,18 @@ internal abstract class ClerkBuild
     private sealed class With<TClerk> : ClerkBuild
         where TClerk : ReplicatedActor
     {
-        public With() => Catalogs = new ActorCatalogs(NewOptions());
+        private readonly Func<ReplicatedActorsOptions, ReplicatedActorsOptions> _migrate;
+
+        public With(Func<ReplicatedActorsOptions, ReplicatedActorsOptions> migrate)
+        {
+            _migrate = migrate;
+            Catalogs = new ActorCatalogs(NewOptions());
+        }
 
         public override ActorCatalogs Catalogs { get; }
 
         /// <summary>Cards keep the behaviour of earlier releases, by which a failure ends a firing.</summary>
-        public override ReplicatedActorsOptions NewOptions() => new ReplicatedActorsOptions { HandlerTimeout = Account.TimeLimit }
+        public override ReplicatedActorsOptions NewOptions() => _migrate(new() { HandlerTimeout = Account.TimeLimit })
             .Add<Account>().PlaceBy<Account>(Account.BranchOf)
             .Add<Journal>()
             .Add<Card>().PlaceBy<Card>(Account.BranchOf).Retry<Card>(RetryPolicy.Never)

@@ -29,11 +29,14 @@ internal sealed class ClerkDeploys
         ContinueSoon();
     }
 
+    /// <summary>Says whether the shapes of all clerks are recorded. Only then is a faulty build harmless.</summary>
+    public required Func<bool> HasShapes { get; init; }
+
     public ClerkBuild Of(HostProcess process) =>
         _running.GetValueOrDefault(process) ?? (_running[process] = InstalledOn(process.Host));
 
     /// <summary>
-    /// A parcel is handled so soon that it would hardly ever meet the first build. So once in a run, all processes are rolled
+    /// A parcel is handled so soon that it would hardly ever meet another build. So once in a run, all processes are rolled
     /// back while one is under way.
     /// </summary>
     public void OnParcelSent()
@@ -43,7 +46,7 @@ internal sealed class ClerkDeploys
         _world.Loop.Schedule(TimeSpan.Zero, () =>
         {
             if (_hasEnded) return;
-            _wanted = ClerkBuild.First;
+            _wanted = EarlierOrFaulty();
             foreach (var host in Outdated()) Deploy(host);
         });
     }
@@ -60,6 +63,8 @@ internal sealed class ClerkDeploys
 
     private ClerkBuild InstalledOn(SimulatedHost host) => _installed.GetValueOrDefault(host, ClerkBuild.Second);
 
+    private ClerkBuild EarlierOrFaulty() => HasShapes() && _random.Chance(0.5) ? ClerkBuild.Faulty : ClerkBuild.First;
+
     private void ContinueSoon() => _world.Loop.Schedule(_random.Between(LongestRestart, LongestPause), Continue);
 
     private bool LeadsWithSecondBuild(SimulatedHost host) => host.Process is { } process && Of(process) == ClerkBuild.Second
@@ -72,7 +77,7 @@ internal sealed class ClerkDeploys
         if (_hasEnded) return;
         ContinueSoon();
         if (Outdated() is { Length: > 0 } hosts) Deploy(hosts[_random.Next(hosts.Length)]);
-        else _wanted = _wanted == ClerkBuild.Second ? ClerkBuild.First : ClerkBuild.Second;
+        else _wanted = _wanted == ClerkBuild.Second ? EarlierOrFaulty() : ClerkBuild.Second;
     }
 
     private void Deploy(SimulatedHost host)

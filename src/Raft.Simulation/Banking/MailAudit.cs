@@ -21,6 +21,7 @@ internal sealed class MailAudit
     private readonly WorkloadRule _policy;
     private readonly WorkloadRule _parking;
     private readonly WorkloadRule _copies;
+    private readonly WorkloadRule _states;
 
     /// <summary>All mail that was sent, in that order.</summary>
     private readonly OrderedDictionary<Mail, Fate> _sent = [];
@@ -28,6 +29,7 @@ internal sealed class MailAudit
 
     /// <summary>For each group, whether it has messages in inboxes, and whether it has actors but can't keep any yet.</summary>
     private readonly Dictionary<int, (bool HasKept, bool IsOld)> _groups = [];
+    private bool _hadUnshaped;
 
     public MailAudit(SimulatedGroup group, Audit audit, IRaftCodec codec)
     {
@@ -37,14 +39,18 @@ internal sealed class MailAudit
         _policy = new WorkloadRule("retries follow the policy", group);
         _parking = new WorkloadRule("parked messages stay", group);
         _copies = new WorkloadRule("messages arrive as they were sent", group);
+        _states = new WorkloadRule("no state is misread", group);
     }
 
-    public IEnumerable<WorkloadRule> Rules => [_ends, _order, _policy, _parking, _copies];
+    public IEnumerable<WorkloadRule> Rules => [_ends, _order, _policy, _parking, _copies, _states];
 
     /// <summary>Learns that a step which sends a parcel is committed.</summary>
     public required Action OnParcelSent { get; init; }
 
     public bool HasKeptMessages => _groups.Values.Any(group => group.HasKept);
+
+    /// <summary>Whether all groups record shapes, and every clerk has had one from its start.</summary>
+    public bool HasShapes => !_hadUnshaped && _groups.Count > 0 && !_groups.Values.Any(group => group.IsOld);
 
     public bool HasClockJumped => _group.Observer.Faults.ContainsKey(FaultKind.ClockJump);
 
@@ -63,6 +69,13 @@ internal sealed class MailAudit
     {
         if (!_copies.Holds(letter.Pages.SequenceEqual([letter.Mail.Number])))
             _copies.Violated($"the letter with {letter.Mail} had one page at the call", $"it arrives with {letter.Pages.Count}");
+    }
+
+    /// <summary>A handler has got a state, after the migration that it needed.</summary>
+    public void OnLoaded(string clerk, Ledger state)
+    {
+        if (!_states.Holds(state.Tallied() == state.Count))
+            _states.Violated($"{clerk} has counted {state.Count} steps", $"a handler reads them as {state}");
     }
 
     public bool Fails(Mail mail) => _sent[mail].Runs <= mail.Failures;
@@ -88,6 +101,7 @@ internal sealed class MailAudit
     {
         var inboxes = machine.Inboxes;
         _groups[group] = (inboxes.Counts.Any(), machine.Format < Formats.Inboxes && (isFirstGroup || machine.Actors.Any()));
+        _hadUnshaped |= machine.Actors.Any(actor => actor.Record.Shape == 0 && ActorKey.Parse(actor.Key).Kind == nameof(Clerk));
         foreach (var key in inboxes.KeysFrom("").Where(key => ActorKey.Parse(key).Kind == nameof(Clerk)))
         {
             foreach (var first in inboxes.Of(key).Firsts) OnKept(_sent[MailIn(Inbox.CallOf(first).Message.Memory)], first);

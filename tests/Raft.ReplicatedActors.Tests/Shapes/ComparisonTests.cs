@@ -131,7 +131,7 @@ public sealed class ComparisonTests
         Assert.NotNull(Find<Box<int?>, Box<int>>(new(null)));
         Assert.Null(Find<Box<int?>, Box<int>>(new(1)));
         Assert.NotNull(Find<Box<int>, Box<Plan>>(new(1)));
-        Assert.NotNull(Find<Box<DateTime>, Box<DateTimeOffset>>(new(new DateTime(2030, 1, 1, 0, 0, 0, DateTimeKind.Unspecified))));
+        Assert.NotNull(Find<Box<DateTime>, Box<DateTimeOffset>>(new(DateTime.MinValue.AddYears(2000))));
         Assert.NotNull(Find<Box<List<int>>, Box<HashSet<int>>>(new([1, 1])));
         Assert.Null(Find<Box<List<int>>, Box<HashSet<int>>>(new([1, 2])));
         Assert.NotNull(Find<Box<Dictionary<string, int>>, Box<Score>>(new(new() { ["a"] = 1 })));

@@ -9,7 +9,7 @@ public sealed record Gain(int Points) : ICommand<int>;
 
 public sealed record Show : IQuery<string>;
 
-public sealed record Erase : ICommand;
+public sealed record Leave : ICommand;
 
 public sealed record Ignore : ICommand;
 
@@ -43,7 +43,7 @@ public sealed class FirstCustomer : ReplicatedActor<CustomerV1>
         context.Publish(new Chosen(announce.Plan));
     }
 
-    public void Handle(Erase erase, ActorContext context) => context.Emit(new Chosen(State.Plan));
+    public void Handle(Leave erase, ActorContext context) => context.Emit(new Chosen(State.Plan));
 }
 
 public sealed record RenamedState(int Credit = 0, Plan Plan = Plan.Free);
@@ -57,7 +57,7 @@ public sealed class RenamedCustomer : ReplicatedActor<RenamedState>
 
     public string Handle(Show show) => $"{State.Credit} {State.Plan}";
 
-    public void Handle(Erase erase, ActorContext context) => context.Delete();
+    public void Handle(Leave erase, ActorContext context) => context.Delete();
 
     public void Handle(Ignore ignore, ActorContext context) => State = new RenamedState();
 }

@@ -45,7 +45,7 @@ public sealed class DeployTests : IDisposable
         _group.Gain<FirstCustomer>(100);
         _group.Deploy<RenamedCustomer>();
 
-        _group.Tell<RenamedCustomer>(new Erase());
+        _group.Tell<RenamedCustomer>(new Leave());
 
         Assert.Null(_group.Stored());
         Assert.Empty(Now(_group.Bank.Inspector.GetOverviewAsync()).Misread);
@@ -140,14 +140,15 @@ public sealed class DeployTests : IDisposable
         await using var reader = events.GetAsyncEnumerator();
 
         Assert.True(await reader.MoveNextAsync());
-        Assert.Contains(Shifted, (await Assert.ThrowsAsync<ActorDefinitionException>(reader.MoveNextAsync().AsTask)).Message);
+        var failure = await Assert.ThrowsAsync<ActorDefinitionException>(async () => await reader.MoveNextAsync());
+        Assert.Contains(Shifted, failure.Message);
     }
 
     [Fact]
     public async Task An_effect_that_would_be_misread_is_not_delivered()
     {
         _group.Tell<FirstCustomer>(new Choose(Plan.Banned));
-        _group.Tell<FirstCustomer>(new Erase());
+        _group.Tell<FirstCustomer>(new Leave());
         _group.Deploy<ShiftedCustomer>(actors => actors.Deliver<ShiftedChosen>((_, _, _) => Task.CompletedTask));
 
         var failure = await Assert.ThrowsAsync<ActorDefinitionException>(() => _group.First.DeliverAsync(to: _group.Bank));
@@ -173,7 +174,7 @@ public sealed class DeployTests : IDisposable
     public void A_group_forgets_its_oldest_unused_shapes_beyond_the_limit()
     {
         var shapes = new GroupShapes(new Hosting.ReplicatedActorsOptions().Add<FirstCustomer>().ToCatalog().Shapes);
-        StoredShape ShapeOf(int number) => NamedShape.Of(new StoredShape { Kind = $"{number}", Since = number }, version: 1).Stored;
+        static StoredShape ShapeOf(int at) => NamedShape.Of(new StoredShape { Kind = $"{at}", Since = at }, version: 1).Stored;
         shapes.Record(ShapeOf(0));
         shapes.OnEvent(ShapeOf(0).Id, 1);
 
