@@ -25,7 +25,7 @@ public sealed class ActorSimulationTests
             "nothing uncommitted is seen", "transactions are all or nothing", "reminders are not early",
             "events come once and in order", "all members read what is written", "reminders are as set", "timers are as set",
             "deleted actors begin anew", "no message is lost", "messages keep their order", "retries follow the policy",
-            "parked messages stay", "messages arrive as they were sent", "queries change nothing",
+            "parked messages stay", "messages arrive as they were sent", "queries change nothing", "no state is misread",
         ];
         Assert.All(rules, rule => Assert.True(run.Checks[rule] > 0, rule));
         Assert.Equal(run.TraceHash, simulator.Run(seed: 41).TraceHash);
