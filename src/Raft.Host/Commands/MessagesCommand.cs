@@ -131,7 +131,7 @@ internal static class MessagesCommand
                 var (page, _) = await call.Api.WriteAsync<ResolvedMessagesAnswer>(
                     HttpMethod.Post, order.PathAfter(after), JsonContent.Create(new { }), idempotencyKey: null, cancellationToken)
                     .ConfigureAwait(false);
-                done = page with { Count = done.Count + page.Count };
+                done = new(done.Count + page.Count, order.Id is null ? page.Next : null);
             }
 
             return done;

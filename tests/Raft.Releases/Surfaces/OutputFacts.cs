@@ -28,6 +28,7 @@ internal sealed class OutputFacts(string node, string samples, string folder)
         "members replace n2 n3 --no-wait", "groups", "groups list", "groups create a --kind b", "token list", "token create",
         "token link", "effects", "placement", "placement plan", "drain n2 --no-wait", "lease grant 1m", "lease list",
         "lease show 1", "lease revoke 1", "lease keep-alive 1 --once", "locks", "locks a", "kv txn {}",
+        "messages", $"messages resend {Guid.Empty} --kind a --name b", $"messages discard {Guid.Empty} --kind a --name b --yes",
     ];
 
     private static readonly string[] WithoutEnd = ["lock a", "elect a b"];

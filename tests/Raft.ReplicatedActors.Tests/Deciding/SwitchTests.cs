@@ -101,7 +101,7 @@ public sealed class SwitchTests : WorkerTests
 
         Assert.Equal((7, 7), (Now(after), CountOf("ann")));
         Assert.NotNull(Entries.ParseCommand(Node.Log[^4].Command)!.Switch);
-        Assert.NotEmpty(Entries.ParseCommand(Node.Log[^2].Command)!.Decision.Shapes);
+        Assert.NotEmpty(Entries.ParseCommand(Node.Log[^1].Command)!.Decision.Shapes);
     }
 
     [Fact]
