@@ -21,16 +21,17 @@ internal sealed class CounterCluster : WorkerCluster
     /// <param name="system">What the nodes run: a name of <see cref="CounterNodeCommand.Systems"/>.</param>
     /// <param name="actors">The number of counters.</param>
     /// <param name="groups">The number of Raft groups.</param>
-    public static Start<CounterCluster> Of(string system, int actors, int groups) => async (data, cancellationToken) =>
+    /// <param name="build">The libraries that the nodes run.</param>
+    public static Start<CounterCluster> Of(string system, int actors, int groups, Build build) => async (data, cancellationToken) =>
     {
         // Each silo keeps up to 100 connections, and the server's default is 100 in all.
         var server = system == OrleansCounters.Name ? await StartServerAsync("max_connections=320") : null;
         var store = server is null ? data : await server.CreateDatabaseAsync();
         if (server is not null) await OrleansTables.CreateAsync(store, CancellationToken.None);
-        var (port, program) = (RaftProcess.FreePorts(2 * ServiceHost.Count), Build.Own.Benchmark(data));
+        var (port, program) = (RaftProcess.FreePorts(2 * ServiceHost.Count), build.Benchmark(data));
         var nodes = Enumerable.Range(0, ServiceHost.Count).Select(
             i => WorkerProcess.AsService(program, CounterNodeCommand.Name, system, $"{i}", $"{port}", store, $"{groups}"));
-        var cluster = new CounterCluster(system, nodes) { Server = server };
+        var cluster = new CounterCluster(build.NameOf(system), nodes) { Server = server };
         await cluster.OrKillAsync(cluster.CreateAsync(actors, cancellationToken));
         return cluster;
     };

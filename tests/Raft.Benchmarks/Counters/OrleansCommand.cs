@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Raft.Benchmarks.Method;
+using Raft.Benchmarks.Processes;
 using Raft.Host.Commands;
 using Raft.ReplicatedActors.Hosting;
 
@@ -20,14 +21,16 @@ internal static class OrleansCommand
         var callers = NumbersOption.Create("--callers", "Numbers of callers", MaxCallers, 1, 16, 128, 512);
         var groups = NumberOption.Create(
             "--groups", "Number of Raft groups over which the replicated actors are spread.", DefaultGroups, 1, 256);
+        var builds = Build.Option();
         var command = new Command(
             "orleans",
             "Durable counters on three processes, as grains of Microsoft Orleans with their state in a PostgreSQL server that "
             + "the command starts, and as replicated actors with SQLite journals, in turn: just after a start and "
             + "warm, and then the process that has a counter is killed. All data is in the temporary folder, which must be on "
-            + "a disk; TMPDIR names another one. PostgreSQL must be installed.")
+            + "a disk; TMPDIR names another one. PostgreSQL must be installed. Several builds are compared with each other "
+            + "instead of with Orleans.")
         {
-            actors, callers, groups,
+            actors, callers, groups, builds,
         };
         return ComparisonOptions.AddTo(
             command,
@@ -35,13 +38,15 @@ internal static class OrleansCommand
             {
                 Load[] loads = [.. parsed.GetValue(actors)!.SelectMany(n => parsed.GetValue(callers)!.Select(c => LoadOf(n, c)))];
                 var largest = LoadOf(parsed.GetValue(actors)!.Max(), parsed.GetValue(callers)!.Max());
-                var starts = new[] { OrleansCounters.Name, ReplicatedCounters.Name }
-                    .Select(system => CounterCluster.Of(system, largest.Actors, parsed.GetValue(groups)));
+                Start<CounterCluster> StartOf(string system, Build build) =>
+                    CounterCluster.Of(system, largest.Actors, parsed.GetValue(groups), build);
+                var starts = parsed.GetValue(builds)!.Select(build => StartOf(ReplicatedCounters.Name, build)).ToList();
+                if (starts.Count == 1) starts.Insert(0, StartOf(OrleansCounters.Name, Build.Own));
                 return new ClusterComparison<CounterCluster>(options, loads)
                 {
                     ColdLoads = [largest],
                     AtTheEnd = KillOwnersAsync,
-                }.RunAsync([.. starts], cancellationToken);
+                }.RunAsync(starts, cancellationToken);
             },
             coldRounds: 5,
             warmupSeconds: 600,
