@@ -171,10 +171,8 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     {
         if (IsQuery) return new Handled(Outcomes.Done(result));
         if (decider.IsUpgraded) actor.OnChangedField = Place.Host.OnUnstoredField;
-        var (states, before) = (Place.Catalog.Shapes.StatesOf(Kind), Before.GetValueOrDefault());
-        var (state, shape) = actor.Unreadable is null
-            ? states.Save(actor, before.State, before.Shape)
-            : (default, states.Current);
+        var states = Place.Catalog.Shapes.StatesOf(Kind);
+        var (state, shape) = actor.Unreadable is null ? states.Save(actor) : (default, states.Current);
         var change = Changes.Of(this, state, shape, context);
         return actor.Unreadable is { } why && !change.IsDeleted ? throw why : new Handled(Outcomes.Done(result), change, state);
     }

@@ -13,6 +13,7 @@ internal sealed class Comparison
     private readonly Dictionary<(Shape Shape, string Stored, string Current, string Label), Reading> _readings = [];
     private readonly Queue<Place> _open = new();
     private readonly List<string> _reasons = [];
+    private readonly List<string> _unread = [];
     private readonly Reading _root;
     private readonly bool _isSafe;
 
@@ -30,6 +31,9 @@ internal sealed class Comparison
 
     /// <summary>What would be misread wherever a value has it, as clauses.</summary>
     public IReadOnlyList<string> Reasons => _reasons;
+
+    /// <summary>The stored members that the reading type lacks, each with the name of that type.</summary>
+    public IReadOnlyList<string> Unread => _unread;
 
     /// <summary>Returns why a value would be misread, as a clause; null if it is read as it was written.</summary>
     public string? FindIn(ReadOnlyMemory<byte> value)
@@ -113,6 +117,7 @@ internal sealed class Comparison
         foreach (var name in stored.Type!.Members!.Keys)
         {
             if (Add(place, type => type.Member(name), $"{owner}.{name}") is { } member) place.Reading.Members[name] = member;
+            else if (!current.Knows(name) && !place.IsGuessed) _unread.Add($"{owner}.{name}");
         }
 
         var later = place.Others.Where(other => other.IsLater).Select(other => other.Type);

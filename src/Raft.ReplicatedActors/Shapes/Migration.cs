@@ -9,8 +9,8 @@ internal abstract record Migration(Type From, Type To)
 {
     public abstract bool HasWayBack { get; }
 
-    /// <summary>Reads a state of the earlier type.</summary>
-    public abstract object Read(StateCodec codec, ReadOnlyMemory<byte> earlier);
+    /// <summary>Reads a state of the earlier type, and names the stored members that this type lacks.</summary>
+    public abstract (object State, IEnumerable<string> Unknown) Read(StateCodec codec, ReadOnlyMemory<byte> earlier);
 
     /// <summary>Returns the later state.</summary>
     public abstract object Forward(object earlier);
@@ -18,8 +18,7 @@ internal abstract record Migration(Type From, Type To)
     /// <summary>Returns a state in the earlier type; null if that would lose anything.</summary>
     /// <param name="codec">The program's codec.</param>
     /// <param name="later">The state in the later type.</param>
-    /// <param name="former">The previous state, for members that this program lacks; empty unless of the earlier type.</param>
-    public abstract ReadOnlyMemory<byte>? Back(StateCodec codec, ReadOnlyMemory<byte> later, ReadOnlyMemory<byte> former);
+    public abstract ReadOnlyMemory<byte>? Back(StateCodec codec, ReadOnlyMemory<byte> later);
 }
 
 /// <inheritdoc/>
@@ -29,19 +28,18 @@ internal sealed record Migration<TFrom, TTo>(Func<TFrom, TTo> Up, Func<TTo, TFro
 {
     public override bool HasWayBack => Down is not null;
 
-    public override object Read(StateCodec codec, ReadOnlyMemory<byte> earlier) => codec.ReadState<TFrom>(earlier, out _);
+    public override (object State, IEnumerable<string> Unknown) Read(StateCodec codec, ReadOnlyMemory<byte> earlier) =>
+        (codec.ReadState<TFrom>(earlier, out var unknown), (unknown as UnknownMembers)?.Names ?? []);
 
     public override object Forward(object earlier) => Up((TFrom)earlier)
         ?? throw new ActorDefinitionException($"The migration from {From.Name} to {To.Name} returned null.");
 
-    public override ReadOnlyMemory<byte>? Back(StateCodec codec, ReadOnlyMemory<byte> later, ReadOnlyMemory<byte> former)
+    public override ReadOnlyMemory<byte>? Back(StateCodec codec, ReadOnlyMemory<byte> later)
     {
         try
         {
-            object? unknown = null;
-            if (!former.IsEmpty) codec.ReadState<TFrom>(former, out unknown);
-            var earlier = codec.WriteState(Down!(codec.ReadState<TTo>(later, out _)), unknown);
-            var again = codec.WriteState((TTo)Forward(Read(codec, earlier)), unknown: null);
+            var earlier = codec.WriteState(Down!(codec.ReadState<TTo>(later, out _)), unknown: null);
+            var again = codec.WriteState((TTo)Forward(Read(codec, earlier).State), unknown: null);
             if (again.Span.SequenceEqual(later.Span)) return earlier;
         }
 #pragma warning disable CA1031 // To throw is the plainest way to say that a state has no earlier form.

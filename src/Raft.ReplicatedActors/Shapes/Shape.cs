@@ -31,6 +31,11 @@ internal sealed record Shape(string Root, SortedDictionary<string, ShapeType>? T
     /// <summary>Whether no name is null, which JSON allows.</summary>
     public bool IsValid() => Root is not null && Types?.Values.All(type => type is not null && type.IsValid()) != false;
 
+    /// <summary>Whether a member of this name is written but never read, wherever it is, and so holds no data.</summary>
+    public bool Computes(string member) => Types is not null
+        && Types.Values.Any(type => type.Ignored?.Contains(member) == true)
+        && !Types.Values.Any(type => type.Members?.ContainsKey(member) == true);
+
     public ByteString ToText() => ByteString.CopyFrom(JsonSerializer.SerializeToUtf8Bytes(this, ShapeJson.Default.Shape));
 }
 

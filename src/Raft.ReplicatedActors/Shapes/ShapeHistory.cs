@@ -56,6 +56,10 @@ internal sealed class ShapeHistory(ImmutableDictionary<ulong, NamedShape> shapes
     public IEnumerable<string> Misreadings(NamedShape stored, NamedShape reader) =>
         stored.Id == reader.Id ? [] : Compare(stored, reader).Reasons.Select(reader.Misread);
 
+    /// <inheritdoc cref="Comparison.Unread"/>
+    public IReadOnlyList<string> Unread(NamedShape stored, NamedShape reader) =>
+        stored.Id == reader.Id ? [] : Compare(stored, reader).Unread;
+
     private Comparison Compare(NamedShape stored, NamedShape reader)
     {
         if (_comparisons.TryGetValue((stored.Id, reader.Id), out var known)) return known;

@@ -42,6 +42,8 @@ internal sealed class StateVersions
     {
         < 0 => [NoWayFrom(stored.Version)],
         var index when stored.Stored.IsAssumed && IsDeclared(index) => [],
+        var index when IsDeclared(index) && !history.Misreadings(stored, _shapes[index]).Any() =>
+            history.Unread(stored, _shapes[index]).Select(member => WouldDrop(index, member)),
         var index => history.Misreadings(stored, _shapes[index]),
     };
 
@@ -61,7 +63,7 @@ internal sealed class StateVersions
         try
         {
             if (index == _migrations.Count) actor.Load(_codec, state);
-            else actor.Adopt(Migrate(state, index));
+            else why = Migrate(actor, state, index, id == 0 ? history.AssumedFor(Current) : history.Find(id));
         }
         catch (Exception e) when (e is not (OutOfMemoryException or ThreadInterruptedException))
         {
@@ -71,31 +73,37 @@ internal sealed class StateVersions
                 + "it is unchanged. The log of the node has the exception.");
             throw new ActorFailedException(outcome.Failed, e) { Outcome = outcome };
         }
+
+        if (why is not null) throw Outcomes.Unreadable(why).ToException();
     }
 
     /// <summary>Writes an actor's state, in the oldest version that loses nothing, so that earlier builds can read it.</summary>
-    /// <param name="actor">The actor.</param>
-    /// <param name="former">Its previous state; empty for a new actor.</param>
-    /// <param name="formerId">The id of that state's shape.</param>
-    public (ReadOnlyMemory<byte> State, NamedShape Shape) Save(ReplicatedActor actor, ReadOnlyMemory<byte> former, ulong formerId)
+    public (ReadOnlyMemory<byte> State, NamedShape Shape) Save(ReplicatedActor actor)
     {
         var (state, index) = (actor.Save(_codec), _migrations.Count);
         for (; index > 0 && _migrations[index - 1].HasWayBack; index--)
         {
-            var sameVersion = IndexOf(formerId) == index - 1 ? former : default;
-            if (_migrations[index - 1].Back(_codec, state, sameVersion) is not { } earlier) break;
+            if (_migrations[index - 1].Back(_codec, state) is not { } earlier) break;
             state = earlier;
         }
 
         return (state, _shapes[index]);
     }
 
-    private object Migrate(ReadOnlyMemory<byte> stored, int index)
+    /// <summary>A command keeps the members that its type lacks, but nothing says where they belong in another type.</summary>
+    /// <returns>Why the state is not migrated; null if the actor has it.</returns>
+    private string? Migrate(ReplicatedActor actor, ReadOnlyMemory<byte> stored, int index, NamedShape? writer)
     {
-        var state = _migrations[index].Read(_codec, stored);
+        var (state, unknown) = _migrations[index].Read(_codec, stored);
+        if (unknown.FirstOrDefault(name => writer?.Shape.Computes(name) != true) is { } member) return WouldDrop(index, member);
         for (; index < _migrations.Count; index++) state = _migrations[index].Forward(state);
-        return state;
+        actor.Adopt(state);
+        return null;
     }
+
+    private string WouldDrop(int index, string member) =>
+        $"The stored state of {_kind} would lose {member} in the migration from {_migrations[index].From.Name}, which lacks that "
+        + "member. Add it to the old type, with [JsonIgnore] if its data is given up.";
 
     /// <summary>An assumed shape can be wrong. A migration's own type for the old states then says what they are.</summary>
     private bool IsDeclared(int index) => index < _migrations.Count;

@@ -16,6 +16,8 @@ internal sealed class UnknownMembers(ReadOnlyMemory<byte> state, ICollection<str
 {
     public ReadOnlyMemory<byte> Stored => state;
 
+    public IEnumerable<string> Names => names;
+
     /// <param name="written">The new state, as this program writes it.</param>
     /// <param name="known">The stored state, as this program writes it.</param>
     public byte[] AddTo(byte[] written, byte[] known)

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Raft.Actors.Clients;
 using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Hosting;
@@ -115,6 +116,38 @@ public sealed class MigrationTests : IDisposable
     }
 
     [Fact]
+    public void A_migration_whose_old_type_lacks_a_stored_member_is_reported_and_does_not_run()
+    {
+        _group.Deploy<SecondCustomer>(actors => actors.Migrate((PlanOnly old) => new CustomerV2(0, old.Plan)));
+
+        Assert.Contains("would lose PlanOnly.Points", Assert.Single(_group.Bank.Warnings));
+        Assert.Contains("would lose Points", Assert.Throws<ActorFailedException>(() => _group.Gain<SecondCustomer>(1)).Message);
+        Assert.Equal("""{"Points":5,"Plan":0}""", _group.Stored());
+    }
+
+    [Fact]
+    public void A_migration_drops_a_member_that_its_old_type_ignores()
+    {
+        _group.Deploy<SecondCustomer>(actors => actors.Migrate((PointsGivenUp old) => new CustomerV2(0, old.Plan)));
+
+        Assert.Empty(_group.Bank.Warnings);
+        Assert.Equal(1, _group.Gain<SecondCustomer>(1));
+    }
+
+    [Fact]
+    public void The_old_type_of_a_migration_needs_no_computed_members()
+    {
+        _group.Deploy<ComputingCustomer>();
+        _group.Gain<ComputingCustomer>(1);
+        Assert.Contains("Twice", _group.Stored());
+
+        _group.Deploy<SecondCustomer>(OneWay);
+
+        Assert.Empty(_group.Bank.Warnings);
+        Assert.Equal("600 Free", _group.Show<SecondCustomer>());
+    }
+
+    [Fact]
     public void A_migration_that_throws_changes_nothing()
     {
         _group.Gain<FirstCustomer>(int.MaxValue - 5);
@@ -172,4 +205,21 @@ public sealed class MigrationTests : IDisposable
 
     private static void BothWays(ReplicatedActorsOptions actors) =>
         actors.Migrate<CustomerV1, CustomerV2>(CustomerV2.From, CustomerV2.Back);
+
+    public sealed record PointsGivenUp(Plan Plan = Plan.Free)
+    {
+        [JsonIgnore]
+        public int Points { get; init; }
+    }
+
+    public sealed record Computing(int Points = 0, Plan Plan = Plan.Free)
+    {
+        public int Twice => 2 * Points;
+    }
+
+    [StoredName("Customer")]
+    public sealed class ComputingCustomer : ReplicatedActor<Computing>
+    {
+        public int Handle(Gain gain) => (State = State with { Points = State.Points + gain.Points }).Points;
+    }
 }
