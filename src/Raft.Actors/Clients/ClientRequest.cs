@@ -22,6 +22,7 @@ internal enum RequestKind
 internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> payload)
 {
     private const int AgeBytes = 16;
+    private const int LengthBytes = 6;
 
     private readonly TaskCompletionSource<ClientReply> _reply =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -40,6 +41,9 @@ internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> paylo
 
     /// <summary>The key of a command that does not belong to the client's session; else null.</summary>
     public IdempotencyKey? Key { get; init; }
+
+    /// <inheritdoc cref="Proposal.Metadata"/>
+    public ReadOnlyMemory<byte> Metadata { get; set; }
 
     /// <summary>The request's span; null if it is not traced.</summary>
     public TraceParent? Trace { get; private set; }
@@ -80,7 +84,8 @@ internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> paylo
     public bool NeedsSession => Kind == RequestKind.Command && Key is null && Session is null;
 
     public int EncodedBytes => Payload.Length + ClientSettings.RequestOverhead + (Origin()?.EncodedBytes ?? 0)
-        + (Trace is null ? 0 : TraceParent.EncodedBytes) + (WasSent ? AgeBytes : 0);
+        + (Trace is null ? 0 : TraceParent.EncodedBytes) + (WasSent ? AgeBytes : 0)
+        + (Metadata.IsEmpty ? 0 : Metadata.Length + LengthBytes);
 
     /// <summary>Whether a node may have accepted an attempt, or may accept it later.</summary>
     public bool MayBeDone => _open > 0;

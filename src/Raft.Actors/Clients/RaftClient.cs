@@ -18,7 +18,7 @@ namespace Raft.Actors.Clients;
 /// var answer = await client.QueryAsync(query);
 /// </code>
 /// </example>
-public sealed class RaftClient : IRaftClient
+public sealed class RaftClient : IRaftClient, IMetadataClient
 {
     private static long _count;
 
@@ -77,6 +77,11 @@ public sealed class RaftClient : IRaftClient
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
         ReadOnlyMemory<byte> command, IdempotencyKey key, CancellationToken cancellationToken = default) =>
         SubmitAsync(new ClientRequest(RequestKind.Command, command) { Key = key }, AppliedOf, cancellationToken);
+
+    /// <inheritdoc/>
+    Task<Applied<ReadOnlyMemory<byte>>> IMetadataClient.ProposeAsync(
+        ReadOnlyMemory<byte> command, IdempotencyKey key, ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken) =>
+        SubmitAsync(new(RequestKind.Command, command) { Key = key, Metadata = metadata }, AppliedOf, cancellationToken);
 
     /// <inheritdoc/>
     public Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(

@@ -86,6 +86,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
             return;
         }
 
+        if (!request.Metadata.IsEmpty && request.EncodedBytes > _settings.MaxBatchBytes) request.Metadata = default;
         var underWay = _pending.Count - _waiting - (_opening is null ? 0 : 1);
         if (underWay >= _settings.MaxPendingRequests)
         {

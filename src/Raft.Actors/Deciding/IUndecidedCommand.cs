@@ -8,6 +8,9 @@ internal interface IUndecidedCommand
     /// <summary>The client's bytes.</summary>
     ReadOnlyMemory<byte> Command { get; }
 
+    /// <inheritdoc cref="Proposal.Metadata"/>
+    ReadOnlyMemory<byte> Metadata { get; }
+
     /// <summary>
     /// The same for every attempt of this command, on every leader of the group; null if each attempt is a new command. It is
     /// computed when it is read.

@@ -26,6 +26,9 @@ internal sealed class UndecidedCommand(DecidingTerm term, AdmittedCommand admitt
     public ReadOnlyMemory<byte> Command => admitted.Proposal.Command;
 
     /// <inheritdoc/>
+    public ReadOnlyMemory<byte> Metadata => admitted.Proposal.Metadata;
+
+    /// <inheritdoc/>
     public string? Identity => Origin switch
     {
         SessionCommand origin => $"{term.Group}/{term.Cluster}/{origin.Session}/{origin.Sequence}",

@@ -14,6 +14,9 @@ internal sealed record Proposal(long RequestId, ReadOnlyMemory<byte> Command)
     /// <summary>The span of the client's request; null if it is not traced.</summary>
     public TraceParent? Trace { get; init; }
 
+    /// <summary>Bytes for a leader that decides. They are neither logged nor compared when a key is used again.</summary>
+    public ReadOnlyMemory<byte> Metadata { get; init; }
+
     /// <summary>Whether a node may have accepted an earlier attempt of this command of a session.</summary>
     public bool IsRepeated { get; init; }
 

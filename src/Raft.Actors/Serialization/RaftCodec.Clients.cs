@@ -34,6 +34,7 @@ internal static partial class RaftCodec
             AgeMilliseconds = m.AgeMilliseconds,
         };
         if (m.Trace is { } trace) proto.TraceParent = trace.Value;
+        if (!m.Metadata.IsEmpty) proto.Metadata = UnsafeByteOperations.UnsafeWrap(m.Metadata);
         if (m.NewsAt is { } news) proto.NewsAt = (long)news.TotalMilliseconds;
         switch (m.Origin)
         {
@@ -56,6 +57,7 @@ internal static partial class RaftCodec
             : p.Session != 0 ? new SessionCommand(new SessionId(p.Session), p.Sequence, p.Acknowledged)
             : null,
         Trace = p.HasTraceParent ? new TraceParent(p.TraceParent) : null,
+        Metadata = p.Metadata.IsEmpty ? default : p.Metadata.Memory,
         IsRepeated = p.IsRepeated,
         WasSent = p.WasSent,
         AgeMilliseconds = p.AgeMilliseconds,

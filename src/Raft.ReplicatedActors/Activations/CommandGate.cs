@@ -61,6 +61,8 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
             return;
         }
 
+        if (parsed.Call is not null && Entries.ParseShape(command.Metadata) is { } shape)
+            (parsed.Call.ShapeId, parsed.Call.Shape) = (shape.Id, shape.Text);
         Review(parsed);
         if (_awaited is not null || AwaitsComparison) _held.Enqueue(command);
         else if (parsed.Move is { } step && (parsed.Groups == store.Groups || !store.IsSwitched)) moves.OnStep(command, step);

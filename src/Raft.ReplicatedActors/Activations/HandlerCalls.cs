@@ -153,7 +153,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
         string name, object message, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken stop)
     {
         var call = job.Place.Catalog.KindOf(typeof(TActor)).CallOf(job.Place.Catalog.Codec, name, message);
-        if (key is null) job.Place.Catalog.Shapes.AddText(job.Place.Catalog.Shapes.AddId(call));
+        job.Place.Catalog.Shapes.AddText(job.Place.Catalog.Shapes.AddId(call));
         return job.Place.Host.Filters is { IsEmpty: false } filters
             ? this.CallThroughAsync(filters, new ActorMessage(typeof(TActor), name, message), call, key, consistency, stop)
             : CallAsync(call, key, consistency, stop);

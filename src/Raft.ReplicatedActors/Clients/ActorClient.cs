@@ -57,6 +57,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         where TActor : ReplicatedActor
     {
         var call = catalog.KindOf(typeof(TActor)).CallOf(catalog.Codec, name, query, query.GetType().IsGenericType);
+        catalog.Shapes.AddText(catalog.Shapes.AddId(call));
         var outcome = await Filters.OutgoingAsync(
             new ActorMessage(typeof(TActor), name, query),
             () => MeasureAsync(call, key: null, ReadConsistency.Linearizable, static (done, _) => done, cancellationToken),
@@ -188,7 +189,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         // A key belongs to the bytes of its command, which must be those that an earlier release or build has sent.
         var isQualified = key is null && message.GetType().IsGenericType;
         var call = catalog.KindOf(typeof(TActor)).CallOf(catalog.Codec, name, message, isQualified);
-        if (key is null) catalog.Shapes.AddText(catalog.Shapes.AddId(call));
+        catalog.Shapes.AddText(catalog.Shapes.AddId(call));
         var calls = AmbientCalls.Of(catalog) ?? this;
         return Filters.IsEmpty
             ? calls.CallAsync(call, key, consistency, cancellationToken)
@@ -266,9 +267,10 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
     }
 
     private Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
-        int slot, ActorCommand command, IdempotencyKey? key, CancellationToken cancellationToken) => IsLarge(command.Call)
-        ? SendLargeAsync(command.Call, () => router.ProposeAsync(slot, command, key, cancellationToken))
-        : router.ProposeAsync(slot, command, key, cancellationToken);
+        int slot, ActorCommand command, IdempotencyKey? key, CancellationToken cancellationToken) =>
+        key is null && IsLarge(command.Call)
+            ? SendLargeAsync(command.Call, () => router.ProposeAsync(slot, command, key, cancellationToken))
+            : router.ProposeAsync(slot, command, key, cancellationToken);
 
     private EventCursor CursorOf<TActor>(string name, EventPosition? after) =>
         new(catalog.KindOf(typeof(TActor)).Name, name, after);

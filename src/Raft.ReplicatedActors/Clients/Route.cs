@@ -28,7 +28,7 @@ internal sealed class Route(Router router, Patience patience, int slot)
     public static Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
         IRaftClient group, ActorCommand command, IdempotencyKey? key, CancellationToken cancellationToken) =>
         key is { } repeatable
-            ? group.ProposeAsync(command.ToByteArray(), repeatable, cancellationToken)
+            ? ProposeWithKeyAsync(group, command, repeatable, cancellationToken)
             : group.ProposeAsync(command.ToByteArray(), cancellationToken);
 
     /// <summary>
@@ -91,6 +91,17 @@ internal sealed class Route(Router router, Patience patience, int slot)
 
             await FollowAsync(redirect, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>A key belongs to the bytes of its command, which no build may change. So the shape goes beside them.</summary>
+    private static Task<Applied<ReadOnlyMemory<byte>>> ProposeWithKeyAsync(
+        IRaftClient group, ActorCommand command, IdempotencyKey key, CancellationToken cancellationToken)
+    {
+        var (shape, plain) = (new StoredShape { Id = command.Call.ShapeId, Text = command.Call.Shape }, command.Clone());
+        (plain.Call.ShapeId, plain.Call.Shape) = (0, ByteString.Empty);
+        return group is IMetadataClient client
+            ? client.ProposeAsync(plain.ToByteArray(), key, shape.ToByteArray(), cancellationToken)
+            : group.ProposeAsync(plain.ToByteArray(), key, cancellationToken);
     }
 
     /// <summary>After a restore, routes can be ahead of the groups.</summary>

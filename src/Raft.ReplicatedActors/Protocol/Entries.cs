@@ -17,6 +17,9 @@ internal static class Entries
     /// <summary>Returns an effect; null if the bytes are none.</summary>
     public static ActorEffect? ParseEffect(ReadOnlyMemory<byte> bytes) => Parse(ActorEffect.Parser, bytes);
 
+    /// <summary>Returns the shape that came beside a command; null if none did.</summary>
+    public static StoredShape? ParseShape(ReadOnlyMemory<byte> bytes) => bytes.IsEmpty ? null : Parse(StoredShape.Parser, bytes);
+
     private static T? Parse<T>(MessageParser<T> parser, ReadOnlyMemory<byte> bytes)
         where T : class, IMessage<T>
     {

@@ -60,6 +60,8 @@ internal sealed class RestoredGroup : IStateMachineTurns, IDecidingLeader, IHand
 
     public ReadOnlyMemory<byte> Command { get; private set; }
 
+    public ReadOnlyMemory<byte> Metadata => default;
+
     public string? Identity => null;
 
     public bool HasKey => false;

@@ -90,6 +90,8 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
     {
         public ReadOnlyMemory<byte> Command => command.Command;
 
+        public ReadOnlyMemory<byte> Metadata => command.Metadata;
+
         public string? Identity => command.Identity;
 
         public bool HasKey => command.HasKey;

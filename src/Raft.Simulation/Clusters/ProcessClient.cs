@@ -5,7 +5,7 @@ using Raft.Actors.Protocol;
 namespace Raft.Simulation.Clusters;
 
 /// <summary>Uses the real actor in place of <see cref="RaftClient"/>, whose tasks continue in the thread pool.</summary>
-internal sealed class ProcessClient(Func<IActorRef> actor, ProcessTasks tasks) : IRaftClient
+internal sealed class ProcessClient(Func<IActorRef> actor, ProcessTasks tasks) : IRaftClient, IMetadataClient
 {
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
         ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default) =>
@@ -13,7 +13,11 @@ internal sealed class ProcessClient(Func<IActorRef> actor, ProcessTasks tasks) :
 
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
         ReadOnlyMemory<byte> command, IdempotencyKey key, CancellationToken cancellationToken = default) =>
-        ProposeAsync(new ClientRequest(RequestKind.Command, command) { Key = key }, cancellationToken);
+        ProposeAsync(command, key, metadata: default, cancellationToken);
+
+    public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
+        ReadOnlyMemory<byte> command, IdempotencyKey key, ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken) =>
+        ProposeAsync(new ClientRequest(RequestKind.Command, command) { Key = key, Metadata = metadata }, cancellationToken);
 
     public async Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(
         ReadOnlyMemory<byte> query,

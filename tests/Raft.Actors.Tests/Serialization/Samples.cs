@@ -77,6 +77,7 @@ internal static partial class Samples
         {
             Proposals = [Repeated.Proposals[0] with { WasSent = true, AgeMilliseconds = 1500, NewsAt = -Second }],
         },
+        Repeated with { Proposals = [Repeated.Proposals[0] with { Metadata = Bytes("m") }] },
         new RecoveryRepeated(Cluster, N2),
         new RpcRefused(Cluster, N2, Term7, "x") { Journal = Journal, IsRemoved = true, IsAlone = true, HasSeveralVoters = true },
         Repeated with { Proposals = [Repeated.Proposals[0] with { WasSent = true }] },

@@ -18,7 +18,7 @@ namespace Raft.ReplicatedActors.Tests.Fixtures;
 /// Accounts without a Raft group: each command is applied at once. The test says when effects are delivered, and when time
 /// passes. A bank that decides has a <see cref="Node"/>; otherwise it is a group before the switch.
 /// </summary>
-internal sealed class Bank : IRaftClient
+internal sealed class Bank : IRaftClient, IMetadataClient
 {
     private readonly ActorCatalog _catalog;
     private readonly int _maxActive;
@@ -104,6 +104,9 @@ internal sealed class Bank : IRaftClient
 
     /// <summary>What the operator is told about data that is not stored.</summary>
     public List<string> Warnings { get; } = [];
+
+    /// <summary>The newest command that had a key.</summary>
+    public ReadOnlyMemory<byte> LastKeyed { get; private set; }
 
     public int Switches { get; private set; }
 
@@ -192,11 +195,14 @@ internal sealed class Bank : IRaftClient
         return snapshot.WrittenSpan.ToArray();
     }
 
-    public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
+    public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken) =>
+        Propose(command, metadata: default);
+
+    private Task<Applied<ReadOnlyMemory<byte>>> Propose(ReadOnlyMemory<byte> command, ReadOnlyMemory<byte> metadata)
     {
         if (Obstacle() is { } obstacle) throw obstacle;
         if (command.Length > MaxCommandBytes) throw new RequestRefusedException($"The command has {command.Length} bytes.");
-        if (_node is not null) return _node.ProposeAsync(command);
+        if (_node is not null) return _node.ProposeAsync(command, metadata);
         var context = new CommandContext(new LogIndex(++_index), new Term(1), Now);
         if (SkipsNext) Machine.Skip(context, command);
         var result = SkipsNext ? default : Machine.Apply(context, command);
@@ -208,6 +214,10 @@ internal sealed class Bank : IRaftClient
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
         ReadOnlyMemory<byte> command, IdempotencyKey key, CancellationToken cancellationToken) =>
         ProposeAsync(command, cancellationToken);
+
+    public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
+        ReadOnlyMemory<byte> command, IdempotencyKey key, ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken) =>
+        Propose(LastKeyed = command, metadata);
 
     public Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(
         ReadOnlyMemory<byte> query, ReadConsistency consistency, CancellationToken cancellationToken) =>

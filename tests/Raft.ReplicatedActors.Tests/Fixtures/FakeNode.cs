@@ -102,9 +102,9 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public void FailOver() => Start(_machine!);
 
-    public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(ReadOnlyMemory<byte> bytes)
+    public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(ReadOnlyMemory<byte> bytes, ReadOnlyMemory<byte> metadata = default)
     {
-        var command = new Command(this, bytes, $"command {++_commands}");
+        var command = new Command(this, bytes, $"command {++_commands}") { Metadata = metadata };
         if (LosesCalls && _isRunning) return command.Reply.Task;
         _unanswered.Add(command);
         _work.Enqueue(() => _machine!.Decide(command));
@@ -245,6 +245,8 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
         public ReadOnlyMemory<byte> Bytes => bytes;
 
         ReadOnlyMemory<byte> IUndecidedCommand.Command => bytes;
+
+        public ReadOnlyMemory<byte> Metadata { get; init; }
 
         public string? Identity => identity;
 
