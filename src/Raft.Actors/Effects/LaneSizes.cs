@@ -9,8 +9,12 @@ internal sealed class LaneSizes(Func<Effect, EffectLane?> laneOf)
     private readonly Dictionary<Guid, string> _lanes = [];
     private long _bytes;
 
-    /// <summary>The size of the effects of all lanes.</summary>
-    public long Bytes => Interlocked.Read(ref _bytes);
+    /// <summary>The size of all effects, with a lane or without.</summary>
+    public long Bytes
+    {
+        get => Volatile.Read(ref _bytes);
+        set => Volatile.Write(ref _bytes, value);
+    }
 
     public (int Count, long Bytes) Of(string lane)
     {
@@ -29,7 +33,6 @@ internal sealed class LaneSizes(Func<Effect, EffectLane?> laneOf)
 
     private void Change(string lane, int count, int bytes)
     {
-        Interlocked.Add(ref _bytes, bytes);
         lock (_lock)
         {
             var size = _sizes.GetValueOrDefault(lane);

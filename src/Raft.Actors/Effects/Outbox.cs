@@ -6,9 +6,13 @@ namespace Raft.Actors.Effects;
 /// </summary>
 internal sealed class Outbox
 {
+    /// <summary>About what the objects of an effect take in memory.</summary>
+    private const int Overhead = 256;
+
     private readonly SortedSet<Position> _effects = [];
     private readonly Dictionary<Guid, Position> _positions = [];
     private long _added;
+    private long _bytes;
     private LaneSizes? _sizes;
 
     /// <summary>All effects, in order.</summary>
@@ -34,6 +38,7 @@ internal sealed class Outbox
     {
         _sizes = sizes;
         if (sizes is null) return;
+        sizes.Bytes = _bytes;
         foreach (var effect in All.TakeWhile(effect => effect.Due <= now)) sizes.Add(effect);
     }
 
@@ -43,6 +48,7 @@ internal sealed class Outbox
         _effects.Add(position);
         _positions.Add(effect.Id, position);
         _sizes?.Add(effect);
+        Grow(Overhead + effect.Payload.Length);
     }
 
     /// <summary>Removes an effect. An id that the outbox does not have changes nothing: effects can be delivered twice.</summary>
@@ -51,6 +57,7 @@ internal sealed class Outbox
         if (!_positions.Remove(id, out var position)) return;
         _effects.Remove(position);
         _sizes?.Remove(position.Effect);
+        Grow(-Overhead - position.Effect.Payload.Length);
     }
 
     /// <summary>Replaces the effects by those of a snapshot.</summary>
@@ -62,7 +69,7 @@ internal sealed class Outbox
         {
             _effects.Clear();
             _positions.Clear();
-            _sizes = null;
+            (_sizes, _bytes) = (null, 0);
         }
 
         foreach (var effect in effects) Add(effect);
@@ -90,6 +97,12 @@ internal sealed class Outbox
         }
 
         return due;
+    }
+
+    private void Grow(int bytes)
+    {
+        _bytes += bytes;
+        _sizes?.Bytes = _bytes;
     }
 
     private readonly record struct Position(Effect Effect, long Number) : IComparable<Position>

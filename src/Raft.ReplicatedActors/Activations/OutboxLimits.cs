@@ -25,18 +25,19 @@ internal sealed class OutboxLimits
     public OutboxLimits(IDecidingLeader leader) => (_leader = leader).Measure(_lanes);
 
     /// <param name="sender">The key of the actor that sends.</param>
-    /// <param name="message">A message to an actor, or the command of a reminder with a delay.</param>
+    /// <param name="message">A message to an actor, or the command of a reminder with a delay; null for an effect.</param>
     /// <exception cref="ActorDefinitionException">It is too large.</exception>
     /// <exception cref="ActorRefusedException">There is no room for it now.</exception>
-    public void Require(string sender, Call message)
+    public void Require(string sender, Call? message)
     {
+        if (_leader.MaxStateBytes > 0 && _lanes.Bytes > _leader.MaxStateBytes)
+            throw Full($"The undelivered messages, effects and reminders of the group of {sender} exceed raft.max-state-bytes");
+        if (message is null) return;
         RequireFit(sender, message);
         if (message.Reminder.Length > 0) return;
         var receiver = ActorKey.Of(message.Kind, message.Name);
         if (_lanes.Of(Lanes.Between(sender, receiver)) is { Count: >= MaxLaneCount } or { Bytes: >= MaxLaneBytes })
             throw Full($"{sender} has too many undelivered messages to {receiver}");
-        if (_leader.MaxStateBytes > 0 && _lanes.Bytes > _leader.MaxStateBytes)
-            throw Full($"The undelivered messages of the group of {sender} exceed raft.max-state-bytes");
     }
 
     /// <summary>It is not the handler's own refusal, so a message or reminder that runs into it is tried again.</summary>

@@ -27,7 +27,7 @@ internal sealed class WrittenAction : RecordedAction
         }
 
         if (job.RecordsShapes) ShapeId = AddShape(catalog.Shapes);
-        if (Effect?.Call is { } sent) ((ActorJob)job).Decider.Outbox.Require(job.Key, sent);
+        if (Effect is not null) ((ActorJob)job).Decider.Outbox.Require(job.Key, Effect.Call);
     }
 
     /// <summary>What goes into the outbox: a message to an actor, a reminder with a delay, or an emitted effect.</summary>

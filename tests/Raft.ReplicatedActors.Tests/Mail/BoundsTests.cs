@@ -132,6 +132,23 @@ public sealed class BoundsTests : ClerkTests
         Assert.Contains("raft.max-state-bytes", refusal.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("effect")]
+    [InlineData("delay")]
+    public async Task Effects_and_reminders_with_a_delay_are_limited_by_the_quota_under_any_leader(string how)
+    {
+        Node.MaxStateBytes = 100_000;
+        await TellAsync("ann", new Schedule(how, Large));
+
+        await Assert.ThrowsAsync<ActorRefusedException>(() => TellAsync("bob", new Schedule(how, "a")));
+        Node.FailOver();
+        await Assert.ThrowsAsync<ActorRefusedException>(() => TellAsync("bob", new Schedule(how, "a")));
+        Node.Outbox.Remove(Outbox[0].Id);
+        await TellAsync("bob", new Schedule(how, "a"));
+
+        Assert.Single(Outbox);
+    }
+
     /// <summary>One command may exceed the limit, which applies to those after it.</summary>
     private async Task FillLaneAsync(string from, string to)
     {

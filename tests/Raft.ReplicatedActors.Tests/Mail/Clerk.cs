@@ -50,6 +50,7 @@ public sealed class Clerk(Desk desk) : ReplicatedActor<List<string>>
         switch (schedule.How)
         {
             case "delay": context.Remind("later", time, note); break;
+            case "effect": context.Emit(note); break;
             case "date": context.RemindAt("later", context.UtcNow + time, note); break;
             default: context.RemindEvery("later", time, note); break;
         }
