@@ -30,6 +30,7 @@ internal sealed class CommandDecider(IWaitingStateMachine machine, IActorRef rep
     {
         (_context, _state, _turns) = (context, state, new StateMachineTurns(context.Self, context.System.Scheduler));
         machine.Attach(_turns);
+        _deciding?.Attach(state.Outbox);
     }
 
     /// <inheritdoc/>

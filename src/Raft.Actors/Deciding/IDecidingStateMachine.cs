@@ -1,3 +1,4 @@
+using Raft.Actors.Effects;
 using Raft.Actors.StateMachines;
 
 namespace Raft.Actors.Deciding;
@@ -16,6 +17,11 @@ internal interface IDecidingStateMachine : IWaitingStateMachine
 
     /// <summary>The newest format of decisions that this release applies. Read on the node's thread; it never changes.</summary>
     int LatestFormat => 0;
+
+    /// <summary>Gives it the group's undelivered effects, to read them between entries too.</summary>
+    void Attach(Outbox outbox)
+    {
+    }
 
     /// <summary>This node leads, and has applied everything up to the first entry of its term.</summary>
     void BeginTerm(IDecidingLeader leader);

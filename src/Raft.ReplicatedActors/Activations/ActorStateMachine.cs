@@ -1,6 +1,7 @@
 using System.Buffers;
 using Google.Protobuf;
 using Raft.Actors.Deciding;
+using Raft.Actors.Effects;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Events;
@@ -210,13 +211,16 @@ internal sealed class ActorStateMachine
     public void Attach(IStateMachineTurns turns)
     {
         var place = new Workplace(_catalog, _host, turns, _onFailure) { Shapes = _store.Shapes };
-        var shapes = new ShapeWatch(place, _store.Shapes);
+        var shapes = new ShapeWatch(place, _store.Shapes, _store.Inboxes);
         var polls = new EventPolls(_store.Events, turns);
         _node = (place, new Queries(place, _store, _maxActive), polls, new SlotGate(place, _store), shapes);
         shapes.Begin();
         _store.Events.OnPublished = _node.Value.Polls.OnPublished;
         _store.Inboxes.OnCounted = () => _host.OnInboxes([.. _store.Inboxes.Counts.Select(counts => counts.Clone())]);
     }
+
+    /// <inheritdoc/>
+    public void Attach(Outbox outbox) => _node!.Value.Shapes.Outbox = outbox;
 
     /// <inheritdoc/>
     public void Detach()

@@ -1,4 +1,7 @@
+using Raft.Actors.Effects;
 using Raft.ReplicatedActors.Machine;
+using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Shapes;
 
 namespace Raft.ReplicatedActors.Activations;
 
@@ -7,24 +10,30 @@ namespace Raft.ReplicatedActors.Activations;
 /// </summary>
 /// <param name="place">The program and the process.</param>
 /// <param name="shapes">The group's shapes.</param>
-internal sealed class ShapeWatch(Workplace place, GroupShapes shapes)
+/// <param name="inboxes">Its failed messages.</param>
+internal sealed class ShapeWatch(Workplace place, GroupShapes shapes, Inboxes inboxes)
 {
     /// <summary>A replica that replays its log passes through data that it no longer has.</summary>
     public static readonly TimeSpan Delay = TimeSpan.FromSeconds(1);
 
     private const int MaxSentences = 32;
 
+    /// <summary>The group waits while messages are read. Those beyond this size are reported when they are delivered.</summary>
+    private const int MaxBytesRead = 1 << 20;
+
     private readonly HashSet<string> _said = new(StringComparer.Ordinal);
     private IDisposable? _look;
 
+    public Outbox? Outbox { get; set; }
+
     /// <summary>What this build would misread, as sentences.</summary>
-    public IEnumerable<string> Misread => shapes.InUse
+    public IEnumerable<string> Misread => shapes.InUse.Concat(OfUnhandled()).DistinctBy(shape => shape.Id)
         .SelectMany(shape => place.Catalog.Shapes.Misreadings(shape, shapes.History)).Distinct().Take(MaxSentences);
 
     public void Begin()
     {
         shapes.OnChanged = Review;
-        if (shapes.History.Count > 0) Review();
+        Review();
     }
 
     public void End()
@@ -32,6 +41,29 @@ internal sealed class ShapeWatch(Workplace place, GroupShapes shapes)
         shapes.OnChanged = () => { };
         _look?.Dispose();
     }
+
+    private static IEnumerable<ReadOnlyMemory<byte>> First(IEnumerable<ReadOnlyMemory<byte>> values)
+    {
+        var read = 0L;
+        foreach (var value in values)
+        {
+            yield return value;
+            if ((read += value.Length) > MaxBytesRead) break;
+        }
+    }
+
+    /// <summary>The shapes of undelivered effects and messages, and of those in inboxes.</summary>
+    private IEnumerable<NamedShape> OfUnhandled()
+    {
+        var sent = First(Outbox?.All.Select(effect => effect.Payload) ?? []).Select(Entries.ParseEffect).OfType<ActorEffect>();
+        var kept = First(inboxes.KeysFrom("").SelectMany(key => inboxes.Of(key).All).Select(message => message.Call.Memory));
+        return sent.SelectMany(effect => Of(effect.Call).Append(shapes.History.Find(effect.Shape)))
+            .Concat(kept.SelectMany(call => Of(Call.Parser.ParseFrom(call.Span))))
+            .OfType<NamedShape>();
+    }
+
+    private IEnumerable<NamedShape?> Of(Call? call) =>
+        call is null ? [] : Of(call.IfRefused).Prepend(shapes.History.Find(call.ShapeId) ?? NamedShape.In(call));
 
     private void Review() => _look ??= place.Turns.Schedule(Delay, Look);
 

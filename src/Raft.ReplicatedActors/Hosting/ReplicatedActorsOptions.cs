@@ -5,6 +5,7 @@ using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Shapes;
 using Raft.ReplicatedActors.Slots;
 using Raft.ReplicatedActors.Workers;
@@ -228,6 +229,9 @@ public sealed class ReplicatedActorsOptions
 
         // A wrong [StateVersion] must stop the start, not each call.
         foreach (var shape in catalog.Shapes.OfActors()) catalog.Shapes.Learn(shape);
+
+        // The report at the start must know the types of effects before the first one is delivered.
+        foreach (var receiver in _receivers.Values) catalog.Shapes.Of(ShapeRole.Effect, "", receiver.Effect);
         return catalog;
     }
 

@@ -56,6 +56,17 @@ internal sealed class NamedShape(StoredShape stored)
         return new NamedShape(stored);
     }
 
+    /// <summary>Returns the shape that a message has brought from another group; null if it has none.</summary>
+    public static NamedShape? In(Call message) => message.Shape.IsEmpty ? null : new(new StoredShape
+    {
+        Id = message.ShapeId,
+        Role = ShapeRole.Message,
+        Kind = message.Kind,
+        Type = message.Type,
+        FullType = message.FullType,
+        Text = message.Shape,
+    });
+
     /// <summary>Returns the shape that came with a value, for which this one is the reader.</summary>
     public NamedShape WithText(ulong id, ByteString text) => new(new StoredShape(stored) { Id = id, Text = text });
 

@@ -27,6 +27,8 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
 
     public void Attach(IStateMachineTurns turns) => _machine.Attach(turns);
 
+    public void Attach(Outbox outbox) => _machine.Attach(outbox);
+
     public bool IsAwaited(ReadOnlyMemory<byte> command) => _machine.IsAwaited(command);
 
     public void Detach() => _machine.Detach();

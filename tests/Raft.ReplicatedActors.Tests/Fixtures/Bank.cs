@@ -87,6 +87,8 @@ internal sealed class Bank : IRaftClient, IMetadataClient
 
     public ActorStateMachine Machine { get; private set; }
 
+    public ActorCatalog Catalog => _catalog;
+
     public FakeNode Node => _node!;
 
     public CallHold Hold => _host.Hold;

@@ -81,6 +81,7 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
     {
         _machine?.EndTerm();
         if (machine != _machine) machine.Attach(this);
+        machine.Attach(Outbox);
         (_machine, Term) = (machine, new Term(Term.Value + 1));
         _uncommitted.Clear();
         machine.BeginTerm(this);

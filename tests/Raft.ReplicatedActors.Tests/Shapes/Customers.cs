@@ -22,6 +22,8 @@ public sealed record Chosen(Plan Plan);
 
 public sealed record Announce(Plan Plan) : ICommand;
 
+public sealed record Advise(Plan Plan) : ICommand;
+
 public sealed record CustomerV1(int Points = 0, Plan Plan = Plan.Free);
 
 [StoredName("Customer")]
@@ -34,6 +36,8 @@ public sealed class FirstCustomer : ReplicatedActor<CustomerV1>
     public string Handle(Show show) => $"{State.Points} {State.Plan}";
 
     public void Handle(Note note) => Handle(new Gain(note.Text.Length));
+
+    public void Handle(Advise advise, ActorContext context) => context.Tell<FirstCustomer>("told", new Choose(advise.Plan));
 
     public void Handle(Announce announce, ActorContext context)
     {

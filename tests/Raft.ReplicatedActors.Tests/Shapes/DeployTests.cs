@@ -105,6 +105,32 @@ public sealed class DeployTests : IDisposable
     }
 
     [Fact]
+    public void A_build_that_would_misread_an_undelivered_message_or_effect_says_so_at_its_start()
+    {
+        _group.Tell<FirstCustomer>(new Advise(Plan.Banned));
+        _group.Tell<FirstCustomer>(new Leave());
+
+        _group.Deploy<ShiftedCustomer>(actors => actors.Deliver<ShiftedChosen>((_, _, _) => Task.CompletedTask));
+
+        Assert.Contains(_group.Bank.Warnings, why => why.StartsWith("The message Choose to Customer") && why.Contains(Shifted));
+        Assert.Contains(_group.Bank.Warnings, why => why.StartsWith("The stored effect Chosen") && why.Contains(Shifted));
+    }
+
+    [Fact]
+    public async Task A_build_that_would_misread_a_message_from_another_group_in_an_inbox_says_so_at_its_start()
+    {
+        using var sender = new Deployments();
+        sender.Tell<FirstCustomer>(new Advise(Plan.Banned));
+        _group.Deploy<ShiftedCustomer>();
+        var command = sender.Bank.Catalog.CommandOf(group: 1, sender.Bank.Node.Outbox.All.Single())!;
+        await _group.Bank.ProposeAsync(Google.Protobuf.MessageExtensions.ToByteArray(command), default);
+
+        _group.Deploy<ShiftedCustomer>();
+
+        Assert.Contains(_group.Bank.Warnings, why => why.Contains(Shifted));
+    }
+
+    [Fact]
     public void A_call_from_another_build_fails_if_it_would_be_misread()
     {
         var (sender, leader) = (_group.First, new Fixtures.Bank(actors => actors.Add<ShiftedCustomer>(), decides: true));

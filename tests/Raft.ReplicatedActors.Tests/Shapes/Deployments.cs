@@ -33,6 +33,7 @@ internal sealed class Deployments : IDisposable
     {
         var bank = new Bank(actors => (configure ?? (_ => { }))(actors.Add<TActor>()), decides: true) { Now = Bank.Now };
         if (isEarlierRelease) bank.Node.MembersFormat = 0;
+        bank.Node.Outbox.Restore([.. Bank.Node.Outbox.All], isFirst: true);
         bank.Restart(from: Bank);
         _builds.Add(bank);
         Pass(ShapeWatch.Delay);
