@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Raft.Actors.Effects;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
 using Xunit;
@@ -42,6 +43,33 @@ public sealed class ReceivedMessagesTests
             Assert.False(received.Has(Message(2, due: 5, deliveredBefore: 5, "0@new")));
             Assert.False(received.Has(Message(1, due: 10, deliveredBefore: 10, "1@new")));
         });
+    }
+
+    [Fact]
+    public void Behind_stuck_effects_a_receiver_forgets_ids_and_still_knows_what_it_has_had()
+    {
+        var (outbox, catalog) = (new Outbox(), new Hosting.ReplicatedActorsOptions().Add<Fixtures.Account>().ToCatalog());
+        var (payload, sent) = (new ActorEffect { Call = new Call() }.ToByteArray(), new List<(Call Call, bool IsStuck)>());
+        for (var i = 0; i < 2000; i++)
+        {
+            var now = TimeSpan.FromMilliseconds(100 * (i / 2));
+            var effect = new Effect(new Guid(i, 0, 0, new byte[8]), now, payload);
+            outbox.Add(effect);
+            var (before, between) = (outbox.DeliveredBefore(now), outbox.DeliveredBetween(now));
+            var call = catalog.CommandOf(0, effect with { DeliveredBefore = before, DeliveredBetween = between })!.Call;
+            sent.Add((call, IsStuck: i % 500 == 1));
+            if (sent[^1].IsStuck) continue;
+            Assert.True(_received.IsNew(call));
+            if (call.Delivered is { } span) _received.OnDelivered(call.Source, span);
+            outbox.Remove(effect.Id);
+        }
+
+        var restored = new ReceivedMessages();
+        restored.Restore(_received.State());
+
+        Assert.Equal(_received.State(), restored.State());
+        Assert.Equal((6, 4), restored.State().Select(from => (from.Effects.Count, from.Delivered.Count)).Single());
+        Assert.All(sent, one => Assert.Equal(one.IsStuck, restored.IsNew(one.Call)));
     }
 
     private static Call Message(byte id, long due, long deliveredBefore, string source = "bank-0") => new()

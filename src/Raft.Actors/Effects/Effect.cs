@@ -26,6 +26,9 @@ public sealed record Effect(Guid Id, TimeSpan Due, ReadOnlyMemory<byte> Payload)
     /// </summary>
     public TimeSpan DeliveredBefore { get; init; }
 
+    /// <inheritdoc cref="Outbox.DeliveredBetween"/>
+    internal (TimeSpan After, TimeSpan Before) DeliveredBetween { get; init; }
+
     /// <summary>Whether a delivery may have begun before: this leader has tried, or it was due under an earlier one.</summary>
     internal bool IsRepeated { get; init; }
 

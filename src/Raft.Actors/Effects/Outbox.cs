@@ -9,6 +9,9 @@ internal sealed class Outbox
     /// <summary>About what the objects of an effect take in memory.</summary>
     private const int Overhead = 256;
 
+    /// <summary>An effect that is not stuck is delivered within this time.</summary>
+    private static readonly TimeSpan UsualDelivery = TimeSpan.FromSeconds(1);
+
     private readonly SortedSet<Position> _effects = [];
     private readonly Dictionary<Guid, Position> _positions = [];
     private long _added;
@@ -30,6 +33,19 @@ internal sealed class Outbox
     /// <param name="now">The log time of the newest applied entry; later commands emit no effects that are due earlier.</param>
     public TimeSpan DeliveredBefore(TimeSpan now) =>
         _effects.Count > 0 && _effects.Min.Effect.Due is var first && first < now ? first : now;
+
+    /// <summary>
+    /// Two recent log times between which all effects are delivered; zeros unless an earlier one is stuck. As with TCP's
+    /// selective acknowledgements, receivers then need not remember all that came after it.
+    /// </summary>
+    /// <param name="now">The log time of the newest applied entry.</param>
+    public (TimeSpan After, TimeSpan Before) DeliveredBetween(TimeSpan now)
+    {
+        var recent = now - UsualDelivery;
+        if (DeliveredBefore(now) > recent) return default;
+        var next = _effects.GetViewBetween(Position.After(recent), Position.After(now)).Min.Effect?.Due;
+        return (_effects.GetViewBetween(_effects.Min, Position.After(recent)).Max.Effect.Due, next ?? now);
+    }
 
     /// <summary>Keeps the sizes of the lanes up to date, until it is called again.</summary>
     /// <param name="sizes">Empty sizes; null to stop.</param>
@@ -107,6 +123,8 @@ internal sealed class Outbox
 
     private readonly record struct Position(Effect Effect, long Number) : IComparable<Position>
     {
+        public static Position After(TimeSpan due) => new(new Effect(Guid.Empty, due, Payload: default), long.MaxValue);
+
         public int CompareTo(Position other) =>
             Effect.Due.CompareTo(other.Effect.Due) is var order and not 0 ? order : Number.CompareTo(other.Number);
     }

@@ -69,8 +69,9 @@ internal sealed class GroupState
     public DueEffects Take(GetEffects get)
     {
         var delivered = _outbox.DeliveredBefore(_sessions.Now);
+        var later = _outbox.DeliveredBetween(_sessions.Now);
         Effect Stamped(Effect effect, bool isRepeated) =>
-            effect with { Cluster = get.Cluster, DeliveredBefore = delivered, IsRepeated = isRepeated };
+            effect with { Cluster = get.Cluster, DeliveredBefore = delivered, DeliveredBetween = later, IsRepeated = isRepeated };
         var due = _outbox.Due(get.Time, get.Wanted.Except, get.Wanted.Max, out var nextIn);
         return new DueEffects([.. due.Select(effect => Stamped(effect, effect.Due <= get.LedSince))], nextIn)
         {

@@ -83,6 +83,7 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
             Source = call.Source,
             Due = call.Due,
             DeliveredBefore = call.DeliveredBefore,
+            Delivered = store.Format >= Formats.Inboxes ? call.Delivered : null,
             CallId = call.CallId,
             Caller = call.Caller,
         };

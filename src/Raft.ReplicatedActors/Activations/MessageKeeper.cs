@@ -45,7 +45,7 @@ internal sealed class MessageKeeper(ActorStore store, Decider decider)
     private static ByteString ContentOf(ActorJob job)
     {
         var call = new Call(job.Call) { Reminder = "", Source = "", Origin = "", Identity = "", IsRepeated = false };
-        (call.Due, call.DeliveredBefore, call.AfterDue, call.AfterEffect) = (0, 0, 0, ByteString.Empty);
+        (call.Due, call.DeliveredBefore, call.Delivered, call.AfterDue, call.AfterEffect) = (0, 0, null, 0, ByteString.Empty);
         if (job.Calls is not { } calls) return call.ToByteString();
         call.Awaited.Clear();
         call.Awaited.Add(calls.Awaited());

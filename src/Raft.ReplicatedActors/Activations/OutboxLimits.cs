@@ -17,7 +17,7 @@ internal sealed class OutboxLimits
     public const int MaxLaneBytes = 64 << 20;
 
     /// <summary>More than a message gains on its way besides the key of its sender: ids, times and names of groups.</summary>
-    private const int Overhead = 384;
+    private const int Overhead = 404;
 
     private readonly LaneSizes _lanes = new(Lanes.InOutbox);
     private readonly IDecidingLeader _leader;

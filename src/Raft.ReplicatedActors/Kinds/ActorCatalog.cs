@@ -53,6 +53,8 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
         call.Source = $"{group}@{effect.Cluster}";
         call.Due = (long)effect.Due.TotalMilliseconds;
         call.DeliveredBefore = (long)effect.DeliveredBefore.TotalMilliseconds;
+        if (effect.DeliveredBetween is var (after, before) && after < before)
+            call.Delivered = new DueSpan { After = (long)after.TotalMilliseconds, Before = (long)before.TotalMilliseconds };
         call.IsRepeated = effect.IsRepeated;
         Shapes.AddText(call);
         if (effect.After is var (id, due)) (call.AfterEffect, call.AfterDue) = (ActorKey.Bytes(id), (long)due.TotalMilliseconds);

@@ -123,6 +123,7 @@ internal sealed class DecisionApplier(
     private Outcome? Receive(CommandContext context, Call envelope, Decision decision)
     {
         if (store.Received.HasFromFormerCluster(envelope) || !store.Received.IsNew(envelope)) return Outcomes.Done(default);
+        if (envelope.Delivered is { } span) store.Received.OnDelivered(envelope.Source, span);
         if (store.Calls.AnswerTo(envelope) is { } first) return first;
         var actor = store.Slots.IsPrepared ? ActorKey.Of(decision.Changes[^1].Kind, decision.Changes[^1].Name) : "";
         if (envelope.Caller is not null) store.Calls.Add(envelope.CallId, decision.Outcome, context.Time, actor);

@@ -27,6 +27,9 @@ internal sealed class ReceivedMessages
         return source.IsNew(call.Due, call.Effect, call.DeliveredBefore);
     }
 
+    /// <summary>A source has delivered all that was due within a span, so those ids are no longer needed.</summary>
+    public void OnDelivered(string source, DueSpan span) => _sources.GetValueOrDefault(source)?.OnDelivered(span);
+
     /// <summary>Whether the message has come when its group was another cluster. Changes nothing.</summary>
     public bool HasFromFormerCluster(Call call)
     {
@@ -94,43 +97,50 @@ internal sealed class ReceivedMessages
     private sealed class Source
     {
         private readonly SortedSet<(long Due, Guid Effect)> _newest = [];
+        private readonly DueSpans _delivered = new();
         private long _deliveredBefore;
 
         public Source()
         {
         }
 
-        public Source(ReceivedFrom state)
-        {
-            _deliveredBefore = state.DeliveredBefore;
-            foreach (var (due, effect) in state.Dues.Zip(state.Effects)) _newest.Add((due, IdOf(effect)));
-        }
+        public Source(ReceivedFrom state) => Import(state);
 
         /// <summary>Only the id counts, because the log times of two clusters can't be compared.</summary>
         public bool Remembers(long due, ByteString effect) => _newest.Contains((due, IdOf(effect)));
 
-        public bool WasDelivered(long due) => due < _deliveredBefore;
+        public bool WasDelivered(long due) => due < _deliveredBefore || _delivered.Contains(due);
 
         public bool IsNew(long due, ByteString effect, long deliveredBefore)
         {
-            if (due < _deliveredBefore || !_newest.Add((due, IdOf(effect)))) return false;
+            if (WasDelivered(due) || !_newest.Add((due, IdOf(effect)))) return false;
 
             // The message itself was not delivered before. Whoever says so is wrong, and must not stop the state machine.
             _deliveredBefore = Math.Max(_deliveredBefore, Math.Min(deliveredBefore, due));
             while (_newest.Min.Due < _deliveredBefore) _newest.Remove(_newest.Min);
+            _delivered.RemoveBefore(_deliveredBefore);
             return true;
+        }
+
+        public void OnDelivered(DueSpan span)
+        {
+            if (DueSpans.IsEmpty(span) || span.Before <= _deliveredBefore) return;
+            _delivered.Add(span);
+            _newest.GetViewBetween((span.After + 1, Guid.Empty), (span.Before - 1, Guid.AllBitsSet)).Clear();
         }
 
         public void Import(ReceivedFrom state)
         {
             _deliveredBefore = Math.Max(_deliveredBefore, state.DeliveredBefore);
             foreach (var (due, effect) in state.Dues.Zip(state.Effects)) _newest.Add((due, IdOf(effect)));
-            _newest.RemoveWhere(message => message.Due < _deliveredBefore);
+            foreach (var span in state.Delivered) OnDelivered(span);
+            _delivered.RemoveBefore(_deliveredBefore);
+            _newest.RemoveWhere(message => WasDelivered(message.Due));
         }
 
         public ReceivedFrom State(string name)
         {
-            var state = new ReceivedFrom { Source = name, DeliveredBefore = _deliveredBefore };
+            var state = new ReceivedFrom { Source = name, DeliveredBefore = _deliveredBefore, Delivered = { _delivered.All } };
             state.Dues.Add(_newest.Select(message => message.Due));
             state.Effects.Add(_newest.Select(message => ActorKey.Bytes(message.Effect)));
             return state;

@@ -57,6 +57,17 @@ public sealed class CargoTests
     }
 
     [Fact]
+    public void The_target_learns_the_shapes_of_what_the_source_has_stored()
+    {
+        var shape = new StoredShape { Id = 7, Kind = "Account", Since = 1, IsAssumed = true };
+        _source.Shapes.Record(shape);
+
+        Move();
+
+        Assert.Equal([shape], _target.Shapes.Stored);
+    }
+
+    [Fact]
     public void An_inbox_moves_in_its_order_even_if_its_actor_does_not_exist_yet()
     {
         InboxMessage[] messages =
