@@ -75,9 +75,13 @@ internal static partial class Samples
         new LeaderIs(IsSelf: true, Path: "a", Term7) { Cluster = Cluster, Voters = 3, LogTime = 1.5 * Second },
         Repeated with
         {
+            Proposals =
+                [Repeated.Proposals[0] with { WasSent = true, AgeMilliseconds = 1500, NewsAt = -Second, Metadata = Bytes("m") }],
+        },
+        Repeated with
+        {
             Proposals = [Repeated.Proposals[0] with { WasSent = true, AgeMilliseconds = 1500, NewsAt = -Second }],
         },
-        Repeated with { Proposals = [Repeated.Proposals[0] with { Metadata = Bytes("m") }] },
         new RecoveryRepeated(Cluster, N2),
         new RpcRefused(Cluster, N2, Term7, "x") { Journal = Journal, IsRemoved = true, IsAlone = true, HasSeveralVoters = true },
         Repeated with { Proposals = [Repeated.Proposals[0] with { WasSent = true }] },
