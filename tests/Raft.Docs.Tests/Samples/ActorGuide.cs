@@ -119,7 +119,10 @@ internal static class ActorGuide
     public sealed record ContactV1(string Phone = "");
 
     [StateVersion(2)]
-    public sealed record Contact(string[] Phones);
+    public sealed record Contact(string[] Phones)
+    {
+        public Contact() : this([]) { }
+    }
 
     public static void AddActors(ReplicatedActorsOptions actors)
     {
