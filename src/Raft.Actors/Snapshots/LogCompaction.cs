@@ -128,6 +128,9 @@ internal sealed class LogCompaction(
         {
             saving.Add(part.Bytes, part.IsLast);
             AskForParts(saving);
+
+            // The last part can be empty. If no entries are kept either, no further write would complete the snapshot.
+            if (saving.IsDrained) journal.WhenDurable(() => OnPartsSaved(saving));
         }
         else
         {
