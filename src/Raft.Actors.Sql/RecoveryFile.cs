@@ -19,7 +19,9 @@ internal static class RecoveryFile
         Path.Combine(folder, Name),
         $"cluster {recovery.Cluster}\nnode {recovery.Node}\nothers {string.Join(' ', recovery.Others)}\n"
         + $"former {string.Join(' ', recovery.Former!)}\n"
-        + $"decided {recovery.DecidedAt!.Value.UtcDateTime.ToString(DateFormat, CultureInfo.InvariantCulture)}\n");
+        + $"decided {recovery.DecidedAt!.Value.UtcDateTime.ToString(DateFormat, CultureInfo.InvariantCulture)}\n"
+        + (recovery.Floor == default ? "" : $"floor {recovery.IndexFloor} {recovery.TermFloor}\n")
+        + (recovery.Abandoned.Count == 0 ? "" : $"abandon {string.Join(' ', recovery.Abandoned)}\n"));
 
     /// <summary>Returns the recovery that a folder asks for; null for none.</summary>
     /// <exception cref="RaftConfigurationException">The file is damaged, or can't be read.</exception>
@@ -43,21 +45,26 @@ internal static class RecoveryFile
     private static ClusterRecovery? Parse(string[] lines) =>
         lines.Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)).ToArray()
             is [["cluster", var cluster], ["node", var node], ["others", .. var others], ["former", .. var former], .. var rest]
-            && DateOf(rest) is { } date
-            ? new ClusterRecovery(new ClusterId(cluster), [.. others.Select(other => new NodeId(other))])
-            {
-                Node = new NodeId(node),
-                Former = [.. former.Select(id => new ClusterId(id))],
-                DecidedAt = date,
-            }
+            ? rest.Aggregate<string[], ClusterRecovery?>(
+                new ClusterRecovery(new ClusterId(cluster), [.. others.Select(other => new NodeId(other))])
+                {
+                    Node = new NodeId(node),
+                    Former = [.. former.Select(id => new ClusterId(id))],
+
+                    // Nobody knows how old a file without a date is, so it has expired.
+                    DecidedAt = DateTimeOffset.UnixEpoch,
+                },
+                With)
             : null;
 
-    /// <summary>Nobody knows how old a file without a date is, so it has expired.</summary>
-    private static DateTimeOffset? DateOf(string[][] lines) => lines switch
+    private static ClusterRecovery? With(ClusterRecovery? recovery, string[] line) => recovery is null ? null : line switch
     {
-        [] => DateTimeOffset.UnixEpoch,
-        [["decided", var text]] when DateTimeOffset.TryParseExact(
-            text, DateFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var date) => date,
+        ["decided", var text] when DateTimeOffset.TryParseExact(
+            text, DateFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var date) =>
+            recovery with { DecidedAt = date },
+        ["floor", var first, var second] when long.TryParse(first, out var index) && long.TryParse(second, out var term) =>
+            recovery with { IndexFloor = index, TermFloor = term },
+        ["abandon", .. var groups] => recovery with { Abandoned = [.. groups.Select(group => new GroupId(group))] },
         _ => null,
     };
 }

@@ -81,11 +81,11 @@ internal sealed class ServiceFolder : IAsyncDisposable
 
     /// <summary>Returns a recovery, decided now, with which the node continues groups as the only voter.</summary>
     /// <param name="groups">The groups.</param>
-    /// <param name="others">The nodes that get a vote when they have caught up.</param>
+    /// <param name="wanted">The new cluster.</param>
     /// <exception cref="RaftConfigurationException">There are too many other nodes.</exception>
-    public ClusterRecovery PlanRecovery(IEnumerable<NodeStatus> groups, IReadOnlyList<NodeId> others)
+    public ClusterRecovery PlanRecovery(IEnumerable<NodeStatus> groups, ClusterRecovery wanted)
     {
-        var recovery = new ClusterRecovery(JournalImport.NewClusterId(), others)
+        var recovery = wanted with
         {
             Node = Node,
             Former = [.. groups.Select(group => group.ClusterId).Distinct()],
@@ -93,6 +93,10 @@ internal sealed class ServiceFolder : IAsyncDisposable
         };
         return recovery.WhyUnsafe() is { } why ? throw new RaftConfigurationException(why) : recovery;
     }
+
+    /// <inheritdoc cref="RecoveryCoverage.WhyIncompleteAsync"/>
+    public Task<string?> WhyIncompleteAsync(ClusterRecovery recovery) =>
+        _node.WhyIncompleteAsync(Node, [.. _journals.Select(owner => owner.Journal).OfType<GroupJournal>()], recovery);
 
     /// <summary>Makes the node carry out a recovery when the service starts.</summary>
     /// <exception cref="IOException">The disk failed.</exception>

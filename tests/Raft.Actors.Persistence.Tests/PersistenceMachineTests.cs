@@ -44,13 +44,16 @@ public sealed class PersistenceMachineTests : IDisposable
         Assert.Equal(Outcome.Done, Apply(Append(3)).Outcome);
     }
 
-    [Fact]
-    public void Events_after_a_restored_backup_come_after_the_offsets_of_lost_ones()
+    [Theory]
+    [InlineData(0, 1L << 33)]
+    [InlineData(200_000_000_000_000, 100_000)]
+    public void Events_after_a_restored_backup_come_after_the_offsets_of_lost_ones(long index, long gap)
     {
-        Apply(Append(0));
-        _index += 1L << 33;
+        _index = index;
+        var last = Apply(Append(0)).Value;
+        _index += gap;
 
-        Assert.InRange(Apply(Append(1)).Value, 1L << 33, long.MaxValue);
+        Assert.InRange(Apply(Append(1)).Value, last + gap, long.MaxValue);
     }
 
     [Fact]

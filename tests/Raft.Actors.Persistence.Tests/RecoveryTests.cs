@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Persistence.Query;
 using Raft.Actors.Hosting;
 using Raft.Actors.Persistence.Query;
+using Raft.Actors.Protocol;
 using Raft.Actors.Sqlite;
 using Xunit;
 
@@ -49,6 +50,28 @@ public sealed class RecoveryTests : IDisposable
         var news = Assert.Single(await restored.AllAsync(restored.Queries.CurrentEventsByTag("red", lost)));
         Assert.Equal(("red new", 3), (news.Event, news.SequenceNr));
         Assert.Equal(news.Offset, (await live.NextAsync()).Offset);
+    }
+
+    [Fact]
+    public async Task A_journal_without_events_is_restored_and_then_recovered()
+    {
+        using var backup = new MemoryStream();
+        await using (var former = await Service.StartAsync(_folder, hocon: "raft.snapshot-keep-entries = 0"))
+        {
+            await former.Open("a").ReadAsync();
+            await (await RaftGroups.Get(former.System).OpenBackupAsync()).CopyToAsync(backup);
+        }
+
+        using var empty = new TempFolder();
+        ClusterId restored;
+        await using (var node = await RaftOfflineNode.OpenAsync("test", "n1", akka => akka.WithSqliteJournal(empty.Path)))
+            restored = await node.RestoreAsync(new MemoryStream(backup.ToArray()), ["n1"]);
+        await File.WriteAllTextAsync(
+            empty.File("recovery"), $"cluster new\nnode n1\nothers\nformer {restored}\ndecided {DateTime.UtcNow:s}Z\n");
+
+        await using var service = await Service.StartAsync(empty);
+        Assert.Equal("done", await service.Open("a").WriteAsync("one"));
+        Assert.NotEqual(restored, (await RaftGroups.Get(service.System).GetGroup().GetStatusAsync(Service.Patience)).ClusterId);
     }
 
     /// <summary>More actors wait for the node than may recover at once, and it has to recover too.</summary>

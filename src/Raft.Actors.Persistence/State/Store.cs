@@ -3,15 +3,13 @@ using Google.Protobuf;
 using Raft.Actors.Persistence.Protocol;
 using Raft.Actors.Persistence.Storage;
 using Raft.Actors.StateMachines;
+using LogIndex = Raft.Actors.Protocol.LogIndex;
 
 namespace Raft.Actors.Persistence.State;
 
 /// <summary>The state of one group, in one file.</summary>
 internal sealed class Store : IDisposable
 {
-    /// <summary>Only a restore or a recovery of the cluster skips so many log indexes.</summary>
-    private const long HistoryGap = 1L << 32;
-
     private readonly Uploads _uploads;
     private readonly StoredEvents _events;
     private readonly StoredSnapshots _snapshots;
@@ -33,7 +31,8 @@ internal sealed class Store : IDisposable
     public Results Apply(CommandContext context, Command command)
     {
         // Consumers hold offsets of events that a restore has lost. New events must come after those (hazard 38).
-        if (context.Index.Value - _index is >= HistoryGap and var gap) Tables.Events.LastId += gap;
+        var gap = context.Index.Value - _index;
+        if (gap >= new LogIndex(_index).GapToNextHistory) Tables.Events.LastId += gap;
         _index = context.Index.Value;
         _uploads.Expire(context.Time);
         var results = new Results();

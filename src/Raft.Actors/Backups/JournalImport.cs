@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Raft.Actors.Configuration;
+using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.Runtime;
 
@@ -14,6 +15,7 @@ internal sealed class JournalImport : IAsyncDisposable
     private readonly SnapshotBytes _header;
     private readonly IActorRef _import;
     private readonly Task _stopped;
+    private readonly TimeSpan _timeout;
 
     /// <param name="system">An ActorSystem whose journal is the node's.</param>
     /// <param name="settings">The settings of the node.</param>
@@ -21,7 +23,7 @@ internal sealed class JournalImport : IAsyncDisposable
     public JournalImport(ActorSystem system, RaftSettings settings, SnapshotBytes header)
     {
         var numbers = NewNumbers();
-        _header = header;
+        (_header, _timeout) = (header, settings.StallTimeout());
         _import = system.ActorOf(ActorProps.Create(() => new SnapshotImport(settings, header, numbers)));
         _stopped = _import.WatchAsync();
     }
@@ -34,12 +36,12 @@ internal sealed class JournalImport : IAsyncDisposable
     public static ClusterId NewClusterId() => NewNumbers().NextClusterId();
 
     /// <summary>Returns the cluster if the journal has just this backup, and no node has used it; null if it is empty.</summary>
-    public async Task<ClusterId?> FindAsync(IReadOnlyList<NodeId> others, CancellationToken cancellationToken) =>
-        await AskAsync(new SnapshotImport.Find(others), cancellationToken).ConfigureAwait(false) as ClusterId?;
+    public async Task<ClusterId?> FindAsync(ClusterRecovery wanted, CancellationToken cancellationToken) =>
+        await AskAsync(new SnapshotImport.Find(wanted), cancellationToken).ConfigureAwait(false) as ClusterId?;
 
     /// <summary>Begins the history of a new cluster. A node that starts on the journal halts until that is complete.</summary>
-    public Task BeginAsync(ClusterId cluster, CancellationToken cancellationToken) =>
-        AskAsync(new SnapshotImport.Renumber(cluster), cancellationToken);
+    public Task BeginAsync(ClusterId cluster, NewHistory history, CancellationToken cancellationToken) =>
+        AskAsync(new SnapshotImport.Renumber(history.StartOf(_header.Last, _header.Last.Term, cluster)), cancellationToken);
 
     /// <summary>Writes the bytes of the snapshot.</summary>
     /// <returns>Their hash.</returns>
@@ -59,9 +61,11 @@ internal sealed class JournalImport : IAsyncDisposable
 
     private async Task<object> AskAsync(object message, CancellationToken cancellationToken)
     {
-        var asked = _import.Ask<object>(message, Timeout.InfiniteTimeSpan, cancellationToken);
+        var asked = _import.Ask<object>(message, _timeout, cancellationToken);
         await Task.WhenAny(asked, _stopped).ConfigureAwait(false);
         if (!asked.IsCompleted) throw new IOException("The journal can't be read or written. See the log.");
+        if (asked.Exception?.InnerException is AskTimeoutException)
+            throw new IOException($"The journal has not answered for {_timeout.TotalSeconds} s.");
         var answer = await asked.ConfigureAwait(false);
         return answer is Status.Failure { Cause: var cause } ? throw new IOException(cause.Message, cause) : answer;
     }

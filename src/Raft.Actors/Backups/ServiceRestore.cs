@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Raft.Actors.Configuration;
+using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Backups;
@@ -10,7 +11,8 @@ namespace Raft.Actors.Backups;
 /// </summary>
 /// <param name="system">An ActorSystem whose journal is the node's.</param>
 /// <param name="settingsOf">Returns the settings of the node in a group.</param>
-internal sealed class ServiceRestore(ActorSystem system, Func<GroupJournal, RaftSettings> settingsOf)
+/// <param name="history">Where the new logs begin.</param>
+internal sealed class ServiceRestore(ActorSystem system, Func<GroupJournal, RaftSettings> settingsOf, NewHistory history)
 {
     /// <param name="backup">The backup, which can seek.</param>
     /// <param name="groups">Its groups.</param>
@@ -25,11 +27,12 @@ internal sealed class ServiceRestore(ActorSystem system, Func<GroupJournal, Raft
         try
         {
             all.AddRange(groups.Select(group => (group, new JournalImport(system, settingsOf(group.Journal), group.Header))));
-            var found = await Task.WhenAll(all.Select(one => one.Import.FindAsync(wanted.Others, cancellationToken)))
+            var found = await Task.WhenAll(all.Select(one => one.Import.FindAsync(wanted, cancellationToken)))
                 .ConfigureAwait(false);
             var cluster = found.FirstOrDefault(id => id is not null) ?? wanted.Cluster;
             var left = all.Where((_, i) => found[i] is null).ToArray();
-            await Task.WhenAll(left.Select(one => one.Import.BeginAsync(cluster, cancellationToken))).ConfigureAwait(false);
+            await Task.WhenAll(left.Select(one => one.Import.BeginAsync(cluster, history, cancellationToken)))
+                .ConfigureAwait(false);
             var states = new List<Digest>();
             foreach (var (group, import) in left)
             {

@@ -22,8 +22,8 @@ internal sealed class SnapshotImport(RaftSettings settings, SnapshotBytes snapsh
     private LogPoint _last = snapshot.Last;
     private long _offset;
 
-    /// <summary>The cluster, if the newest event completes an import of this backup.</summary>
-    private ClusterFormed? _imported;
+    /// <summary>The newest event, if it completes an import of this backup.</summary>
+    private SnapshotSaved? _imported;
 
     /// <summary>Whether a node has used the journal. Parts without a snapshot are those of an import that was cut off.</summary>
     private bool _isUsed;
@@ -35,10 +35,8 @@ internal sealed class SnapshotImport(RaftSettings settings, SnapshotBytes snapsh
     protected override void OnRecover(object message)
     {
         if (message is RecoveryCompleted) return;
+        _imported = !_isUsed && message is SnapshotSaved saved && IsImport(saved) ? saved : null;
         _isUsed |= message is not SnapshotPartSaved;
-        _imported = message is SnapshotSaved saved && saved.Hash == snapshot.Hash && saved.Last == StartOf(saved.Formed.Cluster)
-            ? saved.Formed
-            : null;
     }
 
     /// <inheritdoc/>
@@ -46,7 +44,7 @@ internal sealed class SnapshotImport(RaftSettings settings, SnapshotBytes snapsh
     {
         if (message is Find find && (_imported is not null || !_isUsed))
         {
-            Sender.Tell(_imported is null ? Akka.Done.Instance : Found(_imported, find.Others));
+            Sender.Tell(_imported is null ? Akka.Done.Instance : Found(_imported, find.Wanted));
         }
         else if (_isUsed)
         {
@@ -56,7 +54,7 @@ internal sealed class SnapshotImport(RaftSettings settings, SnapshotBytes snapsh
         else if (message is Renumber renumber)
         {
             // A node halts on parts without a snapshot, instead of taking the journal for a blank one.
-            _last = StartOf(renumber.Cluster);
+            _last = renumber.Start;
             Persist<RaftEvent>(new SnapshotPartSaved(_last.Index, Offset: 0, new byte[1]), _ => Sender.Tell(Akka.Done.Instance));
         }
         else if (message is ReadOnlyMemory<byte> bytes)
@@ -83,8 +81,12 @@ internal sealed class SnapshotImport(RaftSettings settings, SnapshotBytes snapsh
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) =>
         Sender.Tell(new Status.Failure(cause));
 
-    private object Found(ClusterFormed imported, IReadOnlyList<NodeId> others)
+    private object Found(SnapshotSaved saved, ClusterRecovery wanted)
     {
+        if (saved.Last.Index.Value < wanted.IndexFloor || saved.Last.Term.Value < wanted.TermFloor)
+            return new Status.Failure(new IOException(
+                $"The journal of {settings.NodeId} already has this backup, below the floor. Nothing was changed: empty it."));
+        var (imported, others) = (saved.Formed, wanted.Others);
         NodeId[] members = [.. imported.Members?.All.Select(member => member.Node) ?? imported.Voters];
         return members.ToHashSet().SetEquals(others.Append(settings.NodeId))
             ? imported.Cluster
@@ -110,11 +112,13 @@ internal sealed class SnapshotImport(RaftSettings settings, SnapshotBytes snapsh
         };
     }
 
-    private LogPoint StartOf(ClusterId cluster) => NewHistory.StartOf(snapshot.Last, snapshot.Last.Term, cluster);
+    private bool IsImport(SnapshotSaved saved) =>
+        saved is { Kept: null, Formed.RecoveryNumber: 0 } && saved.Hash == snapshot.Hash && saved.Last.Term > snapshot.Last.Term
+        && saved.Formed.Members?.VoterIds.SequenceEqual([settings.NodeId]) == true;
 
-    /// <summary>The bytes that follow begin the history of this cluster; without it they keep their old index.</summary>
-    /// <param name="Cluster">The new cluster.</param>
-    public sealed record Renumber(ClusterId Cluster);
+    /// <summary>The bytes that follow begin a new history; without it they keep their old index.</summary>
+    /// <param name="Start">Where it begins.</param>
+    public sealed record Renumber(LogPoint Start);
 
     /// <summary>All bytes were sent.</summary>
     /// <param name="State">Their hash.</param>
@@ -122,6 +126,6 @@ internal sealed class SnapshotImport(RaftSettings settings, SnapshotBytes snapsh
     public sealed record Complete(Digest State, ClusterRecovery? Recovery);
 
     /// <summary>Asks for the cluster as which the journal has this backup already; the answer is <c>Done</c> for none.</summary>
-    /// <param name="Others">The other members that the cluster must have.</param>
-    public sealed record Find(IReadOnlyList<NodeId> Others);
+    /// <param name="Wanted">The other members and the floor that the cluster must have.</param>
+    public sealed record Find(ClusterRecovery Wanted);
 }

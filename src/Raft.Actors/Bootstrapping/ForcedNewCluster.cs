@@ -1,12 +1,9 @@
 using Akka.Event;
 using Raft.Actors.Applying;
 using Raft.Actors.Configuration;
-using Raft.Actors.Events;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.Runtime;
-using Raft.Actors.Serialization;
-using Raft.Actors.SignedLogs;
 using Raft.Actors.Snapshots;
 using Raft.Actors.State;
 using Raft.Actors.Storage;
@@ -21,8 +18,7 @@ namespace Raft.Actors.Bootstrapping;
 /// a follower of the new cluster.
 /// </summary>
 internal sealed class ForcedNewCluster(
-    NodeContext node, RaftState state, DurableJournal journal, StateMachineLink machine, NodeSnapshots snapshots,
-    LogCompaction compaction, SignedLog? signed, Action serve)
+    NodeContext node, RaftState state, StateMachineLink machine, NodeSnapshots snapshots, LogCompaction compaction, Action serve)
 {
     /// <summary>A recovery that the journal has is refused at most starts, and nobody needs to know.</summary>
     public void WarnIfRefused()
@@ -37,7 +33,9 @@ internal sealed class ForcedNewCluster(
     /// <summary>Applies the rest of the log, and takes the snapshot.</summary>
     public void Begin()
     {
-        var log = state.Log;
+        var (log, history) = (state.Log, new NewHistory(node.WallClock, state.DueRecovery!.Floor));
+        if (history.Problem is { } problem) throw new NodeHaltedException($"the recovery has not begun. {problem}");
+        if (history.WarningAfter(log.LastIndex, state.Term) is { } warning) node.WarnOnce(warning);
         if (state.CommitIndex < log.LastIndex) machine.Apply(log.Range(state.CommitIndex.Next(), log.LastIndex), []);
         snapshots.Begin();
     }
@@ -54,22 +52,10 @@ internal sealed class ForcedNewCluster(
         serve();
     }
 
-    /// <summary>Without a snapshot, the log can have no gap.</summary>
-    public void ContinueOldLog(ClusterRecovery recovery)
-    {
-        node.Logger.Warning(
-            "{Node} could not write a snapshot, so cluster {Cluster} uses indexes again that clients may know from before.",
-            node.Id, recovery.Cluster);
-        var command = MembersCodec.Encode(EnterCluster(recovery));
-        journal.Append(new ClusterRecovered(state.Cluster, state.DueRecoveryNumber));
-        state.StartTerm(NewHistory.StartOf(state.Log.Last, state.Term, recovery.Cluster).Term, votedFor: null);
-        state.CommitIndex = state.Log.LastIndex;
-        var index = state.Log.LastIndex.Next();
-        var entry = new LogEntry(index, state.Term, EntryKind.Configuration, command) { Time = state.Log.LastTime };
-        if (signed is null) state.Append([entry]);
-        else signed.Append([entry]);
-        serve();
-    }
+    /// <summary>Without a snapshot the log can have no gap, and would use indexes again that clients hold as tokens.</summary>
+    public NodeHaltedException WithoutSnapshot(string reason) => new(
+        $"the recovery needs a snapshot, and the state machine could not write one: {reason.TrimEnd('.')}. The journal still "
+        + $"belongs to cluster {state.Cluster}. Keep it, fix the state machine, and recover again.");
 
     private ClusterConfiguration EnterCluster(ClusterRecovery recovery)
     {

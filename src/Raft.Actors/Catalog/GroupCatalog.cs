@@ -57,6 +57,7 @@ internal sealed class GroupCatalog()
     {
         _entries.Clear();
         var all = Codec.Read<CatalogPage>(snapshot);
+        if (all?.Entries is null) throw new FormatException("The snapshot is not that of a catalogue.");
         foreach (var entry in all.Entries) _entries.Add(entry.Created, entry);
         Table = all.Table;
     }

@@ -20,8 +20,9 @@ internal sealed class WriteRates
         return [.. statuses.Select(Describe)];
     }
 
+    /// <summary>The index of a blank node jumps when it joins a restored cluster. Those are no writes.</summary>
     private double RateOf(NodeStatus status, TimeSpan now) =>
-        _seen.TryGetValue(status.GroupId, out var last) && now > last.At
+        _seen.TryGetValue(status.GroupId, out var last) && now > last.At && status.CommitIndex - last.Commit < int.MaxValue
             ? (last.Rate + ((status.CommitIndex.Value - last.Commit.Value) / (now - last.At).TotalSeconds)) / 2
             : 0;
 

@@ -1,3 +1,4 @@
+using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Configuration;
@@ -30,6 +31,26 @@ public sealed record ClusterRecovery(ClusterId Cluster, IReadOnlyList<NodeId> Ot
     /// </summary>
     public DateTimeOffset? DecidedAt { get; init; }
 
+    /// <summary>
+    /// The new cluster's indexes, and so its revisions and the fencing tokens of its locks, begin above this number. They follow
+    /// the clock, so it is needed only if a clock is or was wrong (docs/operate/backup.md#fencing-tokens).
+    /// </summary>
+    public long IndexFloor { get; init; }
+
+    /// <summary>Like <see cref="IndexFloor"/>, for terms, which are the fencing tokens of a leader's work.</summary>
+    public long TermFloor { get; init; }
+
+    /// <summary>
+    /// The ids of groups that the service gives up if the node has no replica of them. A recovery that would lose any other
+    /// group is refused.
+    /// </summary>
+    public IReadOnlyCollection<GroupId> Abandoned { get; init; } = [];
+
+    internal HistoryFloor Floor => new(IndexFloor, TermFloor);
+
+    /// <summary>Returns which groups the service would lose, as a clause, or null. Null outside of a service.</summary>
+    internal Func<Task<string?>>? WhyIncomplete { get; init; }
+
     /// <summary>Why the node must not begin the recovery at this start, as a clause; null if it may.</summary>
     internal string? Refusal { get; init; }
 
@@ -39,7 +60,7 @@ public sealed record ClusterRecovery(ClusterId Cluster, IReadOnlyList<NodeId> Ot
 
     /// <summary>Returns whether a cluster is one from before the recovery.</summary>
     internal bool Replaces(ClusterId cluster) =>
-        !Cluster.Covers(cluster) && Former?.Any(former => former.Covers(cluster)) != false;
+        !Cluster.IsNameOf(cluster) && Former?.Any(former => former.IsNameOf(cluster)) != false;
 
     /// <summary>Returns the id of one execution. Programs of db5aba17 set no date, and rely on their own id.</summary>
     internal ClusterId IdOf(long number) => DecidedAt is null ? Cluster : RecoveryIds.Of(Cluster, number);
@@ -53,12 +74,12 @@ public sealed record ClusterRecovery(ClusterId Cluster, IReadOnlyList<NodeId> Ot
             ? "Recovery has an invalid name: use 1 to 64 letters, digits, dots, dashes and underscores."
         : Cluster.Value.Length > RecoveryIds.MaxNameLength
             ? $"Recovery needs an id of at most {RecoveryIds.MaxNameLength} characters."
-        : Former.Any(former => Cluster.Covers(former))
+        : Former.Any(former => Cluster.IsNameOf(former))
             ? $"Recovery needs a new id, but {Cluster} is that of a cluster that it replaces."
         : Others.Distinct().Count() < Others.Count || Others.Count >= ClusterConfiguration.MaxMembers
             ? $"Recovery needs fewer than {ClusterConfiguration.MaxMembers} other nodes, each named once."
         : DecidedAt is not { } date || date.Ticks % TimeSpan.TicksPerSecond != 0
             ? "Recovery needs DecidedAt, the time of your decision, as a constant in whole seconds. With the time of each start, "
                 + "it would never expire."
-        : null;
+        : Floor.Problem;
 }

@@ -25,4 +25,7 @@ internal sealed record NodeAttachments
     public string? Host { get; init; }
 
     public ClusterRecovery? Recovery { get; init; }
+
+    /// <summary>Called at each step of reading the journal and of a recovery, during which the node answers nobody.</summary>
+    public Action? OnStartProgress { get; init; }
 }

@@ -25,6 +25,9 @@ internal static class RaftSettingsExtensions
     public static RaftSettings WithRecovery(this RaftSettings settings, ClusterRecovery? recovery) =>
         settings.Attach(settings.Attached with { Recovery = recovery });
 
+    /// <summary>How long work on a stopped node may make no progress. A journal that fails reports its reason sooner.</summary>
+    public static TimeSpan StallTimeout(this RaftSettings settings) => 4 * settings.JournalTimeout;
+
     public static RaftSettings SignedWith(this RaftSettings settings, INodeKeys? keys, string howToSign) =>
         settings.Attach(settings.Attached with { Keys = keys, HowToSign = howToSign });
 

@@ -70,8 +70,8 @@ internal static class LeaderRule
         return lost.Length == 0 || facts.Members.Count - lost.Length >= facts.Majority
             ? null
             : $"{Sentence.List(lost)} lost journal data, and too few other members are left to elect a leader. Acknowledged "
-                + "writes may be missing. Stop all nodes, and continue from one of them with raft recover "
-                + "(docs/operate/lost-majority.md).";
+                + "writes may be missing. Follow docs/operate/lost-majority.md: continue from one node with raft recover, or, "
+                + "with placement, take raft backup --stale before you stop any process.";
     }
 
     private static string Advice(ClusterFacts facts, int answering) =>

@@ -19,7 +19,7 @@ internal sealed class RecoveryGuard(ITimeProvider clock, Func<TimeSpan, Task<IRe
     /// <summary>How far the node's clock may be behind the operator's.</summary>
     private static readonly TimeSpan ClockError = TimeSpan.FromMinutes(5);
 
-    /// <summary>Returns the settings with which the node starts. The task is complete unless other nodes are asked.</summary>
+    /// <summary>Returns the settings with which the node starts. The task is complete unless a recovery may be due.</summary>
     public async Task<RaftSettings> CheckAsync(RaftSettings settings)
     {
         if (settings.Recovery is not { DecidedAt: { } date } recovery || (recovery.Node ?? settings.NodeId) != settings.NodeId)
@@ -29,6 +29,7 @@ internal sealed class RecoveryGuard(ITimeProvider clock, Func<TimeSpan, Task<IRe
             : age < -ClockError ? $"it is dated {date:u}, and the time is {clock.Now:u}"
             : recovery.Cluster.Value.Length > RecoveryIds.MaxNameLength
                 ? $"that id has more than {RecoveryIds.MaxNameLength} characters"
+            : recovery.WhyIncomplete is { } check && await check().ConfigureAwait(false) is { } loss ? loss
             : await AskOthersAsync(settings, recovery).ConfigureAwait(false);
         return refusal is null ? settings : settings.WithRecovery(recovery with { Refusal = refusal });
     }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.DependencyInjection;
 using Akka.Hosting;
 using Raft.Actors.Catalog;
@@ -41,6 +42,7 @@ public sealed class RaftGroups : IExtension
     private readonly PlacementPlan? _plan;
     private readonly Lazy<PlacedGroups>? _placed;
     private readonly HashSet<string> _names = [];
+    private readonly ServiceRecovery _recovery;
     private readonly bool _ignoresOtherSections;
 
     private RaftGroups(ExtendedActorSystem system)
@@ -54,7 +56,9 @@ public sealed class RaftGroups : IExtension
         else if (setup.Kinds is { } kinds) _created = new Lazy<GroupAdministration>(() => Administer(kinds));
         _ignoresOtherSections = (setup.Kinds ?? (object?)_plan) is not null
             || setup.Groups.Any(group => group.Options.IgnoresOtherSections);
-        foreach (var group in _plan is null ? setup.Groups : setup.Groups.Union([_plan.System]))
+        NamedGroup[] named = [.. _plan is null ? setup.Groups : setup.Groups.Union([_plan.System])];
+        _recovery = new ServiceRecovery(system, named, ConfigOf);
+        foreach (var group in named)
         {
             if (!_names.Add(group.Id.Value))
                 throw new RaftConfigurationException($"WithRaft names the group {group.Id} twice; each group is started once.");
@@ -283,7 +287,7 @@ public sealed class RaftGroups : IExtension
     private PlacedGroups Place(PlacementPlan plan)
     {
         var system = _groups[SystemGroup].Value;
-        var program = plan.ToProgram(Services, system.Group.Settings, RecoveryOf);
+        var program = plan.ToProgram(Services, system.Group.Settings, _recovery.Of);
         return new PlacedGroups(_system, system.Group, system.Client, system.Directory, program);
     }
 
@@ -307,8 +311,7 @@ public sealed class RaftGroups : IExtension
         try
         {
             var services = Services;
-            var config = named == _plan?.System ? _plan.ConfigOfSystem : RaftConfig.ForGroup(_system.Settings.Config, named.Id);
-            var settings = new RaftSettings(config) { Recovery = RecoveryOf(named) };
+            var settings = new RaftSettings(ConfigOf(named)) { Recovery = _recovery.Of(named) };
             if (settings.BootstrapExpect > 0 && BootstrapGuardSetup.WhyOf(_system) is { } why)
                 settings = settings.Attach(settings.Attached with { WhyNoBootstrap = () => why });
             else if (named.Options.WhyNoBootstrap is { } whyNoBootstrap)
@@ -325,8 +328,8 @@ public sealed class RaftGroups : IExtension
         }
     }
 
-    private ClusterRecovery? RecoveryOf(NamedGroup named) =>
-        _system.Settings.Setup.Get<RecoverySetup>().GetOrElse(null!)?.OrLater(named.Options.Recovery) ?? named.Options.Recovery;
+    private Config ConfigOf(NamedGroup named) =>
+        named == _plan?.System ? _plan.ConfigOfSystem : RaftConfig.ForGroup(_system.Settings.Config, named.Id);
 
     private sealed record HostedGroup(RaftGroup Group, IRaftClient Client, Type StateMachine, NodeDirectory Directory);
 

@@ -1,13 +1,16 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Raft.Actors.Backups;
+using Raft.Actors.Catalog;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Inspection;
+using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.Signing;
 using Raft.Actors.StateMachines;
@@ -39,6 +42,15 @@ public sealed class RaftOfflineNode : IAsyncDisposable
         // These actions run in reverse order, and WhenTerminated waits only for the first. A later one closes the journal.
         _system.RegisterOnTermination(_closed.SetResult);
     }
+
+    /// <inheritdoc cref="ClusterRecovery.IndexFloor"/>
+    public long IndexFloor { get; set; }
+
+    /// <inheritdoc cref="ClusterRecovery.TermFloor"/>
+    public long TermFloor { get; set; }
+
+    /// <summary>What the operator should know of the last restore; null for nothing.</summary>
+    internal string? Warning { get; private set; }
 
     /// <summary>The keys with which the node signs its log; null for those of <c>WithRaftTls</c>, if any.</summary>
     internal INodeKeys? Keys { get; set; }
@@ -91,11 +103,11 @@ public sealed class RaftOfflineNode : IAsyncDisposable
     /// <see cref="RaftOptions.JournalCluster"/>: configure <c>raft.journal-cluster</c> with the journal.
     /// </param>
     /// <param name="cancellationToken">Stops writing.</param>
-    /// <returns>The id of the new cluster.</returns>
+    /// <returns>The id of the new cluster. A <c>raft.cluster-id</c> that is configured here stays valid for it.</returns>
     /// <exception cref="ArgumentException">The stream can't seek, or the names are wrong.</exception>
     /// <exception cref="InvalidDataException">The stream is not a backup, or it is damaged or incomplete.</exception>
     /// <exception cref="IOException">A node has used the journal, it has other members, or it failed.</exception>
-    /// <exception cref="RaftConfigurationException">Another process uses the journal.</exception>
+    /// <exception cref="RaftConfigurationException">The journal is in use, or the clock or a floor is wrong.</exception>
     public async Task<ClusterId> RestoreAsync(
         Stream backup, IReadOnlyList<string> members, string? group = null, CancellationToken cancellationToken = default)
     {
@@ -110,9 +122,14 @@ public sealed class RaftOfflineNode : IAsyncDisposable
         var keys = Keys ?? LogKeys.Of(_system).Keys;
         var groups = await RaftServiceBackup.ReadAsync(backup, Only(group), TrustsBackup ? null : keys, cancellationToken)
             .ConfigureAwait(false);
-        var cluster = new ClusterRecovery(JournalImport.NewClusterId(), others);
+        var id = JournalImport.NewClusterId().Inheriting(groups.SelectMany(one => ConfiguredIds(one.Journal.Group)));
+        var cluster = new ClusterRecovery(id, others) { IndexFloor = IndexFloor, TermFloor = TermFloor };
+        var history = new NewHistory(_system.Scheduler.Now, cluster.Floor);
+        if (history.Problem is { } problem) throw new RaftConfigurationException(problem);
+        Warning = history.WarningAfter(groups.Max(one => one.Header.Last.Index), groups.Max(one => one.Header.Last.Term));
+        if (Warning is not null) _system.Log.Warning(Warning);
         BeforeRestore?.Invoke([.. groups.Select(one => Configured(one.Journal))], cluster.Cluster);
-        var restore = new ServiceRestore(_system, journal => Join(journal, keys));
+        var restore = new ServiceRestore(_system, journal => Join(journal, keys), history);
         return await restore.RunAsync(backup, groups, cluster, cancellationToken).ConfigureAwait(false);
     }
 
@@ -158,7 +175,17 @@ public sealed class RaftOfflineNode : IAsyncDisposable
         NodeId node, GroupJournal journal, INodeKeys? verifier, CancellationToken cancellationToken) => RunAsync(
         new RaftSettings(ConfigOf(journal, node)) { OnlyReports = true, Keys = verifier },
         () => throw new InvalidOperationException("The node only reports."),
-        group => ReportAsync(group, isVerified: verifier is not null, cancellationToken));
+        (group, wait) => ReportAsync(group, wait, isVerified: verifier is not null, cancellationToken));
+
+    /// <inheritdoc cref="RecoveryCoverage.WhyIncompleteAsync"/>
+    internal Task<string?> WhyIncompleteAsync(NodeId node, IReadOnlyList<GroupJournal> journals, ClusterRecovery recovery)
+    {
+        Task<StoredReplica> ReadReplicaAsync(GroupId id) => journals.FirstOrDefault(one => one.Group == id) is { } journal
+            ? StoredReplicas.ReadAsync(
+                _system, RaftSettings.PersistenceIdOf(journal.JournalCluster, id, node), id == RecoveryCoverage.System)
+            : Task.FromResult(new StoredReplica(isCatalog: false));
+        return new RecoveryCoverage(node, [.. journals.Select(one => one.Group)], ReadReplicaAsync).WhyIncompleteAsync(recovery);
+    }
 
     /// <summary>
     /// Reads the journal of the group that <c>raft.group</c> names. Without a verifier the node starts as it would for a
@@ -168,7 +195,7 @@ public sealed class RaftOfflineNode : IAsyncDisposable
         RunAsync(
             new RaftSettings(_system.Settings.Config) { Keys = verifier },
             machine,
-            group => ReportAsync(group, isVerified: verifier is not null, cancellationToken));
+            (group, wait) => ReportAsync(group, wait, isVerified: verifier is not null, cancellationToken));
 
     /// <summary>Makes the node the only voter of a new cluster in the group that <c>raft.group</c> names.</summary>
     /// <param name="recovery">The new cluster.</param>
@@ -180,12 +207,12 @@ public sealed class RaftOfflineNode : IAsyncDisposable
     {
         return RunAsync(new RaftSettings(_system.Settings.Config) { Recovery = recovery }, machine, LeadAsync);
 
-        async Task<NodeStatus> LeadAsync(RaftGroup group)
+        async Task<NodeStatus> LeadAsync(RaftGroup group, JournalStatus wait)
         {
-            await JournalStatus.ReadAsync(group, cancellationToken).ConfigureAwait(false);
+            await wait.ReadAsync(group, cancellationToken).ConfigureAwait(false);
             var client = group.CreateClient();
             await using (client.ConfigureAwait(false)) await read(client).ConfigureAwait(false);
-            return await JournalStatus.ReadAsync(group, cancellationToken).ConfigureAwait(false);
+            return await wait.ReadAsync(group, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -194,22 +221,25 @@ public sealed class RaftOfflineNode : IAsyncDisposable
         RaftBackup.ImportAsync(_system, new RaftSettings(_system.Settings.Config), backup, TrustsBackup, cancellationToken);
 
     private async Task<NodeStatus> RunAsync(
-        RaftSettings settings, Func<IStateMachine> machine, Func<RaftGroup, Task<NodeStatus>> use)
+        RaftSettings settings, Func<IStateMachine> machine, Func<RaftGroup, JournalStatus, Task<NodeStatus>> use)
     {
-        var group = RaftGroup.Start(_system, settings, machine);
+        var wait = new JournalStatus();
+        var group = RaftGroup.Start(_system, wait.Observe(settings), machine);
         try
         {
-            return await use(group).ConfigureAwait(false);
+            return await use(group, wait).ConfigureAwait(false);
         }
         finally
         {
-            await group.StopAsync().ConfigureAwait(false);
+            // A node that is stuck does not stop either, which must not hide the reason.
+            await group.StopAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    private static async Task<NodeStatus> ReportAsync(RaftGroup group, bool isVerified, CancellationToken cancellationToken)
+    private static async Task<NodeStatus> ReportAsync(
+        RaftGroup group, JournalStatus wait, bool isVerified, CancellationToken cancellationToken)
     {
-        var status = await JournalStatus.ReadAsync(group, cancellationToken).ConfigureAwait(false);
+        var status = await wait.ReadAsync(group, cancellationToken).ConfigureAwait(false);
         return group.Settings.JournalLoss is not { } loss ? status
             : !isVerified ? status with { AwaitsReadmission = true }
             : throw new NodeDownException(new NodeDown(status.NodeId, $"{status.NodeId} has lost data: {loss}.", IsHalted: true));
@@ -249,6 +279,11 @@ public sealed class RaftOfflineNode : IAsyncDisposable
         RaftConfig.ForGroup(_system.Settings.Config, journal.Group).GetString("raft.journal-cluster") is { Length: > 0 } own
             ? journal with { JournalCluster = new ClusterId(own) }
             : journal;
+
+    private ClusterId[] ConfiguredIds(GroupId group) =>
+        RaftConfig.ForGroup(_system.Settings.Config, group).GetString("raft.cluster-id") is { Length: > 0 } id
+            ? [new ClusterId(Checked(id, "raft.cluster-id"))]
+            : [];
 
     private Config ConfigOf(GroupJournal journal, NodeId node)
     {

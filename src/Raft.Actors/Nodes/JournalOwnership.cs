@@ -8,17 +8,25 @@ namespace Raft.Actors.Nodes;
 /// <summary>Halts a node whose journal does not fit its settings: a journal belongs to one node of one cluster.</summary>
 internal sealed class JournalOwnership(RaftSettings settings, IRaftState state)
 {
+    private const string Advice = "Give the node its own journal or its own settings";
+
     public void RequireOwn(GroupId group, NodeId node) => RequireOwn(
         group != settings.Group ? $"Raft group {group}, but this is group {settings.Group}"
         : node != settings.NodeId ? $"node {node}, but this is node {settings.NodeId}"
         : null);
 
     /// <summary>Only the journal's last cluster counts: a recovery has changed the id, or is about to.</summary>
-    public void RequireOwnCluster() => RequireOwn(
-        settings.ConfiguredClusterId is { } configured && settings.Recovery is not { Former: null }
-            && (state.DueRecovery?.Cluster ?? state.Cluster) is var own && !configured.Covers(own)
-            ? $"cluster {own}, but raft.cluster-id is {configured}"
-            : null);
+    public void RequireOwnCluster()
+    {
+        var own = state.DueRecovery?.Cluster ?? state.Cluster;
+        if (settings.ConfiguredClusterId is not { } configured || settings.Recovery is { Former: null } || configured.Covers(own))
+            return;
+        var advice = state.DueRecovery is not null || state.Term.Value >= Term.HistoryGap
+            ? $"If a restore or a recovery has replaced {configured}, keep the journal, and set raft.cluster-id to {own} on all "
+                + "nodes and clients"
+            : Advice;
+        RequireOwn($"cluster {own}, but raft.cluster-id is {configured}", advice);
+    }
 
     /// <summary>The settings name the first members. Once the log has changed them, only the log counts.</summary>
     public void RequireFirstMembers()
@@ -36,10 +44,9 @@ internal sealed class JournalOwnership(RaftSettings settings, IRaftState state)
             throw new NodeHaltedException($"its journal is signed. Set {settings.HowToSign}; nothing was changed.");
     }
 
-    private static void RequireOwn(string? foreign)
+    private static void RequireOwn(string? foreign, string advice = Advice)
     {
         if (foreign is not null)
-            throw new NodeHaltedException(
-                $"the journal belongs to {foreign}. Give the node its own journal or its own settings; nothing was changed.");
+            throw new NodeHaltedException($"the journal belongs to {foreign}. {advice}; nothing was changed.");
     }
 }

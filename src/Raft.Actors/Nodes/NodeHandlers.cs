@@ -55,7 +55,7 @@ internal sealed class NodeHandlers
         Membership = new OwnMembership(node, state, send, roles);
         Bootstrap = new Bootstrapper(node, state, journal, send, roles, Readmission, shared.Bootstraps);
         Names = new NameConflicts(node, state, send);
-        NewCluster = new ForcedNewCluster(node, state, journal, machine, Snapshots, Compaction, Signed, serve);
+        NewCluster = new ForcedNewCluster(node, state, machine, Snapshots, Compaction, serve);
         Compaction.BeginNewLog = NewCluster.BeginNewLog;
         Repetition = new RepeatedRecovery(node, state, journal, roles);
         Admission = new RpcAdmission(node, state, Bootstrap, Membership, Names, Readmission, Hibernation, Repetition, Signed);

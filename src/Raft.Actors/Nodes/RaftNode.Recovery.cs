@@ -62,6 +62,7 @@ internal sealed partial class RaftNode
         _replay.OnReplayed(e, LastSequenceNr);
         _journal.OnRecovering(e, LastSequenceNr);
         _machine.Recovery.OnReplayed(LastSequenceNr - _replay.DeletedTo);
+        _settings.Attached.OnStartProgress?.Invoke();
     }
 
     private void Replay(RaftEvent e, long sequenceNr)

@@ -134,8 +134,9 @@ internal sealed partial class RaftNode
     /// <summary>Other messages than those of the journal and the state machine wait, as during the replay.</summary>
     private void SavingState(object message)
     {
-        if (message is SnapshotFailed) _handlers.NewCluster.ContinueOldLog(_state.DueRecovery!);
+        if (message is SnapshotFailed failed) throw _handlers.NewCluster.WithoutSnapshot(failed.Reason);
         if (!FromStateMachine(message) && !FromJournal(message)) Stash.Stash();
+        else if (message is not JournalDeadline) _settings.Attached.OnStartProgress?.Invoke();
         _journal.Flush();
     }
 

@@ -10,6 +10,9 @@ public readonly record struct LogIndex(long Value) : IComparable<LogIndex>
     /// <summary>An upper bound that no log reaches. An RPC with a higher index comes from a defective or hostile peer.</summary>
     public static readonly LogIndex Limit = new(1L << 60);
 
+    /// <summary>Like <see cref="Term.GapToNextHistory"/>, for indexes.</summary>
+    internal long GapToNextHistory => Value < 100_000_000_000_000 ? 1L << 32 : 100_000;
+
     /// <summary>The next position.</summary>
     public LogIndex Next() => new(Value + 1);
 

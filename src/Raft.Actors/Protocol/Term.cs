@@ -4,17 +4,23 @@ namespace Raft.Actors.Protocol;
 /// <param name="Value">The term's number; 0 before the first election.</param>
 public readonly record struct Term(long Value) : IComparable<Term>
 {
-    /// <summary>How many terms a restore or a recovery skips.</summary>
+    /// <summary>How many terms a restore or a recovery skips at least, unless they follow the clock already.</summary>
     internal const long HistoryGap = 1_000_000;
 
     /// <summary>The term before the first election.</summary>
     public static readonly Term Zero = new(0);
 
     /// <summary>
-    /// How far one message may advance a node's term. With one election every 200 ms this takes some 7,000 years of failed
-    /// elections, so only a defective or hostile peer exceeds it.
+    /// How far one message may advance a node's term. A blank node that joins a restored cluster advances by the milliseconds
+    /// since 2020. This allows for 500 years, so only a defective or hostile peer exceeds it.
     /// </summary>
-    internal const long MaxAdvance = 1L << 40;
+    internal const long MaxAdvance = 1L << 44;
+
+    /// <summary>
+    /// A term that is this much higher may follow a restore or a recovery. Very high terms follow the clock, so the gap is only
+    /// the time between two restores. State machines decide by it, so it must never change.
+    /// </summary>
+    internal long GapToNextHistory => Value < 100_000_000_000 ? HistoryGap : 100;
 
     /// <summary>The term of the next election.</summary>
     public Term Next() => new(Value + 1);

@@ -31,6 +31,9 @@ internal sealed class NodeContext(IActorContext actor, IWithTimers timers, ILogg
     /// <summary>The time on the node's monotonic clock.</summary>
     public TimeSpan Now => _clock.MonotonicClock;
 
+    /// <summary>The time on the wall clock. No rule of Raft may depend on it.</summary>
+    public DateTimeOffset WallClock => _clock.Now;
+
     public ILoggingAdapter Logger => logger;
 
     public ITimerScheduler Timers => timers.Timers;

@@ -22,7 +22,7 @@ internal readonly record struct SessionOpening(SessionId Session, SessionLimits?
     private const int SaltBits = 20;
 
     /// <summary>
-    /// Each recovery of a cluster skips billions of indexes, so a log can pass this one. Then the numbers begin again, and the
+    /// Each recovery of a cluster skips very many indexes, so a log can pass this one. Then the numbers begin again, and the
     /// salt tells a session from one that is trillions of entries older.
     /// </summary>
     private const long MaxNumber = long.MaxValue >> SaltBits;

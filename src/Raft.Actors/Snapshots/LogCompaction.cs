@@ -120,7 +120,8 @@ internal sealed class LogCompaction(
     private void OnSnapshotPart(SnapshotPart part)
     {
         LogPoint? moved = state.DueRecovery is { } recovery
-            ? NewHistory.StartOf(state.Log.Last, state.Term, recovery.Cluster, state.DueRecoveryNumber)
+            ? new NewHistory(node.WallClock, recovery.Floor)
+                .StartOf(state.Log.Last, state.Term, recovery.Cluster, state.DueRecoveryNumber)
             : null;
         if (part.IsFirst && snapshots.OnCaptured(moved?.Index ?? part.Index))
             snapshots.Save(moved ?? state.Log.PointAt(part.Index), part.Capture);

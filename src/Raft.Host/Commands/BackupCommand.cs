@@ -74,7 +74,8 @@ internal static class BackupCommand
         try
         {
             await WriteAsync(call, part, isStale, cancellationToken).ConfigureAwait(false);
-            var (index, bytes, groups) = await VerifyAsync(part, cancellationToken).ConfigureAwait(false);
+            var (index, bytes, groups) = await new Progress(call.Error)
+                .GetAsync("Reading the backup back", () => VerifyAsync(part, cancellationToken)).ConfigureAwait(false);
             File.Move(part, path);
             FileSync.Folder(Path.GetDirectoryName(Path.GetFullPath(path))!);
             var text = JsonSerializer.Serialize(new { file = path, index, bytes, groups }, NodeApi.Json);
@@ -100,8 +101,9 @@ internal static class BackupCommand
 
     private static async Task WriteAsync(ClientCall call, string path, bool isStale, CancellationToken cancellationToken)
     {
-        using var answer = await call.Api
-            .OpenAsync(isStale ? "/api/backup?stale=true" : "/api/backup", cancellationToken, ApiLimits.SnapshotTimeout)
+        var route = isStale ? "/api/backup?stale=true" : "/api/backup";
+        using var answer = await new Progress(call.Error)
+            .GetAsync("Waiting for the snapshot", () => call.Api.OpenAsync(route, cancellationToken, ApiLimits.SnapshotTimeout))
             .ConfigureAwait(false);
 
         // A node of an earlier release asks no leader, and sends no such header.
@@ -111,7 +113,7 @@ internal static class BackupCommand
         var body = await answer.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
         File.Delete(path);
         await using var file = PrivateFiles.Create(path);
-        var progress = new Progress(call, answer.Content.Headers.ContentLength ?? 0);
+        var progress = new Download(call, answer.Content.Headers.ContentLength ?? 0);
         await CopyAsync(body, file, Silence, progress.Add, cancellationToken).ConfigureAwait(false);
         FileSync.Flush(file.SafeFileHandle, path);
     }
@@ -132,7 +134,7 @@ internal static class BackupCommand
     }
 
     /// <summary>Prints how far a long download is, on standard error, so that it can be piped.</summary>
-    private sealed class Progress(ClientCall call, long total)
+    private sealed class Download(ClientCall call, long total)
     {
         private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 

@@ -1,7 +1,9 @@
-using System.Security.Cryptography;
+using System.CommandLine;
+using Raft.Actors.Backups;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
+using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sql;
 using Raft.Host.Client;
@@ -13,14 +15,40 @@ namespace Raft.Host.Commands;
 
 /// <summary>The cluster with which <c>raft recover</c> or <c>raft restore</c> replaces an old one.</summary>
 /// <param name="folder">The data folder of its first voter.</param>
-/// <param name="others">The nodes that get a vote when they have caught up.</param>
-internal sealed class NewCluster(OfflineFolder folder, IReadOnlyList<NodeId> others)
+/// <param name="recovery">Its id, its other members and its floor.</param>
+internal sealed class NewCluster(OfflineFolder folder, ClusterRecovery recovery)
 {
-    private const int ClusterIdBytes = 8;
-
-    private readonly ClusterId _id = new(Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(ClusterIdBytes)));
+    private readonly ClusterId _id = recovery.Cluster;
     private readonly INodeJournals _journals = folder.Journals;
     private IReadOnlyList<NodeId> _setAside = [];
+
+    /// <summary>Describes a new cluster, for which the id in the nodes' settings stays valid.</summary>
+    /// <param name="others">The nodes that get a vote when they have caught up.</param>
+    /// <param name="floor">The operator's floor.</param>
+    /// <param name="variables">The variables of the node.</param>
+    /// <param name="former">The groups that it continues; none for a backup, whose cluster may still run elsewhere.</param>
+    /// <exception cref="CommandFailedException">The clock is wrong.</exception>
+    public static ClusterRecovery Plan(NodeId[] others, HistoryFloor floor, Variables variables, NodeStatus[] former)
+    {
+        if (new NewHistory(DateTimeOffset.UtcNow, floor).Problem is { } problem)
+            throw new CommandFailedException($"nothing was changed. {problem}");
+        var names = ConfiguredId(variables) is { } configured
+            ? [new ClusterId(configured)]
+            : former.Select(group => group.ClusterId).Where(id => id.IsChosen());
+        return new(JournalImport.NewClusterId().Inheriting(names), others) { IndexFloor = floor.Index, TermFloor = floor.Term };
+    }
+
+    /// <summary>Returns <c>RAFT_CLUSTER_ID</c>; null if it is not set.</summary>
+    public static string? ConfiguredId(Variables variables) =>
+        variables.Parse("RAFT_CLUSTER_ID", text => ClusterId.Parse(text).Value);
+
+    /// <summary>Warns if the floor or the logs of these groups are ahead of the clock.</summary>
+    public static void WarnIfAhead(TextWriter error, HistoryFloor floor, params NodeStatus[] groups)
+    {
+        var history = new NewHistory(DateTimeOffset.UtcNow, floor);
+        if (history.WarningAfter(groups.Max(group => group.LastLogIndex), groups.Max(group => group.Term)) is { } warning)
+            Terminal.WriteLine(error, warning, Tone.Warning);
+    }
 
     /// <summary>Sets the journals of the old cluster aside. It comes first, so that there are never two clusters.</summary>
     /// <param name="kept">The node whose journal continues; null for none.</param>
@@ -34,20 +62,20 @@ internal sealed class NewCluster(OfflineFolder folder, IReadOnlyList<NodeId> oth
 
     /// <summary>Makes the node of the data folder the only voter.</summary>
     /// <returns>The status of the node.</returns>
-    /// <exception cref="CommandFailedException">The node does not lead.</exception>
-    public async Task<NodeStatus> BeginAsync(CancellationToken cancellationToken)
+    /// <exception cref="IOException">The node does not lead. The new cluster may be on disk nevertheless.</exception>
+    public async Task<NodeStatus> BeginAsync(InvocationConfiguration console, CancellationToken cancellationToken)
     {
         try
         {
-            return await folder.RecoverAsync(new ClusterRecovery(_id, others), cancellationToken).ConfigureAwait(false);
+            var node = await new Progress(console.Error)
+                .GetAsync("Saving the state as a new cluster", () => folder.RecoverAsync(recovery, cancellationToken))
+                .ConfigureAwait(false);
+            WarnIfAhead(console.Error, recovery.Floor, node);
+            return node;
         }
         catch (Exception e) when (e is NodeDownException or RaftClientException)
         {
-            // The new cluster may be on disk already.
-            throw new CommandFailedException(
-                $"the node did not become leader: {e.Message} Run the command without --members to see whether it already "
-                + $"belongs to cluster {_id}. Keep its data.",
-                ExitCode.OutcomeUnknown);
+            throw new IOException($"the node did not become leader: {e.Message}", e);
         }
     }
 
@@ -57,8 +85,8 @@ internal sealed class NewCluster(OfflineFolder folder, IReadOnlyList<NodeId> oth
     /// <param name="former">The members of the old cluster, as far as they are known.</param>
     public void WriteDone(TextWriter output, NodeStatus node, IEnumerable<NodeId> former)
     {
-        NodeId[] elsewhere = [.. others.Union(former).Except([node.NodeId, .. _setAside])];
+        NodeId[] elsewhere = [.. recovery.Others.Union(former).Except([node.NodeId, .. _setAside])];
         var statement = elsewhere.Length == 0 ? null : _journals.SetAsideStatement(elsewhere, _id);
-        RecoverText.WriteDone(output, node, others, elsewhere, statement);
+        RecoverText.WriteDone(output, node, recovery.Others, elsewhere, statement);
     }
 }

@@ -1,3 +1,4 @@
+using System.CommandLine;
 using Akka.Hosting;
 using Raft.Actors.Backups;
 using Raft.Actors.Configuration;
@@ -18,23 +19,31 @@ internal static class ServiceFolderCommands
     /// <exception cref="IOException">The disk failed.</exception>
     /// <exception cref="InvalidDataException">The stream is not a backup, or it is damaged or incomplete.</exception>
     public static async Task RestoreAsync(
-        Stream backup, RestoreRequest request, Variables variables, TextWriter output, CancellationToken cancellationToken)
+        Stream backup, RestoreRequest request, Variables variables, InvocationConfiguration console,
+        CancellationToken cancellationToken)
     {
         var (self, others) = (request.Members[0], request.Members[1..]);
         var (store, keys) = (JournalEnvironment.OfService(variables), OfflineFolder.KeysOf(self, variables));
         var name = variables.Parse("RAFT_JOURNAL_CLUSTER", text => ClusterId.Parse(text).Value) ?? "";
+        var id = NewCluster.ConfiguredId(variables) ?? "";
+        var names = $"raft {{ journal-cluster = {HoconText.Quoted(name)}, cluster-id = {HoconText.Quoted(id)} }}";
         using var target = new RestoreFolder(request.Folder);
         void Configure(AkkaConfigurationBuilder akka) => store.AddTo(
-            akka.AddHocon($"raft.journal-cluster = {HoconText.Quoted(name)}", HoconAddMode.Prepend), target.Unfinished);
-        var old = new OldJournals(store, request.Members, output);
+            akka.AddHocon(names, HoconAddMode.Prepend), target.Unfinished);
+        var old = new OldJournals(store, request.Members, console.Output);
         ClusterId cluster;
         try
         {
             await using var node = await RaftOfflineNode.OpenAsync("raft", self.Value, Configure, cancellationToken);
             (node.Keys, node.TrustsBackup) = (keys, request.IsTrusted);
+            (node.IndexFloor, node.TermFloor) = request.Floor;
             node.BeforeRestore = (groups, successor) => old.SetAside(groups, kept: null, successor);
             string[] members = [.. request.Members.Select(member => member.Value)];
-            cluster = await node.RestoreAsync(backup, members, request.Group, cancellationToken);
+            cluster = await new Progress(console.Error).GetAsync(
+                "Verifying the backup, then writing the journal",
+                () => node.RestoreAsync(backup, members, request.Group, cancellationToken),
+                backup);
+            if (node.Warning is { } warning) Terminal.WriteLine(console.Error, warning, Tone.Warning);
         }
         catch (Exception e) when (e is ArgumentException or RaftConfigurationException or UnusableJournalException)
         {
@@ -47,24 +56,32 @@ internal static class ServiceFolderCommands
 
     /// <summary>Shows what a folder has, and makes its node continue all groups if the request names members.</summary>
     public static async Task RecoverAsync(
-        RecoverRequest request, Variables variables, TextWriter output, CancellationToken cancellationToken)
+        RecoverRequest request, Variables variables, InvocationConfiguration console, CancellationToken cancellationToken)
     {
+        var (output, progress) = (console.Output, new Progress(console.Error));
         try
         {
             var store = JournalEnvironment.OfService(variables, request.Folder);
-            await using var folder = await ServiceFolder.OpenAsync(request.Folder, store, cancellationToken);
-            var groups = await folder.ReadAsync(verifier: null, cancellationToken);
+            await using var folder = await progress.GetAsync(
+                "Opening the journal", () => ServiceFolder.OpenAsync(request.Folder, store, cancellationToken));
+            var groups = await progress.GetAsync("Reading the groups", () => folder.ReadAsync(null, cancellationToken));
             RecoverText.WriteGroups(output, folder.Node, groups);
             NodeStatus[] usable = [.. groups.Select(group => group.Status).OfType<NodeStatus>()];
             if (usable.Length == 0) throw new CommandFailedException("nothing was changed: no group can continue from here.");
+            var wanted = NewCluster.Plan(others: [], request.Floor, variables, usable) with { Abandoned = request.Abandoned };
+            var loss = await progress.GetAsync(
+                "Looking for missing groups", () => folder.WhyIncompleteAsync(wanted).WaitAsync(cancellationToken));
             if (request.Members.Count == 0)
             {
-                RecoverText.WriteSteps(output, usable[0], request.Folder);
+                if (loss is null) RecoverText.WriteSteps(output, usable[0], request.Folder);
+                else Terminal.WriteLine(output, $"Nothing was changed. {loss}.", Tone.Warning);
                 return;
             }
 
+            if (loss is not null) throw new CommandFailedException($"nothing was changed: {loss}.");
+            NewCluster.WarnIfAhead(console.Error, request.Floor, usable);
             var others = await request.ConfirmAsync(usable, output, cancellationToken);
-            var recovery = folder.PlanRecovery(usable, others);
+            var recovery = folder.PlanRecovery(usable, wanted with { Others = others });
             var old = new OldJournals(store, request.Members, output);
             old.SetAside(folder.JournalsOf(usable), kept: folder.Node, recovery.Cluster);
             folder.Request(recovery);
@@ -100,6 +117,7 @@ internal static class ServiceFolderCommands
             NodeId[] elsewhere = [.. others.Union(former).Except([node, .. _setAside])];
             var statement = elsewhere.Length == 0 ? null : store.SetAsideStatement(_groups, elsewhere, _successor);
             RecoverText.WriteServiceDone(output, result, node, others, elsewhere, statement);
+            RecoverText.WriteSetting(output, "RaftOptions.ClusterId", _successor);
         }
     }
 }

@@ -21,7 +21,8 @@ internal static class SnapshotCommand
     private static async Task RunAsync(ClientCall call, CancellationToken cancellationToken)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, "/api/snapshot") { Content = JsonContent.Create(new { }) };
-        using var answer = await call.Api.SendAsync(request, cancellationToken, ApiLimits.SnapshotTimeout)
+        using var answer = await new Progress(call.Error)
+            .GetAsync("Waiting for the snapshot", () => call.Api.SendAsync(request, cancellationToken, ApiLimits.SnapshotTimeout))
             .ConfigureAwait(false);
         var text = await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
         var snapshot = call.Api.Parse<SnapshotAnswer>(text);

@@ -47,8 +47,8 @@ internal static class VerifyCommand
             {
                 var trusted = new CertificateFolder(parsed.GetRequiredValue(certs)).ReadAuthorities(variables.Cluster());
                 var keys = new CertificateKeys(trusted);
-                var lines = await VerifyAsync(
-                    parsed.GetRequiredValue(path), keys, parsed.GetValue(signers), variables, cancellationToken);
+                var lines = await new Progress(parsed.InvocationConfiguration.Error).GetAsync("Verifying", () => VerifyAsync(
+                    parsed.GetRequiredValue(path), keys, parsed.GetValue(signers), variables, cancellationToken));
                 if (keys.HasSeenRetired) lines = [.. lines, "A signature is from a retired CA. A stolen key could have made it."];
                 foreach (var line in lines) Terminal.WriteLine(parsed.InvocationConfiguration.Output, Terminal.Printable(line));
                 return ExitCode.Done;

@@ -34,7 +34,7 @@ internal sealed class OfflineFolder(string folder, Variables variables)
     /// </summary>
     private const string Overrides = """
         akka.loglevel = ERROR
-        raft { bootstrap-expect = 9, transfer-at-shutdown = off }
+        raft { bootstrap-expect = 9, cluster-id = "", transfer-at-shutdown = off }
         """;
 
     /// <summary>Where the node, and the other nodes of its cluster, keep their journals.</summary>

@@ -38,8 +38,13 @@ internal static class RecoverText
         output.WriteLine(NoOldNode);
         WriteStatement(output, elsewhere, setAside);
         output.WriteLine(HowToStart(node, others));
-        output.WriteLine("If RaftOptions.ClusterId is set, change it to the new id first.");
     }
+
+    /// <summary>Writes what the setting with the cluster's id has to be.</summary>
+    public static void WriteSetting(TextWriter output, string setting, ClusterId cluster) => output.WriteLine(
+        RecoveryIds.InheritedBy(cluster) is { } name
+            ? $"Where {setting} is {name}, it can stay. Change any other value to that first."
+            : $"If {setting} is set anywhere, change it to {cluster} first.");
 
     /// <summary>Writes how to decide, for an operator who has changed nothing yet.</summary>
     public static void WriteSteps(TextWriter output, NodeStatus node, string folder) => output.WriteLine(
@@ -49,7 +54,7 @@ internal static class RecoverText
 
         1. Stop all nodes that are left, and run this command on each of them.
         2. Choose the node whose log ends in the highest term, and among several the one with the highest entry.
-        3. On that node, run: raft recover --data {folder} --members {node.NodeId},…
+        3. On that node, copy the folder, and run: raft recover --data {folder} --members {node.NodeId},…
            with the names of all nodes that the cluster should have.
         """);
 
@@ -90,7 +95,7 @@ internal static class RecoverText
         output.WriteLine(NoOldNode);
         WriteStatement(output, elsewhere, setAside);
         output.WriteLine(HowToStart(node.NodeId, others));
-        output.WriteLine("If RAFT_CLUSTER_ID is set anywhere, change it to the new id first.");
+        WriteSetting(output, "RAFT_CLUSTER_ID", node.ClusterId);
     }
 
     private static void WriteStatement(TextWriter output, IReadOnlyList<NodeId> elsewhere, string? setAside)

@@ -35,20 +35,48 @@ public sealed class ClusterRecoveryTests : RaftScenario
         Advance(ElectionTimeout);
 
         var status = Status();
-        Assert.InRange(status.SnapshotIndex.Value, 4_000_000_000, 1L << 36);
+        Assert.InRange(status.SnapshotIndex.Value, 100_000_000_000_000, 1L << 53);
         Assert.Equal(status.SnapshotIndex.Next(), Assert.Single(Log).Index);
-        Assert.InRange(status.Term.Value, 1_000_000, 2_000_000);
+        Assert.InRange(status.Term.Value, 100_000_000_000, Term.MaxAdvance);
     }
 
     [Fact]
-    public void A_state_machine_that_writes_no_snapshot_is_recovered_with_its_old_numbers_and_a_warning()
+    public void A_recovery_whose_snapshot_fails_halts_instead_of_using_indexes_again()
     {
         Store([Entry(1, 1, TextMachine.Unwritable)], term: 1, votedFor: null, members: 3);
-        Start(recovery: Recovery);
-        Advance(ElectionTimeout);
 
-        Assert.Equal((Recovery.Cluster, RaftRole.Leader), (Status().ClusterId, Status().Role));
-        Assert.Contains(Warnings(), warning => warning.Contains("uses indexes again", StringComparison.Ordinal));
+        Start(recovery: Recovery);
+
+        Assert.Contains($"still belongs to cluster {Cluster}", HaltReason(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_new_cluster_begins_above_the_floor_and_warns_that_it_is_ahead_of_the_clock()
+    {
+        Store(Terms(1, 2), term: 2, votedFor: null, members: 3);
+
+        Start(recovery: Recovery with { IndexFloor = HistoryFloor.MaxIndex, TermFloor = HistoryFloor.MaxTerm });
+
+        Assert.InRange(Status().SnapshotIndex.Value, HistoryFloor.MaxIndex, 1L << 53);
+        Assert.InRange(Status().Term.Value, HistoryFloor.MaxTerm, Term.MaxAdvance);
+        Assert.Contains(Warnings(), warning => warning.Contains("ahead of the clock", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_configured_id_stays_valid_for_a_cluster_that_has_inherited_it()
+    {
+        var heir = new ClusterId("0123456789abcdef").Inheriting([Cluster]);
+        var next = new ClusterId("fedcba9876543210").Inheriting([RecoveryIds.Of(heir, 7)]);
+        var recovery = Dated with { Cluster = heir, Node = N1, Former = [Cluster] };
+        Store(Terms(1, 2), term: 2, votedFor: null, members: 3);
+        Start(recovery: recovery);
+        var own = Status().ClusterId;
+
+        CrashAndRestart();
+
+        Assert.Equal([own, own, null], new[] { Cluster, heir, next }.Select(ClusterThatAnswers));
+        Assert.True(Cluster.Covers(next));
+        Assert.False(recovery.Replaces(next) || own.IsRivalOf(RecoveryIds.Of(next, 7)));
     }
 
     [Fact]
@@ -169,15 +197,13 @@ public sealed class ClusterRecoveryTests : RaftScenario
         Assert.NotEqual(Status().SnapshotIndex, again.Status().SnapshotIndex);
     }
 
-    [Theory]
-    [InlineData("1@1")]
-    [InlineData(TextMachine.Unwritable)]
-    public void Each_execution_of_a_dated_recovery_has_its_own_id_and_serves_no_client_of_another(string command)
+    [Fact]
+    public void Each_execution_of_a_dated_recovery_has_its_own_id_and_serves_no_client_of_another()
     {
         using var again = new ClusterRecoveryTests();
         foreach (var (node, draw) in new[] { (this, 0.5), (again, 0.25) })
         {
-            node.Store([Entry(1, 1, command)], term: 1, votedFor: null, members: 3);
+            node.Store(Terms(1), term: 1, votedFor: null, members: 3);
             node.Start(settings: "raft.cluster-id = recovered", random: new FixedRandom(draw), recovery: Dated);
             node.Settle();
         }
@@ -235,12 +261,10 @@ public sealed class ClusterRecoveryTests : RaftScenario
         Assert.Equal(hasSeveral, N2.TakeAll() is [RpcRefused { HasSeveralVoters: true }]);
     }
 
-    [Theory]
-    [InlineData("1@1")]
-    [InlineData(TextMachine.Unwritable)]
-    public void The_only_voter_stops_when_it_meets_another_recovery_with_its_id_also_after_a_restart(string command)
+    [Fact]
+    public void The_only_voter_stops_when_it_meets_another_recovery_with_its_id_also_after_a_restart()
     {
-        Store([Entry(1, 1, command)], term: 1, votedFor: null, members: 3);
+        Store(Terms(1), term: 1, votedFor: null, members: 3);
         Start(recovery: Recovery);
         var number = NumberInAppends();
         CrashAndRestart();

@@ -24,9 +24,23 @@ public sealed class BackupCommandTests(SharedNode shared) : IClassFixture<Shared
     {
         var run = await CommandLine.DoAsync(shared.Node, "backup", Backup);
 
-        Assert.Equal("", run.Error);
+        Assert.Matches(@"\A(.+: \d+ s\r?\n)*\z", run.Error);
         if (!OperatingSystem.IsWindows())
             Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Backup));
+    }
+
+    [Fact]
+    public async Task A_long_step_says_what_it_does_and_how_far_it_is()
+    {
+        var pipe = new Pipe();
+        await using var error = new StreamWriter(pipe.Writer.AsStream()) { AutoFlush = true };
+        using var said = new StreamReader(pipe.Reader.AsStream());
+        using var file = new MemoryStream(new byte[9]) { Position = 4 };
+
+        var line = await new Progress(error) { Interval = TimeSpan.FromMilliseconds(20) }
+            .GetAsync("Reading", said.ReadLineAsync, file);
+
+        Assert.Matches(@"^Reading: \d+ s, 4 of 9 bytes$", line);
     }
 
     [Fact]

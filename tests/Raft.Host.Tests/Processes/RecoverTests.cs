@@ -68,6 +68,7 @@ public class RecoverTests
         var node = await Runner.StartNodeAsync(new()
         {
             ["RAFT_NODE_ID"] = "n1",
+            ["RAFT_CLUSTER_ID"] = "shop",
             ["RAFT_DATA"] = data.File("n1"),
             ["RAFT_HTTP"] = $"127.0.0.1:{port}",
             ["RAFT_MEMBERS"] = $"n1=127.0.0.1:{port + 1}",
@@ -77,9 +78,9 @@ public class RecoverTests
 
         await Runner.ExpectAsync(ExitCode.Failed, recover);
         await File.WriteAllTextAsync(Path.Combine(data.File("n1"), "journal-reached"), $"{1000:D20}\n");
-        var done = await Runner.ExpectAsync(ExitCode.Done, recover);
+        var done = await Runner.ExpectAsync(ExitCode.Done, recover, new() { ["RAFT_CLUSTER_ID"] = "shop" });
 
-        Assert.Contains("n1 is the only voter of cluster", done, StringComparison.Ordinal);
+        Assert.Contains("n1 is the only voter of cluster shop.n", done, StringComparison.Ordinal);
     }
 }
 

@@ -10,7 +10,8 @@ const select = (part, options) => make("select", { "data-part": part },
 const field = (part, required = false) => textField({ "data-part": part, placeholder: part, required });
 
 function numberIn(input) {
-  if (!/^\d{1,15}$/.test(input.value.trim())) throw problemOf(input, "must be a whole number");
+  const isExact = /^\d+$/.test(input.value.trim()) && Number.isSafeInteger(Number(input.value));
+  if (!isExact) throw problemOf(input, "must be a whole number");
   return Number(input.value);
 }
 

@@ -71,8 +71,11 @@ public sealed class StoreLeaseTests
     [Theory]
     [InlineData(1, false)]
     [InlineData(Term.HistoryGap, true)]
-    public void A_closed_lease_counts_anew_only_after_a_restore(long terms, bool lasts)
+    [InlineData(1, false, 200_000_000_000)]
+    [InlineData(100, true, 200_000_000_000)]
+    public void A_closed_lease_counts_anew_only_after_a_restore(long terms, bool lasts, long before = 1)
     {
+        _store.Elect(before);
         var lease = _store.Grant(200);
         _store.Pass(190);
 

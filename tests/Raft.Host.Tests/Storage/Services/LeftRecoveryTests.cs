@@ -31,6 +31,20 @@ public sealed class LeftRecoveryTests : IDisposable
     }
 
     [Fact]
+    public async Task No_group_is_recovered_if_the_node_lacks_another_one()
+    {
+        var former = await ClusterWithAsync(recovery: null);
+        var recovery = JournalService.Recovery("rescue", [former]);
+
+        await using var service = await JournalService.StartAsync(akka => JournalService.AddGroups(
+            akka.WithSqliteJournal(_root.File("n1")),
+            raft => (raft.NodeId, raft.Members, raft.Recovery) = ("n1", [.. _members], recovery),
+            ["a", "elsewhere"]));
+
+        Assert.Equal(former, await service.ClusterOfAsync("a"));
+    }
+
+    [Fact]
     public async Task A_recovery_without_a_date_or_with_the_time_of_each_start_is_refused()
     {
         var recovery = JournalService.Recovery("new", [new("former")]);

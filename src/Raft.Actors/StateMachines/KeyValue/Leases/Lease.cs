@@ -32,7 +32,7 @@ internal readonly record struct Lease(long Id, TimeSpan TimeToLive, TimeSpan Ren
     /// Whether there may be renewals that neither the log nor the leader of a term knows of: those that an earlier leader has
     /// acknowledged, or those in the part of the history that a restore has lost.
     /// </summary>
-    public bool IsInheritedIn(Term term) => (IsOpen && Term < term) || term.Value - Term.Value >= Term.HistoryGap;
+    public bool IsInheritedIn(Term term) => (IsOpen && Term < term) || term.Value - Term.Value >= Term.GapToNextHistory;
 
     public LeaseItem ToItem() => new()
     {

@@ -1,0 +1,87 @@
+using Raft.Actors.Events;
+using Raft.Actors.Protocol;
+using Raft.Actors.Sessions;
+using Raft.Actors.StateMachines;
+using Raft.Actors.Storage;
+
+namespace Raft.Actors.Catalog;
+
+/// <summary>What a recovery would find in the journal of one group. Pure.</summary>
+/// <param name="isCatalog">Whether it is the system group, whose snapshot and log are kept for <see cref="Groups"/>.</param>
+internal sealed class StoredReplica(bool isCatalog)
+{
+    private readonly JournalReplay _replay = new();
+    private readonly List<ReadOnlyMemory<byte>> _parts = [];
+    private ReadOnlyMemory<byte>[] _snapshot = [];
+    private List<LogEntry> _log = [];
+    private bool _hasEntries;
+    private bool _isDamaged;
+
+    /// <summary>Its cluster; null if it has none.</summary>
+    public ClusterId? Cluster { get; private set; }
+
+    /// <summary>Whether the journal is whole, and has entries or a snapshot.</summary>
+    public bool HasState { get; private set; }
+
+    /// <summary>Takes the next event.</summary>
+    public void Add(RaftEvent e, long sequenceNr)
+    {
+        if (_replay.LastSequenceNr == 0) _replay.BeginAt(sequenceNr, e is JournalBegun { IsSuccessor: true });
+        _isDamaged |= e is DamagedEvent || sequenceNr != _replay.LastSequenceNr + 1;
+        try
+        {
+            if (!_replay.IsReplaced(e, Term.Zero)) Replay(e, sequenceNr);
+        }
+        catch (InvalidOperationException)
+        {
+            _isDamaged = true;
+        }
+
+        _replay.OnReplayed(e, sequenceNr);
+    }
+
+    /// <summary>The journal ends with this event.</summary>
+    public void End(long sequenceNr) => HasState = !_isDamaged && !_replay.IsBehindDeleted
+        && sequenceNr == _replay.LastSequenceNr && (_hasEntries || _replay.Snapshot is not null);
+
+    /// <summary>Returns the catalogue after the whole log, all of which a recovery commits.</summary>
+    public IReadOnlyList<CatalogEntry> Groups()
+    {
+        var catalog = new GroupCatalog();
+        var sessions = new SessionTable(
+            entry => ((IStateMachine)catalog).Apply(new CommandContext(entry.Index, entry.Term, entry.Time), entry.Command));
+        var reading = new SnapshotReading(sessions.Restore, catalog);
+        for (var i = 0; i < _snapshot.Length; i++) reading.Read(_snapshot[i], isLast: i == _snapshot.Length - 1);
+        foreach (var entry in _log.SkipWhile(entry => entry.Index <= _replay.Snapshot?.Last.Index)) sessions.Apply(entry);
+        return catalog.Entries;
+    }
+
+    private void Replay(RaftEvent e, long sequenceNr)
+    {
+        switch (e)
+        {
+            case ClusterFormed formed: Cluster = formed.Cluster; break;
+            case ReadmissionSought sought: Cluster ??= sought.Formed.Cluster; break;
+            case ClusterRecovered recovered: Cluster = recovered.Cluster; break;
+            case EntriesAppended appended:
+                _hasEntries = true;
+                if (isCatalog) _log.AddRange(appended.Entries);
+                break;
+            case LogTruncated truncated: _log.RemoveAll(entry => entry.Index >= truncated.From); break;
+            case SnapshotPartSaved part:
+                _replay.Add(part, sequenceNr);
+                if (part.Offset == 0) _parts.Clear();
+                if (isCatalog) _parts.Add(part.Bytes);
+                break;
+            case SnapshotEntriesSaved kept: _replay.Add(kept); break;
+            case SnapshotSaved saved:
+                _isDamaged |= !_replay.IsWhole(saved, Term.Zero);
+                (Cluster, _snapshot) = (saved.Formed.Cluster, [.. _parts]);
+                _log = [.. saved.Kept is null ? saved.Entries : _replay.Kept];
+                foreach (var later in saved.Kept is null ? [] : _replay.LogEventsSince) Replay(later, sequenceNr);
+                _replay.Complete(saved);
+                break;
+            default: break;
+        }
+    }
+}
