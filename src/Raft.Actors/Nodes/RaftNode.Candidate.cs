@@ -15,6 +15,8 @@ internal sealed partial class RaftNode
     /// </summary>
     private void OnElectionTimeout()
     {
+        // A stale backup rescues a placed group without a majority. After a restart, no leader could say what is committed.
+        if (_settings.IsPlacementOn && Leader is null) _state.SaveCommitIndex();
         if (!_members.MayCampaign(CommitIndex))
         {
             WaitForLeader(why: null);

@@ -64,6 +64,14 @@ internal sealed class RaftState(NodeContext node, DurableJournal journal) : IRaf
         return true;
     }
 
+    /// <summary>Writes the commit index, which otherwise reaches the disk only with the next entries.</summary>
+    public void SaveCommitIndex()
+    {
+        if (CommitIndex <= CommittedOnDisk) return;
+        CommittedOnDisk = CommitIndex;
+        journal.Append(new EntriesAppended([]));
+    }
+
     public void Truncate(LogIndex from)
     {
         Log.TruncateFrom(from);

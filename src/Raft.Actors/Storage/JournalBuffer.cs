@@ -30,7 +30,7 @@ internal sealed class JournalBuffer(int maxEntries, int maxBytes)
         {
             Bytes += batch.EncodedBytes;
         }
-        else if (e is EntriesAppended appended)
+        else if (e is EntriesAppended { Entries.Count: > 0 } appended)
         {
             foreach (var entry in appended.Entries) Add(entry);
 
