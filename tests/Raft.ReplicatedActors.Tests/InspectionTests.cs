@@ -1,4 +1,5 @@
 using System.Text;
+using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Inspection;
@@ -51,6 +52,16 @@ public sealed class InspectionTests : IDisposable
 
         Assert.Equal(new CallStatistics(1, 1, 1, 0, TimeSpan.Zero, TimeSpan.Zero), kind.Commands);
         Assert.Equal(new CallStatistics(1, 0, 0, 0, TimeSpan.Zero, TimeSpan.Zero), kind.Queries);
+    }
+
+    [Fact]
+    public void A_call_that_the_group_refuses_does_not_count_as_unanswered()
+    {
+        Exception[] refusals = [new RequestRefusedException(""), new OverloadedException(""), new NoSpaceException("")];
+        Exception[] silences = [new OutcomeUnknownException("Late."), new RaftUnavailableException("No leader.")];
+
+        Assert.All(refusals, refusal => Assert.Equal(CallOutcome.Refused, CallMeter.OutcomeOf(refusal)));
+        Assert.All(silences, silence => Assert.Equal(CallOutcome.Unanswered, CallMeter.OutcomeOf(silence)));
     }
 
     [Fact]

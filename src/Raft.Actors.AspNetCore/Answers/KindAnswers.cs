@@ -57,7 +57,7 @@ internal sealed record KindAnswer(
 /// <summary>Calls by their outcome, and the latencies of the newest ones.</summary>
 internal sealed record CallsAnswer(
     long Done,
-    [property: Description("Calls that the actor refused.")] long Refused,
+    [property: Description("Calls that the actor or its group refused.")] long Refused,
     [property: Description("Calls whose handler threw another exception.")] long Failed,
     [property: Description("Calls without an answer in time.")] long Unanswered,
     [property: Description("Median latency; null without calls.")] double? MedianMs,

@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using System.Text.Json;
+using Raft.Actors.Clients;
 using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
@@ -84,11 +86,11 @@ internal sealed class CallMeter : IDisposable
     /// <summary>Disposes of the Meter, so that listeners drop it.</summary>
     public void Dispose() => _meter.Dispose();
 
-    private static CallOutcome OutcomeOf(Exception? failure) => failure switch
+    internal static CallOutcome OutcomeOf(Exception? failure) => failure switch
     {
         null => CallOutcome.Done,
-        ActorRefusedException => CallOutcome.Refused,
-        ActorFailedException => CallOutcome.Failed,
+        ActorRefusedException or RequestRefusedException or OverloadedException or NoSpaceException => CallOutcome.Refused,
+        ActorFailedException or ActorDefinitionException or JsonException => CallOutcome.Failed,
         _ => CallOutcome.Unanswered,
     };
 

@@ -56,7 +56,7 @@ public sealed record KindOverview(
 
 /// <summary>Calls since the start of the processes that made them.</summary>
 /// <param name="Done">The calls with a result.</param>
-/// <param name="Refused">The calls that the actor refused.</param>
+/// <param name="Refused">The calls that the actor or its group refused.</param>
 /// <param name="Failed">The calls whose handler failed.</param>
 /// <param name="Unanswered">The calls without an answer in time.</param>
 /// <param name="Median">
