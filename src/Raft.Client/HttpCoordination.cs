@@ -3,7 +3,7 @@ using Raft.Coordination;
 namespace Raft.Client;
 
 /// <summary>Gives a <see cref="Coordinator"/> the leases and locks of a cluster.</summary>
-internal sealed class HttpCoordination(RaftLeaseClient leases, RaftLockClient locks) : ICoordinationStore
+internal sealed class HttpCoordination(RaftLeaseClient leases, RaftLockClient locks, StoreCalls calls) : ICoordinationStore
 {
     public Task<long> GrantLeaseAsync(TimeSpan timeToLive, CancellationToken cancellationToken = default) =>
         leases.GrantAsync(timeToLive, idempotencyKey: null, cancellationToken);
@@ -31,4 +31,6 @@ internal sealed class HttpCoordination(RaftLeaseClient leases, RaftLockClient lo
         locks.WaitForHolderAsync(name, revision, wait, cancellationToken);
 
     public bool IsTransient(Exception failure) => failure is RaftRequestException { IsTransient: true };
+
+    public Exception Unavailable(string message) => calls.Unavailable(message);
 }

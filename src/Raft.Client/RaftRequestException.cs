@@ -5,8 +5,9 @@ namespace Raft.Client;
 /// <summary>A node refused a request, or no node served it in time.</summary>
 public sealed class RaftRequestException : Exception
 {
-    internal RaftRequestException(Uri node, Answer last, bool isOutcomeUnknown)
-        : base((isOutcomeUnknown ? "The write may have been applied, or may still be." : "This call changed nothing.")
+    internal RaftRequestException(Uri node, Answer last, bool isOutcomeUnknown, string? outcome = null)
+        : base((outcome
+            ?? (isOutcomeUnknown ? "The write may have been applied, or may still be." : "This call changed nothing."))
             + $" {ReasonOf(node, last)}") =>
         (StatusCode, IsOutcomeUnknown, IsTransient, Reason) =
         (last.Status, isOutcomeUnknown, last.IsTransient, ReasonOf(node, last));

@@ -39,6 +39,9 @@ internal sealed class StoreAttempts(
     /// <summary>Whether the request asks for a stream of events.</summary>
     public bool IsOfEvents { get; init; }
 
+    /// <summary>Learns the outcome of each attempt, and its node.</summary>
+    public Action<Uri, Answer>? OnOutcome { get; init; }
+
     public HttpCompletionOption Completion =>
         IsOfEvents ? HttpCompletionOption.ResponseHeadersRead : HttpCompletionOption.ResponseContentRead;
 
@@ -82,6 +85,7 @@ internal sealed class StoreAttempts(
     /// <exception cref="RaftRequestException">The node refused the request, or the time is over.</exception>
     public TimeSpan? PauseAfter(Answer outcome, Uri node, Uri next)
     {
+        OnOutcome?.Invoke(node, outcome);
         if (outcome.Problem is null) return null;
         _isOutcomeUnknown |= !(_call?.IsRead ?? method == HttpMethod.Get) && !outcome.IsRefusal;
         var pause = ++_failures % settings.Apis.Count != 0 ? TimeSpan.Zero : _call is { IsUrgent: true } ? ShortPause : Pause;

@@ -6,6 +6,11 @@ namespace Raft.Client;
 /// <summary>Sends the requests of leases, transactions and locks, and reads their JSON. Thread-safe.</summary>
 internal sealed class StoreCalls(ConnectionSettings settings, Failover nodes, TimeProvider time)
 {
+    private volatile Failure? _lastFailure;
+
+    private Action<Uri, Answer> Note =>
+        field ??= (node, answer) => _lastFailure = answer is { Problem: not null, IsTransient: true } ? new(node, answer) : null;
+
     /// <summary>Returns a key, a name or a prefix that UTF-8 can carry.</summary>
     /// <exception cref="ArgumentException">It has half a surrogate pair, which would be replaced.</exception>
     public static string Unicode(string text, string parameter)
@@ -45,11 +50,20 @@ internal sealed class StoreCalls(ConnectionSettings settings, Failover nodes, Ti
         return ((T)answer.Json!, answer.Index);
     }
 
+    /// <summary>Returns the exception of a call that was given up. A cancellation alone would not say what was wrong.</summary>
+    public RaftRequestException Unavailable(string message)
+    {
+        var (node, answer) = _lastFailure ?? new(nodes.Current, new Answer(null, "The node did not answer in time."));
+        return new RaftRequestException(node, answer, isOutcomeUnknown: false, message);
+    }
+
     private Task<Answer> AskAsync(StoreCall call, JsonTypeInfo type, CancellationToken cancellationToken)
     {
-        StoreAttempts NewAttempts() => new(settings, time, call, type);
+        StoreAttempts NewAttempts() => new(settings, time, call, type) { OnOutcome = Note };
         return call.IsUrgent
             ? nodes.HedgeAsync(NewAttempts, cancellationToken)
             : nodes.SendAsync(NewAttempts(), cancellationToken);
     }
+
+    private sealed record Failure(Uri Node, Answer Answer);
 }

@@ -52,8 +52,8 @@ public sealed class Coordinator(ICoordinationStore store, TimeProvider? time = n
     /// <summary>Waits for a lock for a limited time.</summary>
     /// <param name="name">The lock.</param>
     /// <param name="timeout">
-    /// How long to wait for other holders: zero for not at all, or <see cref="Timeout.InfiniteTimeSpan"/>. The time that the
-    /// store needs to answer comes on top.
+    /// How long to wait for other holders: zero for not at all, or <see cref="Timeout.InfiniteTimeSpan"/>. If the store has not
+    /// answered a second later, and <see cref="LockOptions.AnswerTimeout"/> is over too, its exception for an outage is thrown.
     /// </param>
     /// <param name="options">The time to live and the value; null for the defaults.</param>
     /// <param name="cancellationToken">Stops waiting and leaves the queue; it has no effect on the handle.</param>
@@ -65,21 +65,32 @@ public sealed class Coordinator(ICoordinationStore store, TimeProvider? time = n
         ArgumentException.ThrowIfNullOrEmpty(name);
         if (timeout != Timeout.InfiniteTimeSpan) ArgumentOutOfRangeException.ThrowIfLessThan(timeout, TimeSpan.Zero);
         options ??= new LockOptions();
-        var began = _requests.Time.GetTimestamp();
-        TimeSpan Left() => timeout < TimeSpan.Zero ? TimeSpan.MaxValue : timeout - _requests.Time.GetElapsedTime(began);
-
-        var lease = await KeepLeaseAsync(options.TimeToLive, cancellationToken).ConfigureAwait(false);
+        using var attempt = new AttemptTime(_requests.Time, timeout, options.AnswerTimeout);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(attempt.Over, cancellationToken);
+        LeaseHandle? lease = null;
         LockHandle? handle = null;
         try
         {
-            var state = await ContendAsync(name, lease, options.Value, Left, cancellationToken).ConfigureAwait(false);
+            lease = await KeepLeaseAsync(options.TimeToLive, either.Token).ConfigureAwait(false);
+            var state = await ContendAsync(name, lease, options.Value, attempt, either.Token).ConfigureAwait(false);
             if (state is null or { Status: LockStatus.Absent } || !lease.IsAlive)
-                throw new LockLostException($"Lease {lease.Id} or its place was lost while it waited for the lock '{name}'.");
+                throw new LockLostException(
+                    $"Lease {lease.Id} or its place was lost while it waited for the lock '{name}': the store was unavailable, "
+                    + "or somebody removed it.");
             return handle = state.Status == LockStatus.Held ? new LockHandle(_requests, name, lease, state.Holder!) : null;
+        }
+        catch (OperationCanceledException) when (either.IsCancellationRequested)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            throw store.Unavailable($"The lock '{name}' was not acquired, because the store did not answer in time.");
         }
         finally
         {
-            if (handle is null) await lease.DisposeAsync().ConfigureAwait(false);
+            if (handle is null && lease is not null)
+            {
+                lease.Abandon();
+                await _requests.WithdrawAsync(lease.Id, attempt.ForLeaving).ConfigureAwait(false);
+            }
         }
     }
 
@@ -104,17 +115,17 @@ public sealed class Coordinator(ICoordinationStore store, TimeProvider? time = n
 
     /// <returns>Null if the lease is lost.</returns>
     private async Task<LockState?> ContendAsync(
-        string name, LeaseHandle lease, ReadOnlyMemory<byte> value, Func<TimeSpan> left, CancellationToken cancellationToken)
+        string name, LeaseHandle lease, ReadOnlyMemory<byte> value, AttemptTime attempt, CancellationToken cancellationToken)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(lease.Lost, cancellationToken);
         var token = either.Token;
         Task<LockState> WaitAsync() => store.WaitForLockAsync(
-            name, lease.Id, TimeSpan.FromTicks(Math.Clamp(left().Ticks, 0, StoreRequests.LongPoll.Ticks)), token);
+            name, lease.Id, TimeSpan.FromTicks(Math.Clamp(attempt.ForHolders.Ticks, 0, StoreRequests.LongPoll.Ticks)), token);
         try
         {
             var state = await _requests.RetryAsync(() => store.EnqueueAsync(name, lease.Id, value, token), token)
                 .ConfigureAwait(false);
-            while (state.Status == LockStatus.Waiting && left() > TimeSpan.Zero)
+            while (state.Status == LockStatus.Waiting && attempt.ForHolders > TimeSpan.Zero)
                 state = await _requests.RetryAsync(WaitAsync, token).ConfigureAwait(false);
             return state;
         }

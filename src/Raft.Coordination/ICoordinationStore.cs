@@ -54,4 +54,8 @@ public interface ICoordinationStore
 
     /// <summary>Returns whether a request that has failed may succeed later, for example with another leader.</summary>
     bool IsTransient(Exception failure);
+
+    /// <summary>Creates the exception with which this store reports an outage, for a caller whose time is up.</summary>
+    /// <param name="message">What was not answered, as a sentence.</param>
+    Exception Unavailable(string message) => new IOException(message);
 }

@@ -38,6 +38,19 @@ public sealed record LockOptions
 
     /// <summary>What observers see while the lock is held, such as the holder's address.</summary>
     public ReadOnlyMemory<byte> Value { get; init; }
+
+    /// <summary>
+    /// How long the store may take to answer an acquisition whose timeout is shorter, such as zero. The default of 5 seconds
+    /// outlasts a change of leader.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is negative, or more than 30 days.</exception>
+    public TimeSpan AnswerTimeout
+    {
+        get;
+        init => field = value >= TimeSpan.Zero && value <= StoreRequests.LongestTimer
+            ? value
+            : throw new ArgumentOutOfRangeException(nameof(AnswerTimeout));
+    } = TimeSpan.FromSeconds(5);
 }
 
 /// <summary>A lock was not acquired, because its lease or its place in the queue was lost. Acquiring it again is safe.</summary>

@@ -12,6 +12,9 @@ internal sealed class StoreRequests(ICoordinationStore store, TimeProvider time)
     /// <summary>A timer has a longest delay.</summary>
     public static readonly TimeSpan LongestTimer = TimeSpan.FromDays(30);
 
+    /// <summary>How long a revocation is repeated for which nobody waits.</summary>
+    private static readonly TimeSpan LongestWithdrawal = TimeSpan.FromHours(1);
+
     public ICoordinationStore Store => store;
 
     public TimeProvider Time => time;
@@ -44,5 +47,39 @@ internal sealed class StoreRequests(ICoordinationStore store, TimeProvider time)
         using var timer = time.CreateTimer(_ => over.TrySetResult(), state: null, pause, Timeout.InfiniteTimeSpan);
         using var cancelled = cancellationToken.Register(() => over.TrySetResult());
         await over.Task.ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Revokes the lease of a contender that has given up, and goes on trying after the wait. A lease does not expire during an
+    /// outage, so afterwards it could hold the lock for its whole time to live.
+    /// </summary>
+    public async Task WithdrawAsync(long lease, TimeSpan wait)
+    {
+        var over = new TaskCompletionSource();
+        _ = RevokeAsync(lease, over);
+        if (wait <= TimeSpan.Zero) return;
+        using var timer = time.CreateTimer(_ => over.TrySetResult(), state: null, wait, Timeout.InfiniteTimeSpan);
+        await over.Task.ConfigureAwait(false);
+    }
+
+    private async Task RevokeAsync(long lease, TaskCompletionSource over)
+    {
+        for (var began = time.GetTimestamp(); time.GetElapsedTime(began) < LongestWithdrawal;)
+        {
+            try
+            {
+                await store.RevokeLeaseAsync(lease, CancellationToken.None).ConfigureAwait(false);
+                break;
+            }
+#pragma warning disable CA1031 // Nobody awaits this task. If the store refuses for good, the lease expires.
+            catch (Exception e)
+#pragma warning restore CA1031
+            {
+                if (!store.IsTransient(e)) break;
+                await PauseAsync(RetryPause, CancellationToken.None).ConfigureAwait(false);
+            }
+        }
+
+        over.TrySetResult();
     }
 }

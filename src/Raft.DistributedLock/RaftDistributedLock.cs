@@ -5,16 +5,17 @@ using Raft.Coordination;
 namespace Raft.DistributedLock;
 
 /// <summary>
-/// A lock of the store, which contenders get in the order of their arrival. It is not reentrant. A timeout limits the wait for
-/// other holders; if the store does not answer, the methods throw the exception of its client. Thread-safe.
+/// A lock of the store, which contenders get in the order of their arrival. It is not reentrant. Null and
+/// <see cref="TimeoutException"/> mean that another holder has it; if the store does not answer in time, the methods throw the
+/// exception of its client. Thread-safe.
 /// </summary>
 public sealed class RaftDistributedLock : IDistributedLock
 {
     private readonly Coordinator _coordinator;
-    private readonly LockOptions? _options;
+    private readonly LockOptions _options;
 
     internal RaftDistributedLock(string name, Coordinator coordinator, LockOptions? options) =>
-        (Name, _coordinator, _options) = (name, coordinator, options);
+        (Name, _coordinator, _options) = (name, coordinator, options ?? new LockOptions());
 
     /// <summary>
     /// The lock's name in the store. It is the one that was given, unless that is empty, <c>.</c> or <c>..</c>, longer than
@@ -72,20 +73,24 @@ public sealed class RaftDistributedLock : IDistributedLock
     private async Task<RaftDistributedLockHandle?> ContendAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         var began = Stopwatch.GetTimestamp();
-        for (var left = timeout; ;)
+        TimeSpan LeftOf(TimeSpan time) => new(Math.Max(0, (time - Stopwatch.GetElapsedTime(began)).Ticks));
+        var (left, options, isLast) = (timeout, _options, false);
+        while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
             try
             {
-                var handle = await _coordinator.TryAcquireAsync(Name, left, _options, cancellationToken).ConfigureAwait(false);
+                var handle = await _coordinator.TryAcquireAsync(Name, left, options, cancellationToken).ConfigureAwait(false);
                 return handle is null ? null : new RaftDistributedLockHandle(handle);
             }
-            catch (LockLostException)
+            catch (LockLostException) when (!isLast)
             {
                 // Callers of the interface don't know this exception, so the contender joins the queue again.
                 if (timeout == Timeout.InfiniteTimeSpan) continue;
-                left = timeout - Stopwatch.GetElapsedTime(began);
-                if (left <= TimeSpan.Zero) return null;
+
+                // It does so even if the time is up, because only the store can say whether another holder has the lock.
+                (left, options) = (LeftOf(timeout), _options with { AnswerTimeout = LeftOf(_options.AnswerTimeout) });
+                isLast = left == TimeSpan.Zero;
             }
         }
     }

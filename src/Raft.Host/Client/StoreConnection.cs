@@ -41,7 +41,8 @@ internal static class StoreConnection
     private static CommandFailedException Explain(RaftRequestException e, Variables variables) => e.StatusCode switch
     {
         null => new(
-            $"no node responds. {e.Reason.TrimEnd('.')}. Start one with 'raft dev', or use --node URL.",
+            $"no node responds. {e.Reason.TrimEnd('.')}. Start one with 'raft dev', or use --node URL. If nodes run, "
+            + "raft doctor shows whether they have a leader.",
             ExitCode.NotReachable),
         HttpStatusCode.Unauthorized => new(
             ClientCredentials.TokenProblem(variables) ?? $"{e.Reason} This command sends the token in RAFT_TOKEN."),

@@ -47,4 +47,6 @@ internal sealed class ObservedCoordination(ICoordinationStore store, LeaseLedger
         store.WaitForHolderAsync(name, revision, wait, cancellationToken);
 
     public bool IsTransient(Exception failure) => store.IsTransient(failure);
+
+    public Exception Unavailable(string message) => store.Unavailable(message);
 }

@@ -34,56 +34,6 @@ public sealed class LeaseHandleTests
         Assert.Equal((false, false), (lease.IsAlive, lease.Lost.IsCancellationRequested));
     }
 
-    private sealed class ManualTime : TimeProvider
-    {
-        private readonly List<ManualTimer> _timers = [];
-
-        public TimeSpan Now { get; set; }
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => Now.Ticks;
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            _timers.Add(new ManualTimer(this, () => callback(state)));
-            _timers[^1].Change(dueTime, period);
-            return _timers[^1];
-        }
-
-        public void Advance(TimeSpan time)
-        {
-            Now += time;
-            foreach (var timer in _timers.ToArray()) timer.RingIfDue();
-        }
-    }
-
-    private sealed class ManualTimer(ManualTime time, Action ring) : ITimer
-    {
-        private TimeSpan? _due;
-
-        public bool Change(TimeSpan dueTime, TimeSpan period)
-        {
-            _due = dueTime == Timeout.InfiniteTimeSpan ? null : time.Now + dueTime;
-            return true;
-        }
-
-        public void RingIfDue()
-        {
-            if (!(_due <= time.Now)) return;
-            _due = null;
-            ring();
-        }
-
-        public void Dispose() => _due = null;
-
-        public ValueTask DisposeAsync()
-        {
-            Dispose();
-            return ValueTask.CompletedTask;
-        }
-    }
-
     /// <summary>Grants a lease, and never answers a keep-alive.</summary>
     private sealed class SilentStore : ICoordinationStore
     {

@@ -32,4 +32,6 @@ internal sealed class GroupCoordination(LeaseClient leases, LockClient locks) : 
 
     public bool IsTransient(Exception failure) =>
         failure is RaftUnavailableException or OverloadedException or OutcomeUnknownException { IsFinal: false };
+
+    public Exception Unavailable(string message) => new RaftUnavailableException(message);
 }
