@@ -2,6 +2,7 @@ using System.CommandLine;
 using Raft.Host.Client;
 using Raft.Host.Commands;
 using Raft.Host.Hosting;
+using Raft.Host.Launching;
 using Raft.Programs.Hosting;
 using Raft.Programs.Logging;
 
@@ -15,7 +16,15 @@ internal static class RaftProgram
     /// <returns>The exit code, one of <see cref="ExitCode"/>.</returns>
     public static async Task<int> RunAsync(string[] args)
     {
-        SimulationRuntime.Ensure(args);
+        args = NativeText.Arguments(args);
+        foreach (var (name, _) in NativeText.InvalidVariables().Where(variable => KnownVariables.All.Contains(variable.Name)))
+        {
+            await Console.Error.WriteLineAsync($"raft: {name} is not valid UTF-8, so raft can't use it as it is.");
+            return ExitCode.BadUsage;
+        }
+
+        // A restart would replace the invalid bytes before they are refused.
+        if (args.All(NativeText.IsValid)) SimulationRuntime.Ensure(args);
         MemoryEnd.Watch();
         try
         {

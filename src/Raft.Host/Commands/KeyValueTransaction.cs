@@ -65,12 +65,19 @@ internal static class KeyValueTransaction
     }
 
     /// <summary>Windows PowerShell writes files in UTF-16.</summary>
-    private static byte[] AsUtf8(byte[] text) => text switch
+    private static byte[] AsUtf8(byte[] text)
     {
-        [0xff, 0xfe, ..] => Encoding.Convert(Encoding.Unicode, Encoding.UTF8, text),
-        [0xfe, 0xff, ..] => Encoding.Convert(Encoding.BigEndianUnicode, Encoding.UTF8, text),
-        _ => text,
-    };
+        if (text is not ([0xff, 0xfe, ..] or [0xfe, 0xff, ..])) return text;
+        try
+        {
+            var utf16 = new UnicodeEncoding(bigEndian: text[0] == 0xfe, byteOrderMark: true, throwOnInvalidBytes: true);
+            return Encoding.Convert(utf16, Encoding.UTF8, text);
+        }
+        catch (DecoderFallbackException)
+        {
+            throw new CommandFailedException("the transaction is not valid UTF-16. Nothing was sent.");
+        }
+    }
 
     private static Task<(TransactionAnswer Answer, string Text)> SendAsync(
         ClientCall call, ReadOnlyMemory<byte> body, string? idempotencyKey, CancellationToken cancellationToken) =>

@@ -18,8 +18,8 @@ internal sealed class LockCommand : Command
     private const string OfCommand = """
 
         The command gets RAFT_LOCK_NAME, RAFT_LOCK_KEY, RAFT_LOCK_LEASE and RAFT_LOCK_FENCING_TOKEN, and the signals that raft
-        gets. It is ended with its children before the lock can expire. The exit code is that of the command, 8 if the wait is
-        over, or 9 if the lock is lost.
+        gets. It is ended with its children before the lock can expire. The exit code is that of the command, 8 if another
+        process holds the lock when the wait is over, or 9 if the lock is lost.
         """;
 
     private readonly Argument<string> _name = NameArgument("The name; slashes may structure it.");

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Text.RegularExpressions;
 using Raft.Actors.Configuration;
+using Raft.Host.Launching;
 
 namespace Raft.Host.Commands;
 
@@ -16,6 +17,8 @@ internal static partial class UsageErrors
     {
         var command = parsed.CommandResult.Command;
         if (parsed.Action is HelpOverview && command is not RootCommand) return [];
+        if (InvalidText(parsed) is { } text)
+            return [$"'{text}' is not valid UTF-8; only a value from --file or standard input may be binary."];
         if (parsed.UnmatchedTokens is [var first, ..]) command = CommandBefore(parsed, first);
 
         // An unknown word causes further errors, which would only distract.
@@ -25,6 +28,14 @@ internal static partial class UsageErrors
                 ? [Unknown(command, word)]
                 : [.. parsed.Errors.Select(error => Explain(command, error))];
         return errors.Length == 0 ? [] : [.. errors, $"Run {NameOf(command)} --help for usage."];
+    }
+
+    /// <summary>The command of a lock gets any bytes. Everything else is text, in which they would be replaced.</summary>
+    private static string? InvalidText(ParseResult parsed)
+    {
+        var passesOn = parsed.CommandResult.Command is LockCommand && NativeText.IsExact;
+        return parsed.Tokens.TakeWhile(token => !passesOn || token.Type != TokenType.DoubleDash)
+            .Where(token => !NativeText.IsValid(token.Value)).Select(token => NativeText.Readable(token.Value)).FirstOrDefault();
     }
 
     /// <summary>The parser continues after a word that it does not know, so further commands may follow that word.</summary>

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using Raft.Host.Launching;
 
 namespace Raft.Host.Hooks;
 
@@ -56,7 +57,7 @@ internal static class HookProcess
         start.RedirectStandardOutput = true;
         start.RedirectStandardError = true;
         foreach (var (name, value) in variables) start.Environment[name] = value;
-        var process = Process.Start(start)!;
+        var process = Process.Start(start.KeepingBytes())!;
         if (!HookGuard.IsUsed) process.StandardInput.Close();
         return process;
     }

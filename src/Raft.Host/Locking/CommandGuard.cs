@@ -74,7 +74,10 @@ internal sealed class CommandGuard : IAsyncDisposable
     /// <summary>Closes the pipe, as the end of this process does.</summary>
     public void Close() => Try(_pipe.Close);
 
-    /// <summary>Kills what is left of the session, and waits for that.</summary>
+    /// <summary>Ends the guard, so that it spares the session.</summary>
+    public void Dismiss() => _shell.Kill();
+
+    /// <summary>Kills what is left of the session unless the guard is dismissed, and waits for that.</summary>
     public async ValueTask DisposeAsync()
     {
         Close();

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Raft.Actors.Formatting;
 using Raft.Coordination;
 using Raft.Host.Client;
+using Raft.Host.Launching;
 
 namespace Raft.Host.Locking;
 
@@ -24,13 +25,19 @@ internal sealed class LockedCommand(IReadOnlyList<string> words, TimeSpan timeTo
     public void RequireProgram()
     {
         if (OperatingSystem.IsWindows() || Environment.GetEnvironmentVariable("PATH") is not { } path) return;
+
+        // .NET has replaced bytes of the PATH, so only the start can tell.
+        if (path.Contains('\uFFFD', StringComparison.Ordinal)) return;
         var folders = words[0].Contains('/', StringComparison.Ordinal) ? [""] : path.Split(':');
-        if (!folders.Any(folder => File.Exists(Path.Combine(folder, words[0]))))
+        if (!folders.Any(folder => Posix.Exists(Path.Combine(folder, words[0]))))
             throw new CommandFailedException(
                 $"there is no program '{words[0]}'. For a line of shell code, use -- sh -c 'CODE'.", ExitCode.NoSuchProgram);
     }
 
-    /// <summary>Runs the command. When this returns, the command and its children have ended.</summary>
+    /// <summary>
+    /// Runs the command to its end. If it ends by itself, its children go on: one may be a filter that still has output to write.
+    /// If a signal or the loss of the lock ends it, they are ended too, because they may be in the middle of its work.
+    /// </summary>
     /// <returns>Its exit code.</returns>
     /// <exception cref="CommandFailedException">It can't be started, or the lock was lost.</exception>
     public async Task<int> RunAsync(LockHandle held, Signals signals)
@@ -41,10 +48,16 @@ internal sealed class LockedCommand(IReadOnlyList<string> words, TimeSpan timeTo
         using var command = Start(held);
         var exited = command.WaitForExitAsync();
         bool isInTime;
-        using (signals.ForwardTo(signal => Posix.Signal(command, signal)))
+        using (signals.ForwardTo(signal => Posix.Forward(command, signal)))
         {
             await SuperviseAsync(held, guard, command, exited).ConfigureAwait(false);
             isInTime = exited.IsCompleted && held.IsHeld;
+            if (isInTime && !signals.HasForwardedStop && !Posix.IsOfSignal(command.ExitCode))
+            {
+                guard?.Dismiss();
+                return command.ExitCode;
+            }
+
             await TerminateAsync(command, held).ConfigureAwait(false);
             Kill(command);
         }
@@ -83,7 +96,7 @@ internal sealed class LockedCommand(IReadOnlyList<string> words, TimeSpan timeTo
         start.Environment["RAFT_LOCK_FENCING_TOKEN"] = Readable.Number(held.FencingToken);
         try
         {
-            return Posix.Start(start);
+            return Posix.Start(start.KeepingBytes());
         }
         catch (Win32Exception e)
         {

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using Raft.Host.Launching;
 
 namespace Raft.Host.Locking;
 
@@ -7,7 +8,10 @@ namespace Raft.Host.Locking;
 internal static class Posix
 {
     public const int Probe = 0;
+    public const int HangUp = 1;
     public const int Kill = 9;
+    public const int User1 = 10;
+    public const int User2 = 12;
     public const int Terminate = 15;
 
     private const int BrokenPipe = 13;
@@ -44,6 +48,20 @@ internal static class Posix
     /// <returns>Whether anybody has got it.</returns>
     public static bool Signal(Process leader, int signal) => !OperatingSystem.IsWindows()
         && (Send(-leader.Id, signal) == 0 || (!leader.HasExited && Send(leader.Id, signal) == 0));
+
+    /// <summary>Passes a signal on. SIGUSR1 and SIGUSR2 mean something to the command, but would kill its children.</summary>
+    public static bool Forward(Process command, int signal) =>
+        signal is User1 or User2 ? !command.HasExited && Send(command.Id, signal) == 0 : Signal(command, signal);
+
+    /// <summary>Returns whether an exit code is that of a process which a signal has ended.</summary>
+    public static bool IsOfSignal(int exitCode) => exitCode is > 128 and < 160;
+
+    /// <summary>Returns whether a path exists. Unlike in .NET, it and the current folder may have any bytes.</summary>
+    public static bool Exists(string path) => Access([.. NativeText.Encode(path), 0], mode: 0) == 0;
+
+    [DllImport("libc", EntryPoint = "access")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int Access(byte[] path, int mode);
 
     [DllImport("libc", EntryPoint = "kill")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

@@ -35,6 +35,9 @@ internal sealed class Signals : IDisposable
     /// <summary>Cancelled by a signal while no command runs.</summary>
     public CancellationToken Stop => _stop.Token;
 
+    /// <summary>Whether a signal has told the command to stop.</summary>
+    public bool HasForwardedStop { get; private set; }
+
     /// <summary>Forwards signals until the result is disposed, also one that came while the command was starting.</summary>
     public IDisposable ForwardTo(Action<int> forward)
     {
@@ -68,6 +71,8 @@ internal sealed class Signals : IDisposable
     {
         lock (_lock)
         {
+            // Many servers take SIGHUP as the order to read their configuration again.
+            HasForwardedStop |= signal != Posix.HangUp;
             if (Forward(signal)) return true;
             if (_received is not null) return false;
             _received = signal;

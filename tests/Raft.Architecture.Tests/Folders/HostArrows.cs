@@ -5,14 +5,15 @@ internal static class HostArrows
 {
     public static readonly Arrows Table = Arrows.Of("src/Raft.Host",
     [
-        ("Hooks", []),
+        ("Launching", []),
+        ("Hooks", ["Launching"]),
         ("Telemetry", []),
         ("Api", []),
         ("Access", ["Api"]),
         ("Answers", []),
         ("Rendering", ["Answers"]),
         ("Client", ["Api"]),
-        ("Locking", ["Client"]),
+        ("Locking", ["Client", "Launching"]),
         ("Watch", ["Api", "Rendering", "Client"]),
         ("Http", ["Telemetry", "Api", "Access", "Answers"]),
         ("Inspection", ["Api", "Access", "Answers", "Rendering", "Http"]),
@@ -21,8 +22,8 @@ internal static class HostArrows
         ("Commands",
         [
             "Hooks", "Telemetry", "Api", "Answers", "Rendering", "Client", "Watch", "Inspection",
-            "Access", "Hosting", "Dev", "Locking",
+            "Access", "Hosting", "Dev", "Locking", "Launching",
         ]),
-        (Arrows.Root, ["Client", "Commands", "Hosting"]),
+        (Arrows.Root, ["Client", "Commands", "Hosting", "Launching"]),
     ]);
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Raft.Actors.Clients;
 using Raft.Host.Client;
+using Raft.Host.Launching;
 using Raft.Host.Locking;
 using Raft.Host.Tests.Commands;
 using Raft.Host.Tests.Hooks;
@@ -39,6 +40,80 @@ public sealed class LockCommandTests(SharedNode shared) : IClassFixture<SharedNo
         Assert.Equal($"env {holder.Key} {holder.Lease} {holder.FencingToken} --help $x; --ttl", noted);
         Assert.Equal((42, ""), (await run.ExitCodeAsync(), run.Output));
         Assert.Null(await _store.Leases.GetAsync(holder.Lease));
+    }
+
+    [Fact]
+    public async Task The_children_of_a_command_that_ends_by_itself_finish_their_output()
+    {
+        await using var run = Lock(
+            "filter", """echo out | timeout 60 sh -c 'until [ -e "$0.go" ]; do sleep 0.02; done; cat >"$0"' "$0" & exit 3""");
+        Assert.Equal(3, await run.ExitCodeAsync());
+
+        await File.WriteAllTextAsync($"{Note}.go", "");
+
+        Assert.Equal("out", await NoteAsync());
+    }
+
+    [Theory]
+    [InlineData("kill -KILL $$")]
+    [InlineData("wait")]
+    public async Task The_children_of_a_command_that_is_killed_or_stopped_end_with_it(string end)
+    {
+        await using var run = Lock("workers", $"""trap 'exit 0' TERM; timeout 600 sleep 600 & echo $! >"$0"; {end}""");
+        var worker = await NoteAsync();
+
+        await (end == "wait" ? run.StopAsync() : run.ExitCodeAsync());
+
+        await Eventually.TrueAsync(() => HookScript.HasEnded(worker));
+    }
+
+    [Fact]
+    public async Task A_command_gets_every_byte_of_its_arguments()
+    {
+        byte[] bytes = [.. Enumerable.Range(0, 100_000).Select(i => (byte)(1 + (i % 255))), .. "ü\\c\n"u8];
+
+        await using var run = Lock("bytes", """printf '%s|' "$@" >"$0" """, NativeText.Decode(bytes), "", "--", "--a=b");
+
+        Assert.Equal(0, await run.ExitCodeAsync());
+        var written = await File.ReadAllBytesAsync(Note);
+        Assert.Equal([.. bytes, .. "||--|--a=b|"u8], written);
+    }
+
+    [Fact]
+    public async Task A_program_gets_every_byte_of_its_variables_and_no_others()
+    {
+        string[] variables = ["A=caf\uDCE9\\n\n", "a.b=it's", "\uDCFF=", "IFS=,", "B=ü"];
+        var start = new ProcessStartInfo("/usr/bin/env", ["-0"]) { RedirectStandardOutput = true };
+        start.Environment.Clear();
+        foreach (var parts in variables.Select(variable => variable.Split('='))) start.Environment[parts[0]] = parts[1];
+
+        using var program = Process.Start(start.KeepingBytes())!;
+        using var output = new MemoryStream();
+        await program.StandardOutput.BaseStream.CopyToAsync(output);
+
+        Assert.Equal(variables.ToHashSet(), NativeText.Decode(output.ToArray()).Split('\0')[..^1].ToHashSet());
+    }
+
+    [Theory]
+    [InlineData("kv put caf? v")]
+    [InlineData("kv put k -- caf?")]
+    [InlineData("lock caf? -- true")]
+    [InlineData("lock job --value=caf? -- true")]
+    [InlineData("backup caf?")]
+    public async Task Other_arguments_that_are_not_UTF8_are_refused(string line)
+    {
+        await using var run = new RunningCommand(_node, line.Replace('?', '\uDCE9').Split(' '));
+
+        Assert.Equal(ExitCode.BadUsage, await run.ExitCodeAsync());
+        Assert.StartsWith("'caf\uFFFD' is not valid UTF-8", run.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_transaction_with_half_a_character_of_UTF16_is_refused()
+    {
+        var run = await CommandLine.RunAsync(_node, [0xff, 0xfe, 0x00, 0xd8], "kv", "txn");
+
+        Assert.Contains("not valid UTF-16", run.EndedWith(ExitCode.Failed).Error, StringComparison.Ordinal);
     }
 
     [Fact]
