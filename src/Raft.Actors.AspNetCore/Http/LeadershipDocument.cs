@@ -27,11 +27,11 @@ internal static class LeadershipDocument
         },
         BodyExample = new JsonObject { ["to"] = "n2" },
         Example = new TransferAnswer("n1", "n2", Term: 4),
-        Answer = "The node that `to` names was elected and replaces the old leader.",
+        Answer = "The node that `to` names was elected and replaces the old leader. If it led already, `from` equals `to`.",
         Problems = new Dictionary<int, string>
         {
             [400] = "The body is invalid, or `to` is not a member. Nothing was changed.",
-            [409] = "The transfer is not possible now: the node already leads or is unreachable, or another transfer is in "
+            [409] = "The transfer is not possible now: the node is unreachable, or another transfer is in "
                 + "progress. Nothing was changed.",
             [413] = $"The body exceeds {ApiLimits.MaxJsonBytes} bytes. Nothing was changed.",
             [415] = ApiDocument.NotJson,

@@ -10,7 +10,7 @@ internal sealed record ProblemExample(string Title, string Detail)
     {
         [400] = new("Invalid limit", "limit is 'ten'; it must be a whole number from 1 to 1000."),
         [404] = new("No such node", "No address is known for node n9. Known nodes: n1, n2, n3."),
-        [409] = new("Not possible now", "n2 is already the leader."),
+        [409] = new("Not possible now", "n2 does not answer; n1 remains the leader."),
         [413] = new("Body too large", "The body exceeds the limit of 4096 bytes. Send only the documented fields."),
         [415] = new("Wrong content type", "This POST must be JSON. Send the header Content-Type: application/json."),
         [429] = new("Overloaded", "The leader has 16384 requests in flight, the limit. Nothing was done; try again later."),

@@ -19,8 +19,8 @@ internal sealed record TransferLeadership(NodeId? Target) : IClusterRequest
     public ClusterId? Cluster { get; init; }
 }
 
-/// <summary>The target was elected in place of the old leader.</summary>
-/// <param name="From">The old leader.</param>
+/// <summary>The target was elected in place of the old leader, or was the leader already.</summary>
+/// <param name="From">The old leader; the target itself if nothing had to change.</param>
 /// <param name="Target">The new leader.</param>
 /// <param name="Term">The new leader's term.</param>
 public sealed record LeadershipTransferred(NodeId From, NodeId Target, Term Term);
@@ -36,7 +36,7 @@ public enum TransferRefusal
     /// <summary>The target is not a member of the group.</summary>
     NoMember = 0,
 
-    /// <summary>Not possible now: the target already leads or does not answer, or another transfer is in progress.</summary>
+    /// <summary>Not possible now: the target does not answer, or another transfer is in progress.</summary>
     Conflict = 1,
 
     /// <summary>No leader is known.</summary>

@@ -23,6 +23,8 @@ internal sealed class LeaderTransfer(
         if (transfer.TryJoin(request.Target, node.Sender)) return;
         if (WhyNot(request.Target) is { } refusal)
             node.Answer(new TransferRefused(refusal.Kind, refusal.Reason));
+        else if (request.Target == node.Id)
+            node.Answer(new LeadershipTransferred(node.Id, node.Id, state.Term));
         else
             BeginTransfer(request.Target ?? leader.BestSuccessor(state.CommitIndex, node.Now)!.Value, node.Sender);
     }
@@ -83,7 +85,7 @@ internal sealed class LeaderTransfer(
             TransferRefusal.NoMember, $"{stranger} is not a member: the voters are {string.Join(", ", state.Members.Voters)}."),
         _ when transfer.Target is { } other => (
             TransferRefusal.Conflict, $"Leadership is being transferred to {other}; try again when that has finished."),
-        { } self when self == node.Id => (TransferRefusal.Conflict, $"{node.Id} is already the leader."),
+        { } self when self == node.Id => null,
         { } silent when !leader.IsHeard(silent, node.Now) => (
             TransferRefusal.Conflict, $"{silent} does not answer; {node.Id} remains the leader."),
         { } waiting when !leader.Followers[waiting].Counts => (

@@ -92,8 +92,17 @@ public sealed class LeadershipTransferTests : RaftScenario
         N2.ExpectsAfterHeartbeats<TimeoutNow>();
     }
 
+    [Fact]
+    public void A_transfer_to_the_leader_succeeds_and_holds_up_no_write()
+    {
+        var term = EstablishedLeader();
+        Ask(N1);
+        Assert.Equal(new LeadershipTransferred(N1, N1, new Term(term)), _operator.ExpectMsg<LeadershipTransferred>());
+        Client.Proposes("a");
+        Assert.Equal(2, Status().LastLogIndex.Value);
+    }
+
     [Theory]
-    [InlineData("n1", TransferRefusal.Conflict, "n1 is already the leader.")]
     [InlineData("n9", TransferRefusal.NoMember, "n9 is not a member: the voters are n1, n2, n3.")]
     public void Invalid_requests_are_refused_and_change_nothing(string target, TransferRefusal refusal, string reason)
     {

@@ -2,6 +2,7 @@ using System.Text;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
+using Raft.Host.Tests.Commands;
 using Xunit;
 
 namespace Raft.Host.Tests.Http;
@@ -64,8 +65,7 @@ public sealed class LeadershipRoutesTests(SharedNode shared) : IClassFixture<Sha
     }
 
     [Theory]
-    [InlineData("{\"to\":\"n1\"}", "application/json", "is already the leader")]
-    [InlineData("{\"to\":\"n1\"}", "application/json; charset=utf-8", "is already the leader")]
+    [InlineData("{}", "application/json; charset=utf-8", "No other member")]
     [InlineData("{\"to\":null}", "application/json", "No other member")]
     [InlineData("{}", "application/json", "No other member")]
     [InlineData("", "application/json", "No other member")]
@@ -75,6 +75,10 @@ public sealed class LeadershipRoutesTests(SharedNode shared) : IClassFixture<Sha
 
         Assert.Contains(why, await Problems.DetailOf(answer, 409), StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task A_transfer_to_the_leader_succeeds() => Assert.StartsWith(
+        "n1 already leads in term ", (await CommandLine.DoAsync(_node, "transfer", "n1")).Output, StringComparison.Ordinal);
 
     [Fact]
     public async Task Without_a_leader_there_is_nothing_to_transfer()

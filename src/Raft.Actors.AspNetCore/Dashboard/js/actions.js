@@ -19,7 +19,9 @@ async function transfer(nodeId) {
   answer(`Transferring leadership to ${nodeId} …`);
   try {
     const done = await (await post("leadership/transfer", { to: nodeId })).json();
-    answer(`${done.from} transferred leadership to ${done.to}, which leads in term ${done.term}.`);
+    answer(done.from === done.to
+      ? `${done.to} already leads in term ${done.term}.`
+      : `${done.from} transferred leadership to ${done.to}, which leads in term ${done.term}.`);
   } catch (e) {
     answer(e.message, true);
   }

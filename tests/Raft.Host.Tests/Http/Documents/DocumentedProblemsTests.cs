@@ -56,7 +56,7 @@ public sealed class DocumentedProblemsTests
         new("getLiveness", 503, Scene.Halted, "GET", "/health/live"),
         new("getReadiness", 503, Scene.Leaderless, "GET", "/health/ready"),
         new("transferLeadership", 400, Scene.Healthy, "POST", "/api/leadership/transfer", "{\"to\":\"n9\"}"),
-        new("transferLeadership", 409, Scene.Healthy, "POST", "/api/leadership/transfer", "{\"to\":\"n1\"}"),
+        new("transferLeadership", 409, Scene.Healthy, "POST", "/api/leadership/transfer", "{}"),
         new("transferLeadership", 413, Scene.Healthy, "POST", "/api/leadership/transfer", LongJson),
         new("transferLeadership", 415, Scene.Healthy, "POST", "/api/leadership/transfer", "{}", "Content-Type: text/plain"),
         new("transferLeadership", 503, Scene.Leaderless, "POST", "/api/leadership/transfer", "{}"),
