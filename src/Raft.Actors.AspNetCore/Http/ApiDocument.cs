@@ -15,7 +15,7 @@ internal static class ApiDocument
     private const string Json = "application/json";
     private const string Problem = "application/problem+json";
 
-    /// <summary>Adds the documentation of a route to the document.</summary>
+    /// <summary>Adds the documentation of a route to the document, and holds requests for changes to it.</summary>
     public static TBuilder Documented<TBuilder>(this TBuilder route, RouteDocument document)
         where TBuilder : IEndpointConventionBuilder
     {
@@ -23,6 +23,12 @@ internal static class ApiDocument
         if (document.Description is { } description) route.WithDescription(description);
         if (document.NotModified is not null) route.Answers(StatusCodes.Status304NotModified, typeof(void));
         foreach (var status in document.Problems.Keys) route.Answers(status, typeof(ProblemDetails), Problem);
+        route.Add(endpoint =>
+        {
+            const int Status = StatusCodes.Status400BadRequest;
+            if (RequestContract.TryEnforce(endpoint, document) && !document.Problems.ContainsKey(Status))
+                endpoint.Metadata.Add(new ProducesResponseTypeMetadata(Status, typeof(ProblemDetails), [Problem]));
+        });
         return route.AddOpenApiOperationTransformer((operation, _, _) =>
         {
             operation.OperationId = document.Id;
@@ -33,7 +39,8 @@ internal static class ApiDocument
 
     /// <summary>Adds a parameter to the documentation of routes.</summary>
     public static TBuilder WithParameter<TBuilder>(this TBuilder routes, Func<OpenApiParameter> parameter)
-        where TBuilder : IEndpointConventionBuilder => routes.AddOpenApiOperationTransformer((operation, _, _) =>
+        where TBuilder : IEndpointConventionBuilder =>
+        routes.WithMetadata(parameter()).AddOpenApiOperationTransformer((operation, _, _) =>
         {
             operation.Parameters = [.. operation.Parameters ?? [], parameter()];
             return Task.CompletedTask;
@@ -125,6 +132,7 @@ internal static class ApiDocument
         {
             _ when IsGood(code) => document.Answer,
             StatusCodes.Status304NotModified => document.NotModified,
+            StatusCodes.Status400BadRequest => document.Problems.GetValueOrDefault(code, RequestContract.Broken),
             _ => document.Problems[code],
         };
         if (!IsGood(code))

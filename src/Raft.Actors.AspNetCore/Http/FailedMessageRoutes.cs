@@ -1,4 +1,3 @@
-using System.Buffers;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -13,11 +12,6 @@ namespace Raft.Actors.AspNetCore.Http;
 /// <param name="inspector">Returns the inspector of the actors.</param>
 internal sealed class FailedMessageRoutes(Func<ActorInspector> inspector)
 {
-    /// <summary>The dashboard adds <c>group</c> to every request.</summary>
-    private static readonly string[] ParametersOfAll = ["status", "kind", "name", "after", "limit", "group"];
-
-    private static readonly SearchValues<byte> OfEmptyObject = SearchValues.Create("{} \t\r\n"u8);
-
     /// <param name="routes">The route group at the prefix of the API.</param>
     /// <param name="allowChanges">Whether messages can be resent and discarded.</param>
     public void Map(IEndpointRouteBuilder routes, bool allowChanges)
@@ -43,24 +37,6 @@ internal sealed class FailedMessageRoutes(Func<ActorInspector> inspector)
 
     private static int LimitOf(HttpRequest request) =>
         (int)QueryParameters.Number(request, "limit", ApiLimits.DefaultPage, min: 1, ActorInspector.MaxPage);
-
-    /// <summary>A filter that is misspelt, empty or in the body would be ignored, and more messages would be hit.</summary>
-    private static async Task RequireExactFilterAsync(HttpRequest request, CancellationToken cancellationToken)
-    {
-        static RequestProblemException Bad(string why) =>
-            RequestProblemException.BadRequest("Invalid filter", $"{why} Nothing was changed.");
-        if (request.Query.Keys.Except(ParametersOfAll, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } unknown)
-            throw Bad($"There is no parameter '{unknown}'; use status, kind, name, after and limit.");
-        foreach (var name in (string[])["kind", "name"])
-        {
-            if (request.Query.ContainsKey(name) && QueryParameters.Text(request, name).Length == 0)
-                throw Bad($"{name} is empty; omit it to mean all.");
-        }
-
-        var body = await RequestBody.ReadJsonAsync(request, cancellationToken).ConfigureAwait(false);
-        if (body.Span.ContainsAnyExcept(OfEmptyObject)) throw Bad("The filter belongs in the query; send {} as the body.");
-        if (QueryParameters.Text(request, "status").Length == 0) throw Bad("Name a status, as in ?status=parked.");
-    }
 
     private static async Task<T> OfPageAsync<T>(Task<T> page)
     {
@@ -114,7 +90,8 @@ internal sealed class FailedMessageRoutes(Func<ActorInspector> inspector)
 
     private async Task<IResult> OrderAllAsync(HttpRequest request, bool discards, CancellationToken cancellationToken)
     {
-        await RequireExactFilterAsync(request, cancellationToken).ConfigureAwait(false);
+        if (QueryParameters.Text(request, "status").Length == 0)
+            throw BadOption.Of("parameter", "Name a status, as in ?status=parked.");
         var (filter, after, limit) = (FilterOf(request), QueryParameters.Text(request, "after"), LimitOf(request));
         var ordered = discards
             ? inspector().Messages.DiscardAllAsync(filter, after, limit, cancellationToken)

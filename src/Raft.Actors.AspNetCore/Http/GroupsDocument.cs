@@ -33,6 +33,7 @@ internal static class GroupsDocument
                 ["kind"] = Text("The kind of its state machine, as the program names it in `WithRaftGroups`."),
             },
         },
+        IsRepeatable = true,
         BodyExample = new JsonObject { ["name"] = Name, ["kind"] = "orders" },
         Answer = "The group.",
         Example = Example,

@@ -49,6 +49,7 @@ internal static class LeaseDocument
             + "and needs a log entry only after a change of leader or a long silence.",
         Parameters = [Id],
         JsonBody = ApiDocument.EmptyObject(),
+        IsRepeatable = true,
         Answer = "The lease was renewed.",
         Example = new GrantAnswer(Lease, TtlMs: 60_000),
         Problems = KeyValueDocument.Writing(new() { [404] = Ended, [415] = ApiDocument.NotJson }),

@@ -4,7 +4,7 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.AspNetCore.Http;
 
 /// <summary>A request body that names one node, such as <c>{"to":"n2"}</c>.</summary>
-/// <param name="field">The only field.</param>
+/// <param name="field">The only field; <see cref="BodyContract"/> has refused all others.</param>
 internal sealed class NodeBody(string field)
 {
     private static readonly JsonDocumentOptions Strict = new() { AllowDuplicateProperties = false, MaxDepth = 8 };
@@ -22,28 +22,8 @@ internal sealed class NodeBody(string field)
         using var json = Parse(body);
         if (json.RootElement.ValueKind != JsonValueKind.Object)
             throw Bad($"The body must be a JSON object: {{\"{field}\":\"n2\"}}.");
-        JsonElement? node = null;
-        foreach (var given in json.RootElement.EnumerateObject())
-        {
-            if (!NameOf(given).Equals(field, StringComparison.OrdinalIgnoreCase))
-                throw Bad($"The body has the unknown field '{given.Name}'. Only \"{field}\", the name of a node, is allowed.");
-            node = node is null ? given.Value : throw Bad($"The body has \"{field}\" twice. Name one node.");
-        }
-
-        return node is { } value ? NodeOf(value) : null;
-    }
-
-    /// <summary>An escape sequence may stand for half a character.</summary>
-    private string NameOf(JsonProperty given)
-    {
-        try
-        {
-            return given.Name;
-        }
-        catch (InvalidOperationException)
-        {
-            throw NotJson();
-        }
+        foreach (var given in json.RootElement.EnumerateObject()) return NodeOf(given.Value);
+        return null;
     }
 
     private JsonDocument Parse(ReadOnlyMemory<byte> body)

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.OpenApi;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
@@ -59,10 +60,13 @@ internal sealed class RaftRoutes
         var lifetime = routes.ServiceProvider.GetRequiredService<IHostApplicationLifetime>();
         var stopping = lifetime.ApplicationStopping;
         lifetime.ApplicationStarted.Register(() => _ = StartMonitorAsync(stopping));
+
+        // The dashboard and the command line of a service name the selected group in all their requests.
+        if (Groups is not null) routes = routes.MapGroup("").WithMetadata(GroupParameter());
         if (Store is not null)
         {
             var store = routes.MapGroup("").AddEndpointFilter(new RecoveredCluster(Group).RequireSameAsync);
-            if (AllGroups) store.AddEndpointFilter(RequireStore);
+            if (Groups is not null) store.AddEndpointFilter(RequireStore);
             new KeyValueRoutes(StoreFor).Map(store, AllowChanges);
             var watches = new EventStreams(stopping) { Limit = MaxWatches.Limit, Kind = "watches", Setting = MaxWatches.Setting };
             new ChangeRoutes(Group, Store, watches).Map(store);
@@ -85,14 +89,15 @@ internal sealed class RaftRoutes
     }
 
     /// <summary>Returns the place for routes that use <see cref="Choice"/>, where the document shows <c>?group=</c>.</summary>
-    public IEndpointRouteBuilder OfAnyGroup(IEndpointRouteBuilder routes) => AllGroups
-        ? routes.MapGroup("").WithParameter(() => ApiDocument.Query(
-            "group",
-            "A group that `listGroups` names; any other gives 404. Without it, a backup and the doctor cover all groups, and "
-            + "other requests mean the default one.",
-            ApiDocument.Text(),
-            "orders"))
-        : routes;
+    public IEndpointRouteBuilder OfAnyGroup(IEndpointRouteBuilder routes) =>
+        AllGroups ? routes.MapGroup("").WithParameter(GroupParameter) : routes;
+
+    private static OpenApiParameter GroupParameter() => ApiDocument.Query(
+        "group",
+        "A group that `listGroups` names; any other gives 404. Without it, a backup and the doctor cover all groups, and "
+        + "other requests mean the default one.",
+        ApiDocument.Text(),
+        "orders");
 
     private KeyValueClient StoreFor(HttpRequest request) => Store!().For(request);
 

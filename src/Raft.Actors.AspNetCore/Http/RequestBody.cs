@@ -33,15 +33,21 @@ internal static class RequestBody
     /// <exception cref="RequestProblemException">The body is too large, or is not UTF-8.</exception>
     /// <exception cref="BadHttpRequestException">The body is incomplete or malformed.</exception>
     public static async Task<ReadOnlyMemory<byte>> ReadJsonAsync(HttpRequest request, CancellationToken cancellationToken) =>
-        AsJson(await ReadAsync(request, ApiLimits.MaxJsonBytes, JsonTooLarge, cancellationToken).ConfigureAwait(false));
+        request.HttpContext.Features.Get<KeptJson>()?.Json
+        ?? AsJson(await ReadAsync(request, ApiLimits.MaxJsonBytes, JsonTooLarge, cancellationToken).ConfigureAwait(false));
 
     /// <summary>Reads the JSON of a transaction, which has room for values.</summary>
     /// <inheritdoc cref="ReadJsonAsync"/>
     public static async Task<ReadOnlyMemory<byte>> ReadTransactionAsync(HttpRequest request, CancellationToken cancellationToken)
     {
+        if (request.HttpContext.Features.Get<KeptJson>() is { } kept) return kept.Json;
         var read = ReadAsync(request, ApiLimits.MaxTransactionBytes, TransactionTooLarge, cancellationToken);
         return AsJson(await read.ConfigureAwait(false));
     }
+
+    /// <summary>Keeps JSON that has been read, so that the route can read it again.</summary>
+    public static void Keep(HttpRequest request, ReadOnlyMemory<byte> json) =>
+        request.HttpContext.Features.Set(new KeptJson(json));
 
     /// <summary>Returns whether the content type of a request is JSON. A charset has no effect (RFC 8259 §11).</summary>
     public static bool IsJson(HttpRequest request) =>
@@ -89,4 +95,6 @@ internal static class RequestBody
 
     private static RequestProblemException TransactionTooLarge() => RequestProblemException.TooLarge(
         "Body too large", $"The transaction exceeds the limit of {ApiLimits.MaxTransactionBytes} bytes. Split it.");
+
+    private sealed record KeptJson(ReadOnlyMemory<byte> Json);
 }

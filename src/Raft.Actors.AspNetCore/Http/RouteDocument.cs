@@ -1,9 +1,13 @@
 using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
 using Microsoft.OpenApi;
 
 namespace Raft.Actors.AspNetCore.Http;
 
-/// <summary>The documentation of one route in an OpenAPI document, besides the type of its response.</summary>
+/// <summary>
+/// The documentation of one route in an OpenAPI document, besides the type of its response. A route that changes something
+/// accepts only the options that it has here (<see cref="RequestContract"/>).
+/// </summary>
 /// <param name="Id">The operation id, for generated clients.</param>
 /// <param name="Tag">The group under which the route is listed.</param>
 /// <param name="Summary">A short description.</param>
@@ -23,6 +27,12 @@ internal sealed record RouteDocument(string Id, string Tag, string Summary)
     /// JSON content type, which clients send only together with a body.
     /// </summary>
     public OpenApiSchema? JsonBody { get; init; }
+
+    /// <summary>Reads a JSON body, up to the route's limit.</summary>
+    public Func<HttpRequest, CancellationToken, Task<ReadOnlyMemory<byte>>> ReadJson { get; init; } = RequestBody.ReadJsonAsync;
+
+    /// <summary>Whether repeating this POST does no harm, so that it accepts an idempotency key without using it.</summary>
+    public bool IsRepeatable { get; init; }
 
     /// <summary>An example of the request body; null if the request has no body or an empty one.</summary>
     public JsonNode? BodyExample { get; init; }

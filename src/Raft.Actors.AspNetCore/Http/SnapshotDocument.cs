@@ -11,6 +11,7 @@ internal static class SnapshotDocument
             + "newest ones. Nodes also take snapshots automatically, each for itself. Responds once the snapshot is on disk.",
         Parameters = [InspectionDocument.Node],
         JsonBody = ApiDocument.EmptyObject(),
+        IsRepeatable = true,
         Answer = "The newest snapshot of the node. If nothing was committed since, it is the existing one.",
         Example = new SnapshotAnswer("n1", Index: 120_431, Bytes: 8_388_608),
         Problems = new Dictionary<int, string>

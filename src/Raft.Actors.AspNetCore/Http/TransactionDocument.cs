@@ -20,6 +20,7 @@ internal static class TransactionDocument
             ("if", List("The comparisons.", Comparison)),
             ("then", List("The operations if all comparisons hold.", Operation)),
             ("else", List("The operations otherwise.", Operation))),
+        ReadJson = RequestBody.ReadTransactionAsync,
         BodyExample = JsonNode.Parse(
             """{"if":[{"key":"colour","version":0}],"then":[{"put":"colour","text":"red"}],"else":[{"get":"colour"}]}"""),
         Answer = "One of the branches was executed.",

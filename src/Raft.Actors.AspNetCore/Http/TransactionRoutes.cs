@@ -30,9 +30,6 @@ internal sealed class TransactionRoutes(Func<HttpRequest, KeyValueClient> store)
         if (KeyPath.EndsWithSlash(request) || prefix.Length == 0)
             throw RequestProblemException.BadRequest(
                 "Invalid key", "The key is empty. Name a key, or omit the slash and name a prefix, as in kv?prefix=PREFIX.");
-        if (request.Headers.IfMatch.Count > 0 || request.Headers.IfNoneMatch.Count > 0)
-            throw RequestProblemException.BadRequest(
-                "Invalid condition", "A deletion by prefix can't have a condition. Use a transaction.");
 
         var limit = QueryParameters.Number(request, "limit", otherwise: 0, min: 1, KeyValueStore.MaxDeletedKeys);
         var delete = new Transaction { Then = [KeyOperation.DeletePrefix(prefix, (int)limit)] };

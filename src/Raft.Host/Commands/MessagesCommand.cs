@@ -129,7 +129,8 @@ internal static class MessagesCommand
             while (done.Next is { } after)
             {
                 var (page, _) = await call.Api.WriteAsync<ResolvedMessagesAnswer>(
-                    HttpMethod.Post, order.PathAfter(after), JsonContent.Create(new { }), idempotencyKey: null, cancellationToken)
+                    HttpMethod.Post, order.PathAfter(after is "" ? null : after), JsonContent.Create(new { }),
+                    idempotencyKey: null, cancellationToken)
                     .ConfigureAwait(false);
                 done = new(done.Count + page.Count, order.Id is null ? page.Next : null);
             }
@@ -162,7 +163,7 @@ internal static class MessagesCommand
             if (hasStatus) throw BadUsage("--status needs --all.");
         }
 
-        public string PathAfter(string after) => Id is null
+        public string PathAfter(string? after) => Id is null
             ? $"{Path}/{Verb}?{QueryOf(("status", Status), ("kind", Kind), ("name", Name), ("after", after))}"
             : $"{Path}/{Guid.Parse(Id)}/{Verb}?{QueryOf(("kind", Kind), ("name", Name))}";
     }

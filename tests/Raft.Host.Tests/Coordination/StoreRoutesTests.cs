@@ -64,7 +64,7 @@ public sealed class StoreRoutesTests(SharedNode shared) : IClassFixture<SharedNo
     [Theory]
     [InlineData("", "must be JSON like")]
     [InlineData("null", "must be JSON like")]
-    [InlineData("""{"compare":[],"then":[{"delete":"kept"}]}""", "invalid at compare")]
+    [InlineData("""{"compare":[],"then":[{"delete":"kept"}]}""", "unknown field 'compare'")]
     [InlineData("""{"if":[{"key":"kept"}],"then":[{"delete":"kept"}]}""", "if[0] needs a key and exactly one")]
     [InlineData("""{"if":[{"key":"kept","version":1,"lease":0}]}""", "if[0] needs a key and exactly one")]
     [InlineData("""{"if":[{"key":"kept","version":1,"operator":">="}]}""", "must be =, !=, < or >")]

@@ -53,7 +53,7 @@ public sealed class GroupsRoutesTests : IAsyncLifetime, IDisposable
     [InlineData("""{"name":"a","kind":"queue"}""", 409, "this program knows no kind of group named queue, only store")]
     [InlineData("""{"name":"system","kind":"store"}""", 409, "WithRaft already has a group system")]
     [InlineData("""{"name":"a"}""", 400, "Send the name and the kind of the group")]
-    [InlineData("""{"name":"a","kind":"store","size":3}""", 400, "Send the name and the kind of the group")]
+    [InlineData("""{"name":"a","kind":"store","size":3}""", 400, "unknown field 'size'")]
     public async Task A_request_that_can_not_succeed_says_why(string body, int status, string why)
     {
         using var content = new StringContent(body, mediaType: new("application/json"));

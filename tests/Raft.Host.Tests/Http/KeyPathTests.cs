@@ -58,7 +58,7 @@ public sealed class KeyPathTests(SharedNode shared) : IClassFixture<SharedNode>
     [Theory]
     [InlineData("PUT", "/api/kv/", "empty")]
     [InlineData("PUT", "/api/kv", "empty")]
-    [InlineData("PUT", "/api/kv/?x=1", "empty")]
+    [InlineData("PUT", "/api/kv/?lease=1", "empty")]
     [InlineData("GET", "/api/kv/", "empty")]
     [InlineData("DELETE", "/api/kv/", "empty")]
     [InlineData("PUT", "/api/kv/50%", "two hexadecimal digits")]

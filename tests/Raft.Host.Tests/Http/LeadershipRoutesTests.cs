@@ -16,7 +16,7 @@ public sealed class LeadershipRoutesTests(SharedNode shared) : IClassFixture<Sha
     [Theory]
     [InlineData("{\"to\":", "not valid JSON")]
     [InlineData("to=n2", "not valid JSON")]
-    [InlineData("{\"to\":\"n1\",\"to\":\"n2\"}", "not valid JSON")]
+    [InlineData("{\"to\":\"n1\",\"to\":\"n2\"}", "twice")]
     [InlineData("\u00ff\u00fe", "not UTF-8")]
     [InlineData("[]", "must be a JSON object")]
     [InlineData("\"n2\"", "must be a JSON object")]

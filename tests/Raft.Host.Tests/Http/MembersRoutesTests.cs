@@ -37,7 +37,7 @@ public sealed class MembersRoutesTests
 
     [Theory]
     [InlineData("POST", "/api/members", "{}", "names no node")]
-    [InlineData("POST", "/api/members", "{\"node\":null}", "names no node")]
+    [InlineData("POST", "/api/members", "{\"node\":null}", "node is null")]
     [InlineData("POST", "/api/members", "{\"to\":\"n4\"}", "unknown field 'to'")]
     [InlineData("POST", "/api/members?learner=yes", "{\"node\":\"n4\"}", "must be true or false")]
     [InlineData("POST", "/api/members/n3/replace", "", "names no node")]

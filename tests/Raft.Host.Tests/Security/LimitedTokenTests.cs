@@ -73,7 +73,8 @@ public sealed class LimitedTokenTests(LimitedTokenTests.Tenants tenants) : IClas
                 _node.Node,
                 $"{method} /api/kv/{path} HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer {_shop}\r\nContent-Length: 0\r\n"
                 + "Connection: close\r\n\r\n");
-            Assert.StartsWith($"HTTP/1.1 {status}", answer, StringComparison.Ordinal);
+            var hasUnknownOptions = method is "PUT" or "DELETE" && path.Contains('?', StringComparison.Ordinal);
+            Assert.StartsWith($"HTTP/1.1 {(hasUnknownOptions ? 400 : status)}", answer, StringComparison.Ordinal);
         }
 
         Assert.Equal("1234"u8.ToArray(), (await new KeyValueClient(_node.Node.Client).GetAsync("bank/pin")).Value?.ToArray());

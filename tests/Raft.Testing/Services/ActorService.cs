@@ -20,7 +20,7 @@ public class ActorService : IAsyncLifetime
 
     public IActorClient Actors => _app.Services.GetRequiredService<IActorClient>();
 
-    protected IServiceProvider Services => _app.Services;
+    public IServiceProvider Services => _app.Services;
 
     public async Task InitializeAsync()
     {

@@ -104,7 +104,8 @@ async function discard(failed) {
 async function resendParked() {
   let resent = 0;
   for (let after = ""; after !== null;) {
-    const { count, next } = await (await post(`messages/resend?${new URLSearchParams({ status: "parked", after })}`)).json();
+    const query = new URLSearchParams({ status: "parked", ...(after ? { after } : {}) });
+    const { count, next } = await (await post(`messages/resend?${query}`)).json();
     resent += count;
     after = next;
   }

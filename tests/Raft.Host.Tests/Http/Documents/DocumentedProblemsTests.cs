@@ -111,6 +111,16 @@ public sealed class DocumentedProblemsTests
         new("cutLink", 409, Scene.Dev, "PUT", "/api/dev/links/n1/n1"),
         new("healLink", 404, Scene.Dev, "DELETE", "/api/dev/links/n1/n9"),
         new("healLink", 409, Scene.Dev, "DELETE", "/api/dev/links/n1/n1"),
+        new("pauseNode", 400, Scene.Dev, "POST", "/api/dev/nodes/n3/pause?dryRun=true", "{}"),
+        new("resumeNode", 400, Scene.Dev, "POST", "/api/dev/nodes/n3/resume?dryRun=true", "{}"),
+        new("crashNode", 400, Scene.Dev, "POST", "/api/dev/nodes/n3/crash?dryRun=true", "{}"),
+        new("restartNode", 400, Scene.Dev, "POST", "/api/dev/nodes/n3/restart?dryRun=true", "{}"),
+        new("stopTime", 400, Scene.Dev, "POST", "/api/dev/motion/stop?dryRun=true", "{}"),
+        new("stepTime", 400, Scene.Dev, "POST", "/api/dev/motion/step?dryRun=true", "{}"),
+        new("dropMessage", 400, Scene.Dev, "DELETE", "/api/dev/motion/messages/1?dryRun=true", "{}"),
+        new("healAllFaults", 400, Scene.Dev, "DELETE", "/api/dev/faults?dryRun=true", "{}"),
+        new("cutLink", 400, Scene.Dev, "PUT", "/api/dev/links/n1/n3?dryRun=true", "{}"),
+        new("healLink", 400, Scene.Dev, "DELETE", "/api/dev/links/n1/n3?dryRun=true", "{}"),
         .. StoreProblems.All,
     ];
 
