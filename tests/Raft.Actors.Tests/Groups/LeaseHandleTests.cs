@@ -10,8 +10,9 @@ public sealed class LeaseHandleTests
 
     private readonly ManualTime _time = new();
 
+    /// <summary>In xUnit's synchronization context the renewals would go on in another thread, and race the timer.</summary>
     [Fact]
-    public async Task A_callback_that_throws_when_the_time_is_up_does_not_reach_the_timer_s_thread()
+    public Task A_callback_that_throws_when_the_time_is_up_does_not_reach_the_timer_s_thread() => Task.Run(async () =>
     {
         var lease = await new Coordinator(new SilentStore(), _time).KeepLeaseAsync(TimeToLive);
         var isTold = false;
@@ -22,7 +23,7 @@ public sealed class LeaseHandleTests
         _time.Advance(TimeToLive / 2);
 
         Assert.True(isTold);
-    }
+    });
 
     [Fact]
     public async Task After_a_pause_of_the_process_the_clock_shows_the_loss_before_any_timer_has_run()
