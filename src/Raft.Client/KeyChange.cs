@@ -25,4 +25,7 @@ public sealed class KeyChange(string key, ReadOnlyMemory<byte>? bytes, long inde
     /// further changes. The new watch then repeats the earlier changes of that write.
     /// </summary>
     public long ResumeAfter { get; internal init; } = index;
+
+    /// <summary>Whether the watch gets no further change of this write, so that a transaction is complete.</summary>
+    public bool IsLast => ResumeAfter == Index;
 }

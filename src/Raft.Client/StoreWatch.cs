@@ -38,7 +38,7 @@ internal sealed class StoreWatch(ConnectionSettings settings, Failover nodes, Ti
         return answer.Events ?? throw Failed(node, answer with { Problem = answer.Problem ?? Answer.NoNode });
     }
 
-    /// <summary>The id has a dot unless the change is the last of its entry.</summary>
+    /// <summary>The id has a dot unless the change is the last of its entry that the watch gets.</summary>
     private static KeyChange ChangeOf(Uri node, SseItem<string> item) =>
         Answer.Parse(item.Data, ApiJson.Default.Changed) is { Key: { } key } changed
             ? new KeyChange(key, changed.Value is null ? default(ReadOnlyMemory<byte>?) : changed.Value.AsMemory(), changed.Index)

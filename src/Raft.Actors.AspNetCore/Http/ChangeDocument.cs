@@ -15,7 +15,8 @@ internal static class ChangeDocument
             + "- `gone`, last: this node no longer has the next change, because the client was too slow. Read the keys, and "
             + "follow the changes after the `Raft-Index` of that response.\n\n"
             + "Changes of one transaction or lease share their index. The id of each event is the position after which a client "
-            + "resumes, on any node or gateway: `12` after entry 12, or `12.3` after its third change. Browsers send it as "
+            + "resumes, on any node or gateway: `12` after entry 12, or `12.3` after its third change. The last change of an "
+            + "entry that matches `key` or `prefix` has an id without a dot. Browsers send the id as "
             + "`Last-Event-ID` when they reconnect. The server ends the response when it has no leader. "
             + EventDocument.Reconnects,
         Parameters =

@@ -23,8 +23,8 @@ public sealed class Change
     /// <summary>The new value, or a description of the change; null if the topic was deleted. Do not write to it.</summary>
     public ReadOnlyMemory<byte>? Value { get; }
 
-    /// <summary>Whether its command published no change after it.</summary>
-    internal bool IsLast { get; }
+    /// <summary>Whether the watch gets no further change of this command, so that a transaction is complete.</summary>
+    public bool IsLast { get; }
 
     /// <summary>The same as its position, but without a number if the index suffices.</summary>
     internal ChangePosition End => IsLast ? new ChangePosition(Position.Index) : Position;

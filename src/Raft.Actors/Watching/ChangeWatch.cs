@@ -125,7 +125,11 @@ public sealed class ChangeWatch : IAsyncEnumerable<Change>
             else if (_offset < _block.Written && (next is null || next.After.IsAfter(_position)))
             {
                 // A block that ends before the position is not read: a gateway begins a watch for each page.
-                Read(_block.Read(_offset));
+                var change = _block.Read(_offset);
+
+                // Which change is the last of the topic is known only when all of the entry are written.
+                if (!change.IsLast && change.Position.IsAfter(applied)) return;
+                Read(change);
             }
             else if (next is null)
             {
@@ -150,8 +154,29 @@ public sealed class ChangeWatch : IAsyncEnumerable<Change>
     {
         _offset = change.End;
         if (!change.Position.IsAfter(_position)) return;
-        if (Concerns(change.Topic)) _found = change.ToChange();
+        if (Concerns(change.Topic)) _found = change.ToChange(IsLastOfTopic(change));
         else _position = change.IsLast ? new ChangePosition(change.Position.Index) : change.Position;
+    }
+
+    /// <summary>Looks ahead in the entry of the change that was just read. False if the rest of it is gone.</summary>
+    private bool IsLastOfTopic(StoredChange change)
+    {
+        var (block, offset) = (_block, _offset);
+        while (!change.IsLast)
+        {
+            if (offset == block.Written)
+            {
+                var next = block.Next!;
+                (block, offset) = (next == ChangeBlock.Gone ? _log.Start : next, 0);
+                if (block.After != change.Position) return false;
+            }
+
+            change = block.Read(offset);
+            if (Concerns(change.Topic)) return false;
+            offset = change.End;
+        }
+
+        return true;
     }
 
     private bool Concerns(ReadOnlySpan<char> topic) =>

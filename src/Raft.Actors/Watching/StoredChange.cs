@@ -13,5 +13,5 @@ internal readonly record struct StoredChange(
 {
     public ReadOnlySpan<char> Topic => MemoryMarshal.Cast<byte, char>(TopicBytes.Span);
 
-    public Change ToChange() => new(Position, Topic.ToString(), Value, IsLast);
+    public Change ToChange(bool isLast) => new(Position, Topic.ToString(), Value, isLast);
 }

@@ -21,6 +21,36 @@ public sealed class ChangeLogTests
         Assert.Equal(["1.1 seat", "1.2 seats", "3.1 seat"], Read(all));
     }
 
+    [Theory]
+    [InlineData("m", true, "m1 m2 z", "m2")]
+    [InlineData("m", true, "a m1 b c d e f m2 u v w x y z", "m2")]
+    [InlineData("m", true, "a m1 m2", "m2")]
+    [InlineData("m1", false, "m1 m12 z", "m1")]
+    public void The_last_change_that_a_watch_gets_of_a_command_says_so(string topic, bool isPrefix, string topics, string last)
+    {
+        var watch = isPrefix ? _log.WatchPrefix(topic) : _log.WatchTopic(topic);
+        Apply(1, topics.Split(' '));
+        Apply(2, topic);
+
+        List<string> ends = [];
+        while (watch.TryNext() is { } change)
+        {
+            if (change.IsLast) ends.Add(change.Topic);
+        }
+
+        Assert.Equal([last, topic], ends);
+    }
+
+    [Fact]
+    public void A_watch_waits_while_the_changes_of_a_command_are_being_written()
+    {
+        var watch = _log.WatchPrefix("m");
+
+        _log.Start.Continue(new ChangePosition(new LogIndex(1), 1), isLast: false, "m1", value: null, maxBytes: 100);
+
+        Assert.Null(watch.TryNext());
+    }
+
     [Fact]
     public void A_watch_tells_a_deletion_from_an_empty_value()
     {

@@ -90,7 +90,8 @@ public sealed class StoreCommandsTests(SharedNode shared) : IClassFixture<Shared
     [Fact]
     public async Task A_watch_prints_the_ids_of_changes_and_begins_after_one()
     {
-        var puts = """{"then":[{"put":"w/1","text":"a"},{"put":"w/2","text":"b"},{"put":"w/3","text":"c"}]}""";
+        var puts =
+            """{"then":[{"put":"w/1","text":"a"},{"put":"w/2","text":"b"},{"put":"w/3","text":"c"},{"put":"x","text":""}]}""";
         var index = JsonElement.Parse(await DoAsync("kv", "txn", puts, "--json")).GetProperty("index");
 
         await using var watch = new RunningCommand(_node, "kv", "watch", "w/", "--after", $"{index}.1");

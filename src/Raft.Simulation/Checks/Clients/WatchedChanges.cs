@@ -31,7 +31,15 @@ internal sealed class WatchedChanges : Check
         Examine();
         var expected = NextOf(prefix, after);
         if (change is null && (expected is null || expected.Position.IsAfter(upTo))) return;
-        if (change is not null && expected is not null && AreEqual(change, expected)) return;
+        if (change is not null && expected is not null && AreEqual(change, expected))
+        {
+            var further = NextOf(prefix, change.Position);
+            if (change.IsLast != (further?.Position.Index == change.Position.Index)) return;
+            throw Violated(
+                $"after {Text(change.Position)}, the next change of topics with '{prefix}' is {Text(further)}",
+                $"{source} tells a watch that the entry is {(change.IsLast ? "complete" : "incomplete")}");
+        }
+
         throw Violated(
             $"after {Text(after)}, the next change of topics with '{prefix}' is {Text(expected)}",
             $"{source} sends a watch {Text(change)} up to {Text(upTo)}");
