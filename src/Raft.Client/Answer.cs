@@ -17,6 +17,7 @@ internal sealed record Answer(HttpStatusCode? Status, string? Problem)
     public const string Unsupported = "The server offers no leases, transactions and locks at this path: it runs an earlier "
         + "release, has another API prefix, or is a service without AllowChanges.";
 
+    private const string NoTimeToLive = "The server runs an earlier release, in which a put has no time to live. Upgrade it.";
     private const string ReadIndexHeader = "Raft-Index";
 
     public byte[] Body { get; private init; } = [];
@@ -26,6 +27,9 @@ internal sealed record Answer(HttpStatusCode? Status, string? Problem)
 
     /// <summary>The further numbers of a key that was read.</summary>
     public (long Version, long CreateRevision, long Lease) Key { get; private init; }
+
+    /// <summary>The time to live of a key that was read, and what is left of it.</summary>
+    public (TimeSpan? Whole, TimeSpan? Remaining) TimeToLive { get; private init; }
 
     /// <summary>The log index at which the store was read; 0 for a write.</summary>
     public long Index { get; private init; }
@@ -72,10 +76,17 @@ internal sealed record Answer(HttpStatusCode? Status, string? Problem)
 
         var problem = Parse(body, ApiJson.Default.Problem);
         if (negative is not null && problem?.Title == negative) return new Answer(status, null);
+        if (status == HttpStatusCode.BadRequest && LacksTimeToLive(problem?.Detail ?? ""))
+            return new Answer(HttpStatusCode.NotImplemented, NoTimeToLive) { IsUnsupported = true, IsRefusal = true };
         return status is HttpStatusCode.NotFound or HttpStatusCode.MethodNotAllowed && problem?.Title != StoreCall.NoSuchLease
             ? new Answer(HttpStatusCode.NotImplemented, Unsupported) { IsUnsupported = true, IsRefusal = true }
             : OfFailure(status, problem);
     }
+
+    /// <summary>Returns whether a refusal of a well-formed transaction is that of a release without <c>ttlMs</c>.</summary>
+    public static bool LacksTimeToLive(string detail) =>
+        detail.StartsWith("The transaction is invalid at ", StringComparison.Ordinal)
+        && detail.Contains("].ttlMs ", StringComparison.Ordinal);
 
     /// <summary>Returns null if the text is not such JSON.</summary>
     public static T? Parse<T>(string json, JsonTypeInfo<T> type)
@@ -89,7 +100,15 @@ internal sealed record Answer(HttpStatusCode? Status, string? Problem)
             _ = long.TryParse(headers.ETag?.Tag.Trim('"'), CultureInfo.InvariantCulture, out var revision);
             long Of(string name) => Number(headers, name) ?? 0;
             var key = (Of("Raft-Key-Version"), Of("Raft-Create-Revision"), Of("Raft-Lease"));
-            return new Answer(HttpStatusCode.OK, null) { Body = body, Revision = revision, Index = index, Key = key };
+            TimeSpan? Time(string name) => Number(headers, name) is { } time ? TimeSpan.FromMilliseconds(time) : null;
+            return new Answer(HttpStatusCode.OK, null)
+            {
+                Body = body,
+                Revision = revision,
+                Index = index,
+                Key = key,
+                TimeToLive = (Time("Raft-Ttl-Ms"), Time("Raft-Remaining-Ms")),
+            };
         }
 
         return Parse(body, ApiJson.Default.Written) is { Index: > 0 } written

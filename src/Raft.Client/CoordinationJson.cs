@@ -15,7 +15,7 @@ namespace Raft.Client;
 [JsonSerializable(typeof(LockChangeJson))]
 [JsonSerializable(typeof(LockPageJson))]
 [JsonSerializable(typeof(ContendersJson))]
-[JsonSerializable(typeof(TransactionResult))]
+[JsonSerializable(typeof(TransactionResultJson))]
 internal sealed partial class CoordinationJson : JsonSerializerContext;
 
 internal sealed record GrantJson(long Id, long TtlMs);
@@ -44,3 +44,22 @@ internal sealed record LockChangeJson(string Name, long Lease);
 internal sealed record LockPageJson(LockInfo[] Locks, string? Next);
 
 internal sealed record ContendersJson(LockContender[] Contenders, bool More);
+
+internal sealed record TransactionResultJson(bool Succeeded, OperationResultJson[] Results, long Index, long Term = 0)
+{
+    public TransactionResult ToResult() => new(Succeeded, [.. Results.Select(one => one.ToResult())], Index) { Term = Term };
+}
+
+internal sealed record OperationResultJson(EntryJson[] Entries, int Deleted, bool More)
+{
+    public KeyOperationResult ToResult() => new([.. Entries.Select(entry => entry.ToEntry())], Deleted, More);
+}
+
+internal sealed record EntryJson(
+    string Key, ReadOnlyMemory<byte> Value, long Revision, long CreateRevision, long Version, long Lease, long TtlMs = 0)
+{
+    public KeyEntry ToEntry() => new(Key, Value, Revision, CreateRevision, Version, Lease)
+    {
+        TimeToLive = TtlMs == 0 ? null : TimeSpan.FromMilliseconds(TtlMs),
+    };
+}

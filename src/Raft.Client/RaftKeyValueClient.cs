@@ -55,11 +55,18 @@ public sealed class RaftKeyValueClient : IDisposable
         var answer = await SendAsync(HttpMethod.Get, PathOf(key), null, cancellationToken).ConfigureAwait(false);
         var (version, created, lease) = answer.Key;
         return answer.Status == HttpStatusCode.OK
-            ? new StoredValue(answer.Body, answer.Revision) { Version = version, CreateRevision = created, Lease = lease }
+            ? new StoredValue(answer.Body, answer.Revision)
+            {
+                Version = version,
+                CreateRevision = created,
+                Lease = lease,
+                TimeToLive = answer.TimeToLive.Whole,
+                Remaining = answer.TimeToLive.Remaining,
+            }
             : null;
     }
 
-    /// <summary>Writes a key. If it had a lease, it has none afterwards.</summary>
+    /// <summary>Writes a key. If it had a lease or a time to live, it has none afterwards.</summary>
     /// <param name="key">The key.</param>
     /// <param name="value">The value. A text is stored as UTF-8.</param>
     /// <param name="ifRevision">The revision that the key must have; 0 if it must not exist; null for no condition.</param>
@@ -96,16 +103,26 @@ public sealed class RaftKeyValueClient : IDisposable
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(lease);
-        ArgumentOutOfRangeException.ThrowIfNegative(ifRevision ?? 0, nameof(ifRevision));
+        var put = KeyOperation.Put(key, value, lease);
+        return await WriteAsync(put, ifRevision, idempotencyKey, cancellationToken).ConfigureAwait(false);
+    }
 
-        // A server of an earlier release would ignore the lease of a PUT, and store the key for ever.
-        var put = new Transaction
-        {
-            If = ifRevision is { } revision ? [Compare.Revision(key, CompareOperator.Equal, revision)] : [],
-            Then = [KeyOperation.Put(key, value, lease)],
-        };
-        var result = await TransactAsync(put, idempotencyKey, cancellationToken).ConfigureAwait(false);
-        return result.Succeeded ? result.Index : null;
+    /// <summary>Writes a key that is deleted after a time, unless it is written again before.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="value">The value.</param>
+    /// <param name="timeToLive">From 100 milliseconds to 3,650 days.</param>
+    /// <param name="ifRevision">The revision that the key must have; 0 if it must not exist; null for no condition.</param>
+    /// <param name="idempotencyKey">Makes several calls one write; by default each call has a new one.</param>
+    /// <param name="cancellationToken">Ends the wait. The write may still be applied.</param>
+    /// <returns>The new revision; null if the condition failed.</returns>
+    /// <exception cref="RaftRequestException">Also while a member runs an earlier release; nothing is written then.</exception>
+    public async Task<long?> PutWithTimeToLiveAsync(
+        string key, ReadOnlyMemory<byte> value, TimeSpan timeToLive, long? ifRevision = null, Guid? idempotencyKey = null,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(key);
+        var put = KeyOperation.PutWithTimeToLive(key, value, timeToLive);
+        return await WriteAsync(put, ifRevision, idempotencyKey, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Executes a transaction. One that can only read and has no idempotency key needs no log entry.</summary>
@@ -125,8 +142,8 @@ public sealed class RaftKeyValueClient : IDisposable
             IdempotencyKey = idempotencyKey ?? (isRead ? null : Guid.NewGuid()),
             IsRead = isRead,
         };
-        return (await _calls.RequireAsync(call, CoordinationJson.Default.TransactionResult, cancellationToken)
-            .ConfigureAwait(false)).Json;
+        return (await _calls.RequireAsync(call, CoordinationJson.Default.TransactionResultJson, cancellationToken)
+            .ConfigureAwait(false)).Json.ToResult();
     }
 
     /// <summary>Deletes all keys with a prefix in one revision, or none if there are more than 100,000.</summary>
@@ -201,6 +218,20 @@ public sealed class RaftKeyValueClient : IDisposable
 
     /// <summary>Closes the connections.</summary>
     public void Dispose() => _nodes.Dispose();
+
+    /// <summary>A server of an earlier release would ignore the parameters of a PUT, and store the key for ever.</summary>
+    private async Task<long?> WriteAsync(
+        KeyOperation put, long? ifRevision, Guid? idempotencyKey, CancellationToken cancellationToken)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(ifRevision ?? 0, nameof(ifRevision));
+        var transaction = new Transaction
+        {
+            If = ifRevision is { } revision ? [Compare.Revision(put.Key, CompareOperator.Equal, revision)] : [],
+            Then = [put],
+        };
+        var result = await TransactAsync(transaction, idempotencyKey, cancellationToken).ConfigureAwait(false);
+        return result.Succeeded ? result.Index : null;
+    }
 
     private Task<Answer> SendAsync(
         HttpMethod method, string path, Action<HttpRequestMessage>? complete, CancellationToken cancellationToken) =>

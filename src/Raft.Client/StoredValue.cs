@@ -24,4 +24,10 @@ public sealed class StoredValue(ReadOnlyMemory<byte> bytes, long revision)
 
     /// <summary>The lease with which the key ends; 0 for none.</summary>
     public long Lease { get; init; }
+
+    /// <summary>The time to live with which the key was put; null for none.</summary>
+    public TimeSpan? TimeToLive { get; init; }
+
+    /// <summary>What is left of that time; null if the key has none.</summary>
+    public TimeSpan? Remaining { get; init; }
 }

@@ -59,6 +59,7 @@ internal static class TransactionJson
         WriteKey(json, NameOf(operation.Kind), operation.Key);
         if (operation.Kind == KeyOperationKind.Put) json.WriteBase64String("value", operation.Value.Span);
         if (operation.Lease != 0) json.WriteNumber("lease", operation.Lease);
+        if (operation.TimeToLive is { } time) json.WriteNumber("ttlMs", (long)time.TotalMilliseconds);
         if (operation.Limit != 0) json.WriteNumber("limit", operation.Limit);
         if (operation.After.Length > 0) WriteKey(json, "after", operation.After);
     }

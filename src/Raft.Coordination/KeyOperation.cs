@@ -40,6 +40,9 @@ public sealed record KeyOperation
     /// <summary>The lease of a put; 0 for none.</summary>
     public long Lease { get; private init; }
 
+    /// <summary>The time to live of a put, in whole milliseconds; null for none.</summary>
+    public TimeSpan? TimeToLive { get; private init; }
+
     /// <summary>Maximum number of keys with the prefix; 0 for no limit of its own.</summary>
     public int Limit { get; private init; }
 
@@ -62,6 +65,16 @@ public sealed record KeyOperation
     /// <param name="lease">The lease with which the key ends; 0 for none, also if the key had one.</param>
     public static KeyOperation Put(string key, ReadOnlyMemory<byte> value, long lease = 0) =>
         new(KeyOperationKind.Put, key) { Value = value, Lease = lease };
+
+    /// <summary>Sets a key that is deleted after a time, unless it is put again before.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="value">The value.</param>
+    /// <param name="timeToLive">From 100 milliseconds to 3,650 days. It is rounded up to milliseconds.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The time to live is too short or too long.</exception>
+    public static KeyOperation PutWithTimeToLive(string key, ReadOnlyMemory<byte> value, TimeSpan timeToLive) =>
+        timeToLive is { TotalMilliseconds: >= 100, TotalDays: <= 3650 }
+            ? Put(key, value) with { TimeToLive = TimeSpan.FromMilliseconds((long)Math.Ceiling(timeToLive.TotalMilliseconds)) }
+            : throw new ArgumentOutOfRangeException(nameof(timeToLive), "A time to live is from 100 milliseconds to 3,650 days.");
 
     /// <summary>Removes a key, if it exists.</summary>
     public static KeyOperation Delete(string key) => new(KeyOperationKind.Delete, key);

@@ -26,7 +26,11 @@ public sealed record Transaction
 /// <param name="Succeeded">Whether all comparisons held.</param>
 /// <param name="Results">One result for each operation of the branch that was executed.</param>
 /// <param name="Index">The revision of all its changes; if it can only read, the last log index that it reflects.</param>
-public sealed record TransactionResult(bool Succeeded, IReadOnlyList<KeyOperationResult> Results, long Index);
+public sealed record TransactionResult(bool Succeeded, IReadOnlyList<KeyOperationResult> Results, long Index)
+{
+    /// <summary>The term of its log entry; 0 if it needed none, or if a server of an earlier release answered.</summary>
+    public long Term { get; init; }
+}
 
 /// <summary>The result of an operation of a transaction.</summary>
 /// <param name="Entries">The keys that it has read, in order.</param>
@@ -42,4 +46,8 @@ public sealed record KeyOperationResult(IReadOnlyList<KeyEntry> Entries, int Del
 /// <param name="Version">The number of puts since it was created, including that one.</param>
 /// <param name="Lease">The lease with which it ends; 0 for none.</param>
 public sealed record KeyEntry(
-    string Key, ReadOnlyMemory<byte> Value, long Revision, long CreateRevision, long Version, long Lease);
+    string Key, ReadOnlyMemory<byte> Value, long Revision, long CreateRevision, long Version, long Lease)
+{
+    /// <summary>The time to live with which the key was put; null for none.</summary>
+    public TimeSpan? TimeToLive { get; init; }
+}

@@ -81,7 +81,7 @@ public sealed class CoordinationTests(Dashboard dashboard) : IAsyncLifetime
 
     [BrowserFact]
     [Trait(Lane.Name, Lane.Soak)]
-    public async Task A_key_with_a_time_to_live_keeps_its_lease_when_it_is_edited_and_ends_with_it()
+    public async Task A_key_keeps_its_time_to_live_or_its_lease_when_it_is_edited_and_ends_with_it()
     {
         await using var page = await dashboard.OpenAsync();
         page.Expected = "404";
@@ -98,8 +98,19 @@ public sealed class CoordinationTests(Dashboard dashboard) : IAsyncLifetime
         await CreateAsync("30");
         await Expect(answer).ToContainTextAsync("A time to live is a duration with a unit");
         await CreateAsync("1 Hour 30m");
+        await Expect(answer).ToContainTextAsync("It expires in 1 h 30 min.");
+        await page.Button("New key").ClickAsync();
+        await page.Page.Locator("#keys button", new() { HasText = "expires" }).ClickAsync();
+        await Expect(page.Page.Locator("#expiry-value")).ToHaveValueAsync("5400s");
+
+        var lease = await page.Page.EvaluateAsync<string>("""
+            fetch("api/leases", { method: "POST", headers: { "Content-Type": "application/json" }, body: '{"ttlMs":5400000}' })
+                .then(answer => answer.json()).then(({ id }) => `${id}`)
+            """);
+        await page.Page.SelectOptionAsync("#expiry", "lease");
+        await page.Page.FillAsync("#expiry-value", lease);
+        await page.Button("Save").ClickAsync();
         await Expect(answer).ToContainTextAsync("It ends with lease ");
-        var lease = await page.Page.InputValueAsync("#expiry-value");
         await page.Button("New key").ClickAsync();
         await page.Page.Locator("#keys button", new() { HasText = $"lease {lease}" }).ClickAsync();
         await page.Button("Save").ClickAsync();

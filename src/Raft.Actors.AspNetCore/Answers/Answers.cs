@@ -16,6 +16,10 @@ internal sealed record WriteAnswer(
     [Description("The lease with which the key ends; absent if it has none.")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long Lease { get; init; }
+
+    [Description("The time to live with which the key was put, in milliseconds; absent if it has none.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long TtlMs { get; init; }
 }
 
 /// <summary>A page of keys.</summary>
@@ -30,7 +34,10 @@ internal sealed record KeyAnswer(
     [property: Description("Size of the value in bytes.")] int Bytes,
     [property: Description("The lease with which the key ends; absent if it has none.")]
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    long Lease = 0);
+    long Lease = 0,
+    [property: Description("The time to live with which the key was put, in milliseconds; absent if it has none.")]
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    long TtlMs = 0);
 
 /// <summary>The status of a node, as the node sees itself.</summary>
 internal sealed record StatusAnswer(
@@ -264,7 +271,7 @@ internal sealed record LogEntryAnswer(
         {
             EntryKind.Command => "command",
             EntryKind.OpenSession or EntryKind.OpenSaltedSession => "open-session",
-            EntryKind.Upgrade => "upgrade",
+            EntryKind.Upgrade or EntryKind.SecondUpgrade => "upgrade",
             EntryKind.Readmission => "readmission",
             EntryKind.EffectsDelivered => "effects-delivered",
             EntryKind.Configuration => "members",

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Text.Json.Serialization;
 using Raft.Coordination;
 
 namespace Raft.Actors.AspNetCore.Answers;
@@ -10,10 +11,17 @@ internal sealed record TransactionAnswer(
     [property: Description("The revision of all its changes; if it can only read, the last log index that it reflects.")]
     long Index)
 {
+    [Description("The term of its log entry; absent if it needed none.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Term { get; init; }
+
     public static TransactionAnswer Of(TransactionResult result) => new(
         result.Succeeded,
         [.. result.Results.Select(one => new OperationAnswer([.. one.Entries.Select(EntryAnswer.Of)], one.Deleted, one.More))],
-        result.Index);
+        result.Index)
+    {
+        Term = result.Term,
+    };
 }
 
 /// <summary>The result of an operation of a transaction.</summary>
@@ -31,8 +39,15 @@ internal sealed record EntryAnswer(
     [property: Description("The number of puts since it was created, including that one.")] long Version,
     [property: Description("The lease with which it ends; 0 for none.")] long Lease)
 {
+    [Description("The time to live with which the key was put, in milliseconds; absent if it has none.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long TtlMs { get; init; }
+
     public static EntryAnswer Of(KeyEntry entry) =>
-        new(entry.Key, entry.Value.ToArray(), entry.Revision, entry.CreateRevision, entry.Version, entry.Lease);
+        new(entry.Key, entry.Value.ToArray(), entry.Revision, entry.CreateRevision, entry.Version, entry.Lease)
+        {
+            TtlMs = Milliseconds.Of(entry.TimeToLive),
+        };
 }
 
 /// <summary>The result of a deletion by prefix.</summary>

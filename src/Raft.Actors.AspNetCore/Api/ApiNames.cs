@@ -18,6 +18,12 @@ internal static class ApiNames
     /// <summary>The header that tells the lease of a key.</summary>
     public const string LeaseHeader = "Raft-Lease";
 
+    /// <summary>The header that tells the time to live with which a key was put, in milliseconds.</summary>
+    public const string TimeToLiveHeader = "Raft-Ttl-Ms";
+
+    /// <summary>The header that tells what is left of that time.</summary>
+    public const string RemainingHeader = "Raft-Remaining-Ms";
+
     /// <summary>The header with which a recovered cluster names itself, and which a client repeats.</summary>
     public const string ClusterHeader = "Raft-Cluster";
 

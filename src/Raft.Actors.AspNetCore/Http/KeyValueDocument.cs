@@ -36,6 +36,12 @@ internal static class KeyValueDocument
             ApiDocument.Header(IfMatch, $"Compare-and-set: write only if {Matches}", "\"12\""),
             ApiDocument.Header("If-None-Match", "`*`: write only if the key does not exist. Excludes `If-Match`.", "*"),
             LeaseDocument.Parameter("The lease with which the key ends. Without it the key has none, also if it had one."),
+            ApiDocument.Query(
+                "ttl",
+                "Delete the key after this time, unless it is put again before: `100ms` to `3650d`. A bare number means seconds. "
+                + "Excludes `lease`.",
+                ApiDocument.Text(),
+                "30m"),
             IdempotencyHeader.Parameter,
         ],
         Body = $"The value: any bytes, up to {ApiLimits.MaxValueBytes}.",

@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Net.Http.Headers;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.Clients;
+using Raft.Actors.Configuration;
 using Raft.Actors.StateMachines.KeyValue;
 
 namespace Raft.Actors.AspNetCore.Http;
@@ -30,14 +31,29 @@ internal sealed class KeyValueRoutes(Func<HttpRequest, KeyValueClient> store)
         var conditions = RequestConditions.Of(request, mayCreate: true);
         var idempotencyKey = IdempotencyHeader.Of(request);
         var lease = QueryParameters.Lease(request);
+        var timeToLive = TimeToLive(request, lease);
         var value = await RequestBody.ReadValueAsync(request, cancellationToken).ConfigureAwait(false);
         RequestBody.RequireWhole(request, value.Length);
-        var write = await conditions.WriteAsync(condition => lease == 0
-            ? store(request).PutAsync(key, value, condition, idempotencyKey, cancellationToken)
+        var write = await conditions.WriteAsync(condition => timeToLive is { } time
+            ? store(request).PutWithTimeToLiveAsync(key, value, time, condition, idempotencyKey, cancellationToken)
+            : lease == 0 ? store(request).PutAsync(key, value, condition, idempotencyKey, cancellationToken)
             : store(request).PutWithLeaseAsync(key, value, lease, condition, idempotencyKey, cancellationToken))
             .ConfigureAwait(false);
         if (write.Outcome == WriteOutcome.Done) request.HttpContext.Response.Headers.ETag = Quoted(write.Revision);
-        return Answer(key, write, lease);
+        return Answer(key, write, timeToLive is null ? lease : write.Index, timeToLive);
+    }
+
+    /// <summary>An empty time to live is invalid, or its key would never end.</summary>
+    private static TimeSpan? TimeToLive(HttpRequest request, long lease)
+    {
+        if (!request.QueryString.HasValue || !request.Query.ContainsKey("ttl")) return null;
+        if (lease != 0) throw RequestProblemException.BadRequest("Invalid ttl", "ttl and lease are both given. Use one of them.");
+        var text = QueryParameters.Text(request, "ttl");
+        var time = DurationText.WithBareSeconds(text);
+        return time >= LeaseClient.MinTimeToLive && time <= LeaseClient.MaxTimeToLive
+            ? time
+            : throw RequestProblemException.BadRequest(
+                "Invalid ttl", $"ttl is '{text}'; it must be a duration from 100ms to 3650d, such as 15s.");
     }
 
     private async Task<IResult> DeleteAsync(HttpRequest request, CancellationToken cancellationToken)
@@ -75,7 +91,7 @@ internal sealed class KeyValueRoutes(Func<HttpRequest, KeyValueClient> store)
         var page = await store(request).ListAsync(prefix, limit, after, consistency, cancellationToken).ConfigureAwait(false);
         ReadHeaders.Write(request.HttpContext.Response, consistency, page.Index);
         return RaftJson.Answer(new KeyPageAnswer(
-            [.. page.Keys.Select(k => new KeyAnswer(k.Key, k.Revision, k.Bytes, k.Lease))],
+            [.. page.Keys.Select(k => new KeyAnswer(k.Key, k.Revision, k.Bytes, k.Lease, Milliseconds.Of(k.TimeToLive)))],
             QueryParameters.CursorAfter(page.Next)));
     }
 
@@ -94,15 +110,16 @@ internal sealed class KeyValueRoutes(Func<HttpRequest, KeyValueClient> store)
         return new BodyAnswer(value, Binary, StatusCodes.Status200OK);
     }
 
-    private static IResult Answer(string key, KeyValueWrite write, long lease) => write.Outcome switch
+    private static IResult Answer(string key, KeyValueWrite write, long lease, TimeSpan? ttl = null) => write.Outcome switch
     {
-        WriteOutcome.Done => RaftJson.Answer(new WriteAnswer(key, write.Revision, write.Index, write.Term) { Lease = lease }),
+        WriteOutcome.Done => RaftJson.Answer(
+            new WriteAnswer(key, write.Revision, write.Index, write.Term) { Lease = lease, TtlMs = Milliseconds.Of(ttl) }),
         WriteOutcome.ConditionFailed => TypedResults.Problem(ConditionFailed(key, write.Revision)),
         WriteOutcome.NotFound => throw NoSuchKey(key),
         _ => throw RequestProblemException.BadRequest("Refused", "The store rejected the write. Nothing was changed."),
     };
 
-    private static ProblemDetails ConditionFailed(string key, long revision) => new()
+    public static ProblemDetails ConditionFailed(string key, long revision) => new()
     {
         Status = StatusCodes.Status412PreconditionFailed,
         Title = "Condition failed",

@@ -33,6 +33,8 @@ internal static class ReadHeaders
         [ApiNames.VersionHeader] = Number($"The number of puts since the key was created. {UntilFirstUse}"),
         [ApiNames.CreateRevisionHeader] = Number($"The log index of the put that created the key. {UntilFirstUse}"),
         [ApiNames.LeaseHeader] = Number("The lease with which the key ends. Absent if it has none."),
+        [ApiNames.TimeToLiveHeader] = Number("The time to live with which the key was put. Absent if it has none."),
+        [ApiNames.RemainingHeader] = Number("What is left of that time. Absent, too, unless the leader has answered the read."),
     };
 
     /// <summary>Sets the headers, before the response starts.</summary>
@@ -48,6 +50,8 @@ internal static class ReadHeaders
         if (read.Version != 0) response.Headers[ApiNames.VersionHeader] = Text(read.Version);
         if (read.CreateRevision != 0) response.Headers[ApiNames.CreateRevisionHeader] = Text(read.CreateRevision);
         if (read.Lease != 0) response.Headers[ApiNames.LeaseHeader] = Text(read.Lease);
+        if (read.TimeToLive is { } time) response.Headers[ApiNames.TimeToLiveHeader] = Text((long)time.TotalMilliseconds);
+        if (read.Remaining is { } left) response.Headers[ApiNames.RemainingHeader] = Text((long)left.TotalMilliseconds);
     }
 
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);

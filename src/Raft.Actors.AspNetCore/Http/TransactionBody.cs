@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Clients.KeyValue;
+using Raft.Actors.StateMachines.KeyValue.Leases;
 using Raft.Actors.StateMachines.KeyValue.Transactions;
 using Raft.Coordination;
 
@@ -18,8 +19,8 @@ internal static class TransactionBody
 
     private const string OfComparison = "needs a key and exactly one of value, text, version, createRevision, revision and lease";
 
-    private const string OfOperation = "must be one of: put with value or text, and optionally lease; get; delete; getPrefix, "
-        + "optionally with limit and after; deletePrefix, optionally with limit";
+    private const string OfOperation = "must be one of: put with value or text, and optionally lease or ttlMs; get; delete; "
+        + "getPrefix, optionally with limit and after; deletePrefix, optionally with limit";
 
     /// <summary>Returns a transaction that the store accepts.</summary>
     /// <exception cref="RequestProblemException">The body is something else.</exception>
@@ -73,6 +74,10 @@ internal static class TransactionBody
             throw Bad($"{at} {OfOperation}.");
         return (given, ValueOf(given.Value, given.Text, at)) switch
         {
+            ({ Put: { } key, TtlMs: { } time, Lease: null or 0, Limit: null, After: null }, { } value) => Lease.IsTimeToLive(time)
+                ? KeyOperation.PutWithTimeToLive(key, value, TimeSpan.FromMilliseconds(time))
+                : throw Bad($"{at} has the ttlMs {time}; it must be from 100 milliseconds to 3,650 days."),
+            ({ TtlMs: not null }, _) => throw Bad($"{at} {OfOperation}."),
             ({ Put: { } key, Limit: null, After: null }, { } value) => KeyOperation.Put(key, value, given.Lease ?? 0),
             ({ Get: { } key, Lease: null, Limit: null, After: null }, null) => KeyOperation.Get(key),
             ({ Delete: { } key, Lease: null, Limit: null, After: null }, null) => KeyOperation.Delete(key),
@@ -101,5 +106,6 @@ internal static class TransactionBody
     [JsonNumberHandling(JsonNumberHandling.AllowReadingFromString)]
     private sealed record Operation(
         string? Get = null, string? GetPrefix = null, string? Put = null, string? Delete = null, string? DeletePrefix = null,
-        byte[]? Value = null, string? Text = null, long? Lease = null, int? Limit = null, string? After = null);
+        byte[]? Value = null, string? Text = null, long? Lease = null, int? Limit = null, string? After = null,
+        long? TtlMs = null);
 }

@@ -86,6 +86,7 @@ internal static class TransactionDocument
         ("value", Base64),
         ("text", Text("The value, as text.")),
         ("lease", ApiDocument.Integer("The lease with which the key of `put` ends.")),
+        ("ttlMs", ApiDocument.Integer("The milliseconds after which the key of `put` is deleted. Excludes `lease`.")),
         ("limit", ApiDocument.Integer("Maximum number of keys with the prefix.")),
         ("after", Text("The key after which `getPrefix` begins.")));
 

@@ -34,7 +34,7 @@ public sealed class KeyValueClient(IRaftClient client)
     /// <summary>Returns the leases and locks as the interface that does not depend on the transport.</summary>
     public ICoordinationStore AsCoordinationStore() => new GroupCoordination(Leases, Locks);
 
-    /// <summary>Sets a key. If it had a lease, it has none afterwards.</summary>
+    /// <summary>Sets a key. If it had a lease or a time to live, it has none afterwards.</summary>
     /// <param name="key">1 to <see cref="KeyValueStore.MaxKeyBytes"/> bytes of UTF-8.</param>
     /// <param name="value">The value.</param>
     /// <param name="condition">The condition under which the write happens.</param>
@@ -79,16 +79,32 @@ public sealed class KeyValueClient(IRaftClient client)
     {
         Check(key);
         if (lease == 0) throw new LeaseNotFoundException(lease);
-        var put = new Transaction { Then = [KeyOperation.Put(key, value, lease)] };
-        if (condition.ExpectedRevision is { } expected)
-            put = put with { If = [Compare.Revision(key, CompareOperator.Equal, expected)], Else = [KeyOperation.Get(key)] };
-        var command = new Command { Txn = TransactionCodec.ToProto(put) };
-        var (index, term, applied) =
-            await new StoreCalls(client).ProposeAsync(command, idempotencyKey, cancellationToken).ConfigureAwait(false);
-        var result = TransactionCodec.ResultOf(applied, index.Value);
-        var revision = result.Succeeded ? index.Value : result.Results[0].Entries is [var current] ? current.Revision : 0;
-        var outcome = result.Succeeded ? WriteOutcome.Done : WriteOutcome.ConditionFailed;
-        return new KeyValueWrite(outcome, revision, index.Value, term.Value);
+        var put = KeyOperation.Put(key, value, lease);
+        return await WriteAsync(put, condition, idempotencyKey, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Sets a key that is deleted after a time, unless it is put again before.</summary>
+    /// <param name="key">1 to <see cref="KeyValueStore.MaxKeyBytes"/> bytes of UTF-8.</param>
+    /// <param name="value">The value.</param>
+    /// <param name="timeToLive">From <see cref="LeaseClient.MinTimeToLive"/> to <see cref="LeaseClient.MaxTimeToLive"/>.</param>
+    /// <param name="condition">The condition under which the write happens.</param>
+    /// <param name="idempotencyKey">
+    /// Makes all writes with the same idempotency key one write; null for an independent write.
+    /// </param>
+    /// <param name="cancellationToken">Stops waiting; the outcome is then unknown.</param>
+    /// <returns>The outcome, and the key's revision.</returns>
+    /// <exception cref="ArgumentException">The key or the time to live is not valid.</exception>
+    /// <exception cref="RequestRefusedException">A member runs an earlier release; nothing has changed.</exception>
+    public Task<KeyValueWrite> PutWithTimeToLiveAsync(
+        string key,
+        ReadOnlyMemory<byte> value,
+        TimeSpan timeToLive,
+        WriteCondition condition = default,
+        IdempotencyKey? idempotencyKey = null,
+        CancellationToken cancellationToken = default)
+    {
+        Check(key);
+        return WriteAsync(KeyOperation.PutWithTimeToLive(key, value, timeToLive), condition, idempotencyKey, cancellationToken);
     }
 
     /// <summary>Executes a transaction. One that can only read and has no idempotency key is a linearizable query.</summary>
@@ -111,9 +127,9 @@ public sealed class KeyValueClient(IRaftClient client)
             if (read.Outcome != StoreOutcome.NeedsEntry) return TransactionCodec.ResultOf(read, index.Value);
         }
 
-        var command = new Command { Txn = txn };
+        var command = TransactionCodec.CommandOf(txn);
         var applied = await calls.ProposeAsync(command, idempotencyKey, cancellationToken).ConfigureAwait(false);
-        return TransactionCodec.ResultOf(applied.Result, applied.Index.Value);
+        return TransactionCodec.ResultOf(applied.Result, applied.Index.Value) with { Term = applied.Term.Value };
     }
 
     /// <summary>Removes all keys with a prefix, in one revision.</summary>
@@ -175,6 +191,8 @@ public sealed class KeyValueClient(IRaftClient client)
             CreateRevision = result.CreateRevision,
             Version = result.Version,
             Lease = result.Lease,
+            TimeToLive = TransactionCodec.TimeToLiveOf(result.TimeToLive),
+            Remaining = result.HasRemaining ? TimeSpan.FromMilliseconds(result.Remaining) : null,
         };
     }
 
@@ -197,7 +215,7 @@ public sealed class KeyValueClient(IRaftClient client)
         var answer = await QueryAsync(new KeyQuery { Range = range }, consistency, cancellationToken).ConfigureAwait(false);
         var result = RangeResult.Parser.ParseFrom(answer.Answer.Span);
         return new KeyPage(
-            [.. result.Keys.Select(k => new KeyListing(k.Key, k.Revision, k.Bytes) { Lease = k.Lease })],
+            [.. result.Keys.Select(ListingOf)],
             result.More ? result.Keys[^1].Key : null,
             answer.AppliedIndex.Value);
     }
@@ -220,6 +238,21 @@ public sealed class KeyValueClient(IRaftClient client)
     internal Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(
         KeyQuery query, ReadConsistency consistency, CancellationToken cancellationToken) =>
         client.QueryAsync(query.ToByteArray(), consistency, cancellationToken);
+
+    private async Task<KeyValueWrite> WriteAsync(
+        KeyOperation put, WriteCondition condition, IdempotencyKey? idempotencyKey, CancellationToken cancellationToken)
+    {
+        var command = TransactionCodec.CommandOf(TransactionCodec.ToProto(SinglePut.Of(put, condition)));
+        var (index, term, applied) =
+            await new StoreCalls(client).ProposeAsync(command, idempotencyKey, cancellationToken).ConfigureAwait(false);
+        var result = TransactionCodec.ResultOf(applied, index.Value);
+        var revision = result.Succeeded ? index.Value : result.Results[0].Entries is [var current] ? current.Revision : 0;
+        var outcome = result.Succeeded ? WriteOutcome.Done : WriteOutcome.ConditionFailed;
+        return new KeyValueWrite(outcome, revision, index.Value, term.Value);
+    }
+
+    private static KeyListing ListingOf(KeyRevision key) =>
+        new(key.Key, key.Revision, key.Bytes) { Lease = key.Lease, TimeToLive = TransactionCodec.TimeToLiveOf(key.TimeToLive) };
 
     private static void Check(string key)
     {

@@ -29,6 +29,20 @@ internal readonly partial record struct DurationText(string Text, TimeSpan Value
         return new(text, TimeSpan.FromTicks(checked((long)Math.Round(ticks))), LacksUnit: false);
     }
 
+    /// <summary>Reads a duration of the store, where a bare number means seconds; null if the text is none.</summary>
+    public static TimeSpan? WithBareSeconds(string text)
+    {
+        try
+        {
+            var trimmed = text.Trim();
+            return Bare().IsMatch(trimmed) ? TimeSpan.FromSeconds(1) * Number(trimmed) : Parse(trimmed).Value;
+        }
+        catch (Exception e) when (e is FormatException or OverflowException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Returns why a bare number can't be meant as milliseconds, as the rest of a sentence; null if it can.</summary>
     /// <param name="standard">The default of the setting.</param>
     public string? Refusal(TimeSpan standard) => LacksUnit && Value < AlwaysPlausible && Value * ImplausibleFactor <= standard

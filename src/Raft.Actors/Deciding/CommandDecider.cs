@@ -20,6 +20,7 @@ internal sealed class CommandDecider(IWaitingStateMachine machine, IActorRef rep
     private DecidingTerm? _term;
     private DutyTerm? _duties;
     private bool _isLookDue;
+    private bool _isUpgrading;
     private LogIndex? _snapshotWantedAt;
 
     /// <inheritdoc/>
@@ -65,6 +66,12 @@ internal sealed class CommandDecider(IWaitingStateMachine machine, IActorRef rep
     {
         _term?.OnApplied(entry);
         _duties?.OnApplied(entry);
+        _isUpgrading |= entry.Kind == EntryKind.SecondUpgrade;
+        if (!_isUpgrading || machine is not IVersionedStateMachine { Version: > 1 }) return;
+
+        // An earlier release would misread the entries of its own journal, but it stops at this snapshot.
+        _isUpgrading = false;
+        WantSnapshot(entry.Index);
     }
 
     /// <inheritdoc/>
@@ -118,7 +125,7 @@ internal sealed class CommandDecider(IWaitingStateMachine machine, IActorRef rep
 
     private void WantSnapshot(LogIndex lastApplied)
     {
-        _deciding!.WantsSnapshot = false;
+        _deciding?.WantsSnapshot = false;
         var isRequested = _snapshotWantedAt is not null;
         _snapshotWantedAt = lastApplied;
         if (!isRequested) RequestSnapshot();

@@ -36,13 +36,14 @@ internal sealed class VersionGate(
     }
 
     /// <summary>
-    /// Makes the heartbeats say whether all members can apply the latest version, so that the next leader can raise it although
+    /// Makes the heartbeats say which newer version all members can apply, so that the next leader can raise it although
     /// this one is gone.
     /// </summary>
     public void Share()
     {
-        var latest = versions.LatestVersion;
-        leader.MembersVersion = machine.Version < latest && Lacking(latest) is null ? latest : 0;
+        var shared = versions.LatestVersion;
+        while (shared > machine.Version && Lacking(shared) is not null) shared--;
+        leader.MembersVersion = shared > machine.Version ? shared : 0;
         machine.Reported = (leader.MembersVersion, state.Members.History.ChangedAt);
     }
 
@@ -70,7 +71,7 @@ internal sealed class VersionGate(
         if (_announced < wish.Version)
         {
             _announced = wish.Version;
-            log.Append(EntryKind.Upgrade);
+            log.Append(wish.Version == 1 ? EntryKind.Upgrade : EntryKind.SecondUpgrade);
         }
 
         // A repetition is recognised by the bytes that its client sends.

@@ -42,6 +42,9 @@ public enum EntryKind
     /// release stays behind instead of diverging.
     /// </summary>
     Upgrade = 7,
+
+    /// <summary>The same for version 2 of a state machine, as releases with version 1 accept <see cref="Upgrade"/>.</summary>
+    SecondUpgrade = 8,
 }
 
 /// <summary>One entry of the replicated log (Raft §5.3). Index and term together identify it in the whole cluster.</summary>

@@ -8,6 +8,9 @@ namespace Raft.Actors.Sessions;
 /// </summary>
 internal sealed class SessionTable
 {
+    /// <summary>Ends the refusal of an idempotency key that another command has used.</summary>
+    public const string KeyIsUsed = "was used for another command; use a new one.";
+
     /// <summary>The reply to a void decision. Clients of all releases then send the command again, and tell no caller.</summary>
     private static readonly NotLeader Again = new(RequestId: 0);
 
@@ -223,7 +226,7 @@ internal sealed class SessionTable
     private ClientReply? ReplyTo(IdempotencyKey key, CommandHash command) =>
         !_keys.TryGet(key, out var first) ? null
         : first.Command == command ? first.Reply.Reply
-        : new RequestRefused(RequestId: 0, $"The idempotency key '{key}' was used for another command; use a new one.");
+        : new RequestRefused(RequestId: 0, $"The idempotency key '{key}' {KeyIsUsed}");
 
     private sealed class KeyedReply(CommandHash command)
     {

@@ -28,17 +28,7 @@ internal static class DurationArgument
     private static TimeSpan? Parse(ArgumentResult result, TimeSpan min, string minText)
     {
         var text = result.Tokens[0].Value;
-        try
-        {
-            var read = DurationText.Parse(text.Trim());
-            var time = read.LacksUnit ? read.Value * 1000 : read.Value;
-            if (time >= min && time <= LeaseClient.MaxTimeToLive) return time;
-        }
-        catch (Exception e) when (e is FormatException or OverflowException)
-        {
-            // Falls through to the same error as a duration out of range.
-        }
-
+        if (DurationText.WithBareSeconds(text) is { } time && time >= min && time <= LeaseClient.MaxTimeToLive) return time;
         var name = result.Parent is OptionResult option ? option.Option.Name : result.Argument.Name;
         result.AddError($"{name} is '{text}'; it must be a duration from {minText} to 3650d, such as 15s.");
         return null;

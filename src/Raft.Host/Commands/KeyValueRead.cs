@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Host.Client;
 using Raft.Host.Rendering;
@@ -24,7 +25,7 @@ internal static class KeyValueRead
         var command = new ClientCommand(
             "get",
             "Print the value of a key. A pipe or a file gets its exact bytes.",
-            "key, revision, value (base64), consistency, log index, version, create revision and lease")
+            "key, revision, value (base64), consistency, log index, version, create revision, lease and time to live")
         {
             key, consistency,
         };
@@ -55,7 +56,9 @@ internal static class KeyValueRead
                 Number(NodeApi.HeaderOf(answer, ApiNames.IndexHeader)),
                 Number(NodeApi.HeaderOf(answer, ApiNames.VersionHeader)) ?? 0,
                 Number(NodeApi.HeaderOf(answer, ApiNames.CreateRevisionHeader)) ?? 0,
-                Number(NodeApi.HeaderOf(answer, ApiNames.LeaseHeader)) ?? 0);
+                Number(NodeApi.HeaderOf(answer, ApiNames.LeaseHeader)) ?? 0,
+                Number(NodeApi.HeaderOf(answer, ApiNames.TimeToLiveHeader)),
+                Number(NodeApi.HeaderOf(answer, ApiNames.RemainingHeader)));
             await call.Out.WriteLineAsync(JsonSerializer.Serialize(json, Readable)).ConfigureAwait(false);
             return;
         }
@@ -71,5 +74,7 @@ internal static class KeyValueRead
 
     private sealed record ReadValue(
         string Key, long? Revision, byte[] Value, string? Consistency, long? Index, long Version, long CreateRevision,
-        long Lease);
+        long Lease,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] long? TtlMs,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] long? RemainingMs);
 }

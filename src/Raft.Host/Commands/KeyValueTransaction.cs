@@ -20,8 +20,8 @@ internal static class KeyValueTransaction
            "then": [{"put":"a", "text":"1"}, {"delete":"b"}],
            "else": [{"get":"a"}]}
         A comparison has a key, an operator (=, !=, < or >; = by default), and one of text, value (base64), version,
-        createRevision, revision and lease. The operations are put (with text or value, and lease), get, delete, getPrefix
-        (with limit and after) and deletePrefix (with limit).
+        createRevision, revision and lease. The operations are put (with text or value, and lease or ttlMs), get, delete,
+        getPrefix (with limit and after) and deletePrefix (with limit).
         """;
 
     /// <summary>Creates <c>txn</c>.</summary>
@@ -79,7 +79,7 @@ internal static class KeyValueTransaction
         }
     }
 
-    private static Task<(TransactionAnswer Answer, string Text)> SendAsync(
+    public static Task<(TransactionAnswer Answer, string Text)> SendAsync(
         ClientCall call, ReadOnlyMemory<byte> body, string? idempotencyKey, CancellationToken cancellationToken) =>
         call.Api.WriteAsync<TransactionAnswer>(
             HttpMethod.Post,

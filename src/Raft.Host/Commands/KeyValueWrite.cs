@@ -1,7 +1,10 @@
 using System.CommandLine;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Api;
+using Raft.Actors.AspNetCore.Http;
 using Raft.Actors.Formatting;
+using Raft.Coordination;
+using Raft.Host.Client;
 using Raft.Host.Rendering;
 
 namespace Raft.Host.Commands;
@@ -26,7 +29,7 @@ internal static class KeyValueWrite
         var ifAbsent = new Option<bool>("--if-absent") { Description = "Write only if the key does not exist." };
         var lease = PositionOption.Create("--lease", "The lease with which the key ends.");
         var timeToLive = DurationArgument.TimeToLive($"Delete the key after this time, {DurationArgument.Rule}.");
-        var command = new ClientCommand("put", "Set a key. Without --lease or --ttl it stays, also if it had a lease.", Json)
+        var command = new ClientCommand("put", "Set a key. Without --lease or --ttl it stays, also if it had either.", Json)
         {
             key, value, file, ifRevision, ifAbsent, lease, timeToLive, idempotencyKey,
         };
@@ -49,7 +52,7 @@ internal static class KeyValueWrite
             var write = new Write(parsed.GetRequiredValue(key), bytes, revision, parsed.GetValue(idempotencyKey));
             Task PutAsync(long id) => SendAsync(call, write with { Lease = id }, cancellationToken);
             var put = parsed.GetValue(timeToLive) is { } time
-                ? LeasedPut.WithNewLeaseAsync(call.Api, time, write.IdempotencyKey, PutAsync, cancellationToken)
+                ? SendAsync(call, write, time, cancellationToken)
                 : parsed.GetValue(lease) is { } given ? LeasedPut.WithLeaseAsync(call.Api, given, PutAsync, cancellationToken)
                 : PutAsync(0);
             await put.ConfigureAwait(false);
@@ -121,6 +124,24 @@ internal static class KeyValueWrite
         return option;
     }
 
+    private static async Task SendAsync(ClientCall call, Write write, TimeSpan timeToLive, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var put = KeyOperation.PutWithTimeToLive(write.Key, write.Value, timeToLive);
+            var done = await ExpiringPut.SendAsync(call, put, write.IfRevision, write.IdempotencyKey, cancellationToken)
+                .ConfigureAwait(false);
+            await PrintAsync(call, write, RaftJson.Text(done)).ConfigureAwait(false);
+        }
+        catch (CommandFailedException e) when (ExpiringPut.NeedsLease(e))
+        {
+            var once = ExpiringPut.KeyAfter(e, write.IdempotencyKey);
+            Task PutAsync(long id) => SendAsync(call, write with { Lease = id, IdempotencyKey = once }, cancellationToken);
+            await LeasedPut.WithNewLeaseAsync(call.Api, timeToLive, write.IdempotencyKey, PutAsync, cancellationToken)
+                .ConfigureAwait(false);
+        }
+    }
+
     private static async Task SendAsync(ClientCall call, Write write, CancellationToken cancellationToken)
     {
         var path = KeyValueCommands.PathOf(write.Key) + (write.Lease == 0 ? "" : $"?lease={write.Lease}");
@@ -132,6 +153,11 @@ internal static class KeyValueWrite
 
         using var answer = await call.Api.SendAsync(request, cancellationToken).ConfigureAwait(false);
         var text = await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
+        await PrintAsync(call, write, text).ConfigureAwait(false);
+    }
+
+    private static async Task PrintAsync(ClientCall call, Write write, string text)
+    {
         var done = call.Api.Parse<WriteAnswer>(text);
         await call.Out.WriteLineAsync(call.IsJson
             ? text

@@ -5,7 +5,7 @@ using Raft.Host.Client;
 
 namespace Raft.Host.Commands;
 
-/// <summary>Provides the lease of <c>raft kv put --lease</c> and <c>--ttl</c>.</summary>
+/// <summary>Provides the lease of <c>raft kv put --lease</c>, and of <c>--ttl</c> until the cluster is upgraded.</summary>
 internal static class LeasedPut
 {
     /// <summary>Puts a key with a lease that exists. An earlier release would ignore it, so the node is asked first.</summary>
@@ -23,13 +23,15 @@ internal static class LeasedPut
         await put(lease).ConfigureAwait(false);
     }
 
+    /// <summary>Returns the idempotency key of one step of a command; null if the command has none.</summary>
+    public static string? DerivedKey(string step, string? idempotencyKey) =>
+        idempotencyKey is null ? null : $"{step}-{Convert.ToHexString(SHA256.HashData(Encoding.ASCII.GetBytes(idempotencyKey)))}";
+
     /// <summary>Puts a key with a new lease. A repetition with the same idempotency key gets the same lease.</summary>
     public static async Task WithNewLeaseAsync(
         NodeApi api, TimeSpan timeToLive, string? idempotencyKey, Func<long, Task> put, CancellationToken cancellationToken)
     {
-        var keyOfGrant = idempotencyKey is null
-            ? null
-            : $"lease-{Convert.ToHexString(SHA256.HashData(Encoding.ASCII.GetBytes(idempotencyKey)))}";
+        var keyOfGrant = DerivedKey("lease", idempotencyKey);
         var (grant, _) = await LeaseCommands.GrantAsync(api, timeToLive, keyOfGrant, cancellationToken).ConfigureAwait(false);
         try
         {

@@ -29,10 +29,13 @@ internal sealed class LeaseLedger(SimulatedGroup group)
 
     public WorkloadRule InTheEnd { get; } = new("silent leases end", group, Source);
 
+    /// <summary>The keys with a time to live.</summary>
+    public ExpiryLedger Keys => field ??= new(group, key => _ownCalls.Add((new StoreCall.Expire(key), group.Loop.Steps)));
+
     /// <summary>What the store has done without a client, and at which steps.</summary>
     public IReadOnlyList<(StoreCall Call, long Step)> OwnCalls => _ownCalls;
 
-    public int Alive => _alive.Count;
+    public int Alive => _alive.Count + Keys.Alive;
 
     private int Version => ((IVersionedStateMachine)_store).Version;
 
@@ -41,11 +44,13 @@ internal sealed class LeaseLedger(SimulatedGroup group)
     {
         if (context.Index.Value <= _applied) return false;
         (_applied, var version) = (context.Index.Value, Version);
-        var result = StoreResult.Parser.ParseFrom(_store.Apply(context.Again(), bytes).Span);
-        if (Version > version) _ownCalls.Add((new StoreCall.Upgrade(), group.Loop.Steps));
+        var again = context.Again();
+        var result = StoreResult.Parser.ParseFrom(_store.Apply(again, bytes).Span);
+        if (version == 0 && Version > 0) _ownCalls.Add((new StoreCall.Upgrade(), group.Loop.Steps));
         var command = Command.Parser.ParseFrom(bytes.Span);
         if (command.HasGrantLease) OnGranted(_applied, TimeSpan.FromMilliseconds(command.GrantLease));
         if (command.HasRevokeLease) _alive.Remove(command.RevokeLease);
+        Keys.OnApplied(command, again.Published);
         if (command.Checkpoint is { Expired.Count: > 0 }) FindExpired();
         command.Version = 0;
         _lastApplied[command.ToByteString()] = (result, group.Loop.Steps);
@@ -69,6 +74,7 @@ internal sealed class LeaseLedger(SimulatedGroup group)
     public void RequireEnds(TimeSpan calmSince)
     {
         var overdue = group.Loop.Now - Patience;
+        if (calmSince <= overdue) Keys.RequireNone();
         foreach (var lease in _alive.Where(id => !InTheEnd.Holds(calmSince > overdue || _leases[id].RenewedAt > overdue)))
         {
             InTheEnd.Violated(
@@ -90,6 +96,7 @@ internal sealed class LeaseLedger(SimulatedGroup group)
         ((IStateMachine)_store).TakeSnapshot(written);
         var (snapshot, left) = (new ReadOnlySequence<byte>(written.WrittenMemory), new LeaseTable(keys));
         StoreSnapshot.Read(ref snapshot, ref version, left, keys);
+        Keys.RequireOneForEachKey(left.All.Count(lease => lease.IsImplicit));
         foreach (var lease in _alive.Where(id => left.Find(id) is null).ToArray())
         {
             _alive.Remove(lease);

@@ -1,3 +1,4 @@
+using System.Text;
 using Akka.Actor;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
@@ -33,7 +34,8 @@ internal sealed class LeaseWorkload : Workload, IHostedWorkload
 
     public override string Criterion => "linearizability";
 
-    public IEnumerable<WorkloadRule> Rules => [_leases.NotEarly, _leases.InTheEnd, _locks.OneHolder, _locks.TokensRise];
+    public IEnumerable<WorkloadRule> Rules =>
+        [_leases.NotEarly, _leases.InTheEnd, _leases.Keys.OnTime, _locks.OneHolder, _locks.TokensRise];
 
     public string? Unfinished =>
         _leases.Alive > 0 ? "leases are alive" : _users.Values.Any(user => user.IsRunning) ? "a process waits for a lock" : null;
@@ -51,7 +53,13 @@ internal sealed class LeaseWorkload : Workload, IHostedWorkload
         return CreateStateMachine();
     }
 
-    public override Request NextRequest(int client, Random random) => _requests.Next(client, random);
+    public override Request NextRequest(int client, Random random)
+    {
+        var request = _requests.Next(client, random);
+        if (request.Tag is StoreCall.Transact { Transaction.Then: [{ TimeToLive: not null } put, ..] })
+            _leases.Keys.OnSending(Encoding.UTF8.GetString(put.Value.Span));
+        return request;
+    }
 
     public override string Describe(ReadOnlyMemory<byte> command) => KeyValueDescription.Of(command);
 

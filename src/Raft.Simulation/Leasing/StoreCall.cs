@@ -29,6 +29,12 @@ internal abstract record StoreCall
         public override string ToString() => $"end lease {Lease}";
     }
 
+    /// <summary>The time to live of a key is over.</summary>
+    public sealed record Expire(string Key) : StoreCall
+    {
+        public override string ToString() => $"expire {Key}";
+    }
+
     /// <summary>A put as earlier releases have it.</summary>
     public sealed record Put(string Key, string Value) : StoreCall
     {

@@ -12,7 +12,11 @@ internal sealed record ModelKey(string Key, string Value, long Version, long Lea
     /// <summary>The value with which it was created.</summary>
     public string FirstValue { get; init; } = "";
 
-    public override string ToString() => $"{Key} = {Value} (version {Version}, lease {Lease})";
+    /// <summary>Its time to live in milliseconds; 0 for none. The model does not know the lease of such a key.</summary>
+    public long TimeToLive { get; init; }
+
+    public override string ToString() =>
+        $"{Key} = {Value} (version {Version}, {(TimeToLive == 0 ? $"lease {Lease}" : $"for {TimeToLive} ms")})";
 }
 
 /// <summary>A state of the <see cref="StoreModel"/>.</summary>
@@ -42,7 +46,10 @@ internal sealed class StoreModel(Func<long, string> valueAt) : DeterministicMode
 
     /// <summary>Returns an answer of the real store as an output.</summary>
     public static string OutputOf(StoreResult result) => Output(result.Outcome, result.Results.Select(one => Output(
-        one.Entries.Select(item => new ModelKey(item.Key, item.Value.ToStringUtf8(), item.Overwrites + 1, item.Lease)),
+        one.Entries.Select(item => new ModelKey(item.Key, item.Value.ToStringUtf8(), item.Overwrites + 1, item.Lease)
+        {
+            TimeToLive = item.TimeToLive,
+        }),
         one.Deleted)));
 
     public override ModelStore Apply(ModelStore state, StoreCall input, out string output)
@@ -53,6 +60,9 @@ internal sealed class StoreModel(Func<long, string> valueAt) : DeterministicMode
             StoreCall.Grant grant => (state with { Leases = state.Leases.Add(grant.Lease) }, Done),
             StoreCall.Renew renew => (state, state.Leases.Contains(renew.Lease) ? Done : NoLease),
             StoreCall.End end => state.Leases.Contains(end.Lease) ? (Without(state, end.Lease), Done) : (state, NoLease),
+            StoreCall.Expire expire => state.Keys.GetValueOrDefault(expire.Key) is { TimeToLive: > 0 } key
+                ? (Without(state, [key]), Done)
+                : (state, NoLease),
             StoreCall.Put put => (Put(state, put.Key, put.Value, lease: 0), Done),
             _ => Run(state, ((StoreCall.Transact)input).Transaction),
         };
@@ -73,10 +83,14 @@ internal sealed class StoreModel(Func<long, string> valueAt) : DeterministicMode
     private static ModelStore Without(ModelStore state, IEnumerable<ModelKey> keys) =>
         state with { Keys = state.Keys.RemoveRange(keys.Select(key => key.Key)) };
 
-    private static ModelStore Put(ModelStore state, string key, string value, long lease)
+    private static ModelStore Put(ModelStore state, string key, string value, long lease, TimeSpan? timeToLive = null)
     {
         var former = state.Counts ? state.Keys.GetValueOrDefault(key) : null;
-        var next = new ModelKey(key, value, (former?.Version ?? 0) + 1, lease) { FirstValue = former?.FirstValue ?? value };
+        var next = new ModelKey(key, value, (former?.Version ?? 0) + 1, lease)
+        {
+            FirstValue = former?.FirstValue ?? value,
+            TimeToLive = (long)(timeToLive?.TotalMilliseconds ?? 0),
+        };
         return state with { Keys = state.Keys.SetItem(key, next) };
     }
 
@@ -88,10 +102,10 @@ internal sealed class StoreModel(Func<long, string> valueAt) : DeterministicMode
         {
             if (operation.Lease != 0 && !state.Leases.Contains(operation.Lease)) return (before, NoLease);
             ModelKey[] named = [.. state.Keys.Values.Where(key => Names(operation, key.Key))];
+            var value = Encoding.UTF8.GetString(operation.Value.Span);
             (state, var result) = operation.Kind switch
             {
-                KeyOperationKind.Put =>
-                    (Put(state, operation.Key, Encoding.UTF8.GetString(operation.Value.Span), operation.Lease), Output([], 0)),
+                KeyOperationKind.Put => (Put(state, operation.Key, value, operation.Lease, operation.TimeToLive), Output([], 0)),
                 KeyOperationKind.Get or KeyOperationKind.GetPrefix => (state, Output(named, 0)),
                 _ => (Without(state, named), Output([], named.Length)),
             };

@@ -18,6 +18,9 @@ internal sealed class StoreRequests
     private const int Keys = 4;
     private const int SharedLeases = 3;
 
+    /// <summary>The further keys that get times to live. They are written rarely enough to expire.</summary>
+    private const int ExpiringKeys = 6;
+
     /// <summary>Every n-th transaction has an idempotency key instead of using the client's session.</summary>
     private const int TransactionsForEachKey = 3;
 
@@ -42,6 +45,7 @@ internal sealed class StoreRequests
         {
             < 10 => Put(Key(random.Next(Keys))),
             < 25 => Read(random),
+            < 29 => PutExpiring(random, lease),
             < 55 => Transact(random, lease),
             var draw when draw < 65 || lease == 0 =>
                 Command(new Command { GrantLease = 300 + random.Next(3700) }, new StoreCall.Grant(0)),
@@ -104,6 +108,23 @@ internal sealed class StoreRequests
         {
             Key = _values % TransactionsForEachKey == 0 ? new IdempotencyKey($"transaction {_values}") : null,
         };
+    }
+
+    /// <summary>The last put takes a key's time to live away, or has the transaction undone if the lease has ended.</summary>
+    private Request PutExpiring(Random random, long lease)
+    {
+        var (first, value) = (random.Next(ExpiringKeys), NextValue());
+        string KeyAt(int offset) => $"{Prefix}t{(first + offset) % ExpiringKeys}";
+        KeyOperation Expiring(int offset) =>
+            KeyOperation.PutWithTimeToLive(KeyAt(offset), value, TimeSpan.FromMilliseconds(100 << random.Next(6)));
+        KeyOperation[] puts = [Expiring(0), Expiring(1), KeyOperation.Put(KeyAt(2), value, lease)];
+        var transaction = new Transaction
+        {
+            If = [.. Enumerable.Range(0, random.Next(2)).Select(_ => Comparison(random, lease))],
+            Then = puts[..(1 + random.Next(puts.Length))],
+        };
+        var command = TransactionCodec.CommandOf(TransactionCodec.ToProto(transaction));
+        return Command(command, new StoreCall.Transact(transaction, KeyValueDescription.Of(command.ToByteArray())));
     }
 
     private Compare Comparison(Random random, long lease)

@@ -36,12 +36,28 @@ public sealed class StoreDutyTests : RaftScenario
     }
 
     [Fact]
+    public void A_time_to_live_waits_for_all_members_and_follows_an_entry_that_the_release_with_leases_rejects()
+    {
+        var put = new Proposal(1, new Command { ExpiringTxn = new Txn() }.ToByteArray());
+        var term = EstablishedLeader();
+        Answers(N2, term, round: 1, version: 2);
+        Answers(N3, term, round: 1, version: 1);
+
+        Client.Proposes(put);
+        Assert.Single(Log);
+        Answers(N3, term, round: 1, version: 2);
+        Client.Proposes(put);
+
+        Assert.Equal([EntryKind.NoOp, EntryKind.SecondUpgrade, EntryKind.Command], Log.Select(entry => entry.Kind));
+    }
+
+    [Fact]
     public void Heartbeats_vouch_for_the_members_only_while_all_of_them_report_this_release()
     {
         var term = EstablishedLeader();
         int Vouched(int versionOfN3)
         {
-            Answers(N2, term, round: 1, version: 1);
+            Answers(N2, term, round: 1, version: 2);
             Answers(N3, term, round: 1, versionOfN3);
             Settle();
             N2.TakeAll();
@@ -49,7 +65,7 @@ public sealed class StoreDutyTests : RaftScenario
             return N2.Expects<AppendEntries>().MembersVersion;
         }
 
-        Assert.Equal([0, 1, 0], [Vouched(0), Vouched(1), Vouched(0)]);
+        Assert.Equal([0, 1, 2, 0], [Vouched(0), Vouched(1), Vouched(2), Vouched(0)]);
     }
 
     [Fact]

@@ -86,7 +86,8 @@ public sealed class CompatibilityTests
     public void Numbers_of_enumerations_never_change()
     {
         Assert.Equal(
-            "NoOp=0 Command=1 OpenSession=2 Readmission=3 Configuration=4 OpenSaltedSession=5 EffectsDelivered=6 Upgrade=7",
+            "NoOp=0 Command=1 OpenSession=2 Readmission=3 Configuration=4 OpenSaltedSession=5 EffectsDelivered=6 Upgrade=7 "
+            + "SecondUpgrade=8",
             Numbers<EntryKind>());
         Assert.Equal("StaleTerm=0 AlreadyVoted=1 LogNotUpToDate=2 LeaderIsKnown=3 AwaitsReadmission=4", Numbers<VoteDenial>());
         Assert.Equal("Linearizable=0 Stale=1 Lease=2 Follower=3", Numbers<ReadConsistency>());

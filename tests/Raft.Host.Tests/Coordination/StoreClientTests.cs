@@ -42,6 +42,28 @@ public sealed class StoreClientTests(SharedNode shared) : IClassFixture<SharedNo
     }
 
     [Fact]
+    public async Task A_key_is_put_with_a_time_to_live_that_reads_show()
+    {
+        await _store.PutWithTimeToLiveAsync("timed", "1"u8.ToArray(), Long);
+
+        Assert.Null(await _store.PutWithTimeToLiveAsync("timed", default, Long * 2, ifRevision: 0));
+        var read = (await _store.GetAsync("timed"))!;
+        var entry = (await _store.TransactAsync(new Transaction { Then = [KeyOperation.Get("timed")] })).Results[0].Entries[0];
+        Assert.All([read.TimeToLive, entry.TimeToLive], time => Assert.Equal(Long, time));
+        Assert.InRange(read.Remaining!.Value, Long / 2, Long);
+    }
+
+    [Fact]
+    public async Task A_put_with_a_time_to_live_passes_over_a_server_that_does_not_know_it()
+    {
+        const string Refusal = """{"title":"Invalid body","detail":"The transaction is invalid at then[0].ttlMs in line 1."}""";
+        using var old = new StrangeServer($"HTTP/1.1 400 Bad Request\r\nContent-Length: {Refusal.Length}\r\n\r\n{Refusal}");
+        using var store = new RaftKeyValueClient($"Endpoints=http://{old.Address},{shared.Node.Url};Timeout=60");
+
+        Assert.NotNull(await store.PutWithTimeToLiveAsync("passed", default, Long));
+    }
+
+    [Fact]
     public async Task Every_comparison_and_operation_reaches_the_store()
     {
         await _store.DeletePrefixAsync("t/");

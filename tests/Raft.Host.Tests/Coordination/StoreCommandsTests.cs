@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Raft.Host.Client;
+using Raft.Host.Commands;
 using Raft.Host.Tests.Commands;
 using Raft.Host.Tests.Http;
 using Xunit;
@@ -48,15 +49,37 @@ public sealed class StoreCommandsTests(SharedNode shared) : IClassFixture<Shared
     }
 
     [Fact]
-    public async Task A_put_with_a_time_to_live_that_is_repeated_or_refused_leaves_no_further_lease()
+    public async Task A_put_with_a_time_to_live_that_is_repeated_or_refused_leaves_no_lease()
     {
         string[] put = ["kv", "put", "one", "1", "--ttl", "77h", "--if-absent"];
 
         var first = await DoAsync([.. put, "--idempotency-key", "one"]);
 
         Assert.Equal(first, await DoAsync([.. put, "--idempotency-key", "one"]));
-        await FailAsync(put);
-        Assert.Single((await DoAsync("lease", "list")).Split('\n'), line => line.Contains(" 77 h ", StringComparison.Ordinal));
+        Assert.Contains("The key 'one' has revision ", await FailAsync(put), StringComparison.Ordinal);
+        Assert.DoesNotContain(" 77 h ", await DoAsync("lease", "list"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_put_with_a_time_to_live_names_a_lease_that_works_until_the_key_is_put_again()
+    {
+        var put = JsonElement.Parse(await DoAsync("kv", "put", "beat", "1", "--ttl", "1h", "--json"));
+        string[] renew = ["lease", "keep-alive", $"{put.GetProperty("lease")}", "--once"];
+
+        Assert.True(put.GetProperty("term").GetInt64() > 0);
+        Assert.Equal(3_600_000, JsonElement.Parse(await DoAsync("kv", "get", "beat", "--json")).GetProperty("ttlMs").GetInt64());
+        await DoAsync(renew);
+        await DoAsync("kv", "put", "beat", "2");
+        await FailAsync(renew);
+    }
+
+    [Fact]
+    public async Task A_put_with_a_time_to_live_that_was_made_with_a_lease_is_not_applied_again_after_an_upgrade()
+    {
+        var lease = await DoAsync("lease", "grant", "1h", "--idempotency-key", LeasedPut.DerivedKey("lease", "former")!);
+        var first = await DoAsync("kv", "put", "former", "1", "--lease", lease.Trim(), "--idempotency-key", "former");
+
+        Assert.Equal(first, await DoAsync("kv", "put", "former", "1", "--ttl", "1h", "--idempotency-key", "former"));
     }
 
     [Theory]
@@ -133,6 +156,7 @@ public sealed class StoreCommandsTests(SharedNode shared) : IClassFixture<Shared
     [InlineData("lease grant 5s")]
     [InlineData("lease keep-alive 5")]
     [InlineData("kv put a 1 --lease 5")]
+    [InlineData("kv put a 1 --ttl 5")]
     [InlineData("kv delete --prefix a")]
     [InlineData("locks")]
     [InlineData("lock a")]

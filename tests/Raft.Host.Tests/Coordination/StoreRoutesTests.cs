@@ -137,6 +137,46 @@ public sealed class StoreRoutesTests(SharedNode shared) : IClassFixture<SharedNo
         Assert.True(states[^1].GetProperty("fencingToken").GetInt64() > held.GetProperty("fencingToken").GetInt64());
     }
 
+    [Theory]
+    [InlineData("600", 600_000)]
+    [InlineData("1h30m", 5_400_000)]
+    public async Task A_put_and_a_list_report_the_time_to_live(string ttl, long milliseconds)
+    {
+        var put = await DoAsync("PUT", $"/api/kv/timed?ttl={ttl}");
+
+        var listed = (await DoAsync("GET", "/api/kv?prefix=timed")).GetProperty("keys")[0];
+        Assert.All([put, listed], key => Assert.Equal(milliseconds, key.GetProperty("ttlMs").GetInt64()));
+    }
+
+    [Fact]
+    public async Task The_first_time_to_live_is_followed_by_a_snapshot_at_which_earlier_releases_stop()
+    {
+        await DoAsync("PUT", "/api/kv/timed?ttl=1h");
+
+        await Eventually.TrueAsync(async () => (await DoAsync("GET", "/api/status")).GetProperty("snapshotIndex").GetInt64() > 0);
+    }
+
+    [Theory]
+    [InlineData("ttl=")]
+    [InlineData("ttl=0")]
+    [InlineData("ttl=-5")]
+    [InlineData("ttl=1e99")]
+    [InlineData("ttl=5&ttl=6")]
+    [InlineData("ttl=5&lease=3")]
+    [InlineData("""{"put":"never","text":"","ttlMs":0}""")]
+    [InlineData("""{"put":"never","text":"","ttlMs":9223372036854775807}""")]
+    [InlineData("""{"put":"never","text":"","ttlMs":500,"lease":3}""")]
+    [InlineData("""{"delete":"never","ttlMs":500}""")]
+    public async Task A_time_to_live_that_can_t_be_honoured_is_refused(string given)
+    {
+        var problem = given[0] == '{'
+            ? await ProblemAsync(400, "POST", "/api/txn", $$"""{"then":[{{given}}]}""")
+            : await ProblemAsync(400, "PUT", $"/api/kv/never?{given}");
+
+        Assert.Contains("ttl", problem, StringComparison.Ordinal);
+        await ProblemAsync(404, "GET", "/api/kv/never");
+    }
+
     private async Task<long> GrantAsync() =>
         (await DoAsync("POST", "/api/leases", """{"ttlMs":600000}""")).GetProperty("id").GetInt64();
 

@@ -21,7 +21,10 @@ public sealed class LeaseSimulationTests
 
         Assert.Null(run.Violation);
         Assert.All(
-            ["leases never end early", "silent leases end", "a lock has one holder", "fencing tokens rise", "linearizability"],
+            [
+                "leases never end early", "silent leases end", "keys live for their time", "a lock has one holder",
+                "fencing tokens rise", "linearizability",
+            ],
             check => Assert.True(run.Checks[check] > 0, check));
         Assert.Equal(run.TraceHash, simulator.Run(seed: 1).TraceHash);
     }

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Coordination;
 using Xunit;
 using static Raft.Simulation.Tests.Scenarios.StoreScenario;
 
@@ -93,6 +94,20 @@ public sealed class StoreScenarioTests
 
         Assert.Equal(next, ResultOf(wait).Holder.Lease);
         AssertHibernates(store, after: 4, seconds: 20);
+    }
+
+    [Fact]
+    public void A_key_expires_in_a_group_that_hibernates()
+    {
+        using var store = new StoreScenario(Hibernating);
+        var put = new TxnOperation { Kind = (int)KeyOperationKind.Put, Key = "a", TimeToLive = 10_000 };
+        store.Propose(new Command { ExpiringTxn = new Txn { Then = { put } } }).ExpectDone();
+        AssertHibernates(store, after: 8, seconds: 2);
+
+        AssertHibernates(store, after: 6, seconds: 20);
+
+        var read = new TxnOperation { Kind = (int)KeyOperationKind.Get, Key = "a" };
+        Assert.Empty(ResultOf(store.Ask(new KeyQuery { Txn = new Txn { Then = { read } } })).Results[0].Entries);
     }
 
     [Fact]

@@ -5,11 +5,15 @@ import { confirmed } from "./confirm.js";
 import { byId, make, refuseLineBreaks, say } from "./dom.js";
 import { ExpiryField } from "./expiry-field.js";
 import { putKey } from "./store-api.js";
+import { durationOf } from "./time.js";
 import { ValueField } from "./value-field.js";
 
 const revisionOf = answer => Number(answer.headers.get("ETag").replace(/^W\//, "").replaceAll('"', ""));
 
-const endOf = lease => (lease === null ? "" : ` It ends with lease ${lease}.`);
+const endOf = ({ lease, ttlMs, remainingMs = ttlMs }) =>
+  (ttlMs ? ` It expires in ${durationOf(remainingMs)}.` : lease ? ` It ends with lease ${lease}.` : "");
+
+const numberOf = (answer, header) => (answer.headers.has(header) ? Number(answer.headers.get(header)) : undefined);
 
 /** A link could not send the token. */
 async function download(key) {
@@ -78,17 +82,18 @@ export class Editor {
     const answer = await read(keyPath(key));
     const bytes = new Uint8Array(await answer.arrayBuffer());
     this.#value.bytes = bytes;
-    const lease = Number(answer.headers.get("Raft-Lease")) || null;
-    this.#show(key, revisionOf(answer), lease);
-    this.#say(`${shownKey(key)} has ${sizeOf(bytes.length)}, revision ${this.#revision}.${endOf(lease)}`);
+    const [lease, ttlMs, remainingMs] = ["Raft-Lease", "Raft-Ttl-Ms", "Raft-Remaining-Ms"].map(name => numberOf(answer, name));
+    const end = { lease, ttlMs, remainingMs };
+    this.#show(key, revisionOf(answer), end);
+    this.#say(`${shownKey(key)} has ${sizeOf(bytes.length)}, revision ${this.#revision}.${endOf(end)}`);
   }
 
   async #save(revision) {
     const key = this.#named;
     const headers = revision === null ? { "If-None-Match": "*" } : { "If-Match": `"${revision}"` };
     const done = await putKey(key, { body: this.#value.bytes, headers }, this.#expiry.wanted);
-    this.#show(key, done.revision, done.lease);
-    this.#say(`${shownKey(key)} was written at log index ${done.index} in term ${done.term}.${endOf(done.lease)}`);
+    this.#show(key, done.revision, done);
+    this.#say(`${shownKey(key)} was written at log index ${done.index} in term ${done.term}.${endOf(done)}`);
   }
 
   async #delete() {
@@ -113,8 +118,8 @@ export class Editor {
     byId("key").focus();
   }
 
-  #show(key, revision, lease = null) {
-    this.#expiry.lease = lease;
+  #show(key, revision, end = {}) {
+    this.#expiry.end = end;
     this.#key = key;
     this.#revision = revision;
     this.#warn(null);

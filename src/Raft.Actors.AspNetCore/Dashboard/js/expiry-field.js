@@ -1,4 +1,4 @@
-// When the key in the editor ends. A put without its lease would detach a key, so the field starts with that lease.
+// When the key in the editor ends. A plain put would keep it for ever, so the field starts with what the key has.
 import { byId, mark } from "./dom.js";
 
 const parts = { never: null, ttl: ["Time to live", "60s"], lease: ["Id of the lease", ""] };
@@ -14,12 +14,13 @@ export class ExpiryField {
     byId("show-lease").onclick = () => openLease(this.#lease);
   }
 
-  /** Shows the lease that the key has; null for none. */
-  set lease(id) {
-    this.#lease = id;
-    this.#kind.value = id === null ? "never" : "lease";
-    byId("show-lease").hidden = id === null;
+  /** Shows the time to live that the key has, or else its lease. */
+  set end({ lease = null, ttlMs }) {
+    this.#lease = ttlMs ? null : lease;
+    this.#kind.value = ttlMs ? "ttl" : lease === null ? "never" : "lease";
+    byId("show-lease").hidden = this.#lease === null;
     this.#showField();
+    if (ttlMs) this.#field.value = ttlMs % 1000 === 0 ? `${ttlMs / 1000}s` : `${ttlMs}ms`;
   }
 
   /** Returns `ttl`, `lease` or neither, as they were typed. */

@@ -115,8 +115,8 @@ export class KeyList {
     }
   }
 
-  #item({ key, revision, bytes, lease }) {
-    const about = `${sizeOf(bytes)}, revision ${revision}${lease ? `, lease ${lease}` : ""}`;
+  #item({ key, revision, bytes, lease, ttlMs }) {
+    const about = `${sizeOf(bytes)}, revision ${revision}${ttlMs ? ", expires" : lease ? `, lease ${lease}` : ""}`;
     const button = make("button", { type: "button", "data-key": key, "aria-pressed": key === this.#selected },
       make("span", { className: "key-name", textContent: shownKey(key) }),
       make("span", { className: "aside", textContent: about }));

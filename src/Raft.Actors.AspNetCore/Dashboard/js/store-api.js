@@ -22,30 +22,28 @@ export const getLease = (id, limit) => get(`leases/${id}?limit=${limit}`).then(
   ({ lease, keys }) => ({ ...lease, keys }),
   problem => ([403, 404].includes(problem.status) ? null : Promise.reject(problem)));
 
-/** Grants a lease for a time such as "90s", and returns its id. */
-export async function grantLease(time) {
+function timeToLiveOf(time) {
   const ttlMs = millisecondsOf(time);
   if (!(ttlMs >= 100 && ttlMs <= millisecondsOf("3650d")))
     throw new Error("A time to live is a duration with a unit from 100ms to 3650d, such as 90s or 1h30m.");
-  return (await (await post("leases", { ttlMs })).json()).id;
+  return ttlMs;
 }
+
+/** Grants a lease for a time such as "90s", and returns its id. */
+export const grantLease = async time => (await (await post("leases", { ttlMs: timeToLiveOf(time) })).json()).id;
 
 export const keepAlive = id => post(`leases/${id}/keep-alive`);
 
 export const revokeLease = id => send("DELETE", `leases/${id}`);
 
-/** Writes a key that ends with a `lease`, after a `ttl`, or never. Returns the response, and the lease or null. */
+/** Writes a key that ends with a `lease`, after a `ttl`, or never. Returns the response. */
 export async function putKey(key, options, { ttl, lease = null }) {
   const path = keyPath(key);
   if (lease !== null && !/^0*[1-9]\d{0,14}$/.test(lease)) throw new Error("The id of a lease is a whole number above 0.");
-  const id = ttl === undefined ? lease && Number(lease) : await grantLease(ttl);
-  try {
-    return { ...await (await send("PUT", id === null ? path : `${path}?lease=${id}`, options)).json(), lease: id };
-  } catch (problem) {
-    // After any other status the key may have been written, and would end with the lease.
-    if (ttl !== undefined && problem.status >= 400 && problem.status < 500) await revokeLease(id).catch(() => null);
-    throw problem;
-  }
+  const query = ttl !== undefined ? `?ttl=${timeToLiveOf(ttl)}ms` : lease !== null ? `?lease=${Number(lease)}` : "";
+  const done = await (await send("PUT", path + query, options)).json();
+  if (ttl !== undefined && !done.ttlMs) throw new Error("A server of an earlier release wrote the key without its time to live.");
+  return done;
 }
 
 /** Returns the number of keys that were deleted. */

@@ -47,6 +47,7 @@ internal sealed class ScopedClient(IRaftClient client, KeyScope scope) : IRaftCl
             case Operation.Put: Require(command.Put.Key); break;
             case Operation.Delete: Require(command.Delete.Key); break;
             case Operation.Txn: Require(command.Txn); break;
+            case Operation.ExpiringTxn: Require(command.ExpiringTxn); break;
             case Operation.Lock: RequireLock(command.Lock.Name); break;
             case Operation.Proclaim: RequireLock(command.Proclaim.Name); break;
             case Operation.GrantLease or Operation.RenewLease or Operation.RevokeLease: break;

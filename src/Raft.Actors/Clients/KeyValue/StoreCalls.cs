@@ -9,6 +9,10 @@ namespace Raft.Actors.Clients.KeyValue;
 /// <summary>Sends the requests of leases, transactions and locks, and turns the store's refusals into exceptions.</summary>
 internal readonly struct StoreCalls(IRaftClient client)
 {
+    /// <summary>A leader without the version gate has appended the command, so its idempotency key is used up.</summary>
+    public const string NoExpiringKeys = $"{StoreVersions.ExpiringKeys} are unknown to the leader, so nothing was changed. "
+        + "Upgrade all members, and use the KeyValueStore itself as the state machine.";
+
     /// <summary>What a release without these queries says of them.</summary>
     private const string UnknownQuery = "The query is empty.";
 
@@ -22,7 +26,7 @@ internal readonly struct StoreCalls(IRaftClient client)
         var applied = key is { } given
             ? await client.ProposeAsync(bytes, given, cancellationToken).ConfigureAwait(false)
             : await client.ProposeAsync(bytes, cancellationToken).ConfigureAwait(false);
-        return new(applied.Index, applied.Term, Read(applied.Result));
+        return new(applied.Index, applied.Term, Read(applied.Result, command.ExpiringTxn is null ? Unsupported : NoExpiringKeys));
     }
 
     public async Task<Answered<StoreResult>> QueryAsync(
@@ -31,7 +35,7 @@ internal readonly struct StoreCalls(IRaftClient client)
         try
         {
             var answered = await client.QueryAsync(query.ToByteArray(), consistency, cancellationToken).ConfigureAwait(false);
-            return new(answered.AppliedIndex, Read(answered.Answer));
+            return new(answered.AppliedIndex, Read(answered.Answer, Unsupported));
         }
         catch (RequestRefusedException e) when (e.Message.EndsWith(UnknownQuery, StringComparison.Ordinal))
         {
@@ -40,13 +44,13 @@ internal readonly struct StoreCalls(IRaftClient client)
     }
 
     /// <summary>The client has checked the request, so only a store that does not know it finds it invalid.</summary>
-    private static StoreResult Read(ReadOnlyMemory<byte> bytes)
+    private static StoreResult Read(ReadOnlyMemory<byte> bytes, string unsupported)
     {
         var result = StoreResult.Parser.ParseFrom(bytes.Span);
         if (result.Outcome == StoreOutcome.LeaseOutOfScope) throw new OutOfScopeException(result.Lease);
         var refusal = result.Outcome switch
         {
-            StoreOutcome.Invalid => Unsupported,
+            StoreOutcome.Invalid => unsupported,
             StoreOutcome.AnswerTooLarge =>
                 $"The transaction would return over {Transaction.MaxAnswerBytes} bytes, and changed nothing. Read less.",
             StoreOutcome.TooManyDeletions =>

@@ -15,6 +15,13 @@ internal static class TransactionCodec
         Else = { transaction.Else.Select(ToProto) },
     };
 
+    public static Command CommandOf(Txn txn) =>
+        txn.Then.Any(put => put.HasTimeToLive) || txn.Else.Any(put => put.HasTimeToLive)
+            ? new Command { ExpiringTxn = txn }
+            : new Command { Txn = txn };
+
+    public static TimeSpan? TimeToLiveOf(long milliseconds) => milliseconds == 0 ? null : TimeSpan.FromMilliseconds(milliseconds);
+
     /// <exception cref="LeaseNotFoundException">A put names a lease that has ended.</exception>
     public static TransactionResult ResultOf(StoreResult result, long index) => result.Outcome == StoreOutcome.LeaseNotFound
         ? throw new LeaseNotFoundException(result.Lease)
@@ -26,7 +33,10 @@ internal static class TransactionCodec
     private static KeyEntry EntryOf(Item item)
     {
         var stored = StoredKey.Of(item);
-        return new KeyEntry(item.Key, stored.Bytes, stored.Revision, stored.CreateRevision, stored.Version, stored.Lease);
+        return new KeyEntry(item.Key, stored.Bytes, stored.Revision, stored.CreateRevision, stored.Version, stored.Lease)
+        {
+            TimeToLive = TimeToLiveOf(item.TimeToLive),
+        };
     }
 
     private static TxnCompare ToProto(Compare compare) => new()
@@ -38,13 +48,18 @@ internal static class TransactionCodec
         Value = UnsafeByteOperations.UnsafeWrap(compare.Bytes),
     };
 
-    private static TxnOperation ToProto(KeyOperation operation) => new()
+    private static TxnOperation ToProto(KeyOperation operation)
     {
-        Kind = (int)operation.Kind,
-        Key = operation.Key,
-        Value = UnsafeByteOperations.UnsafeWrap(operation.Value),
-        Lease = operation.Lease,
-        Limit = operation.Limit,
-        After = operation.After,
-    };
+        var proto = new TxnOperation
+        {
+            Kind = (int)operation.Kind,
+            Key = operation.Key,
+            Value = UnsafeByteOperations.UnsafeWrap(operation.Value),
+            Lease = operation.Lease,
+            Limit = operation.Limit,
+            After = operation.After,
+        };
+        if (operation.TimeToLive is { } time) proto.TimeToLive = (long)time.TotalMilliseconds;
+        return proto;
+    }
 }

@@ -21,8 +21,8 @@ internal static class KeyValueDescription
             Command.OperationOneofCase.Put => Of(parsed.Put),
             Command.OperationOneofCase.Delete => Of(parsed.Delete),
             Command.OperationOneofCase.Txn => Of(parsed.Txn),
-            Command.OperationOneofCase.GrantLease =>
-                string.Create(CultureInfo.InvariantCulture, $"grant a lease of {parsed.GrantLease / 1000.0} s"),
+            Command.OperationOneofCase.ExpiringTxn => Of(parsed.ExpiringTxn),
+            Command.OperationOneofCase.GrantLease => $"grant a lease of {Seconds(parsed.GrantLease)}",
             Command.OperationOneofCase.RenewLease => $"renew lease {parsed.RenewLease}",
             Command.OperationOneofCase.RevokeLease => $"revoke lease {parsed.RevokeLease}",
             Command.OperationOneofCase.Checkpoint => Of(parsed.Checkpoint),
@@ -46,11 +46,14 @@ internal static class KeyValueDescription
     {
         { Put: { } put } => [new(put.Key, put.Value)],
         { Delete: { } delete } => [new(delete.Key, Value: null)],
-        { Txn: { } txn } => [.. txn.Then.Concat(txn.Else).Select(WriteOf).OfType<Write>()],
+        { Txn: { } txn } => WritesOf(txn),
+        { ExpiringTxn: { } txn } => WritesOf(txn),
         { Lock: { } contender } => [WriteOf(contender)],
         { Proclaim: { } holder } => [WriteOf(holder)],
         _ => [],
     };
+
+    private static Write[] WritesOf(Txn txn) => [.. txn.Then.Concat(txn.Else).Select(WriteOf).OfType<Write>()];
 
     private static Write WriteOf(Contender contender) => new(LockQueues.KeyOf(contender.Name, contender.Lease), contender.Value);
 
@@ -76,7 +79,8 @@ internal static class KeyValueDescription
     {
         KeyOperationKind.Put =>
             $"put {operation.Key} ({Bytes(operation.Value.Length)})"
-            + (operation.Lease == 0 ? "" : $" with lease {operation.Lease}"),
+            + (operation.Lease == 0 ? "" : $" with lease {operation.Lease}")
+            + (operation.HasTimeToLive ? $" for {Seconds(operation.TimeToLive)}" : ""),
         KeyOperationKind.Delete => $"delete {operation.Key}",
         KeyOperationKind.DeletePrefix => $"delete prefix {operation.Key}",
         KeyOperationKind.GetPrefix => $"get prefix {operation.Key}",
@@ -84,7 +88,7 @@ internal static class KeyValueDescription
     };
 
     private static string Of(LeaseCheckpoint checkpoint) =>
-        checkpoint.Expired.Count > 0 ? $"expire lease {Some(checkpoint.Expired, mark => $"{mark.Id}")}"
+        checkpoint.Expired.Count > 0 ? $"expire lease {Some(checkpoint.Expired, mark => mark.Id > 0 ? $"{mark.Id}" : "of a key")}"
         : checkpoint.TakesOver ? "take over the leases"
         : "checkpoint of the leases";
 
@@ -100,6 +104,8 @@ internal static class KeyValueDescription
         !isSet ? ""
         : revision == 0 ? " if absent"
         : $" if revision {revision}";
+
+    private static string Seconds(long milliseconds) => string.Create(CultureInfo.InvariantCulture, $"{milliseconds / 1000.0} s");
 
     private static string Bytes(int count) => count == 1 ? "1 byte" : $"{count} bytes";
 

@@ -52,6 +52,12 @@ public sealed record KeyValueRead(ReadOnlyMemory<byte>? Value, long Revision, lo
 
     /// <summary>The lease with which the key ends; 0 for none.</summary>
     public long Lease { get; init; }
+
+    /// <summary>The time to live with which the key was put; null for none.</summary>
+    public TimeSpan? TimeToLive { get; init; }
+
+    /// <summary>What is left of that time; null if the key has none, or if it was not the leader that answered.</summary>
+    public TimeSpan? Remaining { get; init; }
 }
 
 /// <summary>A key in a range.</summary>
@@ -62,6 +68,9 @@ public sealed record KeyListing(string Key, long Revision, int Bytes)
 {
     /// <summary>The lease with which the key ends; 0 for none.</summary>
     public long Lease { get; init; }
+
+    /// <summary>The time to live with which the key was put; null for none.</summary>
+    public TimeSpan? TimeToLive { get; init; }
 }
 
 /// <summary>A page of keys.</summary>

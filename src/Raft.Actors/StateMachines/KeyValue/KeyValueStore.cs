@@ -50,6 +50,7 @@ public sealed class KeyValueStore
 
     /// <summary>
     /// The characters of all keys, the bytes of all values, and 128 bytes for each key, each lease, and each key of a lease.
+    /// A key with a time to live counts as one with a lease of its own.
     /// </summary>
     public long StateBytes => _keys.Bytes + _leases.Bytes;
 
@@ -57,7 +58,7 @@ public sealed class KeyValueStore
     int IVersionedStateMachine.Version => _version;
 
     /// <inheritdoc/>
-    int IVersionedStateMachine.LatestVersion => StoreVersions.Coordinates;
+    int IVersionedStateMachine.LatestVersion => StoreVersions.Latest;
 
     /// <inheritdoc/>
     ILeaseCounts ILeadingStateMachine.Counts => new LeaseCounts(_leases, _keys.Queues);
@@ -89,17 +90,20 @@ public sealed class KeyValueStore
     {
         if (!TryParse(Command.Parser, command, out var parsed)) return Result(WriteOutcome.Invalid, 0);
         Raise(parsed.Version);
-        return parsed.OperationCase switch
+        var result = parsed.OperationCase switch
         {
             Operation.Put => Put(context, parsed.Put),
             Operation.Delete => Delete(context, parsed.Delete),
 
             // A leader of an earlier release appends any command, and its followers must all give its result.
             _ when _version < StoreVersions.Coordinates => Result(WriteOutcome.Invalid, 0),
+            Operation.ExpiringTxn when _version < StoreVersions.ExpiresKeys => Result(WriteOutcome.Invalid, 0),
             _ when KeyScope.Of(parsed.Scope) is { } scope =>
                 (_leases.RefusalToUse(scope, LeasesOf(parsed)) ?? Coordinate(context, parsed, scope.Id)).ToByteArray(),
             _ => Coordinate(context, parsed, scope: 0).ToByteArray(),
         };
+        _leases.EndVacated();
+        return result;
     }
 
     /// <inheritdoc/>
@@ -172,7 +176,7 @@ public sealed class KeyValueStore
     /// <summary>Applies the mark of a command.</summary>
     internal void Raise(int version)
     {
-        if (version > _version) _version = Math.Min(version, StoreVersions.Coordinates);
+        if (version > _version) _version = Math.Min(version, StoreVersions.Latest);
     }
 
     internal byte[] Put(CommandContext context, Put put)
@@ -184,6 +188,7 @@ public sealed class KeyValueStore
 
         var counted = _version >= StoreVersions.Coordinates ? current : default;
         _keys.Replace(put.Key, current, counted.Overwritten(put.Value.Memory, context.Index.Value, lease: 0));
+        if (current.Lease != 0) _leases.EndVacated();
         context.Publish(put.Key, put.Value.Memory);
         return Result(WriteOutcome.Done, context.Index.Value);
     }
@@ -202,7 +207,8 @@ public sealed class KeyValueStore
 
     private static IEnumerable<long> LeasesOf(Command command) => command.OperationCase switch
     {
-        Operation.Txn => command.Txn.Then.Concat(command.Txn.Else).Select(operation => operation.Lease).Distinct(),
+        Operation.Txn => LeasesOf(command.Txn),
+        Operation.ExpiringTxn => LeasesOf(command.ExpiringTxn),
         Operation.RenewLease => [command.RenewLease],
         Operation.RevokeLease => [command.RevokeLease],
         Operation.Lock => [command.Lock.Lease],
@@ -210,9 +216,12 @@ public sealed class KeyValueStore
         _ => [],
     };
 
+    private static IEnumerable<long> LeasesOf(Txn txn) => txn.Then.Concat(txn.Else).Select(put => put.Lease).Distinct();
+
     private StoreResult Coordinate(CommandContext context, Command command, long scope) => command.OperationCase switch
     {
         Operation.Txn => new TransactionRun(_keys, _leases).Apply(context, command.Txn),
+        Operation.ExpiringTxn => new TransactionRun(_keys, _leases).ApplyExpiring(context, command.ExpiringTxn),
         Operation.GrantLease => _leases.Grant(context, command.GrantLease, scope),
         Operation.RenewLease => _leases.Renew(context, command.RenewLease),
         Operation.RevokeLease => _leases.Revoke(context, command.RevokeLease),
@@ -232,7 +241,10 @@ public sealed class KeyValueStore
         if (_keys.Find(key) is not { Exists: true } value) return [];
         var result = new GetResult { Value = UnsafeByteOperations.UnsafeWrap(value.Bytes), Revision = value.Revision };
         if (_version >= StoreVersions.Coordinates)
-            (result.CreateRevision, result.Version, result.Lease) = (value.CreateRevision, value.Version, value.Lease);
+            (result.CreateRevision, result.Version, result.Lease) = (value.CreateRevision, value.Version, value.VisibleLease);
+        if (_leases.FindImplicit(value.Lease) is not { } own) return result.ToByteArray();
+        result.TimeToLive = Lease.Milliseconds(own.TimeToLive);
+        if (_duties is not null) result.Remaining = _duties.RemainingOf(own);
         return result.ToByteArray();
     }
 
@@ -251,8 +263,14 @@ public sealed class KeyValueStore
             }
 
             var value = _keys.Find(key);
-            result.Keys.Add(
-                new KeyRevision { Key = key, Revision = value.Revision, Bytes = value.Bytes.Length, Lease = value.Lease });
+            result.Keys.Add(new KeyRevision
+            {
+                Key = key,
+                Revision = value.Revision,
+                Bytes = value.Bytes.Length,
+                Lease = value.VisibleLease,
+                TimeToLive = _leases.TimeToLiveOf(value),
+            });
         }
 
         return result.ToByteArray();

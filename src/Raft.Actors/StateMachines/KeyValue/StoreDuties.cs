@@ -21,6 +21,9 @@ internal sealed class StoreDuties(LeaseKeeper leases, LockWaits waits, Action on
         _ => throw new FormatException("The bytes are several queries of the key-value store."),
     };
 
+    /// <inheritdoc cref="LeaseKeeper.RemainingOf"/>
+    public long RemainingOf(Lease lease) => leases.RemainingOf(lease);
+
     public bool TryBegin(KeyQuery query, IPendingQuery pending)
     {
         if (query.Wait is { } wait) waits.Begin(wait, result => pending.Answer(result.ToByteArray()));

@@ -32,7 +32,7 @@ internal static class StoreSnapshot
             if (item.Key.Length > 0) keys.Restore(item);
             else if (item.Granted is { } lease) leases.Restore(lease);
             else version = Math.Max(version, item.StoreVersion);
-            if (version > StoreVersions.Coordinates)
+            if (version > StoreVersions.Latest)
                 throw new FormatException($"The snapshot of the store has version {version}, which needs a later release.");
         }
     }

@@ -9,19 +9,33 @@ internal static class StoreVersions
     /// <summary>The store has leases, transactions and locks, and the version and create revision of each key.</summary>
     public const int Coordinates = 1;
 
-    private const byte PutTag = (Command.PutFieldNumber << 3) | (int)WireFormat.WireType.LengthDelimited;
-    private const byte DeleteTag = (Command.DeleteFieldNumber << 3) | (int)WireFormat.WireType.LengthDelimited;
-    private const int MaxLengthBytes = 5;
+    /// <summary>A put can have a time to live.</summary>
+    public const int ExpiresKeys = 2;
+
+    public const int Latest = ExpiresKeys;
+
+    /// <summary>Begins each refusal for want of <see cref="ExpiresKeys"/>. The command line recognises them by it.</summary>
+    public const string ExpiringKeys = "Keys with a time to live";
+
+    private const int MaxVarintBytes = 9;
+
+    private static readonly VersionWish Coordination = new(Coordinates, "Leases, transactions and locks");
 
     /// <summary>
     /// Only a lone put or delete means the same to all releases. A further field could be a mark or another operation, which an
-    /// earlier release would skip.
+    /// earlier release would skip. A group can stay below the latest version for good, so the usual commands are not parsed.
     /// </summary>
-    public static VersionWish WishOf(ReadOnlySpan<byte> command) =>
-        IsLoneWrite(command) || !KeyValueStore.TryParse(Command.Parser, command.ToArray(), out var parsed)
-        || (parsed.Version == 0 && parsed.OperationCase <= Command.OperationOneofCase.Delete)
-            ? default
-            : new VersionWish(Coordinates, "Leases, transactions and locks");
+    public static VersionWish WishOf(ReadOnlySpan<byte> command)
+    {
+        var (field, length) = (FirstField(command), LengthOfFirstField(command));
+        var rest = command[length..];
+        if (rest.IsEmpty && field < Command.TxnFieldNumber) return default;
+        var isAlone = rest.IsEmpty || (FirstField(rest) == Command.ScopeFieldNumber && LengthOfFirstField(rest) == rest.Length);
+        if (isAlone && field is >= Command.TxnFieldNumber and <= Command.ProclaimFieldNumber) return Coordination;
+        if (!KeyValueStore.TryParse(Command.Parser, command.ToArray(), out var parsed)) return default;
+        if (parsed.ExpiringTxn is not null || parsed.Version >= ExpiresKeys) return new VersionWish(ExpiresKeys, ExpiringKeys);
+        return parsed.Version == 0 && parsed.OperationCase <= Command.OperationOneofCase.Delete ? default : Coordination;
+    }
 
     /// <summary>Two consecutive messages are read as one that has the fields of both.</summary>
     public static byte[] Mark(ReadOnlyMemory<byte> command, int version) =>
@@ -30,17 +44,19 @@ internal static class StoreVersions
     /// <summary>Returns the number of a message's first field, if that is below 16.</summary>
     public static int FirstField(ReadOnlySpan<byte> message) => message.IsEmpty ? 0 : WireFormat.GetTagFieldNumber(message[0]);
 
-    /// <summary>Spares puts and deletes the parser: their tag is followed by the length of all that remains.</summary>
-    private static bool IsLoneWrite(ReadOnlySpan<byte> command)
+    /// <summary>Returns the bytes of a command's first field with its tag; 0 if only the parser can tell.</summary>
+    private static int LengthOfFirstField(ReadOnlySpan<byte> command)
     {
-        if (command is not [PutTag or DeleteTag, ..]) return false;
-        var length = 0L;
-        for (var i = 1; i < command.Length && i <= MaxLengthBytes; i++)
+        var isNumber = FirstField(command) is >= Command.GrantLeaseFieldNumber and <= Command.RevokeLeaseFieldNumber;
+        var type = isNumber ? WireFormat.WireType.Varint : WireFormat.WireType.LengthDelimited;
+        if (command is not [< 0x80 and var tag, ..] || WireFormat.GetTagWireType(tag) != type) return 0;
+        var number = 0L;
+        for (var i = 1; i < command.Length && i <= MaxVarintBytes; i++)
         {
-            length |= (long)(command[i] & 0x7F) << (7 * (i - 1));
-            if (command[i] < 0x80) return length == command.Length - i - 1;
+            number |= (long)(command[i] & 0x7F) << (7 * (i - 1));
+            if (command[i] < 0x80) return isNumber ? i + 1 : number < command.Length - i ? i + 1 + (int)number : 0;
         }
 
-        return false;
+        return 0;
     }
 }

@@ -32,6 +32,10 @@ internal sealed class LedStore : ILeaderTerm
 
     public ILeaseCounts Counts => ((ILeadingStateMachine)_store).Counts;
 
+    public long StateBytes => _store.StateBytes;
+
+    public GetResult Get(string key) => GetResult.Parser.ParseFrom(_store.Query(new KeyQuery { Get = key }.ToByteArray()).Span);
+
     public void Append(ReadOnlyMemory<byte> command) => Pending.Enqueue(command);
 
     /// <summary>The next leader starts from a snapshot, and knows no time that the log lacks.</summary>

@@ -42,7 +42,7 @@ internal sealed class DocumentedCalls(HttpClient http, IReadOnlyList<string> url
     private async Task<IReadOnlyList<string>> CallAsync(ReadOperation operation, IOpenApiParameter? optional)
     {
         await ArrangeAsync(operation.Id, optional?.Name);
-        var needsLease = operation.Id == "getKey" || (operation.Said.Parameters ?? []).Any(DocumentedCall.IsLease);
+        var needsLease = (operation.Said.Parameters ?? []).Any(DocumentedCall.IsLease);
         var lease = needsLease ? await ArrangeLeaseAsync(operation.Id) : null;
         var value = optional is null ? null : DocumentedCall.IsLease(optional) ? lease : await ValueOfAsync(optional);
         using var request = DocumentedCall.Request(operation, urls[0], optional, value, lease);
@@ -52,7 +52,7 @@ internal sealed class DocumentedCalls(HttpClient http, IReadOnlyList<string> url
     /// <summary>Prepares the state in which a call of the example can succeed.</summary>
     private async Task ArrangeAsync(string operation, string? parameter)
     {
-        using var write = await http.PutAsync(Key, new StringContent("red"));
+        using var write = await http.PutAsync(operation == "getKey" ? $"{Key}?ttl=1h" : Key, new StringContent("red"));
         write.EnsureSuccessStatusCode();
         if (operation == "putKey" && parameter == "If-None-Match") (await http.DeleteAsync(Key)).Dispose();
         if (operation == "transferLeadership") await MakeLeadAsync("n1");
@@ -60,12 +60,11 @@ internal sealed class DocumentedCalls(HttpClient http, IReadOnlyList<string> url
             (await http.PostAsJsonAsync($"{Api}/dev/nodes/n2/crash", new { })).EnsureSuccessStatusCode();
     }
 
-    /// <summary>Grants a lease that has the key or the lock of the examples, if the operation needs that.</summary>
+    /// <summary>Grants a lease that has the lock of the examples, if the operation needs that.</summary>
     private async Task<string> ArrangeLeaseAsync(string operation)
     {
         using var grant = await http.PostAsJsonAsync($"{Api}/leases", new { ttlMs = 600_000 });
         var lease = $"{(await TestNode.JsonOf(grant)).GetProperty("id")}";
-        if (operation == "getKey") (await http.PutAsync($"{Key}?lease={lease}", new StringContent("red"))).Dispose();
         if (operation is not ("releaseLock" or "proclaim")) return lease;
         (await http.DeleteAsync($"{Api}/kv?prefix=report/")).Dispose();
         (await http.PutAsync($"{Api}/locks/report?lease={lease}", content: null)).Dispose();

@@ -16,6 +16,9 @@ internal sealed class KeySpace
 
     public LockQueues Queues { get; } = new();
 
+    /// <summary>The leases that have lost their last key during the current command, if only for a moment.</summary>
+    public Queue<long> Vacated { get; } = new();
+
     /// <summary>Returns those of some ordered keys that have a prefix and follow a key.</summary>
     public static IEnumerable<string> Select(Func<string, IEnumerable<string>> keysFrom, string prefix, string after) =>
         keysFrom(string.CompareOrdinal(prefix, after) >= 0 ? prefix : after)
@@ -80,7 +83,9 @@ internal sealed class KeySpace
     {
         var keys = _attached[value.Lease];
         keys.Remove(key);
-        if (keys.Count == 0) _attached.Remove(value.Lease);
         Queues.Remove(key, value);
+        if (keys.Count > 0) return;
+        _attached.Remove(value.Lease);
+        Vacated.Enqueue(value.Lease);
     }
 }

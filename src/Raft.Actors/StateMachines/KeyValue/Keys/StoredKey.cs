@@ -14,6 +14,9 @@ internal readonly record struct StoredKey(byte[] Bytes, long Revision, long Crea
 {
     public bool Exists => Bytes is not null;
 
+    /// <summary>The lease as clients see it. Negative ids are reused, so they stay in the store.</summary>
+    public long VisibleLease => Math.Max(Lease, 0);
+
     public static StoredKey Of(Item item) => new(
         ArrayOf(item.Value.Memory), item.Revision, item.CreateRevision == 0 ? item.Revision : item.CreateRevision,
         item.Overwrites + 1, item.Lease);

@@ -4,7 +4,7 @@ using Raft.Actors.StateMachines.KeyValue.Proto;
 namespace Raft.Actors.StateMachines.KeyValue.Leases;
 
 /// <summary>The replicated state of a lease (docs/design/store.md).</summary>
-/// <param name="Id">The index of the entry that granted it.</param>
+/// <param name="Id">The index of the entry that granted it; negative for the further ones of an entry.</param>
 /// <param name="TimeToLive">For how long it lasts after each renewal.</param>
 /// <param name="RenewedAt">The log time of the last renewal that the log knows of.</param>
 /// <param name="Revision">The index of the entry that changed it last.</param>
@@ -19,6 +19,12 @@ internal readonly record struct Lease(long Id, TimeSpan TimeToLive, TimeSpan Ren
     /// <summary>The id of the scope of the client that was granted it; 0 if that was not limited.</summary>
     public long Scope { get; init; }
 
+    /// <summary>Whether a put with a time to live has made it. It then ends with its last key.</summary>
+    public bool IsImplicit { get; init; }
+
+    public static bool IsTimeToLive(long milliseconds) =>
+        milliseconds >= Milliseconds(MinTimeToLive) && milliseconds <= Milliseconds(MaxTimeToLive);
+
     public static long Milliseconds(TimeSpan time) => time.Ticks / TimeSpan.TicksPerMillisecond;
 
     public static Lease Of(LeaseItem item) => new(
@@ -26,6 +32,7 @@ internal readonly record struct Lease(long Id, TimeSpan TimeToLive, TimeSpan Ren
         new Term(item.Term), item.IsOpen)
     {
         Scope = item.Scope,
+        IsImplicit = item.IsImplicit,
     };
 
     /// <summary>
@@ -43,5 +50,6 @@ internal readonly record struct Lease(long Id, TimeSpan TimeToLive, TimeSpan Ren
         Term = Term.Value,
         IsOpen = IsOpen,
         Scope = Scope,
+        IsImplicit = IsImplicit,
     };
 }

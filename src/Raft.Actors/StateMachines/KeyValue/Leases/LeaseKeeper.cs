@@ -37,7 +37,7 @@ internal sealed class LeaseKeeper
         _ledSince = leader.LogTime;
         table.Changed = OnChanged;
         var takesOver = false;
-        foreach (var lease in table.After(0))
+        foreach (var lease in table.All)
         {
             if (lease.IsInheritedIn(leader.Term)) takesOver = true;
             else OnChanged(lease.Id);
@@ -72,6 +72,9 @@ internal sealed class LeaseKeeper
 
         return new StoreResult { Leases = { state } };
     }
+
+    /// <summary>Returns the milliseconds that a lease has left.</summary>
+    public long RemainingOf(Lease lease) => StateOf(lease).Remaining;
 
     public StoreResult List(LeaseRange range)
     {
@@ -156,7 +159,7 @@ internal sealed class LeaseKeeper
     /// <summary>A renewal in memory may be newer than one in the log that is applied after it.</summary>
     private void OnChanged(long id)
     {
-        if (_table.Find(id) is { } lease) Track(lease, Max(lease.RenewedAt, _tracked.GetValueOrDefault(id).RenewedAt));
+        if (_table.FindAny(id) is { } lease) Track(lease, Max(lease.RenewedAt, _tracked.GetValueOrDefault(id).RenewedAt));
         else Forget(id);
     }
 

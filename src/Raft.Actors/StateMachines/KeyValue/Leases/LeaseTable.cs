@@ -11,9 +11,18 @@ internal sealed class LeaseTable(KeySpace keys)
     /// <summary>About the memory of a lease.</summary>
     private const int LeaseBytes = 128;
 
+    /// <summary>Begins the keys of implicit leases, which so follow those of the granted ones.</summary>
+    private const string Implicit = "i";
+
     private readonly CapturableMap<Lease> _leases = new();
 
-    public int Count => _leases.Count;
+    /// <summary>The number of granted leases. Only the quota limits the implicit ones.</summary>
+    public int Count { get; private set; }
+
+    /// <summary>The granted and the implicit leases. None may be added or removed meanwhile.</summary>
+    public IEnumerable<Lease> All => _leases.KeysFrom("").Select(key => _leases[key]);
+
+    private bool HasImplicit => _leases.Count > Count;
 
     /// <summary>The expiries that this instance has applied. It is not part of the state.</summary>
     public long Expired { get; private set; }
@@ -27,11 +36,21 @@ internal sealed class LeaseTable(KeySpace keys)
 
     public static StoreResult Alive(Lease lease) => new() { Lease = lease.Id, TimeToLive = Lease.Milliseconds(lease.TimeToLive) };
 
-    public Lease? Find(long id) => _leases.TryGetValue(KeyOf(id), out var lease) ? lease : null;
+    /// <summary>Returns a lease that a client names.</summary>
+    public Lease? Find(long id) => id > 0 ? FindAny(id) : null;
 
-    /// <summary>The leases after an id, in order. None may be added or removed meanwhile.</summary>
+    public Lease? FindAny(long id) => _leases.TryGetValue(KeyOf(id), out var lease) ? lease : FindImplicit(id);
+
+    public Lease? FindImplicit(long id) =>
+        id != 0 && HasImplicit && _leases.TryGetValue(Implicit + KeyOf(id), out var lease) ? lease : null;
+
+    /// <summary>Returns a key's own time to live in milliseconds; 0 if it has none.</summary>
+    public long TimeToLiveOf(StoredKey key) => FindImplicit(key.Lease) is { } lease ? Lease.Milliseconds(lease.TimeToLive) : 0;
+
+    /// <summary>The granted leases after an id, in order. None may be added or removed meanwhile.</summary>
     public IEnumerable<Lease> After(long id) =>
-        _leases.KeysFrom(KeyOf(Math.Max(id, 0))).Select(key => _leases[key]).Where(lease => lease.Id != id);
+        _leases.KeysFrom(KeyOf(Math.Max(id, 0))).Select(key => _leases[key])
+            .TakeWhile(lease => !lease.IsImplicit).Where(lease => lease.Id != id);
 
     /// <summary>Returns why a key can't be attached to a lease; null if it can, or if the id is 0.</summary>
     public StoreResult? RefusalToAttach(long id, StoredKey current) =>
@@ -56,11 +75,31 @@ internal sealed class LeaseTable(KeySpace keys)
 
     /// <summary>The id is the entry's index, which no other lease gets, not even after a restore.</summary>
     public StoreResult Grant(CommandContext context, long milliseconds, long scope) =>
-        milliseconds < Lease.Milliseconds(Lease.MinTimeToLive) || milliseconds > Lease.Milliseconds(Lease.MaxTimeToLive)
+        !Lease.IsTimeToLive(milliseconds)
             ? new StoreResult { Outcome = StoreOutcome.Invalid }
             : Open(
                 context,
                 new Lease { Id = context.Index.Value, TimeToLive = TimeSpan.FromMilliseconds(milliseconds), Scope = scope });
+
+    /// <summary>Makes the lease of a put. It is closed from the start, so a change of leader does not extend it.</summary>
+    /// <returns>Its id: the entry's index, or an unused negative number if an earlier put of the entry has that.</returns>
+    public long AddImplicit(CommandContext context, long milliseconds)
+    {
+        var id = FindImplicit(context.Index.Value) is null ? context.Index.Value
+            : _leases.KeysFrom(Implicit + KeyOf(long.MinValue)).Select(key => _leases[key].Id).FirstOrDefault() - 1;
+        var timeToLive = TimeSpan.FromMilliseconds(milliseconds);
+        Set(context, new Lease { Id = id, TimeToLive = timeToLive, RenewedAt = context.Time, IsImplicit = true });
+        return id;
+    }
+
+    /// <summary>Ends the implicit leases without keys. That waits for the end of a command, which may be undone.</summary>
+    public void EndVacated()
+    {
+        while (keys.Vacated.TryDequeue(out var id))
+        {
+            if (keys.CountOf(id) == 0 && FindImplicit(id) is not null) Remove(id);
+        }
+    }
 
     public StoreResult Renew(CommandContext context, long id) => Find(id) is { } lease ? Open(context, lease) : NotFound(id);
 
@@ -77,7 +116,7 @@ internal sealed class LeaseTable(KeySpace keys)
     /// </summary>
     public StoreResult Checkpoint(CommandContext context, LeaseCheckpoint checkpoint)
     {
-        Lease[] inherited = checkpoint.TakesOver ? [.. After(0).Where(lease => lease.IsInheritedIn(context.Term))] : [];
+        Lease[] inherited = checkpoint.TakesOver ? [.. All.Where(lease => lease.IsInheritedIn(context.Term))] : [];
         foreach (var lease in inherited) Set(context, lease with { RenewedAt = context.Time, IsOpen = false });
         foreach (var mark in checkpoint.Closed)
         {
@@ -97,11 +136,15 @@ internal sealed class LeaseTable(KeySpace keys)
 
     public IStateCapture Capture() => _leases.Capture(Write);
 
-    public void Restore(LeaseItem item) => _leases.Set(KeyOf(item.Id), Lease.Of(item));
+    public void Restore(LeaseItem item) => Store(Lease.Of(item));
 
-    public void Clear() => _leases.Clear();
+    public void Clear()
+    {
+        _leases.Clear();
+        Count = 0;
+    }
 
-    /// <summary>The order of these keys is that of the ids.</summary>
+    /// <summary>The order of these keys is that of the ids, with the negative ones last.</summary>
     private static string KeyOf(long id) => id.ToString("x16", CultureInfo.InvariantCulture);
 
     private static int Write(IBufferWriter<byte> snapshot, string key, Lease lease)
@@ -112,7 +155,7 @@ internal sealed class LeaseTable(KeySpace keys)
     }
 
     /// <summary>A renewal may have entered the log before the checkpoint, although the leader had not applied it.</summary>
-    private Lease? Unchanged(LeaseMark mark) => Find(mark.Id) is { } lease && lease.Revision == mark.Revision ? lease : null;
+    private Lease? Unchanged(LeaseMark mark) => FindAny(mark.Id) is { } lease && lease.Revision == mark.Revision ? lease : null;
 
     private StoreResult Open(CommandContext context, Lease lease)
     {
@@ -122,8 +165,15 @@ internal sealed class LeaseTable(KeySpace keys)
 
     private void Set(CommandContext context, Lease lease)
     {
-        _leases.Set(KeyOf(lease.Id), lease with { Revision = context.Index.Value, Term = context.Term });
+        Store(lease with { Revision = context.Index.Value, Term = context.Term });
         Changed?.Invoke(lease.Id);
+    }
+
+    private void Store(Lease lease)
+    {
+        var before = _leases.Count;
+        _leases.Set(lease.IsImplicit ? Implicit + KeyOf(lease.Id) : KeyOf(lease.Id), lease);
+        if (!lease.IsImplicit) Count += _leases.Count - before;
     }
 
     private void End(CommandContext context, long id)
@@ -134,7 +184,15 @@ internal sealed class LeaseTable(KeySpace keys)
             context.Publish(key, value: null);
         }
 
+        Remove(id);
+    }
+
+    private void Remove(long id)
+    {
+        var before = _leases.Count;
         _leases.Remove(KeyOf(id));
+        if (_leases.Count < before) Count--;
+        else _leases.Remove(Implicit + KeyOf(id));
         Changed?.Invoke(id);
     }
 }

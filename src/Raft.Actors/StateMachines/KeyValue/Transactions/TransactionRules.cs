@@ -1,4 +1,5 @@
 using System.Text;
+using Raft.Actors.StateMachines.KeyValue.Leases;
 using Raft.Actors.StateMachines.KeyValue.Proto;
 using Raft.Coordination;
 
@@ -17,6 +18,12 @@ internal static class TransactionRules
         return txn.Compares.Select(Problem).Concat(txn.Then.Concat(txn.Else).Select(Problem)).FirstOrDefault(p => p is not null)
             ?? Conflict(txn.Then) ?? Conflict(txn.Else);
     }
+
+    /// <summary>Returns the problem of the times to live as a sentence; null if there is none.</summary>
+    public static string? ProblemOfTimes(Txn txn) => txn.Then.Concat(txn.Else).Where(put => put.HasTimeToLive)
+        .All(put => IsPut(put) && put.Lease == 0 && Lease.IsTimeToLive(put.TimeToLive))
+        ? null
+        : "A time to live must be from 100 milliseconds to 3,650 days, and belong to a put without a lease.";
 
     public static bool Puts(Txn txn) => txn.Then.Concat(txn.Else).Any(IsPut);
 

@@ -12,6 +12,9 @@ internal sealed class TransactionRun(KeySpace keys, LeaseTable leases)
     private const int EntryOverhead = 4;
 
     private readonly List<(string Key, StoredKey Before, StoredKey After)> _changes = [];
+
+    /// <summary>Null unless puts can have a time to live.</summary>
+    private CommandContext? _expiring;
     private long _revision;
     private int _answerBytes;
     private int _deleted;
@@ -22,6 +25,13 @@ internal sealed class TransactionRun(KeySpace keys, LeaseTable leases)
         var result = Run(txn);
         foreach (var (key, _, after) in _changes) context.Publish(key, after.Exists ? after.Bytes : (ReadOnlyMemory<byte>?)null);
         return result;
+    }
+
+    /// <summary>Applies a transaction whose times to live count. In others they are skipped, as earlier releases do.</summary>
+    public StoreResult ApplyExpiring(CommandContext context, Txn txn)
+    {
+        _expiring = context;
+        return TransactionRules.ProblemOfTimes(txn) is null ? Apply(context, txn) : Refusal(StoreOutcome.Invalid);
     }
 
     public StoreResult Read(Txn txn) => TransactionRules.OnlyReads(txn) ? Run(txn) : Refusal(StoreOutcome.Invalid);
@@ -55,7 +65,7 @@ internal sealed class TransactionRun(KeySpace keys, LeaseTable leases)
             CompareTarget.Version => stored.Version.CompareTo(compare.Number),
             CompareTarget.CreateRevision => stored.CreateRevision.CompareTo(compare.Number),
             CompareTarget.Revision => stored.Revision.CompareTo(compare.Number),
-            _ => stored.Lease.CompareTo(compare.Number),
+            _ => stored.VisibleLease.CompareTo(compare.Number),
         };
         return (CompareOperator)compare.Operator switch
         {
@@ -83,7 +93,8 @@ internal sealed class TransactionRun(KeySpace keys, LeaseTable leases)
     private StoreResult? Put(TxnOperation put, StoredKey current)
     {
         if (leases.RefusalToAttach(put.Lease, current) is { } refusal) return refusal;
-        Change(put.Key, current, current.Overwritten(put.Value.Memory, _revision, put.Lease));
+        var lease = put.HasTimeToLive && _expiring is { } context ? leases.AddImplicit(context, put.TimeToLive) : put.Lease;
+        Change(put.Key, current, current.Overwritten(put.Value.Memory, _revision, lease));
         return null;
     }
 
@@ -92,7 +103,9 @@ internal sealed class TransactionRun(KeySpace keys, LeaseTable leases)
         limit = limit is > 0 and < KeyValueStore.MaxRangeKeys ? limit : KeyValueStore.MaxRangeKeys;
         foreach (var key in named)
         {
-            var item = keys.Find(key).ToItem(key);
+            var stored = keys.Find(key);
+            var item = stored.ToItem(key);
+            (item.Lease, item.TimeToLive) = (stored.VisibleLease, leases.TimeToLiveOf(stored));
             var bytes = _answerBytes + item.CalculateSize() + EntryOverhead;
             result.More = result.Entries.Count == limit || bytes > Transaction.MaxAnswerBytes;
             if (result.More) return result.Entries.Count == 0 ? Refusal(StoreOutcome.AnswerTooLarge) : null;
