@@ -23,6 +23,9 @@ internal sealed class EventStreams(CancellationToken stopping)
     /// <summary>The maximum number of open streams.</summary>
     public int Limit { get; init; } = ApiLimits.MaxEventStreams;
 
+    /// <summary>The number of open streams.</summary>
+    public int Open => Math.Min(Volatile.Read(ref _open), Limit);
+
     /// <summary>Whether a further stream would be refused.</summary>
     public bool IsFull => Volatile.Read(ref _open) >= Limit;
 

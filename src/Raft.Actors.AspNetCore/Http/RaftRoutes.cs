@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -8,6 +9,8 @@ using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
+using Raft.Actors.Protocol;
+using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Inspection;
 
 namespace Raft.Actors.AspNetCore.Http;
@@ -59,7 +62,15 @@ internal sealed class RaftRoutes
     {
         var lifetime = routes.ServiceProvider.GetRequiredService<IHostApplicationLifetime>();
         var stopping = lifetime.ApplicationStopping;
-        lifetime.ApplicationStarted.Register(() => _ = StartMonitorAsync(stopping));
+        var watches = new EventStreams(stopping) { Limit = MaxWatches.Limit, Kind = "watches", Setting = MaxWatches.Setting };
+        var events = new EventStreams(stopping);
+        var meter = routes.ServiceProvider.GetRequiredService<IMeterFactory>().Create(RaftTelemetry.Name);
+        void ReportLimits(IRaftGroup group) => group.Inspection.Limits.GaugesOf(meter, group.Self).Add(this, () =>
+        [
+            new(LimitNames.Watches, watches.Open, Store is null ? 0 : watches.Limit),
+            new(LimitNames.EventStreams, events.Open, events.Limit),
+        ]);
+        lifetime.ApplicationStarted.Register(() => _ = StartMonitorAsync(ReportLimits, stopping));
 
         // The dashboard and the command line of a service name the selected group in all their requests.
         if (Groups is not null) routes = routes.MapGroup("").WithMetadata(GroupParameter());
@@ -68,7 +79,6 @@ internal sealed class RaftRoutes
             var store = routes.MapGroup("").AddEndpointFilter(new RecoveredCluster(Group).RequireSameAsync);
             if (Groups is not null) store.AddEndpointFilter(RequireStore);
             new KeyValueRoutes(StoreFor).Map(store, AllowChanges);
-            var watches = new EventStreams(stopping) { Limit = MaxWatches.Limit, Kind = "watches", Setting = MaxWatches.Setting };
             new ChangeRoutes(Group, Store, watches).Map(store);
             if (AllowChanges) new TransactionRoutes(StoreFor).Map(store);
             new LeaseRoutes(StoreFor).Map(store, AllowChanges);
@@ -77,7 +87,7 @@ internal sealed class RaftRoutes
 
         var anyGroup = OfAnyGroup(routes);
         new InspectionRoutes(Choice, isKeyValue: Store is not null, Describe).Map(anyGroup);
-        new EventRoutes(Choice, new EventStreams(stopping)).Map(anyGroup);
+        new EventRoutes(Choice, events).Map(anyGroup);
         if (Groups is not null) new GroupsRoutes(Groups, Choice).Map(routes, AllowChanges);
         if (AllGroups) new PlacementRoutes(Groups!).Map(routes, AllowChanges);
         if (HasEffects) new EffectsRoutes(Group, Groups).Map(routes, AllowChanges);
@@ -107,18 +117,19 @@ internal sealed class RaftRoutes
             : throw GroupChoice.NoSuchGroup("This API has only the keys of its default group. Omit the name.");
 
     /// <summary>People look after an incident, so its history must be recorded before the first request.</summary>
-    private async Task StartMonitorAsync(CancellationToken stopping)
+    private async Task StartMonitorAsync(Action<IRaftGroup> onStarted, CancellationToken stopping)
     {
-        while (!stopping.IsCancellationRequested && !TryStartMonitor())
+        while (!stopping.IsCancellationRequested && !TryStartMonitor(onStarted))
             await Task.Delay(GroupLookInterval, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private bool TryStartMonitor()
+    private bool TryStartMonitor(Action<IRaftGroup> onStarted)
     {
         try
         {
             foreach (var name in AllGroups ? Groups!().Names.Take(MaxMonitored) : []) _ = Groups!().Reach(name).Monitor;
             _ = Group().Monitor;
+            onStarted(Group());
             return true;
         }
         catch (Exception e) when (e is InvalidOperationException or RaftConfigurationException)

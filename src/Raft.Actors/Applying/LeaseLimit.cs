@@ -12,6 +12,8 @@ internal sealed class LeaseLimit(ILeadingStateMachine machine, int limit)
 {
     public ILeaseCounts Counts { get; } = machine.Counts;
 
+    public IEnumerable<LimitUse> ReadLimits() => [new(LimitNames.Leases, Counts.Leases, limit), Counts.MostKeys];
+
     /// <returns>Why a proposal is refused, as sentences; null if it is not.</returns>
     public string? Refusal(Proposal proposal) =>
         Counts.Leases >= limit && proposal.Kind == EntryKind.Command && machine.GrantsLease(proposal.Command)

@@ -125,6 +125,14 @@ internal sealed class StateMachineLink(
         Leases = empty is ILeadingStateMachine leading ? new LeaseLimit(leading, settings.MaxLeases) : null;
         telemetry.Gauges.Leases = Leases?.Counts;
         var decider = empty is IWaitingStateMachine waiting ? new CommandDecider(waiting, context.Parent, settings) : null;
+        telemetry.Limits.Add(this, () =>
+        [
+            new(LimitNames.StateBytes, Quota.StateBytes, Quota.Machine is null ? 0 : settings.MaxStateBytes),
+            new(LimitNames.PendingReads, Unanswered, settings.MaxPendingReads),
+            .. Leases?.ReadLimits() ?? [],
+            .. decider?.ReadLimits() ?? [],
+            .. (empty as ILimitedStateMachine)?.ReadLimits(settings) ?? [],
+        ]);
         var actor = StateMachineActor.Props(
             empty, settings.Group, context.Parent, settings.MaxAppendBytes, partBytes, telemetry, changes, integrity.Guards,
             decider);

@@ -1,4 +1,7 @@
 using System.Buffers;
+using Raft.Actors.Configuration;
+using Raft.Actors.Protocol;
+using Raft.Actors.Runtime;
 using Raft.Actors.StateMachines;
 
 namespace Raft.Actors.Catalog;
@@ -9,7 +12,7 @@ namespace Raft.Actors.Catalog;
 /// were down.
 /// </summary>
 internal sealed class GroupCatalog()
-    : RaftStateMachine<CatalogCommand, CatalogResult, CatalogQuery, CatalogPage>(CatalogCodec.Json)
+    : RaftStateMachine<CatalogCommand, CatalogResult, CatalogQuery, CatalogPage>(CatalogCodec.Json), ILimitedStateMachine
 {
     /// <summary>The topic of changes of the <see cref="PlacementTable"/>; no group can have this id.</summary>
     private const string TableTopic = "(placement)";
@@ -61,6 +64,13 @@ internal sealed class GroupCatalog()
         foreach (var entry in all.Entries) _entries.Add(entry.Created, entry);
         Table = all.Table;
     }
+
+    /// <inheritdoc/>
+    public IEnumerable<LimitUse> ReadLimits(RaftSettings settings) =>
+    [
+        new(LimitNames.Groups, _entries.Count, settings.MaxGroups),
+        new(LimitNames.Processes, Table?.Processes.Count ?? 0, ClusterConfiguration.MaxPlacedMembers),
+    ];
 
     private CatalogResult Create(CommandContext context, CreateGroup create)
     {

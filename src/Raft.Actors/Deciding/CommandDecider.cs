@@ -101,6 +101,10 @@ internal sealed class CommandDecider(IWaitingStateMachine machine, IActorRef rep
         _turns.Schedule(settings.Client.FailoverAfter / SlowRequests.LooksPerFailover, TellOfSlowRequests);
     }
 
+    /// <summary>Any thread may ask, also before the actor has started.</summary>
+    public IEnumerable<LimitUse> ReadLimits() =>
+        [_queries.Limit, .. _state?.Outbox.Sizes?.ReadLimits(settings.MaxStateBytes) ?? []];
+
     private void EndTerm()
     {
         _term?.End();

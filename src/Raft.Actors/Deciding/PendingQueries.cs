@@ -21,6 +21,8 @@ internal sealed class PendingQueries(
     /// <summary>Whether the state machine works on queries.</summary>
     public bool IsWorking => _pending.Count > 0;
 
+    public LimitUse Limit => new(LimitNames.WaitingQueries, _pending.Count, LimitInReads * settings.MaxPendingReads);
+
     /// <returns>False if the state machine answers the query at once.</returns>
     public bool TryBegin(IActorRef client, Query query, LogIndex lastApplied)
     {

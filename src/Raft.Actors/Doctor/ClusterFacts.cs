@@ -23,6 +23,9 @@ internal sealed record ClusterFacts(
     /// <summary>What the reader of the advice calls the settings.</summary>
     public SettingNames Names { get; init; } = SettingNames.OfService;
 
+    /// <summary>The nearly full limits of the process that collected the facts. A gateway has no diagnostics.</summary>
+    public IReadOnlyList<LimitUse> OwnLimits { get; init; } = [];
+
     /// <summary>The status of the leader; null if it is not certain who leads.</summary>
     public NodeStatus? Leader => ClusterView.FindLeader(Nodes, Cluster);
 

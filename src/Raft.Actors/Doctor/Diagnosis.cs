@@ -10,6 +10,8 @@ internal static class Diagnosis
     private static readonly Func<ClusterFacts, IEnumerable<Finding>>[] Rules =
     [
         AlarmRule.Check,
+        LimitsRule.CheckNodes,
+        LimitsRule.CheckProcesses,
         LeaderRule.Check,
         MembersRule.Check,
         ClusterRule.Check,
@@ -32,7 +34,7 @@ internal static class Diagnosis
     private static readonly Func<ClusterFacts, IEnumerable<Finding>>[] OfProcesses =
     [
         ConnectivityRule.Check, LinksRule.Check, TlsRule.Check, DiskRule.Check, DatabaseRule.Check, ConfigurationRule.Check,
-        TimingRule.Check, ClockRule.Check, VersionRule.Check, AkkaRule.Check,
+        TimingRule.Check, ClockRule.Check, VersionRule.Check, AkkaRule.Check, LimitsRule.CheckProcesses,
     ];
 
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1.5);
@@ -67,6 +69,7 @@ internal static class Diagnosis
             group.Inspection.System.Scheduler.Now)
         {
             Earlier = later is null ? [] : first,
+            OwnLimits = group.Inspection.Limits.NearlyFull(),
         };
     }
 

@@ -15,6 +15,8 @@ internal sealed record SettingNames
 
     public string HeartbeatInterval { get; init; } = "RaftOptions.HeartbeatInterval";
 
+    public string MaxWatches { get; init; } = "RaftEndpointOptions.MaxWatches";
+
     public string Seeds { get; init; } = "akka.cluster.seed-nodes";
 
     public string Remote { get; init; } = "Akka.Remote address";

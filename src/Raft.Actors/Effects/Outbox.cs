@@ -23,6 +23,9 @@ internal sealed class Outbox
 
     public int Count => _effects.Count;
 
+    /// <summary>The sizes of the lanes; null unless a leader measures them.</summary>
+    public LaneSizes? Sizes => _sizes;
+
     /// <summary>The log time at which the last effect is due; null if there is none.</summary>
     public TimeSpan? LastDue => _effects.Count > 0 ? _effects.Max.Effect.Due : null;
 

@@ -3,6 +3,7 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Inspection;
 using Raft.Actors.Links;
 using Raft.Actors.Protocol;
+using Raft.Actors.Telemetry;
 
 namespace Raft.Actors.Groups;
 
@@ -24,6 +25,7 @@ internal sealed class DiagnosticsActor : ReceiveActor
     private readonly IDiskProbe? _disk;
     private readonly IScheduler _clock = Context.System.Scheduler;
     private readonly PeerProofs _proofs = PeerProofs.Of(Context.System);
+    private readonly ProcessLimits _limits = ProcessLimits.Of(Context.System);
     private readonly HeardPeers _heard;
     private Task<NodeDiagnostics>? _last;
     private TimeSpan _lastBegan;
@@ -67,6 +69,7 @@ internal sealed class DiagnosticsActor : ReceiveActor
             _settings.NodeId, SettingTexts.Of(_settings), OwnVersions.All, [.. peers], await disk.ConfigureAwait(false))
         {
             Transport = _proofs.Transport?.Diagnose(),
+            Limits = _limits.NearlyFull(),
         };
     }
 

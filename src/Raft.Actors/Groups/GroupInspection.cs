@@ -2,6 +2,7 @@ using Akka.Actor;
 using Raft.Actors.Inspection;
 using Raft.Actors.Monitoring;
 using Raft.Actors.Protocol;
+using Raft.Actors.Telemetry;
 
 namespace Raft.Actors.Groups;
 
@@ -23,6 +24,9 @@ public sealed class GroupInspection
 
     /// <summary>The ActorSystem of this process.</summary>
     public ActorSystem System => _system;
+
+    /// <inheritdoc cref="ProcessLimits"/>
+    internal ProcessLimits Limits => ProcessLimits.Of(_system);
 
     /// <inheritdoc cref="GroupNodes.ActorsNamed"/>
     internal IEnumerable<IActorRef> ActorsNamed(string name) => _nodes.ActorsNamed(name);

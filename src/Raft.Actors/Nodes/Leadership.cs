@@ -54,6 +54,8 @@ internal sealed class Leadership
         _duties = machine.HasDuties ? new DutyEntries(node, leader, proposals, machine, Hibernation.Interrupt) : null;
         Intake = new ProposalIntake(node, state, leader, proposals, machine, Reads, transfer, Decisions, Versions);
         Changes = new MemberChanges(node, state, leader, Replicator, Transfer, handlers.Inspector);
+        node.Telemetry.Limits.Add(
+            this, () => [.. proposals.ReadLimits(), new(LimitNames.PendingReads, Reads.Count, node.Settings.MaxPendingReads)]);
     }
 
     public LeaderState State { get; }
@@ -152,6 +154,7 @@ internal sealed class Leadership
     public void End(Leaving leaving)
     {
         Replicator.StopHeartbeatTimer();
+        _node.Telemetry.Limits.Remove(this);
         Effects.OnSteppedDown();
         Decisions?.OnSteppedDown(leaving);
         _duties?.OnSteppedDown(leaving);

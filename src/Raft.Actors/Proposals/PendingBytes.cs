@@ -8,6 +8,8 @@ internal sealed class PendingBytes
 {
     private long _bytes;
 
+    public long Bytes => Interlocked.Read(ref _bytes);
+
     /// <summary>Adds a command, if there is room for it.</summary>
     /// <param name="bytes">The command's size.</param>
     /// <param name="max">The limit of the process.</param>

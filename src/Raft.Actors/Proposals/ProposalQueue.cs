@@ -64,6 +64,14 @@ internal sealed class ProposalQueue
     /// <summary>Accepted proposals that are not applied yet.</summary>
     public int UnappliedProposals => _unapplied;
 
+    /// <summary>Any thread may ask.</summary>
+    public IEnumerable<LimitUse> ReadLimits() =>
+    [
+        new(LimitNames.PendingProposals, _unapplied, _settings.MaxPendingProposals),
+        new(LimitNames.PendingBytes, _inheritedBytes + _unappliedBytes, _settings.MaxPendingBytes),
+        new(LimitNames.PendingBytesOfProcess, _ofProcess.Bytes, _settings.MaxPendingBytesOfProcess),
+    ];
+
     /// <summary>Adds a proposal to the next batch.</summary>
     /// <returns>False if a limit is reached; the caller must refuse the proposal.</returns>
     public bool TryEnqueue(Proposal proposal, IActorRef client)

@@ -24,6 +24,9 @@ public sealed record NodeDiagnostics(
 {
     /// <summary>The protection of its connections; null unless it is a process of the <c>raft</c> program.</summary>
     internal TransportDiagnostics? Transport { get; init; }
+
+    /// <summary>The limits of the process that are full or nearly so.</summary>
+    internal IReadOnlyList<LimitUse> Limits { get; init; } = [];
 }
 
 /// <summary>The protection of a process's connections to the others.</summary>

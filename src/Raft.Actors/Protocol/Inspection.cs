@@ -110,6 +110,9 @@ public sealed record NodeStatus(
     /// </summary>
     public string? SpaceAlarm { get; init; }
 
+    /// <summary>The limits of the node that are full or nearly so.</summary>
+    internal IReadOnlyList<LimitUse> Limits { get; init; } = [];
+
     /// <summary>The tampering with a signed log that the node has found since its start, as sentences; null if nothing.</summary>
     public string? TamperAlarm { get; init; }
 

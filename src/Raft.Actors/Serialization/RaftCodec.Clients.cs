@@ -219,6 +219,7 @@ internal static partial class RaftCodec
         proto.SnapshotProblem = m.SnapshotProblem ?? "";
         if (m.WhyReadOnly is { } why) proto.WhyReadOnly = why;
         if (m.SpaceAlarm is { } space) proto.SpaceAlarm = space;
+        foreach (var limit in m.Limits) proto.Limits.Add(ToProto(limit));
         if (m.TamperAlarm is { } tampering) proto.TamperAlarm = tampering;
         if (m.ApplyAlarm is { } stuck) proto.ApplyAlarm = stuck;
         if (m.DivergenceAlarm is { } divergence) proto.DivergenceAlarm = divergence;
@@ -258,6 +259,7 @@ internal static partial class RaftCodec
         SnapshotProblem = p.SnapshotProblem.Length == 0 ? null : p.SnapshotProblem,
         WhyReadOnly = p.HasWhyReadOnly ? p.WhyReadOnly : null,
         SpaceAlarm = p.HasSpaceAlarm ? p.SpaceAlarm : null,
+        Limits = Map(p.Limits, FromProto),
         TamperAlarm = p.HasTamperAlarm ? p.TamperAlarm : null,
         ApplyAlarm = p.HasApplyAlarm ? p.ApplyAlarm : null,
         DivergenceAlarm = p.HasDivergenceAlarm ? p.DivergenceAlarm : null,

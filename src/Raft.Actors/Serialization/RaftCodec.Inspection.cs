@@ -36,6 +36,7 @@ internal static partial class RaftCodec
         foreach (var peer in m.Peers) proto.Peers.Add(ToProto(peer));
         if (m.Disk is { } disk) proto.Disk = ToProto(disk);
         if (m.Transport is { } transport) proto.Transport = ToProto(transport);
+        foreach (var limit in m.Limits) proto.Limits.Add(ToProto(limit));
         return proto;
     }
 
@@ -47,7 +48,12 @@ internal static partial class RaftCodec
         p.Disk is null ? null : FromProto(p.Disk))
     {
         Transport = p.Transport is null ? null : FromProto(p.Transport),
+        Limits = Map(p.Limits, FromProto),
     };
+
+    private static LimitUseMessage ToProto(LimitUse m) => new() { Name = m.Name, Used = m.Used, Max = m.Max };
+
+    private static LimitUse FromProto(LimitUseMessage p) => new(p.Name, p.Used, p.Max);
 
     private static TransportDiagnosticsMessage ToProto(TransportDiagnostics m)
     {

@@ -18,6 +18,7 @@ internal sealed class SessionTable
     private readonly RecentlyUsed<SessionId, Session> _sessions;
     private readonly RecentlyUsed<IdempotencyKey, KeyedReply> _keys;
     private SessionLimits _limits = SessionLimits.Default;
+    private RetainedKeys _retained = new(TimeSpan.Zero);
     private TimeSpan _now;
 
     /// <param name="apply">Makes the state machine apply a command.</param>
@@ -48,6 +49,11 @@ internal sealed class SessionTable
 
     /// <summary>Size of all stored results in bytes.</summary>
     public long ResultBytes { get; private set; }
+
+    /// <summary>Returns how many keys can't be displaced yet. Any thread may ask.</summary>
+    /// <param name="idle">The time since the newest entry, which the log does not have yet.</param>
+    public LimitUse ReadLimit(TimeSpan idle) =>
+        new(LimitNames.IdempotencyKeys, Math.Min(Keys, _retained.CountAt(_now + idle)), _limits.MaxSessions);
 
     /// <summary>Applies the next committed entry.</summary>
     /// <returns>The reply to the waiting client, with request id 0; null for an entry that no client waits for.</returns>
@@ -117,10 +123,12 @@ internal sealed class SessionTable
             _sessions.TrimTo(0);
             _keys.TrimTo(0);
             ResultBytes = 0;
+            _retained = new RetainedKeys(_limits.Retention);
         }
 
         foreach (var session in state.Sessions) _sessions.Add(session.Id, new Session(session), session.UsedAt);
         foreach (var key in state.Keys) _keys.Add(key.Key, new KeyedReply(key.Command) { Reply = key.Reply }, key.UsedAt);
+        foreach (var key in state.Keys) _retained.Add(key.UsedAt);
         ResultBytes += state.Sessions.Sum(session => session.Replies.Sum(reply => (long)reply.Value.Bytes))
             + state.Keys.Sum(key => (long)key.Reply.Bytes);
     }
@@ -171,12 +179,19 @@ internal sealed class SessionTable
     {
         var (id, limits) = SessionOpening.Of(entry);
         _limits = limits ?? _limits;
+        if (_retained.Retention != _limits.Retention) CountRetained();
         Expire(entry.Time);
         var isTaken = _sessions.TryGet(id, out _);
         if (!isTaken) _sessions.Add(id, new Session(), _now);
         _sessions.TrimTo(_limits.MaxSessions);
         _keys.TrimTo(_limits.MaxSessions, OldEnough);
         return isTaken ? new SessionExpired(RequestId: 0) : new SessionOpened(RequestId: 0, id);
+    }
+
+    private void CountRetained()
+    {
+        _retained = new RetainedKeys(_limits.Retention);
+        foreach (var slot in _keys.Slots) _retained.Add(slot.UsedAt);
     }
 
     private static RequestRefused NoLongerStored(SessionCommand origin) => new(
@@ -219,6 +234,7 @@ internal sealed class SessionTable
 
         if (ApplyOnce(entry) is not { } reply) return Again;
         _keys.Add(key, new KeyedReply(hash) { Reply = reply }, _now);
+        _retained.Add(_now);
         ResultBytes += reply.Bytes;
         return reply.Reply;
     }

@@ -30,7 +30,9 @@ internal sealed class StateMachineActor(
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly GroupState _state = new(machine, group, changes, guards);
     private readonly StateChecks _checks = new(machine, guards, partBytes, Context.Self, Context.GetLogger());
+    private readonly IScheduler _clock = Context.System.Scheduler;
     private LogIndex _lastApplied = LogIndex.Zero;
+    private TimeSpan _appliedAt;
     private SnapshotWriting? _writing;
     private SnapshotReading? _reading;
     private TimeSpan? _writingSince;
@@ -67,10 +69,12 @@ internal sealed class StateMachineActor(
     {
         guards.Calls.Start();
         decider?.OnStarted(Context, _state);
+        telemetry.Limits.Add(this, () => [_state.Sessions.ReadLimit(idle: _clock.MonotonicClock - _appliedAt)]);
     }
 
     protected override void PostStop()
     {
+        telemetry.Limits.Remove(this);
         guards.Calls.Stop();
         EndSnapshot();
         decider?.OnStopped();
@@ -99,6 +103,7 @@ internal sealed class StateMachineActor(
             throw new InvalidOperationException(
                 $"A client waits for index {waiting.Current.Index}, which is not among those applied up to {_lastApplied}.");
         telemetry.Applied(apply.CommittedAt);
+        _appliedAt = _clock.MonotonicClock;
         guards.Hashes.OnApplied(_lastApplied);
 
         // First the leader makes room, so that a client that has its answer is not refused because of the same command.

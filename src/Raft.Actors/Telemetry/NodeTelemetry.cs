@@ -29,6 +29,7 @@ internal sealed class NodeTelemetry : IDisposable
         Meter = new Meter(new MeterOptions(RaftTelemetry.Name) { Scope = scope });
         _instruments = new NodeInstruments(Meter);
         Gauges = new NodeGauges(Meter, _group, _node);
+        Limits = new LimitGauges(Meter, _group, _node);
         Journal = new JournalSpans(this);
     }
 
@@ -36,6 +37,8 @@ internal sealed class NodeTelemetry : IDisposable
     public Meter Meter { get; }
 
     public NodeGauges Gauges { get; }
+
+    public LimitGauges Limits { get; }
 
     public JournalSpans Journal { get; }
 
@@ -126,6 +129,7 @@ internal sealed class NodeTelemetry : IDisposable
     public void NodeStops()
     {
         Gauges.Node = null;
+        Limits.Clear();
         Journal.Stop();
     }
 

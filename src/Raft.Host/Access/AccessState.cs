@@ -29,6 +29,8 @@ internal sealed class AccessState
     private readonly Queue<AuditRecord> _writes = new();
     private readonly Queue<AuditRecord> _others = new();
 
+    public int TokenCount => _tokens.Count;
+
     public TokenList Tokens => new() { Tokens = { _tokens.Values } };
 
     /// <param name="token">The token.</param>

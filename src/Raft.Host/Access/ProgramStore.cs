@@ -1,5 +1,8 @@
 using System.Buffers;
 using Google.Protobuf;
+using Raft.Actors.Configuration;
+using Raft.Actors.Protocol;
+using Raft.Actors.Runtime;
 using Raft.Actors.StateMachines;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Actors.Telemetry;
@@ -13,7 +16,8 @@ namespace Raft.Host.Access;
 /// before the keys.
 /// </summary>
 internal sealed class ProgramStore
-    : ICapturingStateMachine, ISizedStateMachine, ICanonicalStateMachine, IVersionedStateMachine, ILeadingStateMachine
+    : ICapturingStateMachine, ISizedStateMachine, ICanonicalStateMachine, IVersionedStateMachine, ILeadingStateMachine,
+        ILimitedStateMachine
 {
     private static readonly MessageParser<AccessQuery> QueryParser = AccessQuery.Parser.WithDiscardUnknownFields(true);
 
@@ -57,6 +61,9 @@ internal sealed class ProgramStore
             : Versions.WishOf(command);
 
     public ReadOnlyMemory<byte> Mark(ReadOnlyMemory<byte> command, int version) => Versions.Mark(command, version);
+
+    public IEnumerable<LimitUse> ReadLimits(RaftSettings settings) =>
+        [new(LimitNames.Tokens, _access.TokenCount, AccessState.MaxTokens)];
 
     public bool GrantsLease(ReadOnlyMemory<byte> command) => Duties.GrantsLease(command);
 

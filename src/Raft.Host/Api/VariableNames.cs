@@ -12,6 +12,7 @@ internal static class VariableNames
         ElectionTimeoutMin = "RAFT_ELECTION_TIMEOUT_MIN",
         ElectionTimeoutMax = "RAFT_ELECTION_TIMEOUT_MAX",
         HeartbeatInterval = "RAFT_HEARTBEAT_INTERVAL",
+        MaxWatches = ApiEnvironment.MaxWatchesVariable,
         Seeds = "RAFT_SEED_NODES",
         Remote = "RAFT_REMOTE",
         Data = "RAFT_DATA",

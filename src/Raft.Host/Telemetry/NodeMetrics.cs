@@ -38,7 +38,7 @@ internal static class NodeMetrics
 
     private static bool IsOwn(Meter meter, IRaftGroup group, IMeterFactory server) => meter.Name switch
     {
-        RaftTelemetry.Name => meter.Scope is NodeScope scope && scope == group.Scope,
+        RaftTelemetry.Name when meter.Scope is NodeScope scope => scope == group.Scope,
         Meters.Runtime => true,
         _ => meter.Scope == server,
     };

@@ -30,6 +30,8 @@ internal sealed class TableRun
 
     public long ResultBytes => _table.ResultBytes;
 
+    public long RetainedAfter(double idleSeconds) => _table.ReadLimit(TimeSpan.FromSeconds(idleSeconds)).Used;
+
     /// <summary>Log time passes.</summary>
     public void Pass(double seconds) => _time += TimeSpan.FromSeconds(seconds);
 

@@ -103,7 +103,7 @@ public sealed partial class MetricsTests(ThreeNodes nodes) : IClassFixture<Three
     }
 
     [Fact]
-    public async Task A_gateway_has_metrics_of_its_requests_and_none_of_a_node()
+    public async Task A_gateway_has_metrics_of_its_requests_and_limits_and_none_of_a_node()
     {
         var free = new HostPort("127.0.0.1", 0);
         var options = new GatewayOptions("raft", free, new ApiOptions(), new OwnAddress(free), [nodes.Seed], "");
@@ -113,7 +113,9 @@ public sealed partial class MetricsTests(ThreeNodes nodes) : IClassFixture<Three
         var metrics = await AtAsync(gateway.Url);
 
         Assert.Contains("http_server_request_duration_seconds", metrics.Families.Keys);
-        Assert.DoesNotContain(metrics.Families.Keys, name => name.StartsWith("raft_", StringComparison.Ordinal));
+        Assert.Equal(
+            ["raft_limit_max", "raft_limit_used"],
+            metrics.Families.Keys.Where(name => name.StartsWith("raft_", StringComparison.Ordinal)).Order());
     }
 
     /// <summary>The leader's metrics, after it has accepted and rejected commands.</summary>

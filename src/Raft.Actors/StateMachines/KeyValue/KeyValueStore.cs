@@ -61,7 +61,7 @@ public sealed class KeyValueStore
     int IVersionedStateMachine.LatestVersion => StoreVersions.Latest;
 
     /// <inheritdoc/>
-    ILeaseCounts ILeadingStateMachine.Counts => new LeaseCounts(_leases, _keys.Queues);
+    ILeaseCounts ILeadingStateMachine.Counts => new LeaseCounts(_leases, _keys);
 
     /// <summary>Whether <paramref name="key"/> may be used: 1 to <see cref="MaxKeyBytes"/> bytes of valid UTF-8.</summary>
     /// <param name="key">The key.</param>

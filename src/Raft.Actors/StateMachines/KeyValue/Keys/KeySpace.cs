@@ -1,4 +1,5 @@
 using System.Buffers;
+using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue.Proto;
 
 namespace Raft.Actors.StateMachines.KeyValue.Keys;
@@ -15,6 +16,8 @@ internal sealed class KeySpace
     public long Bytes { get; private set; }
 
     public LockQueues Queues { get; } = new();
+
+    public LargestUse<long> MostAttached { get; } = new(LimitNames.KeysOfLease, KeyValueStore.MaxDeletedKeys);
 
     /// <summary>The leases that have lost their last key during the current command, if only for a moment.</summary>
     public Queue<long> Vacated { get; } = new();
@@ -60,6 +63,7 @@ internal sealed class KeySpace
         _values.Clear();
         _attached.Clear();
         Queues.Clear();
+        MostAttached.Clear();
         Bytes = 0;
     }
 
@@ -76,6 +80,7 @@ internal sealed class KeySpace
     {
         if (!_attached.TryGetValue(value.Lease, out var keys)) _attached[value.Lease] = keys = new(StringComparer.Ordinal);
         keys.Add(key);
+        MostAttached.OnChanged(value.Lease, keys.Count - 1, keys.Count);
         Queues.Add(key, value);
     }
 
@@ -83,6 +88,7 @@ internal sealed class KeySpace
     {
         var keys = _attached[value.Lease];
         keys.Remove(key);
+        MostAttached.OnChanged(value.Lease, keys.Count + 1, keys.Count);
         Queues.Remove(key, value);
         if (keys.Count > 0) return;
         _attached.Remove(value.Lease);

@@ -1,0 +1,43 @@
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Doctor;
+
+/// <summary>What the doctor says of each limit.</summary>
+internal static class LimitTexts
+{
+    private const string Slow = "If this lasts, look for a slow disk, follower or state machine, or send less at a time.";
+    private const string Undelivered =
+        "Check that all groups have a leader, and read the errors with raft messages and raft effects.";
+
+    /// <returns>What is counted, after an amount; what is refused at the limit, in the plural; and what to do.</returns>
+    public static (string Things, string Refused, string Advice) Of(string limit, SettingNames names) => limit switch
+    {
+        LimitNames.StateBytes => ("of state", "writes that need space",
+            "Delete unused items through the API. If memory and disk allow, raise raft.max-state-bytes on one node at a time."),
+        LimitNames.Leases => ("leases", "new leases and locks",
+            "Look with raft lease list for a program that leaves leases behind, or raise raft.max-leases on one node at a time. "
+            + "Revoking a lease deletes its keys and takes its locks from their holder."),
+        LimitNames.KeysOfLease => ("keys on one lease", "further keys of that lease",
+            "raft lease list shows which one it is. Use several leases, or give each key a time to live."),
+        LimitNames.IdempotencyKeys => ("recent idempotency keys", "commands with a new idempotency key",
+            "Raise raft.max-sessions on one node at a time."),
+        LimitNames.PendingProposals => ("pending commands", "commands", Slow),
+        LimitNames.PendingBytes => ("of pending commands", "commands", Slow),
+        LimitNames.PendingBytesOfProcess => ("of pending commands in all its groups", "commands", Slow),
+        LimitNames.PendingReads => ("pending reads", "reads", Slow),
+        LimitNames.WaitingQueries => ("queries that wait, such as for locks or events", "such queries",
+            "Use fewer waiters and subscriptions, or raise raft.max-pending-reads on one node at a time."),
+        LimitNames.OutboxBytes => ("of undelivered messages", "messages of the group's actors", Undelivered),
+        LimitNames.LaneMessages => ("undelivered messages of one actor to another", "further ones", Undelivered),
+        LimitNames.LaneBytes => ("of undelivered messages of one actor to another", "further ones", Undelivered),
+        LimitNames.Groups => ("groups in its catalog", "new groups",
+            "Raise raft.max-groups on one process at a time. A dropped group counts until all its nodes have deleted it."),
+        LimitNames.Processes => ("placed processes in its catalog", "new processes",
+            "The limit is fixed. To grow further, use larger machines."),
+        LimitNames.Tokens => ("tokens", "new tokens", "Find expired ones with raft token list, and revoke those."),
+        LimitNames.Watches => ("watches and waits for locks", "further ones",
+            $"Spread the clients over more nodes or gateways, or raise {names.MaxWatches}."),
+        LimitNames.EventStreams => ("event streams", "further ones", "Close unused dashboards, or open them at other nodes."),
+        _ => ($"of {limit}", "some requests", "Ask a node of the newest release for advice."),
+    };
+}

@@ -1,0 +1,36 @@
+namespace Raft.Actors.Protocol;
+
+/// <summary>How much is used of something that refuses work when it is full.</summary>
+/// <param name="Name">One of <see cref="LimitNames"/>, or a name of a later release.</param>
+/// <param name="Used">The amount in use.</param>
+/// <param name="Max">The limit; 0 if there is none.</param>
+internal readonly record struct LimitUse(string Name, long Used, long Max)
+{
+    private const double WarningShare = 0.8;
+
+    public double Share => (double)Used / Max;
+
+    public bool IsNearlyFull => Share >= WarningShare;
+}
+
+/// <summary>The names of the limits, in metrics and messages (docs/observe.md).</summary>
+internal static class LimitNames
+{
+    public const string StateBytes = "state-bytes";
+    public const string Leases = "leases";
+    public const string KeysOfLease = "keys-of-lease";
+    public const string IdempotencyKeys = "idempotency-keys";
+    public const string PendingProposals = "pending-proposals";
+    public const string PendingBytes = "pending-bytes";
+    public const string PendingBytesOfProcess = "pending-bytes-of-process";
+    public const string PendingReads = "pending-reads";
+    public const string WaitingQueries = "waiting-queries";
+    public const string OutboxBytes = "outbox-bytes";
+    public const string LaneMessages = "lane-messages";
+    public const string LaneBytes = "lane-bytes";
+    public const string Groups = "groups";
+    public const string Processes = "processes";
+    public const string Tokens = "tokens";
+    public const string Watches = "watches";
+    public const string EventStreams = "event-streams";
+}

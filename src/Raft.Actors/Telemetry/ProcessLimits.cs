@@ -1,0 +1,33 @@
+using System.Diagnostics.Metrics;
+using Akka.Actor;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Telemetry;
+
+/// <summary>The limits of a process that belong to none of its nodes, such as those of its HTTP server. Thread-safe.</summary>
+internal sealed class ProcessLimits : IExtension
+{
+    private readonly Lock _lock = new();
+    private readonly Dictionary<Meter, LimitGauges> _gauges = [];
+
+    public static ProcessLimits Of(ActorSystem system) => system.WithExtension<ProcessLimits, Provider>();
+
+    /// <summary>Returns the limits that a Meter reports.</summary>
+    /// <param name="meter">The Meter.</param>
+    /// <param name="node">The name of the process's nodes; null for a gateway.</param>
+    public LimitGauges GaugesOf(Meter meter, NodeId? node)
+    {
+        KeyValuePair<string, object?>[] tags = node is { } id ? [new(RaftTelemetry.NodeTag, id.Value)] : [];
+        lock (_lock) return _gauges.TryGetValue(meter, out var gauges) ? gauges : _gauges[meter] = new LimitGauges(meter, tags);
+    }
+
+    public IReadOnlyList<LimitUse> NearlyFull()
+    {
+        lock (_lock) return [.. _gauges.Values.SelectMany(gauges => gauges.NearlyFull())];
+    }
+
+    private sealed class Provider : ExtensionIdProvider<ProcessLimits>
+    {
+        public override ProcessLimits CreateExtension(ExtendedActorSystem system) => new();
+    }
+}
