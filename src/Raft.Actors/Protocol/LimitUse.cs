@@ -28,6 +28,9 @@ internal static class LimitNames
     public const string OutboxBytes = "outbox-bytes";
     public const string LaneMessages = "lane-messages";
     public const string LaneBytes = "lane-bytes";
+    public const string AnsweredCalls = "answered-calls";
+    public const string AnsweredBytes = "answered-bytes";
+    public const string Subscriptions = "subscriptions";
     public const string Groups = "groups";
     public const string Processes = "processes";
     public const string Tokens = "tokens";

@@ -1,8 +1,10 @@
 using System.Buffers;
 using Google.Protobuf;
+using Raft.Actors.Configuration;
 using Raft.Actors.Deciding;
 using Raft.Actors.Effects;
 using Raft.Actors.Protocol;
+using Raft.Actors.Runtime;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Kinds;
@@ -17,7 +19,8 @@ namespace Raft.ReplicatedActors.Activations;
 /// that. Only the entries before the switch have the commands themselves.
 /// </summary>
 internal sealed class ActorStateMachine
-    : ICapturingStateMachine, ISkippingStateMachine, ISizedStateMachine, IDecidingStateMachine, IPartlyCanonicalStateMachine
+    : ICapturingStateMachine, ISkippingStateMachine, ISizedStateMachine, IDecidingStateMachine, IPartlyCanonicalStateMachine,
+        ILimitedStateMachine
 {
     private readonly ActorCatalog _catalog;
     private readonly int _maxActive;
@@ -276,6 +279,13 @@ internal sealed class ActorStateMachine
     {
         if (Entries.ParseCommand(decision)?.Decision is { } lost) OnSettled(lost, isApplied: false);
     }
+
+    /// <inheritdoc/>
+    public IEnumerable<LimitUse> ReadLimits(RaftSettings settings) =>
+    [
+        new(LimitNames.AnsweredCalls, _store.Calls.Count, AnsweredCalls.MaxCalls),
+        new(LimitNames.AnsweredBytes, _store.Calls.OutcomeBytes, AnsweredCalls.MaxBytes),
+    ];
 
     private GroupOverview Overview(GroupReports reports) => new(reports.Overview(_store.IsSwitched, _term?.Gate.WaitsFor ?? []))
     {

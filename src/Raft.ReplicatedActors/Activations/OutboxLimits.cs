@@ -12,9 +12,9 @@ namespace Raft.ReplicatedActors.Activations;
 internal sealed class OutboxLimits
 {
     /// <summary>The number of undelivered messages of one sender to one receiver.</summary>
-    public const int MaxLaneCount = 50_000;
+    public const int MaxLaneCount = LaneSizes.MaxCount;
 
-    public const int MaxLaneBytes = 64 << 20;
+    public const int MaxLaneBytes = LaneSizes.MaxBytes;
 
     /// <summary>More than a message gains on its way besides the key of its sender: ids, times and names of groups.</summary>
     private const int Overhead = 404;

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
+using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Protocol;
@@ -25,6 +26,8 @@ internal sealed class ActorWatches(int max, Func<TimeSpan> clock)
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
     private int _open;
+
+    public LimitUse Limit => new(LimitNames.Subscriptions, Volatile.Read(ref _open), max);
 
     /// <summary>Waits before a query is repeated.</summary>
     public Func<TimeSpan, CancellationToken, Task> PauseAsync { get; init; } = Pause.ForAsync;

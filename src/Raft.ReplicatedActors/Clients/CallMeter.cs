@@ -83,6 +83,8 @@ internal sealed class CallMeter : IDisposable
             ]);
     }
 
+    public Meter Meter => _meter;
+
     /// <summary>Disposes of the Meter, so that listeners drop it.</summary>
     public void Dispose() => _meter.Dispose();
 

@@ -147,10 +147,12 @@ internal sealed class HostedActors : IExtension
         _system.RegisterOnTermination(actors.Inboxes.Dispose);
         _system.ActorOf(Props.Create(() => new CallReporter(meter)), CallReporter.NameOf(actors.Name));
         var calls = new CallsOfProcesses(group, actors.Name, CallReporter.QuestionIn(_system));
+        var watches = ActorWatches.For(settings, () => _system.Scheduler.MonotonicClock);
+        group.Inspection.Limits.GaugesOf(meter.Meter, group.Self).Add(watches, () => [watches.Limit]);
         return new Access(
             new ActorClient(actors.Catalog, router, meter, actors.Count)
             {
-                Watches = ActorWatches.For(settings, () => _system.Scheduler.MonotonicClock),
+                Watches = watches,
                 Filters = new ActorFilters(() => Services.GetServices<IActorFilter>()),
             },
             new ActorInspector(actors.Catalog, names, router, calls.GetAsync),

@@ -29,6 +29,8 @@ internal sealed class AnsweredCalls
 
     public int Count => _byId.Count;
 
+    public long OutcomeBytes => _bytes;
+
     /// <summary>The log time in milliseconds before which interrupted commands stay as they are; 0 if there is none.</summary>
     public long Fence { get; private set; }
 
