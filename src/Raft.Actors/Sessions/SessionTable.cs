@@ -8,8 +8,8 @@ namespace Raft.Actors.Sessions;
 /// </summary>
 internal sealed class SessionTable
 {
-    /// <summary>Ends the refusal of an idempotency key that another command has used.</summary>
-    public const string KeyIsUsed = "was used for another command; use a new one.";
+    /// <summary>A part of the refusal of an idempotency key that another command has used.</summary>
+    public const string KeyIsUsed = "was used for another command";
 
     /// <summary>The reply to a void decision. Clients of all releases then send the command again, and tell no caller.</summary>
     private static readonly NotLeader Again = new(RequestId: 0);
@@ -242,7 +242,9 @@ internal sealed class SessionTable
     private ClientReply? ReplyTo(IdempotencyKey key, CommandHash command) =>
         !_keys.TryGet(key, out var first) ? null
         : first.Command == command ? first.Reply.Reply
-        : new RequestRefused(RequestId: 0, $"The idempotency key '{key}' {KeyIsUsed}");
+        : new RequestRefused(
+            RequestId: 0,
+            $"The idempotency key '{key}' {KeyIsUsed}, or for this one in another form; use a new key only for a new request.");
 
     private sealed class KeyedReply(CommandHash command)
     {

@@ -34,7 +34,7 @@ internal static class ExpiringPut
         refusal.ExitCode != ExitCode.OutcomeUnknown
         && (Answer.LacksTimeToLive(refusal.Message)
             || refusal.Message.StartsWith(StoreVersions.ExpiringKeys, StringComparison.Ordinal)
-            || refusal.Message.EndsWith(SessionTable.KeyIsUsed, StringComparison.Ordinal));
+            || refusal.Message.Contains(SessionTable.KeyIsUsed, StringComparison.Ordinal));
 
     /// <summary>Returns the idempotency key for the put with a lease: another one if the refused put has used it up.</summary>
     public static string? KeyAfter(CommandFailedException refusal, string? idempotencyKey) =>
