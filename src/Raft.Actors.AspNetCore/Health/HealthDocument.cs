@@ -21,8 +21,8 @@ internal static class HealthDocument
 
     public static RouteDocument Ready => new("getReadiness", Tag, "Check whether the node is ready to serve requests")
     {
-        Answer = "The node knows a leader and has applied all committed entries except at most the newest 10,000. If its disk "
-            + "is full or fails, it serves reads, and `detail` says so. For a gateway: the group has a leader that responds.",
+        Answer = "The process has caught up since its start, its disk takes writes, and at least one of its groups has a leader. "
+            + "`detail` names the groups that do not serve. For a gateway: the group has a leader that responds.",
         Example = new HealthAnswer("ready"),
         Problems = new Dictionary<int, string> { [503] = "The node is not ready. `detail` lists every reason." },
         ProblemExamples = new Dictionary<int, ProblemExample>

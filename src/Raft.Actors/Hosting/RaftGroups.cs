@@ -54,6 +54,8 @@ public sealed class RaftGroups : IExtension
         _plan = PlacementPlan.Of(system.Settings.Config, setup);
         if (_plan is { } plan) _placed = new Lazy<PlacedGroups>(() => Place(plan));
         else if (setup.Kinds is { } kinds) _created = new Lazy<GroupAdministration>(() => Administer(kinds));
+        var checks = new CheckedService(this, [.. setup.Groups.Select(group => group.Id.Value)]);
+        Readiness = new ProcessReadiness(checks.List, checks.IsCompleteAsync);
         _ignoresOtherSections = (setup.Kinds ?? (object?)_plan) is not null
             || setup.Groups.Any(group => group.Options.IgnoresOtherSections);
         NamedGroup[] named = [.. _plan is null ? setup.Groups : setup.Groups.Union([_plan.System])];
@@ -209,6 +211,9 @@ public sealed class RaftGroups : IExtension
         .. Cataloged?.All ?? [],
     ];
 
+    /// <summary>What the readiness checks of all groups share.</summary>
+    internal ProcessReadiness Readiness { get; }
+
     /// <inheritdoc cref="PlacedGroups.NodesAddedTo"/>
     internal IEnumerable<RaftGroup> NodesAddedTo(string first) => _placed?.Value.NodesAddedTo(first) ?? [];
 
@@ -244,7 +249,7 @@ public sealed class RaftGroups : IExtension
     }
 
     /// <summary>The groups of the system group's catalogue; null if there is none.</summary>
-    private ICatalogedGroups? Cataloged => _placed?.Value ?? (ICatalogedGroups?)_created?.Value;
+    internal ICatalogedGroups? Cataloged => _placed?.Value ?? (ICatalogedGroups?)_created?.Value;
 
     private GroupAdministration Created => _created?.Value ?? throw new InvalidOperationException(
         "Groups can't be created at run time: call WithRaftGroups to add a system group.");

@@ -43,17 +43,9 @@ internal sealed class RaftHealthCheck : IAkkaHealthCheck
         return results.MinBy(result => result.Status);
     }
 
-    /// <summary>
-    /// Placed groups serve while the system group has no leader, so the process must stay in the load balancer.
-    /// </summary>
-    private static async Task<HealthCheckResult> ReadyAsync(
-        RaftGroups groups, ServedGroup served, CancellationToken cancellationToken)
-    {
-        var result = await RaftHealth.ReadyAsync(served.Require(), served.Group, cancellationToken).ConfigureAwait(false);
-        return groups.Placement is not null && served.Name == RaftGroups.SystemGroup && result.Status == HealthStatus.Unhealthy
-            ? HealthCheckResult.Degraded(result.Description)
-            : result;
-    }
+    private static Task<HealthCheckResult> ReadyAsync(
+        RaftGroups groups, ServedGroup served, CancellationToken cancellationToken) =>
+        groups.Readiness.CheckAsync(served.Name, cancellationToken);
 
     private static AkkaHealthCheckRegistration Of(string name, string tag, RaftHealthCheck check) =>
         new(name, check, HealthStatus.Unhealthy, ["akka", "raft", tag]);

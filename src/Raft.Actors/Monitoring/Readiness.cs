@@ -6,21 +6,16 @@ namespace Raft.Actors.Monitoring;
 internal static class Readiness
 {
     /// <summary>
-    /// A node with more unapplied entries would not answer in time. Under load a few entries are always unapplied.
-    /// </summary>
-    private const long MaxUnapplied = 10_000;
-
-    /// <summary>
-    /// Whether the node can answer reads: it knows a leader, has applied nearly all committed entries, does not wait for
-    /// readmission, and its state machine neither hangs nor has diverged.
+    /// Whether the node can answer reads: it knows a leader, has caught up since its start, has applied nearly all committed
+    /// entries, does not wait for readmission, and its state machine neither hangs nor has diverged.
     /// </summary>
     /// <param name="status">The node's status.</param>
     public static bool IsReady(NodeStatus status) =>
         status.LeaderId is not null
         && !status.AwaitsReadmission
-        && status is { HasDiverged: false, ApplyAlarm: null }
+        && status is { HasDiverged: false, ApplyAlarm: null, Backlog: null }
         && status.LastApplied > LogIndex.Zero
-        && Unapplied(status) <= MaxUnapplied;
+        && Unapplied(status) <= Backlog.Tolerated;
 
     /// <summary>All reasons why the node can't answer reads; empty if it can.</summary>
     /// <param name="status">The node's status.</param>
@@ -47,7 +42,11 @@ internal static class Readiness
             reasons.Add($"{status.NodeId} is a learner: it has no vote, and is catching up.");
         if (status.LastApplied == LogIndex.Zero)
             reasons.Add($"{status.NodeId} has not applied any entry yet; its log has {status.LastLogIndex}.");
-        else if (Unapplied(status) > MaxUnapplied)
+        else if (status is { LeaderId: not null, Backlog.UpTo: var upTo })
+            reasons.Add(
+                $"{status.NodeId} is catching up after its start: it has applied {status.LastApplied}"
+                + (upTo > status.LastApplied ? $" of {upTo} entries." : " entries."));
+        else if (Unapplied(status) > Backlog.Tolerated)
             reasons.Add(
                 $"{status.NodeId} is {Unapplied(status)} entries behind: it has applied {status.LastApplied} of "
                 + $"{status.CommitIndex}.");

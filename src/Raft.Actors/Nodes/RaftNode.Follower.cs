@@ -43,6 +43,7 @@ internal sealed partial class RaftNode
     private void OnAppendEntries(AppendEntries append)
     {
         AcceptLeader(append);
+        if (!_state.Startup.IsDone) CatchUpTo(append.LeaderCommit);
         if (!_log.Fits(append.PreviousIndex, append.PreviousTerm))
         {
             var conflict = _log.ConflictAt(append.PreviousIndex);

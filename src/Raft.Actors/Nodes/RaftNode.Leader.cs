@@ -43,6 +43,7 @@ internal sealed partial class RaftNode
         _handlers.Transfer.OnElected(Now);
         leader.Replicator.Append(EntryKind.NoOp);
         leader.Replicator.StartHeartbeatTimer();
+        CatchUpTo(state.FirstIndexOfTerm);
     }
 
     /// <summary>

@@ -20,6 +20,7 @@ internal sealed partial class RaftNode
         _handlers.Readmission.CheckReadmission();
         ResetElectionTimer();
         _election.OnLeaderHeard(Now);
+        _state.Startup.LeaderDueAt = Now + (2 * _settings.ElectionTimeoutMax);
         var follower = BecomeFollower(leader: null, why: null);
         ApplyRecovered();
         Log.Info(
@@ -99,6 +100,12 @@ internal sealed partial class RaftNode
                 CommitIndex.Next(), last, _log.OlderTerms(), _handlers.Signed?.Verifying(_log.OlderHashes(), count) ?? count);
             _state.CommitIndex = last;
         }
+    }
+
+    private void CatchUpTo(LogIndex commit)
+    {
+        _state.Startup.Advance(LastApplied, DurableIndex);
+        _state.Startup.Learn(Term, commit);
     }
 
     private string Recovered()

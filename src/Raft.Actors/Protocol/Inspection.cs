@@ -137,11 +137,23 @@ public sealed record NodeStatus(
     /// <summary>The size of its state, or of its snapshot if the state machine does not know it. It does not travel.</summary>
     internal long StateBytes { get; init; }
 
+    /// <summary>Null once the node has caught up with a leader since its start. It does not travel.</summary>
+    internal Backlog? Backlog { get; init; }
+
     /// <summary>
     /// Whether the node hibernates, because nobody has used its group for <c>raft.hibernate-after</c>. The next request wakes the
     /// group.
     /// </summary>
     public bool IsHibernating { get; init; }
+}
+
+/// <summary>What a node that has started has yet to store and apply.</summary>
+/// <param name="UpTo">The commit index of its leader; 0 if it has not heard it.</param>
+/// <param name="HasJustStarted">Whether it is too early to conclude that the group has no leader.</param>
+internal sealed record Backlog(LogIndex UpTo, bool HasJustStarted)
+{
+    /// <summary>A node that lags by more entries would not answer in time. Under load it always lags by a few.</summary>
+    public const long Tolerated = 10_000;
 }
 
 /// <summary>A leader's view of one follower.</summary>

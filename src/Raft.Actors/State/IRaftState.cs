@@ -17,6 +17,8 @@ internal interface IRaftState
 
     LogIndex CommitIndex { get; }
 
+    StartupProgress Startup { get; }
+
     /// <summary>The role, and what may be asked of it.</summary>
     RoleState Current { get; }
 

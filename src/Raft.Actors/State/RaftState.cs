@@ -28,6 +28,8 @@ internal sealed class RaftState(NodeContext node, DurableJournal journal) : IRaf
     /// </summary>
     public LogIndex CommittedOnDisk { get; set; } = LogIndex.Zero;
 
+    public StartupProgress Startup { get; } = new();
+
     public RoleState Current { get; set; } = new(RaftRole.Follower);
 
     public RaftRole Role => Current.Role;

@@ -36,6 +36,7 @@ public sealed class FailingDiskTests : IDisposable
                 () => node.Output.Contains("accepts no more writes, because the disk of", StringComparison.Ordinal));
             Assert.Equal("before", await _http.GetStringAsync(new Uri($"{Url("before")}?consistency=stale")));
             using var ready = await _http.GetAsync($"http://127.0.0.1:{_port}/health/ready");
+            Assert.Equal(HttpStatusCode.ServiceUnavailable, ready.StatusCode);
             using var answer = JsonDocument.Parse(await ready.Content.ReadAsStringAsync());
             Assert.Contains("disk I/O error", answer.RootElement.GetProperty("detail").GetString(), StringComparison.Ordinal);
         }
