@@ -35,6 +35,15 @@ internal sealed record ReplicaMove(string Group, string? From, string? To, strin
 internal sealed record PlacementTable(
     string Cluster, long Version, IReadOnlyList<ProcessEntry> Processes, IReadOnlyList<StoredNote> Notes)
 {
+    /// <summary>
+    /// The note that is not empty while all members honour <see cref="Draining.Needed"/>; no set can have this name. a8431fab
+    /// would accept the drains that others refuse. It keeps a note like any other, but would drop a new property.
+    /// </summary>
+    public const string DrainsNote = "(drains)";
+
+    /// <summary>Returns whether <see cref="Draining.Needed"/> counts.</summary>
+    public bool ChecksDrains() => Notes.Any(note => note is { Name: DrainsNote, Bytes.IsEmpty: false });
+
     /// <summary>Returns a process; null if it is unknown.</summary>
     public ProcessEntry? Find(string node) => Processes.FirstOrDefault(process => process.Node == node);
 }
@@ -93,7 +102,11 @@ internal sealed record PlacementCommand
 
 /// <param name="Node">The process.</param>
 /// <param name="IsDrained">Whether it is to have no replicas.</param>
-internal sealed record Draining(string Node, bool IsDrained);
+internal sealed record Draining(string Node, bool IsDrained)
+{
+    /// <summary>The drain is refused if fewer other processes stay; 0 in the commands of a8431fab.</summary>
+    public int Needed { get; init; }
+}
 
 /// <param name="Created">Identifies the group.</param>
 /// <param name="Placement">The new placement, with the version of the one that it replaces, or 0 for none.</param>

@@ -23,6 +23,7 @@ internal static class PlacementRules
             { Process: not null } when table.Processes.Count >= ClusterConfiguration.MaxPlacedMembers =>
                 (null, $"There are {table.Processes.Count} processes, which is the maximum."),
             { Process: { } process } => (With(table, process), null),
+            { Drain: { } drain } when table.ChecksDrains() && WhyNoDrain(table, drain) is { } why => (null, why),
             { Drain: { } drain } when table.Find(drain.Node) is { } known =>
                 (With(table, known with { IsDrained = drain.IsDrained }), null),
             { Drain: { } drain } =>
@@ -41,6 +42,31 @@ internal static class PlacementRules
         : next.Move?.To is not { } to ? null
         : entry.Hosts.Contains(to) ? $"{to} has yet to delete its former journal of group {entry.Name}."
         : WhyNoReplica(table, to);
+
+    /// <summary>Returns why a drain would leave too few processes, as a sentence; null if it would not.</summary>
+    public static string? WhyNoDrain(PlacementTable? table, Draining drain) =>
+        drain.IsDrained && table?.Find(drain.Node) is { IsDrained: false }
+        && WhyTooFewWithout(table, drain.Node, drain.Needed) is { } why
+            ? $"{drain.Node} was not drained: {why}. Start another one first."
+            : null;
+
+    /// <summary>Returns why the replicas of a process can't all go elsewhere, as a clause; null if they can.</summary>
+    public static string? WhyTooFewWithout(PlacementTable? table, string node, int needed)
+    {
+        var left = table?.Processes.Count(process => process.Stays() && process.Node != node) ?? 0;
+        return left < needed ? $"a group needs {needed} processes, and {left} would be left" : null;
+    }
+
+    /// <summary>Returns the command that turns the check of drains on or off; null if it stays as it is.</summary>
+    /// <param name="table">The table.</param>
+    /// <param name="members">For each member, whether its release has the check; null if it is silent.</param>
+    public static PlacementCommand? SwitchDrainCheck(PlacementTable table, IEnumerable<bool?> members)
+    {
+        var isOn = table.ChecksDrains();
+        if (members.All(has => has ?? isOn) == isOn) return null;
+        var version = table.Notes.FirstOrDefault(note => note.Name == PlacementTable.DrainsNote)?.Version ?? 0;
+        return new PlacementCommand { Note = new StoredNote(PlacementTable.DrainsNote, version, new byte[isOn ? 0 : 1]) };
+    }
 
     /// <summary>Returns why a process must not get a replica, as a sentence; null if it may.</summary>
     public static string? WhyNoReplica(PlacementTable? table, string node) =>

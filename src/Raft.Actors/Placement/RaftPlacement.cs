@@ -98,23 +98,29 @@ public sealed class RaftPlacement
         && entries.All(entry => entry.IsDropped
             || (entry.Placement?.Includes(node.Value) == false && !(mustHaveDeleted && entry.IsHostedBy(node))));
 
-    /// <summary>Returns why the replicas of a process can't all go elsewhere, as a clause; null if they can.</summary>
-    internal static string? WhyTooFewWithout(PlannerContext context, NodeId node)
-    {
-        var reader = context.Follower.Reader;
-        var left = reader.Table?.Processes.Count(process => process.Stays() && process.Node != node.Value) ?? 0;
-        var needed = reader.Entries.Where(entry => !entry.IsDropped).Select(context.Process.ReplicasOf)
-            .Append(Survey.VotersOfSystem(context.Settings)).Max();
-        return left < needed ? $"a group needs {needed} processes, and {left} would be left" : null;
-    }
+    /// <inheritdoc cref="PlacementRules.WhyTooFewWithout"/>
+    internal static string? WhyTooFewWithout(PlannerContext context, NodeId node) =>
+        PlacementRules.WhyTooFewWithout(context.Follower.Reader.Table, node.Value, ProcessesNeeded(context));
 
+    private static int ProcessesNeeded(PlannerContext context) =>
+        context.Follower.Reader.Entries.Where(entry => !entry.IsDropped).Select(context.Process.ReplicasOf)
+            .Append(Survey.VotersOfSystem(context.Settings)).Max();
+
+    /// <summary>The catalogue decides between simultaneous drains. Among mixed releases, only the check here is made.</summary>
     private async Task SendAsync(NodeId node, bool isDrained, CancellationToken cancellationToken)
     {
-        if (!Require(node).IsDrained && isDrained && WhyTooFewWithout(_context, node) is { } why)
-            throw new MembersRefusedException(MembersRefusal.Invalid, $"{node} was not drained: {why}. Start another one first.");
-        var command = new CatalogCommand { Placement = new PlacementCommand { Drain = new Draining(node.Value, isDrained) } };
+        Require(node);
+        var drain = new Draining(node.Value, isDrained) { Needed = ProcessesNeeded(_context) };
+        if (PlacementRules.WhyNoDrain(_context.Follower.Reader.Table, drain) is { } why)
+            throw new MembersRefusedException(MembersRefusal.Invalid, why);
+        var command = new CatalogCommand { Placement = new PlacementCommand { Drain = drain } };
         var applied = await _context.Follower.Catalog.ProposeAsync(command, cancellationToken).ConfigureAwait(false);
-        if (applied.Result.Refused is { } refused) throw new MembersRefusedException(MembersRefusal.NoSuchNode, refused);
+        if (applied.Result.Refused is { } refused)
+        {
+            // The process may have been forgotten meanwhile.
+            Require(node);
+            throw new MembersRefusedException(MembersRefusal.Invalid, refused);
+        }
 
         // The caller's next look must not find the process as it was.
         var read = _context.Follower.WhenAsync(() => _context.Follower.Reader.HasRead(applied.Index), cancellationToken);

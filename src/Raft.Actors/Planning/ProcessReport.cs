@@ -24,6 +24,9 @@ internal sealed record ProcessReport(string Node, ProcessFacts Facts, IReadOnlyL
     /// <summary>Whether it has looked for journals of the program's groups, and runs a node for each that it has found.</summary>
     public bool HasLooked { get; init; }
 
+    /// <summary>Whether its catalogue can refuse a drain; false from a8431fab.</summary>
+    public bool ChecksDrains { get; init; }
+
     /// <summary>Whether it wants to lead.</summary>
     public LeadershipPreference Preference { get; init; }
 

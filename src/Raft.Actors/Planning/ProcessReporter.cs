@@ -26,6 +26,7 @@ internal sealed class ProcessReporter(IPlacedProcess process, RaftSettings setti
         return new ProcessReport(settings.NodeId.Value, process.Describe(), replicas)
         {
             HasLooked = hasLooked,
+            ChecksDrains = true,
             Preference = settings.LeadershipPreference,
         };
     }

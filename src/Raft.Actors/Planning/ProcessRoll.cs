@@ -19,7 +19,7 @@ internal sealed class ProcessRoll(PlannerContext context)
         var silent = survey.Nodes.Where(node => !survey.Reports.ContainsKey(node));
         _silence.Look(silent, context.Process.Now, node => context.Process.MissedSince(new NodeId(node)));
         PlacementCommand[] commands = survey.Table is { } table && table.Cluster == survey.System.ClusterId.Value
-            ? [.. survey.Nodes.Select(node => NewsOf(survey, table.Find(node), node)).OfType<PlacementCommand>()]
+            ? [.. NewsOf(survey, table).OfType<PlacementCommand>()]
 
             // A member with an earlier version could not apply the command.
             : survey.Table is not null || survey.Members.All(survey.Reports.ContainsKey)
@@ -53,6 +53,12 @@ internal sealed class ProcessRoll(PlannerContext context)
                 ? MembersChange.Remove(gone.NodeId) : null,
         };
     }
+
+    private IEnumerable<PlacementCommand?> NewsOf(Survey survey, PlacementTable table) =>
+    [
+        PlacementRules.SwitchDrainCheck(table, survey.Nodes.Select(node => survey.Reports.GetValueOrDefault(node)?.ChecksDrains)),
+        .. survey.Nodes.Select(node => NewsOf(survey, table.Find(node), node)),
+    ];
 
     private PlacementCommand? NewsOf(Survey survey, ProcessEntry? known, string node)
     {

@@ -4,9 +4,12 @@ using Raft.Simulation.Workloads;
 
 namespace Raft.Simulation.Placing;
 
-/// <summary>Operators who drain processes and take that back. They leave enough for the replicas of a group.</summary>
+/// <summary>Operators who drain processes and take that back. The catalogue must keep enough for a group.</summary>
 internal sealed class PlacementWorkload : Workload
 {
+    /// <summary>Until the catalogue checks drains, the operators leave enough processes by themselves.</summary>
+    private bool _areDrainsChecked;
+
     /// <summary>Creates the workload. Runs with it also place groups.</summary>
     public static Func<Workload> Create { get; } = () => new PlacementWorkload();
 
@@ -21,11 +24,26 @@ internal sealed class PlacementWorkload : Workload
         var spare = Processes - PlacedGroups.Replicas;
         return random.NextDouble() switch
         {
-            < 0.08 when spare > 0 =>
-                Command(new PlacementCommand { Drain = new($"n{1 + random.Next(spare)}", random.Next(2) == 0) }),
+            < 0.08 when spare > 0 => Command(new PlacementCommand
+            {
+                Drain = new($"n{1 + random.Next(_areDrainsChecked ? Processes : spare)}", random.Next(2) == 0)
+                {
+                    Needed = PlacedGroups.Replicas,
+                },
+            }),
             < 0.4 => Command(new PlacementCommand { Forget = "nobody" }),
             _ => new Request(RequestType.Query, CatalogCodec.Json.Write(new CatalogQuery(After: 0)), "list the groups"),
         };
+    }
+
+    public override string? Examine(IStateMachine machine)
+    {
+        if (((GroupCatalog)machine).Table is not { } table) return null;
+        _areDrainsChecked |= table.ChecksDrains();
+        var drained = table.Processes.Count(process => process.IsDrained);
+        return drained > 0 && Processes - drained < PlacedGroups.Replicas
+            ? $"{drained} of {Processes} processes are drained, and a group needs {PlacedGroups.Replicas}"
+            : null;
     }
 
     public override string Describe(ReadOnlyMemory<byte> command) => CatalogCodec.Json.Read<CatalogCommand>(new(command)) switch
