@@ -19,6 +19,10 @@ internal sealed record KindsAnswer(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Misread { get; init; }
 
+    [Description("The groups that did not respond, whose actors are not counted; absent if there are none.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? SilentGroups { get; init; }
+
     public static KindsAnswer Of(ActorsOverview overview) =>
         new([.. overview.Kinds.Select(KindAnswer.Of)], [.. overview.Busiest.Select(BusyActorAnswer.Of)], overview.Processes)
         {
@@ -26,6 +30,7 @@ internal sealed record KindsAnswer(
                 ? null
                 : [.. overview.Unswitched.Select(group => new UnswitchedGroupAnswer(group.Key, group.Value))],
             Misread = overview.Misread.Count == 0 ? null : overview.Misread,
+            SilentGroups = overview.SilentGroups.Count == 0 ? null : overview.SilentGroups,
         };
 }
 

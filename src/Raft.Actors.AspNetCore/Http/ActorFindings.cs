@@ -1,4 +1,3 @@
-using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Clients;
 using Raft.Actors.Doctor;
 using Raft.Actors.Formatting;
@@ -11,28 +10,24 @@ internal static class ActorFindings
 {
     private const string Messages = "messages";
 
+    private static readonly Finding Unchecked = new(
+        Severity.Warning,
+        Messages,
+        null,
+        "A group of the actors did not respond, so its failed messages and stored types were not checked.",
+        "Run the doctor again when the other findings are resolved, or ask another process.");
+
     /// <summary>Ends within a few seconds, whichever nodes are down.</summary>
     public static async Task<IReadOnlyList<Finding>> GatherAsync(
         Func<CancellationToken, Task<ActorsOverview>> overview, CancellationToken cancellationToken)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(ApiLimits.NodeTimeout);
         try
         {
-            return [.. Of(await overview(patience.Token).ConfigureAwait(false))];
+            return [.. Of(await overview(cancellationToken).ConfigureAwait(false))];
         }
-        catch (Exception e) when (
-            e is RaftClientException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        catch (RaftClientException)
         {
-            return
-            [
-                new Finding(
-                    Severity.Warning,
-                    Messages,
-                    null,
-                    "A group of the actors did not respond, so their failed messages and stored types were not checked.",
-                    "Run the doctor again when the other findings are resolved, or ask another process."),
-            ];
+            return [Unchecked];
         }
     }
 
@@ -48,7 +43,8 @@ internal static class ActorFindings
 
         var failed = overview.Kinds.SelectMany(OfKind).ToArray();
         foreach (var finding in failed) yield return finding;
-        if (failed.Length == 0) yield return new Finding(Severity.Ok, Messages, null, "No actor has a failed message.");
+        if (overview.SilentGroups.Count > 0) yield return Unchecked with { Groups = overview.SilentGroups };
+        else if (failed.Length == 0) yield return new Finding(Severity.Ok, Messages, null, "No actor has a failed message.");
         if (overview.AwaitingUpgrade.Count == 0) yield break;
         yield return new Finding(
             Severity.Note,

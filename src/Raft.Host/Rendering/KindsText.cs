@@ -94,6 +94,9 @@ internal static class KindsText
 
     private static void WriteTrouble(TextWriter output, KindsAnswer answer)
     {
+        if (answer.SilentGroups is { } silent)
+            Terminal.WriteLine(
+                output, Terminal.Printable($"Not counted, because no replica responds: {string.Join(", ", silent)}"), Tone.Bad);
         foreach (var sentence in answer.Misread ?? []) Terminal.WriteLine(output, Terminal.Printable(sentence), Tone.Bad);
         if (answer.Kinds.All(kind => kind.FailedMessages is null)) return;
         output.WriteLine();

@@ -58,18 +58,21 @@ public sealed class ActorInspector
 
     /// <summary>
     /// Gets all kinds of actors and the busiest actors, as this process's nodes see them; and the calls of all processes that
-    /// answer within a second.
+    /// answer within a second. It leaves out and names the groups of which no replica answers within four seconds.
     /// </summary>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="RaftClientException">A node of this process does not answer.</exception>
+    /// <exception cref="RaftClientException">No group answers.</exception>
     public async Task<ActorsOverview> GetOverviewAsync(CancellationToken cancellationToken = default)
     {
         var asked = _calls(cancellationToken);
         int[] numbers = [.. _router.Owners];
-        string[] names = [.. numbers.Select(_names.NameOf)];
-        var groups = await Task
-            .WhenAll(numbers.Select(one => _kinds.OverviewOfAsync(one, ReadConsistency.Stale, cancellationToken)))
+        var answers = await GroupPoll
+            .AskAsync(numbers, (one, late) => _kinds.OverviewOfAsync(one, ReadConsistency.Stale, late), cancellationToken)
             .ConfigureAwait(false);
+        GroupOverview[] groups = [.. answers.OfType<GroupOverview>()];
+        string[] names = [.. numbers.Where((_, i) => answers[i] is not null).Select(_names.NameOf)];
+        string[] silent = [.. numbers.Where((_, i) => answers[i] is null).Select(_names.NameOf)];
+        if (groups.Length == 0) throw new RaftUnavailableException($"No replica of {string.Join(", ", silent)} answers.");
         var processes = await asked.ConfigureAwait(false);
         var kinds = groups.SelectMany(group => group.Kinds).ToLookup(kind => kind.Kind, StringComparer.Ordinal);
         var calls = processes.SelectMany(process => process.Kinds).ToLookup(kind => kind.Kind, StringComparer.Ordinal);
@@ -88,6 +91,7 @@ public sealed class ActorInspector
                 group => names[group.Index], IReadOnlyList<string> (group) => [.. group.Item.WaitsFor], StringComparer.Ordinal),
             Misread = [.. groups.SelectMany(group => group.Misread).Distinct().Order(StringComparer.Ordinal)],
             AwaitingUpgrade = [.. names.Where((_, group) => groups[group].Format < Formats.Latest)],
+            SilentGroups = silent,
         };
     }
 

@@ -27,6 +27,9 @@ public sealed record ActorsOverview(
     /// The groups that neither park messages nor record shapes yet, because a member runs an earlier release or has not answered.
     /// </summary>
     public IReadOnlyList<string> AwaitingUpgrade { get; init; } = [];
+
+    /// <summary>The groups that did not answer. Their actors and failed messages are not counted.</summary>
+    public IReadOnlyList<string> SilentGroups { get; init; } = [];
 }
 
 /// <summary>A kind of actors.</summary>

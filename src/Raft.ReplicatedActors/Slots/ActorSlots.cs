@@ -1,6 +1,6 @@
-using Raft.Actors.Clients;
 using Raft.Actors.Groups;
 using Raft.Actors.Placement;
+using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Slots;
@@ -26,24 +26,16 @@ public sealed class ActorSlots
     internal ActorSlots(GroupSet set, MoveSteps steps, Func<int, string> nameOf, CancellationToken ends) =>
         (_set, _steps, _nameOf, _ends) = (set, steps, nameOf, ends);
 
-    /// <summary>Asks every group for its slots. They answer at different times, so during moves the sum can be off.</summary>
+    /// <summary>
+    /// Asks every group for its slots, and names those that don't answer within four seconds. They answer at different times, so
+    /// during moves the sum can be off.
+    /// </summary>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="RaftClientException">A group did not answer.</exception>
     public async Task<SlotsStatus> GetStatusAsync(CancellationToken cancellationToken = default)
     {
-        var census = await SlotCensus.TakeAsync(_steps, Math.Max(_set.Count, _steps.Groups), cancellationToken)
-            .ConfigureAwait(false);
-        MovingSlots[] moves =
-        [
-            .. census.Groups.Index().Where(group => group.Item.Outgoing is not null).Select(group => new MovingSlots(
-                _nameOf(group.Index), _nameOf(group.Item.Outgoing.Target), SlotRange.Of(group.Item.Outgoing.Slots).Count)),
-        ];
-        var isSpread = moves.Length == 0 && census.IsWhole && SlotPlanner.Next(census.Counts) is null;
-        return new SlotsStatus(
-            [.. census.Counts.Select((slots, group) => new GroupShare(_nameOf(group), slots))],
-            moves,
-            isSpread,
-            Read(_set.Note).Obstacle is { Length: > 0 } obstacle ? obstacle : null);
+        var groups = Enumerable.Range(0, Math.Max(_set.Count, _steps.Groups));
+        var answers = await GroupPoll.AskAsync(groups, _steps.ReadAsync, cancellationToken).ConfigureAwait(false);
+        return SlotsStatus.Of(_steps.Groups, answers, Read(_set.Note), _nameOf);
     }
 
     /// <summary>

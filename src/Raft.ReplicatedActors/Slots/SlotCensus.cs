@@ -1,3 +1,4 @@
+using Raft.Actors.Clients;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Slots;
@@ -34,7 +35,7 @@ internal sealed class SlotCensus(int firstGroups, GroupSlots[] answers)
 
     public static async Task<SlotCensus> TakeAsync(MoveSteps steps, int groups, CancellationToken cancellationToken) => new(
         steps.Groups,
-        await Task.WhenAll(Enumerable.Range(0, groups).Select(group => steps.ReadAsync(group, cancellationToken)))
+        await Task.WhenAll(Enumerable.Range(0, groups).Select(group => ReadAsync(steps, group, cancellationToken)))
             .ConfigureAwait(false));
 
     public void Update(int group, GroupSlots answer) =>
@@ -50,6 +51,19 @@ internal sealed class SlotCensus(int firstGroups, GroupSlots[] answers)
         foreach (var (group, slots) in runs.Where(run => run.Slots.Count >= shortest).OrderBy(run => run.Slots.First))
             map.Raise(slots, group);
         return map;
+    }
+
+    /// <summary>The failure of a client does not say which group it has asked.</summary>
+    private static async Task<GroupSlots> ReadAsync(MoveSteps steps, int group, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await steps.ReadAsync(group, cancellationToken).ConfigureAwait(false);
+        }
+        catch (RaftClientException e)
+        {
+            throw new RaftUnavailableException($"Group {group}: {e.Message}");
+        }
     }
 
     private static SlotRange[] SlotsOf(int firstGroups, int group, GroupSlots answer) =>

@@ -27,6 +27,15 @@ public sealed class ActorFindingsTests
     }
 
     [Fact]
+    public void Groups_that_did_not_answer_are_named_and_nothing_is_called_well()
+    {
+        var finding = Assert.Single(ActorFindings.Of(With(new(0, 0, 0, 0)) with { SilentGroups = ["mail-1"] }));
+
+        Assert.Equal(Severity.Warning, finding.Severity);
+        Assert.Equal(["mail-1"], finding.Groups);
+    }
+
+    [Fact]
     public void Each_misread_type_is_a_problem_and_groups_that_await_the_upgrade_are_named()
     {
         var overview = With(new(0, 0, 0, 0)) with { Misread = ["A lacks B.", "C lacks D."], AwaitingUpgrade = ["mail-1"] };

@@ -41,9 +41,11 @@ export class Actors {
     await Promise.all([this.#find(), this.#panel.refresh(), this.#failed.take(overview)]);
   }
 
-  #draw({ kinds, busiest, processes }) {
+  #draw({ kinds, busiest, processes, silentGroups }) {
     refill(byId("kinds"), kinds.map(rowOf));
-    say(byId("kinds-about"), `Latencies are median and 99th percentile. Calls since the start of ${processes.join(", ")}.`);
+    const missing = silentGroups ? `Not counted, because no replica responds: ${silentGroups.join(", ")}. ` : "";
+    say(byId("kinds-about"),
+      `${missing}Latencies are median and 99th percentile. Calls since the start of ${processes.join(", ")}.`);
     refill(byId("actor-kind"), kinds.map(({ kind }) => make("option", { textContent: kind })));
     byId("no-busiest").hidden = busiest.length > 0;
     this.#list(byId("busiest"), busiest.map(({ kind, name, group, commandsPerMinute }) =>
