@@ -41,7 +41,7 @@ public static class RaftDiscoveryExtensions
         configure?.Invoke(options);
         var membership = new ServiceMembership(serviceName.Trim(), options);
         return builder
-            .AddSetup(new DiscoverySetup(system => membership.KnownOf(system)?.Nodes ?? []))
+            .AddSetup(new DiscoverySetup(membership.Recall))
             .WithActorRefProvider(ProviderSelection.Cluster.Instance)
             .AddHocon("akka.actor.provider = cluster", HoconAddMode.Prepend)
             .AddHocon(Defaults, HoconAddMode.Append)

@@ -8,6 +8,7 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Inspection;
 using Raft.Actors.Remote.Addresses;
 using Raft.Actors.Remote.Joining;
+using NodeDirectory = Raft.Actors.Membership.NodeDirectory;
 
 namespace Raft.Actors.Remote;
 
@@ -17,18 +18,17 @@ namespace Raft.Actors.Remote;
 internal sealed class ServiceMembership(string name, RaftDiscoveryOptions options)
 {
     private readonly Lock _lock = new();
-    private KnownMembers? _known;
+    private (KnownMembers, KnownNames)? _known;
 
     /// <summary>Returns whether the name is one in DNS.</summary>
     public static bool UsesDns(Config config, RaftDiscoveryOptions options) => MethodOf(config, options) == DnsDiscovery.Method;
 
-    /// <summary>Returns the processes that this one saw last; null if it has no folder to keep them in.</summary>
-    public KnownMembers? KnownOf(ActorSystem system)
+    /// <summary>Tells a directory where the nodes were last seen.</summary>
+    public void Recall(ActorSystem system, NodeDirectory directory)
     {
-        if (JournalSetup.FolderOf(system) is not { } folder) return null;
-        lock (_lock)
-            return _known ??= KnownMembers.Read(
-                Path.Combine(folder, KnownMembers.FileName), text => LogOf(system).Warning("{Warning}", text));
+        if (KnownOf(system) is not var (members, names)) return;
+        names.Guard(directory);
+        foreach (var member in members.Nodes) directory.PutIfNew(member);
     }
 
     /// <summary>Begins to join.</summary>
@@ -39,10 +39,25 @@ internal sealed class ServiceMembership(string name, RaftDiscoveryOptions option
         var self = HostPort.Of(cluster.SelfAddress);
         if (Objection(cluster, self) is { } why) throw Refusal(why);
         var processes = new DiscoveredProcesses(Load(system), new Lookup(name, options.PortName), self, LogOf(system));
-        if (KnownOf(system) is { } known)
+        if (KnownOf(system)?.Members is { } known)
             system.ActorOf(ActorProps.Create(() => new KnownMembersWriter(known)), "raft-known-members");
         system.ActorOf(ActorProps.Create(() => new DepartedMembers(processes)), "raft-departed-members");
-        _ = StopAtEndAsync(system, AkkaMembership.Join(system, new JoiningOptions { Seeds = [], Discovered = processes }));
+        var joining = new JoiningOptions { Seeds = [], Discovered = processes, Names = KnownOf(system)?.Names };
+        _ = StopAtEndAsync(system, AkkaMembership.Join(system, joining));
+    }
+
+    /// <summary>Returns the processes that this one saw last; null if it has no folder to keep them in.</summary>
+    private (KnownMembers Members, KnownNames Names)? KnownOf(ActorSystem system)
+    {
+        if (JournalSetup.FolderOf(system) is not { } folder) return null;
+        var self = HostPort.Of(Cluster.Get(system).SelfAddress);
+        lock (_lock)
+        {
+            if (_known is not null) return _known;
+            var members = KnownMembers.Read(
+                Path.Combine(folder, KnownMembers.FileName), text => LogOf(system).Warning("{Warning}", text));
+            return _known = (members, new KnownNames(folder, members, self));
+        }
     }
 
     private static ILoggingAdapter LogOf(ActorSystem system) => Logging.GetLogger(system, typeof(ServiceMembership));

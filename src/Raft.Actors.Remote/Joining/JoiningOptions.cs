@@ -23,6 +23,9 @@ internal sealed record JoiningOptions
     /// </summary>
     public Func<IReadOnlyList<HostPort>> Known { get; init; } = () => [];
 
+    /// <summary>Learns what the names resolve to, after each look-up; null if the process stores no addresses.</summary>
+    public KnownNames? Names { get; init; }
+
     /// <summary>
     /// Returns the id of the Raft cluster of this process's node; null if it has no node, or a node without a cluster. A process
     /// does not join before it knows this, because it must not join processes of another cluster.
@@ -39,5 +42,10 @@ internal sealed record JoiningOptions
     public IReadOnlyList<HostPort> Through { get; init; } = [];
 
     /// <summary>Returns the current addresses of the processes to join through.</summary>
-    public Task<IReadOnlyList<Seed>> LookUpAsync() => Discovered?.LookUpAsync() ?? Seed.LookUpAsync(Seeds, Advertised);
+    public async Task<IReadOnlyList<Seed>> LookUpAsync()
+    {
+        var seeds = await (Discovered?.LookUpAsync() ?? Seed.LookUpAsync(Seeds, Advertised)).ConfigureAwait(false);
+        Names?.OnLookedUp(Discovered is null ? seeds : [new Seed(new HostPort(Discovered.Name, 0), Seed.InOrder(seeds))]);
+        return seeds;
+    }
 }

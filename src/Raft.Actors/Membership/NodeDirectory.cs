@@ -26,6 +26,7 @@ public sealed class NodeDirectory
     /// <summary>Who is at a fixed address: according to the log, and according to the process there.</summary>
     private readonly HashSet<RaftMember> _named = [];
     private readonly Dictionary<string, NodeId> _reported = [];
+    private readonly List<RaftMember> _withheld = [];
     private readonly Lock _changes = new();
     private volatile IReadOnlyList<RaftMember> _known = [];
     private volatile bool _hasJoined;
@@ -50,6 +51,12 @@ public sealed class NodeDirectory
         get => _hasJoined && _discovery == Discovery.AskingSeeds ? Discovery.Open : _discovery;
         set => _discovery = value;
     }
+
+    /// <summary>
+    /// Returns whether an address that may be outdated can be used now. The host sets it before a node starts, and calls
+    /// <see cref="ReviewWithheld"/> when the answers may have changed.
+    /// </summary>
+    internal Func<RaftMember, bool> MayDial { get; set; } = static _ => true;
 
     /// <summary>The process is in an Akka cluster: in that of its seed nodes, or in its own because none answered.</summary>
     internal void OnJoined() => _hasJoined = true;
@@ -86,12 +93,31 @@ public sealed class NodeDirectory
         lock (_changes)
         {
             if (_addresses.Count >= MaxNodes || _addresses.ContainsKey(member.Id)) return;
+            if (FixedAt(member.Address) is null && !MayDial(member))
+            {
+                if (_withheld.Count < 2 * MaxNodes && !_withheld.Contains(member)) _withheld.Add(member);
+                return;
+            }
+
             if (FixedAt(member.Address) is not null && _named.Count < MaxNodes) _named.Add(member);
             if (_known.Any(m => m.Address == member.Address) && !TryRelease(member)) return;
             TrySet(member);
         }
 
         Changed?.Invoke(member);
+    }
+
+    /// <summary>Records the addresses that <see cref="MayDial"/> has refused and now allows.</summary>
+    internal void ReviewWithheld()
+    {
+        RaftMember[] withheld;
+        lock (_changes)
+        {
+            withheld = [.. _withheld];
+            _withheld.Clear();
+        }
+
+        foreach (var member in withheld) PutIfNew(member);
     }
 
     /// <summary>Fixes a configured address. Later reports that name this node or this address are ignored.</summary>

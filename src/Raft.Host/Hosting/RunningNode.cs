@@ -1,7 +1,9 @@
 using Akka.Actor;
 using Raft.Actors.Groups;
+using Raft.Actors.Hosting;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
+using Raft.Actors.Remote.Addresses;
 using Raft.Actors.Remote.Joining;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
@@ -50,9 +52,11 @@ internal sealed class RunningNode : IRunningSystem
         {
             var halted = new TaskCompletionSource<Ending>(TaskCreationOptions.RunContinuationsAsynchronously);
             node.System.ActorOf(Props.Create(() => new HaltListener(node.Self.Id, halted)));
+            var names = new KnownNames(node.Data.Folder, node.KnownMembers, new HostPort(node.Self.Host, node.Self.Port));
+            if (RaftGroups.Get(node.System).NodesOfCluster is { } directory) names.Guard(directory);
             await node.StartAsync().ConfigureAwait(false);
             tools?.Invoke(node.System, node.Group, node.Client);
-            var joined = AkkaMembership.Join(node.System, Joining(node, former));
+            var joined = AkkaMembership.Join(node.System, Joining(node, names, former));
             var server = await NodeServer.StartAsync(node).ConfigureAwait(false);
             Console.WriteLine($"{node.Self.Id} listens on {server.Api}/status");
             var life = LifeWatch.Start(node.Group.Inspection.FindFatalProblemAsync, LifeWatch.Interval);
@@ -75,7 +79,7 @@ internal sealed class RunningNode : IRunningSystem
         _watches.Dispose();
     }
 
-    private static JoiningOptions Joining(NodeHost node, RestartInfo former)
+    private static JoiningOptions Joining(NodeHost node, KnownNames names, RestartInfo former)
     {
         node.System.ActorOf(Props.Create(() => new KnownMembersWriter(node.KnownMembers)), "known-members");
         node.System.ActorOf(Props.Create(() => new DepartedMembers(null)), "departed-members");
@@ -83,7 +87,8 @@ internal sealed class RunningNode : IRunningSystem
         {
             Seeds = node.Options.Seeds,
             Advertised = node.Options.Advertised,
-            Known = () => node.KnownMembers.Addresses,
+            Known = () => names.Addresses,
+            Names = names,
             Through = former.Through,
             Moves = former.Moves,
             RaftCluster = () => ClusterOfAsync(node),
