@@ -31,6 +31,11 @@ catch (StartupException e)
     await Console.Error.WriteLineAsync($"raft-lighthouse: {e.Message}");
     return e is BadVariableException or AddressException ? BadUsage : Failed;
 }
+catch (Exception e)
+{
+    await Console.Error.WriteLineAsync($"raft-lighthouse: {UnexpectedFailure.Describe(e)}");
+    return Failed;
+}
 finally
 {
     ProgramLog.Close();

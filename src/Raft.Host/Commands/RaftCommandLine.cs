@@ -6,6 +6,7 @@ using Raft.Host.Hosting;
 using Raft.Host.Rendering;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
+using Raft.Programs.Hosting;
 
 namespace Raft.Host.Commands;
 
@@ -120,6 +121,11 @@ internal static class RaftCommandLine
         {
             await configuration.Error.WriteLineAsync($"raft: {RaftKeys.NameVariables(e.Message)}").ConfigureAwait(false);
             return ExitCode.BadUsage;
+        }
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
+        {
+            await configuration.Error.WriteLineAsync($"raft: {UnexpectedFailure.Describe(e)}").ConfigureAwait(false);
+            return ExitCode.Failed;
         }
     }
 }

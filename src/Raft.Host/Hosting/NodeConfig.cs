@@ -41,6 +41,17 @@ internal static class NodeConfig
         return akka.AddHocon(config, HoconAddMode.Replace);
     }
 
+    /// <summary>Refuses placement, which needs the system group of a service.</summary>
+    /// <exception cref="RaftConfigurationException">A variable or a file turns it on.</exception>
+    public static void RequireNoPlacement(NodeOptions options)
+    {
+        var config = Layers(options, own: "");
+        if (RaftConfig.IsPlaced(config, new SettingsReader(config).Parsed("raft.group", GroupId.Parse)))
+            throw new RaftConfigurationException(
+                "raft.placement is on, but this program runs one group on all its nodes. Turn it off: only a service that "
+                + "embeds the library can place groups.");
+    }
+
     /// <summary>Returns where the nodes keep their journals.</summary>
     /// <exception cref="StartupException">A file in <c>hocon/</c> is missing or does not parse.</exception>
     /// <exception cref="RaftConfigurationException">The name of the group, or of the cluster, is invalid.</exception>

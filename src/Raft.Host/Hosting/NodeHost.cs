@@ -75,6 +75,7 @@ internal sealed class NodeHost : IAsyncDisposable
     /// <exception cref="StartupException">The folder, the address or the configuration can't be used.</exception>
     public static NodeHost Prepare(NodeOptions options)
     {
+        NodeConfig.RequireNoPlacement(options);
         var journals = NodeConfig.Journals(options);
         ProgramJournals.Require(journals);
         var data = options.IsDataShared
