@@ -70,6 +70,7 @@ internal static class Diagnosis
         {
             Earlier = later is null ? [] : first,
             OwnLimits = group.Inspection.Limits.NearlyFull(),
+            IsPlaced = group is RaftGateway { IsPlaced: true } or RaftGroup { Settings.IsPlacementOn: true },
         };
     }
 

@@ -47,7 +47,8 @@ internal static class MembersRule
             $"{member} at {facts.ViewOf(member)!.Node.Address} does not respond"
             + $"{(facts.SeenFrom is { } from ? $" to {from}" : "")}.",
             "Check that its process is running; its log says why it stopped. See also the findings on connectivity. If it is "
-            + $"gone for good, start a new node and run raft members replace {member} NEW."),
+            + "gone for good, start a new node and run "
+            + (facts.IsPlaced ? $"raft drain {member}." : $"raft members replace {member} NEW.")),
         _ => null,
     };
 

@@ -13,7 +13,7 @@ internal static class NonMembersRule
     public static IEnumerable<Finding> Check(ClusterFacts facts)
     {
         var learners = facts.Newest?.Learners ?? [];
-        return learners.Select(OfLearner).Concat(
+        var findings = learners.Select(OfLearner).Concat(
             from seen in facts.Nodes
             let node = seen.Node.NodeId
             where !facts.Members.Contains(node) && learners.All(l => l.NodeId != node)
@@ -27,6 +27,7 @@ internal static class NonMembersRule
             into finding
             where finding is not null
             select finding);
+        return facts.IsPlaced ? findings.Select(LeftToPlanner) : findings;
     }
 
     /// <summary>Reports that the old and the new voters decide together (Raft §6); null if they don't.</summary>
@@ -49,6 +50,10 @@ internal static class NonMembersRule
                 ? "One of them is missing, so writes wait. Start the voters that don't respond, with their data."
                 : "This takes a moment. If it persists, see the other findings.");
     }
+
+    private static Finding LeftToPlanner(Finding finding) => finding.Severity is Severity.Note or Severity.Warning
+        ? finding with { Advice = "The planner adds and removes members. raft placement shows the processes and the moves." }
+        : finding;
 
     private static string Describe(MemberStatus member) =>
         $"{member.NodeId} {(member.Phase == MemberPhase.Joining ? "joins" : "leaves")}";

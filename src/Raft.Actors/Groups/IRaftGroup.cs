@@ -106,7 +106,7 @@ public interface IRaftGroup
     /// <param name="timeout">The time to wait for the answer.</param>
     /// <param name="cancellationToken">Stops waiting, not the change.</param>
     /// <returns>The leader's status.</returns>
-    /// <exception cref="MembersRefusedException">The members were not changed.</exception>
+    /// <exception cref="MembersRefusedException">The members were not changed. With placement they never are.</exception>
     /// <exception cref="NoAnswerException">No answer arrived in time; the change may still be made.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled; the change may still be made.</exception>
     Task<NodeStatus> ChangeMembersAsync(

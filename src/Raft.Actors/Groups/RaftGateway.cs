@@ -45,9 +45,7 @@ public sealed class RaftGateway : IRaftGroup
 
     /// <summary>Creates the gateway of a placed group.</summary>
     internal RaftGateway(ActorSystem system, GroupId group, GroupNodes nodes, RaftSettings settings)
-        : this(system, (group, nodes, settings.Client, settings.WatchBufferBytes))
-    {
-    }
+        : this(system, (group, nodes, settings.Client, settings.WatchBufferBytes)) => IsPlaced = true;
 
     private RaftGateway(ActorSystem system, (GroupId Group, GroupNodes Nodes, ClientSettings Client, int Buffer) of)
     {
@@ -165,6 +163,9 @@ public sealed class RaftGateway : IRaftGroup
     public Task<NodeStatus> ChangeMembersAsync(
         MembersChange change, TimeSpan timeout, CancellationToken cancellationToken = default) =>
         _nodes.ChangeMembersAsync(change, timeout, cancellationToken);
+
+    /// <summary>Whether this process knows that the group is placed.</summary>
+    internal bool IsPlaced { get; }
 
     /// <summary>Whether something has asked for <see cref="Monitor"/>, which then watches for good.</summary>
     internal bool IsMonitored => _monitor.IsValueCreated;

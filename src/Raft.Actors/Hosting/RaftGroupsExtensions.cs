@@ -1,6 +1,7 @@
 using Raft.Actors.Backups;
 using Raft.Actors.Doctor;
 using Raft.Actors.Groups;
+using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Hosting;
@@ -56,9 +57,7 @@ public static class RaftGroupsExtensions
     {
         ArgumentNullException.ThrowIfNull(groups);
         ArgumentNullException.ThrowIfNull(change);
-        if (groups.Placement is not null)
-            throw new MembersRefusedException(
-                MembersRefusal.Invalid, "The planner chooses the members of these groups. Start a process, or drain one.");
+        if (groups.Placement is not null) throw new MembersRefusedException(MembersRefusal.Invalid, MembersPolicy.LeftToPlanner);
         var changed = new List<string>();
 
         // A new node learns of the created groups from the system group, whose voters are also those of the next one.

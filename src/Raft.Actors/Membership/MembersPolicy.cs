@@ -11,6 +11,10 @@ namespace Raft.Actors.Membership;
 /// <param name="DeadNodeTimeout">A node that has been silent for longer is gone; zero if no node counts as gone.</param>
 internal sealed record MembersPolicy(int MinVoters, int MaxVoters, TimeSpan DeadNodeTimeout)
 {
+    /// <summary>Why nobody else may change the members of a placed group, or of the system group beside it.</summary>
+    public const string LeftToPlanner =
+        "With placement, the planner chooses the members: start a process to add it, or drain one to remove it.";
+
     /// <summary>Whether a planner gives and takes the votes. Then nodes only join, as learners.</summary>
     public bool IsPlanned { get; init; }
 

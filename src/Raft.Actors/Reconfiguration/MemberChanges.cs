@@ -26,6 +26,13 @@ internal sealed class MemberChanges(
 
     public void OnChangeMembers(MembersChange change)
     {
+        // Only the planner names the voters that a change is meant for. A node once removed by hand can't join by itself.
+        if (node.Settings.IsPlacementOn && change.IfVoters is null && !state.Members.Current.Removed.Contains(change.Node))
+        {
+            Refuse(MembersRefusal.Invalid, MembersPolicy.LeftToPlanner);
+            return;
+        }
+
         if (WhyNotNow() is { } why)
         {
             Refuse(MembersRefusal.Conflict, why);

@@ -17,5 +17,6 @@ internal static class DamagedJournal
         $"The node keeps running, but might not start again. {Replacement(node)} Stop this one only then.";
 
     private static string Replacement(NodeId node) =>
-        $"Start a new node to replace this one: raft members replace {node} NEW, or ChangeMembersAsync in code.";
+        $"Start a new node to replace this one: raft members replace {node} NEW, or ChangeMembersAsync in code. With "
+        + "placement, drain this one instead.";
 }

@@ -1,5 +1,6 @@
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.Hosting;
+using Raft.Actors.Membership;
 using Raft.Host.Client;
 using Raft.Host.Rendering;
 
@@ -14,6 +15,8 @@ internal sealed class ServiceMembersChanging(ClientCall call, MembersRequest req
     public async Task RunAsync(bool waits, CancellationToken cancellationToken)
     {
         var found = await ServiceGroups.FindAsync(call.Api, cancellationToken).ConfigureAwait(false);
+        if (call.Api.Group is null && found is { AllGroups: true, Placement: true })
+            throw new CommandFailedException(MembersPolicy.LeftToPlanner);
         ServiceGroups.WarnIfPartial(call, found);
         var changed = call.Api.Group is null && found is { AllGroups: true, Groups.Count: > 1 }
             ? await ChangeAllAsync(found, waits, cancellationToken).ConfigureAwait(false)

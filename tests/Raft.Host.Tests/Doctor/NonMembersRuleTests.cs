@@ -19,6 +19,18 @@ public sealed class NonMembersRuleTests
     };
 
     [Fact]
+    public void With_placement_the_advice_names_no_command_that_would_be_refused()
+    {
+        var waiting = Outside(new NodeDown(N4, "it has no cluster yet", IsHalted: false));
+        var facts = Healthy with { Nodes = [.. Healthy.Nodes.Take(2), Healthy.Nodes[2] with { Status = null }, waiting] };
+
+        var advice = string.Concat(MembersRule.Check(facts with { IsPlaced = true }).Select(finding => finding.Advice));
+
+        Assert.Contains("raft drain n3", advice, StringComparison.Ordinal);
+        Assert.DoesNotContain("raft members", advice, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_node_that_waits_outside_can_be_added()
     {
         var facts = Healthy with

@@ -1,0 +1,84 @@
+using System.Net;
+using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Groups;
+using Raft.Actors.Membership;
+using Raft.Actors.Protocol;
+using Raft.Host.Client;
+using Raft.Host.Tests.Commands;
+using Raft.ReplicatedActors.Slots;
+using Xunit;
+
+namespace Raft.Host.Tests.Services.Placement;
+
+/// <summary>No probe and no command makes an outage of a service with placement worse.</summary>
+[Trait(Lane.Name, Lane.Soak)]
+public sealed class PartialOutageTests
+{
+    [Fact]
+    public async Task While_a_group_is_down_processes_become_ready_and_every_status_names_it()
+    {
+        await using var fleet = new Fleet
+        {
+            Options = (_, raft) => (raft.Replicas, raft.HibernateAfter) = (1, TimeSpan.FromSeconds(1)),
+            Tills = tills => (tills.Groups, tills.MaxGroups) = (3, 3),
+        };
+        await fleet.StartAsync(1, 2, 3);
+        var placed = await fleet.SettlesAsync(status => status.Processes.Count(process => process.Replicas == 1) == 3);
+        var down = placed.Groups.Single(group => group.Leader == new NodeId("n3")).Name;
+
+        await fleet.StopAsync();
+        await fleet.StartAsync(1, 2);
+
+        foreach (var process in new[] { 1, 2 }) Assert.Contains($"Group {down}: ", await WhenReadyAsync(fleet, process));
+        var slots = fleet.ServicesOf(1).GetRequiredService<ActorSlots>();
+        await Eventually.GetAsync(() => slots.GetStatusAsync(), status => status.SilentGroups.SequenceEqual([down]));
+        string[] commands = ["kinds", "groups", "placement", "doctor"];
+        Assert.All(await Task.WhenAll(commands.Select(line => RunAsync(fleet, line))), run => Assert.Contains(down, run.Output));
+    }
+
+    [Fact]
+    public async Task Simultaneous_drains_leave_enough_processes_and_nobody_changes_members_by_hand()
+    {
+        await using var fleet = new Fleet { Tills = tills => tills.MaxGroups = 2 };
+        await fleet.StartAsync(1, 2, 3, 4);
+        await fleet.SettlesAsync(status => status.Processes.Count(process => process.Replicas > 0) == 4);
+
+        foreach (var line in new[] { "members remove n2", "members add n5", "members remove n2 --group tills-0 --force" })
+            Assert.Contains(MembersPolicy.LeftToPlanner, (await RunAsync(fleet, line)).EndedWith(ExitCode.Failed).Error);
+        var failures = await Task.WhenAll(Enumerable.Range(1, 4).Select(
+            process => Record.ExceptionAsync(() => fleet[process].Placement!.DrainAsync(new NodeId($"n{process}")))));
+
+        Assert.Single(failures, failure => failure is null);
+        Assert.Equal(3, failures.Count(failure => failure is MembersRefusedException { Refusal: MembersRefusal.Invalid }));
+    }
+
+    [Fact]
+    public async Task Without_placement_a_process_with_created_groups_is_ready_after_a_full_restart()
+    {
+        await using var fleet = new Fleet { CreatesGroups = true, Options = (_, raft) => raft.Placement = false };
+        await fleet.StartAsync(1, 2, 3);
+        await WhenReadyAsync(fleet, 1);
+        await fleet[1].CreateAsync("tenant", "store");
+
+        await fleet.StopAsync();
+        await fleet.StartAsync(1, 2);
+
+        await WhenReadyAsync(fleet, 1);
+        Assert.Contains(fleet[1].All, group => group.Name == "tenant");
+    }
+
+    private static Task<CommandRun> RunAsync(Fleet fleet, string line) =>
+        CommandLine.RunAsync([], [.. line.Split(' '), "--node", $"{fleet.UrlOf(1)}/raft"]);
+
+    private static async Task<string> WhenReadyAsync(Fleet fleet, int process)
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        async Task<(HttpStatusCode Status, string Body)> AskAsync()
+        {
+            using var answer = await http.GetAsync($"{fleet.UrlOf(process)}/health/ready");
+            return (answer.StatusCode, await answer.Content.ReadAsStringAsync());
+        }
+
+        return (await Eventually.GetAsync(AskAsync, answer => answer.Status == HttpStatusCode.OK)).Body;
+    }
+}
