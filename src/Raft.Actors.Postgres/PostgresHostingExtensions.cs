@@ -10,6 +10,12 @@ namespace Raft.Actors.Postgres;
 public static class PostgresHostingExtensions
 {
     /// <summary>
+    /// Akka.Persistence.Sql names the process as the writer, so the filter would refuse or drop the events of an actor that has
+    /// returned to a process. The table's key refuses a second writer, and a node checks its own events.
+    /// </summary>
+    private const string Unfiltered = "akka.persistence.journal.sql.replay-filter.mode = off";
+
+    /// <summary>
     /// Makes the table <c>raft_journal</c> the default journal of the ActorSystem, and creates it if it does not exist. Each
     /// node's journal is locked while the ActorSystem runs, and learns when the database has lost its events. Clusters that share
     /// a database need different names in <see cref="RaftOptions.JournalCluster"/>, from their first start.
@@ -34,6 +40,7 @@ public static class PostgresHostingExtensions
         return builder
             .AddHocon(Plugin(), HoconAddMode.Prepend)
             .AddHocon(PostgresMonitor.ConfigOf(database), HoconAddMode.Prepend)
+            .AddHocon(Unfiltered, HoconAddMode.Append)
             .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
             .WithJournal(folder, options.Opened, (_, host) =>
             {

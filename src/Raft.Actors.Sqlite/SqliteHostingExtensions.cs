@@ -97,7 +97,7 @@ public static class SqliteHostingExtensions
         AddOptions(builder, file.ConnectionString);
         return builder
             .AddHocon($"{Plugin}\n{SqliteNodeJournal.ConfigOf(file)}", HoconAddMode.Prepend)
-            .AddHocon("akka.persistence.journal.sql.disk-reserve = 16MiB", HoconAddMode.Append)
+            .AddHocon("akka.persistence.journal.sql { disk-reserve = 16MiB, replay-filter.mode = fail }", HoconAddMode.Append)
             .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
             .WithJournal(path, options.Opened, (system, host) =>
                 new SqliteJournals(host with { EndsAfterFailedSync = options.EndProcessAfterFailedSync })
