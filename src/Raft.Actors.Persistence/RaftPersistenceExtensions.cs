@@ -1,3 +1,4 @@
+using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
@@ -72,6 +73,12 @@ public static class RaftPersistenceExtensions
             throw new RaftConfigurationException(
                 $"{other} has replaced the Raft journal as the default. Call WithRaftPersistence after configuring it, or turn "
                 + "IsDefaultPlugin off.");
+        foreach (var plugin in (string[])[PersistenceGroups.Journal, PersistenceGroups.SnapshotStore])
+        {
+            if (Payloads.SerializerOf(system, plugin) is { } name && KnownSerializers.Of(system).All(one => one.Alias != name))
+                throw new RaftConfigurationException($"{plugin}.serializer is '{name}', but no serializer has that name.");
+        }
+
         const string Key = "raft.max-command-bytes";
         if (Names(options).Any(group => RaftConfig.ForGroup(config, new GroupId(group)).GetByteSize(Key, null) < Limits.Command))
             throw new RaftConfigurationException($"WithRaftPersistence needs {Key} of at least {Limits.Command}.");
@@ -85,6 +92,9 @@ public static class RaftPersistenceExtensions
         public override string Identifier { get; set; } = "raft";
 
         protected override Config InternalDefaultConfig => Defaults.GetConfig(PersistenceGroups.Journal);
+
+        /// <summary>Akka.Hosting would put <c>serializer = null</c> above the application's HOCON.</summary>
+        protected override StringBuilder Build(StringBuilder sb) => base.Build(sb).Replace("serializer = null", "");
     }
 
     /// <summary>A process is not ready until the number of groups is confirmed, so a rollout of a wrong one stops.</summary>

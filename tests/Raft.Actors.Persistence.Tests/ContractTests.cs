@@ -13,6 +13,35 @@ public sealed class ContractTests(ContractTests.Fixture shared) : IClassFixture<
     private readonly Service _service = shared.Service;
     private readonly Probe _actor = new(shared.Service);
 
+    [Fact]
+    public async Task A_persistence_id_with_a_lone_surrogate_is_refused_and_reaches_no_other_history()
+    {
+        var (whole, half) = (new Probe(_service) { Id = "😀\ufffd" }, new Probe(_service) { Id = "😀\ud800" });
+        await whole.WriteAsync(1, "one");
+        var (saved, latest) = (await whole.SaveAsync(1, "state"), SnapshotSelectionCriteria.Latest);
+
+        half.Journal(new ReplayMessages(1, 9, 9, half.Id, half.Ref));
+        Assert.Contains("not valid Unicode", (await half.ExpectAsync<ReplayMessagesFailure>()).Cause.Message);
+        half.Journal(new DeleteMessagesTo(half.Id, 9, half.Ref));
+        await half.ExpectAsync<DeleteMessagesFailure>();
+        await half.SnapshotsAsync<LoadSnapshotFailed>(new LoadSnapshot(half.Id, latest, 9));
+        await half.SnapshotsAsync<DeleteSnapshotsFailure>(new DeleteSnapshots(half.Id, latest));
+        await half.SnapshotsAsync<SaveSnapshotFailure>(new SaveSnapshot(new SnapshotMetadata(half.Id, 1, saved.Timestamp), "x"));
+        half.Journal(new WriteMessages([half.Atomic(2, "two")], half.Ref, actorInstanceId: 1));
+        await half.ExpectAsync<WriteMessagesFailed>();
+        Assert.Throws<ArgumentException>(() => _service.Queries.EventsByPersistenceId(half.Id, 1, 9));
+
+        Assert.Equal(("one | 1", "state"), (await whole.ReplayAsync(), await whole.LoadAsync(latest)));
+    }
+
+    [Fact]
+    public async Task A_tag_or_a_manifest_with_a_lone_surrogate_is_refused()
+    {
+        Assert.StartsWith("A tag is not valid Unicode", await _service.Open("half tagged").WriteAsync("half tagged"));
+        Assert.Contains("manifest is not valid Unicode", await _service.Open("half named").WriteAsync("half named"));
+        Assert.Throws<ArgumentException>(() => _service.Queries.EventsByTag("t\ud800", Offset.NoOffset()));
+    }
+
     [Theory]
     [InlineData(1, long.MaxValue, long.MaxValue, "a b c d | 4")]
     [InlineData(2, 3, long.MaxValue, "b c | 4")]

@@ -6,6 +6,7 @@ using Akka.Persistence.Query;
 using Akka.Persistence.Sql;
 using Akka.Persistence.Sql.Query;
 using Akka.Streams.Dsl;
+using Microsoft.Data.Sqlite;
 using Raft.Actors.Persistence.Import;
 using Xunit;
 
@@ -62,20 +63,134 @@ public sealed class ImportTests : IDisposable
     }
 
     [Fact]
-    public async Task A_journal_with_event_adapters_is_refused()
+    public async Task An_actor_that_has_returned_to_a_process_recovers_from_its_own_journal_as_it_would_without_Raft()
     {
         await using var service = await StartAsync(groups: 1);
-        var import = new RaftPersistenceImport
-        {
-            Journal = "akka.persistence.journal.raft",
-            SnapshotStore = null,
-            Events = service.Queries,
-            PersistenceIds = [],
-        };
+        await WriteInTwoProcessesAsync(service);
 
-        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => import.RunAsync(service.System));
+        // Akka.Persistence's default drops the third event.
+        Assert.Equal("one two | 3", await Former(service, "a").ReplayAsync());
+    }
 
-        Assert.Contains("has event adapters", refusal.Message);
+    [Theory]
+    [InlineData("fail")]
+    [InlineData("repair-by-discard-old")]
+    public async Task All_events_of_an_actor_that_has_returned_to_a_process_are_copied_whatever_the_replay_filter(string mode)
+    {
+        await using var service = await StartAsync(groups: 1, $"akka.persistence.journal.former.replay-filter.mode = {mode}");
+        await WriteInTwoProcessesAsync(service);
+        await Former(service, "a").WriteAsync(4, "four");
+        Execute("UPDATE journal SET writer_uuid = 'third' WHERE sequence_number = 4");
+
+        Assert.Equal(4, await ImportAsync(service, Query(service)));
+
+        Assert.Equal("one two three four | 4", await new Probe(service) { Id = "a" }.ReplayAsync());
+    }
+
+    [Fact]
+    public async Task Events_and_snapshots_keep_their_bytes_their_serializer_and_its_manifest()
+    {
+        await using var service = await StartAsync(1, Marking.For("journal.former") + Marking.For("snapshot-store.former"));
+        await Former(service, "a").WriteAsync(1, new Version(1, 2));
+        await Former(service, "a").SaveAsync(1, new Note("state"));
+        await Former(service, "a").WriteAsync(2, new Note("two"));
+
+        await ImportAsync(service, Query(service));
+
+        var copy = new Probe(service) { Id = "a" };
+        Assert.Equal("Version(1.2) Note(two) | 2", await copy.ReplayAsync());
+        Assert.Equal(new Note("Note(state)"), await copy.LoadAsync(SnapshotSelectionCriteria.Latest));
+    }
+
+    [Fact]
+    public async Task Event_adapters_are_bypassed_and_one_that_hides_an_event_from_the_query_stops_the_import()
+    {
+        await using var service = await StartAsync(
+            groups: 1,
+            $$"""
+            akka.persistence.journal.former {
+              event-adapters.twice = "{{typeof(Twice).AssemblyQualifiedName}}"
+              event-adapter-bindings { "System.Object" = twice }
+            }
+            """);
+        await Former(service, "a").WriteAsync(1, "one");
+
+        Assert.Equal(1, await ImportAsync(service, Query(service)));
+        Assert.Equal("one | 1", await new Probe(service) { Id = "a" }.ReplayAsync());
+
+        await Former(service, "b").WriteAsync(1, "hidden");
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => ImportAsync(service, Query(service)));
+        Assert.Contains("has events of b that its query did not list", refusal.Message);
+    }
+
+    [Fact]
+    public async Task The_counts_reveal_an_event_that_an_earlier_run_has_missed()
+    {
+        await using var service = await StartAsync(groups: 1);
+        await Former(service, "a").WriteAsync(1, "one", "two", "three");
+        Execute("UPDATE journal SET deleted = 1 WHERE sequence_number = 2");
+        await ImportAsync(service, Query(service));
+        Execute("UPDATE journal SET deleted = 0");
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => ImportAsync(service, Query(service)));
+
+        Assert.Contains("a has 3 events in akka.persistence.journal.former, but 2", refusal.Message);
+    }
+
+    [Fact]
+    public async Task The_journal_of_the_nodes_and_snapshots_in_files_can_be_the_source()
+    {
+        await using var service = await StartAsync(1, $"akka.persistence.snapshot-store.local.dir = \"{_folder.File("s")}\"");
+        var (former, copy) = (new Probe(service, "sql", "local") { Id = "a" }, new Probe(service) { Id = "a" });
+        await former.WriteAsync(1, "one");
+        await former.SaveAsync(1, "state");
+
+        await ImportOneAsync(service, "sql", maySerialize: false);
+
+        Assert.Equal(("one | 1", "state"), (await copy.ReplayAsync(), await copy.LoadAsync(SnapshotSelectionCriteria.Latest)));
+    }
+
+    [Fact]
+    public async Task What_no_serializer_has_stored_is_serialized_only_on_request()
+    {
+        await using var service = await StartAsync(
+            groups: 1,
+            $"""
+            akka.persistence.snapshot-store.local.dir = "{_folder.File("s")}"
+            akka.persistence.journal.objects.class = "{typeof(SharedMemoryJournal).AssemblyQualifiedName}"
+            """);
+        await new Probe(service, "objects", "local") { Id = "a" }.WriteAsync(1, "one");
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => ImportOneAsync(service, "objects", false));
+
+        Assert.Contains("Set AllowSerialization", refusal.Message);
+        Assert.Equal(1, await ImportOneAsync(service, "objects", maySerialize: true));
+    }
+
+    private static Task<long> ImportOneAsync(Service service, string journal, bool maySerialize) => new RaftPersistenceImport
+    {
+        Journal = $"akka.persistence.journal.{journal}",
+        SnapshotStore = "akka.persistence.snapshot-store.local",
+        Events = new OneEvent(),
+        PersistenceIds = [],
+        AllowSerialization = maySerialize,
+    }.RunAsync(service.System).WaitAsync(Service.Patience);
+
+    /// <summary>Akka.Persistence.Sql stores one writer for each instance of its journal.</summary>
+    private async Task WriteInTwoProcessesAsync(Service service)
+    {
+        await Former(service, "a").WriteAsync(1, "one");
+        await using (var other = await Service.StartAsync(akka => akka.AddHocon(FormerPlugins(), HoconAddMode.Prepend)))
+            await Former(other, "a").WriteAsync(2, "two");
+        await Former(service, "a").WriteAsync(3, "three");
+    }
+
+    private void Execute(string sql)
+    {
+        using var connection = new SqliteConnection($"Data Source={_folder.File("former.db")}");
+        connection.Open();
+        using var command = new SqliteCommand(sql, connection);
+        command.ExecuteNonQuery();
     }
 
     private static Task<long> ImportAsync(Service service, ICurrentAllEventsQuery events)
@@ -96,8 +211,11 @@ public sealed class ImportTests : IDisposable
     private static SqlReadJournal Query(Service service) =>
         service.System.ReadJournalFor<SqlReadJournal>("akka.persistence.query.journal.former");
 
+    private Task<Service> StartAsync(int groups, string hocon = "") =>
+        Service.StartAsync(_folder, groups, hocon: ConfigurationFactory.ParseString(hocon).WithFallback(FormerPlugins()));
+
     /// <summary>Copies the sections of Akka.Persistence.Sql, because the nodes have the usual id of its journal.</summary>
-    private Task<Service> StartAsync(int groups)
+    private Config FormerPlugins()
     {
         var own = ConfigurationFactory.ParseString(
             $"""
@@ -110,7 +228,19 @@ public sealed class ImportTests : IDisposable
         var sections = ((string[])["journal", "snapshot-store", "query.journal"]).Select(kind => own
             .WithFallback(SqlPersistence.DefaultConfiguration.GetConfig($"akka.persistence.{kind}.sql"))
             .MoveTo($"akka.persistence.{kind}.former"));
-        return Service.StartAsync(_folder, groups, hocon: sections.Aggregate((all, next) => all.WithFallback(next)));
+        return sections.Aggregate((all, next) => all.WithFallback(next));
+    }
+
+    private sealed class Twice : IReadEventAdapter
+    {
+        public IEventSequence FromJournal(object evt, string manifest) =>
+            evt is "hidden" ? EventSequence.Empty : EventSequence.Create(evt, evt);
+    }
+
+    private sealed class OneEvent : ICurrentAllEventsQuery
+    {
+        public Source<EventEnvelope, Akka.NotUsed> CurrentAllEvents(Offset offset) =>
+            Source.Single(new EventEnvelope(Offset.Sequence(1), "a", 1, "one", timestamp: 1, tags: []));
     }
 
     /// <summary>A query that lacks the later events.</summary>

@@ -14,11 +14,12 @@ internal sealed class Probe
 
     /// <param name="service">The service.</param>
     /// <param name="plugin">The last word of the ids of both plugins.</param>
-    public Probe(Service service, string plugin = "raft")
+    /// <param name="snapshots">That of the snapshot store, if it has another.</param>
+    public Probe(Service service, string plugin = "raft", string? snapshots = null)
     {
         var plugins = Akka.Persistence.Persistence.Instance.Apply(service.System);
         _journal = plugins.JournalFor($"akka.persistence.journal.{plugin}");
-        _snapshots = plugins.SnapshotStoreFor($"akka.persistence.snapshot-store.{plugin}");
+        _snapshots = plugins.SnapshotStoreFor($"akka.persistence.snapshot-store.{snapshots ?? plugin}");
         Ref = service.System.ActorOf(Props.Create(() => new Collector(_inbox)));
     }
 
@@ -63,7 +64,7 @@ internal sealed class Probe
         return ExpectAsync<T>();
     }
 
-    public async Task<SnapshotMetadata> SaveAsync(long sequenceNr, string state) => (await SnapshotsAsync<SaveSnapshotSuccess>(
+    public async Task<SnapshotMetadata> SaveAsync(long sequenceNr, object state) => (await SnapshotsAsync<SaveSnapshotSuccess>(
         new SaveSnapshot(new SnapshotMetadata(Id, sequenceNr, DateTime.UtcNow), state))).Metadata;
 
     public async Task<object?> LoadAsync(SnapshotSelectionCriteria criteria, long to = long.MaxValue) =>

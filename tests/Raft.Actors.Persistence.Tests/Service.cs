@@ -110,11 +110,12 @@ internal sealed class FailureListener(TaskCompletionSource failed) : UntypedActo
 
 internal sealed class Tagger : IWriteEventAdapter
 {
-    public string Manifest(object evt) => "";
+    public string Manifest(object evt) => evt is "half named" ? "m\udc00" : "";
 
     public object ToJournal(object evt) => evt switch
     {
         "overtagged" => new Tagged(evt, [new string('t', 20_000)]),
+        "half tagged" => new Tagged(evt, ["t\ud800"]),
         "unadaptable" => throw new InvalidOperationException("The adapter failed."),
         string text when text.StartsWith("red", StringComparison.Ordinal) => new Tagged(evt, ["red"]),
         _ => evt,

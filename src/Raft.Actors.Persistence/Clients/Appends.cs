@@ -11,11 +11,12 @@ namespace Raft.Actors.Persistence.Clients;
 internal sealed class Appends
 {
     private readonly ExtendedActorSystem _system;
+    private readonly string? _serializer;
     private long _bytes;
 
-    public Appends(ExtendedActorSystem system, IEnumerable<AtomicWrite> writes)
+    public Appends(ExtendedActorSystem system, string? serializer, IEnumerable<AtomicWrite> writes)
     {
-        _system = system;
+        (_system, _serializer) = (system, serializer);
         foreach (var write in writes)
         {
             if (All is not [.., var last] || last.PersistenceId != write.PersistenceId || _bytes >= Limits.Part)
@@ -78,15 +79,17 @@ internal sealed class Appends
 
     private Event EventOf(IPersistentRepresentation written)
     {
+        var payload = written.Payload is Tagged wrapped ? wrapped.Payload : written.Payload;
         var stored = new Event
         {
             SequenceNr = written.SequenceNr,
             Timestamp = written.Timestamp > 0 ? written.Timestamp : _system.Scheduler.Now.UtcTicks,
             Writer = written.WriterGuid ?? "",
-            Manifest = written.Manifest ?? "",
-            Payload = Payloads.Serialize(_system, written.Payload is Tagged wrapped ? wrapped.Payload : written.Payload),
+            Manifest = Payloads.RequireUnicode(written.Manifest ?? "", "The event's manifest"),
+            Payload = Payloads.Serialize(_system, payload, _serializer),
         };
-        if (written.Payload is Tagged tagged) stored.Tags.Add(tagged.Tags);
+        if (written.Payload is not Tagged tagged) return stored;
+        foreach (var tag in tagged.Tags) stored.Tags.Add(Payloads.RequireUnicode(tag, "A tag"));
         return stored;
     }
 }

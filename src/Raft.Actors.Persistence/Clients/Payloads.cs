@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Google.Protobuf;
 using Raft.Actors.Persistence.Protocol;
+using Raft.Actors.StateMachines.KeyValue;
 using Serializers = Akka.Serialization.Serialization;
 
 namespace Raft.Actors.Persistence.Clients;
@@ -8,19 +9,35 @@ namespace Raft.Actors.Persistence.Clients;
 /// <summary>Turns events and snapshots into bytes by Akka.NET's serializers, and moves large ones in parts.</summary>
 internal static class Payloads
 {
-    /// <exception cref="ArgumentException">The object is too large.</exception>
-    public static Payload Serialize(ExtendedActorSystem system, object value) => Serializers.WithTransport(system, () =>
+    /// <summary>Returns the <c>serializer</c> of a plugin, without the "json" that Akka.Persistence adds.</summary>
+    public static string? SerializerOf(ActorSystem system, string plugin) =>
+        system.Settings.Config.GetString($"{plugin}.serializer") is { Length: > 0 } name ? name : null;
+
+    /// <param name="system">The ActorSystem.</param>
+    /// <param name="value">The object, or the <see cref="Payload"/> that an import has read.</param>
+    /// <param name="unbound">The serializer for types without a binding; null for that of <see cref="object"/>.</param>
+    /// <exception cref="ArgumentException">The object is too large, or its manifest is not valid Unicode.</exception>
+    public static Payload Serialize(ExtendedActorSystem system, object value, string? unbound)
     {
-        var serializer = system.Serialization.FindSerializerFor(value);
-        var bytes = serializer.ToBinary(value);
-        if (bytes.Length > Limits.Payload) RequireAtMost(Limits.Payload, bytes.Length, $"The serialized {value.GetType().Name}");
-        return new Payload
+        var payload = value as Payload ?? Serializers.WithTransport(system, () =>
         {
-            Serializer = serializer.Identifier,
-            Manifest = Serializers.ManifestFor(serializer, value) ?? "",
-            Data = UnsafeByteOperations.UnsafeWrap(bytes),
-        };
-    });
+            var serializer = system.Serialization.FindSerializerFor(value, unbound);
+            return Of(serializer.Identifier, Serializers.ManifestFor(serializer, value), serializer.ToBinary(value));
+        });
+        if (payload.Data.Length > Limits.Payload)
+            RequireAtMost(Limits.Payload, payload.Data.Length, $"The serialized {value.GetType().Name}");
+        RequireUnicode(payload.Manifest, "The serializer's manifest");
+        return payload;
+    }
+
+    public static Payload Of(int serializer, string? manifest, byte[] bytes) =>
+        new() { Serializer = serializer, Manifest = manifest ?? "", Data = UnsafeByteOperations.UnsafeWrap(bytes) };
+
+    /// <summary>UTF-8 would turn every lone surrogate into U+FFFD, and so different names into one.</summary>
+    /// <exception cref="ArgumentException">The text has one.</exception>
+    public static string RequireUnicode(string text, string what) => KeyValueStore.IsValidText(text)
+        ? text
+        : throw new ArgumentException($"{what} is not valid Unicode: it has half of a surrogate pair.");
 
     /// <exception cref="ArgumentException">The size exceeds the limit.</exception>
     public static void RequireAtMost(int limit, long bytes, string what)

@@ -34,8 +34,12 @@ internal sealed class PersistenceGroups : IExtension
     public static string NameOf(int group) => $"persistence-{group}";
 
     /// <summary>This is a stored format.</summary>
-    public static int NumberOf(string persistenceId, int groups) =>
-        groups == 1 ? 0 : (int)(XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(persistenceId)) % (uint)groups);
+    /// <exception cref="ArgumentException">The id is not valid Unicode, so no group can have it.</exception>
+    public static int NumberOf(string persistenceId, int groups)
+    {
+        Payloads.RequireUnicode(persistenceId, "The persistence id");
+        return groups == 1 ? 0 : (int)(XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(persistenceId)) % (uint)groups);
+    }
 
     public ValueTask<GroupClient> GetAsync(string persistenceId) => GetAsync(NumberOf(persistenceId, Count));
 

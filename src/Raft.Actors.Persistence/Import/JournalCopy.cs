@@ -12,9 +12,10 @@ namespace Raft.Actors.Persistence.Import;
 /// One run of an import. An envelope lacks the manifest and the writer, and a replay lacks the tags and the order, so each event
 /// is read in both ways. Commands go one at a time: what is copied of an actor is always the beginning of its events.
 /// </summary>
-internal sealed class JournalCopy(ExtendedActorSystem system, SourcePlugins source, CancellationToken token)
+internal sealed class JournalCopy(ExtendedActorSystem system, SourcePlugins source, bool maySerialize, CancellationToken token)
 {
     private readonly PersistenceGroups _groups = PersistenceGroups.Of(system);
+    private readonly string? _serializer = Payloads.SerializerOf(system, PersistenceGroups.Journal);
     private readonly ParallelOptions _parallel = new() { MaxDegreeOfParallelism = 16, CancellationToken = token };
 
     /// <summary>The highest sequence number in the Raft journal, of each persistence id so far.</summary>
@@ -30,7 +31,13 @@ internal sealed class JournalCopy(ExtendedActorSystem system, SourcePlugins sour
             if (last <= copied) return;
             var replay = await source.ReplayAsync(own.Key, copied + 1, last, page.Length + 1).ConfigureAwait(false);
             if (replay.Events.Select(e => e.SequenceNr).Except(own.Select(e => e.SequenceNr)).Any()) throw Unlisted(own.Key);
-            foreach (var stored in replay.Events) read[(own.Key, stored.SequenceNr)] = stored;
+            if (replay.Highest < last)
+                throw new InvalidOperationException($"The query lists event {last} of {own.Key}, which {source.Name} lacks.");
+            foreach (var stored in replay.Events)
+            {
+                if (!read.TryAdd((own.Key, stored.SequenceNr), stored))
+                    throw new InvalidOperationException($"{source.Name} has two events {stored.SequenceNr} of {own.Key}.");
+            }
         }).ConfigureAwait(false);
 
         var appends = new List<Append>();
@@ -54,6 +61,7 @@ internal sealed class JournalCopy(ExtendedActorSystem system, SourcePlugins sour
         var copied = await CopiedAsync(id).ConfigureAwait(false);
         var rest = await source.ReplayAsync(id, copied + 1, long.MaxValue, max: 1).ConfigureAwait(false);
         if (rest.Events.Count > 0) throw Unlisted(id);
+        await CompareCountsAsync(id, copied).ConfigureAwait(false);
         if (rest.Highest > copied)
         {
             var deleted = new Append { PersistenceId = id, After = copied, Through = rest.Highest };
@@ -62,10 +70,32 @@ internal sealed class JournalCopy(ExtendedActorSystem system, SourcePlugins sour
 
         if (await source.NewestSnapshotAsync(id).ConfigureAwait(false) is not { } newest) return;
         var store = Akka.Persistence.Persistence.Instance.Apply(system).SnapshotStoreFor(PersistenceGroups.SnapshotStore);
-        var save = new Akka.Persistence.SaveSnapshot(newest.Metadata, newest.Snapshot);
+        var save = new Akka.Persistence.SaveSnapshot(newest.Metadata, Copyable(newest.Snapshot, id));
         if (await store.Ask(save, SourcePlugins.Patience, cancellationToken).ConfigureAwait(false) is SaveSnapshotFailure failure)
             throw new InvalidOperationException($"The snapshot of {id} was not copied: {failure.Cause.Message}", failure.Cause);
     }
+
+    /// <summary>Reads both journals again, so it also covers what earlier runs have copied.</summary>
+    private async Task CompareCountsAsync(string id, long highest)
+    {
+        var (group, copies) = (await _groups.GetAsync(id).ConfigureAwait(false), 0L);
+        var read = new Read { Selection = Selection.ByPersistenceId, Name = id, To = highest, Max = long.MaxValue };
+        while (read.After < read.To)
+        {
+            var page = await group.AskAsync(new Request { Read = read }, token).ConfigureAwait(false);
+            (read.After, read.To, copies) = (page.Position, Math.Min(read.To, page.End), copies + page.Rows.Count);
+        }
+
+        if (await source.CountAsync(id).ConfigureAwait(false) is var stored && stored != copies)
+            throw new InvalidOperationException(
+                $"{id} has {stored} events in {source.Name}, but {copies} in the Raft journal. Keep the former journal.");
+    }
+
+    private object Copyable(object stored, string id) => stored is Payload || maySerialize
+        ? stored
+        : throw new InvalidOperationException(
+            $"The {stored.GetType().Name} of {id} was not stored by a serializer, so it can't be copied as it is. Set "
+            + $"{nameof(RaftPersistenceImport.AllowSerialization)} to serialize it.");
 
     /// <summary>An earlier run has left the same writer's event as the last, or only the same highest number.</summary>
     private async ValueTask<long> CopiedAsync(string id)
@@ -86,11 +116,12 @@ internal sealed class JournalCopy(ExtendedActorSystem system, SourcePlugins sour
 
     private Append AppendOf(IPersistentRepresentation stored, EventEnvelope envelope)
     {
-        var payload = envelope.Tags is { Length: > 0 } tags ? new Tagged(stored.Payload, tags) : stored.Payload;
+        var payload = Copyable(stored.Payload, envelope.PersistenceId);
+        if (envelope.Tags is { Length: > 0 } tags) payload = new Tagged(payload, tags);
         var copy = new Persistent(
             payload, stored.SequenceNr, envelope.PersistenceId, stored.Manifest, isDeleted: false, ActorRefs.NoSender,
             stored.WriterGuid, stored.Timestamp > 0 ? stored.Timestamp : envelope.Timestamp);
-        var appends = new Appends(system, [new AtomicWrite(copy)]);
+        var appends = new Appends(system, _serializer, [new AtomicWrite(copy)]);
         return appends.Rejections[0] is not { } why ? appends.All[0] : throw new InvalidOperationException(
             $"Event {stored.SequenceNr} of {envelope.PersistenceId} can't be copied: {why.Message}", why);
     }
@@ -129,7 +160,8 @@ internal sealed class JournalCopy(ExtendedActorSystem system, SourcePlugins sour
     }
 
     private InvalidOperationException Unlisted(string id) => new(
-        $"{source.Name} has events of {id} that its query did not list. Stop all that writes to it, and run the import again.");
+        $"{source.Name} has events of {id} that its query did not list. Stop all that writes to it, give its event adapters "
+        + "only to the Raft journal, and run the import again.");
 
     private InvalidOperationException Foreign(string id) => new(
         $"{id} has events in the Raft journal that are not in {source.Name}, so its two histories can't be joined.");

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Persistence.Query;
 using Akka.Streams;
 using Akka.Streams.Dsl;
+using Raft.Actors.Persistence.Clients;
 
 namespace Raft.Actors.Persistence.Import;
 
@@ -11,9 +12,7 @@ namespace Raft.Actors.Persistence.Import;
 /// </summary>
 public sealed class RaftPersistenceImport
 {
-    private const int EventsAtOnce = 500;
-
-    /// <summary>The plugin id of the other journal. It must have no event adapters.</summary>
+    /// <summary>The plugin id of the other journal. Its replay filter and its event adapters are bypassed.</summary>
     public required string Journal { get; init; }
 
     /// <summary>The plugin id of its snapshot store; null if there are no snapshots.</summary>
@@ -29,6 +28,12 @@ public sealed class RaftPersistenceImport
     public required IEnumerable<string> PersistenceIds { get; init; }
 
     /// <summary>
+    /// Whether the import serializes what the other plugins store without a serializer of Akka.NET, such as documents. By default
+    /// that fails the import, because there are no bytes to copy.
+    /// </summary>
+    public bool AllowSerialization { get; init; }
+
+    /// <summary>
     /// Runs the import, in one process. No persistent actor may run on either journal until it has succeeded. If it is
     /// interrupted, run it again: it continues.
     /// </summary>
@@ -38,13 +43,41 @@ public sealed class RaftPersistenceImport
     /// <exception cref="InvalidOperationException">The copy would not be exact; the message says why.</exception>
     public async Task<long> RunAsync(ActorSystem system, CancellationToken cancellationToken = default)
     {
-        var source = new SourcePlugins(system, Journal, SnapshotStore, cancellationToken);
-        var copy = new JournalCopy((ExtendedActorSystem)system, source, cancellationToken);
-        var pages = Events.CurrentAllEvents(Offset.NoOffset()).Grouped(EventsAtOnce).RunAsAsyncEnumerable(system.Materializer());
+        if (Journal == PersistenceGroups.Journal)
+            throw new InvalidOperationException($"{Journal} is the Raft journal itself. Name the former journal.");
+        var ids = PersistenceIds.Concat(await AdaptedIdsAsync(system).WaitAsync(cancellationToken).ConfigureAwait(false));
+        var reader = SourceSystem.Start(system, Journal);
+        try
+        {
+            var source = new SourcePlugins(reader, Journal, SnapshotStore, cancellationToken);
+            var copy = new JournalCopy((ExtendedActorSystem)system, source, AllowSerialization, cancellationToken);
+            var copied = await CopyEventsAsync(system, copy, cancellationToken).ConfigureAwait(false);
+            await copy.CompleteAsync(ids).ConfigureAwait(false);
+            return copied;
+        }
+        finally
+        {
+            await reader.Terminate().ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>An adapter can hide all events of an actor from the query, and the import must notice that.</summary>
+    private async Task<IEnumerable<string>> AdaptedIdsAsync(ActorSystem system)
+    {
+        if (system.Settings.Config.GetConfig($"{Journal}.event-adapter-bindings")?.AsEnumerable().Any() != true) return [];
+        return Events is ICurrentPersistenceIdsQuery query
+            ? await query.CurrentPersistenceIds().RunWith(Sink.Seq<string>(), system.Materializer()).ConfigureAwait(false)
+            : throw new InvalidOperationException(
+                $"{Journal} has event adapters, which may hide events from its query. Give them only to the Raft journal.");
+    }
+
+    private async Task<long> CopyEventsAsync(ActorSystem system, JournalCopy copy, CancellationToken cancellationToken)
+    {
+        var pages = Events.CurrentAllEvents(Offset.NoOffset()).Grouped(SourcePlugins.EventsAtOnce)
+            .RunAsAsyncEnumerable(system.Materializer());
         var copied = 0L;
         await foreach (var page in pages.WithCancellation(cancellationToken).ConfigureAwait(false))
             copied += await copy.CopyEventsAsync([.. page]).ConfigureAwait(false);
-        await copy.CompleteAsync(PersistenceIds).ConfigureAwait(false);
         return copied;
     }
 }

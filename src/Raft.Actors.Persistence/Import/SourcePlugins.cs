@@ -3,9 +3,11 @@ using Akka.Persistence;
 
 namespace Raft.Actors.Persistence.Import;
 
-/// <summary>Reads another journal and its snapshot store as a recovering actor does. Thread-safe.</summary>
+/// <summary>Reads another journal and its snapshot store in a <see cref="SourceSystem"/>. Thread-safe.</summary>
 internal sealed class SourcePlugins
 {
+    public const int EventsAtOnce = 500;
+
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
     private readonly ActorSystem _system;
@@ -13,12 +15,8 @@ internal sealed class SourcePlugins
     private readonly IActorRef? _snapshots;
     private readonly CancellationToken _token;
 
-    /// <exception cref="InvalidOperationException">The journal would not return its events as they are stored.</exception>
     public SourcePlugins(ActorSystem system, string journal, string? snapshotStore, CancellationToken token)
     {
-        if (system.Settings.Config.GetConfig($"{journal}.event-adapter-bindings")?.AsEnumerable().Any() == true)
-            throw new InvalidOperationException(
-                $"{journal} has event adapters, so its events would be adapted twice. Give them only to the Raft journal.");
         var plugins = Akka.Persistence.Persistence.Instance.Apply(system);
         (_system, _journal, _token, Name) = (system, plugins.JournalFor(journal), token, journal);
         _snapshots = snapshotStore is null ? null : plugins.SnapshotStoreFor(snapshotStore);
@@ -40,6 +38,16 @@ internal sealed class SourcePlugins
         {
             _system.Stop(reader);
         }
+    }
+
+    /// <summary>Counts the events of an actor, a page at a time.</summary>
+    public async Task<long> CountAsync(string persistenceId)
+    {
+        var (count, after) = (0L, 0L);
+        while ((await ReplayAsync(persistenceId, after + 1, long.MaxValue, EventsAtOnce).ConfigureAwait(false)).Events
+            is [.., var last] page)
+            (count, after) = (count + page.Count, Math.Max(after + 1, last.SequenceNr));
+        return count;
     }
 
     public async Task<SelectedSnapshot?> NewestSnapshotAsync(string persistenceId)

@@ -14,6 +14,7 @@ internal sealed class RaftJournal : AsyncWriteJournal
 {
     private readonly ExtendedActorSystem _system = (ExtendedActorSystem)Context.System;
     private readonly PersistenceGroups _groups = PersistenceGroups.Of(Context.System);
+    private readonly string? _serializer = Payloads.SerializerOf(Context.System, PersistenceGroups.Journal);
     private readonly CallOrder _order = new();
 
     /// <summary>The first answer lets an actor send its next write, whose answers must not overtake the others.</summary>
@@ -63,7 +64,7 @@ internal sealed class RaftJournal : AsyncWriteJournal
     protected override async Task<IImmutableList<Exception>> WriteMessagesAsync(
         IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken)
     {
-        var appends = new Appends(_system, messages);
+        var appends = new Appends(_system, _serializer, messages);
         await StoreAsync(appends.All).ConfigureAwait(false);
         return [.. appends.Rejections!];
     }
@@ -82,7 +83,7 @@ internal sealed class RaftJournal : AsyncWriteJournal
     {
         try
         {
-            var appends = new Appends(_system, PreparePersistentBatch(request.Messages));
+            var appends = new Appends(_system, _serializer, PreparePersistentBatch(request.Messages));
             await StoreAsync(appends.All).ConfigureAwait(false);
             lock (_answering) request.Succeed(appends.Rejections, self);
         }

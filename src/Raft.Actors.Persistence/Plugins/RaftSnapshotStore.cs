@@ -15,6 +15,7 @@ internal sealed class RaftSnapshotStore : SnapshotStore
 {
     private readonly ExtendedActorSystem _system = (ExtendedActorSystem)Context.System;
     private readonly PersistenceGroups _groups = PersistenceGroups.Of(Context.System);
+    private readonly string? _serializer = Payloads.SerializerOf(Context.System, PersistenceGroups.SnapshotStore);
     private readonly CallOrder _order = new();
 
     /// <summary>Looks again if another process replaces the snapshot while its parts are read.</summary>
@@ -37,7 +38,7 @@ internal sealed class RaftSnapshotStore : SnapshotStore
 
     protected override async Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken)
     {
-        var (id, payload) = (metadata.PersistenceId, Payloads.Serialize(_system, snapshot));
+        var (id, payload) = (metadata.PersistenceId, Payloads.Serialize(_system, snapshot, _serializer));
         Payloads.RequireAtMost(
             Limits.Metadata, Encoding.UTF8.GetByteCount(id + payload.Manifest), "The persistence id with the manifest");
         var stored = new Snapshot { Timestamp = metadata.Timestamp.Ticks, Payload = payload };

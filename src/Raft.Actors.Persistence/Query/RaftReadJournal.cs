@@ -75,6 +75,7 @@ public sealed class RaftReadJournal :
     /// <summary>A live query merges by time only what exists at its start: later it would wait for a quiet group.</summary>
     private Source<EventEnvelope, NotUsed> After(Offset? offset, Selection selection, string name, bool isLive)
     {
+        Payloads.RequireUnicode(name, "The tag");
         var start = PositionsOf(offset);
         var last = (offset as FromEnd)?.Count ?? 0;
         bool[] phases = isLive && _groups.Count > 1 ? [false, true] : [isLive];
