@@ -6,7 +6,6 @@ using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Lease.Holding;
 using Raft.Actors.Membership;
-using Raft.Actors.StateMachines.KeyValue;
 using Raft.Client;
 
 namespace Raft.Actors.Lease;
@@ -22,9 +21,7 @@ internal static class LeaseStores
     public static Func<LockStore> Prepare(ExtendedActorSystem system, StoreAddress address)
     {
         if (address.ConnectionString.Length > 0) return OverHttp(system, address.ConnectionString);
-        var setup = system.Settings.Setup.Get<RaftSetup>();
-        if (setup.HasValue && setup.Value.Groups.Any(group => group.Id == address.Group))
-            return () => Of(RaftGroups.Get(system).GetClient(address.Group.Value));
+        if (HasNode(system, address)) return () => Of(RaftGroups.Get(system).GetClient(address.Group.Value));
         if (address.Contacts.Length == 0 && system.Provider is not IClusterActorRefProvider)
             throw RaftLeaseSettings.Refusal(
                 "There is no store. Set Raft in a process with a node, and contacts or connection-string in any other.");
@@ -32,6 +29,12 @@ internal static class LeaseStores
             throw RaftLeaseSettings.Refusal("Add RaftLease.DefaultConfig() as a fallback when you create the ActorSystem.");
         return () => Of(ClientWithoutNode(system, address));
     }
+
+    /// <summary>Returns whether this process runs the store's group.</summary>
+    public static bool HasNode(ActorSystem system, StoreAddress address) =>
+        address.ConnectionString.Length == 0
+        && system.Settings.Setup.Get<RaftSetup>() is { HasValue: true } setup
+        && setup.Value.Groups.Any(group => group.Id == address.Group);
 
     private static Func<LockStore> OverHttp(ActorSystem system, string connectionString)
     {
@@ -52,9 +55,7 @@ internal static class LeaseStores
     private static LockStore Of(IRaftClient client)
     {
         var store = new KeyValueClient(client);
-        return new LockStore(
-            store.AsCoordinationStore(),
-            (key, revision, token) => store.DeleteAsync(key, WriteCondition.Revision(revision), cancellationToken: token));
+        return new LockStore(store.AsCoordinationStore(), LockStore.DeletionIn(store));
     }
 
     private static RaftClient ClientWithoutNode(ExtendedActorSystem system, StoreAddress address)

@@ -5,6 +5,7 @@ using Akka.Event;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Lease.Holding;
+using Raft.Actors.StateMachines.KeyValue;
 using AkkaLease = Akka.Coordination.Lease;
 
 namespace Raft.Actors.Lease;
@@ -36,8 +37,12 @@ public sealed class RaftLease : AkkaLease
         if (settings.LeaseName == RaftLeaseSettings.LeaseOfResolver(config, system.Name)) own = own.ForResolver(config);
         var (locks, name) = (SystemLeases.Of(system).LocksOf(own), own.Prefix + settings.LeaseName);
         (_system, _process, _lock) = (system, locks.Lease, locks.Get(name));
-        (_owner, _actors) = (new LockOwner(settings.OwnerName), new ProtectedActors(system, settings.LeaseName));
-        _ = LockClient.IsValidName(name, out _invalid);
+        _actors = new ProtectedActors(system, settings.LeaseName);
+        _owner = new LockOwner(settings.OwnerName, _actors.IsSingletonOrShard ? _actors.End : null);
+        if (_actors.IsSingleton) SystemLeases.Of(system).Singletons.Enqueue(_actors);
+        _invalid = !LockClient.IsValidName(name, out var problem) ? $"The lease has no valid name. {problem}"
+            : KeyValueStore.IsValidText(settings.OwnerName) ? null
+            : "The name of the lease's owner is not valid Unicode.";
     }
 
     /// <summary>
@@ -61,12 +66,13 @@ public sealed class RaftLease : AkkaLease
     /// <exception cref="LeaseException">The store has refused, or is too late. The lease is not acquired.</exception>
     public override Task<bool> Acquire(Action<Exception>? leaseLostCallback)
     {
-        if (_invalid is not null) return Task.FromException<bool>(new LeaseException($"The lease has no valid name. {_invalid}"));
+        if (_invalid is not null) return Task.FromException<bool>(new LeaseException(_invalid));
+        var running = leaseLostCallback is null ? null : _actors.OfCaller();
         var acquiring = ExplainAsync("acquired", _lock.AcquireAsync(_owner));
         if (leaseLostCallback is null) return IsAcquiredAsync(acquiring);
         var listening = ListenAsync(acquiring);
         var answer = IsAcquiredAsync(listening);
-        _ = ReportLossAsync(answer, listening, leaseLostCallback, _actors.OfCaller());
+        _ = ReportLossAsync(answer, listening, leaseLostCallback, running);
         return answer;
     }
 
@@ -115,7 +121,7 @@ public sealed class RaftLease : AkkaLease
         if (!loss.WasReleased) Call(callback, reason);
         if (running is null) return;
 
-        await SystemLeases.Time.PauseAsync(_process.Times.Margin / 2, CancellationToken.None).ConfigureAwait(false);
+        await loss.GraceEnded.ConfigureAwait(false);
         if (running() is not { } actor || CheckLease()) return;
         Log.Warning("{0} still runs half of stop-margin after the loss of its lease, and is stopped.", actor.Path);
 

@@ -24,6 +24,9 @@ internal sealed record RaftLeaseSettings(StoreAddress Store, string Prefix, Leas
     public static Config Defaults { get; } =
         ConfigurationFactory.FromResource("Raft.Actors.Lease.lease.conf", typeof(RaftLeaseSettings).Assembly);
 
+    /// <summary>What the log calls these leases. The resolver's is lost earlier, while singletons and shards may go on.</summary>
+    public string Subject { get; private init; } = "its leases";
+
     /// <exception cref="RaftConfigurationException">A setting is wrong.</exception>
     public static RaftLeaseSettings Read(Config section)
     {
@@ -69,7 +72,7 @@ internal sealed record RaftLeaseSettings(StoreAddress Store, string Prefix, Leas
         var timeToLive = stableAfter > Shortest ? stableAfter : Shortest;
         var share = timeToLive / Times.TimeToLive;
         var shorter = new LeaseTimes(timeToLive, Times.Interval * share, Times.Margin * share, Times.OperationTimeout);
-        return share >= 1 ? this : this with { Times = shorter };
+        return share >= 1 ? this : this with { Times = shorter, Subject = "the lease of its split-brain resolver" };
     }
 
     private static LeaseTimes TimesOf(Config config)

@@ -1,4 +1,4 @@
-using Akka;
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Event;
@@ -26,6 +26,8 @@ internal sealed class SystemLeases : IExtension
     public static TimeProvider Time => TimeProvider.System;
 #pragma warning restore RS0030
 
+    public ConcurrentQueue<ProtectedActors> Singletons { get; } = [];
+
     public static SystemLeases Of(ActorSystem system) => system.WithExtension<SystemLeases, Provider>();
 
     /// <summary>Returns the locks with some settings. The first call asks for their lease, long before a partition.</summary>
@@ -38,9 +40,10 @@ internal sealed class SystemLeases : IExtension
             if (!_stores.TryGetValue(settings.Store, out var store))
                 _stores[settings.Store] = store = ConnectAsync(LeaseStores.Prepare(_system, settings.Store));
             var log = Logging.GetLogger(_system, typeof(RaftLease));
-            var locks = new ProcessLocks(new ProcessLease(store, settings.Times, Time, text => log.Warning("{0}", text)));
+            var locks = new ProcessLocks(
+                new ProcessLease(store, settings.Times, Time, text => log.Warning("{0}", text)) { Subject = settings.Subject });
             _ = locks.RunAsync(_ended.Token);
-            _ = TidyAtShutdownAsync(locks, store);
+            _ = JoinShutdownAsync(locks, settings, store);
             return _locks[(settings.Store, settings.Times)] = locks;
         }
     }
@@ -53,17 +56,10 @@ internal sealed class SystemLeases : IExtension
         return connect();
     }
 
-    /// <summary>Shards and singletons don't wait for their releases, and their successors would wait for the expiry.</summary>
-    private async Task TidyAtShutdownAsync(ProcessLocks locks, Task store)
+    private async Task JoinShutdownAsync(ProcessLocks locks, RaftLeaseSettings settings, Task store)
     {
         await store.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        var shutdown = CoordinatedShutdown.Get(_system);
-        shutdown.AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "raft-release-leases", async () =>
-        {
-            await locks.TidyAsync().WaitAsync(shutdown.Timeout(CoordinatedShutdown.PhaseBeforeActorSystemTerminate) / 2, Time)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            return Done.Instance;
-        });
+        new LeaseShutdown(_system, locks, settings).Register(() => Singletons.Any(actors => actors.RunsSingleton));
     }
 
     private sealed class Provider : ExtensionIdProvider<SystemLeases>

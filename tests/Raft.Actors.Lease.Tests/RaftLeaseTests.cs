@@ -57,6 +57,18 @@ public sealed class RaftLeaseTests(Service service) : IClassFixture<Service>
     }
 
     [Fact]
+    public async Task A_name_or_an_owner_with_a_lone_surrogate_is_refused_and_costs_no_other_lease()
+    {
+        var bystander = service.LeaseOf("bystander");
+        await bystander.Acquire();
+
+        foreach (var lease in (RaftLease[])[service.LeaseOf("half\ud800"), service.LeaseOf("whole", "half\udc00")])
+            Assert.Contains("not valid Unicode", (await Assert.ThrowsAsync<LeaseException>(lease.Acquire)).Message);
+
+        Assert.True(bystander.CheckLease());
+    }
+
+    [Fact]
     public async Task The_lease_of_a_singleton_is_released_only_when_the_singleton_has_stopped()
     {
         var (name, singletons) = StartSingleton("slow");

@@ -1,5 +1,6 @@
 using System.Text;
 using Raft.Actors.Clients;
+using Raft.Actors.StateMachines.KeyValue;
 using Raft.Coordination;
 
 namespace Raft.Actors.Lease.Holding;
@@ -20,6 +21,9 @@ internal sealed class LockStore(ICoordinationStore requests, DeleteRevision dele
 
     /// <summary>The store without the limit, so that no renewal waits behind the requests of locks.</summary>
     public ICoordinationStore Leases => requests;
+
+    public static DeleteRevision DeletionIn(KeyValueClient store) =>
+        (key, revision, token) => store.DeleteAsync(key, WriteCondition.Revision(revision), cancellationToken: token);
 
     public Task<LockState> EnqueueAsync(string name, long lease, string owner, CancellationToken cancellationToken) =>
         _turns.RunAsync(

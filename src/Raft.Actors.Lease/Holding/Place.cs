@@ -47,19 +47,34 @@ internal sealed class Place(SharedLease lease, LockOwner owner)
         var replaced = new TaskCompletionSource();
         Interlocked.Exchange(ref _listener, replaced)?.SetResult();
         return await Task.WhenAny(replaced.Task, _stopped.Task, lease.Lost).ConfigureAwait(false) == lease.Lost
-            ? new Loss(await lease.Lost.ConfigureAwait(false), WasReleased: _stage == Stage.Released)
+            ? new Loss(await lease.Lost.ConfigureAwait(false), WasReleased: _stage == Stage.Released, lease.WhenGraceEndedAsync())
             : null;
     }
 }
 
 /// <summary>Somebody in this process who wants a lock. Two objects are two owners, even with one name.</summary>
 /// <param name="name">What the store shows as the lock's value.</param>
-internal sealed class LockOwner(string name)
+/// <param name="end">Stops its work for good, and returns what completes then; null if its work is unknown.</param>
+internal sealed class LockOwner(string name, Func<Task?>? end = null)
 {
+    private bool _isDismissed;
+
     public string Name => name;
+
+    /// <summary>Whether its process is ending, so that it acquires nothing any more.</summary>
+    public bool IsDismissed => Volatile.Read(ref _isDismissed);
+
+    /// <returns>What completes when its work has stopped; null if that can't be known.</returns>
+    public Task? Dismiss()
+    {
+        if (end is null) return null;
+        Interlocked.Exchange(ref _isDismissed, true);
+        return end();
+    }
 }
 
 /// <summary>The loss of a lock whose holder has not stopped.</summary>
 /// <param name="Reason">A sentence.</param>
 /// <param name="WasReleased">Whether the holder has released the lock, and is stopping.</param>
-internal sealed record Loss(string Reason, bool WasReleased);
+/// <param name="GraceEnded">Completes when a holder that still runs must be stopped.</param>
+internal sealed record Loss(string Reason, bool WasReleased, Task GraceEnded);

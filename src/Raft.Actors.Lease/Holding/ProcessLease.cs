@@ -19,11 +19,20 @@ internal sealed class ProcessLease(Task<LockStore> store, LeaseTimes times, Time
 
     public LeaseTimes Times => times;
 
+    /// <summary>What is lost with the lease, for the log.</summary>
+    public string Subject { get; init; } = "its leases";
+
     /// <summary>Whether the store has ever granted a lease.</summary>
     public bool HasBegun => _lease is not null;
 
+    /// <summary>Whether it gets no further lease.</summary>
+    public bool HasEnded { get; private set; }
+
+    /// <summary>The lease; null while the process has none.</summary>
+    public SharedLease? Current => _lease is { } lease && lease.Check() ? lease : null;
+
     /// <summary>Why the process has no lease, as a sentence; null if it has one.</summary>
-    public string? Problem => _lease?.Check() == true ? null : _problem ?? "The store has not answered yet.";
+    public string? Problem => Current is not null ? null : _problem ?? "The store has not answered yet.";
 
     /// <summary>Keeps a lease until it is cancelled. The last one is left to expire.</summary>
     /// <param name="audit">Called once in each interval while there is a lease.</param>
@@ -37,8 +46,10 @@ internal sealed class ProcessLease(Task<LockStore> store, LeaseTimes times, Time
             Interlocked.Exchange(ref _granted, new TaskCompletionSource()).SetResult();
             _ = AuditAsync(lease, audit);
             var reason = _problem = await lease.Lost.ConfigureAwait(false);
-            if (!cancellationToken.IsCancellationRequested) warn($"This process has lost its leases. {reason}");
+            if (!cancellationToken.IsCancellationRequested) warn($"This process has lost {Subject}. {reason}");
         }
+
+        HasEnded = true;
     }
 
     /// <summary>Waits until the process has a lease.</summary>
@@ -47,7 +58,7 @@ internal sealed class ProcessLease(Task<LockStore> store, LeaseTimes times, Time
         while (true)
         {
             var granted = Volatile.Read(ref _granted).Task;
-            if (_lease is { } lease && lease.Check()) return lease;
+            if (Current is { } lease) return lease;
             await granted.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
     }

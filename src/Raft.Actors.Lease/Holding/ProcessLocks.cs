@@ -28,8 +28,8 @@ internal sealed class ProcessLocks(ProcessLease lease)
     /// <summary>Keeps the lease, and audits the locks, until it is cancelled.</summary>
     public Task RunAsync(CancellationToken cancellationToken) => lease.RunAsync(AuditAsync, cancellationToken);
 
-    /// <summary>Tries to finish the releases that are under way. It does not throw.</summary>
-    public Task TidyAsync() => Task.WhenAll(All.Where(one => one.HasLeftover).Select(one => one.TidyAsync()));
+    /// <inheritdoc cref="SharedLock.VacateAsync"/>
+    public Task VacateAsync() => Task.WhenAll(All.Select(one => one.VacateAsync()));
 
     /// <summary>A restored store that lacks any held lock lacks the newest, so each audit includes that one.</summary>
     private Task AuditAsync(SharedLease current)

@@ -11,6 +11,7 @@ internal sealed class SharedLease
     private readonly LeaseHandle _handle;
     private readonly TimeSpan _margin;
     private readonly TaskCompletionSource<string> _lost = new();
+    private readonly TaskCompletionSource _graceEnded = new();
 
     public SharedLease(LeaseHandle handle, TimeSpan margin, TimeProvider time)
     {
@@ -28,6 +29,12 @@ internal sealed class SharedLease
 
     /// <summary>Cancelled at the loss.</summary>
     public CancellationToken Ended => _handle.Lost;
+
+    /// <summary>
+    /// Completes when holders that still run must be stopped. Each gets a task of its own, because only the first that awaits a
+    /// task continues without the thread pool.
+    /// </summary>
+    public Task WhenGraceEndedAsync() => Task.WhenAny(_graceEnded.Task, MarginPassed);
 
     /// <summary>Returns whether the lease is alive. It reads the clock, so it is right after a pause of the process.</summary>
     public bool Check()
@@ -50,6 +57,8 @@ internal sealed class SharedLease
             if (Left is { Ticks: > 0 } left) await time.PauseAsync(left, Ended).ConfigureAwait(false);
         }
 
-        await time.PauseAsync(_margin, CancellationToken.None).ConfigureAwait(false);
+        await time.PauseAsync(_margin / 2, CancellationToken.None).ConfigureAwait(false);
+        _graceEnded.SetResult();
+        await time.PauseAsync(_margin / 2, CancellationToken.None).ConfigureAwait(false);
     }
 }

@@ -59,6 +59,14 @@ internal sealed class SharedLock(string name, ProcessLease process)
         return await _turns.RunAsync(InTurnAsync, CancellationToken.None).WaitAsync(token).ConfigureAwait(false);
     }
 
+    /// <summary>
+    /// Stops the holder's work and then frees the lock, because the process ends. A lock whose work is unknown is left to expire.
+    /// </summary>
+    /// <exception cref="OperationCanceledException">The operation has timed out.</exception>
+    public Task VacateAsync() => _place?.Owner is { } owner && owner.Dismiss() is { } stopped
+        ? ReleaseAsync(owner, stopped)
+        : HasLeftover ? TidyAsync() : Task.CompletedTask;
+
     /// <summary>Tries to give up a place that nobody holds. It does not throw.</summary>
     /// <param name="suspected">A lease that may have a place of which this process does not know; null for none.</param>
     public Task TidyAsync(SharedLease? suspected = null) => process.TryAsync((store, token) => _turns.RunAsync(
@@ -91,6 +99,7 @@ internal sealed class SharedLock(string name, ProcessLease process)
     {
         while (true)
         {
+            if (owner.IsDismissed) return null;
             if (Held is { } held) return held.Owner == owner ? held : null;
             var status = await process.RetryAsync(store => EnqueueAsync(store, owner, cancellationToken), cancellationToken)
                 .ConfigureAwait(false);
