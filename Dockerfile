@@ -20,6 +20,7 @@ COPY src/Directory.Build.props src/Directory.Build.targets src/
 COPY src/Raft.Actors/Raft.Actors.csproj src/Raft.Actors/packages.lock.json src/Raft.Actors/
 COPY src/Raft.Analyzers/Raft.Analyzers.csproj src/Raft.Analyzers/packages.lock.json src/Raft.Analyzers/
 COPY src/Raft.Actors.AspNetCore/Raft.Actors.AspNetCore.csproj src/Raft.Actors.AspNetCore/packages.lock.json src/Raft.Actors.AspNetCore/
+COPY src/Raft.Actors.Lease/Raft.Actors.Lease.csproj src/Raft.Actors.Lease/packages.lock.json src/Raft.Actors.Lease/
 COPY src/Raft.Actors.Remote/Raft.Actors.Remote.csproj src/Raft.Actors.Remote/packages.lock.json src/Raft.Actors.Remote/
 COPY src/Raft.Actors.Sql/Raft.Actors.Sql.csproj src/Raft.Actors.Sql/packages.lock.json src/Raft.Actors.Sql/
 COPY src/Raft.Actors.Sql/buildTransitive src/Raft.Actors.Sql/buildTransitive

@@ -54,7 +54,8 @@ internal sealed class SimulationRun
         if (options.HasAdversary) limits += "\nraft.hibernate-after = 0s";
         if (options is { DrawLimits: true, Groups: > 1 }) limits += $"\n{SimulatedSettings.DrawForProcess(draws)}";
         if (options.CreatesGroups) limits += $"\n{(options.PlacesGroups ? PlacedGroups.Settings : CreatedGroups.Settings)}";
-        if (options.Workload == LeaseWorkload.Create) limits += $"\n{LeaseWorkload.Settings}";
+        if (options.Workload == LeaseWorkload.Create || options.Workload == LeaseWorkload.WithSingletons)
+            limits += $"\n{LeaseWorkload.Settings}";
         var hocon = $"{limits}{QuotaSetting(options)}\n{options.Settings}{BootstrapSetting(options)}{JoinSettings(options)}";
         var groups = options.Groups == 1
             ? [hocon]

@@ -36,7 +36,7 @@ public sealed class ArchitectureTests
     [InlineData("Raft.Actors.Persistence", "Raft.Actors")]
     [InlineData("Raft.Actors.Lease", "Raft.Actors Raft.Client")]
     [InlineData("Raft.ReplicatedActors", "Raft.Actors")]
-    [InlineData("Raft.Simulation", "Raft.Actors Raft.ReplicatedActors")]
+    [InlineData("Raft.Simulation", "Raft.Actors Raft.Actors.Lease Raft.ReplicatedActors")]
     [InlineData("Raft.Client", "Raft.Coordination")]
     [InlineData("Raft.DistributedLock", "Raft.Coordination")]
     [InlineData("Raft.Aspire.Client", "Raft.Client")]

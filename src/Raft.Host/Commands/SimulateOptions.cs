@@ -35,6 +35,7 @@ internal sealed class SimulateOptions
 
     private readonly Option<string> _workload = Text(
         "--workload", "NAME", SimulatePlan.KeyValue, "What the clients do: key-value; leases, with locks and transactions; "
+        + "singletons, which hold the lease for Akka.Cluster; "
         + "actors, which send each other messages; "
         + "slots, which move with such actors from one group to all --groups; "
         + "placement, to move replicas; "

@@ -35,6 +35,7 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
     private const string Placement = "placement";
 
     private const string Leases = "leases";
+    private const string Singletons = "singletons";
 
     /// <summary>The default folder for pages.</summary>
     public const string DefaultFolder = "simulation";
@@ -103,8 +104,10 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
         Catalog => CatalogWorkload.Create,
         Placement => PlacementWorkload.Create,
         Leases => LeaseWorkload.Create,
+        Singletons => LeaseWorkload.WithSingletons,
         _ => throw new FormatException(
-            $"'{name}' is not a workload. Use {KeyValue}, {Leases}, {Actors}, {Slots}, {Placement}, {Backups} or {Catalog}."),
+            $"'{name}' is not a workload. Use {KeyValue}, {Leases}, {Singletons}, {Actors}, {Slots}, {Placement}, "
+            + $"{Backups} or {Catalog}."),
     };
 
     private static SearchStrategy Search(string name) => name switch

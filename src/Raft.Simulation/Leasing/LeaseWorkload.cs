@@ -15,7 +15,8 @@ namespace Raft.Simulation.Leasing;
 /// The store with leases, transactions and locks. The history of the clients must be linearizable, and each process of a node
 /// takes locks. When the clients have stopped, the leader keeps changing until all leases have ended.
 /// </summary>
-internal sealed class LeaseWorkload : Workload, IHostedWorkload
+/// <param name="hasSingletons">Whether the processes take their locks with Raft.Actors.Lease.</param>
+internal sealed class LeaseWorkload(bool hasSingletons) : Workload, IHostedWorkload
 {
     /// <summary>Faults let clocks drift by a tenth.</summary>
     public const string Settings = "raft.max-clock-drift = 0.1";
@@ -24,32 +25,44 @@ internal sealed class LeaseWorkload : Workload, IHostedWorkload
     private static readonly TimeSpan ShortTerm = TimeSpan.FromMilliseconds(800);
 
     private readonly StoreRequests _requests = new();
-    private readonly Dictionary<HostProcess, LockUser> _users = [];
+    private readonly Dictionary<HostProcess, ILockService> _users = [];
     private SimulatedGroup _group = null!;
     private LeaseLedger _leases = null!;
     private LockLedger _locks = null!;
+    private SingletonLedger _singletons = null!;
 
     /// <summary>Creates the workload. Runs with it have its <see cref="Settings"/>.</summary>
-    public static Func<Workload> Create { get; } = () => new LeaseWorkload();
+    public static Func<Workload> Create { get; } = () => new LeaseWorkload(hasSingletons: false);
+
+    /// <inheritdoc cref="Create"/>
+    public static Func<Workload> WithSingletons { get; } = () => new LeaseWorkload(hasSingletons: true);
 
     public override string Criterion => "linearizability";
 
-    public IEnumerable<WorkloadRule> Rules =>
-        [_leases.NotEarly, _leases.InTheEnd, _leases.Keys.OnTime, _locks.OneHolder, _locks.TokensRise];
+    public IEnumerable<WorkloadRule> Rules => hasSingletons
+        ? [_leases.NotEarly, _leases.InTheEnd, _singletons.RunsOnce, _singletons.StopFrees]
+        : [_leases.NotEarly, _leases.InTheEnd, _leases.Keys.OnTime, _locks.OneHolder, _locks.TokensRise];
 
     public string? Unfinished =>
         _leases.Alive > 0 ? "leases are alive" : _users.Values.Any(user => user.IsRunning) ? "a process waits for a lock" : null;
 
     internal override bool HasDuties => true;
 
-    public void Begin(SimulatedGroup group) => (_group, _leases, _locks) = (group, new LeaseLedger(group), new LockLedger(group));
+    public void Begin(SimulatedGroup group) => (_group, _leases, _locks, _singletons) =
+        (group, new LeaseLedger(group), new LockLedger(group), new SingletonLedger(group));
 
     public override IStateMachine CreateStateMachine() => new KeyValueStore();
 
     public IStateMachine CreateStateMachine(NodeMachine node)
     {
         if (node is SimulatedNode && node.Host.Process is { } process && !_users.ContainsKey(process))
-            (_users[process] = new LockUser(_group, process, _leases, _locks)).Start();
+        {
+            _users[process] = hasSingletons
+                ? new SingletonService(_group, process, _leases, _singletons)
+                : new LockUser(_group, process, _leases, _locks);
+            _users[process].Start();
+        }
+
         return CreateStateMachine();
     }
 

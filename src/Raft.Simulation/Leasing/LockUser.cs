@@ -12,7 +12,7 @@ namespace Raft.Simulation.Leasing;
 /// A service in the process of a node, whose clock, pauses and death it shares. It takes locks with the real
 /// <see cref="Coordinator"/> until the clients stop.
 /// </summary>
-internal sealed class LockUser(SimulatedGroup group, HostProcess process, LeaseLedger leases, LockLedger locks)
+internal sealed class LockUser(SimulatedGroup group, HostProcess process, LeaseLedger leases, LockLedger locks) : ILockService
 {
     /// <summary>The share of holders that can't renew their lease, and never release it.</summary>
     private const double CutOff = 0.25;

@@ -28,4 +28,23 @@ public sealed class LeaseSimulationTests
             check => Assert.True(run.Checks[check] > 0, check));
         Assert.Equal(run.TraceHash, simulator.Run(seed: 1).TraceHash);
     }
+
+    [Fact]
+    public void A_singleton_runs_once_and_a_clean_stop_frees_its_lease_under_all_faults()
+    {
+        var simulator = new Simulator(new SimulationOptions
+        {
+            Workload = LeaseWorkload.WithSingletons,
+            Nodes = 3,
+            Duration = TimeSpan.FromSeconds(8),
+            Faults = FaultOptions.All,
+        });
+
+        var run = simulator.Run(seed: 1);
+
+        Assert.Null(run.Violation);
+        Assert.All(
+            ["a singleton runs once", "a clean stop frees its leases"], check => Assert.True(run.Checks[check] > 0, check));
+        Assert.Equal(run.TraceHash, simulator.Run(seed: 1).TraceHash);
+    }
 }
