@@ -103,7 +103,7 @@ public sealed class ImportTests : IDisposable
     }
 
     [Fact]
-    public async Task Event_adapters_are_bypassed_and_one_that_hides_an_event_from_the_query_stops_the_import()
+    public async Task Event_adapters_that_split_or_hide_events_are_bypassed()
     {
         await using var service = await StartAsync(
             groups: 1,
@@ -114,13 +114,13 @@ public sealed class ImportTests : IDisposable
             }
             """);
         await Former(service, "a").WriteAsync(1, "one");
-
-        Assert.Equal(1, await ImportAsync(service, Query(service)));
-        Assert.Equal("one | 1", await new Probe(service) { Id = "a" }.ReplayAsync());
-
         await Former(service, "b").WriteAsync(1, "hidden");
-        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => ImportAsync(service, Query(service)));
-        Assert.Contains("has events of b that its query did not list", refusal.Message);
+        await Former(service, "c").WriteAsync(1, [.. Enumerable.Repeat("many", 600)]);
+
+        Assert.Equal(602, await ImportAsync(service, Query(service)));
+
+        Assert.Equal("one | 1", await new Probe(service) { Id = "a" }.ReplayAsync());
+        Assert.Equal("hidden | 1", await new Probe(service) { Id = "b" }.ReplayAsync());
     }
 
     [Fact]

@@ -160,8 +160,7 @@ internal sealed class JournalCopy(ExtendedActorSystem system, SourcePlugins sour
     }
 
     private InvalidOperationException Unlisted(string id) => new(
-        $"{source.Name} has events of {id} that its query did not list. Stop all that writes to it, give its event adapters "
-        + "only to the Raft journal, and run the import again.");
+        $"{source.Name} has events of {id} that its query did not list. Stop all that writes to it, and run the import again.");
 
     private InvalidOperationException Foreign(string id) => new(
         $"{id} has events in the Raft journal that are not in {source.Name}, so its two histories can't be joined.");

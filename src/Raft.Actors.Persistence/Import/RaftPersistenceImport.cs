@@ -45,14 +45,14 @@ public sealed class RaftPersistenceImport
     {
         if (Journal == PersistenceGroups.Journal)
             throw new InvalidOperationException($"{Journal} is the Raft journal itself. Name the former journal.");
-        var ids = PersistenceIds.Concat(await AdaptedIdsAsync(system).WaitAsync(cancellationToken).ConfigureAwait(false));
         var reader = SourceSystem.Start(system, Journal);
         try
         {
             var source = new SourcePlugins(reader, Journal, SnapshotStore, cancellationToken);
             var copy = new JournalCopy((ExtendedActorSystem)system, source, AllowSerialization, cancellationToken);
-            var copied = await CopyEventsAsync(system, copy, cancellationToken).ConfigureAwait(false);
-            await copy.CompleteAsync(ids).ConfigureAwait(false);
+            var events = await UnadaptedAsync(system, reader, source).WaitAsync(cancellationToken).ConfigureAwait(false);
+            var copied = await CopyEventsAsync(system, events, copy, cancellationToken).ConfigureAwait(false);
+            await copy.CompleteAsync(PersistenceIds).ConfigureAwait(false);
             return copied;
         }
         finally
@@ -61,19 +61,33 @@ public sealed class RaftPersistenceImport
         }
     }
 
-    /// <summary>An adapter can hide all events of an actor from the query, and the import must notice that.</summary>
-    private async Task<IEnumerable<string>> AdaptedIdsAsync(ActorSystem system)
+    /// <summary>Adapters can hide events from a query, so then the same read journal is opened without them.</summary>
+    private async Task<ICurrentAllEventsQuery> UnadaptedAsync(ActorSystem system, ActorSystem reader, SourcePlugins source)
     {
-        if (system.Settings.Config.GetConfig($"{Journal}.event-adapter-bindings")?.AsEnumerable().Any() != true) return [];
-        return Events is ICurrentPersistenceIdsQuery query
-            ? await query.CurrentPersistenceIds().RunWith(Sink.Seq<string>(), system.Materializer()).ConfigureAwait(false)
-            : throw new InvalidOperationException(
+        const string Queries = "akka.persistence.query.journal";
+        var config = system.Settings.Config;
+        if (config.GetConfig($"{Journal}.event-adapter-bindings")?.AsEnumerable().Any() != true) return Events;
+        var plugin = config.GetConfig(Queries).AsEnumerable().Select(section => $"{Queries}.{section.Key}").FirstOrDefault(id =>
+            config.GetString($"{id}.write-plugin") == Journal && system.ReadJournalFor<ICurrentAllEventsQuery>(id) == Events);
+        if (plugin is null)
+            throw new InvalidOperationException(
                 $"{Journal} has event adapters, which may hide events from its query. Give them only to the Raft journal.");
+
+        // A second instance of a journal in memory is empty, and so would be its query.
+        var first = Events.CurrentAllEvents(Offset.NoOffset()).Take(1).RunWith(Sink.Seq<EventEnvelope>(), system.Materializer());
+        foreach (var listed in await first.ConfigureAwait(false))
+        {
+            if ((await source.ReplayAsync(listed.PersistenceId, 1, 1, max: 1).ConfigureAwait(false)).Highest == 0)
+                throw new InvalidOperationException($"The query lists events of {listed.PersistenceId}, which {Journal} lacks.");
+        }
+
+        return reader.ReadJournalFor<ICurrentAllEventsQuery>(plugin);
     }
 
-    private async Task<long> CopyEventsAsync(ActorSystem system, JournalCopy copy, CancellationToken cancellationToken)
+    private static async Task<long> CopyEventsAsync(
+        ActorSystem system, ICurrentAllEventsQuery events, JournalCopy copy, CancellationToken cancellationToken)
     {
-        var pages = Events.CurrentAllEvents(Offset.NoOffset()).Grouped(SourcePlugins.EventsAtOnce)
+        var pages = events.CurrentAllEvents(Offset.NoOffset()).Grouped(SourcePlugins.EventsAtOnce)
             .RunAsAsyncEnumerable(system.Materializer());
         var copied = 0L;
         await foreach (var page in pages.WithCancellation(cancellationToken).ConfigureAwait(false))
