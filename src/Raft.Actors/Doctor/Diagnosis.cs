@@ -69,8 +69,8 @@ internal static class Diagnosis
             group.Inspection.System.Scheduler.Now)
         {
             Earlier = later is null ? [] : first,
-            OwnLimits = group.Inspection.Limits.NearlyFull(),
-            IsPlaced = group is RaftGateway { IsPlaced: true } or RaftGroup { Settings.IsPlacementOn: true },
+            OwnLimits = group.Inspection.NearlyFullLimits,
+            IsPlaced = group is RaftGateway { IsPlaced: true } or RaftGroup { IsPlaced: true },
         };
     }
 

@@ -28,6 +28,8 @@ public sealed class GroupInspection
     /// <inheritdoc cref="ProcessLimits"/>
     internal ProcessLimits Limits => ProcessLimits.Of(_system);
 
+    internal IReadOnlyList<LimitUse> NearlyFullLimits => Limits.NearlyFull();
+
     /// <inheritdoc cref="GroupNodes.ActorsNamed"/>
     internal IEnumerable<IActorRef> ActorsNamed(string name) => _nodes.ActorsNamed(name);
 

@@ -62,6 +62,8 @@ public sealed class RaftGroup : IRaftGroup
     /// <summary>The node's settings.</summary>
     public RaftSettings Settings { get; }
 
+    internal bool IsPlaced => Settings.IsPlacementOn;
+
     /// <summary>The node. The reference stays valid when the node fails and restarts.</summary>
     public IActorRef Node { get; }
 

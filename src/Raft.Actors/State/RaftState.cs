@@ -71,7 +71,7 @@ internal sealed class RaftState(NodeContext node, DurableJournal journal) : IRaf
     {
         if (CommitIndex <= CommittedOnDisk) return;
         CommittedOnDisk = CommitIndex;
-        journal.Append(new EntriesAppended([]));
+        journal.Append(new EntriesAppended([]) { Committed = CommitIndex });
     }
 
     public void Truncate(LogIndex from)

@@ -30,7 +30,7 @@ internal sealed class JournalBuffer(int maxEntries, int maxBytes)
         {
             Bytes += batch.EncodedBytes;
         }
-        else if (e is EntriesAppended { Entries.Count: > 0 } appended)
+        else if (e is EntriesAppended appended && !IsOnlyCommitIndex(appended))
         {
             foreach (var entry in appended.Entries) Add(entry);
 
@@ -55,6 +55,8 @@ internal sealed class JournalBuffer(int maxEntries, int maxBytes)
         Bytes = 0;
         return events;
     }
+
+    private static bool IsOnlyCommitIndex(EntriesAppended e) => e.Entries.Count == 0 && e.Committed > LogIndex.Zero;
 
     private bool StaysAsItIs(EntryBatch batch) =>
         batch.Count <= maxEntries && batch.EncodedBytes <= maxBytes && batch.EncodedBytes >= LargeBatchBytes;

@@ -26,7 +26,7 @@ internal sealed class LimitGauges
     private IEnumerable<LimitUse> All =>
         Volatile.Read(ref _owners).Values.SelectMany(read => read()).Where(limit => limit.Max > 0);
 
-    public IReadOnlyList<LimitUse> NearlyFull() => [.. Fullest(All.Where(limit => limit.IsNearlyFull))];
+    public IReadOnlyList<LimitUse> NearlyFull() => Fullest(All.Where(limit => limit.IsNearlyFull)).ToArray();
 
     public void Add(object owner, Func<IEnumerable<LimitUse>> read) => ImmutableInterlocked.TryAdd(ref _owners, owner, read);
 

@@ -162,7 +162,10 @@ public sealed class ReplicatedActorsOptions
     /// public sealed record ContactV1(string Phone = "");
     ///
     /// [StateVersion(2)]
-    /// public sealed record Contact(string[] Phones);
+    /// public sealed record Contact(string[] Phones)
+    /// {
+    ///     public Contact() : this([]) { }
+    /// }
     /// </code>
     /// <code>actors.Migrate((ContactV1 old) =&gt; new Contact([old.Phone]), back: now =&gt; new ContactV1(now.Phones[0]));</code>
     /// </example>

@@ -9,7 +9,7 @@ public sealed class LeaderlessReplicaTests : RaftScenario
     [Fact]
     public void A_placed_replica_that_finds_no_leader_has_exactly_the_committed_entries_after_a_restart()
     {
-        Node(settings: "raft.placement = on");
+        Node(settings: "raft { placement = on, pre-vote = on, check-quorum = on }");
         N2.Appends(term: 1, previous: default, Terms(1, 1, 1));
         Settle();
         N2.Heartbeats(term: 1, previous: (3, 1), commit: 2);

@@ -22,7 +22,7 @@ internal sealed class CounterCluster : WorkerCluster
     /// <param name="actors">The number of counters.</param>
     /// <param name="groups">The number of Raft groups.</param>
     /// <param name="build">The libraries that the nodes run.</param>
-    public static Start<CounterCluster> Of(string system, int actors, int groups, Build build) => async (data, cancellationToken) =>
+    public static Start<CounterCluster> Of(string system, int actors, int groups, Build build) => async (data, token) =>
     {
         // Each silo keeps up to 100 connections, and the server's default is 100 in all.
         var server = system == OrleansCounters.Name ? await StartServerAsync("max_connections=320") : null;
@@ -32,7 +32,7 @@ internal sealed class CounterCluster : WorkerCluster
         var nodes = Enumerable.Range(0, ServiceHost.Count).Select(
             i => WorkerProcess.AsService(program, CounterNodeCommand.Name, system, $"{i}", $"{port}", store, $"{groups}"));
         var cluster = new CounterCluster(build.NameOf(system), nodes) { Server = server };
-        await cluster.OrKillAsync(cluster.CreateAsync(actors, cancellationToken));
+        await cluster.OrKillAsync(cluster.CreateAsync(actors, token));
         return cluster;
     };
 

@@ -63,7 +63,7 @@ public sealed class InspectionConsoleTests(SharedNode shared) : IClassFixture<Sh
         Assert.StartsWith("raft: ", await _console.StatusAsync("a b"), StringComparison.Ordinal);
         Assert.StartsWith(
             "raft: There is no actor at /user/x", await _console.ActorsAsync("", "/user/x"), StringComparison.Ordinal);
-        Assert.StartsWith("raft: ", await _console.TransferAsync("n1"), StringComparison.Ordinal);
+        Assert.StartsWith("raft: ", await _console.TransferAsync("n9"), StringComparison.Ordinal);
         Assert.StartsWith(
             "raft: No address is known for node n9.", await _console.SnapshotAsync("n9"), StringComparison.Ordinal);
         Assert.StartsWith("raft: ", await _console.GetAsync(""), StringComparison.Ordinal);

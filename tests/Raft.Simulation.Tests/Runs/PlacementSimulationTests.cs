@@ -17,7 +17,7 @@ public sealed class PlacementSimulationTests
     [Fact]
     public void Replicas_move_in_the_same_way_each_time()
     {
-        var (run, again) = (Placed.Run(1), Placed.Run(1));
+        var (run, again) = (Placed.Run(2), Placed.Run(2));
 
         Assert.Null(run.Violation);
         Assert.Equal(run.TraceHash, again.TraceHash);

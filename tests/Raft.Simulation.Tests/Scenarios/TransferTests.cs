@@ -119,6 +119,14 @@ public sealed class TransferTests
         cluster.Transfer("n1", to: "n2").ExpectRefused(TransferRefusal.NoLeader);
         cluster.Elect("n1");
         cluster.Transfer("n2", to: "n7").ExpectRefused(TransferRefusal.NoMember);
-        cluster.Transfer("n2", to: "n1").ExpectRefused(TransferRefusal.Conflict);
+    }
+
+    [Fact]
+    public void A_transfer_to_the_leader_is_done_without_an_election()
+    {
+        using var cluster = ByHand.Ready(3, 1);
+        cluster.Elect("n1");
+
+        Assert.Equal(1, cluster.Transfer("n2", to: "n1").ExpectDone().Term.Value);
     }
 }
