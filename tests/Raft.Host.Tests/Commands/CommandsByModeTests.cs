@@ -74,7 +74,10 @@ public sealed class CommandsByModeTests(SharedNode node, ActorService service, I
             var run = await CommandLine.RunAsync([], [.. one.Name.Split(' '), "--node", url, .. arguments]);
             log.WriteLine($"{one.Name}: {run.ExitCode} {run.Error.Trim()}");
             if (run.ExitCode is ExitCode.Done or ExitCode.Warnings or ExitCode.Problems) return;
-            Assert.DoesNotContain("Exception", Assert.Single(run.Error.Trim().Split('\n')), StringComparison.Ordinal);
+
+            // Lines of progress may come before the refusal.
+            Assert.Single(run.Error.Trim().Split('\n').SkipWhile(line => !line.StartsWith("raft: ", StringComparison.Ordinal)));
+            Assert.DoesNotContain("Exception", run.Error, StringComparison.Ordinal);
             Assert.Contains(run.ExitCode, (int[])[ExitCode.Failed, ExitCode.NotNow]);
         });
     }
