@@ -9,6 +9,16 @@ public sealed class NewHistoryTests
     private static readonly DateTimeOffset Noon = new(2027, 1, 1, 12, 0, 0, TimeSpan.Zero);
     private static readonly LogPoint Young = LogPoint.Zero with { Index = new(40), Term = new(2) };
 
+    [Fact]
+    public void Two_executions_of_a_recovery_at_the_same_time_begin_at_different_indexes()
+    {
+        var (history, cluster) = (new NewHistory(Noon, Floor: default), new ClusterId("recovered"));
+
+        Assert.NotEqual(
+            history.StartOf(Young, Young.Term, cluster, recoveryNumber: 1).Index,
+            history.StartOf(Young, Young.Term, cluster, recoveryNumber: 2).Index);
+    }
+
     /// <summary>Each cluster runs for a second, and is backed up at its start and at its end.</summary>
     [Fact]
     public void Indexes_and_terms_rise_whichever_backup_is_restored_next()
