@@ -133,8 +133,13 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     public override CommandContext NewCommandContext() =>
         new(new LogIndex(Number), decider.Term, Time, new GroupId(decider.Source));
 
-    public string NewIdentity() => RepeatableId != Guid.Empty
-        ? RepeatableId.ToString()
+    /// <summary>
+    /// All attempts of an awaited command have one identity. A run that a failover has interrupted leaves no journal, so only
+    /// their ids tell the receivers which of its calls they have had.
+    /// </summary>
+    public string NewIdentity() =>
+        !Call.FirstCallId.IsEmpty ? ReceivedMessages.IdOf(Call.FirstCallId).ToString()
+        : RepeatableId != Guid.Empty ? RepeatableId.ToString()
         : FormerIdentity ?? Command?.Identity ?? $"{decider.Source}/{decider.Term.Value}/{Number}";
 
     /// <summary>Makes followers of the jobs that wait behind this one.</summary>

@@ -296,6 +296,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
     {
         _journal ??= new CallJournal(job.Call.Awaited);
         var noted = _journal.Begin(XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(position)), call.CallId);
+        if (noted.Id != call.CallId) call.FirstCallId = call.CallId;
         (call.CallId, call.IsRetried) = (noted.Id, true);
         call.Awaited.Add(noted.Awaited.Select(inner => inner.Clone()));
         return noted;

@@ -17,6 +17,12 @@ public sealed record Consult(string[] Texts) : ICommand;
 
 public sealed record Entrust(string To, string[] Texts) : ICommand;
 
+public sealed record Escalate : ICommand;
+
+public sealed record AskDeputy : ICommand;
+
+public sealed record AskExpert : ICommand;
+
 public sealed record Unschedule : ICommand;
 
 public sealed record Note(string Text) : ICommand;
@@ -62,6 +68,18 @@ public sealed class Clerk(Desk desk) : ReplicatedActor<List<string>>
     {
         foreach (var text in consult.Texts)
             await (text == "hang" ? new TaskCompletionSource().Task : context.Get<Clerk>("expert").TellAsync(new Note(text)));
+    }
+
+    public void Handle(Escalate escalate, ActorContext context) => context.Tell<Clerk>("bob", new AskDeputy());
+
+    public Task Handle(AskDeputy ask, ActorContext context) => context.Get<Clerk>("deputy").TellAsync(new AskExpert());
+
+    public async Task Handle(AskExpert ask, ActorContext context)
+    {
+        if (desk.Failing.Remove("before the call")) throw new HttpRequestException("503");
+        await context.Get<Clerk>("expert").TellAsync(new Note("asked"));
+        if (desk.Failing.Remove("after the call")) await new TaskCompletionSource().Task;
+        State.Add("done");
     }
 
     public void Handle(Unschedule unschedule, ActorContext context) => context.CancelReminder("later");

@@ -105,6 +105,23 @@ public sealed class RetryTests : ClerkTests
     }
 
     [Fact]
+    public async Task An_awaited_command_that_is_interrupted_and_then_fails_early_repeats_none_of_its_own_calls()
+    {
+        Desk.Failing.Add("after the call");
+        await TellAsync("ann", new Escalate());
+        var delivery = Bank.DeliverAsync(Outbox[0]);
+        Desk.Failing.Add("before the call");
+        Node.FailOver();
+        await delivery;
+        Assert.Single(await FailedAsync());
+
+        await AtAsync(1);
+
+        Assert.Equal(["done"], await NotesOfAsync("deputy"));
+        Assert.Equal(["asked"], await NotesOfAsync("expert"));
+    }
+
+    [Fact]
     public async Task A_handler_that_exceeds_its_time_has_failed()
     {
         await TellAsync("ann", new Entrust("bob", ["hang"]));
