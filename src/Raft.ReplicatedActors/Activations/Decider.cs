@@ -192,6 +192,7 @@ internal sealed class Decider
         _reminders.OnSettled(job, isApplied);
         Place.Host.Hold.Leave(job);
         if (!isApplied) _writer.OnLost(job);
+        if (isApplied) _writer.OnApplied(job);
         if (isApplied) ActivationTimer.OnApplied(job);
         if (isApplied && job.Change.Inbox?.Kept is { } kept) Place.Host.OnKept(job.Call, kept);
         var isSound = isApplied || job.IsIgnored;
@@ -301,6 +302,7 @@ internal sealed class Decider
         }
 
         transaction?.End(job);
+        if (job.MayBeRetried && !job.Outcome.IsFinal()) _writer.OnLost(job);
         if (_keeper.Review(job) is { } why)
         {
             GiveUp(job, why);

@@ -15,8 +15,8 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
     private const int PartOverhead = 64;
 
     /// <summary>
-    /// Calls of lost decisions, of which an attempt may still be on its way. If the handler's next run released them, that
-    /// attempt would be a new call; so they expire instead.
+    /// Calls of lost decisions and failed runs, of which an attempt may still be on its way. If the handler's next run released
+    /// them, that attempt would be a new call; so they expire instead.
     /// </summary>
     private readonly HashSet<Guid> _doubtful = [];
 
@@ -37,11 +37,18 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
         return isLarge;
     }
 
-    /// <summary>The decision of a job has taken no effect, so its handler may run again in this term.</summary>
+    /// <summary>A job will be retried, or its decision has taken no effect, so it may run again in this term.</summary>
     public void OnLost(ActorJob job)
     {
         if (job.Calls is { } calls && _doubtful.Count < AnsweredCalls.MaxCalls)
             _doubtful.UnionWith(calls.Close().Where(call => !call.IsAnswered).Select(call => call.Id));
+    }
+
+    /// <summary>The decision of a job has taken effect. If its handler never runs again, nobody releases its calls.</summary>
+    public void OnApplied(ActorJob job)
+    {
+        if (_doubtful.Count > 0 && job.Outcome.IsFinal() && job.Calls is { } calls)
+            _doubtful.ExceptWith(calls.Close().Select(call => call.Id));
     }
 
     private ActorCommand NewEntry() => new() { Groups = store.Groups, Version = store.Version };

@@ -68,6 +68,8 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
     /// <summary>Whether the commands that handlers send get no answer.</summary>
     public bool LosesCalls { get; set; }
 
+    public List<ReadOnlyMemory<byte>> LostCalls { get; } = [];
+
     public int Uncommitted => _uncommitted.Count;
 
     /// <summary>The effects that are not delivered. Whoever gets the contexts of the entries fills it.</summary>
@@ -106,7 +108,12 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(ReadOnlyMemory<byte> bytes, ReadOnlyMemory<byte> metadata = default)
     {
         var command = new Command(this, bytes, $"command {++_commands}") { Metadata = metadata };
-        if (LosesCalls && _isRunning) return command.Reply.Task;
+        if (LosesCalls && _isRunning)
+        {
+            LostCalls.Add(bytes);
+            return command.Reply.Task;
+        }
+
         _unanswered.Add(command);
         _work.Enqueue(() => _machine!.Decide(command));
         Run();

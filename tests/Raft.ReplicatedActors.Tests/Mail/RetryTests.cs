@@ -122,6 +122,23 @@ public sealed class RetryTests : ClerkTests
     }
 
     [Fact]
+    public async Task The_call_of_an_attempt_that_timed_out_takes_no_effect_if_it_arrives_after_the_next_attempt()
+    {
+        await TellAsync("ann", new Entrust("bob", ["asked"]));
+        Node.LosesCalls = true;
+        var delivery = Bank.DeliverAsync(Outbox[0]);
+        Bank.At(30);
+        await delivery;
+        Node.LosesCalls = false;
+        await AtAsync(31);
+        Assert.Empty(await FailedAsync());
+
+        await Node.ProposeAsync(Assert.Single(Node.LostCalls));
+
+        Assert.Equal(["asked"], await NotesOfAsync("expert"));
+    }
+
+    [Fact]
     public async Task A_handler_that_exceeds_its_time_has_failed()
     {
         await TellAsync("ann", new Entrust("bob", ["hang"]));
