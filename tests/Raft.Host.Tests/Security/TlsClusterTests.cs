@@ -85,10 +85,14 @@ public sealed class TlsClusterTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_follower_refuses_a_request_that_it_could_only_forward_in_the_name_of_another_process()
     {
-        await new KeyValueClient(Follower.Client).GetAsync("any", ReadConsistency.Follower);
-        var follower = StartHostile(node: null).ResolveActorRef(PathOf(Follower));
+        foreach (var node in _cluster.Nodes) await new KeyValueClient(node.Client).GetAsync("any", ReadConsistency.Follower);
+        var (hostile, request) = (StartHostile(node: null), new TransferLeadership(new NodeId("n9")));
 
-        Assert.IsType<TransferRefused>(await follower.Ask<object>(new TransferLeadership(Follower.Self.Id), Patience));
+        // The leader can change on a busy machine, so all are asked. A leader would answer that n9 is not a member.
+        var answers = await Task.WhenAll(
+            _cluster.Nodes.Select(node => hostile.ResolveActorRef(PathOf(node)).Ask<TransferRefused>(request, Patience)));
+
+        Assert.Contains(answers, answer => answer is (TransferRefusal.NoLeader, _));
     }
 
     /// <summary>Hazard 32.</summary>
