@@ -9,7 +9,7 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Doctor;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
-using Raft.Actors.Signing;
+using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Inspection;
 
 namespace Raft.Actors.AspNetCore;

@@ -4,7 +4,6 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
-using Raft.Actors.Signing;
 
 namespace Raft.Actors.Sql;
 

@@ -33,7 +33,7 @@ public sealed class NodeTests
     [Fact]
     public void All_fields_of_the_node_stand_in_its_first_file()
     {
-        var first = File.ReadAllText(Repository.PathOf("src/Raft.Actors/Nodes/RaftNode.cs"));
+        var first = File.ReadAllText(Repository.PathOf("src/Raft.Actors/Consensus/Nodes/RaftNode.cs"));
         var fields = Product.Node.Members.OfType<FieldMember>()
             .Where(field => field.IsStatic != true && !field.Name.StartsWith('<'))
             .Select(field => field.Name)

@@ -54,7 +54,7 @@ public sealed partial class HowItWorksTests
     [Fact]
     public void The_formats_list_every_RPC_and_every_event_with_its_manifest()
     {
-        var formats = Format().Matches(WorkingCopy.Read("src/Raft.Actors/Serialization/RaftCodec.cs"));
+        var formats = Format().Matches(WorkingCopy.Read("src/Raft.Actors/Core/Serialization/RaftCodec.cs"));
         var rows = FormatRow().Matches(WorkingCopy.Read("docs/formats.md"));
 
         Assert.NotEmpty(formats);

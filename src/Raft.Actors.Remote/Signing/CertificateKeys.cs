@@ -3,7 +3,6 @@ using System.Security.Cryptography.X509Certificates;
 using Google.Protobuf;
 using Raft.Actors.Protocol;
 using Raft.Actors.Remote.Security;
-using Raft.Actors.Signing;
 
 namespace Raft.Actors.Remote.Signing;
 

@@ -9,7 +9,6 @@ using Raft.Actors.Protocol;
 using Raft.Actors.Remote.Addresses;
 using Raft.Actors.Remote.Security;
 using Raft.Actors.Remote.Signing;
-using Raft.Actors.Signing;
 using Raft.Actors.Sql;
 using Raft.Actors.Sqlite;
 using Raft.Host.Access;

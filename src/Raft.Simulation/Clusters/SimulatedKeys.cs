@@ -1,7 +1,6 @@
 using System.IO.Hashing;
 using System.Text;
 using Raft.Actors.Protocol;
-using Raft.Actors.Signing;
 
 namespace Raft.Simulation.Clusters;
 

@@ -1,4 +1,4 @@
-using Raft.Actors.Replication;
+using Raft.Actors.Log;
 using Xunit;
 
 namespace Raft.Actors.Tests.Replication;

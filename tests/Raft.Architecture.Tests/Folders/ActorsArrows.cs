@@ -13,28 +13,35 @@ internal static class ActorsArrows
 
     public static readonly Arrows Table = Arrows.Of("src/Raft.Actors",
     [
+        // Core
         ("Protocol", []),
         ("Dispatching", []),
         ("Formatting", []),
-        ("Stacks", []),
-        ("Effects", ["Protocol"]),
         ("Events", ["Protocol"]),
+        ("Serialization", ["Protocol", "Events"]),
         ("Log", ["Protocol", "Events"]),
         ("Quorums", ["Protocol", "Events"]),
-        ("Replication", ["Protocol", "Events"]),
         ("Membership", ["Protocol", "Events", "Quorums"]),
-        ("Sessions", ["Protocol", "Effects"]),
+        ("Telemetry", ["Protocol", "Events", "Quorums", "Membership"]),
+        ("Configuration", ["Protocol", "Membership"]),
+
+        // IO
         ("Storage", ["Protocol", "Events"]),
         ("Signing", ["Protocol", "Log", "Storage"]),
-        ("Telemetry", ["Protocol", "Events", "Quorums", "Membership"]),
-        ("Watching", ["Protocol"]),
-        ("StateMachines", ["Protocol", "Effects", "Sessions", "Stacks", "Storage", "Telemetry", "Watching"]),
-        ("Configuration", ["Protocol", "Membership", "Signing", "StateMachines"]),
-        ("Deciding", ["Protocol", "Effects", "Replication", "Sessions", "StateMachines", "Configuration"]),
-        ("Integrity", ["Protocol", "Quorums", "Configuration", "StateMachines", "Telemetry"]),
-        ("Serialization", ["Protocol", "Events"]),
         ("Links", ["Protocol", "Membership", "Configuration", "Dispatching"]),
         ("Reporting", ["Protocol", "Membership", "Configuration", "Links"]),
+
+        // StateMachines
+        ("Stacks", []),
+        ("Effects", ["Protocol"]),
+        ("Sessions", ["Protocol", "Effects"]),
+        ("Watching", ["Protocol"]),
+        ("StateMachines", ["Protocol", "Effects", "Sessions", "Stacks", "Storage", "Telemetry", "Watching"]),
+        ("Deciding", ["Protocol", "Effects", "Log", "Sessions", "StateMachines", "Configuration"]),
+        ("Integrity", ["Protocol", "Quorums", "Configuration", "StateMachines", "Telemetry"]),
+
+        // Consensus
+        ("Replication", ["Protocol", "Events"]),
         ("Runtime", ["Protocol", "Membership", "Configuration", "Telemetry", "Links"]),
         ("State", [.. Pure, "Configuration", "Serialization", "Telemetry", "Runtime"]),
         ("Applying",
@@ -60,6 +67,8 @@ internal static class ActorsArrows
             .. OfHandlers, "Watching", "Applying", "SignedLogs", "Transfers", "Readmission", "Snapshots", "Reads", "Proposals",
             "Hibernation", "Delivery", "Inspection", "Reconfiguration", "Bootstrapping", "Admission", "Integrity", "Deciding",
         ]),
+
+        // Groups
         ("Clients", [.. Pure, "Configuration", "Serialization", "Telemetry", "StateMachines", "Nodes"]),
         ("Monitoring", [.. Pure, "Configuration", "Serialization", "Telemetry", "Nodes"]),
         ("Backups", [.. Pure, "Configuration", "Serialization", "Runtime", "Nodes"]),
@@ -68,6 +77,9 @@ internal static class ActorsArrows
             .. Pure, "Backups", "Configuration", "Serialization", "Telemetry", "StateMachines", "Links", "Nodes", "Clients",
             "Inspection", "Monitoring", "Watching", "Runtime", "Transfers", "Reads", "Delivery",
         ]),
+
+        // Services
+        ("KeyValue", ["Protocol", "Telemetry", "Watching", "StateMachines", "Clients"]),
         ("Doctor", [.. Pure, "Formatting", "Monitoring", "Groups"]),
         ("Catalog",
             [.. Pure, "Configuration", "StateMachines", "Runtime", "Nodes", "Clients", "Monitoring", "Watching", "Groups"]),
@@ -82,5 +94,15 @@ internal static class ActorsArrows
             .. Pure, "Configuration", "Serialization", "Telemetry", "StateMachines", "Nodes", "Clients", "Monitoring", "Groups",
             "Catalog", "Reporting", "Doctor", "Backups", "Inspection", "Placement",
         ]),
-    ]);
+    ]) with
+    {
+        Areas = ["Core", "IO", "StateMachines", "Consensus", "Groups", "Services"],
+        Released =
+        [
+            ("Services/KeyValue/Store/", "StateMachines/KeyValue/"),
+            ("Services/KeyValue/Calls/", "Clients/KeyValue/"),
+            ("Services/KeyValue/", "Clients/"),
+            ("Groups/RaftOptions", "Configuration/"),
+        ],
+    };
 }

@@ -42,13 +42,14 @@ public sealed class ArrowsTests
     [InlineData("Nodes", "Clients")]
     [InlineData("Nodes", "Hosting")]
     [InlineData("Clients", "Hosting")]
+    [InlineData("Nodes", "StateMachines.KeyValue")]
     public void An_arrow_against_the_design_is_a_violation(string from, string to) =>
         Assert.Single(ActorsArrows.Table.Violations([($"{from}/X.cs", $"using Raft.Actors.{to};")]));
 
     [Theory]
     [InlineData("Nodes", "Log")]
     [InlineData("Nodes", "StateMachines")]
-    [InlineData("Clients", "StateMachines.KeyValue")]
+    [InlineData("KeyValue", "StateMachines.KeyValue")]
     [InlineData("Hosting", "Clients")]
     [InlineData("Configuration", "Membership")]
     [InlineData("Serialization", "Events")]

@@ -32,13 +32,13 @@ public sealed class FoldersTests
     [Theory, MemberData(nameof(Projects))]
     public void Every_folder_has_a_row_in_the_table(string project) =>
         Assert.Empty(Tables[project].Sources
-            .Where(f => Tables[project].Rows.All(row => row.Folder != Arrows.FolderOf(f.Path)))
+            .Where(f => Tables[project].Rows.All(row => row.Folder != Tables[project].FolderOf(f.Path)))
             .Select(f => $"{project}/{f.Path} is in no folder that the table of arrows has."));
 
     [Theory, MemberData(nameof(Projects))]
     public void Every_row_of_the_table_has_a_folder(string project) =>
         Assert.Empty(Tables[project].Rows.Select(row => row.Folder)
-            .Except(Tables[project].Sources.Select(f => Arrows.FolderOf(f.Path))));
+            .Except(Tables[project].Sources.Select(f => Tables[project].FolderOf(f.Path))));
 
     [Theory, MemberData(nameof(Projects))]
     public void The_arrows_form_no_circle(string project) =>
@@ -46,13 +46,24 @@ public sealed class FoldersTests
             row.Item.MayUse,
             used => Assert.Contains(used, Tables[project].Rows.Take(row.Index).Select(above => above.Folder))));
 
+    /// <summary>A folder uses only the rows above its own, so an area uses only those before it.</summary>
+    [Fact]
+    public void The_folders_of_the_library_stand_in_six_areas_that_use_each_other_in_one_direction()
+    {
+        var table = ActorsArrows.Table;
+        var areaOf = table.Sources.Select(f => (table.FolderOf(f.Path), f.Path.Split('/')[0])).Distinct().ToDictionary();
+        string[] areas = [.. table.Rows.Select(row => areaOf[row.Folder])];
+
+        Assert.Equal(table.Areas, areas.Where((area, i) => i == 0 || areas[i - 1] != area));
+    }
+
     /// <summary>Otherwise a file could stand in one folder and belong to another. A program's start has no namespace.</summary>
     [Theory, MemberData(nameof(Projects))]
     public void A_files_namespace_is_its_folder(string project) =>
         Assert.Empty(Tables[project].Sources
             .Where(f => f.Path != "Program.cs")
-            .Where(f => !f.Text.Split('\n').Contains($"namespace {NamespaceFor(project, f.Path)};"))
-            .Select(f => $"{project}/{f.Path} should declare the namespace {NamespaceFor(project, f.Path)}."));
+            .Where(f => !f.Text.Split('\n').Contains($"namespace {Tables[project].NamespaceOf(f.Path)};"))
+            .Select(f => $"{project}/{f.Path} should declare the namespace {Tables[project].NamespaceOf(f.Path)}."));
 
     /// <summary>A global using would hide an arrow from the other tests.</summary>
     [Theory, MemberData(nameof(Projects))]
@@ -74,7 +85,7 @@ public sealed class FoldersTests
         AssertNone(SimulationArrows.Checks.Violations(Product.Types).Concat(SimulationArrows.Checks.Violations(checks)));
         Assert.Equal(
             SimulationArrows.Checks.Rows.Select(row => row.Folder).Order(StringComparer.Ordinal),
-            checks.Select(f => Arrows.FolderOf(f.Path)).Distinct().Order(StringComparer.Ordinal));
+            checks.Select(f => SimulationArrows.Checks.FolderOf(f.Path)).Distinct().Order(StringComparer.Ordinal));
     }
 
     /// <summary>Lists all violations whole, which <c>Assert.Empty</c> does not.</summary>
@@ -83,7 +94,4 @@ public sealed class FoldersTests
         var text = string.Join('\n', violations);
         Assert.True(text.Length == 0, text);
     }
-
-    private static string NamespaceFor(string project, string path) =>
-        string.Join('.', [Tables[project].Namespace, .. path.Split('/')[..^1]]);
 }

@@ -75,7 +75,7 @@ public sealed class HoconFileTests : IDisposable
 
     [Fact]
     public void The_files_of_the_repository_mean_what_they_mean_to_Akka() => Assert.All(
-        Directory.GetFiles(Repository.PathOf("hocon")).Append(Repository.PathOf("src/Raft.Actors/Configuration/reference.conf")),
+        Directory.GetFiles(Repository.PathOf("hocon")).Append(Repository.PathOf("src/Raft.Actors/Core/Configuration/reference.conf")),
         file => Assert.Equal(
             ConfigurationFactory.ParseString(File.ReadAllText(file)).ToString(), Read(File.ReadAllText(file)).ToString()));
 

@@ -9,7 +9,7 @@ namespace Raft.Actors.Tests.Configuration.Derived;
 /// </summary>
 public sealed class DerivedFilesTests
 {
-    private const string Folder = "src/Raft.Actors/Configuration";
+    private const string Folder = "src/Raft.Actors/Core/Configuration";
     private const string Page = "docs/configure.md";
 
     private static readonly RaftSettings Defaults = TestSettings.With("");
@@ -26,7 +26,8 @@ public sealed class DerivedFilesTests
 
     [Fact]
     public void A_group_has_an_option_for_each_setting() => IsWritten(
-        $"{Folder}/{nameof(RaftOptions)}.Settings.cs", OptionsFile.Of(nameof(RaftOptions), OptionsFile.OfNode, Defaults));
+        $"src/Raft.Actors/Groups/{nameof(RaftOptions)}.Settings.cs",
+        OptionsFile.Of(nameof(RaftOptions), OptionsFile.OfNode, Defaults));
 
     [Fact]
     public void A_client_has_an_option_for_each_setting() => IsWritten(

@@ -12,7 +12,7 @@ internal sealed partial record ReferenceKey(string Name, string Default, string 
 
     /// <summary>All keys of the section <c>raft</c>, in their order.</summary>
     public static IReadOnlyList<ReferenceKey> All { get; } =
-        [.. Read(File.ReadAllLines(Repository.PathOf("src/Raft.Actors/Configuration/reference.conf")))];
+        [.. Read(File.ReadAllLines(Repository.PathOf("src/Raft.Actors/Core/Configuration/reference.conf")))];
 
     /// <summary>The first sentence of the comment.</summary>
     public string Meaning => Comment.StartsWith(Constraints, StringComparison.Ordinal) ? "" : FirstSentence(Comment);

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Raft.Actors.Log;
 using Raft.Actors.Proposals;
 using Raft.Actors.Protocol;
 using Raft.Actors.Reads;

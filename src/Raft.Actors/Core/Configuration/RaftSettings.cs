@@ -2,7 +2,6 @@ using Akka.Configuration;
 using Raft.Actors.Compatibility;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
-using Raft.Actors.Signing;
 
 namespace Raft.Actors.Configuration;
 

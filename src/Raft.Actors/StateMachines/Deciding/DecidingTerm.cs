@@ -1,7 +1,7 @@
 using Raft.Actors.Configuration;
 using Raft.Actors.Effects;
+using Raft.Actors.Log;
 using Raft.Actors.Protocol;
-using Raft.Actors.Replication;
 using Raft.Actors.StateMachines;
 
 namespace Raft.Actors.Deciding;

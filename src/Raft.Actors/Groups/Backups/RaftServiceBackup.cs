@@ -1,5 +1,4 @@
 using Raft.Actors.Protocol;
-using Raft.Actors.Signing;
 
 namespace Raft.Actors.Backups;
 

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Raft.Actors.Signing;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Configuration;
 

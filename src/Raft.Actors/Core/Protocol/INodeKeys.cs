@@ -1,6 +1,4 @@
-using Raft.Actors.Protocol;
-
-namespace Raft.Actors.Signing;
+namespace Raft.Actors.Protocol;
 
 /// <summary>The key of this node, and the knowledge of which key belongs to which node. Thread-safe.</summary>
 internal interface INodeKeys

@@ -1,4 +1,4 @@
-using Raft.Actors.Signing;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Configuration;
 

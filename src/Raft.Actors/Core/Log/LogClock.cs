@@ -1,4 +1,4 @@
-namespace Raft.Actors.Replication;
+namespace Raft.Actors.Log;
 
 /// <summary>
 /// A leader's log time (dissertation §6.3). It continues from the log's last entry by the leader's monotonic clock, so it never

@@ -1,9 +1,8 @@
 using System.Globalization;
 using System.IO.Hashing;
 using System.Text;
-using Raft.Actors.Protocol;
 
-namespace Raft.Actors.StateMachines;
+namespace Raft.Actors.Protocol;
 
 /// <summary>
 /// Names a command for operators, as <c>1234-9f3a61c2</c>. An index alone would also name a command of another group, or of a

@@ -12,7 +12,6 @@ using Raft.Actors.Groups;
 using Raft.Actors.Inspection;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
-using Raft.Actors.Signing;
 using Raft.Actors.StateMachines;
 
 namespace Raft.Actors.Hosting;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
-using Raft.Actors.StateMachines;
 
 namespace Raft.Actors.Configuration;
 

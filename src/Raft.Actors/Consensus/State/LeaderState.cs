@@ -1,4 +1,5 @@
 using Raft.Actors.Configuration;
+using Raft.Actors.Log;
 using Raft.Actors.Protocol;
 using Raft.Actors.Quorums;
 using Raft.Actors.Replication;
