@@ -43,31 +43,31 @@ internal sealed class LeaseShutdown(ExtendedActorSystem system, ProcessLocks loc
     }
 
     /// <summary>A manager that offers its singleton to a member that leaves too waits until its phase times out.</summary>
-    private async Task AwaitLeaversAsync(TimeSpan patience)
+    private async Task AwaitLeaversAsync(TimeSpan maxWait)
     {
         if (!_leavesLast) return;
-        using var timeout = new CancellationTokenSource(patience, SystemLeases.Time);
+        using var timeout = new CancellationTokenSource(maxWait, SystemLeases.Time);
         await SystemLeases.Time.PauseAsync(StopBarrier.Moment, timeout.Token).ConfigureAwait(false);
-        if (!await _leaving.LeaveAsync(patience).ConfigureAwait(false)) return;
+        if (!await _leaving.LeaveAsync(maxWait).ConfigureAwait(false)) return;
         var cluster = Cluster.Get(system);
         while (!timeout.IsCancellationRequested && cluster is { IsTerminated: false, State.Unreachable.Count: 0 }
             && cluster.State.Members.Any(other => other.Status == MemberStatus.Leaving && other.Address != cluster.SelfAddress))
             await SystemLeases.Time.PauseAsync(StopBarrier.Poll, timeout.Token).ConfigureAwait(false);
     }
 
-    private Task EndAsync(TimeSpan patience) => IsDowned
+    private Task EndAsync(TimeSpan maxWait) => IsDowned
         ? locks.VacateAsync().WaitAsync(settings.Times.OperationTimeout / 2, SystemLeases.Time)
         : Task.WhenAll(
             _leaving.LeaveAsync(TimeSpan.Zero),
-            _stop.EndAsync(LeaseStores.HasNode(system, settings.Store) ? patience : TimeSpan.Zero));
+            _stop.EndAsync(LeaseStores.HasNode(system, settings.Store) ? maxWait : TimeSpan.Zero));
 
     /// <summary>An application without <see cref="RaftLease.DefaultConfig"/> has only the phases of Akka.NET.</summary>
     private bool Has(string phase) => system.Settings.Config.HasPath($"akka.coordinated-shutdown.phases.{phase}");
 
     private void Add(string phase, Func<TimeSpan, Task> task) => _shutdown.AddTask(phase, "raft-leases", async () =>
     {
-        var patience = _shutdown.Timeout(phase) * Usable;
-        await task(patience).WaitAsync(patience, SystemLeases.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var maxWait = _shutdown.Timeout(phase) * Usable;
+        await task(maxWait).WaitAsync(maxWait, SystemLeases.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return Done.Instance;
     });
 }

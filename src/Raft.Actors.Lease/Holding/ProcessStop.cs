@@ -11,15 +11,15 @@ internal sealed class ProcessStop(ProcessLocks locks, string prefix, TimeProvide
     public void Begin() => _stopping.Enter();
 
     /// <summary>Stops the holders, frees their locks, and waits until the others have done so. It does not throw.</summary>
-    /// <param name="patience">How long to wait for them at most; zero if the store does not need this process.</param>
+    /// <param name="maxWait">How long to wait for them at most; zero if the store does not need this process.</param>
     /// <returns>False if the store or a holder was too slow; then the locks expire.</returns>
-    public async Task<bool> EndAsync(TimeSpan patience)
+    public async Task<bool> EndAsync(TimeSpan maxWait)
     {
         var vacating = locks.VacateAsync();
         await vacating.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         // The others need a majority once more, to see that all have left.
-        if (await _stopping.LeaveAsync(patience).ConfigureAwait(false) && patience > TimeSpan.Zero)
+        if (await _stopping.LeaveAsync(maxWait).ConfigureAwait(false) && maxWait > TimeSpan.Zero)
             await time.PauseAsync(StopBarrier.Moment, CancellationToken.None).ConfigureAwait(false);
         return vacating.IsCompletedSuccessfully;
     }

@@ -12,7 +12,7 @@ namespace Raft.Actors.Lease.Holding;
 internal sealed class SharedLock(string name, ProcessLease process)
 {
     /// <summary>The share of an operation's time for which it waits for another holder, who may just be handing over.</summary>
-    private const double Patience = 0.2;
+    private const double WaitFraction = 0.2;
 
     private readonly Turns _turns = new(1);
     private volatile Place? _place;
@@ -115,7 +115,7 @@ internal sealed class SharedLock(string name, ProcessLease process)
         var state = await store.EnqueueAsync(name, lease.Id, owner.Name, cancellationToken).ConfigureAwait(false);
         if (state.Status == LockStatus.Waiting)
         {
-            var wait = process.Times.OperationTimeout * Patience;
+            var wait = process.Times.OperationTimeout * WaitFraction;
             state = await store.WaitAsync(name, lease.Id, wait, cancellationToken).ConfigureAwait(false);
         }
 

@@ -23,18 +23,18 @@ internal sealed class StopBarrier(string name, ProcessLease process, TimeProvide
     public void Enter() => _entering = StayAsync();
 
     /// <summary>Lets the others go on, and waits for them.</summary>
-    /// <param name="patience">How long to wait at most until all have left.</param>
+    /// <param name="maxWait">How long to wait at most until all have left.</param>
     /// <returns>Whether all have left.</returns>
-    public async Task<bool> LeaveAsync(TimeSpan patience)
+    public async Task<bool> LeaveAsync(TimeSpan maxWait)
     {
         var began = time.GetTimestamp();
         _isLeaving = true;
         await _entering.ConfigureAwait(false);
-        if (patience == TimeSpan.Zero && process.Current is null) return false;
+        if (maxWait == TimeSpan.Zero && process.Current is null) return false;
         while (await TryAsync(ReadWithoutOwnAsync).ConfigureAwait(false) is { } state)
         {
             if (state.Holder is null) return true;
-            if (time.GetElapsedTime(began) >= patience) break;
+            if (time.GetElapsedTime(began) >= maxWait) break;
             await time.PauseAsync(Poll, CancellationToken.None).ConfigureAwait(false);
         }
 

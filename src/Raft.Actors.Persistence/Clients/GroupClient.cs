@@ -44,7 +44,7 @@ internal sealed class GroupClient
     public async Task<Results> ProposeAsync(Command command, CancellationToken cancellationToken)
     {
         var bytes = command.ToByteArray();
-        var applied = await PatientlyAsync(() => _client().ProposeAsync(bytes, cancellationToken), cancellationToken)
+        var applied = await RetryAsync(() => _client().ProposeAsync(bytes, cancellationToken), cancellationToken)
             .ConfigureAwait(false);
         return Results.Parser.ParseFrom(applied.Result.Span);
     }
@@ -52,7 +52,7 @@ internal sealed class GroupClient
     public async Task<Page> AskAsync(Request request, CancellationToken token)
     {
         var bytes = request.ToByteArray();
-        var answered = await PatientlyAsync(() => _client().QueryAsync(bytes, cancellationToken: token), token)
+        var answered = await RetryAsync(() => _client().QueryAsync(bytes, cancellationToken: token), token)
             .ConfigureAwait(false);
         return Page.Parser.ParseFrom(answered.Answer.Span);
     }
@@ -66,7 +66,7 @@ internal sealed class GroupClient
             : "The Raft group refused the operation as invalid. Nothing was stored.");
     }
 
-    private static async ValueTask<T> PatientlyAsync<T>(Func<Task<T>> request, CancellationToken cancellationToken)
+    private static async ValueTask<T> RetryAsync<T>(Func<Task<T>> request, CancellationToken cancellationToken)
     {
         for (var attempt = 1; ; attempt++)
         {

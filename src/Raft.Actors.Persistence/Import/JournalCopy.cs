@@ -71,7 +71,8 @@ internal sealed class JournalCopy(ExtendedActorSystem system, SourcePlugins sour
         if (await source.NewestSnapshotAsync(id).ConfigureAwait(false) is not { } newest) return;
         var store = Akka.Persistence.Persistence.Instance.Apply(system).SnapshotStoreFor(PersistenceGroups.SnapshotStore);
         var save = new Akka.Persistence.SaveSnapshot(newest.Metadata, Copyable(newest.Snapshot, id));
-        if (await store.Ask(save, SourcePlugins.Patience, cancellationToken).ConfigureAwait(false) is SaveSnapshotFailure failure)
+        if (await store.Ask(save, SourcePlugins.AnswerTimeout, cancellationToken).ConfigureAwait(false)
+            is SaveSnapshotFailure failure)
             throw new InvalidOperationException($"The snapshot of {id} was not copied: {failure.Cause.Message}", failure.Cause);
     }
 

@@ -8,7 +8,7 @@ internal sealed class SourcePlugins
 {
     public const int EventsAtOnce = 500;
 
-    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    public static readonly TimeSpan AnswerTimeout = TimeSpan.FromMinutes(5);
 
     private readonly ActorSystem _system;
     private readonly IActorRef _journal;
@@ -32,7 +32,7 @@ internal sealed class SourcePlugins
         try
         {
             _journal.Tell(new ReplayMessages(from, to, max, persistenceId, reader), reader);
-            return await done.Task.WaitAsync(Patience, _token).ConfigureAwait(false);
+            return await done.Task.WaitAsync(AnswerTimeout, _token).ConfigureAwait(false);
         }
         finally
         {
@@ -54,7 +54,7 @@ internal sealed class SourcePlugins
     {
         if (_snapshots is null) return null;
         var load = new LoadSnapshot(persistenceId, SnapshotSelectionCriteria.Latest, long.MaxValue);
-        var answer = await _snapshots.Ask(load, Patience, _token).ConfigureAwait(false);
+        var answer = await _snapshots.Ask(load, AnswerTimeout, _token).ConfigureAwait(false);
         return answer is LoadSnapshotResult result ? result.Snapshot : throw new InvalidOperationException(
             $"The snapshot of {persistenceId} can't be read.", (answer as LoadSnapshotFailed)?.Cause);
     }

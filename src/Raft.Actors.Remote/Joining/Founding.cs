@@ -11,7 +11,7 @@ namespace Raft.Actors.Remote.Joining;
 internal sealed class Founding(HostPort self)
 {
     /// <summary>How long a process waits for listed processes that do not answer, and how long an answer counts.</summary>
-    public const int TicksOfPatience = 8;
+    public const int TimeoutTicks = 8;
 
     private readonly Dictionary<HostPort, int> _answeredAt = [];
     private readonly Dictionary<HostPort, int> _listedAt = [];
@@ -40,9 +40,9 @@ internal sealed class Founding(HostPort self)
     public bool IsFounder(int tick)
     {
         var others = _listedAt.Keys.Where(process => process != self)
-            .ToLookup(process => _answeredAt.TryGetValue(process, out var at) && tick - at < TicksOfPatience);
+            .ToLookup(process => _answeredAt.TryGetValue(process, out var at) && tick - at < TimeoutTicks);
         return _listedAt.ContainsKey(self)
             && others[true].All(answering => string.CompareOrdinal($"{self}", $"{answering}") < 0)
-            && others[false].All(silent => others[true].Any() && tick - _listedAt[silent] >= TicksOfPatience);
+            && others[false].All(silent => others[true].Any() && tick - _listedAt[silent] >= TimeoutTicks);
     }
 }

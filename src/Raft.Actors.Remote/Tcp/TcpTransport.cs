@@ -24,7 +24,7 @@ internal class TcpTransport : Transport
 
     private readonly TcpSettings _settings;
     private readonly Dialer _dialer;
-    private readonly Admission _admission;
+    private readonly InboundHandshakes _handshakes;
     private readonly ILoggingAdapter _log;
     private readonly TaskCompletionSource<IAssociationEventListener> _listener =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -43,7 +43,7 @@ internal class TcpTransport : Transport
         _settings = new TcpSettings(config);
         _dialer = Dialer.Of(system);
         ProvingTransport.AddTo(system);
-        _admission = new Admission(_settings, _dialer, Refusals.Of(system));
+        _handshakes = new InboundHandshakes(_settings, _dialer, Refusals.Of(system));
         _log = Akka.Event.Logging.GetLogger(system, this);
         SchemeIdentifier = "tcp";
         MaximumPayloadBytes = _settings.MaxFrameBytes;
@@ -128,7 +128,7 @@ internal class TcpTransport : Transport
             _settings.Apply(socket);
             var wire = new Wire(socket);
             if (_dialer.Credentials is null) listener.Notify(new InboundAssociation(Open(wire, AddressOf(wire.Remote))));
-            else if (await _admission.AdmitAsync(wire, _local!).ConfigureAwait(false) is var (origin, first))
+            else if (await _handshakes.AdmitAsync(wire, _local!).ConfigureAwait(false) is var (origin, first))
                 listener.Notify(new InboundAssociation(Open(wire, origin, first)));
             else wire.Dispose();
         }

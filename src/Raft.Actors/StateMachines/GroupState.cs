@@ -81,12 +81,13 @@ internal sealed class GroupState
     }
 
     /// <summary>Everything except the state of the user's state machine, for a snapshot.</summary>
-    public SessionsState Besides() => _sessions.State() with { Effects = [.. _outbox.All], Hashes = _guards.Hashes.State() };
+    public SessionsState SnapshotMetadata() =>
+        _sessions.State() with { Effects = [.. _outbox.All], Hashes = _guards.Hashes.State() };
 
     /// <summary>Replaces everything except the state of the user's state machine by that of a snapshot.</summary>
     /// <param name="state">The next part of the snapshot.</param>
     /// <param name="isFirst">Whether it is the first part.</param>
-    public void RestoreBesides(SessionsState state, bool isFirst)
+    public void RestoreSnapshotMetadata(SessionsState state, bool isFirst)
     {
         _sessions.Restore(state, isFirst);
         _outbox.Restore(state.Effects, isFirst);

@@ -3,7 +3,7 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.StateMachines;
 
-/// <summary>What the actor of a state machine does besides if that decides commands, or has duties as a leader.</summary>
+/// <summary>What the actor of a state machine does besides if that decides commands, or has leader tasks.</summary>
 internal interface ICommandDecider
 {
     /// <summary>Whether the commands of clients are decided before the log.</summary>

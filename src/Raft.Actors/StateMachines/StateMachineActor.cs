@@ -21,7 +21,9 @@ namespace Raft.Actors.StateMachines;
 /// <param name="telemetry">Measures the state machine.</param>
 /// <param name="changes">Receives what the state machine publishes.</param>
 /// <param name="guards">Observe the state machine.</param>
-/// <param name="decider">Null unless the state machine decides commands, has duties as a leader, or lets queries wait.</param>
+/// <param name="decider">
+/// Null unless the state machine decides commands, has leader tasks, or lets queries wait.
+/// </param>
 internal sealed class StateMachineActor(
     IStateMachine machine, GroupId group, IActorRef replyAs, int maxReplyBytes, int partBytes, NodeTelemetry telemetry,
     ChangeLog changes, StateMachineGuards guards, ICommandDecider? decider)
@@ -168,7 +170,7 @@ internal sealed class StateMachineActor(
         {
             _writingSince = telemetry.SnapshotBegins();
             var state = WholeState.CaptureOf(machine);
-            _writing = new SnapshotWriting(++_captures, _lastApplied, _state.Besides(), state, partBytes);
+            _writing = new SnapshotWriting(++_captures, _lastApplied, _state.SnapshotMetadata(), state, partBytes);
             WritePart(_writing);
         });
     }
@@ -228,7 +230,7 @@ internal sealed class StateMachineActor(
             // The node does not want a snapshot of the state that this one replaces.
             EndSnapshot();
             _readingSince = telemetry.SnapshotBegins();
-            _reading = new SnapshotReading(_state.RestoreBesides, machine);
+            _reading = new SnapshotReading(_state.RestoreSnapshotMetadata, machine);
         }
 
         _reading!.Read(part.Bytes, part.IsLast);

@@ -30,11 +30,11 @@ internal sealed class ProgramStore
 
     public int LatestVersion => Versions.LatestVersion;
 
-    public ILeaseCounts Counts => Duties.Counts;
+    public ILeaseCounts Counts => LeaderTasks.Counts;
 
     private IVersionedStateMachine Versions => _keys;
 
-    private ILeadingStateMachine Duties => _keys;
+    private ILeadingStateMachine LeaderTasks => _keys;
 
     /// <summary>Describes a command for people who read the log; never throws.</summary>
     public static string Describe(ReadOnlyMemory<byte> command) => Parse(command).OperationCase switch
@@ -65,15 +65,15 @@ internal sealed class ProgramStore
     public IEnumerable<LimitUse> ReadLimits(RaftSettings settings) =>
         [new(LimitNames.Tokens, _access.TokenCount, AccessState.MaxTokens)];
 
-    public bool GrantsLease(ReadOnlyMemory<byte> command) => Duties.GrantsLease(command);
+    public bool GrantsLease(ReadOnlyMemory<byte> command) => LeaderTasks.GrantsLease(command);
 
-    public bool IsForLeader(ReadOnlySpan<byte> query) => Duties.IsForLeader(query);
+    public bool IsForLeader(ReadOnlySpan<byte> query) => LeaderTasks.IsForLeader(query);
 
-    public ILeaderDuties Lead(ILeaderTerm term) => Duties.Lead(term);
+    public ILeaderTasks Lead(ILeaderTerm term) => LeaderTasks.Lead(term);
 
-    public bool MayWait(ReadOnlySpan<byte> query) => Duties.MayWait(query);
+    public bool MayWait(ReadOnlySpan<byte> query) => LeaderTasks.MayWait(query);
 
-    public bool TryBeginQuery(ReadOnlyMemory<byte> query, IPendingQuery pending) => Duties.TryBeginQuery(query, pending);
+    public bool TryBeginQuery(ReadOnlyMemory<byte> query, IPendingQuery pending) => LeaderTasks.TryBeginQuery(query, pending);
 
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {

@@ -25,7 +25,7 @@ internal sealed class RemoteActorClient : IActorClient, IDisposable
     private readonly Func<TimeSpan> _clock;
     private readonly ActorLocator _locator;
     private readonly ActorWatches _watches;
-    private readonly Patience _patience;
+    private readonly SlotRetryOptions _retry;
     private readonly SlotRoutes _routes = new();
 
     /// <param name="service">The name of the replicated actors.</param>
@@ -37,7 +37,7 @@ internal sealed class RemoteActorClient : IActorClient, IDisposable
         (_service, _connect, _clock) = (service, connect, clock);
         _locator = new ActorLocator(service, Asking(group: 0), settings.RequestTimeout, clock);
         _watches = ActorWatches.For(settings, clock);
-        _patience = new Patience(settings.RequestTimeout, clock, Pause.ForAsync);
+        _retry = new SlotRetryOptions(settings.RequestTimeout, clock, Pause.ForAsync);
     }
 
     public required IRaftCodec Codec { get; init; }
@@ -145,7 +145,7 @@ internal sealed class RemoteActorClient : IActorClient, IDisposable
         return new KindClients(ClientOf(slot: null), ClientOf, meter);
     }
 
-    private Router RouterOf(ActorLocation layout) => new(layout.Groups, Group, _patience) { Routes = _routes };
+    private Router RouterOf(ActorLocation layout) => new(layout.Groups, Group, _retry) { Routes = _routes };
 
     private string NameOf(int group) => $"{_service}-{group}";
 

@@ -9,9 +9,9 @@ namespace Raft.ReplicatedActors.Clients;
 /// The way of one request to the group that has its slot. It follows redirects, and waits while the slot moves.
 /// </summary>
 /// <param name="router">The process's clients and routes.</param>
-/// <param name="patience">How to wait.</param>
+/// <param name="retry">How to wait.</param>
 /// <param name="slot">The slot.</param>
-internal sealed class Route(Router router, Patience patience, int slot)
+internal sealed class Route(Router router, SlotRetryOptions retry, int slot)
 {
     private SlotWait? _wait;
     private bool _hasKey;
@@ -124,6 +124,6 @@ internal sealed class Route(Router router, Patience patience, int slot)
         // The node is behind, or the route was wrong. The first owner knows the way in any case.
         if (redirect.Next is null)
             (_wrong, _isExact, Group) = (Group, true, _hasKey ? router.Routes.KeeperOf(slot) : Slot.FirstOwnerOf(slot));
-        return (_wait ??= patience.Begin()).PauseAsync(cancellationToken);
+        return (_wait ??= retry.Begin()).PauseAsync(cancellationToken);
     }
 }

@@ -8,8 +8,8 @@ namespace Raft.ReplicatedActors.Clients;
 /// <summary>Sends requests to the groups that have their slots. Thread-safe.</summary>
 /// <param name="groups">The number of first groups.</param>
 /// <param name="clientOf">Returns the client of a group.</param>
-/// <param name="patience">How to wait for slots that are moving; null if this process reaches only the first groups.</param>
-internal sealed class Router(int groups, Func<int, IRaftClient> clientOf, Patience? patience)
+/// <param name="retry">How to wait for slots that are moving; null if this process reaches only the first groups.</param>
+internal sealed class Router(int groups, Func<int, IRaftClient> clientOf, SlotRetryOptions? retry)
 {
     public SlotRoutes Routes { get; init; } = new();
 
@@ -21,26 +21,26 @@ internal sealed class Router(int groups, Func<int, IRaftClient> clientOf, Patien
         Routes.Owners.OwnersIn(SlotRange.All(groups)).Select(run => run.Owner).Union(Enumerable.Range(0, groups)).Order();
 
     /// <summary>Returns a router that reaches only the first groups.</summary>
-    public static Router Of(IReadOnlyList<IRaftClient> groups) => new(groups.Count, group => groups[group], patience: null);
+    public static Router Of(IReadOnlyList<IRaftClient> groups) => new(groups.Count, group => groups[group], retry: null);
 
     public IRaftClient ClientOf(int group) => clientOf(group);
 
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
-        int slot, ActorCommand command, IdempotencyKey? key, CancellationToken cancellationToken) => patience is null
+        int slot, ActorCommand command, IdempotencyKey? key, CancellationToken cancellationToken) => retry is null
         ? Route.ProposeAsync(clientOf(Slot.FirstOwnerOf(slot)), command, key, cancellationToken)
-        : new Route(this, patience, slot).ProposeAsync(command, key, cancellationToken);
+        : new Route(this, retry, slot).ProposeAsync(command, key, cancellationToken);
 
     public Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(
         int slot, ReadOnlyMemory<byte> query, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        patience is null
+        retry is null
             ? clientOf(Slot.FirstOwnerOf(slot)).QueryAsync(query, consistency, cancellationToken)
-            : new Route(this, patience, slot).QueryAsync(query, consistency, cancellationToken);
+            : new Route(this, retry, slot).QueryAsync(query, consistency, cancellationToken);
 
     /// <summary>Asks a query, and also returns the group that has answered.</summary>
     public async Task<(int Group, Answered<ReadOnlyMemory<byte>> Answered)> LocateAsync(
         int slot, ActorQuery query, ReadConsistency consistency, CancellationToken cancellationToken)
     {
-        var (route, bytes) = (patience is null ? null : new Route(this, patience, slot), query.ToByteArray());
+        var (route, bytes) = (retry is null ? null : new Route(this, retry, slot), query.ToByteArray());
         var asked = route?.QueryAsync(bytes, consistency, cancellationToken)
             ?? QueryAsync(slot, bytes, consistency, cancellationToken);
         var answered = await asked.ConfigureAwait(false);
@@ -56,13 +56,13 @@ internal sealed class Router(int groups, Func<int, IRaftClient> clientOf, Patien
     public async Task<List<(int Group, T Answer, List<SlotRange> Slots)>> CoverAsync<T>(
         List<SlotRange> wanted, Func<int, Task<(T Answer, GroupSlots? Slots)>> ask, CancellationToken cancellationToken)
     {
-        var (answers, wait) = (new List<(int, T, List<SlotRange>)>(), patience?.Begin());
+        var (answers, wait) = (new List<(int, T, List<SlotRange>)>(), retry?.Begin());
         for (var asked = OwnersOf(wanted); asked.Length > 0;)
         {
             var answered = await Task.WhenAll(asked.Select(ask)).ConfigureAwait(false);
             foreach (var (group, (answer, slots)) in asked.Zip(answered))
             {
-                if (slots is not null && patience is not null) Routes.Learn(slots);
+                if (slots is not null && retry is not null) Routes.Learn(slots);
                 (var here, wanted) = Divide(wanted, group, slots);
                 if (here.Count > 0) answers.Add((group, answer, here));
             }

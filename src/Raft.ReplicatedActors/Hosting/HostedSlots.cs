@@ -17,7 +17,7 @@ internal sealed class HostedSlots
     private readonly NamedActors _actors;
     private readonly GroupSet _set;
     private readonly ILogger _log;
-    private readonly Patience _patience;
+    private readonly SlotRetryOptions _retry;
     private readonly MoveSteps _steps;
     private readonly SlotCarrier _carrier;
     private readonly CancellationToken _ends;
@@ -35,7 +35,7 @@ internal sealed class HostedSlots
         var ends = new CancellationTokenSource();
         system.RegisterOnTermination(ends.Cancel);
         (_actors, _set, _log, _ends) = (actors, set, log, ends.Token);
-        _patience = new Patience(client.RequestTimeout, () => system.Scheduler.HighResMonotonicClock, Pause.ForAsync);
+        _retry = new SlotRetryOptions(client.RequestTimeout, () => system.Scheduler.HighResMonotonicClock, Pause.ForAsync);
         _steps = new MoveSteps(actors.Catalog.Groups, ClientOf);
         var waits = ActorLog.OnChange(why => ActorLog.SlotsWait(log, actors.Name, why));
         _carrier = new SlotCarrier(_steps, client.MaxCommandBytes, Pause.ForAsync)
@@ -43,7 +43,7 @@ internal sealed class HostedSlots
             OnObstacle = (shipment, why) =>
                 waits($"From {actors.NameOf(shipment.Source)} to {actors.NameOf(shipment.Move.Target)}: {why}"),
         };
-        Router = new Router(actors.Catalog.Groups, ClientOf, _patience) { Routes = actors.Routes };
+        Router = new Router(actors.Catalog.Groups, ClientOf, _retry) { Routes = actors.Routes };
         Operations = new ActorSlots(set, _steps, actors.NameOf, _ends);
     }
 
@@ -67,7 +67,7 @@ internal sealed class HostedSlots
 
     private IRaftClient ClientOf(int group) => _clients.GetOrAdd(group, static (number, set) => set.ClientOf(number), _set);
 
-    private SlotMover NewMover() => new(_set, _steps, _actors.MaxGroups, _patience)
+    private SlotMover NewMover() => new(_set, _steps, _actors.MaxGroups, _retry)
     {
         OnObstacle = ActorLog.OnChange(why => ActorLog.SlotsWait(_log, _actors.Name, why)),
         OnSpread = groups => ActorLog.SlotsSpread(_log, _actors.Name, groups),

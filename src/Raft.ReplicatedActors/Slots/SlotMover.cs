@@ -15,7 +15,7 @@ namespace Raft.ReplicatedActors.Slots;
 /// <param name="steps">Sends the steps.</param>
 /// <param name="maxGroups">The number up to which groups are added for further processes.</param>
 /// <param name="time">The clock of the process.</param>
-internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, Patience time)
+internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, SlotRetryOptions time)
 {
     /// <summary>How often it looks at what its process knows, and how often routes are published during moves.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);

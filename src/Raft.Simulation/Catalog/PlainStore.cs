@@ -4,7 +4,9 @@ using Raft.Actors.StateMachines.KeyValue;
 
 namespace Raft.Simulation.Catalog;
 
-/// <summary>The key-value store without the duties of a leader, whose messages would change the runs of recorded seeds.</summary>
+/// <summary>
+/// The key-value store without the leader tasks, whose messages would change the runs of recorded seeds.
+/// </summary>
 internal sealed class PlainStore : ICapturingStateMachine, ISizedStateMachine, ICanonicalStateMachine
 {
     private readonly KeyValueStore _store = new();

@@ -35,8 +35,8 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
         return inner switch
         {
             IDecidingStateMachine deciding => new ObservedDecisions(group, node, deciding),
-            IVersionedStateMachine versions and ILeadingStateMachine duties and ICanonicalStateMachine
-                when group.Workload.HasDuties => new Leading(group, node, versions, duties),
+            IVersionedStateMachine versions and ILeadingStateMachine tasks and ICanonicalStateMachine
+                when group.Workload.HasLeaderTasks => new Leading(group, node, versions, tasks),
             ICanonicalStateMachine => new Canonical(group, node, inner),
             IWaitingStateMachine waiting => new Waiting(group, node, waiting),
             _ => new ObservedStateMachine(group, node, inner),
@@ -99,30 +99,31 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
     }
 
     private sealed class Leading(
-        SimulatedGroup group, SimulatedNode? node, IVersionedStateMachine versions, ILeadingStateMachine duties)
-        : ObservedStateMachine(group, node, duties), ICanonicalStateMachine, IVersionedStateMachine, ILeadingStateMachine
+        SimulatedGroup group, SimulatedNode? node, IVersionedStateMachine versions, ILeadingStateMachine tasks)
+        : ObservedStateMachine(group, node, tasks), ICanonicalStateMachine, IVersionedStateMachine, ILeadingStateMachine
     {
-        private readonly ILeadingStateMachine _duties = duties;
+        private readonly ILeadingStateMachine _leaderTasks = tasks;
 
         public int Version => versions.Version;
 
         public int LatestVersion => versions.LatestVersion;
 
-        public ILeaseCounts Counts => _duties.Counts;
+        public ILeaseCounts Counts => _leaderTasks.Counts;
 
         public VersionWish WishOf(ReadOnlySpan<byte> command) => versions.WishOf(command);
 
         public ReadOnlyMemory<byte> Mark(ReadOnlyMemory<byte> command, int version) => versions.Mark(command, version);
 
-        public bool GrantsLease(ReadOnlyMemory<byte> command) => _duties.GrantsLease(command);
+        public bool GrantsLease(ReadOnlyMemory<byte> command) => _leaderTasks.GrantsLease(command);
 
-        public bool IsForLeader(ReadOnlySpan<byte> query) => _duties.IsForLeader(query);
+        public bool IsForLeader(ReadOnlySpan<byte> query) => _leaderTasks.IsForLeader(query);
 
-        public ILeaderDuties Lead(ILeaderTerm term) => _duties.Lead(term);
+        public ILeaderTasks Lead(ILeaderTerm term) => _leaderTasks.Lead(term);
 
-        public bool MayWait(ReadOnlySpan<byte> query) => _duties.MayWait(query);
+        public bool MayWait(ReadOnlySpan<byte> query) => _leaderTasks.MayWait(query);
 
-        public bool TryBeginQuery(ReadOnlyMemory<byte> query, IPendingQuery pending) => _duties.TryBeginQuery(query, pending);
+        public bool TryBeginQuery(ReadOnlyMemory<byte> query, IPendingQuery pending) =>
+            _leaderTasks.TryBeginQuery(query, pending);
     }
 
     private sealed class ObservedCapture(ObservedStateMachine machine, IStateCapture capture) : IStateCapture

@@ -15,7 +15,7 @@ internal sealed class LeaseLedger(SimulatedGroup group)
     private const string Source = "docs/design/store.md";
 
     /// <summary>Several times the longest time to live, which one change of leader may begin again.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan RenewalTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>Applies each entry when the first node does.</summary>
     private readonly KeyValueStore _store = new();
@@ -73,12 +73,12 @@ internal sealed class LeaseLedger(SimulatedGroup group)
     /// <summary>No fault has happened, and no client has begun anything, since this time.</summary>
     public void RequireEnds(TimeSpan calmSince)
     {
-        var overdue = group.Loop.Now - Patience;
+        var overdue = group.Loop.Now - RenewalTimeout;
         if (calmSince <= overdue) Keys.RequireNone();
         foreach (var lease in _alive.Where(id => !InTheEnd.Holds(calmSince > overdue || _leases[id].RenewedAt > overdue)))
         {
             InTheEnd.Violated(
-                $"lease {lease} of {_leases[lease].TimeToLive} was not renewed for {Patience}, while only leaders changed",
+                $"lease {lease} of {_leases[lease].TimeToLive} was not renewed for {RenewalTimeout}, while only leaders changed",
                 "it is still alive");
         }
     }

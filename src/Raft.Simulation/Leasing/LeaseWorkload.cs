@@ -46,7 +46,7 @@ internal sealed class LeaseWorkload(bool hasSingletons) : Workload, IHostedWorkl
     public string? Unfinished =>
         _leases.Alive > 0 ? "leases are alive" : _users.Values.Any(user => user.IsRunning) ? "a process waits for a lock" : null;
 
-    internal override bool HasDuties => true;
+    internal override bool HasLeaderTasks => true;
 
     public void Begin(SimulatedGroup group) => (_group, _leases, _locks, _singletons) =
         (group, new LeaseLedger(group), new LockLedger(group), new SingletonLedger(group));

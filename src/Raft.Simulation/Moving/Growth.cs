@@ -40,7 +40,7 @@ internal sealed class Growth
     /// <summary>The first exception that has ended work of a process; null if none has.</summary>
     public Exception? Failure => _tasks.Find(task => task.IsFaulted)?.Exception?.InnerException;
 
-    public Patience PatienceOf(HostProcess process) =>
+    public SlotRetryOptions RetryOptionsOf(HostProcess process) =>
         new(_world.Groups[0].Settings.Client.RequestTimeout, () => _world.Loop.Now, async (time, stop) =>
         {
             await process.Tasks.PauseAsync(time).ConfigureAwait(false);
@@ -80,7 +80,7 @@ internal sealed class Growth
         {
             _planner = next;
             var set = new SimulatedGroupSet(next, _world, _set);
-            Run(next, () => new SlotMover(set, StepsOf(next), _world.Groups.Count, PatienceOf(next)).RunAsync(default));
+            Run(next, () => new SlotMover(set, StepsOf(next), _world.Groups.Count, RetryOptionsOf(next)).RunAsync(default));
         }
 
         if (!IsSpread) Continue();

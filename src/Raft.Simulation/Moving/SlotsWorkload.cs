@@ -104,7 +104,7 @@ internal sealed class SlotsWorkload(ActorProgram program) : BankWorkload(program
         NameOfGroup = group => Group.World.Groups[group].Settings.Group.Value,
         MoveLimits = Limits,
         Carry = shipment => _growth.Run(process, () => new SlotCarrier(
-            _growth.StepsOf(process), Group.Settings.Client.MaxCommandBytes, _growth.PatienceOf(process).Pause)
+            _growth.StepsOf(process), Group.Settings.Client.MaxCommandBytes, _growth.RetryOptionsOf(process).Pause)
             .CarryAsync(shipment)),
     };
 
@@ -124,7 +124,7 @@ internal sealed class SlotsWorkload(ActorProgram program) : BankWorkload(program
     }
 
     private Router RouterOf(HostProcess process) => ProcessOf(process).Router ??=
-        new Router(Catalog.Groups, group => process.ClientOf(Group.World.Groups[group]), _growth.PatienceOf(process));
+        new Router(Catalog.Groups, group => process.ClientOf(Group.World.Groups[group]), _growth.RetryOptionsOf(process));
 
     private ActorClient ClientOf(HostProcess process)
     {

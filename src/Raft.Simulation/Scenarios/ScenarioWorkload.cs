@@ -9,7 +9,7 @@ namespace Raft.Simulation.Scenarios;
 /// <param name="stateMachine">Creates an empty state machine.</param>
 internal sealed class ScenarioWorkload(Func<IStateMachine> stateMachine) : Workload
 {
-    internal override bool HasDuties => true;
+    internal override bool HasLeaderTasks => true;
 
     public override IStateMachine CreateStateMachine() => stateMachine();
 

@@ -48,8 +48,10 @@ public abstract class Workload
     /// <param name="command">The bytes of the command.</param>
     public virtual string Describe(ReadOnlyMemory<byte> command) => $"{command.Length} bytes";
 
-    /// <summary>Whether its store gets versions and duties, whose messages would change the runs of recorded seeds.</summary>
-    internal virtual bool HasDuties => false;
+    /// <summary>
+    /// Whether its store gets versions and leader tasks, whose messages would change the runs of recorded seeds.
+    /// </summary>
+    internal virtual bool HasLeaderTasks => false;
 
     /// <summary>Returns whether a request waits for later commands on purpose, so that its answer need not be prompt.</summary>
     internal virtual bool MayWait(Request request) => false;

@@ -53,10 +53,10 @@ internal sealed record WorkingCopy(string Root)
                 && file.Text.Contains($" {method}(", StringComparison.Ordinal))?.Project
             ?? throw new MutantsException($"There is no test {test}."));
     }
-}
 
-/// <summary>A C# file, with its path below the folder of its project.</summary>
-internal sealed record SourceFile(string Project, string Path, string Text)
     private IEnumerable<string> TestProjects(string pattern) =>
         Directory.GetDirectories(PathOf("tests")).SelectMany(kind => Directory.GetDirectories(kind, pattern));
 }
+
+/// <summary>A C# file, with its path below the folder of its project.</summary>
+internal sealed record SourceFile(string Project, string Path, string Text);

@@ -41,8 +41,8 @@ internal sealed class StateMachineLink(
     /// <summary>Whether the state machine decides commands before the log.</summary>
     public bool Decides => _deciding is not null;
 
-    /// <summary>Whether the state machine has duties while its node leads.</summary>
-    public bool HasDuties => Leases is not null;
+    /// <summary>Whether the state machine has tasks while its node leads.</summary>
+    public bool HasLeaderTasks => Leases is not null;
 
     /// <summary>Whether there is room for more leases; null if the state machine has none.</summary>
     public LeaseLimit? Leases { get; private set; }

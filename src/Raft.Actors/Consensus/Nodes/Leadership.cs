@@ -24,7 +24,7 @@ internal sealed class Leadership
     private readonly NodeContext _node;
     private readonly IRaftState _state;
     private readonly NodeHandlers _handlers;
-    private readonly DutyEntries? _duties;
+    private readonly LeaderTaskEntries? _leaderTasks;
 
     /// <param name="leader">The state of a leader that was just elected.</param>
     /// <param name="proposals">Its proposals.</param>
@@ -51,7 +51,8 @@ internal sealed class Leadership
             ? new VersionGate(node, state, leader, Replicator, machine, versioned, transfer)
             : null;
         Versions?.Share();
-        _duties = machine.HasDuties ? new DutyEntries(node, leader, proposals, machine, Hibernation.Interrupt) : null;
+        _leaderTasks =
+            machine.HasLeaderTasks ? new LeaderTaskEntries(node, leader, proposals, machine, Hibernation.Interrupt) : null;
         Intake = new ProposalIntake(node, state, leader, proposals, machine, Reads, transfer, Decisions, Versions);
         Changes = new MemberChanges(node, state, leader, Replicator, Transfer, handlers.Inspector);
         node.Telemetry.Limits.Add(
@@ -98,7 +99,7 @@ internal sealed class Leadership
                 Effects.OnApplied(applied);
                 return false;
             case Decided decided: Decisions?.OnDecided(decided); return true;
-            case AppendDuty duty: _duties?.OnAppend(duty); return true;
+            case AppendLeaderCommand task: _leaderTasks?.OnAppend(task); return true;
             case ClientQuery { Consistency: ReadConsistency.Lease } query: Reads.OnLeaseQuery(query); return true;
             case ClientQuery { Consistency: not ReadConsistency.Stale } query: Reads.OnClientQuery(query); return true;
             case RequestReadIndex request when request.Term == _state.Term: Reads.OnRequestReadIndex(request); return true;
@@ -146,7 +147,7 @@ internal sealed class Leadership
         Changes.ContinueChange();
         Decisions?.CheckReaders();
         Decisions?.Continue();
-        _duties?.Continue();
+        _leaderTasks?.Continue();
         Versions?.Share();
     }
 
@@ -157,7 +158,7 @@ internal sealed class Leadership
         _node.Telemetry.Limits.Remove(this);
         Effects.OnSteppedDown();
         Decisions?.OnSteppedDown(leaving);
-        _duties?.OnSteppedDown(leaving);
+        _leaderTasks?.OnSteppedDown(leaving);
         _handlers.Announcer.Clock = null;
         Proposals.AnswerAll(_node.Parent, leaving, Reads.Waiting);
         Changes.OnSteppedDown();

@@ -114,7 +114,7 @@ internal sealed class NodeHandlers
             case ClientQuery query: Queries.OnClientQuery(query); return true;
             case ChangeMembers request: Membership.PassOn(request); return true;
             case ClusterExists exists: OnClusterExists(exists); return true;
-            case RaftRpc or BootstrapDropped or WakeUp or Decided or AppendDuty: return true;
+            case RaftRpc or BootstrapDropped or WakeUp or Decided or AppendLeaderCommand: return true;
             case BootstrapMessage bootstrap: Bootstrap.AnswerAsMember(bootstrap); return true;
             case LeaseLeadership: Parts.Context.Answer(LeadershipLease.None); return true;
             case TakeEffects: Parts.Context.Answer(new DueEffects([], NextIn: null)); return true;

@@ -67,7 +67,7 @@ internal sealed class CheckedService(RaftGroups groups, IReadOnlyList<string> ch
                 _ => throw new NodeDownException(new NodeDown(self, served.Problem ?? "it has no node", IsHalted: true)),
                 _ => Task.FromResult<IReadOnlyList<Monitoring.NodeView>>([]));
 
-        // Where a node is missing, a signpost says why.
+        // Where a node is missing, a redirector says why.
         var placed = CheckedGroup.Of(name, gateway);
         var own = served.Group ?? (IRaftGroup)gateway;
         return entry?.Placement?.Voters.Contains(self.Value) ?? served.Group is not null

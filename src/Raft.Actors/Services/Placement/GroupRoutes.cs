@@ -12,7 +12,7 @@ namespace Raft.Actors.Placement;
 
 /// <summary>
 /// Reaches placed groups by this process's copy of the catalogue, whether it has a replica or not. Where the copy is old, a
-/// <see cref="Signpost"/> answers. Thread-safe.
+/// <see cref="Redirector"/> answers. Thread-safe.
 /// </summary>
 /// <param name="system">The ActorSystem.</param>
 /// <param name="settings">The settings of this process's node of the system group.</param>

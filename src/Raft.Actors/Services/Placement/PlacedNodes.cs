@@ -13,7 +13,7 @@ namespace Raft.Actors.Placement;
 
 /// <summary>
 /// This process's nodes of placed groups, which come and go, and the work that goes with them. Akka.Remote remembers the actor
-/// that a path led to, so the supervisor at a node's path stays, with a <see cref="Signpost"/> in between. Thread-safe.
+/// that a path led to, so the supervisor at a node's path stays, with a <see cref="Redirector"/> in between. Thread-safe.
 /// </summary>
 /// <param name="system">The ActorSystem.</param>
 /// <param name="settings">The settings of this process's node of the system group.</param>
@@ -27,7 +27,7 @@ internal sealed class PlacedNodes(
 
     private readonly ILoggingAdapter _log = Logging.GetLogger(system, "Placement");
     private readonly Lock _changes = new();
-    private readonly Dictionary<GroupId, (IActorRef Supervisor, Signpost Signpost)> _seats = [];
+    private readonly Dictionary<GroupId, (IActorRef Supervisor, Redirector Redirector)> _seats = [];
     private readonly ConcurrentDictionary<GroupId, RunningNode> _running = new();
     private readonly List<(string Kind, Func<CatalogEntry, RaftGroup, CancellationToken, Task> Work)> _work = [];
 
@@ -54,7 +54,7 @@ internal sealed class PlacedNodes(
     /// <inheritdoc cref="Planning.IPlacedProcess.StartAsync"/>
     public void Start(CatalogEntry entry, IReadOnlyList<RaftMember> first, Func<RaftSettings, RaftSettings> guarded)
     {
-        var (supervisor, signpost) = SeatOf(entry.Id, entry.Name);
+        var (supervisor, redirector) = SeatOf(entry.Id, entry.Name);
         try
         {
             var own = guarded(program.SettingsOf(entry, first));
@@ -71,14 +71,14 @@ internal sealed class PlacedNodes(
         catch (Exception e) when (!system.WhenTerminated.IsCompleted)
         {
             _log.Warning("{Node} can't run group {Group}: {Reason}", settings.NodeId, entry.Name, e.Message);
-            signpost.Problem = e.Message.TrimEnd('.');
+            redirector.Problem = e.Message.TrimEnd('.');
         }
     }
 
     /// <inheritdoc cref="Planning.IPlacedProcess.StopAsync"/>
     public async Task StopAsync(CatalogEntry entry)
     {
-        SeatOf(entry.Id, entry.Name).Signpost.Problem = null;
+        SeatOf(entry.Id, entry.Name).Redirector.Problem = null;
         if (!_running.TryGetValue(entry.Id, out var node)) return;
         await node.Stops.CancelAsync().ConfigureAwait(false);
         Task work;
@@ -97,15 +97,15 @@ internal sealed class PlacedNodes(
         }
     }
 
-    private (IActorRef Supervisor, Signpost Signpost) SeatOf(GroupId group, string name)
+    private (IActorRef Supervisor, Redirector Redirector) SeatOf(GroupId group, string name)
     {
         lock (_changes)
         {
             if (_seats.TryGetValue(group, out var seat)) return seat;
-            var signpost = new Signpost(name, settings.NodeId, routes);
+            var redirector = new Redirector(name, settings.NodeId, routes);
             var supervisor =
-                system.ActorOf(RaftNodeSupervisor.Vacant(settings, signpost.Answer), RaftNodeSupervisor.NameOf(group));
-            return _seats[group] = (supervisor, signpost);
+                system.ActorOf(RaftNodeSupervisor.Vacant(settings, redirector.Answer), RaftNodeSupervisor.NameOf(group));
+            return _seats[group] = (supervisor, redirector);
         }
     }
 

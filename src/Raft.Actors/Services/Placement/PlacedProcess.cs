@@ -26,7 +26,7 @@ internal sealed class PlacedProcess : IPlacedProcess
     private readonly NodeDirectory _directory;
     private readonly PlacedProgram _program;
     private readonly PlacedNodes _nodes;
-    private readonly ProcessRoom _room;
+    private readonly NodeCapacity _capacity;
     private readonly ProcessFacts _facts;
     private readonly ConcurrentDictionary<NodeId, TimeSpan> _missed = new();
     private readonly ConcurrentDictionary<(string Name, string Kind), int> _replicas = new();
@@ -36,7 +36,7 @@ internal sealed class PlacedProcess : IPlacedProcess
         ExtendedActorSystem system, RaftGroup systemNode, NodeDirectory directory, PlacedProgram program, PlacedNodes nodes)
     {
         (_system, _systemNode, _directory, _program, _nodes) = (system, systemNode, directory, program, nodes);
-        _room = new ProcessRoom(Settings, JournalSetup.JournalOf(system)?.Disk);
+        _capacity = new NodeCapacity(Settings, JournalSetup.JournalOf(system)?.Disk);
         var machine = Settings.Machine.Length > 0 ? Settings.Machine : System.Net.Dns.GetHostName();
         _facts = new ProcessFacts(Settings.Zone, machine, [.. program.Kinds.Keys]);
         if (system.Provider is IClusterActorRefProvider) system.ActorOf(ActorProps.Create(() => new ClusterWatch(_missed)));
@@ -62,9 +62,9 @@ internal sealed class PlacedProcess : IPlacedProcess
     public ProcessFacts Describe() => _facts with
     {
         IsLeaving = _isLeaving,
-        WhyFull = _room.WhyFull(Now),
+        WhyFull = _capacity.WhyFull(Now),
         MemoryBytes = Environment.WorkingSet,
-        BusyProcessors = _room.BusyProcessors(Now),
+        BusyProcessors = _capacity.BusyProcessors(Now),
     };
 
     public int ReplicasOf(CatalogEntry entry) => !_program.Kinds.ContainsKey(entry.Kind)

@@ -26,17 +26,17 @@ public sealed class RaftPlacement
     /// <exception cref="NoAnswerException">This process does not belong to the system group yet.</exception>
     public async Task<PlacementStatus> GetStatusAsync(CancellationToken cancellationToken = default)
     {
-        var survey = await _context.SurveyAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+        var cluster = await _context.GetClusterStatusAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
         return new PlacementStatus(
-            survey.System.LeaderId,
-            [.. survey.Nodes.Select(node => Describe(survey, node))],
-            [.. survey.Entries.Select(entry => Describe(survey, entry))],
+            cluster.System.LeaderId,
+            [.. cluster.Nodes.Select(node => Describe(cluster, node))],
+            [.. cluster.Entries.Select(entry => Describe(cluster, entry))],
             [
-                .. from entry in survey.Entries
+                .. from entry in cluster.Entries
                    where entry.Placement?.Move is not null
                    select Describe(entry.Placement!.Move!) with
                    {
-                       CaughtUpPercent = survey.LeaderOf(entry)?.Replica.Leads!.CaughtUpPercent,
+                       CaughtUpPercent = cluster.LeaderOf(entry)?.Replica.Leads!.CaughtUpPercent,
                    },
             ]);
     }
@@ -52,14 +52,14 @@ public sealed class RaftPlacement
     public async Task<IReadOnlyList<PlacementMove>> PlanAsync(
         IReadOnlyCollection<NodeId>? drained = null, CancellationToken cancellationToken = default)
     {
-        var survey = await _context.SurveyAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+        var cluster = await _context.GetClusterStatusAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
         foreach (var node in drained ?? []) Require(node);
         IEnumerable<ReplicaMove> PlanOf(Layout layout) => ReplicaPlanner.Plan(layout with
         {
             Processes =
                 [.. layout.Processes.Select(p => drained?.Contains(new(p.Node)) == true ? p with { IsDraining = true } : p)],
         });
-        return [.. PlanOf(survey.ToLayoutOfSystem()).Concat(PlanOf(survey.ToLayout())).Select(Describe)];
+        return [.. PlanOf(cluster.ToLayoutOfSystem()).Concat(PlanOf(cluster.ToLayout())).Select(Describe)];
     }
 
     /// <summary>
@@ -104,7 +104,7 @@ public sealed class RaftPlacement
 
     private static int ProcessesNeeded(PlannerContext context) =>
         context.Follower.Reader.Entries.Where(entry => !entry.IsDropped).Select(context.Process.ReplicasOf)
-            .Append(Survey.VotersOfSystem(context.Settings)).Max();
+            .Append(ClusterStatus.VotersOfSystem(context.Settings)).Max();
 
     /// <summary>The catalogue decides between simultaneous drains. Among mixed releases, only the check here is made.</summary>
     private async Task SendAsync(NodeId node, bool isDrained, CancellationToken cancellationToken)
@@ -138,20 +138,20 @@ public sealed class RaftPlacement
                 : $"There is no process {node}: there are {string.Join(", ", table.Processes.Select(process => process.Node))}.");
     }
 
-    private static ProcessStatus Describe(Survey survey, string name)
+    private static ProcessStatus Describe(ClusterStatus cluster, string name)
     {
-        var (node, known, report) = (new NodeId(name), survey.Table?.Find(name), survey.Reports.GetValueOrDefault(name));
+        var (node, known, report) = (new NodeId(name), cluster.Table?.Find(name), cluster.Reports.GetValueOrDefault(name));
         var state = known?.IsDrained == true || report?.Facts.IsLeaving == true
-            ? IsEmpty(survey.Entries, survey.System, node, report is not null) ? ProcessState.Drained : ProcessState.Draining
+            ? IsEmpty(cluster.Entries, cluster.System, node, report is not null) ? ProcessState.Drained : ProcessState.Draining
             : report is not null ? ProcessState.Up
             : known?.IsDead == true ? ProcessState.Dead
             : ProcessState.Silent;
         return new ProcessStatus(
             node, state, report?.Facts.Zone ?? known?.Zone ?? "", report?.Facts.Machine ?? known?.Machine ?? "")
         {
-            IsSystemVoter = survey.System.Members.Any(member => member.NodeId == node),
-            Replicas = survey.Entries.Count(entry => entry.Placement?.Voters.Contains(name) == true),
-            Leaderships = survey.Entries.Count(entry => survey.LeaderOf(entry)?.Node == name),
+            IsSystemVoter = cluster.System.Members.Any(member => member.NodeId == node),
+            Replicas = cluster.Entries.Count(entry => entry.Placement?.Voters.Contains(name) == true),
+            Leaderships = cluster.Entries.Count(entry => cluster.LeaderOf(entry)?.Node == name),
             StateBytes = report?.Replicas.Sum(replica => replica.Bytes) ?? 0,
             WritesPerSecond = report?.Replicas.Sum(replica => replica.WritesPerSecond) ?? 0,
             MemoryBytes = report?.Facts.MemoryBytes ?? 0,
@@ -160,11 +160,12 @@ public sealed class RaftPlacement
         };
     }
 
-    private PlacedGroupStatus Describe(Survey survey, CatalogEntry entry)
+    private PlacedGroupStatus Describe(ClusterStatus cluster, CatalogEntry entry)
     {
-        var leader = survey.LeaderOf(entry);
+        var leader = cluster.LeaderOf(entry);
         string[] voters = [.. (entry.Placement?.Voters ?? []).Order(StringComparer.Ordinal)];
-        string? ProblemOf(string voter) => survey.Reports.GetValueOrDefault(voter) is not { } report ? $"{voter} does not answer."
+        string? ProblemOf(string voter) =>
+            cluster.Reports.GetValueOrDefault(voter) is not { } report ? $"{voter} does not answer."
             : report.Replicas.FirstOrDefault(replica => replica.Group == entry.Id.Value)?.Problem is { } problem
                 ? $"{voter} is unavailable: {problem}."
             : leader?.Replica.Leads!.Absent.Contains(voter) == true ? $"{voter} does not follow the leader."

@@ -11,16 +11,16 @@ internal sealed class GroupCreation(PlannerContext context)
     /// that nobody bootstraps it again; its leader then says where it is.
     /// </summary>
     /// <returns>Whether some were missing.</returns>
-    public async Task<bool> DeclareAsync(Survey survey)
+    public async Task<bool> DeclareAsync(ClusterStatus cluster)
     {
-        var entered = survey.Entries.Select(entry => entry.Name).ToHashSet();
+        var entered = cluster.Entries.Select(entry => entry.Name).ToHashSet();
         CatalogEntry[] missing =
             [.. context.Process.OfProgram.Where(entry => !entered.Contains(entry.Name)).Take(PlannerContext.MaxGroupsAtOnce)];
-        if (missing.Length == 0 || !survey.Members.All(node => survey.Reports.GetValueOrDefault(node)?.HasLooked == true))
+        if (missing.Length == 0 || !cluster.Members.All(node => cluster.Reports.GetValueOrDefault(node)?.HasLooked == true))
             return false;
-        var exist = await Task.WhenAll(missing.Select(entry => ExistsAsync(survey, entry))).ConfigureAwait(false);
+        var exist = await Task.WhenAll(missing.Select(entry => ExistsAsync(cluster, entry))).ConfigureAwait(false);
         var found = missing.Where((_, i) => exist[i]).Select(entry => new CreateGroup(entry.Name, entry.Kind, [], int.MaxValue));
-        var created = Choose(survey, [.. missing.Where((_, i) => !exist[i])], int.MaxValue).OfType<CreateGroup>();
+        var created = Choose(cluster, [.. missing.Where((_, i) => !exist[i])], int.MaxValue).OfType<CreateGroup>();
         await Task.WhenAll(found.Concat(created).Select(
             create => context.SendAsync(new CatalogCommand { Create = create with { IsOfProgram = true } })))
                 .ConfigureAwait(false);
@@ -33,28 +33,28 @@ internal sealed class GroupCreation(PlannerContext context)
     /// <exception cref="Clients.RaftClientException">The system group did not confirm the command.</exception>
     public async Task<CatalogEntry> CreateAsync(string name, string kind, CancellationToken cancellationToken)
     {
-        var survey = await context.SurveyAsync().ConfigureAwait(false);
-        if (survey.Entries.FirstOrDefault(entry => (entry.Name, entry.Kind) == (name, kind)) is { } present) return present;
-        var create = Choose(survey, [new CatalogEntry(name, kind, Created: 0, [], [])], context.Settings.MaxGroups).Single()
+        var cluster = await context.GetClusterStatusAsync().ConfigureAwait(false);
+        if (cluster.Entries.FirstOrDefault(entry => (entry.Name, entry.Kind) == (name, kind)) is { } present) return present;
+        var create = Choose(cluster, [new CatalogEntry(name, kind, Created: 0, [], [])], context.Settings.MaxGroups).Single()
             ?? throw new NoAnswerException($"The group {name} was not created: too few processes answer and can run it.");
         var result = await context.SendAsync(new CatalogCommand { Create = create }, cancellationToken).ConfigureAwait(false);
         return result.Refused is { } why ? throw new GroupRefusedException(why) : result.Entry!;
     }
 
     /// <summary>A process that does not use placement yet sends no report, but its node answers.</summary>
-    private async Task<bool> ExistsAsync(Survey survey, CatalogEntry entry) =>
-        survey.Reports.Values.Any(report => report.Replicas.Any(replica => replica.Group == entry.Id.Value))
+    private async Task<bool> ExistsAsync(ClusterStatus cluster, CatalogEntry entry) =>
+        cluster.Reports.Values.Any(report => report.Replicas.Any(replica => replica.Group == entry.Id.Value))
         || (await context.Inquiries.AskAllAsync(entry.Id, context.Process.Known.Select(member => member.Id))
             .ConfigureAwait(false)).Length > 0;
 
     /// <summary>A group begins with fewer replicas than it should have only if the service has fewer processes.</summary>
-    private IEnumerable<CreateGroup?> Choose(Survey survey, CatalogEntry[] entries, int limit)
+    private IEnumerable<CreateGroup?> Choose(ClusterStatus cluster, CatalogEntry[] entries, int limit)
     {
         PlannedGroup[] groups =
             [.. entries.Select(
                 entry => new PlannedGroup(entry.Name, [], context.Process.ReplicasOf(entry)) { Kind = entry.Kind })];
-        var staying = survey.Members.Count(node => survey.Table?.Find(node)?.Stays() != false);
-        foreach (var (i, voters) in ReplicaPlanner.Place(survey.ToLayout(), groups).Index())
+        var staying = cluster.Members.Count(node => cluster.Table?.Find(node)?.Stays() != false);
+        foreach (var (i, voters) in ReplicaPlanner.Place(cluster.ToLayout(), groups).Index())
         {
             string[] members = [.. context.Process.Known.Where(m => voters.Contains(m.Id.Value)).Select(m => m.ToString())];
             yield return members.Length >= Math.Clamp(staying, 1, groups[i].Replicas)

@@ -7,24 +7,24 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Planning;
 
 /// <summary>
-/// Places the replicas of all groups, while this process leads the system group. Each round begins with a new survey, and the
-/// planner remembers nothing but how long it has waited, so the next leader simply goes on (docs/design/placement.md).
+/// Places the replicas of all groups, while this process leads the system group. Each round begins with a new cluster status, and
+/// the planner remembers nothing but how long it has waited, so the next leader simply goes on (docs/design/placement.md).
 /// </summary>
 internal sealed class Planner
 {
     private const int RoundsWhileBusy = 4;
 
     private readonly PlannerContext _context;
-    private readonly ProcessRoll _roll;
+    private readonly NodeRegistry _registry;
     private readonly ReplicaMover _mover;
-    private readonly Lasting<(string Group, string Voter)> _absence = new();
+    private readonly Debounce<(string Group, string Voter)> _absence = new();
     private TimeSpan _balancedAt;
     private LogIndex _sealedAt;
 
     public Planner(PlannerContext context)
     {
-        (_context, _roll, _balancedAt) = (context, new ProcessRoll(context), context.Process.Now);
-        _mover = new ReplicaMover(context, _roll);
+        (_context, _registry, _balancedAt) = (context, new NodeRegistry(context), context.Process.Now);
+        _mover = new ReplicaMover(context, _registry);
     }
 
     /// <summary>Works until the token is cancelled, because the process leads the system group no more.</summary>
@@ -60,19 +60,19 @@ internal sealed class Planner
     /// <returns>Whether something is under way.</returns>
     private async Task<bool> RoundAsync()
     {
-        var survey = await _context.SurveyAsync().ConfigureAwait(false);
-        if (survey.System.Role != RaftRole.Leader) return false;
-        if (await _roll.RecordAsync(survey).ConfigureAwait(false) || survey.Table is null) return true;
-        var layouts = survey.ToLayout().Groups.Concat(survey.ToLayoutOfSystem().Groups);
+        var cluster = await _context.GetClusterStatusAsync().ConfigureAwait(false);
+        if (cluster.System.Role != RaftRole.Leader) return false;
+        if (await _registry.RecordAsync(cluster).ConfigureAwait(false) || cluster.Table is null) return true;
+        var layouts = cluster.ToLayout().Groups.Concat(cluster.ToLayoutOfSystem().Groups);
         _absence.Look(layouts.SelectMany(group => group.Absent.Select(voter => (group.Name, voter))), _context.Process.Now);
         var work = await Task.WhenAll(
-            new GroupCreation(_context).DeclareAsync(survey),
-            _mover.ContinueAsync(survey),
-            _mover.BeginAsync(survey, survey.ToLayout(IsLost)),
-            _roll.ChangeMembersAsync(survey, IsLost)).ConfigureAwait(false);
+            new GroupCreation(_context).DeclareAsync(cluster),
+            _mover.ContinueAsync(cluster),
+            _mover.BeginAsync(cluster, cluster.ToLayout(IsLost)),
+            _registry.ChangeMembersAsync(cluster, IsLost)).ConfigureAwait(false);
         if (work.Contains(true)) return true;
         await SealAsync().ConfigureAwait(false);
-        await BalanceLeadersAsync(survey).ConfigureAwait(false);
+        await BalanceLeadersAsync(cluster).ConfigureAwait(false);
         return false;
     }
 
@@ -90,17 +90,17 @@ internal sealed class Planner
     private bool IsLost(string group, string voter) => _absence[(group, voter)] >= _context.Settings.RebuildAfter;
 
     /// <summary>Unlike without placement, a silent process holds up only the groups that it has.</summary>
-    private async Task BalanceLeadersAsync(Survey survey)
+    private async Task BalanceLeadersAsync(ClusterStatus cluster)
     {
         var (settings, process) = (_context.Settings, _context.Process);
         if (settings.BalanceInterval == TimeSpan.Zero || process.Now - _balancedAt < settings.BalanceInterval) return;
         _balancedAt = process.Now;
-        var nodes = survey.Reports.Values.ToDictionary(report => new NodeId(report.Node), report => report.Preference);
+        var nodes = cluster.Reports.Values.ToDictionary(report => new NodeId(report.Node), report => report.Preference);
         LedGroup[] led =
         [
-            .. from entry in survey.Entries
-               where survey.IsSettled(entry) && entry.Placement!.Voters.All(survey.Reports.ContainsKey)
-               let leads = survey.LeaderOf(entry)!.Value
+            .. from entry in cluster.Entries
+               where cluster.IsSettled(entry) && entry.Placement!.Voters.All(cluster.Reports.ContainsKey)
+               let leads = cluster.LeaderOf(entry)!.Value
                select new LedGroup(
                    entry.Id,
                    new NodeId(leads.Node),

@@ -18,10 +18,10 @@ internal sealed record PlannerContext(
     public Inquiries Inquiries { get; } = new(Process, Settings);
 
     /// <summary>After this silence, a process is not waited for if it has no vote.</summary>
-    public TimeSpan Patience => TimeSpan.FromTicks(Math.Min(10 * Inquiries.Timeout.Ticks, Settings.RebuildAfter.Ticks));
+    public TimeSpan SilenceTimeout => TimeSpan.FromTicks(Math.Min(10 * Inquiries.Timeout.Ticks, Settings.RebuildAfter.Ticks));
 
-    /// <inheritdoc cref="Survey.TakeAsync"/>
-    public Task<Survey> SurveyAsync() => Survey.TakeAsync(Process, Settings, Follower.Reader);
+    /// <inheritdoc cref="ClusterStatus.TakeAsync"/>
+    public Task<ClusterStatus> GetClusterStatusAsync() => ClusterStatus.TakeAsync(Process, Settings, Follower.Reader);
 
     /// <inheritdoc cref="SendAsync(CatalogCommand, CancellationToken)"/>
     public Task<CatalogResult> SendAsync(PlacementCommand command, CancellationToken cancellationToken = default) =>

@@ -5,32 +5,33 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Planning;
 
 /// <summary>Carries out moves, a <see cref="MoveStep"/> at a time, and keeps the catalogue true to the groups' members.</summary>
-internal sealed class ReplicaMover(PlannerContext context, ProcessRoll roll)
+internal sealed class ReplicaMover(PlannerContext context, NodeRegistry registry)
 {
-    private readonly Lasting<(long Version, int? Percent)> _stall = new();
+    private readonly Debounce<(long Version, int? Percent)> _stall = new();
 
     /// <summary>Makes the next step in each group that has a move, or other members than the catalogue says.</summary>
     /// <returns>Whether one of them has a leader.</returns>
-    public async Task<bool> ContinueAsync(Survey survey)
+    public async Task<bool> ContinueAsync(ClusterStatus cluster)
     {
-        var moving = survey.Entries.Where(entry => entry.Placement?.Move is not null);
-        _stall.Look(moving.Select(entry => ProgressOf(survey, entry)), context.Process.Now);
+        var moving = cluster.Entries.Where(entry => entry.Placement?.Move is not null);
+        _stall.Look(moving.Select(entry => ProgressOf(cluster, entry)), context.Process.Now);
         CatalogEntry[] due =
         [
-            .. survey.Entries.Where(entry => survey.LeaderOf(entry) is null ? entry.Placement is null : !survey.IsSettled(entry))
-                .OrderBy(entry => survey.LeaderOf(entry) is null).Take(PlannerContext.MaxGroupsAtOnce),
+            .. cluster.Entries
+                .Where(entry => cluster.LeaderOf(entry) is null ? entry.Placement is null : !cluster.IsSettled(entry))
+                .OrderBy(entry => cluster.LeaderOf(entry) is null).Take(PlannerContext.MaxGroupsAtOnce),
         ];
-        return (await Task.WhenAll(due.Select(entry => StepAsync(survey, entry))).ConfigureAwait(false)).Contains(true);
+        return (await Task.WhenAll(due.Select(entry => StepAsync(cluster, entry))).ConfigureAwait(false)).Contains(true);
     }
 
     /// <summary>Records the next moves of the plan, upon which their receivers start their nodes.</summary>
     /// <returns>Whether there were some.</returns>
-    public async Task<bool> BeginAsync(Survey survey, Layout layout)
+    public async Task<bool> BeginAsync(ClusterStatus cluster, Layout layout)
     {
-        var moves = ReplicaPlanner.Next(layout, survey.Moves, context.Settings.MaxMoves);
+        var moves = ReplicaPlanner.Next(layout, cluster.Moves, context.Settings.MaxMoves);
         foreach (var move in moves)
         {
-            var entry = survey.Entries.First(entry => entry.Name == move.Group);
+            var entry = cluster.Entries.First(entry => entry.Name == move.Group);
             if (!await RecordAsync(entry, entry.Placement! with { Move = move }).ConfigureAwait(false)) break;
             context.Log.Info(
                 "Group {Group} {Change}, because {Reason}.",
@@ -44,25 +45,26 @@ internal sealed class ReplicaMover(PlannerContext context, ProcessRoll roll)
         return moves.Count > 0;
     }
 
-    private async Task<bool> StepAsync(Survey survey, CatalogEntry entry)
+    private async Task<bool> StepAsync(ClusterStatus cluster, CatalogEntry entry)
     {
         var nodes =
-            survey.LeaderOf(entry) is { } reported ? [new NodeId(reported.Node)] : context.Process.Known.Select(m => m.Id);
+            cluster.LeaderOf(entry) is { } reported ? [new NodeId(reported.Node)] : context.Process.Known.Select(m => m.Id);
         if (await context.Inquiries.ConfirmLeaderAsync(entry.Id, nodes).ConfigureAwait(false) is not { } leader) return false;
-        var step = MoveStep.Next(entry.Placement, leader, context.Process.ReplicasOf(entry), GivesUp(survey, entry));
+        var step = MoveStep.Next(entry.Placement, leader, context.Process.ReplicasOf(entry), GivesUp(cluster, entry));
         if (step.Change is { } change) await context.Inquiries.ChangeAsync(leader, change).ConfigureAwait(false);
         if (step.Record is { } placement && await RecordAsync(entry, placement).ConfigureAwait(false))
             context.Log.Info("Group {Group} has its replicas on {Voters}.", entry.Name, string.Join(", ", placement.Voters));
         return true;
     }
 
-    private bool GivesUp(Survey survey, CatalogEntry entry) =>
+    private bool GivesUp(ClusterStatus cluster, CatalogEntry entry) =>
         entry.Placement?.Move is { } move
-        && (_stall[ProgressOf(survey, entry)] >= context.Settings.RebuildAfter
-            || (move.To is { } to && (roll.SilenceOf(to) >= context.Patience || survey.Table?.Find(to)?.Stays() != true)));
+        && (_stall[ProgressOf(cluster, entry)] >= context.Settings.RebuildAfter
+            || (move.To is { } to
+                && (registry.SilenceOf(to) >= context.SilenceTimeout || cluster.Table?.Find(to)?.Stays() != true)));
 
-    private static (long, int?) ProgressOf(Survey survey, CatalogEntry entry) =>
-        (entry.Placement!.Version, survey.LeaderOf(entry)?.Replica.Leads!.CaughtUpPercent);
+    private static (long, int?) ProgressOf(ClusterStatus cluster, CatalogEntry entry) =>
+        (entry.Placement!.Version, cluster.LeaderOf(entry)?.Replica.Leads!.CaughtUpPercent);
 
     private async Task<bool> RecordAsync(CatalogEntry entry, GroupPlacement placement) =>
         (await context.SendAsync(new PlacementCommand { Place = new Placing(entry.Created, placement) }).ConfigureAwait(false))

@@ -18,7 +18,7 @@ internal sealed class CommandDecider(IWaitingStateMachine machine, IActorRef rep
     private GroupState _state = null!;
     private StateMachineTurns _turns = null!;
     private DecidingTerm? _term;
-    private DutyTerm? _duties;
+    private LeaderTaskTerm? _leaderTasks;
     private bool _isLookDue;
     private bool _isUpgrading;
     private LogIndex? _snapshotWantedAt;
@@ -40,7 +40,7 @@ internal sealed class CommandDecider(IWaitingStateMachine machine, IActorRef rep
         _queries.Redirect();
         _queries.SendReplies();
         EndTerm();
-        _duties?.End();
+        _leaderTasks?.End();
         machine.Detach();
     }
 
@@ -53,8 +53,9 @@ internal sealed class CommandDecider(IWaitingStateMachine machine, IActorRef rep
             case BeginDeciding begin: _term = new DecidingTerm(_deciding!, _state, _turns, settings, begin); return true;
             case ReadersChanged changed: _term!.OnReaders(changed); return true;
             case EndDeciding: EndTerm(); return true;
-            case BeginDuties begin: _duties = new DutyTerm(_leading!, _context, _state, _turns, settings, begin); return true;
-            case EndDuties: OnEndDuties(); return true;
+            case BeginLeaderTasks begin: _leaderTasks =
+                new LeaderTaskTerm(_leading!, _context, _state, _turns, settings, begin); return true;
+            case EndLeaderTasks: OnEndLeaderTasks(); return true;
             case SnapshotTaken taken: OnSnapshotTaken(taken.Index); return true;
             case SnapshotRefused: _turns.Schedule(settings.SnapshotRetryPause, RequestSnapshot); return true;
             default: return _turns.Receive(message);
@@ -65,7 +66,7 @@ internal sealed class CommandDecider(IWaitingStateMachine machine, IActorRef rep
     public void OnApplied(LogEntry entry)
     {
         _term?.OnApplied(entry);
-        _duties?.OnApplied(entry);
+        _leaderTasks?.OnApplied(entry);
         _isUpgrading |= entry.Kind == EntryKind.SecondUpgrade;
         if (!_isUpgrading || machine is not IVersionedStateMachine { Version: > 1 }) return;
 
@@ -80,7 +81,7 @@ internal sealed class CommandDecider(IWaitingStateMachine machine, IActorRef rep
     /// <inheritdoc/>
     public bool TryBeginQuery(IActorRef client, Query query, LogIndex lastApplied, Term? confirmedIn)
     {
-        if (_leading?.IsForLeader(query.Payload.Span) != true || _duties?.Answers(confirmedIn) == true)
+        if (_leading?.IsForLeader(query.Payload.Span) != true || _leaderTasks?.Answers(confirmedIn) == true)
             return machine.MayWait(query.Payload.Span) && _queries.TryBegin(client, query, lastApplied);
         ClientReply reply = confirmedIn is null
             ? new RequestRefused(query.RequestId, "Only the leader answers this query. Send it as a linearizable read.")
@@ -93,7 +94,7 @@ internal sealed class CommandDecider(IWaitingStateMachine machine, IActorRef rep
     public void EndTurn(LogIndex lastApplied)
     {
         if (_term?.EndTurn() is { } decided) _context.Parent.Tell(decided, _context.Self);
-        _duties?.EndTurn();
+        _leaderTasks?.EndTurn();
         _queries.SendReplies();
         if (_deciding is { WantsSnapshot: true }) WantSnapshot(lastApplied);
         if (_isLookDue || !(_queries.IsWorking || _term is { IsWorking: true })) return;
@@ -111,11 +112,11 @@ internal sealed class CommandDecider(IWaitingStateMachine machine, IActorRef rep
         _term = null;
     }
 
-    private void OnEndDuties()
+    private void OnEndLeaderTasks()
     {
         _queries.Redirect();
-        _duties?.End();
-        _duties = null;
+        _leaderTasks?.End();
+        _leaderTasks = null;
     }
 
     private void TellOfSlowRequests()

@@ -7,7 +7,7 @@ namespace Raft.Programs.Tests.Joining;
 /// <summary>Which of the discovered processes forms the Akka cluster. Each digit is a process; this one is 2.</summary>
 public sealed class FoundingTests
 {
-    private const int Late = Founding.TicksOfPatience;
+    private const int Late = Founding.TimeoutTicks;
 
     [Theory]
     [InlineData("2", "", 0)]

@@ -38,7 +38,7 @@ public sealed class KeyValueStore
     private readonly KeySpace _keys = new();
     private readonly LeaseTable _leases;
     private readonly LockCommands _locks;
-    private StoreDuties? _duties;
+    private StoreLeaderTasks? _leaderTasks;
     private int _version;
 
     /// <summary>Creates an empty store.</summary>
@@ -119,7 +119,7 @@ public sealed class KeyValueStore
             KeyQuery.QueryOneofCase.Locks => _locks.List(parsed.Locks).ToByteArray(),
             KeyQuery.QueryOneofCase.Contenders => _locks.Contenders(parsed.Contenders).ToByteArray(),
             KeyQuery.QueryOneofCase.None => throw new FormatException("The query is empty."),
-            _ when _duties is not null && StoreDuties.Answers(query.Span) => _duties.Answer(parsed).ToByteArray(),
+            _ when _leaderTasks is not null && StoreLeaderTasks.Answers(query.Span) => _leaderTasks.Answer(parsed).ToByteArray(),
             _ => throw new FormatException("Leases and locks need the key-value store itself as the group's state machine."),
         };
     }
@@ -155,18 +155,18 @@ public sealed class KeyValueStore
         TryParse(Command.Parser, command, out var parsed) && parsed.HasGrantLease;
 
     /// <inheritdoc/>
-    bool ILeadingStateMachine.IsForLeader(ReadOnlySpan<byte> query) => StoreDuties.Answers(query);
+    bool ILeadingStateMachine.IsForLeader(ReadOnlySpan<byte> query) => StoreLeaderTasks.Answers(query);
 
     /// <inheritdoc/>
-    ILeaderDuties ILeadingStateMachine.Lead(ILeaderTerm term) => _duties = new StoreDuties(
-        new LeaseKeeper(_leases, _keys, term), new LockWaits(_keys.Queues, _locks, term), onEnded: () => _duties = null);
+    ILeaderTasks ILeadingStateMachine.Lead(ILeaderTerm term) => _leaderTasks = new StoreLeaderTasks(
+        new LeaseKeeper(_leases, _keys, term), new LockWaits(_keys.Queues, _locks, term), onEnded: () => _leaderTasks = null);
 
     /// <summary>Keep-alives don't wait, so no number of waiters can cost a holder its lease.</summary>
     bool IWaitingStateMachine.MayWait(ReadOnlySpan<byte> query) => StoreVersions.FirstField(query) == KeyQuery.WaitFieldNumber;
 
     /// <inheritdoc/>
     bool IWaitingStateMachine.TryBeginQuery(ReadOnlyMemory<byte> query, IPendingQuery pending) =>
-        _duties!.TryBegin(ParseQuery(query), pending);
+        _leaderTasks!.TryBegin(ParseQuery(query), pending);
 
     private static KeyQuery ParseQuery(ReadOnlyMemory<byte> query) =>
         TryParse(KeyQuery.Parser, query, out var parsed)
@@ -244,7 +244,7 @@ public sealed class KeyValueStore
             (result.CreateRevision, result.Version, result.Lease) = (value.CreateRevision, value.Version, value.VisibleLease);
         if (_leases.FindImplicit(value.Lease) is not { } own) return result.ToByteArray();
         result.TimeToLive = Lease.Milliseconds(own.TimeToLive);
-        if (_duties is not null) result.Remaining = _duties.RemainingOf(own);
+        if (_leaderTasks is not null) result.Remaining = _leaderTasks.RemainingOf(own);
         return result.ToByteArray();
     }
 

@@ -12,7 +12,7 @@ namespace Raft.Actors.Tests.StateMachines.KeyValue;
 internal sealed class LedStore : ILeaderTerm
 {
     private KeyValueStore _store = new();
-    private ILeaderDuties _duties = null!;
+    private ILeaderTasks _leaderTasks = null!;
     private long _index;
 
     public LedStore() => Elect();
@@ -23,7 +23,7 @@ internal sealed class LedStore : ILeaderTerm
 
     public TimeSpan RecordedTime { get; private set; }
 
-    public DutyLimits Limits { get; } = new(0.02, TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(60), 4096);
+    public LeaderTaskLimits Limits { get; } = new(0.02, TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(60), 4096);
 
     /// <summary>The leader's own commands that are not applied yet.</summary>
     public Queue<ReadOnlyMemory<byte>> Pending { get; } = new();
@@ -46,7 +46,7 @@ internal sealed class LedStore : ILeaderTerm
         ((IStateMachine)_store).Restore(new ReadOnlySequence<byte>(snapshot));
         Pending.Clear();
         (Term, LogTime) = (new Term(Term.Value + terms), RecordedTime);
-        _duties = ((ILeadingStateMachine)_store).Lead(this);
+        _leaderTasks = ((ILeadingStateMachine)_store).Lead(this);
     }
 
     public byte[] Snapshot()
@@ -79,7 +79,7 @@ internal sealed class LedStore : ILeaderTerm
         {
             if (commits) Commit();
             LogTime += TimeSpan.FromMilliseconds(100);
-            _duties.Continue();
+            _leaderTasks.Continue();
         }
 
         if (commits) Commit();
@@ -95,7 +95,7 @@ internal sealed class LedStore : ILeaderTerm
         var context = new CommandContext(new LogIndex(++_index), Term, RecordedTime = LogTime);
         var result = StoreResult.Parser.ParseFrom(_store.Apply(context, command).Span);
         Deletions.AddRange(context.Published.Where(change => change.Value is null).Select(change => (_index, change.Topic)));
-        _duties.Continue();
+        _leaderTasks.Continue();
         return result;
     }
 

@@ -82,7 +82,7 @@ public sealed class PlacementRulesTests
     [InlineData(10, 1000, false)]
     [InlineData(0, 0, false)]
     public void A_process_is_full_with_less_than_a_tenth_and_less_than_10_GiB_free(long free, long total, bool isFull) =>
-        Assert.Equal(isFull, ProcessRoom.IsShort(free << 30, total << 30, minFree: 0.1));
+        Assert.Equal(isFull, NodeCapacity.IsShort(free << 30, total << 30, minFree: 0.1));
 
     private static PlacementTable Switch(PlacementTable table, params bool?[] members) =>
         PlacementRules.Change(table, PlacementRules.SwitchDrainCheck(table, members)!, [], index: 8).Next!;

@@ -102,7 +102,7 @@ internal sealed class LeaseKeeper
     /// <summary>Returns why a limited client may not ask for a lease; null if it may.</summary>
     public StoreResult? Refusal(Scope? scope, long id) => scope is null ? null : _table.RefusalToUse(KeyScope.Of(scope), id);
 
-    /// <inheritdoc cref="ILeaderDuties.Continue"/>
+    /// <inheritdoc cref="ILeaderTasks.Continue"/>
     public TimeSpan? Continue()
     {
         if (_timers.Count == 0) return null;

@@ -5,8 +5,10 @@ using Raft.Actors.State;
 
 namespace Raft.Actors.Proposals;
 
-/// <summary>Tells a state machine with duties that its node leads, and queues the commands that these make for the log.</summary>
-internal sealed class DutyEntries
+/// <summary>
+/// Tells a state machine with leader tasks that its node leads, and queues the commands that these make for the log.
+/// </summary>
+internal sealed class LeaderTaskEntries
 {
     private readonly NodeContext _node;
     private readonly LeaderState _leader;
@@ -20,18 +22,18 @@ internal sealed class DutyEntries
     /// <param name="queue">Its proposals.</param>
     /// <param name="machine">Its state machine.</param>
     /// <param name="wake">Wakes a hibernating group for one entry.</param>
-    public DutyEntries(NodeContext node, LeaderState leader, ProposalQueue queue, StateMachineLink machine, Action wake)
+    public LeaderTaskEntries(NodeContext node, LeaderState leader, ProposalQueue queue, StateMachineLink machine, Action wake)
     {
         (_node, _leader, _queue, _machine, _wake) = (node, leader, queue, machine, wake);
         var now = node.Now;
-        machine.TellDecider(new BeginDuties(leader.Term, leader.Clock.At(now), now));
+        machine.TellDecider(new BeginLeaderTasks(leader.Term, leader.Clock.At(now), now));
     }
 
     /// <summary>A command of an earlier term ignores what other leaders have promised since (etcd-io/etcd#15247).</summary>
-    public void OnAppend(AppendDuty duty)
+    public void OnAppend(AppendLeaderCommand task)
     {
-        if (duty.Term != _leader.Term) return;
-        _waiting.Enqueue(duty.Command);
+        if (task.Term != _leader.Term) return;
+        _waiting.Enqueue(task.Command);
         Continue();
     }
 
@@ -46,6 +48,6 @@ internal sealed class DutyEntries
 
     public void OnSteppedDown(Leaving leaving)
     {
-        if (leaving == Leaving.Role) _machine.TellDecider(EndDuties.Instance);
+        if (leaving == Leaving.Role) _machine.TellDecider(EndLeaderTasks.Instance);
     }
 }

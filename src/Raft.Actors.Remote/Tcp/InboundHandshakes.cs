@@ -8,7 +8,7 @@ namespace Raft.Actors.Remote.Tcp;
 /// Admits the connections that others open with TLS. Akka.Remote learns of one only after its peer has proven a name, and that it
 /// listens at the address that it claims. A failure closes that connection and nothing else (hazard 33). Thread-safe.
 /// </summary>
-internal sealed class Admission(TcpSettings settings, Dialer dialer, Refusals refusals)
+internal sealed class InboundHandshakes(TcpSettings settings, Dialer dialer, Refusals refusals)
 {
     private readonly List<IPAddress> _pending = [];
 

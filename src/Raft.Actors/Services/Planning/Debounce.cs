@@ -2,7 +2,7 @@ namespace Raft.Actors.Planning;
 
 /// <summary>For how long conditions have held at every look. Pure.</summary>
 /// <typeparam name="TKey">Names a condition.</typeparam>
-internal sealed class Lasting<TKey>
+internal sealed class Debounce<TKey>
     where TKey : notnull
 {
     private Dictionary<TKey, TimeSpan> _since = [];

@@ -6,7 +6,7 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Planning;
 
 /// <summary>One look at all processes, and at the catalogue as this process has it. Any process can take one.</summary>
-internal sealed class Survey
+internal sealed class ClusterStatus
 {
     /// <summary>The state that costs as much as an empty replica.</summary>
     private const double BytesPerReplica = 64 << 20;
@@ -15,7 +15,8 @@ internal sealed class Survey
     private readonly RaftSettings _settings;
     private readonly Dictionary<string, (string Node, ReplicaReport Replica)> _leaders = [];
 
-    private Survey(IPlacedProcess process, RaftSettings settings, CatalogReader reader, NodeStatus system, ProcessReport?[] all)
+    private ClusterStatus(
+        IPlacedProcess process, RaftSettings settings, CatalogReader reader, NodeStatus system, ProcessReport?[] all)
     {
         (_process, _settings, System, Table) = (process, settings, system, reader.Table);
         Entries = [.. reader.Entries.Where(entry => !entry.IsDropped)];
@@ -57,7 +58,7 @@ internal sealed class Survey
 
     /// <summary>Asks all processes at the same time.</summary>
     /// <exception cref="NoAnswerException">This process does not belong to the system group.</exception>
-    public static async Task<Survey> TakeAsync(IPlacedProcess process, RaftSettings settings, CatalogReader reader)
+    public static async Task<ClusterStatus> TakeAsync(IPlacedProcess process, RaftSettings settings, CatalogReader reader)
     {
         var timeout = new Inquiries(process, settings).Timeout;
         var own = await process.AskNodeAsync(settings.Group, settings.NodeId, GetStatus.Instance, timeout).ConfigureAwait(false);
@@ -65,7 +66,7 @@ internal sealed class Survey
             throw new NoAnswerException(
                 $"{settings.NodeId} is unavailable: {(own as NodeDown)?.Reason.TrimEnd('.') ?? "it does not answer"}.");
         var asked = NodesOf(system, reader.Table).Select(node => process.AskProcessAsync(new NodeId(node), timeout));
-        return new Survey(process, settings, reader, system, await Task.WhenAll(asked).ConfigureAwait(false));
+        return new ClusterStatus(process, settings, reader, system, await Task.WhenAll(asked).ConfigureAwait(false));
     }
 
     /// <summary>Returns the process that says that it leads a group in the newest term; null if none does.</summary>

@@ -7,7 +7,7 @@ namespace Raft.Actors.Placement;
 /// <summary>Measures whether this process has room for more replicas, and what it uses. Thread-safe.</summary>
 /// <param name="settings">The settings of its node of the system group.</param>
 /// <param name="disk">Measures the journal's disk; null if nothing can.</param>
-internal sealed class ProcessRoom(RaftSettings settings, IDiskProbe? disk)
+internal sealed class NodeCapacity(RaftSettings settings, IDiskProbe? disk)
 {
     private const long AlwaysEnough = 10L << 30;
 

@@ -7,7 +7,7 @@ using Raft.Actors.StateMachines.KeyValue.Proto;
 namespace Raft.Actors.StateMachines.KeyValue;
 
 /// <summary>What the store does while its node leads: it times the leases, and answers those who wait for a lock.</summary>
-internal sealed class StoreDuties(LeaseKeeper leases, LockWaits waits, Action onEnded) : ILeaderDuties
+internal sealed class StoreLeaderTasks(LeaseKeeper leases, LockWaits waits, Action onEnded) : ILeaderTasks
 {
     public static bool Answers(ReadOnlySpan<byte> query) =>
         StoreVersions.FirstField(query) is >= KeyQuery.KeepAliveFieldNumber and <= KeyQuery.WaitFieldNumber;

@@ -6,7 +6,7 @@ using Xunit;
 namespace Raft.Actors.Tests.Scenarios;
 
 /// <summary>A request on which a node still works costs no other request.</summary>
-public sealed class ClientPatienceTests : ClientScenario
+public sealed class ClientTimeoutTests : ClientScenario
 {
     private static readonly TimeSpan BetweenNews = FailoverAfter / 4;
 

@@ -6,14 +6,14 @@ namespace Raft.ReplicatedActors.Clients;
 /// <param name="Timeout">How long a request waits.</param>
 /// <param name="Clock">A clock of the process that never goes back.</param>
 /// <param name="Pause">Waits.</param>
-internal sealed record Patience(TimeSpan Timeout, Func<TimeSpan> Clock, Func<TimeSpan, CancellationToken, Task> Pause)
+internal sealed record SlotRetryOptions(TimeSpan Timeout, Func<TimeSpan> Clock, Func<TimeSpan, CancellationToken, Task> Pause)
 {
     public SlotWait Begin() => new(this);
 }
 
 /// <summary>The wait of one request. Most moves take milliseconds, so its pauses begin short.</summary>
-/// <param name="patience">The process's limit and clock.</param>
-internal sealed class SlotWait(Patience patience)
+/// <param name="retry">The process's limit and clock.</param>
+internal sealed class SlotWait(SlotRetryOptions retry)
 {
     private static readonly TimeSpan MaxPause = TimeSpan.FromMilliseconds(64);
 
@@ -23,11 +23,11 @@ internal sealed class SlotWait(Patience patience)
     /// <exception cref="RaftUnavailableException">The time is up.</exception>
     public Task PauseAsync(CancellationToken cancellationToken)
     {
-        if (patience.Clock() - (_began ??= patience.Clock()) >= patience.Timeout)
+        if (retry.Clock() - (_began ??= retry.Clock()) >= retry.Timeout)
             throw new RaftUnavailableException(
-                $"Actors are moving to another group, and have not arrived within {patience.Timeout.TotalMilliseconds} ms; this "
+                $"Actors are moving to another group, and have not arrived within {retry.Timeout.TotalMilliseconds} ms; this "
                 + "attempt changed nothing.");
         if (_pause < MaxPause) _pause *= 2;
-        return patience.Pause(_pause, cancellationToken);
+        return retry.Pause(_pause, cancellationToken);
     }
 }

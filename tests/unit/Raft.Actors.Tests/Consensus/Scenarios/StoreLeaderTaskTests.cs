@@ -10,7 +10,7 @@ using Xunit;
 namespace Raft.Actors.Tests.Scenarios;
 
 /// <summary>What a leader lets the store do.</summary>
-public sealed class StoreDutyTests : RaftScenario
+public sealed class StoreLeaderTaskTests : RaftScenario
 {
     private static readonly Proposal Grant = new(1, new Command { GrantLease = 1000 }.ToByteArray());
 
@@ -104,9 +104,9 @@ public sealed class StoreDutyTests : RaftScenario
     {
         var term = EstablishedLeader();
 
-        N2.Sends(new AppendDuty(new Term(term - 1), Grant.Command));
+        N2.Sends(new AppendLeaderCommand(new Term(term - 1), Grant.Command));
         Assert.Single(Log);
-        N2.Sends(new AppendDuty(new Term(term), Grant.Command));
+        N2.Sends(new AppendLeaderCommand(new Term(term), Grant.Command));
 
         Assert.Equal(2, Log.Count);
     }
