@@ -198,10 +198,10 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     /// </summary>
     public void Delete() => Add(new DeleteActor());
 
-    /// <summary>The handler that is running; null in a unit test, and before the switch.</summary>
+    /// <summary>The handler that is running; null in a unit test, and before the version upgrade.</summary>
     internal IHandlerScope? Scope { get; init; }
 
-    /// <summary>Whether every node runs the handler, as before the switch.</summary>
+    /// <summary>Whether every node runs the handler, as before the version upgrade.</summary>
     internal bool IsReplayed { get; init; }
 
     private CommandContext Command => _command
@@ -214,7 +214,9 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     /// <summary>Returns the actions for the decision. Any later one is refused.</summary>
     internal IReadOnlyList<RecordedAction> Close() => _actions.Close();
 
-    /// <summary>Before the switch, messages are written when the handler has returned, as nodes of db5aba17 do it.</summary>
+    /// <summary>
+    /// Before the version upgrade, messages are written when the handler has returned, as nodes of db5aba17 do it.
+    /// </summary>
     /// <exception cref="ActorDefinitionException">The context is that of a query.</exception>
     /// <exception cref="InvalidOperationException">The handler has ended.</exception>
     internal void Add(ActorAction action)

@@ -1,9 +1,9 @@
 namespace Raft.ReplicatedActors.Activations;
 
 /// <summary>The activations of a leader. An idle one stays for a while, because it has the actor's object and timers.</summary>
-/// <param name="place">Where the handlers run.</param>
+/// <param name="scheduler">Where the handlers run.</param>
 /// <param name="maxIdle">The number of idle activations.</param>
-internal sealed class ActivationTable(Workplace place, int maxIdle)
+internal sealed class ActivationTable(ActivationScheduler scheduler, int maxIdle)
 {
     /// <summary>The number of actors of a group that can have work at the same time.</summary>
     public const int MaxBusy = 16_384;
@@ -42,11 +42,11 @@ internal sealed class ActivationTable(Workplace place, int maxIdle)
     public void Rest(Activation activation)
     {
         if (activation.IdleNode.List is not null) return;
-        (activation.IdleSince, activation.Tentative) = (place.Turns.Now, null);
+        (activation.IdleSince, activation.Tentative) = (scheduler.Turns.Now, null);
         _idle.AddLast(activation.IdleNode);
         if (activation is { Instance: null, Timers: null or { Count: 0 } }) Remove(activation);
         else if (_idle.Count > maxIdle) Remove(_idle.First!.Value);
-        if (_idle.Count > 0) _timer ??= place.Turns.Schedule(IdleTime, RemoveOld);
+        if (_idle.Count > 0) _timer ??= scheduler.Turns.Schedule(IdleTime, RemoveOld);
     }
 
     /// <summary>The term ends.</summary>
@@ -62,14 +62,14 @@ internal sealed class ActivationTable(Workplace place, int maxIdle)
         if (activation.IdleNode.List is not null) _idle.Remove(activation.IdleNode);
         _all.Remove(activation.Key);
         ActivationTimer.StopAll(activation);
-        place.End(activation.Instance);
+        scheduler.End(activation.Instance);
         activation.Instance = null;
     }
 
     private void RemoveOld()
     {
-        var now = place.Turns.Now;
+        var now = scheduler.Turns.Now;
         while (_idle.First?.Value is { } oldest && now - oldest.IdleSince >= IdleTime) Remove(oldest);
-        _timer = _idle.First?.Value is { } next ? place.Turns.Schedule(next.IdleSince + IdleTime - now, RemoveOld) : null;
+        _timer = _idle.First?.Value is { } next ? scheduler.Turns.Schedule(next.IdleSince + IdleTime - now, RemoveOld) : null;
     }
 }

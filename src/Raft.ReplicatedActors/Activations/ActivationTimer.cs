@@ -42,7 +42,7 @@ internal sealed class ActivationTimer(Decider decider, TimerChange change)
     {
         var pause = hasFailed && _backoff > change.Period ? _backoff : change.Period;
         _backoff = !hasFailed ? default : 2 * pause < MaxBackoff ? 2 * pause : MaxBackoff;
-        if (!IsStopped) _scheduled = decider.Place.Turns.Schedule(pause, Tick);
+        if (!IsStopped) _scheduled = decider.Scheduler.Turns.Schedule(pause, Tick);
     }
 
     private static void Change(ActorJob job, List<TimerChange> changes)
@@ -53,14 +53,14 @@ internal sealed class ActivationTimer(Decider decider, TimerChange change)
             if (timers.Remove(one.Name, out var former)) former.Stop();
             if (one.Call is null) continue;
             if (timers.Count < MaxPerActor) (timers[one.Name] = new ActivationTimer(job.Decider, one)).Await();
-            else job.Place.Host.OnLost(one.Call, $"An actor can have {MaxPerActor} timers, so {one.Name} does not start.");
+            else job.Scheduler.Host.OnLost(one.Call, $"An actor can have {MaxPerActor} timers, so {one.Name} does not start.");
         }
     }
 
     private void Tick()
     {
         var call = change.Call!;
-        var lacksSpace = decider.IsFull && !decider.Place.Catalog.FreesSpace(call);
+        var lacksSpace = decider.IsFull && !decider.Scheduler.Catalog.FreesSpace(call);
         if (lacksSpace || decider.Submit(call, command: null, timer: this) is null) Await();
     }
 

@@ -37,13 +37,15 @@ internal sealed record ActorHost
     /// <summary>The newest format that the process says it applies. A simulation lowers it for an earlier release.</summary>
     public int LatestFormat { get; init; } = Formats.Latest;
 
-    /// <summary>Learns that a group with commands of an earlier release has applied the switch: its upgrade is over.</summary>
-    public Action OnSwitched { get; init; } = () => { };
+    /// <summary>
+    /// Learns that a group with commands of an earlier release has applied the version upgrade: its upgrade is over.
+    /// </summary>
+    public Action OnUpgraded { get; init; } = () => { };
 
-    /// <summary>Learns, once in a leader's term, which members hold up the switch.</summary>
-    public Action<IReadOnlyList<string>> OnSwitchWaits { get; init; } = _ => { };
+    /// <summary>Learns, once in a leader's term, which members hold up the version upgrade.</summary>
+    public Action<IReadOnlyList<string>> OnUpgradeWaits { get; init; } = _ => { };
 
-    /// <summary>Learns why commands that succeed before the switch will fail after it.</summary>
+    /// <summary>Learns why commands that succeed before the version upgrade will fail after it.</summary>
     public Action<string> OnWouldFail { get; init; } = _ => { };
 
     /// <summary>Learns of a collection in a field that a command has changed, as db5aba17 allowed; on any thread.</summary>
@@ -59,7 +61,7 @@ internal sealed record ActorHost
     public CallHold Hold { get; init; } = new();
 
     /// <summary>Takes slots that have left the group to their target, without blocking; null if no slots can move.</summary>
-    public Action<Shipment>? Carry { get; init; }
+    public Action<SlotHandoff>? SendHandoff { get; init; }
 
     /// <summary>What the process knows of the owners of slots; null if no slots can move.</summary>
     public SlotRoutes? Routes { get; init; }

@@ -14,7 +14,7 @@ namespace Raft.ReplicatedActors.Activations;
 /// <param name="call">The message.</param>
 /// <param name="found">The actor's class and the handler; null if there is none.</param>
 internal sealed class ActorJob(Decider decider, Activation activation, Call call, (ActorKind, MessageHandler)? found)
-    : HandlerJob(decider.Place, call, activation.Key, found)
+    : HandlerJob(decider.Scheduler, call, activation.Key, found)
 {
     private const int MaxFollowers = 64;
 
@@ -74,14 +74,14 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     public string? Identity { get; set; }
 
     /// <summary>The actor's slot. It runs the program's function.</summary>
-    public int Slot => Place.Catalog.SlotOf(Call.Kind, Call.Name);
+    public int Slot => Scheduler.Catalog.SlotOf(Call.Kind, Call.Name);
 
     /// <summary>
     /// The identity that the command has had, or would have had, in the groups that its actor has left; or null.
     /// </summary>
     public string? FormerIdentity =>
         Call.Identity.Length > 0 ? Call.Identity
-        : Command is { HasKey: true, Identity: { } own } && Place.Host.NameOfGroup is { } nameOf
+        : Command is { HasKey: true, Identity: { } own } && Scheduler.Host.NameOfGroup is { } nameOf
             ? nameOf(Protocol.Slot.FirstOwnerOf(Slot)) + own[own.IndexOf('/', StringComparison.Ordinal)..]
         : null;
 
@@ -175,8 +175,8 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
     protected override Handled Succeed(ReplicatedActor actor, ActorContext? context, ReadOnlyMemory<byte> result)
     {
         if (IsQuery) return new Handled(Outcomes.Done(result));
-        if (decider.IsUpgraded) actor.OnChangedField = Place.Host.OnUnstoredField;
-        var states = Place.Catalog.Shapes.StatesOf(Kind);
+        if (decider.IsUpgraded) actor.OnChangedField = Scheduler.Host.OnUnstoredField;
+        var states = Scheduler.Catalog.Shapes.StatesOf(Kind);
         var (state, shape) = actor.Unreadable is null ? states.Save(actor) : (default, states.Current);
         var change = Changes.Of(this, state, shape, context);
         return actor.Unreadable is { } why && !change.IsDeleted ? throw why : new Handled(Outcomes.Done(result), change, state);
@@ -188,8 +188,8 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
         var follower = IsAbandoned || MustSettle ? null : Follower;
         (IsFollowed, Kept) = (follower is not null, follower is null ? instance : null);
         follower?.Give(After, instance);
-        Place.Turns.Post(OnTurn);
-        if (follower is not null) Place.Host.Runner.Run(follower);
+        Scheduler.Turns.Post(OnTurn);
+        if (follower is not null) Scheduler.Host.Runner.Run(follower);
     }
 
     private void Keep(Handled handled, bool isHandled)

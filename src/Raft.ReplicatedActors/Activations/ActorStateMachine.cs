@@ -16,7 +16,7 @@ namespace Raft.ReplicatedActors.Activations;
 
 /// <summary>
 /// The state machine of a group of actors. The leader runs the handler of a command and appends what came out; all nodes store
-/// that. Only the entries before the switch have the commands themselves.
+/// that. Only the entries before the version upgrade have the commands themselves.
 /// </summary>
 internal sealed class ActorStateMachine
     : ICapturingStateMachine, ISkippingStateMachine, ISizedStateMachine, IDecidingStateMachine, IPartlyCanonicalStateMachine,
@@ -32,10 +32,10 @@ internal sealed class ActorStateMachine
     private readonly Restoration _restoration;
 
     /// <summary>Null unless a node runs the state machine.</summary>
-    private (Workplace Place, Queries Queries, EventPolls Polls, SlotGate Slots, ShapeWatch Shapes)? _node;
+    private (ActivationScheduler Scheduler, Queries Queries, EventPolls Polls, SlotGate Slots, ShapeWatch Shapes)? _node;
 
     /// <summary>Null unless that node leads.</summary>
-    private (Decider Decider, CommandGate Gate, Aligner Aligner, LeaderMoves Moves)? _term;
+    private (Decider Decider, CommandGate Gate, LeaderResync Resync, LeaderMoves Moves)? _term;
 
     /// <param name="catalog">The program's actors.</param>
     /// <param name="maxActive">The number of idle actors that are kept as objects.</param>
@@ -74,8 +74,8 @@ internal sealed class ActorStateMachine
     /// <inheritdoc cref="ActorStore.Version"/>
     public int Version => _store.Version;
 
-    /// <inheritdoc cref="ActorStore.IsSwitched"/>
-    public bool IsSwitched => _store.IsSwitched;
+    /// <inheritdoc cref="ActorStore.LogsDecisions"/>
+    public bool LogsDecisions => _store.LogsDecisions;
 
     /// <summary>Which slots the group has.</summary>
     public GroupSlots Slots => _store.OwnSlots;
@@ -108,7 +108,7 @@ internal sealed class ActorStateMachine
     public long StateBytes => _store.Bytes;
 
     /// <summary>A decision runs no handler, and without it all later ones of its actor would be void.</summary>
-    public bool CanSkip => !_store.IsSwitched;
+    public bool CanSkip => !_store.LogsDecisions;
 
     private bool IsCompared => ComparesAt > LogIndex.Zero && ComparesAt == LastApplied;
 
@@ -128,21 +128,21 @@ internal sealed class ActorStateMachine
     {
         (LastApplied, _store.Time, _store.Newest) = (context.Index, context.Time, default);
         var parsed = Entries.ParseCommand(command);
-        if (_store.IsSwitched && parsed?.Decision is { } decision)
+        if (_store.LogsDecisions && parsed?.Decision is { } decision)
         {
-            var wasUnaligned = _store.Unaligned is not null;
+            var wasResyncing = _store.ResyncFrom is not null;
             var isApplied = _applier.Apply(context, decision, out var answer);
             OnSettled(decision, isApplied);
 
-            // The end of the alignment ends the alarm about replicas that differed.
-            if (wasUnaligned && _store.Unaligned is null) ComparesAt = context.Index;
+            // The end of the resync ends the alarm about replicas that differed.
+            if (wasResyncing && _store.ResyncFrom is null) ComparesAt = context.Index;
             return answer;
         }
 
         var outcome = Apply(context, parsed, isSkipped: false);
 
-        // The switch mends replicas whose handlers gave different results, but a sum of those would differ for good.
-        context.MayDiffer = !_store.IsSwitched || outcome.OutcomeCase != Outcome.OutcomeOneofCase.Result;
+        // The version upgrade mends replicas whose handlers gave different results, but a sum of those would differ for good.
+        context.MayDiffer = !_store.LogsDecisions || outcome.OutcomeCase != Outcome.OutcomeOneofCase.Result;
         _term?.Gate.OnApplied();
         if (_store.Actors.Due.HasChanged) _term?.Decider.OnInboxesChanged();
         return outcome.ToByteArray();
@@ -170,7 +170,7 @@ internal sealed class ActorStateMachine
             ActorQuery.QueryOneofCase.Inboxes => InboxReports.List(_store, parsed.Inboxes),
             ActorQuery.QueryOneofCase.Waits => WaitsOf(ActorKey.Of(parsed.Waits.Kind, parsed.Waits.Name)),
             ActorQuery.QueryOneofCase.List => reports.List(parsed.List, _store.Slots.IsPrepared ? Slots : null),
-            ActorQuery.QueryOneofCase.Describe => reports.Describe(parsed.Describe, _store.Version, _node?.Place.Turns.UtcNow)
+            ActorQuery.QueryOneofCase.Describe => reports.Describe(parsed.Describe, _store.Version, _node?.Scheduler.Turns.UtcNow)
                 .WithInbox(_store, parsed.Describe),
             ActorQuery.QueryOneofCase.Poll => _store.Events.Read(parsed.Poll),
             ActorQuery.QueryOneofCase.Locate => _store.Placement.Locate(parsed.Locate, _store.Groups, _store.Version),
@@ -197,7 +197,7 @@ internal sealed class ActorStateMachine
     public IStateCapture Capture() => _store.Capture();
 
     /// <inheritdoc/>
-    public IStateCapture? CaptureCanonical() => _store.IsSwitched || IsCompared ? _store.Capture() : null;
+    public IStateCapture? CaptureCanonical() => _store.LogsDecisions || IsCompared ? _store.Capture() : null;
 
     /// <inheritdoc/>
     /// <exception cref="FormatException">The bytes are no snapshot of actors.</exception>
@@ -213,10 +213,10 @@ internal sealed class ActorStateMachine
     /// <inheritdoc/>
     public void Attach(IStateMachineTurns turns)
     {
-        var place = new Workplace(_catalog, _host, turns, _onFailure) { Shapes = _store.Shapes };
-        var shapes = new ShapeWatch(place, _store.Shapes, _store.Inboxes);
+        var scheduler = new ActivationScheduler(_catalog, _host, turns, _onFailure) { Shapes = _store.Shapes };
+        var shapes = new ShapeWatch(scheduler, _store.Shapes, _store.Inboxes);
         var polls = new EventPolls(_store.Events, turns);
-        _node = (place, new Queries(place, _store, _maxActive), polls, new SlotGate(place, _store), shapes);
+        _node = (scheduler, new Queries(scheduler, _store, _maxActive), polls, new SlotGate(scheduler, _store), shapes);
         shapes.Begin();
         _store.Events.OnPublished = _node.Value.Polls.OnPublished;
         _store.Inboxes.OnCounted = () => _host.OnInboxes([.. _store.Inboxes.Counts.Select(counts => counts.Clone())]);
@@ -229,7 +229,7 @@ internal sealed class ActorStateMachine
     public void Detach()
     {
         EndTerm();
-        _node?.Place.Stop();
+        _node?.Scheduler.Stop();
         _node?.Queries.Clear();
         _node?.Shapes.End();
         _host.OnInboxes([]);
@@ -241,22 +241,22 @@ internal sealed class ActorStateMachine
     /// <inheritdoc/>
     public void BeginTerm(IDecidingLeader leader)
     {
-        var decider = new Decider(_node!.Value.Place, _store, leader, _maxActive);
+        var decider = new Decider(_node!.Value.Scheduler, _store, leader, _maxActive);
         var moves = new LeaderMoves(_store, leader, decider);
         var gate = new CommandGate(_store, leader, decider, moves);
-        _term = (decider, gate, new Aligner(_store, leader, decider), moves);
+        _term = (decider, gate, new LeaderResync(_store, leader, decider), moves);
         moves.Begin();
         gate.Begin();
         _host.Hold.OnTermBegun(
-            mayHavePredecessor: _store.IsSwitched && CallHold.CanCall(_catalog),
-            age => decider.Place.Turns.Post(() => gate.Fence(age)));
+            mayHavePredecessor: _store.LogsDecisions && CallHold.CanCall(_catalog),
+            age => decider.Scheduler.Turns.Post(() => gate.Fence(age)));
         OnReadersChanged();
     }
 
     /// <inheritdoc/>
     public void OnReadersChanged()
     {
-        _term?.Aligner.Review();
+        _term?.Resync.Review();
         _term?.Gate.OnReadersChanged();
     }
 
@@ -265,7 +265,7 @@ internal sealed class ActorStateMachine
     {
         _term?.Decider.End();
         _term?.Gate.End();
-        _term?.Aligner.End();
+        _term?.Resync.End();
         _term?.Moves.End();
         if (_term is not null) _host.Hold.OnTermEnded();
         _term = null;
@@ -287,7 +287,7 @@ internal sealed class ActorStateMachine
         new(LimitNames.AnsweredBytes, _store.Calls.OutcomeBytes, AnsweredCalls.MaxBytes),
     ];
 
-    private GroupOverview Overview(GroupReports reports) => new(reports.Overview(_store.IsSwitched, _term?.Gate.WaitsFor ?? []))
+    private GroupOverview Overview(GroupReports group) => new(group.Overview(_store.LogsDecisions, _term?.Gate.WaitsFor ?? []))
     {
         Format = _store.Format,
         Inboxes = { _store.Inboxes.Counts },
@@ -318,14 +318,14 @@ internal sealed class ActorStateMachine
     {
         if (command is not { Groups: > 0, Version: > 0 }) return Outcomes.Refused("The command is not one of actors.");
         if (command.Format > 0) RaiseFormat(command.Format);
-        if (command.Switch is { Version: > 0 } begun) return Switch(command.Groups, begun.Version);
+        if (command.VersionUpgrade is { Version: > 0 } begun) return Upgrade(command.Groups, begun.Version);
         if (command.Format > 0) return Outcomes.Done(default);
         if (command.Prepared is { } prepared) return Prepare(prepared.Group);
         if (_store.Version == 0) _store.Begin(command.Groups, command.Version);
         if (command.Groups != _store.Groups) return Outcomes.Refused(GroupCount.Refusal(_store.Groups, command.Groups));
         switch (command.CommandCase)
         {
-            case ActorCommand.CommandOneofCase.Call when !_store.IsSwitched:
+            case ActorCommand.CommandOneofCase.Call when !_store.LogsDecisions:
                 return _replayed.Handle(context, command.Call, isSkipped);
             case ActorCommand.CommandOneofCase.Call when command.Call.Released.Count > 0:
                 _store.Calls.Release(command.Call);
@@ -339,18 +339,18 @@ internal sealed class ActorStateMachine
                 if (context.Outbox?.Find(ReceivedMessages.IdOf(command.RequireDelivered)) is null) break;
                 return Outcomes.Refused("The sender has moved, and its former group has yet to deliver an earlier message.");
 
-            // Only a leader of an earlier release appends it, before it stops at the switch. The client sends it again.
+            // Only a leader of an earlier release appends it, before it stops at the version upgrade. The client sends it again.
             case ActorCommand.CommandOneofCase.Call: context.IsVoid = true; break;
-            case ActorCommand.CommandOneofCase.Part when _store.IsSwitched: _applier.Stage(command.Part); break;
-            case ActorCommand.CommandOneofCase.Attempt when _store.IsSwitched:
+            case ActorCommand.CommandOneofCase.Part when _store.LogsDecisions: _applier.Stage(command.Part); break;
+            case ActorCommand.CommandOneofCase.Attempt when _store.LogsDecisions:
                 _store.Attempts.Begin(command.Attempt);
-                _term?.Decider.Admission.OnNews(command.Attempt.Id);
+                _term?.Decider.CrashLoopGuard.OnNews(command.Attempt.Id);
                 break;
-            case ActorCommand.CommandOneofCase.Ended when _store.IsSwitched:
+            case ActorCommand.CommandOneofCase.Ended when _store.LogsDecisions:
                 _store.Attempts.OnEnded(command.Ended);
-                _term?.Decider.Admission.OnNews(command.Ended);
+                _term?.Decider.CrashLoopGuard.OnNews(command.Ended);
                 break;
-            case ActorCommand.CommandOneofCase.Fence when _store.IsSwitched:
+            case ActorCommand.CommandOneofCase.Fence when _store.LogsDecisions:
                 _store.Calls.OnFence(command.Fence);
                 _store.Slots.OnFence();
                 if (_term?.Decider.Term == context.Term) _host.Hold.OnFenced();
@@ -383,15 +383,15 @@ internal sealed class ActorStateMachine
     }
 
     /// <summary>A snapshot follows, so that no later program runs the handlers of the earlier entries again.</summary>
-    private Outcome Switch(int groups, int version)
+    private Outcome Upgrade(int groups, int version)
     {
-        var isUpgrade = !_store.IsSwitched && _store.Version > 0;
+        var isUpgrade = !_store.LogsDecisions && _store.Version > 0;
         WantsSnapshot |= isUpgrade;
-        if (isUpgrade) _host.OnSwitched();
-        if (isUpgrade) (_store.IsUpgraded, _store.Unaligned) = (true, "");
-        _term?.Aligner.Review();
+        if (isUpgrade) _host.OnUpgraded();
+        if (isUpgrade) (_store.IsUpgraded, _store.ResyncFrom) = (true, "");
+        _term?.Resync.Review();
         if (_store.Version == 0) _store.Begin(groups, version);
-        _store.IsSwitched = true;
+        _store.LogsDecisions = true;
         _replayed.Clear();
         return Outcomes.Done(default);
     }

@@ -29,8 +29,8 @@ internal static class Changes
         change.Fired = job.Call.Reminder;
         DatedReminders.Renew(job, change);
         for (var i = 0; i < actions?.Count; i++) Add(job, change, (WrittenAction)actions[i]);
-        if (actions?.Count > 0) change.Events = job.Place.Catalog.Events.Collect(EventsOf(actions));
-        if (change.Events is { } events && job.Place.Host.Group >= job.Place.Catalog.Groups) events.Slot = job.Slot;
+        if (actions?.Count > 0) change.Events = job.Scheduler.Catalog.Events.Collect(EventsOf(actions));
+        if (change.Events is { } events && job.Scheduler.Host.Group >= job.Scheduler.Catalog.Groups) events.Slot = job.Slot;
         if (!change.IsDeleted) RequireRoom(job, state);
         if (!change.IsDeleted && actions?.Count > 0) DatedReminders.RequireRoom(job, change);
         var isRevised = actions?.Count > (job.TimerChanges?.Count ?? 0) || change.Fired.Length > 0;
@@ -61,7 +61,7 @@ internal static class Changes
     /// <summary>A state that is beyond a lowered limit can still shrink.</summary>
     private static void RequireRoom(ActorJob job, ReadOnlyMemory<byte> state)
     {
-        var limit = job.Place.Catalog.MaxStateBytes;
+        var limit = job.Scheduler.Catalog.MaxStateBytes;
         if (state.Length > Math.Max(limit, job.Before?.State.Length ?? 0))
             throw new ActorDefinitionException(
                 $"{job.Call.Type} would make the state of {job.Call.Kind} grow to {state.Length} bytes, and MaxStateBytes is "
@@ -74,7 +74,7 @@ internal static class Changes
         Name = job.Call.Name,
         Type = job.Call.Type,
         BaseRevision = job.Before?.Revision ?? 0,
-        BaseHash = job.Before is { Revision: 0 } unaligned ? unaligned.Hash() : 0,
+        BaseHash = job.Before is { Revision: 0 } unchanged ? unchanged.Hash() : 0,
     };
 
     private static IEnumerable<PublishedEvent> EventsOf(IReadOnlyList<RecordedAction> actions) =>
@@ -123,7 +123,7 @@ internal static class Changes
         }
     }
 
-    /// <summary>The first change after the switch has all of the actor, which heals replicas that differed.</summary>
+    /// <summary>The first change after the version upgrade has all of the actor, which heals replicas that differed.</summary>
     private static void SetState(ActorJob job, ActorChange change, ReadOnlyMemory<byte> state, bool isRevised)
     {
         if (job.Before is not { Revision: > 0 } before)

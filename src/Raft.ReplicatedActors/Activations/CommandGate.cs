@@ -7,8 +7,8 @@ namespace Raft.ReplicatedActors.Activations;
 
 /// <summary>
 /// Sorts the commands that a leader gets: it passes them to the log until all members can read decisions, then appends the
-/// switch, and from there on has them decided. A decision gives the leader's copy of an actor to all replicas, so while those may
-/// differ, they are compared first. Used on the turn, for one term.
+/// version upgrade, and from there on has them decided. A decision gives the leader's copy of an actor to all replicas, so while
+/// those may differ, they are compared first. Used on the turn, for one term.
 /// </summary>
 /// <param name="store">The group's state.</param>
 /// <param name="leader">The leader.</param>
@@ -27,7 +27,7 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
     /// <summary>The commands that wait for an entry of the gate. The leader's limit of pending proposals bounds them.</summary>
     private readonly Queue<IUndecidedCommand> _held = new();
 
-    private readonly TimeSpan _began = decider.Place.Turns.Now;
+    private readonly TimeSpan _began = decider.Scheduler.Turns.Now;
 
     /// <summary>The version that the group has after that entry; null if none is under way.</summary>
     private int? _awaited;
@@ -40,18 +40,18 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
     private IDisposable? _comparison;
     private TimeSpan _comparisonTime = TimeSpan.FromSeconds(1);
 
-    /// <summary>The members that hold up the switch.</summary>
+    /// <summary>The members that hold up the version upgrade.</summary>
     public IReadOnlyList<string> WaitsFor =>
-        store.IsSwitched ? [] : [.. leader.NonReaders.Select(node => node.Value).Order(StringComparer.Ordinal)];
+        store.LogsDecisions ? [] : [.. leader.NonReaders.Select(node => node.Value).Order(StringComparer.Ordinal)];
 
     /// <summary>The newest format that all members apply.</summary>
-    private int Format => Math.Min(leader.MembersFormat, decider.Place.Host.LatestFormat);
+    private int Format => Math.Min(leader.MembersFormat, decider.Scheduler.Host.LatestFormat);
 
-    private bool AwaitsComparison => store.Unaligned is not null && !leader.IsConfirmed;
+    private bool AwaitsComparison => store.ResyncFrom is not null && !leader.IsConfirmed;
 
     public void Admit(IUndecidedCommand command)
     {
-        if (Entries.ParseCommand(command.Command) is not { Groups: > 0, Version: > 0, Switch: null, Attempt: null } parsed
+        if (Entries.ParseCommand(command.Command) is not { Groups: > 0, Version: > 0, VersionUpgrade: null, Attempt: null } parsed
             || parsed.Prepared is not null || parsed.Format != 0
             || parsed.CommandCase is ActorCommand.CommandOneofCase.Decision or ActorCommand.CommandOneofCase.Part
                 or ActorCommand.CommandOneofCase.Fence or ActorCommand.CommandOneofCase.Compare
@@ -65,9 +65,9 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
             (parsed.Call.ShapeId, parsed.Call.Shape) = (shape.Id, shape.Text);
         Review(parsed);
         if (_awaited is not null || AwaitsComparison) _held.Enqueue(command);
-        else if (parsed.Move is { } step && (parsed.Groups == store.Groups || !store.IsSwitched)) moves.OnStep(command, step);
+        else if (parsed.Move is { } step && (parsed.Groups == store.Groups || !store.LogsDecisions)) moves.OnStep(command, step);
         else if (AwaitsFormat(parsed.Call)) command.Overload();
-        else if (!store.IsSwitched) AdmitBeforeSwitch(command, parsed.Call);
+        else if (!store.LogsDecisions) AdmitBeforeUpgrade(command, parsed.Call);
         else if (parsed.Call is not { } call || parsed.Groups != store.Groups) command.Pass();
         else if (call.Released.Count > 0) AdmitRelease(command, call);
         else if (call.Resolve is not null) AdmitOrder(command, parsed);
@@ -85,16 +85,16 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
         leader.Append(entry.ToByteArray());
     }
 
-    /// <summary>Appends a comparison, the switch or a newer format if its time has come.</summary>
+    /// <summary>Appends a comparison, the version upgrade or a newer format if its time has come.</summary>
     /// <param name="first">A command from which a new group gets its options; null if there is none.</param>
     public void Review(ActorCommand? first = null)
     {
         if (AwaitsComparison) Compare();
-        if (store.IsSwitched) RaiseFormat();
+        if (store.LogsDecisions) RaiseFormat();
         if (!_hasReviewedShapes && (_hasReviewedShapes = decider.RecordsShapes)) ShapeRecorder.Review(store, decider);
-        if (store.IsSwitched || _awaited is not null) return;
+        if (store.LogsDecisions || _awaited is not null) return;
         var isNew = store.Version == 0;
-        if (!isNew && leader.Readers is not DecisionReaders.All) _report ??= decider.Place.Turns.Schedule(ReportDelay, Report);
+        if (!isNew && leader.Readers != DecisionReaders.All) _report ??= decider.Scheduler.Turns.Schedule(ReportDelay, Report);
         if (isNew && (first is null || _hasPassed || leader.Readers == DecisionReaders.SomeCannot)) return;
         if (!isNew && leader.Readers != DecisionReaders.All) return;
         if (!isNew && !leader.IsConfirmed)
@@ -109,7 +109,7 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
             Groups = isNew ? first!.Groups : store.Groups,
             Version = int.MaxValue,
             RaiseVersion = new Empty(),
-            Switch = new Switch { Version = isNew ? first!.Version : store.Version },
+            VersionUpgrade = new VersionUpgrade { Version = isNew ? first!.Version : store.Version },
             Format = isNew ? Format : 0,
         }.ToByteArray());
     }
@@ -125,7 +125,7 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
     public void OnApplied()
     {
         if (_awaited is null) Review();
-        else if (store.IsSwitched && store.Version >= _awaited) Open();
+        else if (store.LogsDecisions && store.Version >= _awaited) Open();
     }
 
     /// <summary>Appends the entry of <see cref="CallHold.Fence"/>, but not while commands wait that have come in time.</summary>
@@ -153,7 +153,7 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
     {
         if (_comparison is not null) return;
         leader.Append(new ActorCommand { Groups = store.Groups, Version = store.Version, Compare = new Empty() }.ToByteArray());
-        _comparison = decider.Place.Turns.Schedule(_comparisonTime, () =>
+        _comparison = decider.Scheduler.Turns.Schedule(_comparisonTime, () =>
         {
             _comparison = null;
             Review();
@@ -161,7 +161,7 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
         if (_comparisonTime < MaxComparisonTime) _comparisonTime *= 2;
     }
 
-    /// <summary>Earlier releases stop at the entry, as they do at the switch.</summary>
+    /// <summary>Earlier releases stop at the entry, as they do at the version upgrade.</summary>
     private void RaiseFormat()
     {
         if (_hasRaisedFormat || store.Format >= Format) return;
@@ -173,7 +173,7 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
 
     private void Report()
     {
-        if (WaitsFor is { Count: > 0 } members) decider.Place.Host.OnSwitchWaits(members);
+        if (WaitsFor is { Count: > 0 } members) decider.Scheduler.Host.OnUpgradeWaits(members);
     }
 
     private void Open()
@@ -198,10 +198,10 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
     }
 
     /// <summary>Every node will run the handler, so what only a leader can run must not reach the log.</summary>
-    private void AdmitBeforeSwitch(IUndecidedCommand command, Call? call)
+    private void AdmitBeforeUpgrade(IUndecidedCommand command, Call? call)
     {
         var isAsynchronous = call is not null
-            && decider.Place.Catalog.FindHandler(call, isCommand: true, int.MaxValue) is { Handler.IsAsynchronous: true };
+            && decider.Scheduler.Catalog.FindHandler(call, isCommand: true, int.MaxValue) is { Handler.IsAsynchronous: true };
         if (call?.Caller is not null || ((isAsynchronous || HasVersions(call)) && call!.Source.Length > 0)) command.Overload();
         else if (isAsynchronous) command.Refuse(ActorContext.NotYet($"The asynchronous handler of {call!.Type}").Message);
         else if (HasVersions(call)) command.Refuse(ShapeRecorder.NoVersionsYet(call!.Kind));
@@ -229,15 +229,15 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
     private bool IsFenced(IUndecidedCommand command, Call call) =>
         store.Calls.Fence > 0 && (leader.LogTime - command.Age).TotalMilliseconds < store.Calls.Fence
         && call is { Source.Length: 0, Reminder.Length: 0, Chain.Count: 0 }
-        && decider.Place.Catalog.FindHandler(call, isCommand: true, store.Version) is (_, var handler)
+        && decider.Scheduler.Catalog.FindHandler(call, isCommand: true, store.Version) is (_, var handler)
         && CallHold.CanCall(handler);
 
     /// <summary>The members of a new group are about to say that they can store the version of a state.</summary>
     private bool AwaitsFormat(Call? call) =>
-        !decider.RecordsShapes && HasVersions(call) && decider.Place.Turns.Now - _began < ReportDelay;
+        !decider.RecordsShapes && HasVersions(call) && decider.Scheduler.Turns.Now - _began < ReportDelay;
 
-    private bool HasVersions(Call? call) => call is not null && decider.Place.Catalog.Find(call.Kind) is { } kind
-        && decider.Place.Catalog.Shapes.StatesOf(kind).Current.Version > 1;
+    private bool HasVersions(Call? call) => call is not null && decider.Scheduler.Catalog.Find(call.Kind) is { } kind
+        && decider.Scheduler.Catalog.Shapes.StatesOf(kind).Current.Version > 1;
 
     private bool IsFull(Call call) => call.Caller is not null && store.Calls.IsFullFor(call, leader.LogTime);
 

@@ -56,14 +56,14 @@ internal sealed class Cycles(Decider decider, TransactionLocks locks)
         !pair.First.Waits.Callers.Contains(pair.Second.Key) || string.CompareOrdinal(pair.First.Key, cycle[0].Key) < 0);
 
     private void LookAfter(TimeSpan pause, Activation activation) =>
-        decider.Place.Turns.Schedule(pause, () => Look(2 * pause < MaxPause ? 2 * pause : MaxPause, activation));
+        decider.Scheduler.Turns.Schedule(pause, () => Look(2 * pause < MaxPause ? 2 * pause : MaxPause, activation));
 
     private void Look(TimeSpan pause, Activation activation)
     {
         var own = _isOver || activation.IsEvicted ? null : WaitsOf(activation);
         if (own is not { Callers.Count: > 0 }) _watched.Remove(activation);
         else if (own.Awaited.Count == 0) LookAfter(pause, activation);
-        else decider.Place.Host.Runner.Resume(() => _ = SearchAsync(activation, own, pause));
+        else decider.Scheduler.Host.Runner.Resume(() => _ = SearchAsync(activation, own, pause));
     }
 
     private async Task SearchAsync(Activation activation, ActorWaits own, TimeSpan pause)
@@ -83,7 +83,7 @@ internal sealed class Cycles(Decider decider, TransactionLocks locks)
             cycle = null;
         }
 
-        decider.Place.Turns.Post(() => OnSearched(activation, cycle, pause));
+        decider.Scheduler.Turns.Post(() => OnSearched(activation, cycle, pause));
     }
 
     /// <summary>Extends a path until it ends with an actor whose call is queued at its first one.</summary>
@@ -92,7 +92,7 @@ internal sealed class Cycles(Decider decider, TransactionLocks locks)
         foreach (var key in path[^1].Waits.Awaited)
         {
             if (asked.Count > MaxAsked || !asked.Add(key)) continue;
-            path.Add(new Link(key, await decider.Place.Host.Calls().GetWaitsAsync(key).ConfigureAwait(false)));
+            path.Add(new Link(key, await decider.Scheduler.Host.Calls().GetWaitsAsync(key).ConfigureAwait(false)));
             var isClosed = path[0].Waits.Callers.Contains(key) && path[^1].Waits.Awaited.Contains(path[0].Key);
             if (isClosed || await FindAsync(path, asked).ConfigureAwait(false)) return true;
             path.RemoveAt(path.Count - 1);
@@ -106,7 +106,7 @@ internal sealed class Cycles(Decider decider, TransactionLocks locks)
     {
         for (var i = 1; i < cycle.Count; i++)
         {
-            var now = await decider.Place.Host.Calls().GetWaitsAsync(cycle[i].Key).ConfigureAwait(false);
+            var now = await decider.Scheduler.Host.Calls().GetWaitsAsync(cycle[i].Key).ConfigureAwait(false);
             if (!cycle[i].StillWaitsFor(cycle[(i + 1) % cycle.Count].Key, now)) return false;
         }
 

@@ -28,30 +28,30 @@ internal sealed class Decider
     private long _jobs;
     private bool _isOver;
 
-    public Decider(Workplace place, ActorStore store, IDecidingLeader leader, int maxIdle)
+    public Decider(ActivationScheduler scheduler, ActorStore store, IDecidingLeader leader, int maxIdle)
     {
-        (Place, _store, _leader) = (place, store, leader);
-        (Term, Source) = (leader.Term, $"{place.Host.Group}@{leader.Cluster}");
-        _activations = new ActivationTable(place, maxIdle);
+        (Scheduler, _store, _leader) = (scheduler, store, leader);
+        (Term, Source) = (leader.Term, $"{scheduler.Host.Group}@{leader.Cluster}");
+        _activations = new ActivationTable(scheduler, maxIdle);
         _writer = new DecisionWriter(store, leader);
-        Admission = new Admission(place, store, leader, Wake);
+        CrashLoopGuard = new CrashLoopGuard(scheduler, store, leader, Wake);
         Outbox = new OutboxLimits(leader);
-        Date = store.DateAt(place.Turns.UtcNow).UtcTicks;
+        Date = store.DateAt(scheduler.Turns.UtcNow).UtcTicks;
         (_keeper, Cycles) = (new MessageKeeper(store, this), new Cycles(this, _locks));
-        _screening = new Screening(store, place.Catalog, _keeper);
+        _screening = new Screening(store, scheduler.Catalog, _keeper);
         _reminders = new ReminderClock(this, store.Actors, store.Inboxes);
         _picker = new JobPicker(this, store, _locks, _unsettled, _reminders);
         _reminders.Begin();
     }
 
-    public Workplace Place { get; }
+    public ActivationScheduler Scheduler { get; }
 
     public Term Term { get; }
 
     /// <summary>Names the group to the actors that its handlers call.</summary>
     public string Source { get; }
 
-    public Admission Admission { get; }
+    public CrashLoopGuard CrashLoopGuard { get; }
 
     public Cycles Cycles { get; }
 
@@ -87,7 +87,7 @@ internal sealed class Decider
     public HashSet<string> Deleting() => _unsettled.Deleting();
 
     /// <summary>Returns the date, which stands still while the clock is behind one that a handler has seen.</summary>
-    public DateTimeOffset UtcNow() => new(Date = ActorStore.Advance(Date, Place.Turns.UtcNow.UtcTicks), TimeSpan.Zero);
+    public DateTimeOffset UtcNow() => new(Date = ActorStore.Advance(Date, Scheduler.Turns.UtcNow.UtcTicks), TimeSpan.Zero);
 
     /// <summary>Queues a command for its actor.</summary>
     /// <param name="call">The command.</param>
@@ -105,7 +105,7 @@ internal sealed class Decider
     {
         if (IsLeaving?.Invoke(call) == true) return null;
         var activation = _activations.Wake(ActorKey.Of(call.Kind, call.Name), isAwaited: call.Chain.Count > 0);
-        var found = Place.Catalog.FindHandler(call, isCommand: true, _store.Version);
+        var found = Scheduler.Catalog.FindHandler(call, isCommand: true, _store.Version);
         var isQuick = command is not null && found is { Handler.IsAsynchronous: false };
         if (activation is null || (activation.Waiting.IsFull && !(isQuick && _picker.TakesBurst(activation)))) return null;
         var job = new ActorJob(this, activation, call, found)
@@ -114,12 +114,12 @@ internal sealed class Decider
             Dated = dated,
             Timer = timer,
             Retried = retried,
-            IsRepeated = command is { IsRepeated: true } || Admission.MayBeRepeated(call, dated, retried),
+            IsRepeated = command is { IsRepeated: true } || CrashLoopGuard.MayBeRepeated(call, dated, retried),
             Version = _store.Version,
             UtcNow = new DateTimeOffset(Date, TimeSpan.Zero),
         };
-        Admission.OnQueued(job);
-        Place.Host.Hold.OnQueued(job);
+        CrashLoopGuard.OnQueued(job);
+        Scheduler.Host.Hold.OnQueued(job);
         activation.Waiting.Enqueue(job);
         Pump(activation);
         if (call.Chain.Count > 0 && activation.Waiting.Count > 0) Cycles.Watch(activation);
@@ -133,11 +133,11 @@ internal sealed class Decider
         var isOpen = !_isOver && !transaction.IsOver && caller.Activation.Running == caller;
         if (!isOpen || _activations.Wake(ActorKey.Of(call.Kind, call.Name), isAwaited: true) is not { } activation)
         {
-            Place.Answer(answer, Outcomes.Failed(isOpen ? "Too many actors of the group are busy." : Transaction.Ended));
+            Scheduler.Answer(answer, Outcomes.Failed(isOpen ? "Too many actors of the group are busy." : Transaction.Ended));
             return;
         }
 
-        var job = new ActorJob(this, activation, call, Place.Catalog.FindHandler(call, isCommand, caller.Version))
+        var job = new ActorJob(this, activation, call, Scheduler.Catalog.FindHandler(call, isCommand, caller.Version))
         {
             Inner = (answer, caller),
             Transaction = transaction,
@@ -167,17 +167,17 @@ internal sealed class Decider
     /// <summary>A job that was started has ended.</summary>
     public void OnEnded(ActorJob job)
     {
-        Place.OnEnded(job);
+        Scheduler.OnEnded(job);
         var activation = job.Activation;
         if (_isOver || activation.IsEvicted)
         {
-            Place.End(job.Kept);
-            if (job.Inner is { } inner) Place.Answer(inner.Answer, Outcomes.Failed(Transaction.Ended));
+            Scheduler.End(job.Kept);
+            if (job.Inner is { } inner) Scheduler.Answer(inner.Answer, Outcomes.Failed(Transaction.Ended));
             return;
         }
 
         activation.Running = job.IsFollowed ? activation.Waiting.Dequeue() : null;
-        if (activation.Running is { } follower) Place.Watch(follower);
+        if (activation.Running is { } follower) Scheduler.Watch(follower);
         else activation.Instance = job.Kept;
         Finish(job);
         Pump(activation);
@@ -190,11 +190,11 @@ internal sealed class Decider
     {
         if (_unsettled.Take(number) is not { } job) return;
         _reminders.OnSettled(job, isApplied);
-        Place.Host.Hold.Leave(job);
+        Scheduler.Host.Hold.Leave(job);
         if (!isApplied) _writer.OnLost(job);
         if (isApplied) _writer.OnApplied(job);
         if (isApplied) ActivationTimer.OnApplied(job);
-        if (isApplied && job.Change.Inbox?.Kept is { } kept) Place.Host.OnKept(job.Call, kept);
+        if (isApplied && job.Change.Inbox?.Kept is { } kept) Scheduler.Host.OnKept(job.Call, kept);
         var isSound = isApplied || job.IsIgnored;
         if (job.Transaction is null) Settle(job.Activation, isSound);
         else job.Transaction.Held.ForEach(held => Settle(held, isSound));
@@ -205,7 +205,7 @@ internal sealed class Decider
     {
         _isOver = true;
         _reminders.End();
-        Admission.End();
+        CrashLoopGuard.End();
         Cycles.End();
         foreach (var activation in _activations.All) activation.Abandon("The node is no longer the leader.");
         _activations.Clear();
@@ -220,7 +220,7 @@ internal sealed class Decider
         {
             if (job.Transaction is { } transaction) _locks.Forget(transaction);
             _reminders.OnSettled(job, isApplied: false);
-            Place.Host.Hold.Leave(job);
+            Scheduler.Host.Hold.Leave(job);
         }
 
         _activations.Remove(activation);
@@ -233,7 +233,7 @@ internal sealed class Decider
     /// <summary>Actors have arrived, with their reminders and the date that they have seen.</summary>
     public void OnArrived()
     {
-        Date = Math.Max(Date, _store.DateAt(Place.Turns.UtcNow).UtcTicks);
+        Date = Math.Max(Date, _store.DateAt(Scheduler.Turns.UtcNow).UtcTicks);
         _reminders.Begin();
     }
 
@@ -266,7 +266,7 @@ internal sealed class Decider
         }
 
         if (!activation.IsIdle) return;
-        Place.DropIfSpoiled(activation);
+        Scheduler.DropIfSpoiled(activation);
         _activations.Rest(activation);
     }
 
@@ -278,7 +278,7 @@ internal sealed class Decider
         (job.Time, job.UtcNow, job.Follower) = (_leader.LogTime, UtcNow(), null);
         if (job.Handler.IsAsynchronous) job.Identity ??= job.NewIdentity();
         else if (job.Inner is null) job.AddFollowers();
-        Place.Start(job);
+        Scheduler.Start(job);
     }
 
     /// <summary>Appends the decision of a job that has ended, or gives its answer to its caller within a transaction.</summary>
@@ -289,7 +289,7 @@ internal sealed class Decider
         if (job.IsIdleTick)
         {
             ActivationTimer.OnApplied(job);
-            Place.Host.Hold.Leave(job);
+            Scheduler.Host.Hold.Leave(job);
             return;
         }
 
@@ -297,7 +297,7 @@ internal sealed class Decider
         {
             job.Activation.Tentative = job.After;
             job.Activation.IsSpoiled |= transaction!.IsOver;
-            Place.Answer(inner.Answer, transaction.OnAnswered(job));
+            Scheduler.Answer(inner.Answer, transaction.OnAnswered(job));
             return;
         }
 
@@ -330,7 +330,7 @@ internal sealed class Decider
     /// <summary>A message or reminder gets no decision, so it comes again after a pause.</summary>
     private void GiveUp(ActorJob job, string why)
     {
-        Place.Host.Hold.Leave(job);
+        Scheduler.Host.Hold.Leave(job);
         job.Command?.GiveUp(why);
         _reminders.OnSettled(job, isApplied: false);
         foreach (var held in job.Transaction?.Held ?? []) Settle(held, isApplied: true);

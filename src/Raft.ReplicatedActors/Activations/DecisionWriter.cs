@@ -105,7 +105,7 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
     private void AddReleases(ActorJob job, IReadOnlyList<SentCall> calls, Decision decision)
     {
         if (calls.Count == 0 || _doubtful.Count >= AnsweredCalls.MaxCalls) return;
-        var (owners, own) = (job.Place.Host.Routes?.Owners, store.Slots.Owners);
+        var (owners, own) = (job.Scheduler.Host.Routes?.Owners, store.Slots.Owners);
         var slots = store.Slots.Group >= store.Groups ? own.RunAround(job.Slot).ToSpan() : null;
         var answered = calls.Where(call =>
             call.IsAnswered && !_doubtful.Contains(call.Id) && (!call.IsNeeded || job.Outcome.IsFinal()));

@@ -37,7 +37,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
     public string? Obstacle => _obstacle;
 
     /// <summary>Reads what is committed, also within a transaction.</summary>
-    private IActorClient Outside => job.Place.Host.Calls() as IActorClient
+    private IActorClient Outside => job.Scheduler.Host.Calls() as IActorClient
         ?? throw new ActorDefinitionException("A simulated handler can't list or watch actors.");
 
     public Task<TResult> AskAsync<TActor, TResult>(
@@ -90,7 +90,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
         }
     }
 
-    public Task<ActorWaits> GetWaitsAsync(string key) => job.Place.Host.Calls().GetWaitsAsync(key);
+    public Task<ActorWaits> GetWaitsAsync(string key) => job.Scheduler.Host.Calls().GetWaitsAsync(key);
 
     /// <summary>Returns the keys of the actors that must answer before the handler can go on.</summary>
     public IReadOnlyList<string> Awaiting()
@@ -128,14 +128,14 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
             ? CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, job.CancellationToken)
             : null;
         var stop = linked?.Token ?? job.CancellationToken;
-        var hold = job.Place.Host.Hold;
+        var hold = job.Scheduler.Host.Hold;
         while (isCommand && hold.Enter(job) is { } opened) await WaitForHoldAsync(opened).ConfigureAwait(true);
         RequireOpen();
         try
         {
             return await (job is ActorJob command
                 ? SendUntilAnsweredAsync(command, call, key, consistency, stop)
-                : job.Place.Host.Calls().CallAsync(call, key, consistency, stop)).ConfigureAwait(true);
+                : job.Scheduler.Host.Calls().CallAsync(call, key, consistency, stop)).ConfigureAwait(true);
         }
         finally
         {
@@ -152,9 +152,9 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
     private Task<ReadOnlyMemory<byte>> SendAsync<TActor>(
         string name, object message, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken stop)
     {
-        var call = job.Place.Catalog.KindOf(typeof(TActor)).CallOf(job.Place.Catalog.Codec, name, message);
-        job.Place.Catalog.Shapes.AddText(job.Place.Catalog.Shapes.AddId(call));
-        return job.Place.Host.Filters is { IsEmpty: false } filters
+        var call = job.Scheduler.Catalog.KindOf(typeof(TActor)).CallOf(job.Scheduler.Catalog.Codec, name, message);
+        job.Scheduler.Catalog.Shapes.AddText(job.Scheduler.Catalog.Shapes.AddId(call));
+        return job.Scheduler.Host.Filters is { IsEmpty: false } filters
             ? this.CallThroughAsync(filters, new ActorMessage(typeof(TActor), name, message), call, key, consistency, stop)
             : CallAsync(call, key, consistency, stop);
     }
@@ -162,7 +162,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
     private async Task<T> ReadAsync<T>(Task<ReadOnlyMemory<byte>> sent)
     {
         var result = await sent.ConfigureAwait(true);
-        return job.Place.Catalog.Codec.Read<T>(new ReadOnlySequence<byte>(result));
+        return job.Scheduler.Catalog.Codec.Read<T>(new ReadOnlySequence<byte>(result));
     }
 
     /// <summary>A query outside a transaction reads committed state and waits for no handler, so it closes no cycle.</summary>
@@ -191,7 +191,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
 
     private Task<Outcome> JoinAsync(ActorJob caller, Transaction transaction, Call call, bool isCommand)
     {
-        var placement = job.Place.Catalog.Find(call.Kind)!.PlacementOf(call.Name);
+        var placement = job.Scheduler.Catalog.Find(call.Kind)!.PlacementOf(call.Name);
         if (placement != transaction.Key)
             throw Refusal(
                 $"A transaction of the placement key '{transaction.Key}' can't call {ActorKey.Of(call.Kind, call.Name)}, which "
@@ -201,7 +201,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
             throw Refusal($"A transaction can make at most {Transaction.MaxCalls} calls.");
         if (job.Span is { } span) call.Trace = Spans.ParentOf(span).Value;
         var answer = new TaskCompletionSource<Outcome>();
-        job.Place.Turns.Post(() => caller.Decider.Join(caller, call, isCommand, answer));
+        job.Scheduler.Turns.Post(() => caller.Decider.Join(caller, call, isCommand, answer));
         return answer.Task;
     }
 
@@ -219,7 +219,7 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
             try
             {
                 stop.ThrowIfCancellationRequested();
-                var result = await job.Place.Host.Calls().CallAsync(call, key, consistency, stop).ConfigureAwait(true);
+                var result = await job.Scheduler.Host.Calls().CallAsync(call, key, consistency, stop).ConfigureAwait(true);
                 OnAnswered(number, noted, Outcomes.Done(result));
                 return result;
             }
@@ -242,14 +242,14 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
 
     private async Task WaitForHoldAsync(Task over)
     {
-        var endPause = job.Place.Host.Runner.BeginPause();
+        var endPause = job.Scheduler.Host.Runner.BeginPause();
         await over.ConfigureAwait(true);
         endPause();
     }
 
     private async Task PauseAsync(TimeSpan time, CancellationToken stop)
     {
-        var (over, turns, runner) = (new TaskCompletionSource(), job.Place.Turns, job.Place.Host.Runner);
+        var (over, turns, runner) = (new TaskCompletionSource(), job.Scheduler.Turns, job.Scheduler.Host.Runner);
         var endPause = runner.BeginPause();
         turns.Post(() => turns.Schedule(time, () => runner.Resume(() => over.TrySetResult())));
         try
@@ -270,8 +270,8 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
     /// <returns>The number of the command, and its entry in the journal if the handler has one.</returns>
     private (int? Number, AwaitedCall? Noted) Register(ActorJob caller, Call call)
     {
-        var (key, slot) = (ActorKey.Of(call.Kind, call.Name), job.Place.Catalog.SlotOf(call.Kind, call.Name));
-        var type = job.Place.Catalog.Find(call.Kind)!.Find(call.Type, call.FullType)!.StoredName.Short;
+        var (key, slot) = (ActorKey.Of(call.Kind, call.Name), job.Scheduler.Catalog.SlotOf(call.Kind, call.Name));
+        var type = job.Scheduler.Catalog.Find(call.Kind)!.Find(call.Type, call.FullType)!.StoredName.Short;
         call.CallerSlot = caller.Slot;
         lock (_lock)
         {

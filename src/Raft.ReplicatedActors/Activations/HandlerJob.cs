@@ -16,11 +16,12 @@ namespace Raft.ReplicatedActors.Activations;
 /// abandons it. Only the one who ends it writes what came out, so an abandoned handler can change nothing. Everything around
 /// a handler continues in the runner's synchronization context, by which a simulation keeps it on its thread.
 /// </summary>
-/// <param name="place">Where it runs.</param>
+/// <param name="scheduler">Where it runs.</param>
 /// <param name="call">The message.</param>
 /// <param name="key">The actor's key.</param>
 /// <param name="found">The actor's class and the handler; null if there is none, and then the job never runs.</param>
-internal abstract class HandlerJob(Workplace place, Call call, string key, (ActorKind Kind, MessageHandler Handler)? found)
+internal abstract class HandlerJob(
+    ActivationScheduler scheduler, Call call, string key, (ActorKind Kind, MessageHandler Handler)? found)
     : IHandlerScope
 {
     private const int Open = 0;
@@ -33,7 +34,7 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
     private HandlerCalls? _calls;
     private ActorInstance? _given;
 
-    public Workplace Place => place;
+    public ActivationScheduler Scheduler => scheduler;
 
     public Call Call => call;
 
@@ -102,7 +103,7 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
     }
 
     /// <summary>Whether the handler, or a filter around it, may await.</summary>
-    public bool MayAwait => Handler.IsAsynchronous || !place.Host.Filters.IsEmpty;
+    public bool MayAwait => Handler.IsAsynchronous || !scheduler.Host.Filters.IsEmpty;
 
     /// <summary>The handler's span, once it runs; null if it is not traced.</summary>
     public Activity? Span { get; private set; }
@@ -126,7 +127,7 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
         _hasBegun = true;
         if (IsEnded)
         {
-            place.End(instance);
+            scheduler.End(instance);
             return null;
         }
 
@@ -135,7 +136,7 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
         try
         {
             var (actor, context) = (Activate(ref instance), NewContext());
-            handled = Succeed(actor, context, Handler.Handle(place.Catalog.Codec, actor, call.Message.Memory, context));
+            handled = Succeed(actor, context, Handler.Handle(scheduler.Catalog.Codec, actor, call.Message.Memory, context));
         }
 #pragma warning disable CA1031 // The user's code may throw anything.
         catch (Exception e)
@@ -158,7 +159,7 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
     public bool Abandon(string why)
     {
         if (Interlocked.CompareExchange(ref _state, Abandoned, Open) != Open) return false;
-        if (Volatile.Read(ref _cancellation) is not null) place.Host.Runner.Resume(Cancel);
+        if (Volatile.Read(ref _cancellation) is not null) scheduler.Host.Runner.Resume(Cancel);
         End(new Handled(Outcomes.Failed(why)), instance: null);
         return true;
     }
@@ -178,7 +179,7 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
     /// <summary>Gives an object the state that the handler must see.</summary>
     /// <exception cref="ActorFailedException">This build can't read it.</exception>
     protected virtual void Load(ActorInstance instance, ActorRecord stored) =>
-        place.Catalog.Shapes.StatesOf(Kind).Load(instance.Actor, stored.State, stored.Shape, place.Shapes.History);
+        scheduler.Catalog.Shapes.StatesOf(Kind).Load(instance.Actor, stored.State, stored.Shape, scheduler.Shapes.History);
 
     private async Task RunAsync(ActorInstance? instance)
     {
@@ -191,7 +192,7 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
             {
                 var calls = new HandlerCalls(this);
                 Interlocked.Exchange(ref _calls, calls);
-                AmbientCalls.Enter(place.Catalog, () => IsEnded && !IsAbandoned ? null : calls);
+                AmbientCalls.Enter(scheduler.Catalog, () => IsEnded && !IsAbandoned ? null : calls);
             }
 
             var (actor, context) = (Activate(ref instance), NewContext());
@@ -213,14 +214,14 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
     }
 
     private ValueTask<ReadOnlyMemory<byte>> HandleAsync(ReplicatedActor actor, ActorContext? context) =>
-        place.Host.Filters.IsEmpty
-            ? Handler.HandleAsync(place.Catalog.Codec, actor, call.Message.Memory, context)
+        scheduler.Host.Filters.IsEmpty
+            ? Handler.HandleAsync(scheduler.Catalog.Codec, actor, call.Message.Memory, context)
             : new(FilterAsync(actor, context));
 
     private Task<ReadOnlyMemory<byte>> FilterAsync(ReplicatedActor actor, ActorContext? context) =>
-        place.Host.Filters.IncomingAsync(
-            new ActorMessage(Kind.Actor, call.Name, Handler.Decode(place.Catalog.Codec, call.Message.Memory)),
-            () => Handler.HandleAsync(place.Catalog.Codec, actor, call.Message.Memory, context).AsTask());
+        scheduler.Host.Filters.IncomingAsync(
+            new ActorMessage(Kind.Actor, call.Name, Handler.Decode(scheduler.Catalog.Codec, call.Message.Memory)),
+            () => Handler.HandleAsync(scheduler.Catalog.Codec, actor, call.Message.Memory, context).AsTask());
 
     /// <summary>A new actor gets a new object, because its constructor may set the state.</summary>
     private ReplicatedActor Activate(ref ActorInstance? instance)
@@ -228,11 +229,11 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
         RequireShapeOfMessage();
         if (Before is null && instance is not null)
         {
-            place.End(instance);
+            scheduler.End(instance);
             instance = null;
         }
 
-        instance ??= Kind.Factory.Create(place.Host.Services);
+        instance ??= Kind.Factory.Create(scheduler.Host.Services);
         try
         {
             if (Before is { } before) Load(instance, before);
@@ -249,8 +250,8 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
     private void RequireShapeOfMessage()
     {
         if (call.ShapeId == 0 && !IsDurable) return;
-        var reader = place.Catalog.Shapes.Of(Kind, Handler);
-        if (place.Shapes.History.FindMisreading(reader, call.Message.Memory, call.ShapeId, call.Shape) is { } why)
+        var reader = scheduler.Catalog.Shapes.Of(Kind, Handler);
+        if (scheduler.Shapes.History.FindMisreading(reader, call.Message.Memory, call.ShapeId, call.Shape) is { } why)
             throw Outcomes.Unreadable(why).ToException();
     }
 
@@ -263,9 +264,10 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
         var passed = Outcomes.Of(failure);
         if (passed is { HasRefused: true })
             return new Handled(new Outcome { Refused = passed.Refused, Setback = passed.Setback });
-        if (!IsAbandoned) place.OnFailure(failure, key);
+        if (!IsAbandoned) scheduler.OnFailure(failure, key);
         else if (failure is ThreadInterruptedException)
-            place.OnFailure(new TimeoutException($"The handler of {call.Type} was blocked here after its time.", failure), key);
+            scheduler.OnFailure(
+                new TimeoutException($"The handler of {call.Type} was blocked here after its time.", failure), key);
         var outcome = passed is null ? Outcomes.Failed(Kind.Name, failure) : Outcomes.Failed(passed.Failed);
         outcome.Setback = passed?.Setback ?? (IsReadable() ? Setback.None : Setback.Unsupported);
         return new Handled(outcome) { Error = passed is null ? $"{failure.GetType().Name}: {failure.Message}" : null };
@@ -276,7 +278,7 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
     {
         try
         {
-            Handler.Decode(place.Catalog.Codec, call.Message.Memory);
+            Handler.Decode(scheduler.Catalog.Codec, call.Message.Memory);
             return true;
         }
 #pragma warning disable CA1031 // The user's codec or constructor may throw anything.
@@ -292,7 +294,7 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
         var isInTime = Interlocked.CompareExchange(ref _state, Returned, Open) == Open;
         var isSound = isInTime && handled.Outcome.OutcomeCase != Outcome.OutcomeOneofCase.Failed;
         isSound &= instance?.Actor.Unreadable is null;
-        if (!isSound) place.End(instance);
+        if (!isSound) scheduler.End(instance);
         if (isInTime) End(handled, isSound ? instance : null);
     }
 
@@ -304,7 +306,7 @@ internal abstract class HandlerJob(Workplace place, Call call, string key, (Acto
         }
         catch (AggregateException e)
         {
-            place.OnFailure(e, key);
+            scheduler.OnFailure(e, key);
         }
     }
 }

@@ -16,10 +16,10 @@ internal sealed class JobPicker(
     public ActorJob? Next(Activation activation)
     {
         while (activation.Joining is { Count: > 0 } late && late.Peek().Transaction!.IsOver)
-            decider.Place.Answer(late.Dequeue().Inner!.Value.Answer, Outcomes.Failed(Transaction.Ended));
+            decider.Scheduler.Answer(late.Dequeue().Inner!.Value.Answer, Outcomes.Failed(Transaction.Ended));
         if (activation.Holder is not null) return activation.Joining is { Count: > 0 } joining ? joining.Dequeue() : null;
 
-        if (activation.Unsettled == 0) decider.Place.DropIfSpoiled(activation);
+        if (activation.Unsettled == 0) decider.Scheduler.DropIfSpoiled(activation);
         var queue = activation.Joining is { Count: > 0 } ? activation.Joining : activation.Waiting;
         if (queue == activation.Waiting && !IsAdmitted(queue)) return null;
         if (!queue.TryPeek(out var job) || !locks.MayStart(job)) return null;
@@ -38,11 +38,11 @@ internal sealed class JobPicker(
 
     /// <summary>An asynchronous handler takes a commit at least, which is too slow for a longer queue.</summary>
     public bool TakesBurst(Activation activation) => activation.Running is not { Handler.IsAsynchronous: true }
-        && activation.Waiting.MayExceed(decider.Place.Turns, GiveBack);
+        && activation.Waiting.MayExceed(decider.Scheduler.Turns, GiveBack);
 
     private static void GiveBack(ActorJob job)
     {
-        job.Place.Host.Hold.Leave(job);
+        job.Scheduler.Host.Hold.Leave(job);
         job.Command?.Overload();
     }
 
@@ -53,7 +53,7 @@ internal sealed class JobPicker(
         while (queue.TryPeek(out var job) && job.Transaction is null)
         {
             var isUntimely = job.Timer is { IsStopped: true } || IsEarly(job.Call);
-            var verdict = isUntimely ? Verdict.PutOff : decider.Admission.Judge(job);
+            var verdict = isUntimely ? Verdict.PutOff : decider.CrashLoopGuard.Judge(job);
             if (verdict != Verdict.PutOff) return verdict == Verdict.GoOn;
             GiveBack(queue.Dequeue());
             job.Timer?.Await();

@@ -7,39 +7,42 @@ namespace Raft.ReplicatedActors.Activations;
 
 /// <summary>
 /// The leader's part in moves (docs/design/slots.md). It chooses the slots to give away, ends the work of their actors as the end
-/// of its term would, and has its process carry the cargo to the target. Used on the turn, for one term.
+/// of its term would, and has its process send their data to the target. Used on the turn, for one term.
 /// </summary>
 /// <param name="store">The group's state.</param>
 /// <param name="leader">The leader.</param>
 /// <param name="decider">The decisions of the term.</param>
 internal sealed class LeaderMoves(ActorStore store, IDecidingLeader leader, Decider decider)
 {
-    /// <summary>How long the index stays after a cut. To build it again takes a look at every actor.</summary>
+    /// <summary>How long the index stays after a handoff. To build it again takes a look at every actor.</summary>
     private static readonly TimeSpan IndexTime = TimeSpan.FromMinutes(1);
 
     /// <summary>How long backups wait after an arrival, so that the commands which the move has interrupted come first.</summary>
     private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(1);
 
-    private readonly SlotGate _gate = new(decider.Place, store);
+    private readonly SlotGate _gate = new(decider.Scheduler, store);
 
-    /// <summary>The commands for slots whose cut is appended, but not applied. Only then is it certain that they leave.</summary>
+    /// <summary>
+    /// The commands for slots whose detach entry is appended, but not applied. Only then is it certain that they leave.
+    /// </summary>
     private readonly List<(IUndecidedCommand Command, Call Call, bool HasBegun)> _held = [];
 
     private SlotIndex? _index;
-    private (IUndecidedCommand Command, CutSlots Cut)? _waiting;
+    private (IUndecidedCommand Command, BeginHandoff Request)? _waiting;
     private SlotRange _leaving;
     private IDisposable? _indexTimer;
     private IDisposable? _settlingTimer;
     private volatile bool _isOver;
 
-    private ActorHost Host => decider.Place.Host;
+    private ActorHost Host => decider.Scheduler.Host;
 
     /// <summary>Goes on with the move that an earlier leader has begun, if there is one.</summary>
     public void Begin()
     {
         Host.Hold.IsMoving = store.Slots.Outgoing is not null;
         if (store.Slots.Outgoing is not { } move) return;
-        Host.Carry?.Invoke(new Shipment(Host.Group!.Value, store.Version, move, store.Slots.Cargo.Memory, () => !_isOver));
+        Host.SendHandoff?.Invoke(
+            new SlotHandoff(Host.Group!.Value, store.Version, move, store.Slots.HandoffData.Memory, () => !_isOver));
     }
 
     /// <summary>Answers or holds a command for a slot that the group does not have, or is giving away.</summary>
@@ -55,11 +58,11 @@ internal sealed class LeaderMoves(ActorStore store, IDecidingLeader leader, Deci
     {
         if (ObstacleOf(step) is { } why) command.Refuse(why);
         else if (step.Prepare is not null) Answer(command);
-        else if (step.Cut is { } cut) OnCutWanted(command, cut);
+        else if (step.Begin is { } request) OnHandoffWanted(command, request);
         else command.Pass();
     }
 
-    /// <summary>The cut is applied.</summary>
+    /// <summary>The detach entry is applied.</summary>
     public void OnLeft()
     {
         (_leaving, decider.IsLeaving) = (default, null);
@@ -76,10 +79,10 @@ internal sealed class LeaderMoves(ActorStore store, IDecidingLeader leader, Deci
     {
         DropIndex();
         decider.OnArrived();
-        if (!CallHold.CanCall(decider.Place.Catalog)) return;
+        if (!CallHold.CanCall(decider.Scheduler.Catalog)) return;
         Host.Hold.OnArrived();
         _settlingTimer?.Dispose();
-        _settlingTimer = decider.Place.Turns.Schedule(SettlingTime, Host.Hold.OnSettled);
+        _settlingTimer = decider.Scheduler.Turns.Schedule(SettlingTime, Host.Hold.OnSettled);
     }
 
     public void OnFinished() => Host.Hold.IsMoving = store.Slots.Outgoing is not null || _leaving.Count > 0;
@@ -97,14 +100,14 @@ internal sealed class LeaderMoves(ActorStore store, IDecidingLeader leader, Deci
 
     /// <returns>Why the step is not taken, as a sentence; null if nothing is in its way.</returns>
     private string? ObstacleOf(MoveStep step) =>
-        Host is not { Group: not null, Carry: not null } ? "The process of its leader does not have placement turned on."
+        Host is not { Group: not null, SendHandoff: not null } ? "The process of its leader does not have placement turned on."
         : store.Slots.IsPrepared ? null
         : step.Prepare is null ? "It does not take part in moves yet."
-        : !store.IsSwitched || store.Unaligned is not null ? "Its upgrade from db5aba17 is not over."
+        : !store.LogsDecisions || store.ResyncFrom is not null ? "Its upgrade from db5aba17 is not over."
         : !leader.AllReadMoves ? "Some of its members run an earlier release, or have not answered its leader."
         : null;
 
-    /// <summary>The entry changes a group once. Earlier releases stop at it, as they do at the switch.</summary>
+    /// <summary>The entry changes a group once. Earlier releases stop at it, as they do at the version upgrade.</summary>
     private void Answer(IUndecidedCommand command) => command.Append(new ActorCommand
     {
         Groups = store.Groups,
@@ -113,27 +116,28 @@ internal sealed class LeaderMoves(ActorStore store, IDecidingLeader leader, Deci
         Prepared = new Prepared { Group = Host.Group!.Value },
     }.ToByteArray());
 
-    private void OnCutWanted(IUndecidedCommand command, CutSlots cut)
+    private void OnHandoffWanted(IUndecidedCommand command, BeginHandoff request)
     {
-        if (_waiting is not null || !IsNext(cut))
+        if (_waiting is not null || !IsNext(request))
         {
             Answer(command);
             return;
         }
 
-        _waiting = (command, cut);
-        if (_index is { IsComplete: true }) CutNow();
+        _waiting = (command, request);
+        if (_index is { IsComplete: true }) DetachSlots();
         else if (_index is null) BuildIndex();
     }
 
-    private bool IsNext(CutSlots cut) => cut.Moves == store.Slots.Moves && store.Slots.Outgoing is null && _leaving.Count == 0;
+    private bool IsNext(BeginHandoff request) =>
+        request.Moves == store.Slots.Moves && store.Slots.Outgoing is null && _leaving.Count == 0;
 
     private void BuildIndex()
     {
-        _index = new SlotIndex(store, decider.Place.Catalog, decider.Place.Turns);
+        _index = new SlotIndex(store, decider.Scheduler.Catalog, decider.Scheduler.Turns);
         foreach (var activation in decider.Activations.All) _index.Add(activation.Key);
         decider.Activations.OnActivated = _index.Add;
-        _index.Build(CutNow);
+        _index.Build(DetachSlots);
     }
 
     private void DropIndex()
@@ -144,15 +148,15 @@ internal sealed class LeaderMoves(ActorStore store, IDecidingLeader leader, Deci
         if (_waiting is not null) BuildIndex();
     }
 
-    private void CutNow()
+    private void DetachSlots()
     {
-        var ((command, cut), index) = (_waiting!.Value, _index!);
+        var ((command, request), index) = (_waiting!.Value, _index!);
         _waiting = null;
         _indexTimer?.Dispose();
-        _indexTimer = decider.Place.Turns.Schedule(IndexTime, DropIndex);
+        _indexTimer = decider.Scheduler.Turns.Schedule(IndexTime, DropIndex);
         var owned = store.Slots.Owners.SlotsOf(Host.Group!.Value, store.Groups);
-        var slots = cut.Slots is > 0 and <= Slot.MaxCount ? index.Choose(owned, cut.Slots, Host.MoveLimits) : default;
-        var why = ObstacleOf(cut, slots) ?? (Host.Hold.TryBeginMove() ? null : "A backup is being taken.");
+        var slots = request.Slots is > 0 and <= Slot.MaxCount ? index.Choose(owned, request.Slots, Host.MoveLimits) : default;
+        var why = ObstacleOf(request, slots) ?? (Host.Hold.TryBeginMove() ? null : "A backup is being taken.");
         if (why is not null)
         {
             command.Refuse(why);
@@ -161,25 +165,24 @@ internal sealed class LeaderMoves(ActorStore store, IDecidingLeader leader, Deci
 
         Evict(slots);
         var keys = index.Take(slots);
-        var move = new SlotMove { Slots = slots.ToSpan(), Target = cut.Target };
-        decider.Append(new Decision
-        {
-            Cut = new Cut { Move = move, Keys = { keys.Select(one => one.Key) }, Slots = { keys.Select(one => one.Slot) } },
-        });
+        var move = new SlotMove { Slots = slots.ToSpan(), Target = request.Target };
+        var detached = new DetachedSlots { Move = move, Keys = { keys.Select(one => one.Key) } };
+        detached.Slots.Add(keys.Select(one => one.Slot));
+        decider.Append(new Decision { Detach = detached });
         Answer(command);
     }
 
     /// <summary>An actor whose slot the program does not know would stay behind, and be lost when its kind is back.</summary>
-    private string? ObstacleOf(CutSlots cut, SlotRange slots) =>
-        cut.Target <= Host.Group || cut.Target < store.Groups ? "Slots move only to an added group with a higher number."
-        : cut.TargetFormat < Math.Max(store.Format, Math.Min(leader.MembersFormat, Host.LatestFormat))
+    private string? ObstacleOf(BeginHandoff request, SlotRange slots) =>
+        request.Target <= Host.Group || request.Target < store.Groups ? "Slots move only to an added group with a higher number."
+        : request.TargetFormat < Math.Max(store.Format, Math.Min(leader.MembersFormat, Host.LatestFormat))
             ? "Some members of the target run an earlier release, or have not answered its leader."
-        : store.Groups != decider.Place.Catalog.Groups ? "The process of its leader has another number of Groups."
+        : store.Groups != decider.Scheduler.Catalog.Groups ? "The process of its leader has another number of Groups."
         : store.Actors.Kinds.Keys.Concat(store.Inboxes.Counts.Select(counts => counts.Kind)).Order(StringComparer.Ordinal)
             .Select(ProblemOfKind).FirstOrDefault(why => why is not null)
             ?? (slots.Count == 0 ? $"It has no slot of at most {Host.MoveLimits.SlotBytes >> 20} MiB left." : null);
 
-    private string? ProblemOfKind(string kind) => decider.Place.Catalog.Find(kind) is { } known
+    private string? ProblemOfKind(string kind) => decider.Scheduler.Catalog.Find(kind) is { } known
         ? known.Misplaced
         : $"It has actors of the kind {kind}, whose slots its leader's program does not know: add that class again.";
 

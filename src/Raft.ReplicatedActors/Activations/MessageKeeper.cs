@@ -55,7 +55,7 @@ internal sealed class MessageKeeper(ActorStore store, Decider decider)
     /// <summary>This build does not know in which group an actor of an unknown kind belongs, unless it finds it here.</summary>
     private string? ObstacleOf(ActorJob job, string lane) =>
         store.Format < Formats.Inboxes ? "The message stays with its sender until all members of the group run this release."
-        : job.Before is null && decider.Place.Catalog.Find(job.Call.Kind) is null ? "The message stays with its sender."
+        : job.Before is null && decider.Scheduler.Catalog.Find(job.Call.Kind) is null ? "The message stays with its sender."
         : job.Call.Reminder.Length == 0 && !store.Inboxes.Of(job.Key).HasRoomIn(lane)
             ? $"{job.Key} has too many failed messages, so this one stays with its sender."
         : null;
@@ -81,7 +81,8 @@ internal sealed class MessageKeeper(ActorStore store, Decider decider)
         if (job.EndsProcess)
         {
             // A policy's pauses are too short for that, and a process may have been killed for another reason.
-            (kept.Status, kept.EndsProcess, kept.Failures) = (InboxStatus.Parked, true, kept.Failures + Admission.MaxEndings);
+            (kept.Status, kept.EndsProcess) = (InboxStatus.Parked, true);
+            kept.Failures += CrashLoopGuard.MaxEndings;
             return kept;
         }
 

@@ -12,10 +12,10 @@ namespace Raft.ReplicatedActors.Activations;
 /// Runs the queries of a node on committed state, beside the commands and each other. They have objects of their own, so one that
 /// changes the state by mistake changes nothing that is stored, nor what a later query sees. Used on the turn.
 /// </summary>
-/// <param name="place">Where the handlers run.</param>
+/// <param name="scheduler">Where the handlers run.</param>
 /// <param name="store">The group's state.</param>
 /// <param name="maxIdle">The number of objects that are kept.</param>
-internal sealed class Queries(Workplace place, ActorStore store, int maxIdle)
+internal sealed class Queries(ActivationScheduler scheduler, ActorStore store, int maxIdle)
 {
     /// <summary>The number of queries of one actor that run at the same time. A stuck actor must not take all threads.</summary>
     public const int MaxRunning = 4;
@@ -27,22 +27,22 @@ internal sealed class Queries(Workplace place, ActorStore store, int maxIdle)
     public const int MaxWaiting = 1024;
     private const int MaxPending = 16_384;
 
-    private readonly ActiveActors _idle = new(maxIdle, place.End);
+    private readonly ActiveActors _idle = new(maxIdle, scheduler.End);
     private readonly Dictionary<(string Key, bool IsAsynchronous), (int Running, JobQueue<QueryJob>? Waiting)> _busy = [];
     private int _pending;
     private long _jobs;
 
     public void Begin(Call call, IPendingQuery pending)
     {
-        if (place.Catalog.FindHandler(call, isCommand: false, store.Version) is not { } found)
+        if (scheduler.Catalog.FindHandler(call, isCommand: false, store.Version) is not { } found)
         {
-            pending.Answer(place.Catalog.Unknown(call, store.Version).ToByteArray());
+            pending.Answer(scheduler.Catalog.Unknown(call, store.Version).ToByteArray());
             return;
         }
 
         var lane = (Key: ActorKey.Of(call.Kind, call.Name), found.Handler.IsAsynchronous);
         var busy = _busy.GetValueOrDefault(lane);
-        var isFull = busy.Waiting is { IsFull: true } full && (lane.IsAsynchronous || !full.MayExceed(place.Turns, GiveBack));
+        var isFull = busy.Waiting is { IsFull: true } full && (lane.IsAsynchronous || !full.MayExceed(scheduler.Turns, GiveBack));
         if (_pending == MaxPending || isFull)
         {
             pending.Overload();
@@ -50,7 +50,7 @@ internal sealed class Queries(Workplace place, ActorStore store, int maxIdle)
         }
 
         _pending++;
-        var job = new QueryJob(this, place, call, lane.Key, found)
+        var job = new QueryJob(this, scheduler, call, lane.Key, found)
         {
             Pending = pending,
             Position = store.Events.EndOf(lane.Key),
@@ -74,9 +74,9 @@ internal sealed class Queries(Workplace place, ActorStore store, int maxIdle)
 
     private void Start(QueryJob job)
     {
-        job.UtcNow = store.DateAt(place.Turns.UtcNow);
+        job.UtcNow = store.DateAt(scheduler.Turns.UtcNow);
         job.Give(job.Before, _idle.Take(job.Key));
-        place.Start(job);
+        scheduler.Start(job);
     }
 
     private void GiveBack(QueryJob job)
@@ -87,12 +87,12 @@ internal sealed class Queries(Workplace place, ActorStore store, int maxIdle)
 
     private void OnEnded(QueryJob job)
     {
-        place.OnEnded(job);
+        scheduler.OnEnded(job);
         _pending--;
         job.Outcome.Position = job.Position.ToMark();
         job.Pending.Answer(job.Outcome.ToByteArray());
         if (job is { Kept: { } kept, Before: not null, IsReusable: true }) _idle.Add(job.Key, kept);
-        else place.End(job.Kept);
+        else scheduler.End(job.Kept);
         var lane = (job.Key, job.Handler.IsAsynchronous);
         var busy = _busy[lane];
         if (busy.Waiting is { Count: > 0 } waiting) Start(waiting.Dequeue());
@@ -100,8 +100,9 @@ internal sealed class Queries(Workplace place, ActorStore store, int maxIdle)
         else _busy[lane] = (busy.Running - 1, null);
     }
 
-    private sealed class QueryJob(Queries queries, Workplace place, Call call, string key, (ActorKind, MessageHandler)? found)
-        : HandlerJob(place, call, key, found)
+    private sealed class QueryJob(
+        Queries queries, ActivationScheduler scheduler, Call call, string key, (ActorKind, MessageHandler)? found)
+        : HandlerJob(scheduler, call, key, found)
     {
         public required IPendingQuery Pending { get; init; }
 
@@ -136,14 +137,14 @@ internal sealed class Queries(Workplace place, ActorStore store, int maxIdle)
             var (actor, state) = (instance.Actor, stored.State);
             if (instance.Loaded is var (bytes, value) && bytes.Equals(state) && value == actor.CurrentState) return;
             base.Load(instance, stored);
-            var codec = StateCodec.Of(Place.Catalog.Codec);
+            var codec = StateCodec.Of(Scheduler.Catalog.Codec);
             instance.Loaded = actor.CurrentState is { } read && codec.IsImmutable(actor.StateType, read) ? (state, read) : null;
         }
 
         protected override void End(Handled handled, ActorInstance? instance)
         {
             (Outcome, Kept) = (handled.Outcome, instance);
-            Place.Turns.Post(() => queries.OnEnded(this));
+            Scheduler.Turns.Post(() => queries.OnEnded(this));
         }
     }
 }

@@ -35,7 +35,7 @@ internal sealed class ReminderClock(Decider decider, StoredActors actors, Inboxe
     private bool _isPosted;
     private bool _isOver;
 
-    private TimeSpan Now => decider.Place.Turns.Now;
+    private TimeSpan Now => decider.Scheduler.Turns.Now;
 
     /// <summary>The term begins, or an entry that is no decision has changed dates.</summary>
     public void Begin()
@@ -52,7 +52,7 @@ internal sealed class ReminderClock(Decider decider, StoredActors actors, Inboxe
             _underWay.Remove(job.Key);
             if (!isApplied) _putOff[job.Key] = (Now, job.RepeatableId);
             else if (job is { Outcome.HasResult: false, Change.Inbox: null or { Kept: null }, Call.IfRefused: null })
-                decider.Place.Host.OnLost(job.Call, job.Outcome.Refused + job.Outcome.Failed);
+                decider.Scheduler.Host.OnLost(job.Call, job.Outcome.Refused + job.Outcome.Failed);
         }
 
         if (isOwn || actors.Due.HasChanged) LookSoon();
@@ -81,7 +81,7 @@ internal sealed class ReminderClock(Decider decider, StoredActors actors, Inboxe
     {
         if (_isPosted) return;
         _isPosted = true;
-        decider.Place.Turns.Post(() =>
+        decider.Scheduler.Turns.Post(() =>
         {
             _isPosted = false;
             Look();
@@ -123,7 +123,7 @@ internal sealed class ReminderClock(Decider decider, StoredActors actors, Inboxe
             .Select(one => new Work(one.Dated!.Due, one.Effect, () => CallOf(kind, name, one)) { Dated = one.Dated });
         var retries = inbox.Due.TakeWhile(lane => lane.Due <= date).Select(lane => inbox.FirstOf(lane.Lane)!)
             .Select(one => new Work(one.Due, ReceivedMessages.IdOf(one.Id), () => Inbox.CallOf(one)) { Retried = one });
-        bool Fits(Work work) => !isFull || decider.Place.Catalog.FreesSpace(work.NewCall());
+        bool Fits(Work work) => !isFull || decider.Scheduler.Catalog.FreesSpace(work.NewCall());
         return reminders.Where(Fits).Concat(retries.Where(Fits).Take(MaxCandidates));
     }
 
@@ -143,7 +143,7 @@ internal sealed class ReminderClock(Decider decider, StoredActors actors, Inboxe
     {
         if (_alarm?.At <= now + wait) return;
         _alarm?.Timer.Dispose();
-        _alarm = (decider.Place.Turns.Schedule(wait, OnAlarm), now + wait);
+        _alarm = (decider.Scheduler.Turns.Schedule(wait, OnAlarm), now + wait);
     }
 
     private void OnAlarm()

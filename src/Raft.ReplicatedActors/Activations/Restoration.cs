@@ -11,24 +11,24 @@ internal sealed class Restoration(ActorStore store, ActorHost host)
     private bool _isOverOldFormat;
 
     /// <summary>This replica's own copies that the snapshot replaces.</summary>
-    private List<(string Key, ActorRecord Record)>? _doubtful;
+    private List<(string Key, ActorRecord Record)>? _ownCopies;
 
     public void Begin()
     {
-        _isOverOldState = store.Version > 0 && !store.IsSwitched;
+        _isOverOldState = store.Version > 0 && !store.LogsDecisions;
         _isOverOldFormat = store.Version > 0 && store.Format == 0;
-        _doubtful ??= Alignment.Doubtful(store);
+        _ownCopies ??= ReplicaResync.Pending(store);
     }
 
     public void End()
     {
         // Nothing tells a copy that differed from one that is only outdated, so both are kept.
-        var replaced = _doubtful?.FindAll(own => store.Actors.Find(own.Key)?.Hash() != own.Record.Hash());
-        _doubtful = null;
+        var replaced = _ownCopies?.FindAll(own => store.Actors.Find(own.Key)?.Hash() != own.Record.Hash());
+        _ownCopies = null;
         if (replaced is { Count: > 0 }) host.OnReplaced(replaced);
 
-        // The node that is upgraded last often gets the switch within the leader's snapshot.
-        if (_isOverOldState && store.IsSwitched) host.OnSwitched();
+        // The node that is upgraded last often gets the version upgrade within the leader's snapshot.
+        if (_isOverOldState && store.LogsDecisions) host.OnUpgraded();
         if (_isOverOldFormat && store.Format > 0) host.OnFormatRaised();
     }
 }

@@ -26,7 +26,7 @@ internal static class ShapeRecorder
     /// </summary>
     public static void Review(ActorStore store, Decider decider)
     {
-        var (catalog, decision) = (decider.Place.Catalog, new Decision());
+        var (catalog, decision) = (decider.Scheduler.Catalog, new Decision());
         foreach (var kind in catalog.Kinds.OrderBy(kind => kind.Name, StringComparer.Ordinal))
             decision.Shapes.Add(MissingOf(kind, catalog.Shapes, store.Shapes));
         if (decision.Shapes.Count == 0) return;
@@ -39,8 +39,8 @@ internal static class ShapeRecorder
 
     private static void Add(ActorJob job, ActorChange change, ulong id)
     {
-        if (id == 0 || job.Place.Shapes.History.Find(id) is not null || change.Shapes.Any(shape => shape.Id == id)) return;
-        var own = job.Place.Catalog.Shapes.Find(id)!.Stored;
+        if (id == 0 || job.Scheduler.Shapes.History.Find(id) is not null || change.Shapes.Any(shape => shape.Id == id)) return;
+        var own = job.Scheduler.Catalog.Shapes.Find(id)!.Stored;
         change.Shapes.Add(new StoredShape(own) { Since = job.UtcNow.ToUnixTimeMilliseconds(), IsAssumed = false });
     }
 

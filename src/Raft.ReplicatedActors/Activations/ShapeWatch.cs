@@ -8,10 +8,10 @@ namespace Raft.ReplicatedActors.Activations;
 /// <summary>
 /// Says what this build would misread of a group's data, on any replica and before a call meets it. Used on the turn.
 /// </summary>
-/// <param name="place">The program and the process.</param>
+/// <param name="scheduler">The program and the process.</param>
 /// <param name="shapes">The group's shapes.</param>
 /// <param name="inboxes">Its failed messages.</param>
-internal sealed class ShapeWatch(Workplace place, GroupShapes shapes, Inboxes inboxes)
+internal sealed class ShapeWatch(ActivationScheduler scheduler, GroupShapes shapes, Inboxes inboxes)
 {
     /// <summary>A replica that replays its log passes through data that it no longer has.</summary>
     public static readonly TimeSpan Delay = TimeSpan.FromSeconds(1);
@@ -28,7 +28,7 @@ internal sealed class ShapeWatch(Workplace place, GroupShapes shapes, Inboxes in
 
     /// <summary>What this build would misread, as sentences.</summary>
     public IEnumerable<string> Misread => shapes.InUse.Concat(OfUnhandled()).DistinctBy(shape => shape.Id)
-        .SelectMany(shape => place.Catalog.Shapes.Misreadings(shape, shapes.History)).Distinct().Take(MaxSentences);
+        .SelectMany(shape => scheduler.Catalog.Shapes.Misreadings(shape, shapes.History)).Distinct().Take(MaxSentences);
 
     public void Begin()
     {
@@ -65,11 +65,11 @@ internal sealed class ShapeWatch(Workplace place, GroupShapes shapes, Inboxes in
     private IEnumerable<NamedShape?> Of(Call? call) =>
         call is null ? [] : Of(call.IfRefused).Prepend(shapes.History.Find(call.ShapeId) ?? NamedShape.In(call));
 
-    private void Review() => _look ??= place.Turns.Schedule(Delay, Look);
+    private void Review() => _look ??= scheduler.Turns.Schedule(Delay, Look);
 
     private void Look()
     {
         _look = null;
-        foreach (var why in Misread.Where(_said.Add)) place.Host.OnMisread(why);
+        foreach (var why in Misread.Where(_said.Add)) scheduler.Host.OnMisread(why);
     }
 }

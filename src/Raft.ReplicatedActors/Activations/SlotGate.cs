@@ -6,19 +6,19 @@ using Raft.ReplicatedActors.Protocol;
 namespace Raft.ReplicatedActors.Activations;
 
 /// <summary>Keeps out the messages for slots that the group does not have, and says where they are. Used on the turn.</summary>
-/// <param name="place">Where the handlers run.</param>
+/// <param name="scheduler">Where the handlers run.</param>
 /// <param name="store">The group's state.</param>
-internal sealed class SlotGate(Workplace place, ActorStore store)
+internal sealed class SlotGate(ActivationScheduler scheduler, ActorStore store)
 {
     private const string TooLate = "The command was interrupted by a move and is not run again, because a backup has begun "
         + "since; the commands that its handler awaited may have taken effect.";
 
     /// <summary>Whether the group may lack a slot with which it began, or has begun with none.</summary>
-    private bool MayLackSlots => store.Slots.IsPrepared || place.Host.Group >= place.Catalog.Groups;
+    private bool MayLackSlots => store.Slots.IsPrepared || scheduler.Host.Group >= scheduler.Catalog.Groups;
 
     /// <summary>Returns the slot of an actor; null if it makes no difference here, or the name has none.</summary>
     public int? SlotOf(string kind, string name) =>
-        MayLackSlots && store.Groups == place.Catalog.Groups ? place.Catalog.FindSlotOf(kind, name) : null;
+        MayLackSlots && store.Groups == scheduler.Catalog.Groups ? scheduler.Catalog.FindSlotOf(kind, name) : null;
 
     /// <summary>Refuses the query of an operator, or a listing, that would miss actors which are elsewhere.</summary>
     /// <returns>Whether the query goes on.</returns>
@@ -63,10 +63,11 @@ internal sealed class SlotGate(Workplace place, ActorStore store)
 
     private Redirect Completed(Redirect redirect, IDecidingLeader leader, IUndecidedCommand command, Call call, bool hasBegun)
     {
-        redirect.KeepsKeys = leader.KeepsKeysFrom(store.Slots.CutAt);
+        redirect.KeepsKeys = leader.KeepsKeysFrom(store.Slots.HandoffAt);
         redirect.IsRepeated = hasBegun || command.IsRepeated;
         redirect.MayHaveCalled = redirect.IsRepeated
-            && place.Catalog.FindHandler(call, isCommand: true, store.Version) is (_, var handler) && CallHold.CanCall(handler);
+            && scheduler.Catalog.FindHandler(call, isCommand: true, store.Version) is (_, var handler)
+            && CallHold.CanCall(handler);
         if (redirect.MayHaveCalled && !command.HasKey && call is { Effect.IsEmpty: true, CallId.IsEmpty: true })
             redirect.Identity = call.Identity.Length > 0 ? call.Identity : command.Identity ?? "";
         return redirect;
@@ -75,7 +76,7 @@ internal sealed class SlotGate(Workplace place, ActorStore store)
     /// <returns>Null if the group has the slot.</returns>
     private Redirect? RedirectOf(int? asked)
     {
-        if (place.Host.Group is not { } group) return null;
+        if (scheduler.Host.Group is not { } group) return null;
         if (asked is not { } slot) return store.Groups == 0 && MayLackSlots ? new Redirect() : null;
 
         var owners = store.Slots.Owners;
@@ -87,7 +88,7 @@ internal sealed class SlotGate(Workplace place, ActorStore store)
         {
             Next = new SlotMove { Slots = owners.RunAround(slot).ToSpan(), Target = next },
             IsUnderWay = SlotRange.Of(store.Slots.Outgoing?.Slots).Contains(slot),
-            Hint = place.Host.Routes?.Around(slot) is { } hint && hint.Target > next ? hint : null,
+            Hint = scheduler.Host.Routes?.Around(slot) is { } hint && hint.Target > next ? hint : null,
         };
 
         // Slots that are under way lie just before those that have gone to the same group.

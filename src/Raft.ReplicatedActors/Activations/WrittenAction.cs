@@ -13,7 +13,7 @@ internal sealed class WrittenAction : RecordedAction
     public WrittenAction(HandlerJob job, ActorAction action)
         : base(action)
     {
-        var catalog = job.Place.Catalog;
+        var catalog = job.Scheduler.Catalog;
         Call Own(ICommand message) => job.Kind.CallOf(catalog.Codec, job.Call.Name, message, isQualified: true);
         switch (action)
         {

@@ -23,13 +23,13 @@ internal static partial class ActorLog
         4,
         LogLevel.Information,
         "The actors of {Group} have switched: only the leader runs their handlers, and earlier releases can't run this group.")]
-    public static partial void Switched(ILogger log, string group);
+    public static partial void Upgraded(ILogger log, string group);
 
     [LoggerMessage(
         5,
         LogLevel.Warning,
         "The actors of {Group} run as in db5aba17 until these members answer with this release, or are removed: {Members}")]
-    public static partial void SwitchWaits(ILogger log, string group, IReadOnlyList<string> members);
+    public static partial void UpgradeWaits(ILogger log, string group, IReadOnlyList<string> members);
 
     [LoggerMessage(
         6,

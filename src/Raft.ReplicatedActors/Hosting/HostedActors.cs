@@ -53,8 +53,8 @@ internal sealed class HostedActors : IExtension
         ?? throw new InvalidOperationException("Slots move only between placed groups: set Placement in the options of Raft.");
 
     /// <summary>Takes slots to their target, without blocking.</summary>
-    public void Carry(string name, Shipment shipment) =>
-        _ = ObserveAsync(Find(name).Slots!.CarryAsync(shipment), name, _log.Value);
+    public void SendHandoff(string name, SlotHandoff handoff) =>
+        _ = ObserveAsync(Find(name).Slots!.SendAsync(handoff), name, _log.Value);
 
     /// <summary>Starts the groups, and delivers what the actors send, while this process leads their groups.</summary>
     /// <exception cref="ActorDefinitionException">The journal does not fit the options, or an actor lacks a service.</exception>

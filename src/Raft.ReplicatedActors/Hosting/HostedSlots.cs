@@ -19,7 +19,7 @@ internal sealed class HostedSlots
     private readonly ILogger _log;
     private readonly SlotRetryOptions _retry;
     private readonly MoveSteps _steps;
-    private readonly SlotCarrier _carrier;
+    private readonly HandoffSender _sender;
     private readonly CancellationToken _ends;
 
     /// <summary>Saves each call the name of its group.</summary>
@@ -38,10 +38,10 @@ internal sealed class HostedSlots
         _retry = new SlotRetryOptions(client.RequestTimeout, () => system.Scheduler.HighResMonotonicClock, Pause.ForAsync);
         _steps = new MoveSteps(actors.Catalog.Groups, ClientOf);
         var waits = ActorLog.OnChange(why => ActorLog.SlotsWait(log, actors.Name, why));
-        _carrier = new SlotCarrier(_steps, client.MaxCommandBytes, Pause.ForAsync)
+        _sender = new HandoffSender(_steps, client.MaxCommandBytes, Pause.ForAsync)
         {
-            OnObstacle = (shipment, why) =>
-                waits($"From {actors.NameOf(shipment.Source)} to {actors.NameOf(shipment.Move.Target)}: {why}"),
+            OnObstacle = (handoff, why) =>
+                waits($"From {actors.NameOf(handoff.Source)} to {actors.NameOf(handoff.Move.Target)}: {why}"),
         };
         Router = new Router(actors.Catalog.Groups, ClientOf, _retry) { Routes = actors.Routes };
         Operations = new ActorSlots(set, _steps, actors.NameOf, _ends);
@@ -52,9 +52,9 @@ internal sealed class HostedSlots
     public ActorSlots Operations { get; }
 
     /// <summary>Takes slots that have left a group which this process leads to their target.</summary>
-    public Task CarryAsync(Shipment shipment) => _carrier.CarryAsync(shipment with
+    public Task SendAsync(SlotHandoff handoff) => _sender.SendAsync(handoff with
     {
-        IsWanted = () => !_ends.IsCancellationRequested && shipment.IsWanted(),
+        IsWanted = () => !_ends.IsCancellationRequested && handoff.IsWanted(),
     });
 
     /// <summary>

@@ -185,7 +185,7 @@ public sealed class FailedMessages
             // If the upgrade has ended meanwhile, the second answer counts.
             var overview = await _kinds.OverviewOfAsync(group, consistency, cancellationToken).ConfigureAwait(false);
             if (overview.Format >= Formats.Inboxes) return await ListAsync().ConfigureAwait(false);
-            if (!overview.IsSwitched) return (new InboxPage(), null);
+            if (!overview.LogsDecisions) return (new InboxPage(), null);
             var slots = await QueryAsync(new ActorQuery { Slots = new Empty() }, GroupSlots.Parser).ConfigureAwait(false);
             return (new InboxPage(), slots.IsPrepared ? slots : null);
         }

@@ -68,7 +68,9 @@ internal sealed class StoredJson(JsonContracts contracts)
 
     private static string? ReadingProblem(JsonTypeInfo json) => EmptyObject.Read(json.Type, json.Options).Problem;
 
-    /// <summary>A private read-only field may be no part of the state; <see cref="Doubts"/> looks at its values.</summary>
+    /// <summary>
+    /// A private read-only field may be no part of the state; <see cref="SerializationWarnings"/> looks at its values.
+    /// </summary>
     private static bool IsLost(JsonTypeInfo json, FieldInfo field)
     {
         var member = Fields.MemberOf(field);

@@ -9,7 +9,7 @@ namespace Raft.ReplicatedActors.Machine;
 /// <param name="Reminders">The reminders; null for none, which most actors have.</param>
 internal readonly record struct ActorRecord(ReadOnlyMemory<byte> State, IReadOnlyList<Reminder>? Reminders)
 {
-    /// <summary>Counts the decisions that have changed the actor; 0 if none has since the switch.</summary>
+    /// <summary>Counts the decisions that have changed the actor; 0 if none has since the version upgrade.</summary>
     public long Revision { get; init; }
 
     /// <summary>The id of the state's shape; 0 if it was written without one.</summary>

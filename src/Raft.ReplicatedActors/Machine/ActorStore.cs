@@ -71,13 +71,15 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
     public GroupSlots OwnSlots => new(Slots.Describe(Version)) { Format = Format };
 
     /// <summary>Whether the log has decisions from here on; otherwise it has calls, whose handlers every node runs.</summary>
-    public bool IsSwitched { get; set; }
+    public bool LogsDecisions { get; set; }
 
-    /// <summary>Whether the group has switched after it had commands, so that its program may be one of db5aba17.</summary>
+    /// <summary>Whether the group was upgraded after it had commands, so that its program may be one of db5aba17.</summary>
     public bool IsUpgraded { get; set; }
 
-    /// <summary>The first key from which on replicas may differ since before the switch; null if there is none.</summary>
-    public string? Unaligned { get; set; }
+    /// <summary>
+    /// The first key from which on replicas may differ since before the version upgrade; null if there is none.
+    /// </summary>
+    public string? ResyncFrom { get; set; }
 
     /// <summary>The log time of the newest command since this object exists.</summary>
     public TimeSpan Time { get; set; }
@@ -138,7 +140,7 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
         if (Version == 0 && SnapshotRecords.TryRead(SnapshotHeader.Parser, ref snapshot, out var header))
         {
             Restore(header);
-            var version = header.Slots?.Slots.Version ?? (IsSwitched ? header.VersionAfterSwitch : header.Version);
+            var version = header.Slots?.Slots.Version ?? (LogsDecisions ? header.VersionAfterUpgrade : header.Version);
             Begin(header.Groups, Format > 0 ? header.VersionInFormat : version);
         }
 
@@ -147,7 +149,7 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
             throw new FormatException($"The snapshot of the actors ends within one: {snapshot.Length} bytes are left.");
     }
 
-    /// <summary>Adds an actor, its events or its inbox, from a snapshot or a cargo.</summary>
+    /// <summary>Adds an actor, its events or its inbox, from a snapshot or a handoff.</summary>
     public void Restore(StoredActor actor)
     {
         if (actor.Events is { } events)
@@ -171,11 +173,11 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
     {
         if (Version == 0) return null;
         var header = new SnapshotHeader { Groups = Groups, Version = Version, Date = _date };
-        if (IsSwitched) (header.Version, header.VersionAfterSwitch) = (int.MaxValue, Version);
-        (header.IsUpgraded, header.Unaligned) = (IsUpgraded, Unaligned is null ? null : new AlignedKeys { First = Unaligned });
-        if (Format > 0) (header.Format, header.VersionInFormat, header.VersionAfterSwitch) = (Format, Version, int.MaxValue);
+        if (LogsDecisions) (header.Version, header.VersionAfterUpgrade) = (int.MaxValue, Version);
+        (header.IsUpgraded, header.ResyncFrom) = (IsUpgraded, ResyncFrom is null ? null : new ResyncRange { First = ResyncFrom });
+        if (Format > 0) (header.Format, header.VersionInFormat, header.VersionAfterUpgrade) = (Format, Version, int.MaxValue);
         if (Slots.ToStored(Format > 0 ? int.MaxValue : Version) is { } slots)
-            (header.Slots, header.VersionAfterSwitch) = (slots, int.MaxValue);
+            (header.Slots, header.VersionAfterUpgrade) = (slots, int.MaxValue);
         header.Received.Add(Received.State());
         header.Parts.Add(Parts);
         header.Shapes.Add(Shapes.Stored);
@@ -186,9 +188,9 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
 
     private void Restore(SnapshotHeader header)
     {
-        (IsSwitched, Format) = (header.VersionAfterSwitch > 0, 0);
+        (LogsDecisions, Format) = (header.VersionAfterUpgrade > 0, 0);
         RaiseFormat(header.Format);
-        (IsUpgraded, Unaligned) = (header.IsUpgraded, header.Unaligned?.First);
+        (IsUpgraded, ResyncFrom) = (header.IsUpgraded, header.ResyncFrom?.First);
         Slots.Restore(header.Slots);
         Received.Restore(header.Received);
         Parts.Clear();

@@ -5,7 +5,9 @@ using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Machine;
 
-/// <summary>A command from before the switch. What its handler wants to happen is done only when it has succeeded.</summary>
+/// <summary>
+/// A command from before the version upgrade. What its handler wants to happen is done only when it has succeeded.
+/// </summary>
 /// <param name="catalog">The program's actors.</param>
 /// <param name="call">The command.</param>
 /// <param name="command">The command's place in the log.</param>

@@ -10,7 +10,9 @@ namespace Raft.ReplicatedActors.Machine;
 /// <summary>Does what a leader has decided, on every node. No handler runs, so the program makes no difference.</summary>
 /// <param name="store">The group's state.</param>
 /// <param name="catalog">The program's actors, only for the names of their messages.</param>
-/// <param name="onReplaced">Gets this replica's copies from before the switch that an entry replaces by different ones.</param>
+/// <param name="onReplaced">
+/// Gets this replica's copies from before the version upgrade that an entry replaces by different ones.
+/// </param>
 internal sealed class DecisionApplier(
     ActorStore store, ActorCatalog catalog, Action<IReadOnlyList<(string Key, ActorRecord Record)>> onReplaced)
 {
@@ -35,8 +37,8 @@ internal sealed class DecisionApplier(
         store.Calls.Expire(context.Time);
         store.Events.Expire(context.Time);
         answer = default;
-        if (decision is { Aligned: not null }) return Align(context, decision);
-        if (decision is { Cut: not null }) return Cut(context, decision);
+        if (decision is { Resync: not null }) return Resync(context, decision);
+        if (decision is { Detach: not null }) return Detach(context, decision);
         if (decision is { Shapes.Count: > 0 }) return Record(decision.Shapes);
         var envelope = decision is { Envelope.IsEmpty: false } ? Call.Parser.ParseFrom(decision.Envelope) : null;
         if (decision is not { Changes.Count: > 0 } || decision.Term != context.Term.Value || !HasBases(decision)
@@ -66,18 +68,18 @@ internal sealed class DecisionApplier(
     private static Call InTransaction { get; } = new() { Caller = new Caller() };
 
     /// <summary>Only its own leader knew which deletions precede the entry.</summary>
-    private bool Align(CommandContext context, Decision decision)
+    private bool Resync(CommandContext context, Decision decision)
     {
-        if (context.Term.Value != decision.Term || decision.Aligned.First != store.Unaligned) return false;
-        if (Alignment.Apply(store, decision) is { Count: > 0 } replaced) onReplaced(replaced);
+        if (context.Term.Value != decision.Term || decision.Resync.First != store.ResyncFrom) return false;
+        if (ReplicaResync.Apply(store, decision) is { Count: > 0 } replaced) onReplaced(replaced);
         return true;
     }
 
     /// <summary>Only its own leader knew which actors the entries before it create.</summary>
-    private bool Cut(CommandContext context, Decision decision)
+    private bool Detach(CommandContext context, Decision decision)
     {
         if (context.Term.Value != decision.Term) return false;
-        Moves.Cut(context, decision.Cut);
+        Moves.Detach(context, decision.Detach);
         return true;
     }
 

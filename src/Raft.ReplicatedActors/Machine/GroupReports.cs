@@ -12,13 +12,13 @@ internal sealed class GroupReports(StoredActors actors, RecentCommands recent)
     private const int MaxCommands = 20;
 
     /// <summary>Returns the kinds of actors, and the actors with the most commands in the last minute.</summary>
-    /// <param name="isSwitched">Whether the group has switched to decisions.</param>
+    /// <param name="logsDecisions">Whether the group was upgraded to decisions.</param>
     /// <param name="waitsFor">The members that hold that up, if this node leads.</param>
-    public GroupOverview Overview(bool isSwitched, IEnumerable<string> waitsFor)
+    public GroupOverview Overview(bool logsDecisions, IEnumerable<string> waitsFor)
     {
         var commands = recent.PerMinute();
         var byKind = commands.ToLookup(actor => ActorKey.Parse(actor.Key).Kind, actor => actor.Value);
-        var overview = new GroupOverview { IsSwitched = isSwitched, WaitsFor = { waitsFor } };
+        var overview = new GroupOverview { LogsDecisions = logsDecisions, WaitsFor = { waitsFor } };
         overview.Kinds.Add(actors.Kinds.Select(kind => new KindInGroup
         {
             Kind = kind.Key,

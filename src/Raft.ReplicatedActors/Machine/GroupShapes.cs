@@ -29,7 +29,7 @@ internal sealed class GroupShapes(ProgramShapes program)
     /// <summary>The shapes that states, reminders or events have, the oldest first.</summary>
     public IEnumerable<NamedShape> InUse => _history.All.Where(IsInUse);
 
-    /// <summary>All shapes, for a snapshot or a cargo.</summary>
+    /// <summary>All shapes, for a snapshot or a handoff.</summary>
     public IEnumerable<StoredShape> Stored => _history.All.Select(shape => shape.Stored);
 
     /// <summary>Whether a kind has data that was written without a shape.</summary>

@@ -6,8 +6,9 @@ using Raft.ReplicatedActors.Protocol;
 namespace Raft.ReplicatedActors.Machine;
 
 /// <summary>
-/// Applies the entries before the switch, which have the commands themselves: every node runs their handlers on its turn, as
-/// earlier releases do. After each command it has the new state of the actor as bytes, so one that fails leaves no trace.
+/// Applies the entries before the version upgrade, which have the commands themselves: every node runs their handlers on its
+/// turn, as earlier releases do. After each command it has the new state of the actor as bytes, so one that fails leaves no
+/// trace.
 /// </summary>
 /// <param name="store">The group's state.</param>
 /// <param name="catalog">The program's actors.</param>
@@ -19,7 +20,7 @@ internal sealed class ReplayedCalls(
 {
     private readonly ActiveActors _active = new(maxActive, instance => _ = instance.EndAsync(onFailure));
 
-    /// <summary>Learns why a command that has succeeded would fail after the switch.</summary>
+    /// <summary>Learns why a command that has succeeded would fail after the version upgrade.</summary>
     public required Action<string> OnWouldFail { get; init; }
 
     /// <summary>Learns of a collection in a field of an actor that a command has changed.</summary>

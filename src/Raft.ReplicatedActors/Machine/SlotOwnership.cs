@@ -9,11 +9,11 @@ namespace Raft.ReplicatedActors.Machine;
 /// </summary>
 internal sealed class SlotOwnership
 {
-    /// <summary>Each source sends one cargo at a time, and usually only one source does.</summary>
+    /// <summary>Each source sends one handoff at a time, and usually only one source does.</summary>
     private const int MaxIncoming = 64;
 
-    /// <summary>The parts of each cargo that is arriving, by its first slot.</summary>
-    private readonly SortedDictionary<int, List<CargoPart>> _incoming = [];
+    /// <summary>The parts of each handoff that is arriving, by its first slot.</summary>
+    private readonly SortedDictionary<int, List<HandoffPart>> _incoming = [];
 
     private SlotMap _unfenced = new();
 
@@ -32,32 +32,32 @@ internal sealed class SlotOwnership
     /// <summary>The slots that have left and are not known to have arrived; null if there are none.</summary>
     public SlotMove? Outgoing { get; private set; }
 
-    /// <summary>What moves with <see cref="Outgoing"/>, as the bytes of a <see cref="Protocol.Cargo"/>.</summary>
-    public ByteString Cargo { get; private set; } = ByteString.Empty;
+    /// <summary>What moves with <see cref="Outgoing"/>, as the bytes of a <see cref="Protocol.HandoffData"/>.</summary>
+    public ByteString HandoffData { get; private set; } = ByteString.Empty;
 
     /// <summary>The log time at which slots last left.</summary>
-    public TimeSpan CutAt { get; private set; }
+    public TimeSpan HandoffAt { get; private set; }
 
     public void Prepare(int group) => Group ??= group;
 
-    public void OnCut(SlotMove move, ByteString cargo, TimeSpan time)
+    public void OnDetached(SlotMove move, ByteString data, TimeSpan time)
     {
-        (Outgoing, Cargo, CutAt, Moves) = (move, cargo, time, Moves + 1);
+        (Outgoing, HandoffData, HandoffAt, Moves) = (move, data, time, Moves + 1);
         SetOwner(SlotRange.Of(move.Slots), move.Target);
     }
 
     /// <summary>The target has these slots. It may say so late, when others are under way.</summary>
     public void OnFinished(SlotSpan slots)
     {
-        if (slots.Equals(Outgoing?.Slots)) (Outgoing, Cargo) = (null, ByteString.Empty);
+        if (slots.Equals(Outgoing?.Slots)) (Outgoing, HandoffData) = (null, ByteString.Empty);
     }
 
     /// <summary>Whether a slot that comes from another group has arrived. It may have left again.</summary>
     public bool HasArrived(int slot) => Owners[slot] > 0;
 
-    /// <summary>Keeps a part if it is the next one of its cargo.</summary>
-    /// <returns>The parts of that cargo so far.</returns>
-    public IReadOnlyList<CargoPart> Stage(CargoPart part)
+    /// <summary>Keeps a part if it is the next one of its handoff.</summary>
+    /// <returns>The parts of that handoff so far.</returns>
+    public IReadOnlyList<HandoffPart> Stage(HandoffPart part)
     {
         if (!_incoming.TryGetValue(part.Slots.First, out var parts))
         {
@@ -91,15 +91,16 @@ internal sealed class SlotOwnership
     {
         Group = group,
         Slots = Describe(version),
-        Cargo = Cargo,
+        HandoffData = HandoffData,
         Incoming = { _incoming.Values.SelectMany(parts => parts) },
-        CutAt = (long)CutAt.TotalMilliseconds,
+        HandoffAt = (long)HandoffAt.TotalMilliseconds,
         Unfenced = _unfenced.ToRuns(),
     };
 
     public void Restore(StoredSlots? stored)
     {
-        (Group, Cargo, CutAt) = (stored?.Group, stored?.Cargo ?? ByteString.Empty, TimeSpan.FromMilliseconds(stored?.CutAt ?? 0));
+        (Group, HandoffData) = (stored?.Group, stored?.HandoffData ?? ByteString.Empty);
+        HandoffAt = TimeSpan.FromMilliseconds(stored?.HandoffAt ?? 0);
         (Owners, Moves, Outgoing) = (SlotMap.Of(stored?.Slots.Owners), stored?.Slots.Moves ?? 0, stored?.Slots.Outgoing);
         _unfenced = SlotMap.Of(stored?.Unfenced);
         _incoming.Clear();

@@ -12,7 +12,7 @@ internal static class Entries
     public static ActorQuery? ParseQuery(ReadOnlyMemory<byte> bytes) => Parse(ActorQuery.Parser, bytes);
 
     /// <summary>Returns what moves with slots; null if the bytes are none.</summary>
-    public static Cargo? ParseCargo(ReadOnlyMemory<byte> bytes) => Parse(Cargo.Parser, bytes);
+    public static HandoffData? ParseHandoff(ReadOnlyMemory<byte> bytes) => Parse(HandoffData.Parser, bytes);
 
     /// <summary>Returns an effect; null if the bytes are none.</summary>
     public static ActorEffect? ParseEffect(ReadOnlyMemory<byte> bytes) => Parse(ActorEffect.Parser, bytes);

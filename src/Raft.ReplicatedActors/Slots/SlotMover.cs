@@ -83,7 +83,7 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, S
         if (hasMoved) OnSpread(groups);
     }
 
-    /// <summary>A cut can't be taken back, so the target first shows that it has a leader and space.</summary>
+    /// <summary>A handoff can't be taken back, so the target first shows that it has a leader and space.</summary>
     /// <returns>False if somebody else has moved slots, so that the census is outdated.</returns>
     private async Task<bool> TryMoveAsync(SlotCensus census, PlannedMove move, CancellationToken cancellationToken)
     {
@@ -91,9 +91,9 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, S
         await TakeAsync(census, move.Target, prepare, cancellationToken).ConfigureAwait(false);
         if (!Equals(had, census.Groups[move.Target].Owners)) return false;
 
-        var cut = new CutSlots { Moves = census.Groups[move.Source].Moves, Target = move.Target, Slots = move.Slots };
-        cut.TargetFormat = census.Groups[move.Target].Format;
-        await TakeAsync(census, move.Source, new MoveStep { Cut = cut }, cancellationToken).ConfigureAwait(false);
+        var request = new BeginHandoff { Moves = census.Groups[move.Source].Moves, Target = move.Target, Slots = move.Slots };
+        request.TargetFormat = census.Groups[move.Target].Format;
+        await TakeAsync(census, move.Source, new MoveStep { Begin = request }, cancellationToken).ConfigureAwait(false);
         for (var wait = time.Begin(); census.Groups[move.Source].Outgoing is not null;)
         {
             await wait.PauseAsync(cancellationToken).ConfigureAwait(false);
@@ -101,7 +101,7 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, S
         }
 
         census.Update(move.Target, await steps.ReadAsync(_asked = move.Target, cancellationToken).ConfigureAwait(false));
-        return census.Groups[move.Source].Moves == cut.Moves + 1 && census.IsWhole;
+        return census.Groups[move.Source].Moves == request.Moves + 1 && census.IsWhole;
     }
 
     private async Task TakeAsync(SlotCensus census, int group, MoveStep step, CancellationToken cancellationToken) =>

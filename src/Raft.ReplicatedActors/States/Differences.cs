@@ -52,7 +52,7 @@ internal sealed class Differences
         if (value is null) return copy is null ? null : Changed($"{path} would no longer be null once stored. {Restore}");
         if (copy is null) return OfNull(declared, value, path);
 
-        // A value that is read as another type is for Doubts to judge.
+        // A value that is read as another type is for SerializationWarnings to judge.
         var type = declared.Of(copy);
         if (!type.Type.IsInstanceOfType(value)) return null;
         if (!type.Type.IsValueType && (type.Json.Kind != JsonTypeInfoKind.None || type.Identity.IsCollection))

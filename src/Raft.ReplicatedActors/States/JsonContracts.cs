@@ -79,10 +79,10 @@ internal sealed class JsonContracts
     private JsonTypeInfo ForWriting(Type type, JsonSerializerOptions options)
     {
         var json = Find(type, options);
-        if (type == typeof(object) && _plain.ReferenceHandler is null) return Doubts.ForObject(json, _plain);
+        if (type == typeof(object) && _plain.ReferenceHandler is null) return SerializationWarnings.ForObject(json, _plain);
         if (json.PolymorphismOptions is { } polymorphism) _discriminators[polymorphism.TypeDiscriminatorPropertyName] = true;
         if (HasProperties(json)) OmittedDefaults.WriteWhereNeeded(json, Reading);
-        Doubts.AddTo(json, HasReferences ? null : ShapeOf(json));
+        SerializationWarnings.AddTo(json, HasReferences ? null : ShapeOf(json));
         return json;
     }
 

@@ -8,7 +8,7 @@ namespace Raft.ReplicatedActors.States;
 /// <summary>Something in a value that reading may not restore.</summary>
 /// <param name="Why">What it is and what to do, as sentences.</param>
 /// <param name="Content">A hash of it, which must be the same after reading.</param>
-internal readonly record struct Doubt(string Why, int Content = 0);
+internal readonly record struct SerializationWarning(string Why, int Content = 0);
 
 /// <summary>
 /// The JSON that this thread is writing. The callbacks of contracts get nothing but the value, so they report to it here.
@@ -28,8 +28,8 @@ internal sealed class JsonOutput
     private readonly ArrayBufferWriter<byte> _bytes = new();
     private readonly List<(int Offset, int Tabs)> _marks = [];
     private readonly Utf8JsonWriter _writer;
-    private Dictionary<Doubt, int>? _doubts;
-    private Doubt? _sought;
+    private Dictionary<SerializationWarning, int>? _warnings;
+    private SerializationWarning? _sought;
     private object? _root;
     private bool _isState;
 
@@ -39,16 +39,17 @@ internal sealed class JsonOutput
     /// <summary>Whether a state is being written, of which more must survive than of a message.</summary>
     public static bool IsState => _current is { _isState: true };
 
-    /// <summary>Returns the JSON of a value, and how often each doubt arose; null if none did.</summary>
-    public static byte[] Write<T>(T value, JsonTypeInfo<T> json, bool isState, out Dictionary<Doubt, int>? doubts) =>
-        Write(value, json, isState, sought: null, out doubts);
+    /// <summary>Returns the JSON of a value, and how often each warning arose; null if none did.</summary>
+    public static byte[] Write<T>(
+        T value, JsonTypeInfo<T> json, bool isState, out Dictionary<SerializationWarning, int>? warnings) =>
+        Write(value, json, isState, sought: null, out warnings);
 
-    /// <summary>Returns the properties that lead to a doubt, each after a dot. Only an exception learns them.</summary>
-    public static string PathOf<T>(Doubt doubt, T value, JsonTypeInfo<T> json, bool isState)
+    /// <summary>Returns the properties that lead to a warning, each after a dot. Only an exception learns them.</summary>
+    public static string PathOf<T>(SerializationWarning warning, T value, JsonTypeInfo<T> json, bool isState)
     {
         try
         {
-            Write(value, json, isState, doubt, out _);
+            Write(value, json, isState, warning, out _);
             return "";
         }
         catch (JsonException e)
@@ -59,18 +60,20 @@ internal sealed class JsonOutput
 
     public static bool IsRoot(object value) => ReferenceEquals(_current?._root, value);
 
-    public static void Report(Doubt doubt)
+    public static void Report(SerializationWarning warning)
     {
         if (_current is not { } output) return;
-        if (doubt == output._sought) throw new JsonException();
-        CollectionsMarshal.GetValueRefOrAddDefault(output._doubts ??= [], doubt, out _)++;
+        if (warning == output._sought) throw new JsonException();
+        CollectionsMarshal.GetValueRefOrAddDefault(output._warnings ??= [], warning, out _)++;
     }
 
     /// <summary>Gives the collection that is written next a mark of <see cref="KeyComparison"/>.</summary>
     public static void Mark(int tabs) =>
         _current?._marks.Add(((int)_current._writer.BytesCommitted + _current._writer.BytesPending, tabs));
 
-    private static byte[] Write<T>(T value, JsonTypeInfo<T> json, bool isState, Doubt? sought, out Dictionary<Doubt, int>? doubts)
+    private static byte[] Write<T>(
+        T value, JsonTypeInfo<T> json, bool isState, SerializationWarning? sought,
+        out Dictionary<SerializationWarning, int>? warnings)
     {
         var maxDepth = JsonContracts.MaxDepthOf(json.Options);
         var (outer, output) = (_current, _idle?._writer.Options.MaxDepth == maxDepth ? _idle : new JsonOutput(maxDepth));
@@ -79,7 +82,7 @@ internal sealed class JsonOutput
         try
         {
             JsonSerializer.Serialize(output._writer, value, json);
-            doubts = output._doubts;
+            warnings = output._warnings;
             return output._marks.Count == 0 ? output._bytes.WrittenSpan.ToArray() : output.WithMarks();
         }
         finally
@@ -87,7 +90,7 @@ internal sealed class JsonOutput
             output._writer.Reset();
             output._bytes.ResetWrittenCount();
             output._marks.Clear();
-            (output._doubts, output._root) = (null, null);
+            (output._warnings, output._root) = (null, null);
             (_current, _idle) = (outer, output._bytes.Capacity <= MaxIdleBytes ? output : null);
         }
     }

@@ -35,8 +35,8 @@ internal sealed class StateCodec : IStateCodec
             return;
         }
 
-        var written = JsonOutput.Write(value, Contract<T>(), isState: false, out var doubts);
-        if (doubts is not null) ReadBack(value, written, isState: false, doubts);
+        var written = JsonOutput.Write(value, Contract<T>(), isState: false, out var warnings);
+        if (warnings is not null) ReadBack(value, written, isState: false, warnings);
         bytes.Write(written);
     }
 
@@ -75,19 +75,19 @@ internal sealed class StateCodec : IStateCodec
     {
         var graph = _json!.GraphOf(typeof(T));
         byte[] written;
-        Dictionary<Doubt, int>? doubts;
+        Dictionary<SerializationWarning, int>? warnings;
         try
         {
-            written = JsonOutput.Write(state, Contract<T>(), isState: true, out doubts);
+            written = JsonOutput.Write(state, Contract<T>(), isState: true, out warnings);
         }
         catch (Exception e) when (WriteFailures.Is(e))
         {
             throw new ActorDefinitionException(WriteFailures.Explain(e, _json, graph.Root, state));
         }
 
-        var mayDiffer = doubts is not null || graph.MayDiffer || written.AsSpan().IndexOf(ReplacementCharacter) >= 0
+        var mayDiffer = warnings is not null || graph.MayDiffer || written.AsSpan().IndexOf(ReplacementCharacter) >= 0
             || HasReference(written) || Sharing.IsIn(graph, state);
-        if (mayDiffer && Differences.Find(graph.Root, state, ReadBack(state, written, isState: true, doubts)) is { } difference)
+        if (mayDiffer && Differences.Find(graph.Root, state, ReadBack(state, written, isState: true, warnings)) is { } difference)
             throw new ActorDefinitionException(difference);
         return written;
     }
@@ -96,10 +96,10 @@ internal sealed class StateCodec : IStateCodec
     private bool HasReference(ReadOnlySpan<byte> written) => _json!.HasReferences && written.IndexOf("\"$ref\""u8) >= 0;
 
     /// <summary>
-    /// Returns the copy of a value. A doubt is no loss yet: the property may be computed, or a constructor may restore it. So the
-    /// copy of a doubtful value is written again, and is sound if that raises the same doubts.
+    /// Returns the copy of a value. A warning is no loss yet: the property may be computed, or a constructor may restore it. So
+    /// the copy of such a value is written again, and is sound if that raises the same warnings.
     /// </summary>
-    private T ReadBack<T>(T value, byte[] written, bool isState, Dictionary<Doubt, int>? doubts)
+    private T ReadBack<T>(T value, byte[] written, bool isState, Dictionary<SerializationWarning, int>? warnings)
     {
         T copy;
         try
@@ -108,21 +108,21 @@ internal sealed class StateCodec : IStateCodec
         }
         catch (Exception e) when (e is not (OutOfMemoryException or ThreadInterruptedException))
         {
-            var remedy = doubts?.Keys.First().Why ?? (HasReference(written)
+            var remedy = warnings?.Keys.First().Why ?? (HasReference(written)
                 ? "With ReferenceHandler.Preserve, give shared objects to setters, not to constructors."
                 : "Its constructors and setters must accept every value that it can hold.");
             throw new ActorDefinitionException(
                 $"{typeof(T).Name} can be written as JSON, but not read: {e.GetBaseException().Message} {remedy}");
         }
 
-        if (doubts is null) return copy;
+        if (warnings is null) return copy;
         var json = Contract<T>();
         JsonOutput.Write(copy, json, isState, out var again);
-        foreach (var (doubt, count) in doubts)
+        foreach (var (warning, count) in warnings)
         {
-            if ((again?.GetValueOrDefault(doubt) ?? 0) < count)
+            if ((again?.GetValueOrDefault(warning) ?? 0) < count)
                 throw new ActorDefinitionException(
-                    $"JSON does not keep {typeof(T).Name}{JsonOutput.PathOf(doubt, value, json, isState)}. {doubt.Why}");
+                    $"JSON does not keep {typeof(T).Name}{JsonOutput.PathOf(warning, value, json, isState)}. {warning.Why}");
         }
 
         return copy;

@@ -45,7 +45,7 @@ internal sealed class HandlerWork(WorkerRunner runner, HandlerJob job) : Synchro
     public void Run()
     {
         var (isAsynchronous, isMarked) = (job.MayAwait, job.IsMarked);
-        if (isMarked) runner.Marker.Enter(job.Place.Host.Group ?? 0, job.AttemptId);
+        if (isMarked) runner.Marker.Enter(job.Scheduler.Host.Group ?? 0, job.AttemptId);
         Volatile.Write(ref _stretch, Running);
         if (isAsynchronous || job.Handler.NeedsContext) SetSynchronizationContext(this);
         try
@@ -56,11 +56,11 @@ internal sealed class HandlerWork(WorkerRunner runner, HandlerJob job) : Synchro
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            job.Place.OnFailure(e, job.Key);
+            job.Scheduler.OnFailure(e, job.Key);
         }
 
         SetSynchronizationContext(null);
-        if (isMarked) runner.Marker.Leave(job.Place.Host.Group ?? 0, job.AttemptId);
+        if (isMarked) runner.Marker.Leave(job.Scheduler.Host.Group ?? 0, job.AttemptId);
         if (Interlocked.Exchange(ref _stretch, 0) == Stuck) runner.CountStuck(job.Key, -1);
         if (isAsynchronous && HasMore()) runner.Pool.Enqueue(this);
     }
@@ -71,7 +71,7 @@ internal sealed class HandlerWork(WorkerRunner runner, HandlerJob job) : Synchro
         var why = $"{job.Call.Kind} used more than {WorkerStack.Limit >> 20} MiB of stack for {job.Call.Type}, probably in an "
             + "endless recursion; its state is unchanged.";
         job.Abandon(why);
-        job.Place.OnFailure(new InsufficientExecutionStackException(why), job.Key);
+        job.Scheduler.OnFailure(new InsufficientExecutionStackException(why), job.Key);
     }
 
     public void OnRunaway() => runner.EndProcess($"The handler of {job.Call.Type} in {job.Key}");
@@ -86,7 +86,8 @@ internal sealed class HandlerWork(WorkerRunner runner, HandlerJob job) : Synchro
     private async Task LogStuckAsync()
     {
         var stuck = $"The handler of {job.Call.Type} still runs after its time, and keeps a thread with low priority.";
-        job.Place.OnFailure(new TimeoutException($"{stuck} {await runner.DescribeStacksAsync().ConfigureAwait(false)}"), job.Key);
+        job.Scheduler.OnFailure(
+            new TimeoutException($"{stuck} {await runner.DescribeStacksAsync().ConfigureAwait(false)}"), job.Key);
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
@@ -115,7 +116,7 @@ internal sealed class HandlerWork(WorkerRunner runner, HandlerJob job) : Synchro
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            job.Place.OnFailure(e, job.Key);
+            job.Scheduler.OnFailure(e, job.Key);
         }
 
         SetSynchronizationContext(null);

@@ -71,7 +71,7 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
         foreach (var (kind, name) in accounts.Concat(Card.Names.Select(card => (nameof(Card), card))))
         {
             if (Catalog.GroupOf(kind, name) != group.Number || !HasSubscribers || !random.Chance(Watched)) continue;
-            _subscribers.Add(new Subscriber(group, kind, name, Catalog.Codec, _audit, () => _rollout.IsSwitched));
+            _subscribers.Add(new Subscriber(group, kind, name, Catalog.Codec, _audit, () => _rollout.LogsDecisions));
         }
     }
 
@@ -82,7 +82,7 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
         if (_rollout.Of(process) != Deployment.Earlier) return machine;
         var own = ProcessOf(process);
         if (Group.Number == 0 && node.Number == 0) own.Run(() => _ = own.Client.StartAsync());
-        return new EarlierRelease(machine, () => _rollout.OnUnreadable(node, "the switch to decisions"));
+        return new EarlierRelease(machine, () => _rollout.OnUnreadable(node, "the version upgrade to decisions"));
     }
 
     /// <inheritdoc/>
@@ -164,7 +164,7 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
     /// <inheritdoc/>
     protected override void OnCommitted(CommandContext context, ActorStateMachine machine)
     {
-        _rollout.OnCommitted(Group, context.Index, machine.IsSwitched);
+        _rollout.OnCommitted(Group, context.Index, machine.LogsDecisions);
         List<(string Key, Trail State)> changed = [];
         foreach (var (key, record) in machine.Actors)
         {
@@ -224,7 +224,7 @@ internal class BankWorkload(ActorProgram program) : ActorWorkload(program)
         var (name, other) = (Account.NameOf(random.Next(Accounts)), Account.NameOf(random.Next(Accounts)));
         var (journal, amount) = ($"j{random.Next(Journals) + 1}", random.Next(AccountState.Start));
         var length = random.Next(Group.Settings.MaxEntryBytes < LongestText ? LongestText : LongestText / 5);
-        return random.Next(_rollout.IsSwitched ? 144 : 60) switch
+        return random.Next(_rollout.LogsDecisions ? 144 : 60) switch
         {
             < 12 => ActorCall.To<Account, Receipt>(name, new Look()),
             < 20 => ActorCall.To<Account>(name, new SetMoneyAside(number, amount / 2)),

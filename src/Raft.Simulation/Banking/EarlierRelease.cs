@@ -9,15 +9,15 @@ namespace Raft.Simulation.Banking;
 /// that it reads no decisions.
 /// </summary>
 /// <param name="actors">Runs the handlers of those commands.</param>
-/// <param name="onSwitch">Called where that release would halt: at the switch, and at a later snapshot.</param>
-internal sealed class EarlierRelease(ActorStateMachine actors, Action onSwitch) : ICapturingStateMachine
+/// <param name="onUpgrade">Called where that release would halt: at the version upgrade, and at a later snapshot.</param>
+internal sealed class EarlierRelease(ActorStateMachine actors, Action onUpgrade) : ICapturingStateMachine
 {
     public ActorStateMachine Actors => actors;
 
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
         var result = actors.Apply(context, command);
-        if (actors.IsSwitched) onSwitch();
+        if (actors.LogsDecisions) onUpgrade();
         return result;
     }
 
@@ -28,6 +28,6 @@ internal sealed class EarlierRelease(ActorStateMachine actors, Action onSwitch) 
     public void RestoreNext(ref ReadOnlySequence<byte> snapshot, bool isFirst, bool isLast)
     {
         actors.RestoreNext(ref snapshot, isFirst, isLast);
-        if (actors.IsSwitched) onSwitch();
+        if (actors.LogsDecisions) onUpgrade();
     }
 }

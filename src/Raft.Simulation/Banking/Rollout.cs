@@ -25,7 +25,7 @@ internal enum Deployment
 
 /// <summary>
 /// The operator of a run. In some runs the members begin with an earlier release and are upgraded one by one. When each has
-/// a snapshot after the switch, they get the changed program in the same way.
+/// a snapshot after the version upgrade, they get the changed program in the same way.
 /// </summary>
 internal sealed class Rollout
 {
@@ -40,15 +40,15 @@ internal sealed class Rollout
     private readonly Dictionary<SimulatedHost, Deployment> _installed = [];
     private readonly Dictionary<HostProcess, Deployment> _running = [];
 
-    /// <summary>For each group, the index of its switch; zero before it, and null before its first command.</summary>
-    private readonly LogIndex?[] _switches;
+    /// <summary>For each group, the index of its version upgrade; zero before it, and null before its first command.</summary>
+    private readonly LogIndex?[] _upgrades;
     private readonly Deployment _first;
     private readonly bool _skipsPrevious;
     private bool _hasEnded;
 
     public Rollout(SimulatedWorld world)
     {
-        (_world, _random, _switches) = (world, world.Random("rollout"), new LogIndex?[world.Groups.Count]);
+        (_world, _random, _upgrades) = (world, world.Random("rollout"), new LogIndex?[world.Groups.Count]);
         var first = world.Groups[0];
         Rule = new WorkloadRule("all members read what is written", first);
         _first = world.Options.IsWithoutFaults || first.Settings.BootstrapExpect > 0 ? Deployment.Changed
@@ -68,14 +68,14 @@ internal sealed class Rollout
     public WorkloadRule Rule { get; }
 
     /// <summary>Whether all groups decide, so that clients may use what is new.</summary>
-    public bool IsSwitched => _first != Deployment.Earlier || _switches.All(index => index > LogIndex.Zero);
+    public bool LogsDecisions => _first != Deployment.Earlier || _upgrades.All(index => index > LogIndex.Zero);
 
     /// <summary>What a process gets that is no member at the start.</summary>
     private Deployment OfOthers => _first == Deployment.Changed ? _first : Deployment.Upgraded;
 
     /// <summary>
-    /// Returns what a process runs. One that has entries from before the switch and no later snapshot keeps the first program: a
-    /// replay runs their handlers.
+    /// Returns what a process runs. One that has entries from before the version upgrade and no later snapshot keeps the first
+    /// program: a replay runs their handlers.
     /// </summary>
     public Deployment Of(HostProcess process)
     {
@@ -87,11 +87,11 @@ internal sealed class Rollout
     }
 
     /// <summary>The first node has applied a command.</summary>
-    public void OnCommitted(SimulatedGroup group, LogIndex index, bool isSwitched)
+    public void OnCommitted(SimulatedGroup group, LogIndex index, bool logsDecisions)
     {
-        if (_switches[group.Number] > LogIndex.Zero) return;
-        _switches[group.Number] = isSwitched ? index : LogIndex.Zero;
-        if (isSwitched && _first != Deployment.Changed) Rule.Holds(true);
+        if (_upgrades[group.Number] > LogIndex.Zero) return;
+        _upgrades[group.Number] = logsDecisions ? index : LogIndex.Zero;
+        if (logsDecisions && _first != Deployment.Changed) Rule.Holds(true);
     }
 
     /// <summary>A node of an earlier release would halt. That is right only if it was removed at some time.</summary>
@@ -124,14 +124,14 @@ internal sealed class Rollout
     }
 
     private bool HasSnapshot(SimulatedNode node) =>
-        _switches[node.GroupNumber] is { Value: > 0 } index && node.View.Disk.SnapshotIndex >= index;
+        _upgrades[node.GroupNumber] is { Value: > 0 } index && node.View.Disk.SnapshotIndex >= index;
 
     private void Continue()
     {
         if (_hasEnded) return;
         var oldest = _installed.Values.Min();
         var mayGoOn = oldest < Deployment.Upgraded || _first != Deployment.Earlier
-            ? _switches.All(index => index is not null)
+            ? _upgrades.All(index => index is not null)
             : _world.Groups.All(group => group.Members.All(HasSnapshot));
         if (oldest == Deployment.Changed) return;
         SimulatedHost[] hosts = [.. _world.Hosts.Where(host => _installed[host] == oldest)];

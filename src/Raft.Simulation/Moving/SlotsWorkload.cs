@@ -103,9 +103,9 @@ internal sealed class SlotsWorkload(ActorProgram program) : BankWorkload(program
         Routes = RouterOf(process).Routes,
         NameOfGroup = group => Group.World.Groups[group].Settings.Group.Value,
         MoveLimits = Limits,
-        Carry = shipment => _growth.Run(process, () => new SlotCarrier(
+        SendHandoff = handoff => _growth.Run(process, () => new HandoffSender(
             _growth.StepsOf(process), Group.Settings.Client.MaxCommandBytes, _growth.RetryOptionsOf(process).Pause)
-            .CarryAsync(shipment)),
+            .SendAsync(handoff)),
     };
 
     /// <inheritdoc/>
@@ -137,7 +137,7 @@ internal sealed class SlotsWorkload(ActorProgram program) : BankWorkload(program
         if (_growth.AnyProcess() is { } process)
         {
             if (Group.World.IsLoaded) _growth.Run(process, () => CallAsync(process));
-            foreach (var watch in _watches.Where(watch => Rollout.IsSwitched && watch.Process is not { IsDead: false }))
+            foreach (var watch in _watches.Where(watch => Rollout.LogsDecisions && watch.Process is not { IsDead: false }))
                 _growth.Run(watch.Process = process, () => WatchAsync(watch, process));
         }
 
@@ -189,7 +189,7 @@ internal sealed class SlotsWorkload(ActorProgram program) : BankWorkload(program
         }
         catch (Exception e) when (e is RaftClientException or ActorFailedException or ActorRefusedException)
         {
-            // A fault was in the way, or the group has not switched.
+            // A fault was in the way, or the group is not upgraded.
         }
     }
 

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Raft.ReplicatedActors.Tests;
 
-/// <summary>What an actor can rely on, and its callers, before the switch.</summary>
+/// <summary>What an actor can rely on, and its callers, before the version upgrade.</summary>
 public class ActorTests : IDisposable
 {
     private readonly bool _decides;

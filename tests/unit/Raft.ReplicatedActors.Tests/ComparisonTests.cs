@@ -14,9 +14,9 @@ namespace Raft.ReplicatedActors.Tests;
 /// <summary>A replica whose hash of results differs is taken out of service, so only real differences may count.</summary>
 public sealed class ComparisonTests
 {
-    /// <summary>The switch compares their states instead, and mends them.</summary>
+    /// <summary>The version upgrade compares their states instead, and mends them.</summary>
     [Fact]
-    public void Replicas_whose_programs_answer_differently_before_the_switch_stay_in_service()
+    public void Replicas_whose_programs_answer_differently_before_the_upgrade_stay_in_service()
     {
         var (old, mended) = (Apply<Basket>(new Take("b")), Apply<NewBasket>(new Take("b")));
 

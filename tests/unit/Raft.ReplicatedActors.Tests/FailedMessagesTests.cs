@@ -179,11 +179,11 @@ public sealed class FailedMessagesTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_group_of_an_earlier_release_has_no_messages_however_it_words_its_refusal(bool isSwitched)
+    public async Task A_group_of_an_earlier_release_has_no_messages_however_it_words_its_refusal(bool logsDecisions)
     {
         var group = new Group(query =>
-            query.Overview is not null ? new GroupOverview { IsSwitched = isSwitched }
-            : query.Slots is not null && isSwitched ? new GroupSlots()
+            query.Overview is not null ? new GroupOverview { LogsDecisions = logsDecisions }
+            : query.Slots is not null && logsDecisions ? new GroupSlots()
             : throw new RequestRefusedException("What?"));
 
         Assert.Empty((await new FailedMessages(Catalog(groups: 1), Router.Of([group])).ListAsync()).Messages);

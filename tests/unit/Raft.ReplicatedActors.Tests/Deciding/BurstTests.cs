@@ -45,7 +45,7 @@ public sealed class BurstTests : WorkerTests
     [Fact]
     public void Busy_actors_leave_room_for_those_that_they_await()
     {
-        var table = new ActivationTable(place: null!, maxIdle: 0);
+        var table = new ActivationTable(scheduler: null!, maxIdle: 0);
         int Woken(string prefix, bool isAwaited) =>
             Enumerable.Range(0, ActivationTable.MaxBusy + 1).Count(i => table.Wake($"{prefix}{i}", isAwaited) is not null);
 

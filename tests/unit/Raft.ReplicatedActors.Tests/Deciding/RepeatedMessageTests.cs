@@ -59,7 +59,7 @@ public sealed class RepeatedMessageTests : WorkerTests
     }
 
     [Fact]
-    public void Before_the_switch_the_leader_keeps_a_message_that_comes_again_after_a_restore_out_of_the_log()
+    public void Before_the_upgrade_the_leader_keeps_a_message_that_comes_again_after_a_restore_out_of_the_log()
     {
         Node.Readers = DecisionReaders.SomeCannot;
         var message = AddOne();

@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Deciding;
 
-/// <summary>What becomes of programs and replicas of db5aba17 that the switch finds imperfect.</summary>
+/// <summary>What becomes of programs and replicas of db5aba17 that the version upgrade finds imperfect.</summary>
 public sealed class UpgradeTests : IDisposable
 {
     private readonly List<(string Key, ActorRecord Record)> _replaced = [];
@@ -24,7 +24,7 @@ public sealed class UpgradeTests : IDisposable
     public void A_cache_in_a_field_is_named_and_keeps_working_also_after_a_restart()
     {
         Tell("ann", new Cache());
-        Switch();
+        Upgrade();
         _old.Restart();
 
         Tell("ann", new Cache());
@@ -44,14 +44,14 @@ public sealed class UpgradeTests : IDisposable
     }
 
     [Fact]
-    public void A_state_that_loses_data_is_named_before_the_switch_and_fails_its_command_only_after_it()
+    public void A_state_that_loses_data_is_named_before_the_upgrade_and_fails_its_command_only_after_it()
     {
         Tell("ann", new Put(1));
         Assert.Empty(_old.Warnings);
         Tell("ann", new Hide());
         Assert.StartsWith("would fail: JSON does not keep JarState.Any", Assert.Single(_old.Warnings), StringComparison.Ordinal);
 
-        Switch();
+        Upgrade();
 
         Assert.Contains("JarState.Any", FailureOf("ann", new Hide()), StringComparison.Ordinal);
     }
@@ -61,16 +61,16 @@ public sealed class UpgradeTests : IDisposable
     {
         foreach (var (name, count) in new[] { ("other", 1), ("missing", 2), ("surplus", 3), ("same", 4) })
             Tell(name, new Put(count));
-        Switch();
+        Upgrade();
         Assert.NotEqual(BytesOf(_old.Machine.Capture()), BytesOf(Follower().Capture()));
 
-        Align();
+        Resync();
 
         Assert.Equal(BytesOf(_old.Machine.Capture()), BytesOf(Follower().CaptureCanonical()!));
         Assert.Equal(["Jar/other", "Jar/surplus"], _replaced.Select(copy => copy.Key));
         Assert.Contains(":10,", Encoding.UTF8.GetString(_replaced[0].Record.State.Span), StringComparison.Ordinal);
         var entries = _old.Node.Log.Count;
-        Align();
+        Resync();
         Assert.Equal(entries, _old.Node.Log.Count);
     }
 
@@ -79,7 +79,7 @@ public sealed class UpgradeTests : IDisposable
     {
         foreach (var (name, count) in new[] { ("changed", 1), ("deleted", 1), ("surplus", 3), ("same", 4) })
             Tell(name, new Put(count));
-        Switch();
+        Upgrade();
 
         foreach (var (name, count) in new[] { ("changed", 5), ("deleted", 3), ("surplus", 5), ("same", 5), ("new", 5) })
             Tell(name, new Put(count));
@@ -93,7 +93,7 @@ public sealed class UpgradeTests : IDisposable
     {
         foreach (var (name, count) in new[] { ("other", 1), ("surplus", 3), ("same", 4) }) Tell(name, new Put(count));
         var follower = Follower();
-        Switch();
+        Upgrade();
 
         follower.RestoreFrom(_old);
 
@@ -101,11 +101,11 @@ public sealed class UpgradeTests : IDisposable
     }
 
     [Fact]
-    public void A_leader_that_the_replicas_have_not_confirmed_serves_as_before_and_asks_again_instead_of_switching()
+    public void A_leader_that_the_replicas_have_not_confirmed_serves_as_before_and_asks_again_instead_of_upgrading()
     {
         Tell("ann", new Put(1));
         _old.Node.IsConfirmed = false;
-        Switch();
+        Upgrade();
         var first = _old.Machine.ComparesAt;
         Assert.NotNull(_old.Machine.CaptureCanonical());
 
@@ -113,9 +113,9 @@ public sealed class UpgradeTests : IDisposable
         _old.Now += TimeSpan.FromSeconds(1);
         _old.Node.Run();
 
-        Assert.Equal((false, first + 2), (_old.Machine.IsSwitched, _old.Machine.ComparesAt));
+        Assert.Equal((false, first + 2), (_old.Machine.LogsDecisions, _old.Machine.ComparesAt));
         Confirm();
-        Assert.True(_old.Machine.IsSwitched);
+        Assert.True(_old.Machine.LogsDecisions);
     }
 
     [Fact]
@@ -123,12 +123,12 @@ public sealed class UpgradeTests : IDisposable
     {
         Tell("ann", new Put(1));
         _old.Node.MembersFormat = 0;
-        Switch();
+        Upgrade();
         _old.Node.IsConfirmed = false;
         _old.Restart();
 
         var waiting = Send("ann", new Put(1));
-        Align();
+        Resync();
 
         Assert.Equal((false, _old.Node.Log[^1].Index), (waiting.IsCompleted, _old.Machine.ComparesAt));
         Confirm();
@@ -140,13 +140,13 @@ public sealed class UpgradeTests : IDisposable
     {
         foreach (var name in new[] { "a", "b", "c" }) Tell(name, new Fill(400_000));
         Tell("c", new Put(1));
-        Switch();
-        Align();
+        Upgrade();
+        Resync();
         _old.Restart();
-        Align();
+        Resync();
         Assert.NotEqual(BytesOf(_old.Machine.Capture()), BytesOf(Follower().Capture()));
 
-        Align();
+        Resync();
 
         Assert.Equal(BytesOf(_old.Machine.Capture()), BytesOf(Follower().CaptureCanonical()!));
     }
@@ -155,15 +155,15 @@ public sealed class UpgradeTests : IDisposable
     public void The_alignment_undoes_no_decision_that_is_under_way()
     {
         foreach (var name in new[] { "changed", "deleted", "kept" }) Tell(name, new Put(1));
-        Switch();
+        Upgrade();
         _old.Node.HoldsCommits = true;
         List<Task> underWay = [Send("changed", new Put(1)), Send("deleted", new Put(3))];
-        Align();
+        Resync();
         underWay.Add(Send("changed", new Put(1)));
 
         _old.Node.HoldsCommits = false;
         _old.Node.Run();
-        Align();
+        Resync();
 
         Assert.All(underWay, command => Assert.True(command.IsCompletedSuccessfully));
         Assert.Equal(["Jar/changed", "Jar/kept"], _old.Machine.Actors.Select(actor => actor.Key));
@@ -187,7 +187,7 @@ public sealed class UpgradeTests : IDisposable
 
     private int CountOf(string name) => _old.Actors.Get<Jar>(name).AskAsync(new GetCount()).GetAwaiter().GetResult();
 
-    private void Switch()
+    private void Upgrade()
     {
         _old.Node.Readers = DecisionReaders.All;
         _old.Node.FailOver();
@@ -200,9 +200,9 @@ public sealed class UpgradeTests : IDisposable
         _old.Node.Run();
     }
 
-    private void Align()
+    private void Resync()
     {
-        _old.Now += Aligner.Interval;
+        _old.Now += LeaderResync.Interval;
         _old.Node.Run();
     }
 

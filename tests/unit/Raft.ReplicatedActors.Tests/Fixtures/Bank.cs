@@ -16,7 +16,7 @@ namespace Raft.ReplicatedActors.Tests.Fixtures;
 
 /// <summary>
 /// Accounts without a Raft group: each command is applied at once. The test says when effects are delivered, and when time
-/// passes. A bank that decides has a <see cref="Node"/>; otherwise it is a group before the switch.
+/// passes. A bank that decides has a <see cref="Node"/>; otherwise it is a group before the version upgrade.
 /// </summary>
 internal sealed class Bank : IRaftClient, IMetadataClient
 {
@@ -58,8 +58,8 @@ internal sealed class Bank : IRaftClient, IMetadataClient
             Services = services?.AddSingleton(_ => Actors!).BuildServiceProvider(validateScopes: true),
             HandlerTimeout = options.HandlerTimeout,
             NotesAttempts = notesAttempts,
-            OnSwitched = () => Switches++,
-            OnSwitchWaits = Awaited.AddRange,
+            OnUpgraded = () => Upgrades++,
+            OnUpgradeWaits = Awaited.AddRange,
             OnWouldFail = why => Warnings.Add($"would fail: {why}"),
             OnUnstoredField = Warnings.Add,
             OnMisread = Warnings.Add,
@@ -101,7 +101,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient
     /// <summary>The refused messages that nobody got back.</summary>
     public List<string> Lost { get; } = [];
 
-    /// <summary>The members of which the leader has said that they hold up the switch.</summary>
+    /// <summary>The members of which the leader has said that they hold up the version upgrade.</summary>
     public List<string> Awaited { get; } = [];
 
     /// <summary>What the operator is told about data that is not stored.</summary>
@@ -110,7 +110,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient
     /// <summary>The newest command that had a key.</summary>
     public ReadOnlyMemory<byte> LastKeyed { get; private set; }
 
-    public int Switches { get; private set; }
+    public int Upgrades { get; private set; }
 
     public TimeSpan Now { get; set; }
 

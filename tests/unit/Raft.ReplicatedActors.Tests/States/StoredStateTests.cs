@@ -33,7 +33,7 @@ public sealed class StoredStateTests
 
     /// <summary>Nodes of db5aba17 run the same handlers then, and must reach the same bytes.</summary>
     [Fact]
-    public async Task Before_the_switch_a_state_is_read_as_the_former_release_reads_it()
+    public async Task Before_the_upgrade_a_state_is_read_as_the_former_release_reads_it()
     {
         using var bank = new Bank(actors => actors.Add<Editor>(), maxActive: 0);
         for (var i = 1; i <= 3; i++) await bank.Actors.Get<Editor>("ann").AskAsync(new Push(i));

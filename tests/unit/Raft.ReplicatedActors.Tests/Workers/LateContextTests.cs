@@ -23,10 +23,10 @@ public sealed class LateContextTests
         var runner = new WorkerRunner(maxThreads: 2, endProcess: _ => { });
         await using var services = new ServiceCollection().AddSingleton(ended).BuildServiceProvider();
         var host = new ActorHost { Runner = runner, Services = services };
-        var place = new Workplace(Catalog, host, turns: null!, (failure, _) => logged.SetResult(failure));
+        var scheduler = new ActivationScheduler(Catalog, host, turns: null!, (failure, _) => logged.SetResult(failure));
         var call = Catalog.KindOf(typeof(Careless)).CallOf(Catalog.Codec, "a", isAsynchronous ? new BeginLater() : new Begin());
 
-        runner.Run(new Job(place, call, ended));
+        runner.Run(new Job(scheduler, call, ended));
 
         Assert.IsType<InvalidOperationException>(await logged.Task.WaitAsync(TimeSpan.FromSeconds(30)));
     }
@@ -52,8 +52,8 @@ public sealed class LateContextTests
         }
     }
 
-    private sealed class Job(Workplace place, Call call, TaskCompletionSource ended)
-        : HandlerJob(place, call, "Careless/a", Catalog.FindHandler(call, isCommand: true, 1))
+    private sealed class Job(ActivationScheduler scheduler, Call call, TaskCompletionSource ended)
+        : HandlerJob(scheduler, call, "Careless/a", Catalog.FindHandler(call, isCommand: true, 1))
     {
         public override CommandContext NewCommandContext() => throw new NotSupportedException();
 

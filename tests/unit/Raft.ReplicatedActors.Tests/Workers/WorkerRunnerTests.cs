@@ -243,8 +243,8 @@ public sealed class WorkerRunnerTests : IDisposable
     {
         var services = new ServiceCollection().AddSingleton(deed).BuildServiceProvider();
         var host = new ActorHost { Runner = _runner, Services = services };
-        var place = new Workplace(Catalog, host, turns: null!, (failure, _) => _failures.Enqueue(failure));
-        var job = new Job(place, Catalog.KindOf(typeof(Doer)).CallOf(Catalog.Codec, "a", command)) { AttemptId = attempt };
+        var scheduler = new ActivationScheduler(Catalog, host, turns: null!, (failure, _) => _failures.Enqueue(failure));
+        var job = new Job(scheduler, Catalog.KindOf(typeof(Doer)).CallOf(Catalog.Codec, "a", command)) { AttemptId = attempt };
         _runner.Run(job);
         return job;
     }
@@ -264,8 +264,8 @@ public sealed class WorkerRunnerTests : IDisposable
         public Task Handle(DoLater command) => deed.Later!();
     }
 
-    private sealed class Job(Workplace place, Call call)
-        : HandlerJob(place, call, "Doer/a", Catalog.FindHandler(call, isCommand: true, 1))
+    private sealed class Job(ActivationScheduler scheduler, Call call)
+        : HandlerJob(scheduler, call, "Doer/a", Catalog.FindHandler(call, isCommand: true, 1))
     {
         private readonly TaskCompletionSource<Outcome> _outcome = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

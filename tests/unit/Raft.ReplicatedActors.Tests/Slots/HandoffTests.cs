@@ -11,7 +11,7 @@ using Xunit;
 namespace Raft.ReplicatedActors.Tests.Slots;
 
 /// <summary>What a group knows of the slots that it has got from another, besides their actors.</summary>
-public sealed class CargoTests
+public sealed class HandoffTests
 {
     private const string Key = "Account/ann";
 
@@ -116,9 +116,10 @@ public sealed class CargoTests
     {
         var context = new CommandContext(new LogIndex(1)) { Outbox = new Outbox() };
         context.Outbox.Restore(undelivered, isFirst: true);
-        var cut = new Cut { Move = new SlotMove { Slots = Moved, Target = 1 }, Keys = { Key }, Slots = { 5 } };
-        new MoveApplier(_source).Cut(context, cut);
-        var part = new CargoPart { Slots = Moved, Length = _source.Slots.Cargo.Length, Bytes = _source.Slots.Cargo };
+        var detached = new DetachedSlots { Move = new SlotMove { Slots = Moved, Target = 1 }, Keys = { Key }, Slots = { 5 } };
+        new MoveApplier(_source).Detach(context, detached);
+        var part =
+            new HandoffPart { Slots = Moved, Length = _source.Slots.HandoffData.Length, Bytes = _source.Slots.HandoffData };
         new MoveApplier(_target).Apply(context, new MoveStep { Part = part });
         return context.Emitted;
     }

@@ -14,9 +14,9 @@ using Xunit;
 namespace Raft.ReplicatedActors.Tests.Deciding;
 
 /// <summary>A group that has members of a release which runs every handler on every node, and then has none.</summary>
-public sealed class SwitchTests : WorkerTests
+public sealed class VersionUpgradeTests : WorkerTests
 {
-    public SwitchTests() => Node.Readers = DecisionReaders.SomeCannot;
+    public VersionUpgradeTests() => Node.Readers = DecisionReaders.SomeCannot;
 
     [Fact]
     public void The_log_has_the_commands_themselves_until_all_members_read_decisions()
@@ -25,11 +25,11 @@ public sealed class SwitchTests : WorkerTests
         Learn(DecisionReaders.Unknown);
         Now(Get("ann").AskAsync(new Add(1)));
         Assert.Equal([false, true, true], Node.Log.Select(entry => Entries.ParseCommand(entry.Command)!.Call is not null));
-        Assert.False(Bank.Machine.IsSwitched || Bank.Machine.WantsSnapshot);
+        Assert.False(Bank.Machine.LogsDecisions || Bank.Machine.WantsSnapshot);
 
         Learn(DecisionReaders.All);
 
-        Assert.True(Bank.Machine.IsSwitched && Bank.Machine.WantsSnapshot);
+        Assert.True(Bank.Machine.LogsDecisions && Bank.Machine.WantsSnapshot);
         Assert.Equal(3, Now(Get("ann").AskAsync(new Add(1))));
         Assert.NotNull(Entries.ParseCommand(Node.Log[^1].Command)!.Decision);
     }
@@ -38,15 +38,15 @@ public sealed class SwitchTests : WorkerTests
     public void The_operator_learns_when_the_upgrade_is_over()
     {
         Now(Get("ann").AskAsync(new Add(1)));
-        Assert.Equal(0, Bank.Switches);
+        Assert.Equal(0, Bank.Upgrades);
 
         Learn(DecisionReaders.All);
 
-        Assert.Equal(1, Bank.Switches);
+        Assert.Equal(1, Bank.Upgrades);
     }
 
     [Fact]
-    public void The_operator_learns_it_from_a_node_that_gets_the_switch_in_a_snapshot_too()
+    public void The_operator_learns_it_from_a_node_that_gets_the_upgrade_in_a_snapshot_too()
     {
         using var behind = new Bank();
         Assert.True(behind.StartAsync().IsCompletedSuccessfully);
@@ -56,11 +56,11 @@ public sealed class SwitchTests : WorkerTests
         behind.Machine.RestoreFrom(Bank);
         behind.Machine.RestoreFrom(Bank);
 
-        Assert.Equal(1, behind.Switches);
+        Assert.Equal(1, behind.Upgrades);
     }
 
     [Fact]
-    public void The_operator_learns_once_in_a_term_who_holds_up_the_switch_and_can_ask_until_it_is_done()
+    public void The_operator_learns_once_in_a_term_who_holds_up_the_upgrade_and_can_ask_until_it_is_done()
     {
         for (var i = 0; i < 2; i++)
         {
@@ -88,7 +88,7 @@ public sealed class SwitchTests : WorkerTests
     }
 
     [Fact]
-    public void The_first_decision_builds_on_the_commands_before_the_switch()
+    public void The_first_decision_builds_on_the_commands_before_the_upgrade()
     {
         Now(Get("ann").AskAsync(new Add(1)));
         Node.HoldsCommits = true;
@@ -100,12 +100,12 @@ public sealed class SwitchTests : WorkerTests
         Node.Run();
 
         Assert.Equal((7, 7), (Now(after), CountOf("ann")));
-        Assert.NotNull(Entries.ParseCommand(Node.Log[^4].Command)!.Switch);
+        Assert.NotNull(Entries.ParseCommand(Node.Log[^4].Command)!.VersionUpgrade);
         Assert.NotEmpty(Entries.ParseCommand(Node.Log[^1].Command)!.Decision.Shapes);
     }
 
     [Fact]
-    public async Task Reminders_and_undelivered_messages_cross_the_switch()
+    public async Task Reminders_and_undelivered_messages_cross_the_upgrade()
     {
         await Bank["ann"].AskAsync(new Deposit(10));
         await Bank["ann"].AskAsync(new Transfer("bob", 4));
@@ -119,7 +119,7 @@ public sealed class SwitchTests : WorkerTests
         Assert.Equal((19, 4), (await Bank.BalanceOfAsync("ann"), await Bank.BalanceOfAsync("bob")));
     }
 
-    /// <summary>This bank has not switched, and delivers each message twice.</summary>
+    /// <summary>This bank is not upgraded, and delivers each message twice.</summary>
     [Fact]
     public async Task A_message_that_an_operator_has_skipped_comes_back_and_its_repetition_reaches_no_handler()
     {
@@ -133,7 +133,7 @@ public sealed class SwitchTests : WorkerTests
 
     /// <summary>It stops at a version above its own, in an entry with its number of groups and in a snapshot.</summary>
     [Fact]
-    public void The_switch_and_later_snapshots_stop_an_earlier_release()
+    public void The_upgrade_and_later_snapshots_stop_an_earlier_release()
     {
         Now(Get("ann").AskAsync(new Add(1)));
         Learn(DecisionReaders.All);
@@ -143,11 +143,11 @@ public sealed class SwitchTests : WorkerTests
         Assert.True(SnapshotRecords.TryRead(SnapshotHeader.Parser, ref snapshot, out var header));
         Assert.Equal(int.MaxValue, header.Version);
         Bank.Restart();
-        Assert.Equal((1, true), (Bank.Machine.Version, Bank.Machine.IsSwitched));
+        Assert.Equal((1, true), (Bank.Machine.Version, Bank.Machine.LogsDecisions));
     }
 
     [Fact]
-    public void A_command_that_a_former_release_appends_after_the_switch_runs_no_handler()
+    public void A_command_that_a_former_release_appends_after_the_upgrade_runs_no_handler()
     {
         Now(Get("ann").AskAsync(new Add(1)));
         var call = Node.Log[^1].Command;
@@ -160,7 +160,7 @@ public sealed class SwitchTests : WorkerTests
     }
 
     [Fact]
-    public void An_asynchronous_handler_is_refused_before_the_switch_and_never_replayed_as_a_refusal()
+    public void An_asynchronous_handler_is_refused_before_the_upgrade_and_never_replayed_as_a_refusal()
     {
         Assert.Equal(
             "The asynchronous handler of Tag is available only when all members of the group run this release of "

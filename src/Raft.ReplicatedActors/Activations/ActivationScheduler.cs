@@ -11,7 +11,7 @@ namespace Raft.ReplicatedActors.Activations;
 /// <param name="host">What the process provides.</param>
 /// <param name="turns">The state machine's turns.</param>
 /// <param name="onFailure">Called when a handler fails, with the exception and the actor; from any thread.</param>
-internal sealed class Workplace(
+internal sealed class ActivationScheduler(
     ActorCatalog catalog, ActorHost host, IStateMachineTurns turns, Action<Exception, string> onFailure)
 {
     /// <summary>One timer serves all handlers, so a limit is exceeded by up to this part of it.</summary>

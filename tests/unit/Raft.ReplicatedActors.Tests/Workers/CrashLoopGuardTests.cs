@@ -11,7 +11,7 @@ using Xunit;
 namespace Raft.ReplicatedActors.Tests.Workers;
 
 /// <summary>Leaders are lost between a handler and the commit of its decision, as when the handler ends them.</summary>
-public sealed class AdmissionTests : IDisposable
+public sealed class CrashLoopGuardTests : IDisposable
 {
     private readonly Bank _bank = Alarms.NewBank(notesAttempts: true);
 

@@ -4,13 +4,13 @@ using Raft.ReplicatedActors.Machine;
 namespace Raft.ReplicatedActors.Activations;
 
 /// <summary>
-/// Appends the <see cref="Alignment"/> of an upgraded group, one range of actors at a time, so that callers hardly notice. A new
-/// leader goes on where the log has got to. Used on the turn, for one term.
+/// Appends the <see cref="ReplicaResync"/> of an upgraded group, one range of actors at a time, so that callers hardly notice. A
+/// new leader goes on where the log has got to. Used on the turn, for one term.
 /// </summary>
 /// <param name="store">The group's state.</param>
 /// <param name="leader">The leader.</param>
 /// <param name="decider">The decisions of the term.</param>
-internal sealed class Aligner(ActorStore store, IDecidingLeader leader, Decider decider)
+internal sealed class LeaderResync(ActorStore store, IDecidingLeader leader, Decider decider)
 {
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
@@ -22,7 +22,7 @@ internal sealed class Aligner(ActorStore store, IDecidingLeader leader, Decider 
     /// <summary>Begins if there is anything to do, and no majority outvotes the leader's copy.</summary>
     public void Review()
     {
-        if (store.Unaligned is not null && leader.IsConfirmed) _timer ??= decider.Place.Turns.Schedule(Interval, AppendNext);
+        if (store.ResyncFrom is not null && leader.IsConfirmed) _timer ??= decider.Scheduler.Turns.Schedule(Interval, AppendNext);
     }
 
     /// <summary>The term is over.</summary>
@@ -31,7 +31,7 @@ internal sealed class Aligner(ActorStore store, IDecidingLeader leader, Decider 
     private void AppendNext()
     {
         _timer = null;
-        if (store.Unaligned is { } first && first != _appended && Alignment.Next(store, decider.Deleting()) is { } next)
+        if (store.ResyncFrom is { } first && first != _appended && ReplicaResync.Next(store, decider.Deleting()) is { } next)
         {
             _appended = first;
             decider.Append(next);

@@ -13,11 +13,12 @@ namespace Raft.ReplicatedActors.Activations;
 /// reminder is put off instead, because a process may have been killed for another reason, and is parked if it happens again and
 /// again. Used on the turn, for one term.
 /// </summary>
-/// <param name="place">Where the handlers run.</param>
+/// <param name="scheduler">Where the handlers run.</param>
 /// <param name="store">The group's state.</param>
 /// <param name="leader">The leader.</param>
 /// <param name="wake">Makes an actor ask again for its next job.</param>
-internal sealed class Admission(Workplace place, ActorStore store, IDecidingLeader leader, Action<Activation> wake)
+internal sealed class CrashLoopGuard(
+    ActivationScheduler scheduler, ActorStore store, IDecidingLeader leader, Action<Activation> wake)
 {
     /// <summary>How long a new leader waits for the process of an unfinished attempt to restart and say how it ended.</summary>
     public static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);
@@ -38,7 +39,7 @@ internal sealed class Admission(Workplace place, ActorStore store, IDecidingLead
     private static readonly TimeSpan LostTime = TimeSpan.FromMinutes(1);
 
     private readonly (TimeSpan Now, TimeSpan LogTime, DateTimeOffset Date) _began =
-        (place.Turns.Now, leader.LogTime, store.DateAt(place.Turns.UtcNow));
+        (scheduler.Turns.Now, leader.LogTime, store.DateAt(scheduler.Turns.UtcNow));
 
     /// <summary>The attempts whose entries are under way, and the actors that wait for news of an attempt.</summary>
     private readonly HashSet<Guid> _noting = [];
@@ -57,7 +58,7 @@ internal sealed class Admission(Workplace place, ActorStore store, IDecidingLead
     /// <summary>A job is queued. Its attempt is noted at once, so that those of a busy actor share a write.</summary>
     public void OnQueued(ActorJob job)
     {
-        if (!job.IsRepeated || !place.Host.NotesAttempts || !job.HasHandler) return;
+        if (!job.IsRepeated || !scheduler.Host.NotesAttempts || !job.HasHandler) return;
         if (job.RepeatableId != Guid.Empty) job.AttemptId = job.RepeatableId;
         else if (job.Command?.Identity is { } name) job.AttemptId = new Guid(XxHash128.Hash(Encoding.UTF8.GetBytes(name)));
         if (job.IsMarked && store.Attempts.Find(job.AttemptId) is null) Note(job);
@@ -68,7 +69,7 @@ internal sealed class Admission(Workplace place, ActorStore store, IDecidingLead
     {
         (job.Refusal, job.EndsProcess) = (null, false);
         if (FollowsEnding(job)) return Verdict.PutOff;
-        if (place.Host.Runner.RefusalFor(job.Key) is { } refusal) return Reject(job, refusal);
+        if (scheduler.Host.Runner.RefusalFor(job.Key) is { } refusal) return Reject(job, refusal);
         if (!job.IsMarked) return Verdict.GoOn;
         var attempt = store.Attempts.Find(job.AttemptId);
         if (attempt?.Term == leader.Term.Value) return Verdict.GoOn;
@@ -113,11 +114,11 @@ internal sealed class Admission(Workplace place, ActorStore store, IDecidingLead
 
         var minutes = Math.Min(FirstPause.TotalMinutes * Math.Pow(4, attempt.Endings - 1), MaxPause.TotalMinutes);
         var until = DateTimeOffset.FromUnixTimeMilliseconds(attempt.Date).AddMinutes(minutes);
-        if (place.Turns.UtcNow >= until) return Begin(job);
+        if (scheduler.Turns.UtcNow >= until) return Begin(job);
         var why = $"A process ended while {job.Call.Kind} handled {job.Call.Type}" + (IsOfCaller(job)
             ? ", so that is not run again; the state is unchanged."
             : $". The message is kept, and runs again at {until:u} or as soon as another build of the actor's assembly leads.");
-        if (_logged.Add(job.AttemptId)) place.OnFailure(new ActorFailedException(why), job.Key);
+        if (_logged.Add(job.AttemptId)) scheduler.OnFailure(new ActorFailedException(why), job.Key);
         return Reject(job, why);
     }
 
@@ -127,11 +128,11 @@ internal sealed class Admission(Workplace place, ActorStore store, IDecidingLead
         var doublings = IsOfCaller(job) ? 0 : Math.Min(attempt.Count - 1, MaxGraceDoublings);
         var age = TimeSpan.FromMilliseconds(Math.Max(0, _began.Date.ToUnixTimeMilliseconds() - attempt.Date));
         var wait = Grace * (1 << doublings);
-        var left = _began.Now + (RestartTime - age > wait ? RestartTime - age : wait) - place.Turns.Now;
+        var left = _began.Now + (RestartTime - age > wait ? RestartTime - age : wait) - scheduler.Turns.Now;
         if (left <= TimeSpan.Zero) return Begin(job);
         if (left > Grace && !IsOfCaller(job)) return Verdict.PutOff;
         _waiting[job.AttemptId] = job.Activation;
-        _timer ??= place.Turns.Schedule(left < Grace ? left : Grace, WakeAll);
+        _timer ??= scheduler.Turns.Schedule(left < Grace ? left : Grace, WakeAll);
         return Verdict.Wait;
     }
 
@@ -149,7 +150,7 @@ internal sealed class Admission(Workplace place, ActorStore store, IDecidingLead
         {
             Id = ActorKey.Bytes(job.AttemptId),
             Term = leader.Term.Value,
-            Date = place.Turns.UtcNow.ToUnixTimeMilliseconds(),
+            Date = scheduler.Turns.UtcNow.ToUnixTimeMilliseconds(),
             Program = ProgramOf(job),
         };
         leader.Append(new ActorCommand { Groups = store.Groups, Version = store.Version, Attempt = attempt }.ToByteArray());

@@ -4,11 +4,11 @@ using Raft.ReplicatedActors.Protocol;
 namespace Raft.ReplicatedActors.Machine;
 
 /// <summary>
-/// Gives all replicas the leader's copy of the actors that no decision has changed. Before the switch every node ran the
+/// Gives all replicas the leader's copy of the actors that no decision has changed. Before the version upgrade every node ran the
 /// handlers, so they may differ. Revisions stay 0, so a handler that runs meanwhile is not disturbed: its decision has the whole
 /// actor anyway.
 /// </summary>
-internal static class Alignment
+internal static class ReplicaResync
 {
     /// <summary>With the limit of bytes, this keeps the turn of each node short.</summary>
     public const int MaxKeys = 2048;
@@ -16,24 +16,24 @@ internal static class Alignment
     private const int MaxBytes = 256 << 10;
 
     /// <summary>Returns the actors that this replica may have differently than the others.</summary>
-    public static List<(string Key, ActorRecord Record)> Doubtful(ActorStore store) =>
-        (store.IsSwitched ? store.Unaligned : "") is { } first
+    public static List<(string Key, ActorRecord Record)> Pending(ActorStore store) =>
+        (store.LogsDecisions ? store.ResyncFrom : "") is { } first
             ? [.. store.Actors.From(first).Where(one => one.Record.Revision == 0)]
             : [];
 
     /// <summary>Writes down the next actors of the leader.</summary>
-    /// <param name="store">The leader's state, which has unaligned actors.</param>
+    /// <param name="store">The leader's state, which has actors to resync.</param>
     /// <param name="deleted">The actors whose deletion is in the log but not applied. A copy would bring them back.</param>
     /// <returns>Null if the next actor is one of those.</returns>
     public static Decision? Next(ActorStore store, IReadOnlySet<string> deleted)
     {
-        var decision = new Decision { Aligned = new AlignedKeys { First = store.Unaligned! } };
+        var decision = new Decision { Resync = new ResyncRange { First = store.ResyncFrom! } };
         var (keys, bytes) = (0, 0L);
-        foreach (var (key, record) in store.Actors.From(decision.Aligned.First))
+        foreach (var (key, record) in store.Actors.From(decision.Resync.First))
         {
             if (keys == MaxKeys || bytes >= MaxBytes || (record.Revision == 0 && deleted.Contains(key)))
             {
-                decision.Aligned.Before = key;
+                decision.Resync.Before = key;
                 return keys == 0 ? null : decision;
             }
 
@@ -56,7 +56,7 @@ internal static class Alignment
     public static List<(string Key, ActorRecord Record)> Apply(ActorStore store, Decision decision)
     {
         List<(string Key, ActorRecord Record)> replaced = [];
-        var (first, before) = (decision.Aligned.First, decision.Aligned.Before);
+        var (first, before) = (decision.Resync.First, decision.Resync.Before);
         var surplus = store.Actors.From(first).TakeWhile(one => before.Length == 0 || string.CompareOrdinal(one.Key, before) < 0)
             .Where(one => one.Record.Revision == 0).Select(one => one.Key).ToHashSet(StringComparer.Ordinal);
         foreach (var change in decision.Changes)
@@ -78,7 +78,7 @@ internal static class Alignment
             store.Actors.Remove(ActorKey.Parse(key).Kind, key);
         }
 
-        store.Unaligned = before.Length == 0 ? null : before;
+        store.ResyncFrom = before.Length == 0 ? null : before;
         return replaced;
     }
 }

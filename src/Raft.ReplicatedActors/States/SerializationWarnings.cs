@@ -8,10 +8,10 @@ using System.Text.Json.Serialization.Metadata;
 namespace Raft.ReplicatedActors.States;
 
 /// <summary>
-/// Makes contracts report what only a value shows, and no check of its type at the start: see <see cref="Doubt"/>. A message or
-/// result may have an <c>object</c> or a comparer of its own, because its receiver gets all the data.
+/// Makes contracts report what only a value shows, and no check of its type at the start: see <see cref="SerializationWarning"/>.
+/// A message or result may have an <c>object</c> or a comparer of its own, because its receiver gets all the data.
 /// </summary>
-internal static class Doubts
+internal static class SerializationWarnings
 {
     /// <param name="json">A contract that writes.</param>
     /// <param name="shape">Its shape, if it is a collection that is read with its mark.</param>
@@ -57,7 +57,7 @@ internal static class Doubts
         return null;
     }
 
-    private static Doubt Derived(Type type, Type declared) => new(
+    private static SerializationWarning Derived(Type type, Type declared) => new(
         $"It holds a {type.Name}, which would be read as a {declared.Name}: put [JsonDerivedType(typeof({type.Name}), "
         + $"\"{type.Name}\")] on {declared.Name}.");
 
@@ -116,9 +116,9 @@ internal static class Doubts
     private static bool CanAdd(Type collection) => collection.GetInterfaces().Any(one => one.Name == typeof(ICollection<>).Name)
         || collection.Name is "Stack`1" or "Queue`1" or "ConcurrentStack`1" or "ConcurrentQueue`1";
 
-    private static Action<object> InStates(Doubt doubt) => _ =>
+    private static Action<object> InStates(SerializationWarning warning) => _ =>
     {
-        if (JsonOutput.IsState) JsonOutput.Report(doubt);
+        if (JsonOutput.IsState) JsonOutput.Report(warning);
     };
 
     /// <summary>
