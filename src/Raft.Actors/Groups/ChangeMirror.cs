@@ -17,19 +17,24 @@ internal sealed class ChangeMirror
     private readonly ActorSystem _system;
     private readonly GroupId _group;
     private readonly GroupNodes _nodes;
-    private readonly ChangeLog _log;
     private readonly ChangePages _pages;
 
     /// <summary>Complete while waiting would not help: the copy is current, or the leader can't send changes.</summary>
     private volatile TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Problem? _problem = new("No leader has answered yet. Try again.");
+    private volatile bool _isStopped;
 
     private ChangeMirror(ActorSystem system, GroupId group, GroupNodes nodes, long maxBytes)
     {
         (_system, _group, _nodes) = (system, group, nodes);
-        _log = new ChangeLog(maxBytes);
-        _pages = new ChangePages(_log);
+        Log = new ChangeLog(maxBytes);
+        _pages = new ChangePages(Log);
     }
+
+    public ChangeLog Log { get; }
+
+    /// <summary>Ends the copy and its watches.</summary>
+    public void Stop() => _isStopped = true;
 
     /// <summary>Starts copying, until the ActorSystem ends.</summary>
     public static ChangeMirror Start(ActorSystem system, GroupId group, GroupNodes nodes, long maxBytes)
@@ -46,7 +51,7 @@ internal sealed class ChangeMirror
         cancellationToken.ThrowIfCancellationRequested();
         return _problem switch
         {
-            null => _log,
+            null => Log,
             { IsOlderRelease: true, Text: var text } => throw new NotSupportedException(text),
             { Text: var text } => throw new NoAnswerException(text),
         };
@@ -54,7 +59,7 @@ internal sealed class ChangeMirror
 
     private async Task RunAsync()
     {
-        while (!_system.WhenTerminated.IsCompleted)
+        while (!_isStopped && !_system.WhenTerminated.IsCompleted)
         {
             try
             {
@@ -70,7 +75,7 @@ internal sealed class ChangeMirror
         }
 
         Report(new Problem("The gateway has stopped."));
-        _log.End();
+        Log.End();
     }
 
     private async Task FollowLeaderAsync()
@@ -86,9 +91,9 @@ internal sealed class ChangeMirror
 
         var source = _nodes.ActorNamed(leader.NodeId, ChangeSource.Name);
         var behind = new Problem($"The gateway is still copying the changes of {leader.NodeId}. Try again.");
-        while (!_system.WhenTerminated.IsCompleted)
+        while (!_isStopped && !_system.WhenTerminated.IsCompleted)
         {
-            Report(_log.Applied >= leader.LastApplied ? null : behind);
+            Report(Log.Applied >= leader.LastApplied ? null : behind);
             var request = new GetChanges(leader.ClusterId, _group, _pages.After, _pages.Offset);
             _pages.Add(await AskAsync<ChangesPage>(source, leader.NodeId, request).ConfigureAwait(false));
         }

@@ -164,6 +164,9 @@ public sealed class RaftGateway : IRaftGroup
         MembersChange change, TimeSpan timeout, CancellationToken cancellationToken = default) =>
         _nodes.ChangeMembersAsync(change, timeout, cancellationToken);
 
+    /// <summary>The copy of <see cref="GetChangesAsync"/>, which may not have caught up yet.</summary>
+    internal ChangeLog Mirror => _changes.Value.Log;
+
     /// <summary>Whether this process knows that the group is placed.</summary>
     internal bool IsPlaced { get; }
 
@@ -171,7 +174,11 @@ public sealed class RaftGateway : IRaftGroup
     internal bool IsMonitored => _monitor.IsValueCreated;
 
     /// <summary>Stops watching a group that was dropped.</summary>
-    internal Task StopAsync() => IsMonitored ? Monitor.StopAsync(_client.RequestTimeout) : Task.CompletedTask;
+    internal Task StopAsync()
+    {
+        if (_changes.IsValueCreated) _changes.Value.Stop();
+        return IsMonitored ? Monitor.StopAsync(_client.RequestTimeout) : Task.CompletedTask;
+    }
 
     private static (GroupId, GroupNodes, ClientSettings, int) Read(ActorSystem system, NodeDirectory directory)
     {

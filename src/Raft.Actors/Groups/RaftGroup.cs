@@ -1,6 +1,5 @@
 using System.Net;
 using Akka.Actor;
-using Akka.Persistence;
 using Raft.Actors.Backups;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
@@ -19,7 +18,10 @@ using Raft.Actors.Watching;
 
 namespace Raft.Actors.Groups;
 
-/// <summary>This process's node of a Raft group. Thread-safe.</summary>
+/// <summary>
+/// A Raft group and this process's node of it. While placement gives the process no replica, the leader answers in the place of
+/// that node. Thread-safe.
+/// </summary>
 /// <example>
 /// <code>
 /// var config = application.WithFallback(RaftConfig.Reference);
@@ -36,10 +38,12 @@ public sealed class RaftGroup : IRaftGroup
 
     private readonly ActorSystem _system;
     private readonly GroupNodes _nodes;
-    private readonly NodeTelemetry _telemetry;
+    private readonly NodeTelemetry? _telemetry;
+    private readonly MovingReplica? _moving;
     private readonly Lazy<RaftMonitor> _monitor;
     private IActorRef _diagnostics = ActorRefs.Nobody;
     private volatile IActorRef? _delivery;
+    private bool _ownsSupervisor;
 
     private RaftGroup(ActorSystem system, RaftSettings settings, GroupNodes nodes, IActorRef node, ChangeLog changes,
         NodeScope scope, NodeTelemetry telemetry)
@@ -59,6 +63,13 @@ public sealed class RaftGroup : IRaftGroup
         Scope = scope;
     }
 
+    /// <summary>Creates a placed group.</summary>
+    internal RaftGroup(RaftSettings settings, GroupNodes nodes, IActorRef supervisor, MovingReplica moving)
+    {
+        (Settings, _nodes, Node, _moving, Inspection) = (settings, nodes, supervisor, moving, moving.Gateway.Inspection);
+        (_system, _monitor) = (Inspection.System, new Lazy<RaftMonitor>(() => moving.Gateway.Monitor));
+    }
+
     /// <summary>The node's settings.</summary>
     public RaftSettings Settings { get; }
 
@@ -68,7 +79,7 @@ public sealed class RaftGroup : IRaftGroup
     public IActorRef Node { get; }
 
     /// <inheritdoc/>
-    public NodeScope? Scope { get; }
+    public NodeScope? Scope => field ?? _moving?.Find()?.Scope;
 
     /// <summary>Starts the node, which recovers from its journal and then joins its group. Returns at once.</summary>
     /// <param name="system">
@@ -91,9 +102,7 @@ public sealed class RaftGroup : IRaftGroup
         NodeDirectory? directory = null,
         IDiskProbe? disk = null) => Start(system, settings, stateMachine, directory, disk, vacant: null);
 
-    /// <summary>
-    /// Starts the node, in the vacant supervisor of a placed group if there is one. Such a node needs no helpers.
-    /// </summary>
+    /// <summary>Starts the node, in the vacant supervisor of a catalogued group if there is one.</summary>
     internal static RaftGroup Start(
         ActorSystem system,
         RaftSettings settings,
@@ -102,7 +111,7 @@ public sealed class RaftGroup : IRaftGroup
         IDiskProbe? disk,
         IActorRef? vacant)
     {
-        RequireDurableJournal(system, settings);
+        DefaultJournal.RequireDurable(system, settings);
         var journal = JournalSetup.JournalOf(system);
         if (journal is not null) settings = JournalJoining.Join(system, journal, settings);
         SettingWarnings.Log(system, settings.Warnings);
@@ -134,8 +143,8 @@ public sealed class RaftGroup : IRaftGroup
         vacant?.Tell(start, ActorRefs.NoSender);
         var node = vacant ?? system.ActorOf(
             RaftNodeSupervisor.Props(start.Settings, start.Node, start.Check), RaftNodeSupervisor.NameOf(settings.Group));
-        var group = new RaftGroup(system, settings, nodes, node, changes, scope, telemetry);
-        if (vacant is null) group.StartHelpers(links.Peers, disk ?? journal?.Disk);
+        var group = new RaftGroup(system, settings, nodes, node, changes, scope, telemetry) { _ownsSupervisor = vacant is null };
+        if (vacant is null || !group.IsPlaced) group.StartHelpers(links.Peers, disk ?? journal?.Disk);
         links.Add(settings.Group, node, directory);
         RunningGroups.Of(system).Add(group);
         return group;
@@ -144,8 +153,8 @@ public sealed class RaftGroup : IRaftGroup
     /// <inheritdoc/>
     public NodeId? Self => Settings.NodeId;
 
-    /// <summary>The changes that this node applies.</summary>
-    public ChangeLog Changes { get; }
+    /// <summary>The changes that this node applies. Those of a placed group are copied from its leader.</summary>
+    public ChangeLog Changes => field ?? _moving!.Gateway.Mirror;
 
     /// <inheritdoc/>
     ChangeLog? IRaftGroup.Changes => Changes;
@@ -159,7 +168,7 @@ public sealed class RaftGroup : IRaftGroup
     /// <summary>
     /// Creates a client that contacts this node first and the other nodes after it. The caller disposes of it.
     /// </summary>
-    public IRaftClient CreateClient() => RaftClient.Create(
+    public IRaftClient CreateClient() => _moving?.Gateway.CreateClient() ?? RaftClient.Create(
         _system,
         () => [Node, .. _nodes.Others(Settings.NodeId)],
         Settings.Client,
@@ -201,7 +210,8 @@ public sealed class RaftGroup : IRaftGroup
     /// <exception cref="InvalidOperationException">This process is already delivering the effects of the group.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task DeliverEffectsAsync(Func<Effect, CancellationToken, Task> deliver, CancellationToken cancellationToken) =>
-        DeliverAsync(new DeliverEffects(deliver), cancellationToken);
+        _moving?.RunWithEachAsync((replica, stops) => replica.DeliverEffectsAsync(deliver, stops), cancellationToken)
+            ?? DeliverAsync(new DeliverEffects(deliver), cancellationToken);
 
     /// <inheritdoc cref="DeliverEffects"/>
     internal async Task DeliverAsync(DeliverEffects effects, CancellationToken cancellationToken)
@@ -264,7 +274,8 @@ public sealed class RaftGroup : IRaftGroup
     /// <inheritdoc/>
     public Task<LeadershipTransferred> TransferLeadershipAsync(
         NodeId? target, TimeSpan timeout, CancellationToken cancellationToken = default) =>
-        AskAsync<LeadershipTransferred>(null, new TransferLeadership(target), timeout, cancellationToken);
+        _moving?.Gateway.TransferLeadershipAsync(target, timeout, cancellationToken)
+            ?? AskAsync<LeadershipTransferred>(null, new TransferLeadership(target), timeout, cancellationToken);
 
     /// <inheritdoc/>
     public Task<NodeStatus> GetMembersAsync(TimeSpan timeout, CancellationToken cancellationToken = default) =>
@@ -283,7 +294,7 @@ public sealed class RaftGroup : IRaftGroup
     /// <inheritdoc/>
     public Task<RaftBackup> OpenBackupAsync(
         TimeSpan timeout, NodeId? node = null, CancellationToken cancellationToken = default) =>
-        RaftBackup.OpenAsync(
+        _moving?.Gateway.OpenBackupAsync(timeout, node ?? _moving.Find()?.Self, cancellationToken) ?? RaftBackup.OpenAsync(
             (read, cancelled) =>
                 AskAsync<SnapshotBytes>(node, read with { Cluster = _nodes.Cluster.Id }, timeout, cancelled),
             cancellationToken);
@@ -315,9 +326,9 @@ public sealed class RaftGroup : IRaftGroup
     internal async Task StopAsync()
     {
         SharedLinks.Of(_system).Remove(Settings.Group);
-        await (_diagnostics.IsNobody()
-            ? Node.Ask<Vacate>(Vacate.Instance, StopTimeout)
-            : (Task)Task.WhenAll(_diagnostics.GracefulStop(StopTimeout), Node.GracefulStop(StopTimeout))).ConfigureAwait(false);
+        if (_ownsSupervisor) await Node.GracefulStop(StopTimeout).ConfigureAwait(false);
+        else await Node.Ask<Vacate>(Vacate.Instance, StopTimeout).ConfigureAwait(false);
+        if (!_diagnostics.IsNobody()) await _diagnostics.GracefulStop(StopTimeout).ConfigureAwait(false);
         if (_monitor.IsValueCreated) await _monitor.Value.StopAsync(StopTimeout).ConfigureAwait(false);
         RunningGroups.Of(_system).Remove(Settings.Group);
         Release();
@@ -327,16 +338,21 @@ public sealed class RaftGroup : IRaftGroup
     internal void Release()
     {
         Changes.End();
-        _telemetry.Dispose();
+        _telemetry!.Dispose();
     }
 
-    private Task<T> AskAsync<T>(NodeId? node, object message, TimeSpan timeout, CancellationToken cancellationToken)
-        where T : class => node is { } name && name != Settings.NodeId
-        ? _nodes.AskAsync<T>(name, message, timeout, cancellationToken)
-        : GroupNodes.AskAsync<T>(Node, Settings.NodeId, message, timeout, cancellationToken);
+    private async Task<T> AskAsync<T>(NodeId? node, object message, TimeSpan timeout, CancellationToken cancellationToken)
+        where T : class
+    {
+        if (_moving is not null && _moving.Find() is null)
+            node ??= (await _nodes.FindLeaderAsync(timeout, cancellationToken).ConfigureAwait(false)).NodeId;
+        return await (node is { } name && name != Settings.NodeId
+            ? _nodes.AskAsync<T>(name, message, timeout, cancellationToken)
+            : GroupNodes.AskAsync<T>(Node, Settings.NodeId, message, timeout, cancellationToken)).ConfigureAwait(false);
+    }
 
     private async Task<object?> AskDeliveryAsync(object message, TimeSpan timeout, CancellationToken cancellationToken) =>
-        _delivery is { } delivery
+        (_moving?.Find() ?? this)._delivery is { } delivery
             ? await GroupNodes.AskAsync<object>(delivery, Settings.NodeId, message, timeout, cancellationToken)
                 .ConfigureAwait(false)
             : null;
@@ -347,26 +363,7 @@ public sealed class RaftGroup : IRaftGroup
         _diagnostics = _system.ActorOf(diagnostics, DiagnosticsActor.NameOf(Settings.Group));
         if (PubSub.MediatorOf(_system) is var mediator && mediator.IsNobody()) return;
         var publisher = ActorProps.Create(
-            () => new StatePublisher(mediator, Node, Settings.NodeId, Settings.Group, _telemetry.Meter));
+            () => new StatePublisher(mediator, Node, Settings.NodeId, Settings.Group, _telemetry!.Meter));
         MonitoringRequests.Of(_system, mediator).Tell(new MonitoredNode(Settings.Group, Node, publisher));
-    }
-
-    private static void RequireDurableJournal(ActorSystem system, RaftSettings settings)
-    {
-        const string Key = "akka.persistence.journal.plugin";
-        const string InMemory = "akka.persistence.journal.inmem";
-        const string InMemoryClass = "Akka.Persistence.Journal.MemoryJournal";
-        Persistence.Instance.Apply(system);
-        var config = system.Settings.Config;
-        var named = DefaultJournal.OfNodes(config) ?? config.GetString(Key);
-        var plugin = named is { Length: > 0 } ? named : InMemory;
-        if (!config.HasPath($"{plugin}.class"))
-            throw new RaftConfigurationException($"{Key} is '{plugin}', but no section of that name has a class.");
-        var journal = config.GetString($"{plugin}.class");
-        if (!settings.AllowsInMemoryJournal && journal.Contains(InMemoryClass, StringComparison.Ordinal))
-            throw new RaftConfigurationException(
-                $"{Key} is an in-memory journal, so this node would forget its votes at a restart and "
-                + "could lose the group's data. Configure a durable journal, or set raft.allow-in-memory-journal = on to try "
-                + "things out.");
     }
 }

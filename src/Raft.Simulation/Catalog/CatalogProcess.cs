@@ -1,18 +1,17 @@
 using Akka.Event;
 using Raft.Actors.Catalog;
 using Raft.Actors.Configuration;
-using Raft.Actors.Groups;
-using Raft.Actors.Monitoring;
+using Raft.Actors.Membership;
+using Raft.Actors.Planning;
 using Raft.Actors.Protocol;
 using Raft.Actors.Watching;
 using Raft.Simulation.Clusters;
-using Raft.Simulation.Network;
 
 namespace Raft.Simulation.Catalog;
 
 /// <summary>Runs the real reconciler in a simulated process, and the real balancer while it leads the system group.</summary>
 #pragma warning disable CA1001 // A source of cancellation without a timer holds nothing.
-internal sealed class CatalogProcess : IGroupProcess<CreatedNode>, IBalancedGroups, ICatalogProcess
+internal sealed class CatalogProcess : IPlacedProcess, ICatalogProcess
 #pragma warning restore CA1001
 {
     private readonly CreatedGroups _groups;
@@ -20,37 +19,43 @@ internal sealed class CatalogProcess : IGroupProcess<CreatedNode>, IBalancedGrou
     private readonly HostProcess _process;
     private readonly ProcessAccess _access;
     private readonly ProcessTasks _tasks;
-    private readonly GroupReconciler<CreatedNode> _reconciler;
-    private readonly LeaderBalancer _balancer;
+    private readonly PlannerContext _context;
     private CancellationTokenSource? _leads;
 
     public CatalogProcess(CreatedGroups groups, CatalogMachine machine, HostProcess process)
     {
         (_groups, _machine, _process) = (groups, machine, process);
-        var (settings, scheduler) = (machine.SystemNode.Settings, SystemGroup.System.Scheduler);
+        var settings = machine.SystemNode.Settings;
         _access = new ProcessAccess(machine, process);
         _tasks = _access.Tasks;
-        _reconciler = new GroupReconciler<CreatedNode>(this, settings, _access.StartClient(), NoLogger.Instance);
-        _balancer = new LeaderBalancer(this, settings, scheduler, NoLogger.Instance);
-        _tasks.Post(() => _ = _reconciler.RunAsync());
+        var reconciler = new ReplicaReconciler(this, settings, _access.StartClient(), NoLogger.Instance, _ => { });
+        _context = new PlannerContext(this, settings, reconciler.Follower, NoLogger.Instance);
+        _tasks.Post(() => _ = reconciler.RunAsync());
     }
 
     public bool HasEnded => _process.IsDead;
 
+    public TimeSpan Now => SystemGroup.System.Scheduler.MonotonicClock;
+
+    public IReadOnlyList<RaftMember> Known => SystemGroup.Settings.Members;
+
+    public IReadOnlyList<CatalogEntry> OfProgram => [];
+
     private SimulatedGroup SystemGroup => _machine.SystemNode.Group;
 
     /// <summary>Returns the node that the process finds under a group's name; null if there is none.</summary>
-    public CreatedNode? Find(string name) => _reconciler.Find(name);
+    public CreatedNode? Find(string name) =>
+        _context.Follower.Reader.Entries.Where(entry => entry.Name == name && !entry.IsDropped).Select(NodeOf).LastOrDefault();
 
     /// <summary>The process has made a step.</summary>
     public void Observe()
     {
         _tasks.Observe();
         var leads = _machine.SystemNode.View.State is { IsRunning: true, Role: RaftRole.Leader };
-        if (leads && _leads is null && _balancer.IsOn)
+        if (leads && _leads is null && Planner.IsNeeded(_context.Settings))
         {
             var token = (_leads = new CancellationTokenSource()).Token;
-            _tasks.Post(() => _ = _balancer.KeepBalancingAsync(token));
+            _tasks.Post(() => _ = new Planner(_context).RunAsync(token));
         }
         else if (!leads && _leads is not null)
         {
@@ -61,14 +66,13 @@ internal sealed class CatalogProcess : IGroupProcess<CreatedNode>, IBalancedGrou
 
     public IAsyncEnumerable<Change> WatchCatalog(ChangePosition after) => _access.WatchCatalog(after);
 
-    public CreatedNode Start(CatalogEntry entry, Func<RaftSettings, RaftSettings> guarded)
+    public Task StartAsync(CatalogEntry entry, IReadOnlyList<RaftMember> first, Func<RaftSettings, RaftSettings> guarded)
     {
-        var node = _groups.Of(entry).Nodes[_machine.Number];
-        node.StartIn(_process, guarded);
-        return node;
+        NodeOf(entry).StartIn(_process, guarded);
+        return Task.CompletedTask;
     }
 
-    public Task StopAsync(CreatedNode group) => _access.StopAsync(group);
+    public Task StopAsync(CatalogEntry entry) => _access.StopAsync(NodeOf(entry));
 
     public Task DeleteJournalAsync(CatalogEntry entry)
     {
@@ -77,43 +81,28 @@ internal sealed class CatalogProcess : IGroupProcess<CreatedNode>, IBalancedGrou
         return _access.DeleteJournalAsync(node, newStart: null);
     }
 
-    public async Task FindLeaderAsync(CatalogEntry entry)
-    {
-        var nodes = _groups.Of(entry).Nodes.Select(node => node.Endpoint);
-        var answers = await AskAllAsync(nodes, SystemGroup.Settings.ElectionTimeoutMax, default).ConfigureAwait(false);
-        NodeView[] seen = [.. answers.OfType<NodeStatus>().Select(s => new NodeView(new(s.NodeId, ""), s, Down: null))];
-        if (ClusterView.FindLeader(seen) is null) throw new NoAnswerException($"{entry.Id} has no leader.");
-    }
-
     public Task PauseAsync(TimeSpan time) => _tasks.PauseAsync(time);
 
-    public async Task PauseAsync(TimeSpan time, CancellationToken cancellationToken)
+    public Task<object?> AskNodeAsync(GroupId group, NodeId node, object message, TimeSpan timeout)
     {
-        await _tasks.PauseAsync(time).ConfigureAwait(false);
-        cancellationToken.ThrowIfCancellationRequested();
+        if (message is TransferLeadership { Target: { } to }) _groups.OnTransfer(new LeaderMove(group, node, to));
+        var endpoint = group == _context.Settings.Group
+            ? SystemGroup.Nodes.First(one => one.View.Id == node).SupervisorEndpoint
+            : _groups.All.FirstOrDefault(one => one.Entry.Id == group)?[node].Endpoint;
+        return endpoint is null ? Task.FromResult<object?>(null) : _access.AskAsync(endpoint, message, timeout);
     }
 
-    public Task<NodeStatus?[]> AskSystemGroupAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
-        AskAllAsync(SystemGroup.Nodes.Select(node => node.SupervisorEndpoint), timeout, cancellationToken);
+    public ProcessFacts Describe() => throw NotPlanned();
 
-    public Task<NodeStatus?[]> AskOwnNodesAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
-        AskAllAsync(_reconciler.Groups.Select(node => node.Endpoint), timeout, cancellationToken);
+    public int ReplicasOf(CatalogEntry entry) => throw NotPlanned();
 
-    public async Task<bool> TransferAsync(LeaderMove move, TimeSpan timeout, CancellationToken cancellationToken)
-    {
-        cancellationToken.ThrowIfCancellationRequested();
-        if (_reconciler.Groups.FirstOrDefault(node => node.Group.Entry.Id == move.Group) is not { } own) return false;
-        _groups.OnTransfer(move);
-        var answer = await _access.AskAsync(own.Endpoint, new TransferLeadership(move.To), timeout).ConfigureAwait(false);
-        return answer is LeadershipTransferred ? true : throw new NoAnswerException($"{move.Group} was not transferred.");
-    }
+    public TimeSpan? MissedSince(NodeId node) => throw NotPlanned();
 
-    private async Task<NodeStatus?[]> AskAllAsync(
-        IEnumerable<Endpoint> nodes, TimeSpan timeout, CancellationToken cancellationToken)
-    {
-        cancellationToken.ThrowIfCancellationRequested();
-        var answers = await Task.WhenAll(nodes.Select(node => _access.AskAsync(node, GetStatus.Instance, timeout)))
-            .ConfigureAwait(false);
-        return [.. answers.Select(answer => answer as NodeStatus)];
-    }
+    public Task<bool> HasJournalAsync(CatalogEntry entry) => throw NotPlanned();
+
+    public Task<ProcessReport?> AskProcessAsync(NodeId node, TimeSpan timeout) => throw NotPlanned();
+
+    private static NotSupportedException NotPlanned() => new("Only a process with raft.placement on needs this.");
+
+    private CreatedNode NodeOf(CatalogEntry entry) => _groups.Of(entry).Nodes[_machine.Number];
 }

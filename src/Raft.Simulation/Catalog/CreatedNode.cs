@@ -1,10 +1,10 @@
 using Akka.Actor;
-using Raft.Actors.Catalog;
 using Raft.Actors.Configuration;
 using Raft.Actors.Events;
 using Raft.Actors.Links;
 using Raft.Actors.Membership;
 using Raft.Actors.Nodes;
+using Raft.Actors.Planning;
 using Raft.Actors.Protocol;
 using Raft.Actors.Runtime;
 using Raft.Actors.StateMachines;
@@ -60,7 +60,7 @@ internal sealed class CreatedNode : IDiskObserver, IDisposable
 
     public void StartIn(HostProcess process, Func<RaftSettings, RaftSettings> guarded)
     {
-        var members = GroupProcess.MembersFor([.. Group.Entry.Members.Select(RaftMember.Parse)], _self);
+        var members = FullReplication.MembersOf(Group.Entry, _self);
         var settings = guarded(SimulatedSettings.OfCreated(Id, Group.Entry.Id, members, CreatedGroups.SettingsOfCreated));
         StartIn(process, settings, () => new PlainStore());
     }

@@ -1,6 +1,8 @@
+using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Hosting;
+using Akka.Persistence;
 
 namespace Raft.Actors.Configuration;
 
@@ -27,5 +29,24 @@ internal sealed class DefaultJournal(string plugin) : Setup
         if (present == own) return;
         var nodes = present is { Length: > 0 } ? $"{own}.node-journal = {HoconText.Quoted(present)}" : "";
         builder.AddHocon($"{Key} = {HoconText.Quoted(own)}\n{nodes}", HoconAddMode.Prepend);
+    }
+
+    /// <exception cref="RaftConfigurationException">The journal of the nodes is missing, or is in memory.</exception>
+    public static void RequireDurable(ActorSystem system, RaftSettings settings)
+    {
+        const string InMemory = "akka.persistence.journal.inmem";
+        const string InMemoryClass = "Akka.Persistence.Journal.MemoryJournal";
+        Persistence.Instance.Apply(system);
+        var config = system.Settings.Config;
+        var named = OfNodes(config) ?? config.GetString(Key);
+        var plugin = named is { Length: > 0 } ? named : InMemory;
+        if (!config.HasPath($"{plugin}.class"))
+            throw new RaftConfigurationException($"{Key} is '{plugin}', but no section of that name has a class.");
+        var journal = config.GetString($"{plugin}.class");
+        if (!settings.AllowsInMemoryJournal && journal.Contains(InMemoryClass, StringComparison.Ordinal))
+            throw new RaftConfigurationException(
+                $"{Key} is an in-memory journal, so this node would forget its votes at a restart and "
+                + "could lose the group's data. Configure a durable journal, or set raft.allow-in-memory-journal = on to try "
+                + "things out.");
     }
 }

@@ -41,31 +41,6 @@ public static class RaftConfig
             : named;
     }
 
-    /// <summary>
-    /// The configuration of a group that was created at run time: <c>raft.groups.NAME</c> overrides the section of the system
-    /// group.
-    /// </summary>
-    /// <param name="config">The configuration of the ActorSystem.</param>
-    /// <param name="system">The settings of the system group, whose journals are in the same place.</param>
-    /// <param name="name">The group's name.</param>
-    /// <param name="id">The group's id.</param>
-    /// <param name="members">The members that bootstrap the group.</param>
-    internal static Config ForCreated(
-        Config config, RaftSettings system, string name, GroupId id, IEnumerable<RaftMember> members)
-    {
-        var own = ConfigurationFactory.ParseString(
-            $"""
-            raft.group = {HoconText.Quoted(id.Value)}
-            raft.journal-cluster = {HoconText.Quoted(system.JournalCluster?.Value ?? "")}
-            raft.bootstrap-expect = 0
-            raft.members = [{string.Join(", ", members.Select(member => HoconText.Quoted(member.ToString())))}]
-            """);
-        var shared = ForGroup(config, system.Group);
-        return config.GetConfig(PathOf(new GroupId(name))) is { } section
-            ? own.WithFallback(section.Root.AtKey("raft")).WithFallback(shared)
-            : own.WithFallback(shared);
-    }
-
     /// <summary>Returns whether a group has <c>raft.placement</c> on.</summary>
     /// <exception cref="RaftConfigurationException">The value is wrong.</exception>
     internal static bool IsPlaced(Config config, GroupId group)
@@ -83,18 +58,22 @@ public static class RaftConfig
         config.GetConfig(PathOf(system)),
         Above("raft { max-state-bytes = 0, skip-commands = \"\" }", section: null, ForGroup(config, like)));
 
-    /// <summary>The configuration of a node of a placed group, whose members only the planner changes.</summary>
+    /// <summary>The configuration of a replica of a group in the catalogue.</summary>
     /// <param name="config">The configuration of the ActorSystem.</param>
     /// <param name="ofKind">The configuration below the group's own section.</param>
     /// <param name="name">The group's name.</param>
     /// <param name="id">The group's id.</param>
     /// <param name="first">The members that bootstrap the group; empty for a node that only joins it.</param>
-    internal static Config ForPlaced(
-        Config config, Config ofKind, string name, GroupId id, IReadOnlyList<RaftMember> first) => Above(
+    /// <param name="kind">The settings that follow from <paramref name="ofKind"/>.</param>
+    internal static Config ForCataloged(
+        Config config, Config ofKind, string name, GroupId id, IReadOnlyList<RaftMember> first, RaftSettings kind) => Above(
         $$"""
-        raft { group = {{HoconText.Quoted(id.Value)}}, placement = on, join = off, dead-node-timeout = 0s }
+        raft.group = {{HoconText.Quoted(id.Value)}}
         raft.members = [{{string.Join(", ", first.Select(member => HoconText.Quoted(member.ToString())))}}]
         {{(first.Count > 0 ? "raft.bootstrap-expect = 0" : "raft { bootstrap-expect = 9, cluster-id = \"\" }")}}
+        {{(kind.IsPlacementOn
+            ? "raft { placement = on, join = off, dead-node-timeout = 0s }"
+            : $"raft.journal-cluster = {HoconText.Quoted(kind.JournalCluster?.Value ?? "")}")}}
         """,
         config.GetConfig(PathOf(new GroupId(name))),
         ofKind);

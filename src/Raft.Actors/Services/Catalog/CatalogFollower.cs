@@ -12,7 +12,7 @@ namespace Raft.Actors.Catalog;
 /// </summary>
 internal sealed class CatalogFollower
 {
-    /// <summary>The pause before work is tried again that failed.</summary>
+    /// <summary>The pause after an unexpected failure.</summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
 
     private readonly IFollowingProcess _process;
@@ -84,13 +84,10 @@ internal sealed class CatalogFollower
     }
 
     /// <summary>Does something for a group until it succeeds or the process ends.</summary>
-    /// <param name="entry">The group.</param>
-    /// <param name="work">The work.</param>
-    /// <param name="pause">The pause after a failure; null for a few seconds.</param>
-    public async Task RepeatAsync(CatalogEntry entry, Func<Task> work, TimeSpan? pause = null)
+    public async Task RepeatAsync(CatalogEntry entry, Func<Task> work)
     {
         while (!_process.HasEnded && !await TryAsync(entry, work).ConfigureAwait(false))
-            await _process.PauseAsync(pause ?? RetryPause).ConfigureAwait(false);
+            await _process.PauseAsync(_settings.PlacementInterval).ConfigureAwait(false);
     }
 
     /// <summary>Tells the catalogue that a host has no journal of a group any more.</summary>

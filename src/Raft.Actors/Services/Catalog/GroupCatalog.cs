@@ -78,6 +78,8 @@ internal sealed class GroupCatalog()
             return present.Kind == create.Kind
                 ? new CatalogResult(present)
                 : new CatalogResult(present, $"There is a group {present.Name} already, of the kind {present.Kind}.");
+        if (create.IsOfProgram && _entries.Values.Any(entry => entry.IsOfProgram && entry.Name == create.Name))
+            return new CatalogResult(Entry: null, $"The group {create.Name} was dropped, and its name can't be used again.");
         if (_entries.Count >= create.Limit)
             return new CatalogResult(
                 Entry: null,
@@ -104,6 +106,10 @@ internal sealed class GroupCatalog()
             return _entries.GetValueOrDefault(created) is { IsFormed: false, IsOfProgram: false } unformed
                 ? Put(context, unformed with { IsDropped = true })
                 : new CatalogResult(Entry: null, "The group has had a leader.");
+        if (command.DropUnused is { } unused)
+            return _entries.GetValueOrDefault(unused) is { IsDropped: false } entry
+                ? Put(context, entry with { IsDropped = true, Hosts = [.. entry.Hosts.Union([CatalogEntry.FormedMark])] })
+                : new CatalogResult(Entry: null);
         var (next, refused) = PlacementRules.Change(Table, command, _entries.Values, context.Index.Value);
         return next is null ? new CatalogResult(Entry: null, refused) : Put(context, next);
     }

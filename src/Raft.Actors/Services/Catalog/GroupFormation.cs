@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Raft.Actors.Clients;
-using Raft.Actors.Groups;
 
 namespace Raft.Actors.Catalog;
 
@@ -27,16 +26,6 @@ internal sealed class GroupFormation(RaftClient<CatalogCommand, CatalogResult, C
         !_new.TryGetValue(entry.Created, out var isConfirmed) ? "the group was formed before, so it waits for its members"
         : isConfirmed ? null
         : "it waits until the leader of the system group confirms that the group is new";
-
-    /// <summary>Lets the node bootstrap a group that is new, and records that the group is formed once it has a leader.</summary>
-    /// <exception cref="NoAnswerException">The group has no leader yet; call it again.</exception>
-    /// <exception cref="RaftClientException">The system group has no leader; call it again.</exception>
-    public async Task AccompanyAsync(CatalogEntry entry, Func<CatalogEntry, Task> findLeader)
-    {
-        if (!await ConfirmAsync(entry).ConfigureAwait(false)) return;
-        await findLeader(entry).ConfigureAwait(false);
-        await RecordAsync(entry, CancellationToken.None).ConfigureAwait(false);
-    }
 
     /// <summary>Lets the node bootstrap a group if the leader of the system group says that it is new.</summary>
     /// <returns>Whether it is new.</returns>

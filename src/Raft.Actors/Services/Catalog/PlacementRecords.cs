@@ -93,6 +93,9 @@ internal sealed record PlacementCommand
     /// <summary>Drops the group with this <see cref="CatalogEntry.Created"/>, unless it has had a leader.</summary>
     public long? DropUnformed { get; init; }
 
+    /// <summary>Drops the group with this <see cref="CatalogEntry.Created"/>, which the program no longer has.</summary>
+    public long? DropUnused { get; init; }
+
     /// <summary>Replaces a note, unless another command has done so.</summary>
     public StoredNote? Note { get; init; }
 

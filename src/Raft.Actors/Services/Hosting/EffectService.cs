@@ -17,7 +17,7 @@ namespace Raft.Actors.Hosting;
 /// }
 /// </code>
 /// </example>
-/// <param name="group">This process's node of the group.</param>
+/// <param name="group">The group.</param>
 public abstract class EffectService(RaftGroup group) : BackgroundService
 {
     /// <summary>Delivers one effect. If it throws, it is called again after a pause.</summary>

@@ -21,7 +21,7 @@ namespace Raft.Actors.Hosting;
 /// }
 /// </code>
 /// </example>
-/// <param name="group">This process's node of the group.</param>
+/// <param name="group">The group.</param>
 public abstract class LeaderService(RaftGroup group) : BackgroundService
 {
     /// <summary>The work of the leader. When it returns, it does not run again in this process.</summary>

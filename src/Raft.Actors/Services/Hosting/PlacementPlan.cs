@@ -22,7 +22,9 @@ internal sealed class PlacementPlan
             throw new RaftConfigurationException(
                 $"Placement needs the name {RaftGroups.SystemGroup}, but WithRaft names such a group.");
         System = own ?? new NamedGroup(new GroupId(RaftGroups.SystemGroup), _ => new GroupCatalog(), Groups[0].Options);
-        ConfigOfSystem = RaftConfig.ForPlanning(config, System.Id, (own ?? Groups[0]).Id);
+        ConfigOfSystem = placed.Length == 0
+            ? RaftConfig.ForGroup(config, System.Id)
+            : RaftConfig.ForPlanning(config, System.Id, (own ?? Groups[0]).Id);
     }
 
     /// <summary>The placed groups that the program names.</summary>
@@ -33,12 +35,12 @@ internal sealed class PlacementPlan
 
     public Config ConfigOfSystem { get; }
 
-    /// <summary>Returns the plan; null if no group has <c>raft.placement</c> on.</summary>
+    /// <summary>Returns the plan; null if the service needs no system group.</summary>
     /// <exception cref="RaftConfigurationException">The setting is wrong.</exception>
     public static PlacementPlan? Of(Config config, RaftSetup setup)
     {
         NamedGroup[] placed = [.. setup.Groups.Where(group => RaftConfig.IsPlaced(config, group.Id))];
-        return placed.Length == 0 ? null : new PlacementPlan(config, setup, placed);
+        return placed.Length == 0 && setup.Kinds is null ? null : new PlacementPlan(config, setup, placed);
     }
 
     /// <summary>Checks the settings and the state machine of each kind, since its first node may start much later.</summary>
@@ -65,7 +67,10 @@ internal sealed class PlacementPlan
                 : new PlacedKind(_ => group.StateMachine(services), config, settings);
         }
 
-        return new PlacedProgram(_config, kinds, [.. Groups.Select(group => PlacedProgram.Presume(group.Id, KindOf(group)))]);
+        return new PlacedProgram(_config, kinds, [.. Groups.Select(group => PlacedProgram.Presume(group.Id, KindOf(group)))])
+        {
+            Uncataloged = [.. _setup.Groups.Except([System, .. Groups]).Select(group => group.Id)],
+        };
     }
 
     private static string KindOf(NamedGroup group) =>

@@ -38,7 +38,6 @@ public sealed class RaftGroups : IExtension
     private readonly ExtendedActorSystem _system;
     private readonly Lazy<GroupContext> _context;
     private readonly Dictionary<string, Lazy<HostedGroup>> _groups = [];
-    private readonly Lazy<GroupAdministration>? _created;
     private readonly PlacementPlan? _plan;
     private readonly Lazy<PlacedGroups>? _placed;
     private readonly HashSet<string> _names = [];
@@ -53,11 +52,9 @@ public sealed class RaftGroups : IExtension
         var setup = system.Settings.Setup.Get<RaftSetup>() is { HasValue: true } given ? given.Value : new RaftSetup();
         _plan = PlacementPlan.Of(system.Settings.Config, setup);
         if (_plan is { } plan) _placed = new Lazy<PlacedGroups>(() => Place(plan));
-        else if (setup.Kinds is { } kinds) _created = new Lazy<GroupAdministration>(() => Administer(kinds));
         var checks = new CheckedService(this, [.. setup.Groups.Select(group => group.Id.Value)]);
         Readiness = new ProcessReadiness(checks.List, checks.IsCompleteAsync);
-        _ignoresOtherSections = (setup.Kinds ?? (object?)_plan) is not null
-            || setup.Groups.Any(group => group.Options.IgnoresOtherSections);
+        _ignoresOtherSections = _plan is not null || setup.Groups.Any(group => group.Options.IgnoresOtherSections);
         NamedGroup[] named = [.. _plan is null ? setup.Groups : setup.Groups.Union([_plan.System])];
         _recovery = new ServiceRecovery(system, named, ConfigOf);
         foreach (var group in named)
@@ -79,14 +76,12 @@ public sealed class RaftGroups : IExtension
     /// <summary>Shows where the replicas are, and drains processes; null unless a group has <c>raft.placement</c> on.</summary>
     public RaftPlacement? Placement => _placed?.Value.Operations;
 
-    /// <summary>Gets this process's node of a group, and starts it if necessary.</summary>
+    /// <summary>Gets a group, and starts it if necessary. It stays valid while placement moves its replicas.</summary>
     /// <param name="name">The group's name; null for the only group of <c>WithRaft</c>.</param>
     /// <exception cref="RaftConfigurationException">A setting of the group is wrong.</exception>
-    /// <exception cref="InvalidOperationException">
-    /// There is no such group, or there are several and the name is null; or it is placed, so that its node comes and goes.
-    /// </exception>
-    public RaftGroup GetGroup(string? name = null) => Reach(name) as RaftGroup ?? throw new InvalidOperationException(
-        $"The Raft group {NameOr(name)} is placed, so no process keeps a node of it: use GetClient, Reach or RunWithNode.");
+    /// <exception cref="InvalidOperationException">There is no such group, or there are several and the name is null.</exception>
+    public RaftGroup GetGroup(string? name = null) =>
+        Reach(name) as RaftGroup ?? Cataloged!.Nodes.HandleOf(Cataloged.Routes.Find(NameOr(name)) ?? throw NoSuchGroup(name));
 
     /// <summary>Gets a group as this process reaches it: through its node, or as a gateway if the group is placed.</summary>
     /// <param name="name">The group's name; null for the only group of <c>WithRaft</c>.</param>
@@ -95,8 +90,8 @@ public sealed class RaftGroups : IExtension
     public IRaftGroup Reach(string? name = null) => Serve(name).Reached!;
 
     /// <summary>
-    /// Runs work whenever this process has a node of a placed group, such as <see cref="RaftGroup.DeliverEffectsAsync"/> or
-    /// <see cref="RaftGroup.RunAsLeaderAsync"/>. Call it once in every process. What the work throws is logged.
+    /// Runs work whenever this process has a replica of a placed group, and logs what it throws. Effects and the leader's work
+    /// don't need this: call them on the result of <see cref="GetGroup"/>.
     /// </summary>
     /// <param name="name">The group's name, as passed to <c>WithRaft</c>.</param>
     /// <param name="work">Gets the node, and a token that is cancelled before the node stops.</param>
@@ -106,7 +101,7 @@ public sealed class RaftGroups : IExtension
         ArgumentNullException.ThrowIfNull(work);
         var group = _plan?.Groups.FirstOrDefault(group => group.Id.Value == name && group.Set is null)
             ?? throw new InvalidOperationException($"WithRaft names no placed group {name}: use GetGroup for one that is not.");
-        _placed!.Value.Nodes.RunWithEach(PlacedProgram.KindOf(group.Id), (_, node, stops) => work(node, stops));
+        _placed!.Value.Nodes.RunWithEach(entry => entry.Id == group.Id, (_, node, stops) => work(node, stops));
     }
 
     /// <summary>
@@ -121,32 +116,27 @@ public sealed class RaftGroups : IExtension
             ?? Cataloged?.ClientOf(Serve(name).Name) ?? throw NoSuchGroup(name);
 
     /// <summary>
-    /// Creates a group on all nodes of the service and waits until it has a leader. An existing group with this name and kind
-    /// is left unchanged, so the call can be repeated. The members are the voters of the system group.
+    /// Creates a group and waits until it has a leader. An existing group with this name and kind is left unchanged, so the call
+    /// can be repeated. The members are the voters of the system group, unless placement chooses them.
     /// </summary>
     /// <param name="name">The group's name: 1 to 40 letters, digits, dots, dashes and underscores.</param>
     /// <param name="kind">The kind of its state machine, as added in <c>WithRaftGroups</c>.</param>
     /// <param name="cancellationToken">Stops waiting. The group may still be created.</param>
-    /// <returns>This process's node of the group.</returns>
+    /// <returns>The group.</returns>
     /// <exception cref="GroupRefusedException">The group was not created; the message says why.</exception>
     /// <exception cref="NoAnswerException">
     /// The system group has no leader; or the new group has none yet, because a member is missing. The message says which.
     /// </exception>
     /// <exception cref="RaftClientException">The system group did not confirm the command. Repeat the call.</exception>
-    /// <exception cref="InvalidOperationException">
-    /// <c>WithRaftGroups</c> was not called; or the service uses placement, and needs <see cref="EnsureAsync"/>.
-    /// </exception>
+    /// <exception cref="InvalidOperationException"><c>WithRaftGroups</c> was not called.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task<RaftGroup> CreateAsync(string name, string kind, CancellationToken cancellationToken = default)
     {
-        if (_placed is not null)
-            throw new InvalidOperationException("With placement, this process may get no node of a new group: call EnsureAsync.");
-        if (_groups.ContainsKey(name)) throw new GroupRefusedException($"WithRaft already has a group {name}.");
-        var created = await Created.CreateAsync(name, kind, cancellationToken).ConfigureAwait(false);
-        return created.Group ?? throw new GroupRefusedException($"The group {name} can't run here: {created.Problem}.");
+        await EnsureAsync(name, kind, cancellationToken).ConfigureAwait(false);
+        return GetGroup(name);
     }
 
-    /// <summary>Like <see cref="CreateAsync"/>, but also with placement, where this process may get no node.</summary>
+    /// <summary>Like <see cref="CreateAsync"/>, but returns only the group's id.</summary>
     /// <param name="name">The group's name.</param>
     /// <param name="kind">The kind of its state machine, as added in <c>WithRaftGroups</c>.</param>
     /// <param name="cancellationToken">Stops waiting. The group may still be created.</param>
@@ -156,18 +146,21 @@ public sealed class RaftGroups : IExtension
     /// <exception cref="RaftClientException">The system group did not confirm the command. Repeat the call.</exception>
     public async Task<GroupId> EnsureAsync(string name, string kind, CancellationToken cancellationToken = default)
     {
-        if (_placed is null) return (await CreateAsync(name, kind, cancellationToken).ConfigureAwait(false)).Settings.Group;
-        if (_names.Contains(name)
-            || _plan!.Groups.Any(g => g.Set is { } set && name.StartsWith($"{set.Name}-", StringComparison.Ordinal)))
+        if (_names.Contains(name)) throw new GroupRefusedException($"WithRaft already has a group {name}.");
+        if (_plan?.Groups.Any(g => g.Set is { } set && name.StartsWith($"{set.Name}-", StringComparison.Ordinal)) == true)
             throw new GroupRefusedException($"The name {name} belongs to the program's own groups.");
-        if (!NameRule.IsValid(kind))
+        if (kind.Contains(' ', StringComparison.Ordinal))
             throw new GroupRefusedException($"The group {name} was not created: '{kind}' is not a kind.");
-        return (await _placed.Value.CreateAsync(name, kind, cancellationToken).ConfigureAwait(false)).Id;
+        var created = await Administration.CreateAsync(name, kind, cancellationToken).ConfigureAwait(false);
+        return Cataloged!.Serve(name)?.Problem is { } problem
+            ? throw new GroupRefusedException($"The group {name} can't run here: {problem}.")
+            : created.Id;
     }
 
     /// <summary>
-    /// Drops a group that was created at run time. Each process stops its node and deletes its data; a process that is down does
-    /// so when it runs again. A group that gets the name later starts empty.
+    /// Drops a group that was created at run time, or a placed one that no process has in its program any more. Each process
+    /// deletes its data; a process that is down does so when it runs again. A group that is created with the name later starts
+    /// empty, but <c>WithRaft</c> can't use the name of its dropped group again.
     /// </summary>
     /// <param name="name">The group's name.</param>
     /// <param name="cancellationToken">Stops waiting. The group may still be dropped.</param>
@@ -181,7 +174,7 @@ public sealed class RaftGroups : IExtension
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public Task<bool> DropAsync(string name, CancellationToken cancellationToken = default) => _names.Contains(name)
         ? throw new GroupRefusedException($"The group {name} belongs to the program (WithRaft), so it can't be dropped.")
-        : (Cataloged ?? Created).DropAsync(name, cancellationToken);
+        : Administration.DropAsync(name, cancellationToken);
 
     /// <summary>Lists all groups that this process knows, first those of <c>WithRaft</c>.</summary>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -200,7 +193,7 @@ public sealed class RaftGroups : IExtension
             entry.Name,
             entry.BelongsToProgram ? null : entry.Kind,
             entry.Id,
-            NodesOf(entry).AskAllAsync(StatusTimeout, cancellationToken)));
+            Cataloged!.Routes.NodesOf(entry).AskAllAsync(StatusTimeout, cancellationToken)));
         return await Task.WhenAll([.. configured, .. cataloged]).ConfigureAwait(false);
     }
 
@@ -218,7 +211,7 @@ public sealed class RaftGroups : IExtension
     internal IEnumerable<RaftGroup> NodesAddedTo(string first) => _placed?.Value.NodesAddedTo(first) ?? [];
 
     /// <summary>This process's node of the system group; null without <c>WithRaftGroups</c> and placement.</summary>
-    internal RaftGroup? Catalog => _created is null && _placed is null ? null : _groups[SystemGroup].Value.Group;
+    internal RaftGroup? Catalog => _placed is null ? null : _groups[SystemGroup].Value.Group;
 
     /// <summary>The nodes in the Akka cluster, also if this process has none; null without Akka.Cluster.</summary>
     internal NodeDirectory? NodesOfCluster => _context.Value.NodesOfCluster;
@@ -249,13 +242,10 @@ public sealed class RaftGroups : IExtension
     }
 
     /// <summary>The groups of the system group's catalogue; null if there is none.</summary>
-    internal ICatalogedGroups? Cataloged => _placed?.Value ?? (ICatalogedGroups?)_created?.Value;
+    internal PlacedGroups? Cataloged => _placed?.Value;
 
-    private GroupAdministration Created => _created?.Value ?? throw new InvalidOperationException(
+    private GroupAdministration Administration => Cataloged?.Administration ?? throw new InvalidOperationException(
         "Groups can't be created at run time: call WithRaftGroups to add a system group.");
-
-    /// <inheritdoc cref="ICatalogedGroups.NodesOf"/>
-    internal GroupNodes NodesOf(CatalogEntry entry) => (Cataloged ?? Created).NodesOf(entry);
 
     /// <summary>
     /// Starts all groups that are not running yet. Registers the node of each group whose state machine's class no other group
@@ -273,22 +263,6 @@ public sealed class RaftGroups : IExtension
         _ = Cataloged;
     }
 
-    private GroupAdministration Administer(IReadOnlyDictionary<string, Func<IServiceProvider, IStateMachine>> kinds)
-    {
-        var system = _groups[SystemGroup].Value;
-        var services = Services;
-        var created = new GroupAdministration(
-            _system,
-            system.Group,
-            system.Client,
-            system.Directory,
-            kinds.ToDictionary(kind => kind.Key, kind => (Func<IStateMachine>)(() => kind.Value(services))));
-        IEnumerable<RaftGroup?> Balanced() => _groups.Where(group => group.Key != SystemGroup)
-            .Select(RaftGroup? (group) => group.Value.Value.Group).Concat(created.All.Select(group => group.Group));
-        _ = new BalancedGroups(_system, system.Group, Balanced).RunAsync();
-        return created;
-    }
-
     private PlacedGroups Place(PlacementPlan plan)
     {
         var system = _groups[SystemGroup].Value;
@@ -298,7 +272,7 @@ public sealed class RaftGroups : IExtension
 
     /// <summary>The system group is meant only if there is no other.</summary>
     private string[] Meant =>
-        [.. _names.Where(name => _names.Count == 1 || (_created ?? (object?)_placed) is null || name != SystemGroup)];
+        [.. _names.Where(name => _names.Count == 1 || _placed is null || name != SystemGroup)];
 
     private string NameOr(string? name) => name ?? (Meant is [var sole] ? sole : throw NoSuchGroup(name));
 

@@ -108,7 +108,7 @@ internal sealed class ServiceBackupTaking(RaftGroups groups, NodeId? node, bool 
     /// writes before the catalogue knows of its leader, and without this process, so all its nodes are asked.
     /// </summary>
     private async Task<bool> HasStateAsync(CatalogEntry entry, CancellationToken cancellationToken) => entry.IsFormed
-        || (await groups.NodesOf(entry).AskAllAsync(StatusTimeout, cancellationToken).ConfigureAwait(false))
+        || (await groups.Cataloged!.Routes.NodesOf(entry).AskAllAsync(StatusTimeout, cancellationToken).ConfigureAwait(false))
             .Any(view => view.Status?.LastLogIndex.Value > 0);
 
     private async Task<RaftBackup[]?> TakeHeldAsync(

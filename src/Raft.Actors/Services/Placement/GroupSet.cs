@@ -40,7 +40,8 @@ internal sealed class GroupSet(string name, PlacedGroups placed) : IGroupSet
     /// <summary>Runs work with each node of these groups that this process gets. Call it before the process is ready.</summary>
     /// <param name="work">Gets the group's number, the node, and a token that is cancelled before the node stops.</param>
     public void RunWithEachNode(Func<int, RaftGroup, CancellationToken, Task> work) =>
-        placed.Nodes.RunWithEach(KindOf(name), (entry, node, stops) => work(NumberOf(entry.Name), node, stops));
+        placed.Nodes.RunWithEach(
+            entry => entry.Kind == KindOf(name), (entry, node, stops) => work(NumberOf(entry.Name), node, stops));
 
     /// <summary>Waits until this process has a newer note than this version.</summary>
     public Task WhenNoteChangesAsync(long version, CancellationToken cancellationToken) =>
@@ -53,7 +54,7 @@ internal sealed class GroupSet(string name, PlacedGroups placed) : IGroupSet
         {
             try
             {
-                await placed.CreateAsync(NameOf(number), KindOf(name), cancellationToken).ConfigureAwait(false);
+                await placed.Administration.CreateAsync(NameOf(number), KindOf(name), cancellationToken).ConfigureAwait(false);
             }
             catch (NoAnswerException) when (placed.Routes.Find(NameOf(number)) is { IsFormed: false } unformed)
             {

@@ -9,8 +9,8 @@ using Raft.Actors.Planning;
 
 namespace Raft.Actors.Placement;
 
-/// <summary>Puts the parts of placement together in a process, and creates and drops placed groups. Thread-safe.</summary>
-internal sealed class PlacedGroups : ICatalogedGroups
+/// <summary>Runs and finds the groups of the catalogue in a process, under either policy of placement. Thread-safe.</summary>
+internal sealed class PlacedGroups
 {
     /// <summary>The first phase of a shutdown, in <c>hosting.conf</c>.</summary>
     private const string DrainPhase = "raft-drain";
@@ -32,11 +32,15 @@ internal sealed class PlacedGroups : ICatalogedGroups
         var process = new PlacedProcess(system, systemNode, directory, program, Nodes);
         var reconciler = new ReplicaReconciler(process, settings, client, log, Follow);
         Context = new PlannerContext(process, settings, reconciler.Follower, log);
-        Operations = new RaftPlacement(Context);
-        process.Serve(new ProcessReporter(process, settings, reconciler));
+        Administration = new GroupAdministration(this, program, directory);
         foreach (var entry in program.Groups) Nodes.Announce(entry);
         _ = reconciler.RunAsync();
-        _ = PlanAsync(system);
+        if (Planner.IsNeeded(settings)) _ = PlanAsync(system);
+
+        // A report tells the planner that a process has placement on.
+        if (!settings.IsPlacementOn) return;
+        Operations = new RaftPlacement(Context);
+        process.Serve(new ProcessReporter(process, settings, reconciler));
         if (settings.DrainOnStop == TimeSpan.Zero) return;
         var shutdown = CoordinatedShutdown.Get(system);
         shutdown.AddTask(DrainPhase, DrainPhase, async () =>
@@ -58,17 +62,25 @@ internal sealed class PlacedGroups : ICatalogedGroups
 
     public PlannerContext Context { get; }
 
-    public RaftPlacement Operations { get; }
+    public GroupAdministration Administration { get; }
 
-    public IEnumerable<CatalogEntry> Entries => Routes.Entries;
+    /// <summary>Null under <see cref="FullReplication"/>.</summary>
+    public RaftPlacement? Operations { get; }
 
-    public IEnumerable<ServedGroup> All => Entries.Select(Serve);
+    /// <summary>The groups that this process knows, in the order of their creation.</summary>
+    public IEnumerable<CatalogEntry> Entries => Routes.Entries.Where(entry => IsPlanned || Serve(entry) is not null);
 
+    /// <summary>The same groups, as this process reaches them.</summary>
+    public IEnumerable<ServedGroup> All => Routes.Entries.Select(Serve).OfType<ServedGroup>();
+
+    private bool IsPlanned => SystemNode.Settings.IsPlacementOn;
+
+    /// <summary>Returns the group that has a name now; null if this process knows none.</summary>
     public ServedGroup? Serve(string name) => Routes.Find(name) is { } entry ? Serve(entry) : null;
 
-    public IRaftClient? ClientOf(string name) => Routes.Find(name) is null ? null : Routes.ClientOf(name);
-
-    public GroupNodes NodesOf(CatalogEntry entry) => Routes.NodesOf(entry);
+    /// <summary>Returns the process's client of a group; null if it can't reach such a group.</summary>
+    public IRaftClient? ClientOf(string name) =>
+        Routes.Find(name) is not { } entry ? null : IsPlanned ? Routes.ClientOf(name) : Nodes.ClientOf(entry.Id);
 
     /// <summary>Returns this process's nodes of the groups that were added to the set whose first group has this name.</summary>
     public IEnumerable<RaftGroup> NodesAddedTo(string first) =>
@@ -78,53 +90,25 @@ internal sealed class PlacedGroups : ICatalogedGroups
         where node is not null
         select node;
 
-    /// <summary>Creates a group, unless it exists, and waits until the catalogue says that it has had a leader.</summary>
-    /// <inheritdoc cref="GroupCreation.CreateAsync" path="/exception"/>
-    public async Task<CatalogEntry> CreateAsync(string name, string kind, CancellationToken cancellationToken)
+    /// <summary>Where every process has a replica, a process knows a group once it has tried to start its own.</summary>
+    private ServedGroup? Serve(CatalogEntry entry)
     {
-        CatalogEntry.RequireName(name);
-        if (!_program.Kinds.ContainsKey(kind))
-            throw new GroupRefusedException(
-                $"The group {name} was not created: this program knows no kind of group named {kind}.");
-        var (settings, follower) = (Context.Settings, Context.Follower);
-        using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        late.CancelAfter((2 * settings.Client.RequestTimeout) + settings.BootstrapDelay + (4 * settings.PlacementInterval));
-        try
+        var served = new ServedGroup(entry.Name, entry.Id, Nodes.Find(entry.Id));
+        if (!IsPlanned)
+            return served.Group is not null ? served
+                : Nodes.ProblemOf(entry.Id) is { } problem ? served with { Problem = problem } : null;
+        return served with
         {
-            await follower.WhenAsync(() => follower.Reader.Table?.Processes.Count > 0, late.Token).ConfigureAwait(false);
-            var entry = await new GroupCreation(Context).CreateAsync(name, kind, late.Token).ConfigureAwait(false);
-            bool IsFormed() => Routes.Find(name) is { IsFormed: true } found && found.Created == entry.Created;
-            await follower.WhenAsync(() => IsFormed() || follower.Reader.IsDropped(entry.Created), late.Token)
-                .ConfigureAwait(false);
-            return IsFormed() ? entry : throw new GroupRefusedException($"The group {name} has since been dropped.");
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw new NoAnswerException($"The group {name} has no leader yet, because processes are missing. Repeat the call.");
-        }
+            Gateway = Routes.GatewayOf(entry),
+            JournalCluster = Routes.SettingsOf(entry).JournalCluster,
+            HasCalls = _program.Kinds.GetValueOrDefault(entry.Kind)?.HasCalls == true,
+        };
     }
-
-    public async Task<bool> DropAsync(string name, CancellationToken cancellationToken)
-    {
-        var result = await Context.SendAsync(new CatalogCommand { Drop = name }, cancellationToken).ConfigureAwait(false);
-        if (result.Refused is { } why) throw new GroupRefusedException(why);
-        if (result.Entry is not { } entry) return false;
-        await Context.Follower.WhenAsync(() => Routes.Find(name)?.Created != entry.Created, cancellationToken)
-            .ConfigureAwait(false);
-        return true;
-    }
-
-    private ServedGroup Serve(CatalogEntry entry) => new(entry.Name, entry.Id, Nodes.Find(entry.Id))
-    {
-        Gateway = Routes.GatewayOf(entry),
-        JournalCluster = Routes.SettingsOf(entry).JournalCluster,
-        HasCalls = _program.Kinds.GetValueOrDefault(entry.Kind)?.HasCalls == true,
-    };
 
     private void Follow(CatalogEntry entry)
     {
         Routes.Follow(entry);
-        if (!entry.IsDropped) Nodes.Announce(entry);
+        if (!entry.IsDropped && IsPlanned) Nodes.Announce(entry);
     }
 
     private async Task PlanAsync(ActorSystem system)

@@ -39,7 +39,8 @@ internal sealed class PlacedProcess : IPlacedProcess
         _capacity = new NodeCapacity(Settings, JournalSetup.JournalOf(system)?.Disk);
         var machine = Settings.Machine.Length > 0 ? Settings.Machine : System.Net.Dns.GetHostName();
         _facts = new ProcessFacts(Settings.Zone, machine, [.. program.Kinds.Keys]);
-        if (system.Provider is IClusterActorRefProvider) system.ActorOf(ActorProps.Create(() => new ClusterWatch(_missed)));
+        if (Settings.IsPlacementOn && system.Provider is IClusterActorRefProvider)
+            system.ActorOf(ActorProps.Create(() => new ClusterWatch(_missed)));
     }
 
     public bool HasEnded => _system.WhenTerminated.IsCompleted;
@@ -49,6 +50,8 @@ internal sealed class PlacedProcess : IPlacedProcess
     public IReadOnlyList<RaftMember> Known => _directory.Known;
 
     public IReadOnlyList<CatalogEntry> OfProgram => _program.Groups;
+
+    public IEnumerable<GroupId> Uncataloged => _program.Uncataloged;
 
     private RaftSettings Settings => _systemNode.Settings;
 
@@ -69,7 +72,7 @@ internal sealed class PlacedProcess : IPlacedProcess
 
     public int ReplicasOf(CatalogEntry entry) => !_program.Kinds.ContainsKey(entry.Kind)
         ? entry.Placement?.Voters.Count ?? Settings.Replicas
-        : _replicas.GetOrAdd((entry.Name, entry.Kind), _ => _program.SettingsOf(entry, first: []).Replicas);
+        : _replicas.GetOrAdd((entry.Name, entry.Kind), _ => _program.SettingsOf(entry, members: []).Replicas);
 
     public TimeSpan? MissedSince(NodeId node) => _missed.TryGetValue(node, out var since) ? since : null;
 
@@ -92,9 +95,10 @@ internal sealed class PlacedProcess : IPlacedProcess
 
     public Task StopAsync(CatalogEntry entry) => _nodes.StopAsync(entry);
 
+    public void Forget(CatalogEntry entry) => _nodes.Forget(entry);
+
     public Task DeleteJournalAsync(CatalogEntry entry)
     {
-        if (entry.IsDropped) _nodes.Forget(entry.Id);
 #pragma warning disable RS0030 // The number tells this journal from the former one.
         var self = new Incarnation(Settings.NodeId, Random.Shared.NextInt64(1, long.MaxValue));
 #pragma warning restore RS0030

@@ -2,6 +2,7 @@ using Akka.Configuration;
 using Raft.Actors.Catalog;
 using Raft.Actors.Configuration;
 using Raft.Actors.Membership;
+using Raft.Actors.Planning;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 
@@ -31,16 +32,25 @@ internal sealed record PlacedProgram(
     public static CatalogEntry Presume(GroupId group, string kind) =>
         new(group.Value, kind, Created: 0, Members: [], Hosts: [CatalogEntry.FormedMark]) { IsOfProgram = true };
 
+    /// <inheritdoc cref="IPlacedProcess.Uncataloged"/>
+    public IReadOnlyList<GroupId> Uncataloged { get; init; } = [];
+
+    /// <summary>Returns why this process can't run a kind of group, as a clause with a full stop; null if it can.</summary>
+    public string? WhyUnknown(string kind) =>
+        Kinds.ContainsKey(kind) ? null
+        : kind.Contains(' ', StringComparison.Ordinal) ? $"this program has no {kind}."
+        : Kinds.Keys.Where(NameRule.IsValid).Order(StringComparer.Ordinal).ToArray() is [_, ..] known
+            ? $"this program knows no kind of group named {kind}, only {string.Join(", ", known)}."
+        : $"this program knows no kind of group named {kind}.";
+
     /// <summary>Returns the settings of this process's node of a group.</summary>
     /// <param name="entry">The group.</param>
-    /// <param name="first">The members that bootstrap it; empty if the node only joins it.</param>
+    /// <param name="members">Its <c>raft.members</c>; empty if the node only joins a placed group.</param>
     /// <exception cref="RaftConfigurationException">A setting is wrong, or the program does not know the kind.</exception>
-    public RaftSettings SettingsOf(CatalogEntry entry, IReadOnlyList<RaftMember> first)
+    public RaftSettings SettingsOf(CatalogEntry entry, IReadOnlyList<RaftMember> members)
     {
-        var kind = Kinds.GetValueOrDefault(entry.Kind)
-            ?? throw new RaftConfigurationException(
-                $"this program has no {(entry.BelongsToProgram ? "" : "kind ")}{entry.Kind}.");
-        var config = RaftConfig.ForPlaced(Config, kind.Config, entry.Name, entry.Id, first);
+        var kind = Kinds.GetValueOrDefault(entry.Kind) ?? throw new RaftConfigurationException(WhyUnknown(entry.Kind)!);
+        var config = RaftConfig.ForCataloged(Config, kind.Config, entry.Name, entry.Id, members, kind.Settings);
         return new RaftSettings(config) { Recovery = kind.Settings.Recovery };
     }
 }

@@ -58,15 +58,16 @@ internal sealed class ClusterStatus
 
     /// <summary>Asks all processes at the same time.</summary>
     /// <exception cref="NoAnswerException">This process does not belong to the system group.</exception>
-    public static async Task<ClusterStatus> TakeAsync(IPlacedProcess process, RaftSettings settings, CatalogReader reader)
+    public static async Task<ClusterStatus> TakeAsync(PlannerContext context, ReportCollector reports)
     {
-        var timeout = new Inquiries(process, settings).Timeout;
+        var (process, settings, reader) = (context.Process, context.Settings, context.Follower.Reader);
+        var timeout = context.Inquiries.Timeout;
         var own = await process.AskNodeAsync(settings.Group, settings.NodeId, GetStatus.Instance, timeout).ConfigureAwait(false);
         if (own is not NodeStatus system)
             throw new NoAnswerException(
                 $"{settings.NodeId} is unavailable: {(own as NodeDown)?.Reason.TrimEnd('.') ?? "it does not answer"}.");
-        var asked = NodesOf(system, reader.Table).Select(node => process.AskProcessAsync(new NodeId(node), timeout));
-        return new ClusterStatus(process, settings, reader, system, await Task.WhenAll(asked).ConfigureAwait(false));
+        var asked = reports.CollectAsync([.. NodesOf(system, reader.Table).Select(node => new NodeId(node))]);
+        return new ClusterStatus(process, settings, reader, system, await asked.ConfigureAwait(false));
     }
 
     /// <summary>Returns the process that says that it leads a group in the newest term; null if none does.</summary>
@@ -77,6 +78,29 @@ internal sealed class ClusterStatus
     public bool IsSettled(CatalogEntry entry) =>
         entry.Placement is { Move: null } placement && LeaderOf(entry)?.Replica.Leads is { IsChanging: false } leads
         && leads.Cluster == placement.Cluster && leads.Voters.ToHashSet().SetEquals(placement.Voters);
+
+    /// <summary>Returns why a group of the program must not be dropped, as a clause; null if no process needs it.</summary>
+    public string? WhyNeeded(CatalogEntry entry) => Members
+        .Select(node => Reports.GetValueOrDefault(node) is not { } report ? $"{node} does not answer, and may need it"
+            : report.Facts.Kinds.Contains(entry.Kind) ? $"the program of {node} still has it"
+            : report.ChecksDrains ? null
+            : $"{node} runs an earlier release")
+        .FirstOrDefault(why => why is not null);
+
+    /// <summary>Returns who leads the groups whose voters all answer, so that a silent process holds up no other.</summary>
+    public Leaderships ToLeaderships() => new(
+        [
+            .. from entry in Entries
+               where IsSettled(entry) && entry.Placement!.Voters.All(Reports.ContainsKey)
+               let leads = LeaderOf(entry)!.Value
+               select new LedGroup(
+                   entry.Id,
+                   new NodeId(leads.Node),
+                   [.. entry.Placement!.Voters.Select(voter => new NodeId(voter))],
+                   leads.Replica.WritesPerSecond,
+                   IsFixed: leads.Replica.Leads!.Absent.Count > 0),
+        ],
+        Reports.Values.ToDictionary(report => new NodeId(report.Node), report => report.Preference));
 
     /// <summary>Returns what a plan depends on.</summary>
     /// <param name="isLost">Whether a voter of a group has been absent for too long; null if that is not known.</param>

@@ -13,7 +13,8 @@ internal sealed class GroupCreation(PlannerContext context)
     /// <returns>Whether some were missing.</returns>
     public async Task<bool> DeclareAsync(ClusterStatus cluster)
     {
-        var entered = cluster.Entries.Select(entry => entry.Name).ToHashSet();
+        var entered = context.Follower.Reader.Entries.Where(entry => entry.IsOfProgram || !entry.IsDropped)
+            .Select(entry => entry.Name).ToHashSet();
         CatalogEntry[] missing =
             [.. context.Process.OfProgram.Where(entry => !entered.Contains(entry.Name)).Take(PlannerContext.MaxGroupsAtOnce)];
         if (missing.Length == 0 || !cluster.Members.All(node => cluster.Reports.GetValueOrDefault(node)?.HasLooked == true))

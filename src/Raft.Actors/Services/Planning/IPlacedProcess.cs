@@ -17,6 +17,9 @@ internal interface IPlacedProcess : IFollowingProcess
     /// <summary>The groups that the program names, as entries that the catalogue does not have yet.</summary>
     IReadOnlyList<CatalogEntry> OfProgram { get; }
 
+    /// <summary>The groups that the program starts by itself, outside the catalogue, except the system group.</summary>
+    IEnumerable<GroupId> Uncataloged => [];
+
     /// <summary>Returns what the process knows of itself.</summary>
     ProcessFacts Describe();
 
@@ -31,7 +34,7 @@ internal interface IPlacedProcess : IFollowingProcess
 
     /// <summary>Starts the process's node of a group, or something that says why there is none.</summary>
     /// <param name="entry">The group.</param>
-    /// <param name="first">The members that bootstrap the group; empty if the node only joins it.</param>
+    /// <param name="first">The members that the planner chose to bootstrap the group; empty if the node is not one.</param>
     /// <param name="guarded">Adds to the node's settings what it has to ask the reconciler.</param>
     Task StartAsync(CatalogEntry entry, IReadOnlyList<RaftMember> first, Func<RaftSettings, RaftSettings> guarded);
 
@@ -40,6 +43,11 @@ internal interface IPlacedProcess : IFollowingProcess
 
     /// <summary>Deletes the process's journal of a group whose node does not run. If it fails, call it again.</summary>
     Task DeleteJournalAsync(CatalogEntry entry);
+
+    /// <summary>Frees what the process keeps in memory of a dropped group whose node does not run.</summary>
+    void Forget(CatalogEntry entry)
+    {
+    }
 
     /// <summary>Asks a node; the answer is null if none came in time.</summary>
     Task<object?> AskNodeAsync(GroupId group, NodeId node, object message, TimeSpan timeout);

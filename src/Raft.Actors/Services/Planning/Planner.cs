@@ -1,6 +1,7 @@
 using Akka.Event;
 using Raft.Actors.Catalog;
 using Raft.Actors.Clients;
+using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 
@@ -14,9 +15,14 @@ internal sealed class Planner
 {
     private const int RoundsWhileBusy = 4;
 
+    /// <summary>A failed transfer pauses its group's writes, and the next ones may fail for the same reason.</summary>
+    private const int MaxFailedTransfers = 3;
+
     private readonly PlannerContext _context;
     private readonly NodeRegistry _registry;
     private readonly ReplicaMover _mover;
+    private readonly ReportCollector _reports;
+    private readonly FullReplication _everywhere;
     private readonly Debounce<(string Group, string Voter)> _absence = new();
     private TimeSpan _balancedAt;
     private LogIndex _sealedAt;
@@ -25,25 +31,33 @@ internal sealed class Planner
     {
         (_context, _registry, _balancedAt) = (context, new NodeRegistry(context), context.Process.Now);
         _mover = new ReplicaMover(context, _registry);
+        (_reports, _everywhere) = (context.NewCollector(), new FullReplication(context));
     }
+
+    /// <summary>Returns whether the settings leave a planner any work, and let it know for how long it leads.</summary>
+    public static bool IsNeeded(RaftSettings settings) =>
+        settings is { IsPlacementOn: true } or { BalanceInterval.Ticks: > 0, IsPreVoteOn: true, IsCheckQuorumOn: true };
 
     /// <summary>Works until the token is cancelled, because the process leads the system group no more.</summary>
     public async Task RunAsync(CancellationToken leads)
     {
+        var interval = _context.Settings.IsPlacementOn ? _context.Settings.PlacementInterval : _context.Settings.BalanceInterval;
         while (true)
         {
-            var isBusy = await TryRoundAsync().ConfigureAwait(false);
-            await _context.Process.PauseAsync(_context.Settings.PlacementInterval / (isBusy ? RoundsWhileBusy : 1))
-                .ConfigureAwait(false);
+            var isBusy = await TryRoundAsync(leads).ConfigureAwait(false);
+            await _context.Process.PauseAsync(interval / (isBusy ? RoundsWhileBusy : 1)).ConfigureAwait(false);
             leads.ThrowIfCancellationRequested();
         }
     }
 
-    private async Task<bool> TryRoundAsync()
+    private async Task<bool> TryRoundAsync(CancellationToken leads)
     {
         try
         {
-            return await RoundAsync().ConfigureAwait(false);
+            if (_context.Settings.IsPlacementOn) return await RoundAsync(leads).ConfigureAwait(false);
+            var leaderships = await _everywhere.FindLeadershipsAsync().ConfigureAwait(false);
+            await BalanceAsync(leaderships, int.MaxValue, leads).ConfigureAwait(false);
+            return false;
         }
         catch (Exception e) when (e is RaftClientException or RaftGroupException or ObjectDisposedException)
         {
@@ -52,27 +66,31 @@ internal sealed class Planner
         }
         catch (Exception e)
         {
-            _context.Log.Warning(e, "The replicas could not be placed; the next attempt follows after raft.placement-interval.");
+            _context.Log.Warning(e, "A round of the planner has failed; it will try again.");
             return false;
         }
     }
 
     /// <returns>Whether something is under way.</returns>
-    private async Task<bool> RoundAsync()
+    private async Task<bool> RoundAsync(CancellationToken leads)
     {
-        var cluster = await _context.GetClusterStatusAsync().ConfigureAwait(false);
+        var cluster = await ClusterStatus.TakeAsync(_context, _reports).ConfigureAwait(false);
         if (cluster.System.Role != RaftRole.Leader) return false;
         if (await _registry.RecordAsync(cluster).ConfigureAwait(false) || cluster.Table is null) return true;
-        var layouts = cluster.ToLayout().Groups.Concat(cluster.ToLayoutOfSystem().Groups);
-        _absence.Look(layouts.SelectMany(group => group.Absent.Select(voter => (group.Name, voter))), _context.Process.Now);
+        var groups = cluster.ToLayout().Groups.Concat(cluster.ToLayoutOfSystem().Groups);
+        _absence.Look(groups.SelectMany(group => group.Absent.Select(voter => (group.Name, voter))), _context.Process.Now);
+        var layout = cluster.ToLayout(IsLost);
         var work = await Task.WhenAll(
             new GroupCreation(_context).DeclareAsync(cluster),
-            _mover.ContinueAsync(cluster),
-            _mover.BeginAsync(cluster, cluster.ToLayout(IsLost)),
+            _mover.ContinueAsync(cluster, layout),
+            _mover.BeginAsync(cluster, layout),
             _registry.ChangeMembersAsync(cluster, IsLost)).ConfigureAwait(false);
         if (work.Contains(true)) return true;
         await SealAsync().ConfigureAwait(false);
-        await BalanceLeadersAsync(cluster).ConfigureAwait(false);
+        var (interval, now) = (_context.Settings.BalanceInterval, _context.Process.Now);
+        if (interval == TimeSpan.Zero || now - _balancedAt < interval) return false;
+        _balancedAt = now;
+        await BalanceAsync(cluster.ToLeaderships(), PlannerContext.MaxGroupsAtOnce, leads).ConfigureAwait(false);
         return false;
     }
 
@@ -89,33 +107,22 @@ internal sealed class Planner
 
     private bool IsLost(string group, string voter) => _absence[(group, voter)] >= _context.Settings.RebuildAfter;
 
-    /// <summary>Unlike without placement, a silent process holds up only the groups that it has.</summary>
-    private async Task BalanceLeadersAsync(ClusterStatus cluster)
+    /// <summary>Transfers leaderships one at a time, each at most once.</summary>
+    private async Task BalanceAsync(Leaderships leaderships, int maxTransfers, CancellationToken leads)
     {
-        var (settings, process) = (_context.Settings, _context.Process);
-        if (settings.BalanceInterval == TimeSpan.Zero || process.Now - _balancedAt < settings.BalanceInterval) return;
-        _balancedAt = process.Now;
-        var nodes = cluster.Reports.Values.ToDictionary(report => new NodeId(report.Node), report => report.Preference);
-        LedGroup[] led =
-        [
-            .. from entry in cluster.Entries
-               where cluster.IsSettled(entry) && entry.Placement!.Voters.All(cluster.Reports.ContainsKey)
-               let leads = cluster.LeaderOf(entry)!.Value
-               select new LedGroup(
-                   entry.Id,
-                   new NodeId(leads.Node),
-                   [.. entry.Placement!.Voters.Select(voter => new NodeId(voter))],
-                   leads.Replica.WritesPerSecond,
-                   IsFixed: leads.Replica.Leads!.Absent.Count > 0),
-        ];
-        for (var count = 0; count < PlannerContext.MaxGroupsAtOnce; count++)
+        var (led, nodes) = leaderships;
+        for (var (count, failures) = (0, 0); count < maxTransfers && !leads.IsCancellationRequested; count++)
         {
-            if (LeaderBalance.Next(led, nodes, settings.BalanceTolerance) is not { } move) return;
-            var transfer = new TransferLeadership(move.To);
-            var answer = await process.AskNodeAsync(move.Group, move.From, transfer, _context.Inquiries.Timeout)
+            if (LeaderBalance.Next(led, nodes, _context.Settings.BalanceTolerance) is not var (group, from, to)) return;
+            var answer = await _context.Process.AskNodeAsync(group, from, new TransferLeadership(to), _context.Inquiries.Timeout)
                 .ConfigureAwait(false);
-            var leader = answer is LeadershipTransferred ? move.To : move.From;
-            led = [.. led.Select(one => one.Id == move.Group ? one with { Leader = leader, IsFixed = true } : one)];
+            var leader = answer is LeadershipTransferred ? to : from;
+            if (leader == to)
+                _context.Log.Info(
+                    "The leadership of group {Group} moved from {From} to {To} to spread the load.", group, from, to);
+            else if (++failures == MaxFailedTransfers)
+                return;
+            led = [.. led.Select(one => one.Id == group ? one with { Leader = leader, IsFixed = true } : one)];
         }
     }
 }

@@ -21,7 +21,10 @@ internal sealed record PlannerContext(
     public TimeSpan SilenceTimeout => TimeSpan.FromTicks(Math.Min(10 * Inquiries.Timeout.Ticks, Settings.RebuildAfter.Ticks));
 
     /// <inheritdoc cref="ClusterStatus.TakeAsync"/>
-    public Task<ClusterStatus> GetClusterStatusAsync() => ClusterStatus.TakeAsync(Process, Settings, Follower.Reader);
+    public Task<ClusterStatus> GetClusterStatusAsync() => ClusterStatus.TakeAsync(this, NewCollector());
+
+    /// <summary>Returns a collector that knows no silent process yet.</summary>
+    public ReportCollector NewCollector() => new(node => Process.AskProcessAsync(node, Inquiries.Timeout));
 
     /// <inheritdoc cref="SendAsync(CatalogCommand, CancellationToken)"/>
     public Task<CatalogResult> SendAsync(PlacementCommand command, CancellationToken cancellationToken = default) =>

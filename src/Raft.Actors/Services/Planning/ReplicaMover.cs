@@ -8,11 +8,13 @@ namespace Raft.Actors.Planning;
 internal sealed class ReplicaMover(PlannerContext context, NodeRegistry registry)
 {
     private readonly Debounce<(long Version, int? Percent)> _stall = new();
+    private IReadOnlyList<ReplicaMove> _preempted = [];
 
     /// <summary>Makes the next step in each group that has a move, or other members than the catalogue says.</summary>
     /// <returns>Whether one of them has a leader.</returns>
-    public async Task<bool> ContinueAsync(ClusterStatus cluster)
+    public async Task<bool> ContinueAsync(ClusterStatus cluster, Layout layout)
     {
+        _preempted = ReplicaPlanner.Preempted(layout, cluster.Moves, context.Settings.MaxMoves);
         var moving = cluster.Entries.Where(entry => entry.Placement?.Move is not null);
         _stall.Look(moving.Select(entry => ProgressOf(cluster, entry)), context.Process.Now);
         CatalogEntry[] due =
@@ -57,11 +59,17 @@ internal sealed class ReplicaMover(PlannerContext context, NodeRegistry registry
         return true;
     }
 
-    private bool GivesUp(ClusterStatus cluster, CatalogEntry entry) =>
-        entry.Placement?.Move is { } move
-        && (_stall[ProgressOf(cluster, entry)] >= context.Settings.RebuildAfter
-            || (move.To is { } to
-                && (registry.SilenceOf(to) >= context.SilenceTimeout || cluster.Table?.Find(to)?.Stays() != true)));
+    private bool GivesUp(ClusterStatus cluster, CatalogEntry entry)
+    {
+        if (entry.Placement?.Move is not { } move) return false;
+        var stalled = _stall[ProgressOf(cluster, entry)];
+        if (stalled >= context.Settings.RebuildAfter || _preempted.Contains(move)) return true;
+        if (move.To is not { } to) return false;
+
+        // The move itself may have filled the receiver. If it were cancelled while it advances, it would begin again and again.
+        var isStuck = cluster.Reports.GetValueOrDefault(to)?.Facts.WhyFull is not null && stalled >= context.Inquiries.Timeout;
+        return isStuck || registry.SilenceOf(to) >= context.SilenceTimeout || cluster.Table?.Find(to)?.Stays() != true;
+    }
 
     private static (long, int?) ProgressOf(ClusterStatus cluster, CatalogEntry entry) =>
         (entry.Placement!.Version, cluster.LeaderOf(entry)?.Replica.Leads!.CaughtUpPercent);

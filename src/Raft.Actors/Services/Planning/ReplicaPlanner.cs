@@ -57,6 +57,19 @@ internal sealed class ReplicaPlanner
         return all[underWay.Count..];
     }
 
+    /// <summary>Returns the moves to cancel, because they repair nothing and keep the next repair from beginning.</summary>
+    /// <inheritdoc cref="Next" path="/param"/>
+    public static IReadOnlyList<ReplicaMove> Preempted(Layout layout, IReadOnlyCollection<ReplicaMove> underWay, int max)
+    {
+        bool IsRepair(ReplicaMove move) => move.From is not { } from
+            || layout.Processes.Any(process => process.Node == from && (process.IsDead || process.IsSilent))
+            || layout.Groups.Any(group => group.Name == move.Group && group.Lost.Contains(from));
+        ReplicaMove[] others = [.. underWay.Where(move => move.To is not null && !IsRepair(move))];
+        return others.Length > 0 && Plan(layout).FirstOrDefault() is { } next && IsRepair(next)
+            ? [.. others.Where(move => underWay.Count >= max || move.To == next.To)]
+            : [];
+    }
+
     /// <summary>Returns the first voters of new groups. A group that would lack some takes processes that are full.</summary>
     public static IReadOnlyList<IReadOnlyList<string>> Place(Layout layout, IReadOnlyList<PlannedGroup> created)
     {

@@ -74,19 +74,40 @@ internal sealed class ReplicaReconciler
         async Task WorkAsync()
         {
             for (var seen = 1; seen > 0; seen = Interlocked.Add(ref replica.Wakings, -seen))
-                await Follower.RepeatAsync(replica.Entry, () => StepAsync(replica), _settings.PlacementInterval)
-                    .ConfigureAwait(false);
+                await Follower.RepeatAsync(replica.Entry, () => StepAsync(replica)).ConfigureAwait(false);
         }
     }
 
     private async Task StepAsync(Replica replica)
     {
         var entry = replica.Entry;
-        if (replica.IsPresumed || entry is { Placement: null, IsDropped: false })
+        if (replica.IsPresumed || (_settings.IsPlacementOn && entry is { Placement: null, IsDropped: false }))
             await LookAsync(replica, entry).ConfigureAwait(false);
         if (entry.IsDropped) await DropAsync(replica, entry).ConfigureAwait(false);
+        else if (!_settings.IsPlacementOn) await JoinAsync(replica, entry).ConfigureAwait(false);
         else if (entry.Placement?.Includes(Self.Value) ?? replica.Runs) await KeepAsync(replica, entry).ConfigureAwait(false);
         else if (replica.Runs || entry.IsHostedBy(Self)) await ReleaseAsync(replica, entry).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Under <see cref="FullReplication"/> a process lists itself as a host. It waits until the group is formed, so that no group
+    /// grows before that is recorded.
+    /// </summary>
+    private async Task JoinAsync(Replica replica, CatalogEntry entry)
+    {
+        if (entry is not { Placement: null, IsOfProgram: false })
+        {
+            _log.Warning("{Node} takes no part in placing group {Group}: turn raft.placement on.", Self, entry.Name);
+            return;
+        }
+
+        var begins = new CatalogCommand { Begins = new NodeOfGroup(entry.Created, Self.Value) };
+        if (entry.IsHostedBy(Self)) await KeepAsync(replica, entry).ConfigureAwait(false);
+        else if (entry.IsFormed) await Follower.Catalog.ProposeAsync(begins).ConfigureAwait(false);
+        if (entry.IsFormed || !await Follower.Formation.ConfirmAsync(entry).ConfigureAwait(false)) return;
+        var statuses = await _inquiries.AskAllAsync(entry.Id, _process.Known.Select(member => member.Id)).ConfigureAwait(false);
+        if (statuses.All(status => status.Role != RaftRole.Leader)) throw new NoAnswerException($"{entry.Id} has no leader.");
+        await Follower.Formation.RecordAsync(entry, CancellationToken.None).ConfigureAwait(false);
     }
 
     /// <summary>While nobody knows where a group is, each process that may have a journal of it runs a node.</summary>
@@ -110,11 +131,12 @@ internal sealed class ReplicaReconciler
 
     private async Task StartAsync(Replica replica, CatalogEntry entry)
     {
-        RaftMember[] first = entry.IsFormed ? [] : [.. entry.Members.Select(RaftMember.Parse)];
+        RaftMember[] first = entry.IsFormed || !_settings.IsPlacementOn ? [] : [.. entry.Members.Select(RaftMember.Parse)];
         if (!first.Any(member => member.Id == Self)) first = [];
         if (first.Length > 0 && !replica.IsFirst) await StopAsync(replica, entry).ConfigureAwait(false);
         if (replica.Runs) return;
-        string? WhyNoBootstrap() => first.Length > 0 ? Follower.Formation.WhyNoBootstrap(entry) : "it waits to be added";
+        string? WhyNoBootstrap() =>
+            first.Length > 0 || !_settings.IsPlacementOn ? Follower.Formation.WhyNoBootstrap(entry) : "it waits to be added";
         await _process.StartAsync(entry, first, settings => settings.OfCreatedGroup(WhyNoBootstrap, () => MayBeGone(replica)))
             .ConfigureAwait(false);
         (replica.Runs, replica.IsFirst) = (true, first.Length > 0);
@@ -178,10 +200,15 @@ internal sealed class ReplicaReconciler
         {
             await StopAsync(replica, entry).ConfigureAwait(false);
             await _process.DeleteJournalAsync(entry).ConfigureAwait(false);
+            _log.Info("{Node} has deleted its data of group {Group}, which was dropped.", Self, entry.Name);
             await Follower.TellDeletedAsync(entry, Self.Value).ConfigureAwait(false);
         }
 
-        if (entry.IsFormed) await Follower.TellDeletedAsync(entry, CatalogEntry.FormedMark).ConfigureAwait(false);
+        _process.Forget(entry);
+
+        // A group of the program keeps its mark, and so its entry: a new one of that name would meet its journals.
+        if (entry is { IsFormed: true, IsOfProgram: false })
+            await Follower.TellDeletedAsync(entry, CatalogEntry.FormedMark).ConfigureAwait(false);
         if (entry.Hosts.Count == 0) _replicas.TryRemove(entry.Id, out _);
     }
 

@@ -11,6 +11,7 @@ using Raft.Actors.Placement;
 using Raft.Actors.Postgres;
 using Raft.Actors.Remote;
 using Raft.Actors.Sqlite;
+using Raft.Actors.StateMachines;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Hosting;
@@ -36,6 +37,12 @@ internal sealed class Fleet : IAsyncDisposable
 
     /// <summary>Sets more options of their actors.</summary>
     public Action<ReplicatedActorsOptions> Tills { get; set; } = _ => { };
+
+    /// <summary>Adds more services to them.</summary>
+    public Action<IServiceCollection> Services { get; set; } = _ => { };
+
+    /// <summary>A further group of their program.</summary>
+    public (string Name, Func<IStateMachine> StateMachine)? Group { get; set; }
 
     /// <summary>A further set of groups, which begins with one.</summary>
     public NamedSet? Set { get; init; }
@@ -136,6 +143,12 @@ internal sealed class Fleet : IAsyncDisposable
             if (HasTls)
                 akka.WithRaftTls(Path.Combine(_root, "certs"), tls => (tls.CreateCertificates, tls.SignLog) = (true, SignsLog));
             if (CreatesGroups) akka.WithRaftGroups(groups => groups.AddKind("store", () => new KeyValueStore()).Raft = Configure);
+            if (Group is var (name, machine))
+                akka.WithRaft(name, raft =>
+                {
+                    Configure(raft);
+                    raft.StateMachine = machine;
+                });
             if (Set is not null) akka.WithRaft(Set, number: 0, Configure);
             akka.WithReplicatedActors("tills", actors =>
             {
@@ -143,6 +156,7 @@ internal sealed class Fleet : IAsyncDisposable
                 Tills(actors);
             });
         });
+        Services(builder.Services);
         var app = builder.Build();
         app.MapRaft("/raft", options =>
             (options.AllGroups, options.Diagnostics, options.AllowChanges, options.Actors) = (true, true, true, "tills"));

@@ -2,6 +2,7 @@ using System.Buffers;
 using Raft.Actors.Catalog;
 using Raft.Actors.Groups;
 using Raft.Actors.Membership;
+using Raft.Actors.Planning;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Xunit;
@@ -100,9 +101,9 @@ public sealed class GroupCatalogTests
         MemberStatus[] voters = [new(new NodeId("n1"), "a:1"), new(new NodeId("n2"), "")];
         var knowing = new NodeDirectory([RaftMember.Parse("n2=b:1")]);
 
-        Assert.Equal(["n1=a:1", "n2=b:1"], GroupAdministration.FirstMembers("orders", voters, knowing));
+        Assert.Equal(["n1=a:1", "n2=b:1"], FullReplication.FirstMembers("orders", voters, knowing));
         var refused = Assert.Throws<GroupRefusedException>(
-            () => GroupAdministration.FirstMembers("orders", voters, new NodeDirectory([])));
+            () => FullReplication.FirstMembers("orders", voters, new NodeDirectory([])));
         Assert.Contains("the address of n2 is not known", refused.Message, StringComparison.Ordinal);
     }
 
@@ -118,6 +119,19 @@ public sealed class GroupCatalogTests
 
         Assert.Equal(450, expected.Length);
         Assert.Equal(expected, All().Select(entry => entry.Id));
+    }
+
+    [Fact]
+    public void A_dropped_group_of_the_program_is_not_created_again()
+    {
+        var create = new CatalogCommand { Create = new CreateGroup("mail", "group mail", ["n1=a:1"], 9) { IsOfProgram = true } };
+        var created = Apply(create).Entry!.Created;
+        Apply(new CatalogCommand { Placement = new PlacementCommand { Begin = "c" } });
+
+        Apply(new CatalogCommand { Placement = new PlacementCommand { DropUnused = created } });
+        Apply(new CatalogCommand { Deleted = new NodeOfGroup(created, "n1") });
+
+        Assert.Equal("The group mail was dropped, and its name can't be used again.", Apply(create).Refused);
     }
 
     private CatalogResult Create(string name, string kind = "store", int limit = 1000) =>

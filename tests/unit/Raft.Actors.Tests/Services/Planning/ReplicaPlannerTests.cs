@@ -99,6 +99,16 @@ public sealed class ReplicaPlannerTests
         }
     }
 
+    [Theory]
+    [InlineData("a! b c d e*", "b", "d", 4, true)]
+    [InlineData("a! b c d e*", "b", "e", 1, true)]
+    [InlineData("a! b c d e*", "b", "e", 4, false)]
+    [InlineData("a! b c d e*", "a", "d", 1, false)]
+    [InlineData("a- b c d e*", "b", "d", 1, false)]
+    public void A_move_that_repairs_nothing_gives_way_to_a_repair_that_needs_its_receiver_or_its_turn(
+        string processes, string from, string to, int max, bool givesWay) =>
+        Assert.Equal(givesWay, ReplicaPlanner.Preempted(LayoutOf(processes, "abc"), [new("other", from, to, "")], max).Count > 0);
+
     private static string Show(IEnumerable<ReplicaMove> moves) =>
         string.Join(' ', moves.Select(m => $"{m.Group}:{m.From}>{m.To}"));
 

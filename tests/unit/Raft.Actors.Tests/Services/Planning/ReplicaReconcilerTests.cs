@@ -1,13 +1,3 @@
-using Akka.Event;
-using Raft.Actors.Catalog;
-using Raft.Actors.Clients;
-using Raft.Actors.Configuration;
-using Raft.Actors.Membership;
-using Raft.Actors.Planning;
-using Raft.Actors.Protocol;
-using Raft.Actors.StateMachines;
-using Raft.Actors.Tests.Configuration;
-using Raft.Actors.Watching;
 using Xunit;
 
 namespace Raft.Actors.Tests.Planning;
@@ -15,122 +5,23 @@ namespace Raft.Actors.Tests.Planning;
 /// <summary>The process's copy of the catalogue says that its replica has moved away.</summary>
 public sealed class ReplicaReconcilerTests
 {
-    private static readonly RaftSettings Settings = TestSettings.With("");
-    private static readonly string[] Others = ["x", "y", "z"];
-
     [Fact]
     public async Task A_journal_is_deleted_when_both_leaders_confirm_that_its_replica_has_moved() =>
-        Assert.Equal(["delete"], await new Process().StepsAsync());
+        Assert.Equal(["delete"], await new ScriptedProcess().StepsAsync());
 
     [Fact]
     public async Task A_node_runs_while_the_leader_of_its_group_counts_it() =>
-        Assert.Equal(["start"], await new Process { IsVoter = _ => true }.StepsAsync());
+        Assert.Equal(["start"], await new ScriptedProcess { IsVoter = _ => true }.StepsAsync());
 
     [Fact]
     public async Task A_node_runs_again_if_it_got_a_vote_before_it_had_stopped() =>
-        Assert.Equal(["start"], await new Process { IsVoter = confirmations => confirmations > 1 }.StepsAsync());
+        Assert.Equal(["start"], await new ScriptedProcess { IsVoter = confirmations => confirmations > 1 }.StepsAsync());
 
     [Fact]
     public async Task A_leader_that_no_majority_confirms_is_not_believed() =>
-        Assert.Equal(["start"], await new Process { IsDeposed = true }.StepsAsync());
+        Assert.Equal(["start"], await new ScriptedProcess { IsDeposed = true }.StepsAsync());
 
     [Fact]
     public async Task A_journal_stays_if_the_replica_is_about_to_return() =>
-        Assert.Equal(["start"], await new Process { Returns = true }.StepsAsync());
-
-    /// <summary>Answers at once, also for the system group, and ends at the first pause.</summary>
-    private sealed class Process : IPlacedProcess, IRaftClient
-    {
-        private readonly List<string> _steps = [];
-        private int _confirmations;
-
-        /// <summary>Whether the group's leader has this node as a voter, after so many confirmations.</summary>
-        public Func<int, bool> IsVoter { get; init; } = _ => false;
-
-        public bool IsDeposed { get; init; }
-
-        /// <summary>Whether the leader of the system group knows of a move back to this process.</summary>
-        public bool Returns { get; init; }
-
-        public bool HasEnded { get; private set; }
-
-        public TimeSpan Now => TimeSpan.Zero;
-
-        public IReadOnlyList<RaftMember> Known => [];
-
-        public IReadOnlyList<CatalogEntry> OfProgram => [];
-
-        public async Task<List<string>> StepsAsync()
-        {
-            await new ReplicaReconciler(this, Settings, this, NoLogger.Instance, _ => { }).RunAsync();
-            return _steps;
-        }
-
-        public Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(
-            ReadOnlyMemory<byte> query, ReadConsistency consistency, CancellationToken cancellationToken)
-        {
-            var self = Settings.NodeId.Value;
-            var move = Returns && consistency == ReadConsistency.Linearizable ? new ReplicaMove("g", "x", self, "") : null;
-            var entry = new CatalogEntry("g", "kind", 1, [], [CatalogEntry.FormedMark, self, .. Others])
-            {
-                Placement = new GroupPlacement(Others) { Cluster = "c", Move = move },
-            };
-            var page = new CatalogPage(CatalogCodec.Json.Read<CatalogQuery>(new(query)).After == 0 ? [entry] : []);
-            return Task.FromResult(new Answered<ReadOnlyMemory<byte>>(new LogIndex(1), CatalogCodec.Json.Write(page)));
-        }
-
-        public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
-            ReadOnlyMemory<byte> command, CancellationToken cancellationToken) =>
-            Task.FromResult(
-                new Applied<ReadOnlyMemory<byte>>(new(2), Term.Zero, CatalogCodec.Json.Write(new CatalogResult(null))));
-
-        public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
-            ReadOnlyMemory<byte> command, IdempotencyKey key, CancellationToken cancellationToken) =>
-                throw new NotSupportedException();
-
-        public Task<object?> AskNodeAsync(GroupId group, NodeId node, object message, TimeSpan timeout)
-        {
-            var at = new LogIndex(1);
-            if (message is ClientQuery) _confirmations++;
-            var voters = IsVoter(_confirmations) ? Others.Append(Settings.NodeId.Value) : Others;
-            return Task.FromResult<object?>(message is ClientQuery
-                ? new ClientReplies([IsDeposed ? new NotLeader(1) : new QueryAnswered(1, at, default)])
-                : new NodeStatus(
-                    node, new ClusterId("c"), group, RaftRole.Leader, Term.Zero, null, node, at, at, at, Term.Zero, at, at,
-                    [.. voters.Select(voter => new MemberStatus(new NodeId(voter), ""))], at));
-        }
-
-        public Task StartAsync(CatalogEntry entry, IReadOnlyList<RaftMember> first, Func<RaftSettings, RaftSettings> guarded) =>
-            Step("start");
-
-        public Task StopAsync(CatalogEntry entry) => Step("stop");
-
-        public Task DeleteJournalAsync(CatalogEntry entry) => Step("delete");
-
-        public Task PauseAsync(TimeSpan time) => Task.FromResult(HasEnded = true);
-
-        public IAsyncEnumerable<Change> WatchCatalog(ChangePosition after) => AsyncEnumerable.Empty<Change>();
-
-        public ProcessFacts Describe() => throw new NotSupportedException();
-
-        public int ReplicasOf(CatalogEntry entry) => throw new NotSupportedException();
-
-        public TimeSpan? MissedSince(NodeId node) => null;
-
-        public Task<bool> HasJournalAsync(CatalogEntry entry) => throw new NotSupportedException();
-
-        public Task<ProcessReport?> AskProcessAsync(NodeId node, TimeSpan timeout) => throw new NotSupportedException();
-
-        public void Dispose()
-        {
-        }
-
-        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
-
-        private Task Step(string step)
-        {
-            _steps.Add(step);
-            return Task.CompletedTask;
-        }
-    }
+        Assert.Equal(["start"], await new ScriptedProcess { Returns = true }.StepsAsync());
 }
