@@ -40,6 +40,11 @@ internal sealed class GroupRoutes(
         {
             _entries[entry.Name] = entry;
         }
+        else if (program.Groups.FirstOrDefault(own => own.Id == entry.Id) is { } named)
+        {
+            // The program names a dropped group. Its redirector says so to whoever asks.
+            _entries[entry.Name] = named;
+        }
         else if (Find(entry.Name) is { } known && known.Created == entry.Created)
         {
             _entries.TryRemove(entry.Name, out _);
