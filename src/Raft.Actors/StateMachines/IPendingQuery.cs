@@ -8,7 +8,8 @@ internal interface IPendingQuery
 
     /// <summary>The query can never succeed as it is.</summary>
     /// <param name="why">What to change, as a sentence.</param>
-    void Refuse(string why);
+    /// <param name="redirect">Where to send it instead, in the state machine's format.</param>
+    void Refuse(string why, byte[]? redirect = null);
 
     /// <summary>There is no room for the query, and the client tries again.</summary>
     void Overload();

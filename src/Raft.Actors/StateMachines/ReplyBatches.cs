@@ -53,7 +53,7 @@ internal sealed class ReplyBatches(IActorRef sender, int maxBytes)
     {
         CommandApplied applied => applied.Result.Length,
         QueryAnswered answered => answered.Result.Length,
-        RequestRefused refused => 4 * refused.Reason.Length,
+        RequestRefused refused => (4 * refused.Reason.Length) + (refused.Redirect?.Length ?? 0),
         ReadOnly readOnly => 4 * readOnly.Reason.Length,
         OutcomeUnknown unknown => 4 * unknown.Reason.Length,
         _ => 0,

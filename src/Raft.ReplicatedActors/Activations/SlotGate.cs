@@ -35,7 +35,7 @@ internal sealed class SlotGate(ActivationScheduler scheduler, ActorStore store)
     public bool Admits(IPendingQuery query, string kind, string name)
     {
         if (RedirectOf(SlotOf(kind, name)) is not { } redirect) return true;
-        query.Refuse(Redirects.Write(redirect));
+        Redirects.Send(redirect, query.Refuse);
         return false;
     }
 
@@ -57,7 +57,7 @@ internal sealed class SlotGate(ActivationScheduler scheduler, ActorStore store)
             command.GiveUp(TooLate);
         else if (redirect is null) return true;
         else if (redirect.Next is null && command.IsRepeated) command.Overload();
-        else command.Refuse(Redirects.Write(Completed(redirect, leader, command, call, hasBegun)));
+        else Redirects.Send(Completed(redirect, leader, command, call, hasBegun), command.Refuse);
         return false;
     }
 

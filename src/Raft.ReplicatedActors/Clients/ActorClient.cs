@@ -152,7 +152,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         {
             applied = await ProposeAsync(slot, command, key: null, cancellationToken).ConfigureAwait(false);
         }
-        catch (RequestRefusedException e) when (command.Call.IfRefused is not null && Redirects.Read(e.Message) is null)
+        catch (RequestRefusedException e) when (command.Call.IfRefused is not null && Redirects.Of(e) is null)
         {
             command.Call.FullType = "";
             (command.Call.Type, command.Call.Message) = ($"{command.Call.Type} {Outcomes.TooLarge}", ByteString.Empty);
@@ -239,7 +239,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         {
             return await send().ConfigureAwait(false);
         }
-        catch (RequestRefusedException e) when (!call.Shape.IsEmpty && Redirects.Read(e.Message) is null)
+        catch (RequestRefusedException e) when (!call.Shape.IsEmpty && Redirects.Of(e) is null)
         {
             call.Shape = ByteString.Empty;
             call.IfRefused?.Shape = ByteString.Empty;

@@ -44,7 +44,6 @@ internal sealed class Route(Router router, SlotRetryOptions retry, int slot)
         {
             while (true)
             {
-                Redirect redirect;
                 try
                 {
                     var applied = await ProposeAsync(router.ClientOf(Group), command, key, cancellationToken)
@@ -52,16 +51,14 @@ internal sealed class Route(Router router, SlotRetryOptions retry, int slot)
                     OnAnswered();
                     return applied;
                 }
-                catch (RequestRefusedException e) when (Redirects.Read(e.Message) is { } read)
+                catch (RequestRefusedException e) when (Redirects.Of(e) is { } redirect)
                 {
-                    redirect = read;
+                    mayHaveCalled |= redirect.MayHaveCalled;
+                    if (key is null) command.Call.IsRepeated |= redirect.IsRepeated;
+                    if (identity.Length == 0 && redirect.Identity.Length > 0) (identity, _isExact) = (redirect.Identity, true);
+                    if (identity.Length > 0 && !redirect.IsUnderWay) command.Call.Identity = identity;
+                    await FollowAsync(redirect, cancellationToken).ConfigureAwait(false);
                 }
-
-                mayHaveCalled |= redirect.MayHaveCalled;
-                if (key is null) command.Call.IsRepeated |= redirect.IsRepeated;
-                if (identity.Length == 0 && redirect.Identity.Length > 0) (identity, _isExact) = (redirect.Identity, true);
-                if (identity.Length > 0 && !redirect.IsUnderWay) command.Call.Identity = identity;
-                await FollowAsync(redirect, cancellationToken).ConfigureAwait(false);
             }
         }
         catch (RaftClientException e) when (mayHaveCalled && e is not OutcomeUnknownException)
@@ -76,7 +73,6 @@ internal sealed class Route(Router router, SlotRetryOptions retry, int slot)
     {
         while (true)
         {
-            Redirect redirect;
             try
             {
                 var answered = await router.ClientOf(Group).QueryAsync(query, consistency, cancellationToken)
@@ -84,12 +80,10 @@ internal sealed class Route(Router router, SlotRetryOptions retry, int slot)
                 if (consistency != ReadConsistency.Stale) OnAnswered();
                 return answered;
             }
-            catch (RequestRefusedException e) when (Redirects.Read(e.Message) is { } read)
+            catch (RequestRefusedException e) when (Redirects.Of(e) is { } redirect)
             {
-                redirect = read;
+                await FollowAsync(redirect, cancellationToken).ConfigureAwait(false);
             }
-
-            await FollowAsync(redirect, cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -1,22 +1,32 @@
 using Google.Protobuf;
+using Raft.Actors.Clients;
 
 namespace Raft.ReplicatedActors.Protocol;
 
 /// <summary>
-/// A redirect travels as the reason of a refusal. So it costs no entry, no session or idempotency key remembers it, and a client
-/// that can't follow it fails with a sentence instead of finding an empty actor.
+/// A redirect is a field of a refusal. So it costs no entry, no session or idempotency key remembers it, and a client that can't
+/// follow it fails with a sentence instead of finding an empty actor.
 /// </summary>
 internal static class Redirects
 {
     public const string Sentence =
         "The actors are now spread over further groups, which this client can't reach: upgrade it, or turn placement on.";
 
-    private const string Prefix = $"{Sentence} Route: ";
+    /// <summary>
+    /// a8431fab lacks the field, and has the redirect in the reason instead, as Base64 after this text. A node can't tell the
+    /// release of a client, so it sends both.
+    /// </summary>
+    private const string LegacyPrefix = $"{Sentence} Route: ";
 
-    public static string Write(Redirect redirect) => Prefix + Convert.ToBase64String(redirect.ToByteArray());
+    /// <summary>Refuses a command or a query with a redirect.</summary>
+    public static void Send(Redirect redirect, Action<string, byte[]> refuse) =>
+        refuse(LegacyPrefix + redirect.ToByteString().ToBase64(), redirect.ToByteArray());
 
     /// <returns>Null if the refusal has another reason.</returns>
-    public static Redirect? Read(string reason) => reason.StartsWith(Prefix, StringComparison.Ordinal)
-        ? Redirect.Parser.ParseFrom(Convert.FromBase64String(reason[Prefix.Length..]))
+    public static Redirect? Of(RequestRefusedException refusal) =>
+        (refusal.Redirect ?? ReadLegacy(refusal.Message)) is { } bytes ? Redirect.Parser.ParseFrom(bytes) : null;
+
+    private static byte[]? ReadLegacy(string reason) => reason.StartsWith(LegacyPrefix, StringComparison.Ordinal)
+        ? Convert.FromBase64String(reason[LegacyPrefix.Length..])
         : null;
 }

@@ -103,7 +103,8 @@ internal sealed class RestoredGroup : IStateMachineTurns, IDecidingLeader, IHand
 
     public void Overload() => Refuse("The group is overloaded.");
 
-    public void Refuse(string why) => throw new InvalidOperationException($"A message failed after a restore: {why}");
+    public void Refuse(string why, byte[]? redirect = null) =>
+        throw new InvalidOperationException($"A message failed after a restore: {why}");
 
     public void GiveUp(string why) => Refuse(why);
 

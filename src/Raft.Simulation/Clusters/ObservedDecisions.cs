@@ -118,7 +118,7 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
 
         public void Overload() => command.Overload();
 
-        public void Refuse(string why) => command.Refuse(why);
+        public void Refuse(string why, byte[]? redirect) => command.Refuse(why, redirect);
 
         public void GiveUp(string why) => command.GiveUp(why);
     }

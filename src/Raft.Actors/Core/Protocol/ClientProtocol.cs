@@ -176,7 +176,8 @@ internal sealed record ReadOnly(long RequestId, string Reason) : ClientReply(Req
 /// <summary>The request can never succeed as it is; it had no effect.</summary>
 /// <param name="RequestId">The answered request.</param>
 /// <param name="Reason">What to change, as a sentence.</param>
-internal sealed record RequestRefused(long RequestId, string Reason) : ClientReply(RequestId);
+/// <param name="Redirect">Where to send it instead, in the state machine's format; null if no other group would take it.</param>
+internal sealed record RequestRefused(long RequestId, string Reason, byte[]? Redirect = null) : ClientReply(RequestId);
 
 /// <summary>
 /// The command is in a log, but the leader stepped down before the command was committed. It may or may not be applied later.

@@ -123,6 +123,7 @@ internal static partial class RaftCodec
                 break;
             case RequestRefused m:
                 proto.Refused = m.Reason;
+                if (m.Redirect is not null) proto.Redirect = UnsafeByteOperations.UnsafeWrap(m.Redirect);
                 break;
             case ReadOnly m:
                 (proto.ReadOnly, proto.LacksSpace) = (m.Reason, m.LacksSpace);
@@ -151,7 +152,7 @@ internal static partial class RaftCodec
             p.RequestId, new LogIndex(p.Answered.AppliedIndex), p.Answered.Result.Memory),
         Reply.OutcomeOneofCase.NotLeader => new NotLeader(p.RequestId),
         Reply.OutcomeOneofCase.Overloaded => new Overloaded(p.RequestId),
-        Reply.OutcomeOneofCase.Refused => new RequestRefused(p.RequestId, p.Refused),
+        Reply.OutcomeOneofCase.Refused => new RequestRefused(p.RequestId, p.Refused, p.HasRedirect ? [.. p.Redirect] : null),
         Reply.OutcomeOneofCase.ReadOnly => new ReadOnly(p.RequestId, p.ReadOnly) { LacksSpace = p.LacksSpace },
         Reply.OutcomeOneofCase.Unknown => new OutcomeUnknown(p.RequestId, p.Unknown) { IsFinal = p.IsFinal },
         Reply.OutcomeOneofCase.SessionOpened => new SessionOpened(p.RequestId, new SessionId(p.SessionOpened)),

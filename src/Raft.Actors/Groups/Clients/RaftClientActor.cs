@@ -222,7 +222,7 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
             case SessionExpired: OnSessionExpired(request); break;
             case CommandApplied: request.Succeed(reply); break;
             case QueryAnswered: OnAnswered(request, reply); break;
-            case RequestRefused refused: request.Fail(new RequestRefusedException(refused.Reason)); break;
+            case RequestRefused no: request.Fail(new RequestRefusedException(no.Reason) { Redirect = no.Redirect }); break;
             case ReadOnly { LacksSpace: true } full:
                 request.Fail(new NoSpaceException($"{full.Reason} This attempt changed nothing."));
                 break;

@@ -33,7 +33,11 @@ public sealed class NoSpaceException(string message) : RaftClientException(messa
 
 /// <summary>The request can't succeed as it is, and the command was not applied. A retry does not help.</summary>
 /// <param name="message">What to change.</param>
-public sealed class RequestRefusedException(string message) : RaftClientException(message);
+public sealed class RequestRefusedException(string message) : RaftClientException(message)
+{
+    /// <inheritdoc cref="Protocol.RequestRefused.Redirect"/>
+    internal byte[]? Redirect { get; init; }
+}
 
 /// <summary>A write names a lease that has ended or never existed, and was not applied.</summary>
 /// <param name="lease">The lease.</param>

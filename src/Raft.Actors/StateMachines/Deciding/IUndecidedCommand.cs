@@ -43,7 +43,8 @@ internal interface IUndecidedCommand
 
     /// <summary>The command has no effect, and the client gives up.</summary>
     /// <param name="why">What to change, as a sentence.</param>
-    void Refuse(string why);
+    /// <param name="redirect">Where to send it instead, in the state machine's format.</param>
+    void Refuse(string why, byte[]? redirect = null);
 
     /// <summary>This attempt has no effect, an earlier one may have had some, and the client gives up.</summary>
     /// <param name="why">The reason, as a sentence.</param>

@@ -80,7 +80,7 @@ internal sealed class PendingQueries(
 
         public void Answer(ReadOnlyMemory<byte> answer) => all.End(this, new QueryAnswered(requestId, index, answer));
 
-        public void Refuse(string why) => all.End(this, new RequestRefused(requestId, why));
+        public void Refuse(string why, byte[]? redirect) => all.End(this, new RequestRefused(requestId, why, redirect));
 
         public void Overload() => all.End(this, new Overloaded(requestId));
     }

@@ -60,7 +60,7 @@ internal sealed class UndecidedCommand(DecidingTerm term, AdmittedCommand admitt
     public void Overload() => term.Decline(this, new Overloaded(RequestId: 0));
 
     /// <inheritdoc/>
-    public void Refuse(string why) => term.Decline(this, new RequestRefused(RequestId: 0, why));
+    public void Refuse(string why, byte[]? redirect) => term.Decline(this, new RequestRefused(RequestId: 0, why, redirect));
 
     /// <inheritdoc/>
     public void GiveUp(string why) => term.Decline(this, new OutcomeUnknown(RequestId: 0, why) { IsFinal = true });

@@ -255,7 +255,7 @@ public sealed class EventLogTests
 
         public void Answer(ReadOnlyMemory<byte> answer) => Answers.Add(string.Join(' ', TextsOf(cursor, answer)));
 
-        public void Refuse(string why) => Assert.Fail(why);
+        public void Refuse(string why, byte[]? redirect) => Assert.Fail(why);
 
         public void Overload() => Assert.Fail("The poll was not accepted.");
     }

@@ -272,7 +272,7 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
         public void Overload() => Fail(new OverloadedException("The group is overloaded."));
 
-        public void Refuse(string why) => Fail(new RequestRefusedException(why));
+        public void Refuse(string why, byte[]? redirect) => Fail(new RequestRefusedException(why) { Redirect = redirect });
 
         public void GiveUp(string why) => Fail(new OutcomeUnknownException(why));
 
@@ -296,7 +296,8 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
         public void Answer(ReadOnlyMemory<byte> answer) =>
             node.Reply(() => Reply.SetResult(new Answered<ReadOnlyMemory<byte>>(new LogIndex(node.Log.Count), answer)));
 
-        public void Refuse(string why) => node.Reply(() => Reply.SetException(new RequestRefusedException(why)));
+        public void Refuse(string why, byte[]? redirect) =>
+            node.Reply(() => Reply.SetException(new RequestRefusedException(why) { Redirect = redirect }));
 
         public void Overload() => node.Reply(() => Reply.SetException(new OverloadedException("The node is overloaded.")));
     }
