@@ -51,11 +51,7 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
 
     public void Admit(IUndecidedCommand command)
     {
-        if (Entries.ParseCommand(command.Command) is not { Groups: > 0, Version: > 0, VersionUpgrade: null, Attempt: null } parsed
-            || parsed.Prepared is not null || parsed.Format != 0
-            || parsed.CommandCase is ActorCommand.CommandOneofCase.Decision or ActorCommand.CommandOneofCase.Part
-                or ActorCommand.CommandOneofCase.Fence or ActorCommand.CommandOneofCase.Compare
-                or ActorCommand.CommandOneofCase.RetryWaiting)
+        if (Entries.ParseCommand(command.Command) is not { Groups: > 0, Version: > 0 } parsed || IsLeaderOnly(parsed))
         {
             command.Refuse("The command is not one of actors.");
             return;
@@ -65,16 +61,10 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
             (parsed.Call.ShapeId, parsed.Call.Shape) = (shape.Id, shape.Text);
         Review(parsed);
         if (_awaited is not null || AwaitsComparison) _held.Enqueue(command);
-        else if (parsed.Move is { } step && (parsed.Groups == store.Groups || !store.LogsDecisions)) moves.OnStep(command, step);
+        else if (!store.LogsDecisions) AdmitBeforeUpgrade(command, parsed);
         else if (AwaitsFormat(parsed.Call)) command.Overload();
-        else if (!store.LogsDecisions) AdmitBeforeUpgrade(command, parsed.Call);
-        else if (parsed.Call is not { } call || parsed.Groups != store.Groups) command.Pass();
-        else if (call.Released.Count > 0) AdmitRelease(command, call);
-        else if (call.Resolve is not null) AdmitOrder(command, parsed);
-        else if (call.Version > store.Version) RaiseVersionFor(command, call.Version);
-        else if (command.IsRepeated && IsFenced(command, call)) command.GiveUp(TooLate);
-        else if (!IsPlacedHere(command, call) || !moves.Admits(command, call)) return;
-        else if (IsFull(call) || decider.Submit(call, command) is null) command.Overload();
+        else if (parsed.Groups != store.Groups) command.Pass();
+        else Dispatch(command, parsed);
     }
 
     /// <summary>This leader may have the build that messages wait for.</summary>
@@ -182,6 +172,40 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
         for (var count = _held.Count; count > 0; count--) Admit(_held.Dequeue());
     }
 
+    private static bool IsLeaderOnly(ActorCommand entry) =>
+        entry is not { VersionUpgrade: null, Prepared: null, Format: 0 }
+        || entry is not { Decision: null, Part: null, Attempt: null, HasFence: false, Compare: null, RetryWaiting: null };
+
+    private void Dispatch(IUndecidedCommand command, ActorCommand parsed)
+    {
+        switch (parsed)
+        {
+            case { Move: { } step }: moves.OnStep(command, step); break;
+            case { Call: null }: command.Pass(); break;
+            case { Call.Released.Count: > 0 }: AdmitRelease(command, parsed.Call); break;
+            case { Call.Resolve: not null }: AdmitOrder(command, parsed); break;
+            default: AdmitCall(command, parsed.Call); break;
+        }
+    }
+
+    /// <summary>A misplaced actor would be created a second time here. An actor's message comes again.</summary>
+    private void AdmitCall(IUndecidedCommand command, Call call)
+    {
+        if (call.Version > store.Version) RaiseVersionFor(command, call.Version);
+        else if (command.IsRepeated && IsFenced(command, call)) command.GiveUp(TooLate);
+        else if (store.Placement.ProblemOf(call) is not { } problem) Submit(command, call);
+        else if (call.Source.Length > 0) command.Overload();
+        else command.Refuse(problem);
+    }
+
+    private void Submit(IUndecidedCommand command, Call call)
+    {
+        if (!moves.Admits(command, call)) return;
+        var isFull = call.Caller is not null && store.Calls.IsFullFor(call, leader.LogTime);
+        var job = isFull ? null : decider.Submit(call, command);
+        if (job is null) command.Overload();
+    }
+
     /// <summary>A release follows the actor that it names. Answers that have gone another way expire.</summary>
     private void AdmitRelease(IUndecidedCommand command, Call release)
     {
@@ -198,11 +222,14 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
     }
 
     /// <summary>Every node will run the handler, so what only a leader can run must not reach the log.</summary>
-    private void AdmitBeforeUpgrade(IUndecidedCommand command, Call? call)
+    private void AdmitBeforeUpgrade(IUndecidedCommand command, ActorCommand parsed)
     {
+        var call = parsed.Call;
         var isAsynchronous = call is not null
             && decider.Scheduler.Catalog.FindHandler(call, isCommand: true, int.MaxValue) is { Handler.IsAsynchronous: true };
-        if (call?.Caller is not null || ((isAsynchronous || HasVersions(call)) && call!.Source.Length > 0)) command.Overload();
+        if (parsed.Move is { } step) moves.OnStep(command, step);
+        else if (AwaitsFormat(call) || call?.Caller is not null) command.Overload();
+        else if ((isAsynchronous || HasVersions(call)) && call!.Source.Length > 0) command.Overload();
         else if (isAsynchronous) command.Refuse(ActorContext.NotYet($"The asynchronous handler of {call!.Type}").Message);
         else if (HasVersions(call)) command.Refuse(ShapeRecorder.NoVersionsYet(call!.Kind));
         else if (call is not null && store.Received.HasFromFormerCluster(call)) Ignore(command);
@@ -238,15 +265,4 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
 
     private bool HasVersions(Call? call) => call is not null && decider.Scheduler.Catalog.Find(call.Kind) is { } kind
         && decider.Scheduler.Catalog.Shapes.StatesOf(kind).Current.Version > 1;
-
-    private bool IsFull(Call call) => call.Caller is not null && store.Calls.IsFullFor(call, leader.LogTime);
-
-    /// <summary>Answers a command whose actor would be created a second time here. An actor's message comes again.</summary>
-    private bool IsPlacedHere(IUndecidedCommand command, Call call)
-    {
-        if (store.Placement.ProblemOf(call) is not { } problem) return true;
-        if (call.Source.Length > 0) command.Overload();
-        else command.Refuse(problem);
-        return false;
-    }
 }
