@@ -192,7 +192,6 @@ internal sealed class Decider
         _reminders.OnSettled(job, isApplied);
         Scheduler.Host.Hold.Leave(job);
         if (!isApplied) _writer.OnLost(job);
-        if (isApplied) _writer.OnApplied(job);
         if (isApplied) ActivationTimer.OnApplied(job);
         if (isApplied && job.Change.Inbox?.Kept is { } kept) Scheduler.Host.OnKept(job.Call, kept);
         var isSound = isApplied || job.IsIgnored;

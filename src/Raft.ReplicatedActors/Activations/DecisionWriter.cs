@@ -14,11 +14,7 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
     /// <summary>More than a part needs besides its bytes.</summary>
     private const int PartOverhead = 64;
 
-    /// <summary>
-    /// Calls of lost decisions and failed runs, of which an attempt may still be on its way. If the handler's next run released
-    /// them, that attempt would be a new call; so they expire instead.
-    /// </summary>
-    private readonly HashSet<Guid> _doubtful = [];
+    private readonly UnansweredCalls _unanswered = new(() => leader.LogTime);
 
     /// <summary>Appends the decision of a job, in parts if it is too large for an entry.</summary>
     /// <returns>Whether it has parts.</returns>
@@ -38,18 +34,8 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
     }
 
     /// <summary>A job will be retried, or its decision has taken no effect, so it may run again in this term.</summary>
-    public void OnLost(ActorJob job)
-    {
-        if (job.Calls is { } calls && _doubtful.Count < AnsweredCalls.MaxCalls)
-            _doubtful.UnionWith(calls.Close().Where(call => !call.IsAnswered).Select(call => call.Id));
-    }
-
-    /// <summary>The decision of a job has taken effect. If its handler never runs again, nobody releases its calls.</summary>
-    public void OnApplied(ActorJob job)
-    {
-        if (_doubtful.Count > 0 && job.Outcome.IsFinal() && job.Calls is { } calls)
-            _doubtful.ExceptWith(calls.Close().Select(call => call.Id));
-    }
+    public void OnLost(ActorJob job) =>
+        _unanswered.Add(job.Calls?.Close().Where(call => !call.IsAnswered).Select(call => call.Id) ?? []);
 
     private ActorCommand NewEntry() => new() { Groups = store.Groups, Version = store.Version };
 
@@ -104,11 +90,11 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
     /// <summary>Once the decision is applied, its handler never runs again or has a journal of its calls.</summary>
     private void AddReleases(ActorJob job, IReadOnlyList<SentCall> calls, Decision decision)
     {
-        if (calls.Count == 0 || _doubtful.Count >= AnsweredCalls.MaxCalls) return;
+        if (calls.Count == 0) return;
         var (owners, own) = (job.Scheduler.Host.Routes?.Owners, store.Slots.Owners);
         var slots = store.Slots.Group >= store.Groups ? own.RunAround(job.Slot).ToSpan() : null;
         var answered = calls.Where(call =>
-            call.IsAnswered && !_doubtful.Contains(call.Id) && (!call.IsNeeded || job.Outcome.IsFinal()));
+            call.IsAnswered && !_unanswered.MayContain(call.Id) && (!call.IsNeeded || job.Outcome.IsFinal()));
         foreach (var ofGroup in answered.GroupBy(call => owners?.OwnerOf(call.Slot) ?? Slot.FirstOwnerOf(call.Slot)))
         {
             var release = new Call
