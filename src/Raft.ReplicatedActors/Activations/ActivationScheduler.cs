@@ -68,6 +68,10 @@ internal sealed class ActivationScheduler(
     public void Answer(TaskCompletionSource<Outcome> answer, Outcome outcome) =>
         host.Runner.Resume(() => answer.TrySetResult(outcome));
 
+    /// <summary>The command of a reminder or a timer was not handled.</summary>
+    public void LogLost(Call call, string why) =>
+        ActorLog.MessageLost(host.Log, ActorKey.Of(call.Kind, call.Name), call.Type, why);
+
     /// <summary>The state machine's actor stops.</summary>
     public void Stop()
     {

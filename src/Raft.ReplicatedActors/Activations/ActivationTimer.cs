@@ -53,7 +53,7 @@ internal sealed class ActivationTimer(Decider decider, TimerChange change)
             if (timers.Remove(one.Name, out var former)) former.Stop();
             if (one.Call is null) continue;
             if (timers.Count < MaxPerActor) (timers[one.Name] = new ActivationTimer(job.Decider, one)).Await();
-            else job.Scheduler.Host.OnLost(one.Call, $"An actor can have {MaxPerActor} timers, so {one.Name} does not start.");
+            else job.Scheduler.LogLost(one.Call, $"An actor can have {MaxPerActor} timers, so {one.Name} does not start.");
         }
     }
 

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Machine;
@@ -19,8 +21,10 @@ internal sealed record ActorHost
     /// <summary>Whether a handler can end the process, so that the attempts of repeated commands go to the log.</summary>
     public bool NotesAttempts { get; init; }
 
-    /// <summary>Learns of a reminder or a timer whose command was not handled, and why.</summary>
-    public Action<Call, string> OnLost { get; init; } = (_, _) => { };
+    public ILogger Log { get; init; } = NullLogger.Instance;
+
+    /// <summary>The name of the group, for the log.</summary>
+    public string Name { get; init; } = "";
 
     /// <summary>Learns, on the leader, of a message or reminder that has gone into an inbox, or has failed there again.</summary>
     public Action<Call, InboxMessage> OnKept { get; init; } = (_, _) => { };
@@ -28,22 +32,8 @@ internal sealed record ActorHost
     /// <summary>Learns how many messages the inboxes of the group's kinds have; none once the node has stopped.</summary>
     public Action<IReadOnlyList<InboxCounts>> OnInboxes { get; init; } = _ => { };
 
-    /// <summary>Learns, once each, what this build would misread of the group's data.</summary>
-    public Action<string> OnMisread { get; init; } = _ => { };
-
-    /// <summary>Learns that a group with data of an earlier release has raised its format.</summary>
-    public Action OnFormatRaised { get; init; } = () => { };
-
     /// <summary>The newest format that the process says it applies. A simulation lowers it for an earlier release.</summary>
     public int LatestFormat { get; init; } = Formats.Latest;
-
-    /// <summary>
-    /// Learns that a group with commands of an earlier release has applied the version upgrade: its upgrade is over.
-    /// </summary>
-    public Action OnUpgraded { get; init; } = () => { };
-
-    /// <summary>Learns, once in a leader's term, which members hold up the version upgrade.</summary>
-    public Action<IReadOnlyList<string>> OnUpgradeWaits { get; init; } = _ => { };
 
     /// <summary>Learns why commands that succeed before the version upgrade will fail after it.</summary>
     public Action<string> OnWouldFail { get; init; } = _ => { };

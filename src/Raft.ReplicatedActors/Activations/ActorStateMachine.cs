@@ -373,7 +373,7 @@ internal sealed class ActorStateMachine
     {
         var isUpgrade = format > _store.Format && _store.Version > 0;
         _store.RaiseFormat(format);
-        if (isUpgrade) _host.OnFormatRaised();
+        if (isUpgrade) ActorLog.FormatRaised(_host.Log, _host.Name);
     }
 
     private Outcome Prepare(int group)
@@ -387,7 +387,7 @@ internal sealed class ActorStateMachine
     {
         var isUpgrade = !_store.LogsDecisions && _store.Version > 0;
         WantsSnapshot |= isUpgrade;
-        if (isUpgrade) _host.OnUpgraded();
+        if (isUpgrade) ActorLog.Upgraded(_host.Log, _host.Name);
         if (isUpgrade) (_store.IsUpgraded, _store.ResyncFrom) = (true, "");
         _term?.Resync.Review();
         if (_store.Version == 0) _store.Begin(groups, version);

@@ -163,7 +163,7 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
 
     private void Report()
     {
-        if (WaitsFor is { Count: > 0 } members) decider.Scheduler.Host.OnUpgradeWaits(members);
+        if (WaitsFor.Count > 0) ActorLog.UpgradeWaits(decider.Scheduler.Host.Log, decider.Scheduler.Host.Name, WaitsFor);
     }
 
     private void Open()

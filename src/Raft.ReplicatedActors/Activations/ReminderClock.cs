@@ -52,7 +52,7 @@ internal sealed class ReminderClock(Decider decider, StoredActors actors, Inboxe
             _underWay.Remove(job.Key);
             if (!isApplied) _putOff[job.Key] = (Now, job.RepeatableId);
             else if (job is { Outcome.HasResult: false, Change.Inbox: null or { Kept: null }, Call.IfRefused: null })
-                decider.Scheduler.Host.OnLost(job.Call, job.Outcome.Refused + job.Outcome.Failed);
+                decider.Scheduler.LogLost(job.Call, job.Outcome.Refused + job.Outcome.Failed);
         }
 
         if (isOwn || actors.Due.HasChanged) LookSoon();

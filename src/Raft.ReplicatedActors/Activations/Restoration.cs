@@ -28,7 +28,7 @@ internal sealed class Restoration(ActorStore store, ActorHost host)
         if (replaced is { Count: > 0 }) host.OnReplaced(replaced);
 
         // The node that is upgraded last often gets the version upgrade within the leader's snapshot.
-        if (_isOverOldState && store.LogsDecisions) host.OnUpgraded();
-        if (_isOverOldFormat && store.Format > 0) host.OnFormatRaised();
+        if (_isOverOldState && store.LogsDecisions) ActorLog.Upgraded(host.Log, host.Name);
+        if (_isOverOldFormat && store.Format > 0) ActorLog.FormatRaised(host.Log, host.Name);
     }
 }

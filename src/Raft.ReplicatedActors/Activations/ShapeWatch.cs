@@ -70,6 +70,6 @@ internal sealed class ShapeWatch(ActivationScheduler scheduler, GroupShapes shap
     private void Look()
     {
         _look = null;
-        foreach (var why in Misread.Where(_said.Add)) scheduler.Host.OnMisread(why);
+        foreach (var why in Misread.Where(_said.Add)) ActorLog.Misread(scheduler.Host.Log, scheduler.Host.Name, why);
     }
 }

@@ -20,12 +20,6 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
     /// <summary>A smaller message is not near any sensible limit.</summary>
     private const int LargeBytes = 512;
 
-    /// <summary>A client that reaches only the first groups.</summary>
-    public ActorClient(ActorCatalog catalog, IReadOnlyList<IRaftClient> groups, CallMeter meter, GroupCount count)
-        : this(catalog, Router.Of(groups), meter, count)
-    {
-    }
-
     public ActorWatches Watches { get; init; } = new(int.MaxValue, () => TimeSpan.Zero);
 
     public ActorFilters Filters { get; init; } = ActorFilters.None;

@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Clients;
@@ -41,16 +40,6 @@ public sealed class ActorInspector
     {
         (_catalog, _names, _router, _calls) = (catalog, names, router, calls);
         (_kinds, Messages) = (new KnownKinds(catalog, router), new FailedMessages(catalog, router));
-    }
-
-    /// <summary>An inspector that reaches only the first groups.</summary>
-    internal ActorInspector(
-        ActorCatalog catalog,
-        IReadOnlyList<string> names,
-        IReadOnlyList<IRaftClient> groups,
-        Func<CancellationToken, Task<IReadOnlyList<ProcessCalls>>> calls)
-        : this(catalog, names, Router.Of(groups), calls)
-    {
     }
 
     /// <summary>The messages and reminders whose handlers have failed.</summary>
@@ -113,8 +102,9 @@ public sealed class ActorInspector
         var list = new ListActors { Kind = kind, Prefix = prefix, After = after, Limit = limit + 1, FollowsMoves = true };
         async Task<(ActorList, GroupSlots?)> ListInAsync(int group)
         {
-            var answer = await AskAsync(group, new ActorQuery { List = list }, cancellationToken).ConfigureAwait(false);
-            var actors = ActorList.Parser.ParseFrom(answer);
+            var actors = await _router.ClientOf(group)
+                .AskAsync(new ActorQuery { List = list }, ActorList.Parser, ReadConsistency.Stale, cancellationToken)
+                .ConfigureAwait(false);
             return (actors, actors.Slots);
         }
 
@@ -159,11 +149,5 @@ public sealed class ActorInspector
             kind, name, _names.NameOf(group), answered.AppliedIndex, ActorDescription.Parser.ParseFrom(answered.Answer.Span));
         if (actor.State is null) await _kinds.RequireAsync(kind, cancellationToken).ConfigureAwait(false);
         return actor;
-    }
-
-    private async Task<byte[]> AskAsync(int group, ActorQuery query, CancellationToken cancellationToken)
-    {
-        var asked = _router.ClientOf(group).QueryAsync(query.ToByteArray(), ReadConsistency.Stale, cancellationToken);
-        return (await asked.ConfigureAwait(false)).Answer.ToArray();
     }
 }

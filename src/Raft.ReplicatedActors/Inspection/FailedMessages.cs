@@ -162,12 +162,8 @@ public sealed class FailedMessages
     private async Task<(InboxPage, GroupSlots?)> AskAsync(
         int group, ListInboxes list, ReadConsistency consistency, CancellationToken cancellationToken)
     {
-        async Task<T> QueryAsync<T>(ActorQuery query, MessageParser<T> parser)
-            where T : IMessage<T>
-        {
-            var asked = _router.ClientOf(group).QueryAsync(query.ToByteArray(), consistency, cancellationToken);
-            return parser.ParseFrom((await asked.ConfigureAwait(false)).Answer.Span);
-        }
+        Task<T> QueryAsync<T>(ActorQuery query, MessageParser<T> parser)
+            where T : IMessage<T> => _router.ClientOf(group).AskAsync(query, parser, consistency, cancellationToken);
 
         async Task<(InboxPage, GroupSlots?)> ListAsync()
         {

@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Kinds;
@@ -27,10 +26,6 @@ internal sealed class KnownKinds(ActorCatalog catalog, Router router)
     }
 
     /// <summary>Every release with actors answers this query.</summary>
-    public async Task<GroupOverview> OverviewOfAsync(int group, ReadConsistency consistency, CancellationToken cancellationToken)
-    {
-        var query = new ActorQuery { Overview = new Empty() }.ToByteArray();
-        var answered = await router.ClientOf(group).QueryAsync(query, consistency, cancellationToken).ConfigureAwait(false);
-        return GroupOverview.Parser.ParseFrom(answered.Answer.Span);
-    }
+    public Task<GroupOverview> OverviewOfAsync(int group, ReadConsistency consistency, CancellationToken stop) =>
+        router.ClientOf(group).AskAsync(new ActorQuery { Overview = new Empty() }, GroupOverview.Parser, consistency, stop);
 }

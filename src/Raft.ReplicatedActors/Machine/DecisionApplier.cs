@@ -93,14 +93,7 @@ internal sealed class DecisionApplier(
     {
         if (store.Parts is not [var first, ..] || (first.Term, first.Number) != (end.Term, end.Number)) return null;
         if (store.Parts.Sum(part => (long)part.Bytes.Length) != end.BytesInParts) return null;
-        var (whole, at) = (new byte[end.BytesInParts], 0);
-        foreach (var part in store.Parts)
-        {
-            part.Bytes.CopyTo(whole, at);
-            at += part.Bytes.Length;
-        }
-
-        return Entries.ParseCommand(whole)?.Decision;
+        return Entries.ParseCommand(Entries.Join([.. store.Parts.Select(part => part.Bytes)]))?.Decision;
     }
 
     private bool HasBases(Decision decision)

@@ -63,20 +63,11 @@ internal sealed class MoveApplier(ActorStore store)
     private IEnumerable<LaneEnd> LanesOf(CommandContext context, HashSet<string> senders) =>
         Lanes.EndsIn(context.Outbox?.All ?? [], store.Slots.Group!.Value, senders);
 
-    private static HandoffData? Assemble(IReadOnlyList<HandoffPart> parts)
-    {
-        var (bytes, at) = (new byte[parts.Sum(part => part.Bytes.Length)], 0);
-        foreach (var part in parts)
-        {
-            part.Bytes.CopyTo(bytes, at);
-            at += part.Bytes.Length;
-        }
-
-        return Entries.ParseHandoff(bytes) is { Shared: not null } data && data.Actors.All(IsValid)
-            && data.Lanes.All(lane => lane.Receiver.Contains('/', StringComparison.Ordinal))
-                ? data
-                : null;
-    }
+    private static HandoffData? Assemble(IReadOnlyList<HandoffPart> parts) =>
+        Entries.ParseHandoff(Entries.Join([.. parts.Select(part => part.Bytes)])) is { Shared: not null } data
+        && data.Actors.All(IsValid) && data.Lanes.All(lane => lane.Receiver.Contains('/', StringComparison.Ordinal))
+            ? data
+            : null;
 
     private static bool IsValid(StoredActor actor) => actor.Key.Contains('/', StringComparison.Ordinal)
         && (actor.Events is not { } log || (log.Floor is not null && log.Events.All(one => one is { Mark: { }, Event: { } })));

@@ -1,8 +1,11 @@
+using System.Buffers;
 using Google.Protobuf;
+using Raft.Actors.Clients;
+using Raft.Actors.Protocol;
 
 namespace Raft.ReplicatedActors.Protocol;
 
-/// <summary>Reads what clients and leaders send to a group of actors.</summary>
+/// <summary>Reads what clients and leaders send to a group of actors, and what it answers.</summary>
 internal static class Entries
 {
     /// <summary>Returns a command; null if the bytes are none.</summary>
@@ -19,6 +22,20 @@ internal static class Entries
 
     /// <summary>Returns the shape that came beside a command; null if none did.</summary>
     public static StoredShape? ParseShape(ReadOnlyMemory<byte> bytes) => bytes.IsEmpty ? null : Parse(StoredShape.Parser, bytes);
+
+    /// <summary>Sends a query to a group, and reads the answer.</summary>
+    public static async Task<T> AskAsync<T>(
+        this IRaftClient group, ActorQuery query, MessageParser<T> parser, ReadConsistency consistency, CancellationToken stop)
+        where T : IMessage<T> =>
+        parser.ParseFrom((await group.QueryAsync(query.ToByteArray(), consistency, stop).ConfigureAwait(false)).Answer.Span);
+
+    /// <summary>Joins the parts of something that was too large for one entry.</summary>
+    public static ReadOnlyMemory<byte> Join(IReadOnlyList<ByteString> parts)
+    {
+        var whole = new ArrayBufferWriter<byte>(Math.Max(1, parts.Sum(part => part.Length)));
+        foreach (var part in parts) whole.Write(part.Span);
+        return whole.WrittenMemory;
+    }
 
     private static T? Parse<T>(MessageParser<T> parser, ReadOnlyMemory<byte> bytes)
         where T : class, IMessage<T>

@@ -14,13 +14,8 @@ internal sealed class MoveSteps(int groups, Func<int, IRaftClient> clientOf)
     public int Groups => groups;
 
     /// <summary>Reads which slots a group has.</summary>
-    public async Task<GroupSlots> ReadAsync(int group, CancellationToken cancellationToken)
-    {
-        var query = new ActorQuery { Slots = new Empty() }.ToByteArray();
-        var answered = await clientOf(group).QueryAsync(query, ReadConsistency.Linearizable, cancellationToken)
-            .ConfigureAwait(false);
-        return GroupSlots.Parser.ParseFrom(answered.Answer.Span);
-    }
+    public Task<GroupSlots> ReadAsync(int group, CancellationToken cancellationToken) => clientOf(group)
+        .AskAsync(new ActorQuery { Slots = new Empty() }, GroupSlots.Parser, ReadConsistency.Linearizable, cancellationToken);
 
     /// <summary>Takes a step in a group, and returns its answer.</summary>
     /// <param name="group">The group.</param>

@@ -1,4 +1,5 @@
 using Raft.Actors.Clients;
+using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Inspection;
 using Raft.ReplicatedActors.Protocol;
@@ -17,9 +18,7 @@ public sealed class PartialStatusTests
         using var down = new Bank { Obstacle = () => new RaftUnavailableException("No answer.") };
         using var up = new Bank();
         await up["ann"].AskAsync(new Deposit(5));
-        var catalog = new ReplicatedActorsOptions { Groups = 2 }.Add<Account>().ToCatalog();
-        var inspector =
-            new ActorInspector(catalog, ["a-0", "a-1"], [down, up], _ => Task.FromResult<IReadOnlyList<ProcessCalls>>([]));
+        var inspector = InspectorOf(Router.Of([down, up]));
 
         var overview = await inspector.GetOverviewAsync();
 
@@ -37,4 +36,10 @@ public sealed class PartialStatusTests
         Assert.Equal(status.Groups[0].Slots, status.Groups[1].Slots);
         Assert.Equal((false, "No leader of a-1 answers. No room."), (status.IsSpread, status.Obstacle));
     }
+
+    private static ActorInspector InspectorOf(Router router) => new(
+        new ReplicatedActorsOptions { Groups = 2 }.Add<Account>().ToCatalog(),
+        ["a-0", "a-1"],
+        router,
+        _ => Task.FromResult<IReadOnlyList<ProcessCalls>>([]));
 }

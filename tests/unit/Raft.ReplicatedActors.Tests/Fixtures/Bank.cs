@@ -1,5 +1,6 @@
 using System.Buffers;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Raft.Actors.Clients;
 using Raft.Actors.Effects;
 using Raft.Actors.Protocol;
@@ -18,7 +19,7 @@ namespace Raft.ReplicatedActors.Tests.Fixtures;
 /// Accounts without a Raft group: each command is applied at once. The test says when effects are delivered, and when time
 /// passes. A bank that decides has a <see cref="Node"/>; otherwise it is a group before the version upgrade.
 /// </summary>
-internal sealed class Bank : IRaftClient, IMetadataClient
+internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
 {
     private readonly ActorCatalog _catalog;
     private readonly int _maxActive;
@@ -58,19 +59,16 @@ internal sealed class Bank : IRaftClient, IMetadataClient
             Services = services?.AddSingleton(_ => Actors!).BuildServiceProvider(validateScopes: true),
             HandlerTimeout = options.HandlerTimeout,
             NotesAttempts = notesAttempts,
-            OnUpgraded = () => Upgrades++,
-            OnUpgradeWaits = Awaited.AddRange,
+            Log = this,
             OnWouldFail = why => Warnings.Add($"would fail: {why}"),
             OnUnstoredField = Warnings.Add,
-            OnMisread = Warnings.Add,
-            OnLost = (call, why) => Lost.Add($"{call.Type}: {why}"),
         };
         Machine = NewMachine();
         _node?.Start(Machine);
         _meter = new CallMeter(_catalog, [.. Enumerable.Repeat(group, groups?.Length ?? 1)], "n1", () => Now);
-        var client = new ActorClient(_catalog, groups ?? [this], _meter, _count);
+        var client = new ActorClient(_catalog, Router.Of(groups ?? [this]), _meter, _count);
         Inspector = new ActorInspector(
-            _catalog, [group], [this], _ => Task.FromResult<IReadOnlyList<ProcessCalls>>([_meter.Report()]));
+            _catalog, [group], Router.Of([this]), _ => Task.FromResult<IReadOnlyList<ProcessCalls>>([_meter.Report()]));
         _delivery = new ActorEffects(
             _catalog,
             client,
@@ -232,6 +230,24 @@ internal sealed class Bank : IRaftClient, IMetadataClient
     {
         Dispose();
         return ValueTask.CompletedTask;
+    }
+
+    IDisposable? ILogger.BeginScope<TState>(TState state) => null;
+
+    bool ILogger.IsEnabled(LogLevel logLevel) => true;
+
+    void ILogger.Log<TState>(
+        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+    {
+        var values = ((IEnumerable<KeyValuePair<string, object>>)state!).ToDictionary();
+        switch (eventId.Name)
+        {
+            case "Switched": Upgrades++; break;
+            case "SwitchWaits": Awaited.AddRange((IEnumerable<string>)values["Members"]); break;
+            case nameof(ActorLog.Misread): Warnings.Add($"{values["Why"]}"); break;
+            case nameof(ActorLog.MessageLost): Lost.Add($"{values["Message"]}: {values["Why"]}"); break;
+            default: break;
+        }
     }
 
     private void Keep(CommandContext context)

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
-namespace Raft.ReplicatedActors.Hosting;
+namespace Raft.ReplicatedActors;
 
 /// <summary>What replicated actors log.</summary>
 internal static partial class ActorLog
@@ -22,13 +22,15 @@ internal static partial class ActorLog
     [LoggerMessage(
         4,
         LogLevel.Information,
-        "The actors of {Group} have switched: only the leader runs their handlers, and earlier releases can't run this group.")]
+        "The actors of {Group} have switched: only the leader runs their handlers, and earlier releases can't run this group.",
+        EventName = "Switched")]
     public static partial void Upgraded(ILogger log, string group);
 
     [LoggerMessage(
         5,
         LogLevel.Warning,
-        "The actors of {Group} run as in db5aba17 until these members answer with this release, or are removed: {Members}")]
+        "The actors of {Group} run as in db5aba17 until these members answer with this release, or are removed: {Members}",
+        EventName = "SwitchWaits")]
     public static partial void UpgradeWaits(ILogger log, string group, IReadOnlyList<string> members);
 
     [LoggerMessage(
