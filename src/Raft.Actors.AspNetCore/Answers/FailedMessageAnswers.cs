@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Text;
+using System.Text.Json.Serialization;
 using System.Text.Unicode;
 using Raft.ReplicatedActors.Inspection;
 
@@ -8,10 +9,12 @@ namespace Raft.Actors.AspNetCore.Answers;
 /// <summary>A page of failed messages.</summary>
 internal sealed record FailedMessagesAnswer(
     IReadOnlyList<FailedMessageAnswer> Messages,
-    [property: Description("The `after` of the next page; null on the last page.")] string? Next)
+    [property: Description("The `after` of the next page; null on the last page.")] string? Next,
+    [property: Description("With `partial`: the groups that this page lacks; absent if there are none.")]
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<string>? SilentGroups = null)
 {
     public static FailedMessagesAnswer Of(FailedMessagePage page) =>
-        new([.. page.Messages.Select(FailedMessageAnswer.Of)], page.Next);
+        new([.. page.Messages.Select(FailedMessageAnswer.Of)], page.Next, page.SilentGroups is [] ? null : page.SilentGroups);
 }
 
 /// <summary>A failed message. Its content is text even if it is JSON: it may be what no reader can parse.</summary>

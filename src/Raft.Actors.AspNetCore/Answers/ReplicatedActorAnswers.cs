@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Raft.ReplicatedActors.Inspection;
 
 namespace Raft.Actors.AspNetCore.Answers;
@@ -7,10 +8,13 @@ namespace Raft.Actors.AspNetCore.Answers;
 /// <summary>A page of actors of one kind.</summary>
 internal sealed record ActorPageAnswer(
     IReadOnlyList<ListedActorAnswer> Actors,
-    [property: Description("The `after` of the next page; null on the last page.")] string? Next)
+    [property: Description("The `after` of the next page; null on the last page.")] string? Next,
+    [property: Description("With `partial`: the groups that this page lacks; absent if there are none.")]
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<string>? SilentGroups = null)
 {
     public static ActorPageAnswer Of(ActorPage page) => new(
-        [.. page.Actors.Select(actor => new ListedActorAnswer(actor.Name, actor.Group, actor.Bytes))], page.Next);
+        [.. page.Actors.Select(actor => new ListedActorAnswer(actor.Name, actor.Group, actor.Bytes))], page.Next,
+        page.SilentGroups is [] ? null : page.SilentGroups);
 }
 
 /// <summary>An actor in a page.</summary>

@@ -19,7 +19,7 @@ internal static class FailedMessageDocument
     public static RouteDocument List => new("listMessages", Tag, "List the messages and reminders that actors could not handle")
     {
         Description = "Covers all Raft groups of these actors. Messages that only wait behind a failed one are counted there.",
-        Parameters = [Status(isRequired: false), .. Page, KeyValueDocument.Consistency],
+        Parameters = [Status(isRequired: false), .. Page, KeyValueDocument.Consistency, ReplicatedActorDocument.Partial],
         Answer = "A page of messages, ordered by their receivers. Large messages make it shorter than `limit`.",
         Example = new FailedMessagesAnswer(
             [

@@ -66,7 +66,8 @@ internal sealed class FailedMessageRoutes(Func<ActorInspector> inspector)
     private async Task<IResult> ListAsync(HttpRequest request, CancellationToken cancellationToken)
     {
         var (after, consistency) = (QueryParameters.Text(request, "after"), QueryParameters.Consistency(request));
-        var listed = inspector().Messages.ListAsync(FilterOf(request), after, LimitOf(request), consistency, cancellationToken);
+        var listed = ReplicatedActorRoutes.ForLists(inspector(), request).Messages
+            .ListAsync(FilterOf(request), after, LimitOf(request), consistency, cancellationToken);
         return RaftJson.Answer(FailedMessagesAnswer.Of(await OfPageAsync(listed).ConfigureAwait(false)));
     }
 

@@ -28,6 +28,9 @@ internal static class ReplicatedActorDocument
         Problems = new Dictionary<int, string> { [503] = Down },
     };
 
+    public static OpenApiParameter Partial => ApiDocument.Flag(
+        "partial", "Whether to leave out groups that don't respond, and name them in `silentGroups`, instead of answering 503.");
+
     public static RouteDocument List => new("listActors", Tag, "List actors of a kind, a page at a time")
     {
         Parameters =
@@ -37,6 +40,7 @@ internal static class ReplicatedActorDocument
             ApiDocument.Query("limit", "Maximum number of actors.", InspectionDocument.Limit(ActorInspector.MaxPage)),
             ApiDocument.Query(
                 "after", "The `next` of the previous page. Omit it for the first page.", ApiDocument.Text(), "aaron"),
+            Partial,
         ],
         Answer = "A page of actors, ordered by their UTF-16 code units.",
         Example = new ActorPageAnswer([new ListedActorAnswer("ann", "bank-2", Bytes: 171)], Next: null),

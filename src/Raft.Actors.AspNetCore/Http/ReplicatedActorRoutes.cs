@@ -35,7 +35,7 @@ internal sealed class ReplicatedActorRoutes(Func<ActorInspector> inspector)
         var prefix = QueryParameters.Text(request, "prefix");
         var after = QueryParameters.Text(request, "after");
         var limit = QueryParameters.Number(request, "limit", ApiLimits.DefaultPage, min: 1, ActorInspector.MaxPage);
-        var page = await OfKindAsync(inspector().ListAsync(kind, prefix, after, (int)limit, cancellationToken))
+        var page = await OfKindAsync(ForLists(inspector(), request).ListAsync(kind, prefix, after, (int)limit, cancellationToken))
             .ConfigureAwait(false);
         return RaftJson.Answer(ActorPageAnswer.Of(page));
     }
@@ -53,6 +53,9 @@ internal sealed class ReplicatedActorRoutes(Func<ActorInspector> inspector)
                 StatusCodes.Status404NotFound, "No such actor", $"There is no {kind} '{name}'. Names are case-sensitive.")
             : RaftJson.Answer(ReplicatedActorAnswer.Of(actor));
     }
+
+    internal static ActorInspector ForLists(ActorInspector inspector, HttpRequest request) =>
+        QueryParameters.Flag(request, "partial") ? inspector.WithPartialLists() : inspector;
 
     /// <exception cref="RequestProblemException">There is no such kind.</exception>
     internal static async Task<T> OfKindAsync<T>(Task<T> read)

@@ -37,7 +37,7 @@ internal static class KindsCommand
                 (null, _) => call.ShowAsync<KindsAnswer>(Path, KindsText.Write, cancellationToken),
                 ({ } one, null) => ListAsync(
                     call,
-                    $"{PathOf(one)}?prefix={Uri.EscapeDataString(call.Parsed.GetValue(prefix)!)}"
+                    $"{PathOf(one)}?partial=true&prefix={Uri.EscapeDataString(call.Parsed.GetValue(prefix)!)}"
                     + $"&after={Uri.EscapeDataString(call.Parsed.GetValue(after)!)}"
                     + $"&limit={call.Parsed.GetValue(limit).ToString(CultureInfo.InvariantCulture)}",
                     cancellationToken),
@@ -49,12 +49,21 @@ internal static class KindsCommand
         return command;
     }
 
+    /// <summary>Fails after a partial list was printed, so that no script takes it for the whole one.</summary>
+    public static void RequireWhole(IReadOnlyList<string>? silentGroups)
+    {
+        if (silentGroups is null) return;
+        var names = Terminal.Printable(string.Join(", ", silentGroups));
+        throw new CommandFailedException($"the list is incomplete: there is no response from {names}.", ExitCode.NotNow);
+    }
+
     private static async Task ListAsync(ClientCall call, string path, CancellationToken cancellationToken)
     {
         var page = await call.ShowAsync<ActorPageAnswer>(path, KindsText.Write, cancellationToken).ConfigureAwait(false);
         if (!call.IsJson && page.Next is { } next)
             await call.Error.WriteLineAsync($"There are more actors. Continue with --after '{Terminal.Printable(next)}'")
                 .ConfigureAwait(false);
+        RequireWhole(page.SilentGroups);
     }
 
     private static async Task FindAsync(ClientCall call, string path, CancellationToken cancellationToken)

@@ -41,6 +41,7 @@ internal static class MessagesCommand
                 ("kind", call.Parsed.GetValue(kind)),
                 ("name", call.Parsed.GetValue(name)),
                 ("status", call.Parsed.GetValue(status) is var only and not Any ? only : null),
+                ("partial", "true"),
                 ("after", call.Parsed.GetValue(after)),
                 ("limit", call.Parsed.GetValue(limit).ToString(CultureInfo.InvariantCulture)),
                 ("consistency", call.Parsed.GetValue(consistency))),
@@ -68,6 +69,7 @@ internal static class MessagesCommand
             if (!call.IsJson && page.Next is { } next)
                 await call.Error.WriteLineAsync($"There are more messages. Continue with --after {Terminal.Printable(next)}")
                     .ConfigureAwait(false);
+            KindsCommand.RequireWhole(page.SilentGroups);
         }
         catch (CommandFailedException e) when (e.IsUnknownPath)
         {

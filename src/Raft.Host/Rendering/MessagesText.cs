@@ -11,7 +11,7 @@ internal static class MessagesText
     /// <summary>Writes a paragraph for each message, or that there are none.</summary>
     public static void Write(TextWriter output, FailedMessagesAnswer page)
     {
-        if (page.Messages.Count == 0) Terminal.WriteLine(output, "There are no such messages.", Tone.Good);
+        if (page is { Messages: [], SilentGroups: null }) Terminal.WriteLine(output, "There are no such messages.", Tone.Good);
         foreach (var (index, message) in page.Messages.Index())
         {
             if (index > 0) output.WriteLine();

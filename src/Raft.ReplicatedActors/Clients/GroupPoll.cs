@@ -6,7 +6,7 @@ namespace Raft.ReplicatedActors.Clients;
 internal static class GroupPoll
 {
     /// <summary>Enough for a client to pass over two silent replicas.</summary>
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(4);
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(4);
 
     /// <returns>The answer of each group; null for one that gave none in time.</returns>
     public static async Task<T?[]> AskAsync<T>(

@@ -76,6 +76,41 @@ internal sealed class Router(int groups, Func<int, IRaftClient> clientOf, SlotRe
         return answers;
     }
 
+    /// <summary>Like <see cref="CoverAsync"/>, but can do without the slots of groups that don't answer.</summary>
+    /// <param name="wanted">The slots.</param>
+    /// <param name="ask">Asks a group.</param>
+    /// <param name="isPartial">Whether a silent group is left out, instead of failing the call.</param>
+    /// <param name="stop">Stops waiting.</param>
+    public async Task<((int Group, T Answer)[] Answers, int[] Silent)> ListAsync<T>(
+        List<SlotRange> wanted, Func<int, CancellationToken, Task<(T, GroupSlots?)>> ask, bool isPartial, CancellationToken stop)
+        where T : class
+    {
+        // Slots on their way to a silent group never arrive, so they count as their target's. No other request may learn that.
+        var router = isPartial ? new Router(groups, clientOf, retry) : this;
+        if (isPartial) router.Routes.Replace(Routes.Owners);
+        async Task<(T?, GroupSlots?)> AskAsync(int group)
+        {
+            if (!isPartial) return await ask(group, stop).ConfigureAwait(false);
+            using var late = CancellationTokenSource.CreateLinkedTokenSource(stop);
+            late.CancelAfter(GroupPoll.Timeout);
+            try
+            {
+                var (answer, slots) = await ask(group, late.Token).ConfigureAwait(false);
+                return (answer, new GroupSlots { Owners = slots?.Owners });
+            }
+            catch (Exception e) when (e is RaftUnavailableException or OverloadedException or OperationCanceledException)
+            {
+                stop.ThrowIfCancellationRequested();
+                return (null, new GroupSlots { Owners = router.Routes.Owners.ToRuns() });
+            }
+        }
+
+        var all = await router.CoverAsync(wanted, AskAsync, stop).ConfigureAwait(false);
+        return (
+            [.. all.Where(one => one.Answer is not null).Select(one => (one.Group, one.Answer!))],
+            [.. all.Where(one => one.Answer is null).Select(one => one.Group).Distinct().Order()]);
+    }
+
     /// <summary>Divides slots into those that a group has, and the others.</summary>
     public static (List<SlotRange> Here, List<SlotRange> Elsewhere) Divide(List<SlotRange> wanted, int group, GroupSlots? slots)
     {

@@ -39,11 +39,19 @@ public sealed class ActorInspector
         Func<CancellationToken, Task<IReadOnlyList<ProcessCalls>>> calls)
     {
         (_catalog, _names, _router, _calls) = (catalog, names, router, calls);
-        (_kinds, Messages) = (new KnownKinds(catalog, router), new FailedMessages(catalog, router));
+        _kinds = new KnownKinds(catalog, router);
     }
 
     /// <summary>The messages and reminders whose handlers have failed.</summary>
-    public FailedMessages Messages { get; }
+    public FailedMessages Messages => new(_catalog, _router) { NameOfSilent = IsPartial ? _names.NameOf : null };
+
+    private bool IsPartial { get; init; }
+
+    /// <summary>
+    /// Returns an inspector whose lists of actors and failed messages don't fail when a group gives no answer within four
+    /// seconds. They leave it out and name it in <c>SilentGroups</c>; check that on every page.
+    /// </summary>
+    public ActorInspector WithPartialLists() => new(_catalog, _names, _router, _calls) { IsPartial = true };
 
     /// <summary>
     /// Gets all kinds of actors and the busiest actors, as this process's nodes see them; and the calls of all processes that
@@ -91,7 +99,7 @@ public sealed class ActorInspector
     /// <param name="limit">The maximum number of actors in the page, from 1 to <see cref="MaxPage"/>.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="ActorDefinitionException">There is no such kind.</exception>
-    /// <exception cref="RaftClientException">A node of this process does not answer.</exception>
+    /// <exception cref="RaftClientException">A group does not answer; see <see cref="WithPartialLists"/>.</exception>
     public async Task<ActorPage> ListAsync(
         string kind, string prefix = "", string after = "", int limit = 100, CancellationToken cancellationToken = default)
     {
@@ -100,15 +108,15 @@ public sealed class ActorInspector
 
         // One more tells whether there is another page.
         var list = new ListActors { Kind = kind, Prefix = prefix, After = after, Limit = limit + 1, FollowsMoves = true };
-        async Task<(ActorList, GroupSlots?)> ListInAsync(int group)
+        async Task<(ActorList, GroupSlots?)> ListInAsync(int group, CancellationToken stop)
         {
             var actors = await _router.ClientOf(group)
-                .AskAsync(new ActorQuery { List = list }, ActorList.Parser, ReadConsistency.Stale, cancellationToken)
-                .ConfigureAwait(false);
+                .AskAsync(new ActorQuery { List = list }, ActorList.Parser, ReadConsistency.Stale, stop).ConfigureAwait(false);
             return (actors, actors.Slots);
         }
 
-        var answers = await _router.CoverAsync([SlotRange.All(_router.Groups)], ListInAsync, cancellationToken)
+        var (answers, silent) = await _router
+            .ListAsync([SlotRange.All(_router.Groups)], ListInAsync, IsPartial, cancellationToken)
             .ConfigureAwait(false);
         var found = answers
             .SelectMany(one => one.Answer.Actors
@@ -117,10 +125,9 @@ public sealed class ActorInspector
             .OrderBy(actor => actor.Name, StringComparer.Ordinal)
             .Take(limit + 1)
             .ToArray();
-        if (found.Length == 0) await _kinds.RequireAsync(kind, cancellationToken).ConfigureAwait(false);
-        return found.Length > limit
-            ? new ActorPage(found[..limit], found[limit - 1].Name)
-            : new ActorPage(found, Next: null);
+        if (found.Length + silent.Length == 0) await _kinds.RequireAsync(kind, cancellationToken).ConfigureAwait(false);
+        var next = found.Length > limit ? found[limit - 1].Name : null;
+        return new ActorPage([.. found.Take(limit)], next) { SilentGroups = [.. silent.Select(_names.NameOf)] };
     }
 
     /// <summary>Finds an actor with its state and its newest commands.</summary>

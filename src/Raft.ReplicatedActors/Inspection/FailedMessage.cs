@@ -80,7 +80,11 @@ public sealed record FailedMessageFilter
 /// <summary>A page of a list of failed messages.</summary>
 /// <param name="Messages">The messages, ordered by their receivers.</param>
 /// <param name="Next">Pass it as <c>after</c> to get the next page; null if this is the last one.</param>
-public sealed record FailedMessagePage(IReadOnlyList<FailedMessage> Messages, string? Next);
+public sealed record FailedMessagePage(IReadOnlyList<FailedMessage> Messages, string? Next)
+{
+    /// <summary>The groups that this page lacks. Empty without <see cref="ActorInspector.WithPartialLists"/>.</summary>
+    public IReadOnlyList<string> SilentGroups { get; init; } = [];
+}
 
 /// <summary>The result of resending or discarding many failed messages.</summary>
 /// <param name="Count">The number of messages that were resent or discarded.</param>

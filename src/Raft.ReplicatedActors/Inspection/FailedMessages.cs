@@ -36,6 +36,9 @@ public sealed class FailedMessages
     internal FailedMessages(ActorCatalog catalog, Router router) =>
         (_catalog, _router, _kinds) = (catalog, router, new KnownKinds(catalog, router));
 
+    /// <summary>Names a group that a list leaves out; null if the list fails instead.</summary>
+    internal Func<int, string>? NameOfSilent { get; init; }
+
     /// <summary>Lists failed messages. Those that only wait behind one are counted there.</summary>
     /// <param name="filter">Which ones; null for all.</param>
     /// <param name="after">The <see cref="FailedMessagePage.Next"/> of the previous page; empty for the first page.</param>
@@ -50,7 +53,9 @@ public sealed class FailedMessages
     /// The filter has a name without a kind, or an undefined status; or no page has returned this position.
     /// </exception>
     /// <exception cref="ActorDefinitionException">There is no such kind.</exception>
-    /// <exception cref="RaftClientException">A group did not answer.</exception>
+    /// <exception cref="RaftClientException">
+    /// A group did not answer; see <see cref="ActorInspector.WithPartialLists"/>.
+    /// </exception>
     public async Task<FailedMessagePage> ListAsync(
         FailedMessageFilter? filter = null,
         string after = "",
@@ -61,8 +66,10 @@ public sealed class FailedMessages
         ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(limit, ActorInspector.MaxPage);
         var query = QueryOf(filter ??= new(), after, limit);
-        if (filter.Kind is { } kind) await _kinds.RequireAsync(kind, cancellationToken).ConfigureAwait(false);
-        return await PageAsync(filter, query, consistency, cancellationToken).ConfigureAwait(false);
+        var page = await PageAsync(filter, query, consistency, NameOfSilent is not null, cancellationToken).ConfigureAwait(false);
+        if (filter.Kind is { } kind && page is { Messages: [], SilentGroups: [] })
+            await _kinds.RequireAsync(kind, cancellationToken).ConfigureAwait(false);
+        return page;
     }
 
     /// <summary>Has a message tried again at once, with all attempts of its policy. It does not wait for the handler.</summary>
@@ -144,10 +151,10 @@ public sealed class FailedMessages
         : [];
 
     private async Task<FailedMessagePage> PageAsync(
-        FailedMessageFilter filter, ListInboxes list, ReadConsistency consistency, CancellationToken cancellationToken)
+        FailedMessageFilter filter, ListInboxes list, ReadConsistency consistency, bool isPartial, CancellationToken stop)
     {
-        var answers = await _router
-            .CoverAsync(SlotsOf(filter), group => AskAsync(group, list, consistency, cancellationToken), cancellationToken)
+        var (answers, silent) = await _router
+            .ListAsync(SlotsOf(filter), (group, late) => AskAsync(group, list, consistency, late), isPartial, stop)
             .ConfigureAwait(false);
 
         // Beyond the end of a page that has more, messages of its group would be missing.
@@ -155,8 +162,8 @@ public sealed class FailedMessages
         var found = answers.SelectMany(one => one.Answer.Messages).Where(one => end is null || Order.Compare(one, end) <= 0)
             .DistinctBy(one => (one.Key, one.Message.Lane)).Order(Order).ToArray();
         var page = found[..Math.Min(list.Limit, found.Length)];
-        return new FailedMessagePage(
-            [.. page.Select(FailedMessage.Of)], end is null && page.Length == found.Length ? null : PositionOf(page[^1]));
+        var next = end is null && page.Length == found.Length ? null : PositionOf(page[^1]);
+        return new([.. page.Select(FailedMessage.Of)], next) { SilentGroups = [.. silent.Select(one => NameOfSilent!(one))] };
     }
 
     private async Task<(InboxPage, GroupSlots?)> AskAsync(
@@ -198,7 +205,8 @@ public sealed class FailedMessages
         while (done.Next is { } next && limit > 0)
         {
             var list = QueryOf(filter, next, Math.Min(limit, OrdersPerPage));
-            var page = await PageAsync(filter, list, ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
+            var page = await PageAsync(filter, list, ReadConsistency.Linearizable, isPartial: false, cancellationToken)
+                .ConfigureAwait(false);
             var orders = page.Messages.Select(one => OrderAsync(one.Kind, one.Name, one.Id, discards, cancellationToken));
             var found = await Task.WhenAll(orders).ConfigureAwait(false);
             done = new ResolvedMessages(done.Count + found.Count(isFound => isFound), page.Next);
@@ -246,7 +254,8 @@ public sealed class FailedMessages
         for (var after = ""; after is not null;)
         {
             var list = QueryOf(filter, after, ActorInspector.MaxPage);
-            var page = await PageAsync(filter, list, ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
+            var page = await PageAsync(filter, list, ReadConsistency.Linearizable, isPartial: false, cancellationToken)
+                .ConfigureAwait(false);
             if (page.Messages.Any(message => message.Id == id))
                 throw new RequestRefusedException(
                     $"This build has no {kind}, so it can't reach the group of this actor. Use a build that has the kind.");

@@ -1,7 +1,9 @@
+using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Inspection;
+using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Slots;
 using Raft.ReplicatedActors.Tests.Fixtures;
@@ -35,6 +37,41 @@ public sealed class PartialStatusTests
         Assert.Equal(["a-1"], status.SilentGroups);
         Assert.Equal(status.Groups[0].Slots, status.Groups[1].Slots);
         Assert.Equal((false, "No leader of a-1 answers. No room."), (status.IsSpread, status.Obstacle));
+    }
+
+    [Fact]
+    public async Task Lists_leave_out_and_name_a_silent_group_only_for_a_caller_who_has_asked_for_that()
+    {
+        using var down = new Bank { Obstacle = () => new RaftUnavailableException("No answer.") };
+        using var up = new Bank();
+        await up["ann"].AskAsync(new Deposit(5));
+        var whole = InspectorOf(Router.Of([down, up]));
+        var partial = whole.WithPartialLists();
+
+        var page = await partial.ListAsync("Account");
+
+        Assert.Equal(("ann", "a-0"), (page.Actors.Single().Name, page.SilentGroups.Single()));
+        Assert.Equal(["a-0"], (await partial.ListAsync("Removed")).SilentGroups);
+        Assert.Equal(["a-0"], (await partial.Messages.ListAsync(new() { Kind = "Removed" })).SilentGroups);
+        await Assert.ThrowsAsync<RaftUnavailableException>(() => whole.ListAsync("Account"));
+        await Assert.ThrowsAsync<RaftUnavailableException>(() => whole.Messages.ListAsync());
+        await Assert.ThrowsAsync<RaftUnavailableException>(() => partial.Messages.ResendAllAsync(new()));
+    }
+
+    [Fact]
+    public async Task A_partial_list_does_not_wait_for_slots_on_their_way_to_a_silent_group()
+    {
+        var retry = new SlotRetryOptions(Timeout: TimeSpan.Zero, () => TimeSpan.Zero, (_, _) => Task.CompletedTask);
+        var (router, source) = (new Router(groups: 1, _ => null!, retry), new SlotOwnership());
+        source.OnDetached(new SlotMove { Slots = new SlotRange(5, 9).ToSpan(), Target = 1 }, ByteString.Empty, time: default);
+        Task<(string, GroupSlots?)> Ask(int group, CancellationToken stop) => group == 0
+            ? Task.FromResult<(string, GroupSlots?)>(("ann", source.Describe(version: 1)))
+            : throw new RaftUnavailableException("No answer.");
+
+        var (answers, silent) = await router.ListAsync([SlotRange.All(1)], Ask, isPartial: true, CancellationToken.None);
+
+        Assert.Equal(("ann", 1), (answers.Single().Answer, silent.Single()));
+        Assert.True(router.Routes.Owners.IsEmpty);
     }
 
     private static ActorInspector InspectorOf(Router router) => new(

@@ -66,16 +66,20 @@ export class Actors {
     const kind = byId("actor-kind").value;
     const prefix = byId("actor-prefix").value;
     if (!kind) return;
+    let silent;
     try {
-      const answer = await get(`kinds/${encodeURIComponent(kind)}?${new URLSearchParams({ prefix, limit, ...from })}`);
+      const query = new URLSearchParams({ prefix, limit, partial: true, ...from });
+      const answer = await get(`kinds/${encodeURIComponent(kind)}?${query}`);
       if (asked !== this.#asked) return;
       this.#found = [...before, ...answer.actors];
       this.#next = answer.next;
-      say(byId("no-actors"), prefix ? `No ${kind} has a name that starts with “${prefix}”.` : `There is no ${kind} yet.`);
+      silent = answer.silentGroups;
+      say(byId("no-actors"), silent ? `The list is incomplete: there is no response from ${silent.join(", ")}.`
+        : prefix ? `No ${kind} has a name that starts with “${prefix}”.` : `There is no ${kind} yet.`);
     } catch (e) {
       say(byId("no-actors"), e.message);
     }
-    byId("no-actors").hidden = this.#found.length > 0;
+    byId("no-actors").hidden = this.#found.length > 0 && !silent;
     byId("more-actors").hidden = this.#next === null;
     this.#list(byId("actor-list"), this.#found.map(({ name, group, bytes }) =>
       ({ kind, name, about: `${sizeOf(bytes)}, ${group}` })));

@@ -47,12 +47,13 @@ export class FailedMessages {
   /** Reads what this process has: also without a leader, and without waking idle groups. Only the newest request counts. */
   async #list() {
     const asked = ++this.#asked;
-    const query = new URLSearchParams({ status: this.#status.value, limit: maxRows, consistency: "stale" });
+    const query = new URLSearchParams({ status: this.#status.value, limit: maxRows, consistency: "stale", partial: true });
     try {
-      const { messages, next } = await get(`messages?${query}`);
+      const { messages, next, silentGroups } = await get(`messages?${query}`);
       if (asked !== this.#asked) return;
       renew(this.#table.rows, messages.map(message => this.#rowOf(message)));
-      say(this.#rest, next === null ? "" : `The first ${messages.length} are shown; raft messages lists all.`);
+      say(this.#rest, silentGroups ? `The list is incomplete: there is no response from ${silentGroups.join(", ")}.`
+        : next === null ? "" : `The first ${messages.length} are shown; raft messages lists all.`);
     } catch (e) {
       if (asked === this.#asked) say(this.#rest, e.message);
     }

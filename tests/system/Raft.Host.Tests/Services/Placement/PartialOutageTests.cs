@@ -34,6 +34,9 @@ public sealed class PartialOutageTests
         await Eventually.GetAsync(() => slots.GetStatusAsync(), status => status.SilentGroups.SequenceEqual([down]));
         string[] commands = ["kinds", "groups", "placement", "doctor"];
         Assert.All(await Task.WhenAll(commands.Select(line => RunAsync(fleet, line))), run => Assert.Contains(down, run.Output));
+        Assert.All(
+            await Task.WhenAll(RunAsync(fleet, "kinds Till"), RunAsync(fleet, "messages")),
+            run => Assert.Contains($"incomplete: there is no response from {down}.", run.EndedWith(ExitCode.NotNow).Error));
     }
 
     [Fact]
