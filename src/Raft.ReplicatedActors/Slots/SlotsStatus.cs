@@ -6,10 +6,13 @@ namespace Raft.ReplicatedActors.Slots;
 /// <param name="Groups">The groups, in the order of their numbers.</param>
 /// <param name="Moves">The moves under way.</param>
 /// <param name="IsSpread">Whether each slot is in one group, and each of these groups has its share.</param>
-/// <param name="Obstacle">Why no group can be added or no slot can move now, as sentences; or null.</param>
+/// <param name="Obstacle">The same as <see cref="BlockedReason"/>.</param>
 public sealed record SlotsStatus(
     IReadOnlyList<GroupShare> Groups, IReadOnlyList<MovingSlots> Moves, bool IsSpread, string? Obstacle)
 {
+    /// <summary>Why no group can be added or no slot can move now, as sentences; or null.</summary>
+    public string? BlockedReason => Obstacle;
+
     /// <summary>
     /// The groups that did not answer. Their slots are those that the planner last published, their moves are missing, and
     /// <see cref="IsSpread"/> is false.

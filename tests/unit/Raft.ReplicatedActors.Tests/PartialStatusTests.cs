@@ -36,7 +36,7 @@ public sealed class PartialStatusTests
 
         Assert.Equal(["a-1"], status.SilentGroups);
         Assert.Equal(status.Groups[0].Slots, status.Groups[1].Slots);
-        Assert.Equal((false, "No leader of a-1 answers. No room."), (status.IsSpread, status.Obstacle));
+        Assert.Equal((false, "No leader of a-1 answers. No room."), (status.IsSpread, status.BlockedReason));
     }
 
     [Fact]
