@@ -158,6 +158,8 @@
       href: design/bootstrap.md
     - name: Lost journals
       href: design/lost-journals.md
+    - name: Recovering one group
+      href: design/group-recovery.md
     - name: Members
       href: design/members.md
     - name: Reads, leases and watches

@@ -54,10 +54,40 @@ internal static class PlacementDocument
         Problems = ProblemsOfChange("The name is invalid."),
     };
 
+    public static RouteDocument PlanRecovery => new("planRecovery", Tag, "Show how groups without a majority would continue")
+    {
+        Description = "Changes nothing. It asks all remaining replicas where their logs end.",
+        Parameters =
+            [ApiDocument.Query("lost", "The lost processes, separated by commas.", ApiDocument.Text(), "n4,n5")],
+        Answer = "The groups without a majority, each with its best replica.",
+        Example = new RecoveryAnswer("9f2c41d07be3a655", [new("orders", "n2", 12, 4711, 4710)], []),
+        Problems = new Dictionary<int, string>(Status.Problems)
+        {
+            [400] = "A name is invalid.",
+            [409] = "A lost process answers, another replica does not, or a process runs an earlier release.",
+        },
+        ProblemExamples = Examples,
+    };
+
+    public static RouteDocument Recover => new("recoverGroups", Tag, "Recover the groups without a majority")
+    {
+        Description = "Carries out a plan of `planRecovery`, while the other groups serve. Acknowledged writes can be lost.",
+        Parameters = [ApiDocument.Path("plan", "The field `plan` of that plan.", "9f2c41d07be3a655"), .. PlanRecovery.Parameters],
+        Answer = "The groups of the plan have leaders.",
+        Problems = new Dictionary<int, string>(PlanRecovery.Problems)
+        {
+            [409] = "The plan is outdated, or `planRecovery` would refuse now. Plan again.",
+            [503] = "A group has no leader yet. The recovery may have begun; plan again.",
+            [504] = "The system group did not confirm the request in time. Plan again.",
+        },
+        ProblemExamples = Examples,
+    };
+
     private static Dictionary<int, ProblemExample> Examples => new()
     {
         [400] = new("Invalid node", "'a b' is not a valid node id: use 1 to 64 letters, digits, dots, dashes and underscores."),
         [404] = NoPlacement,
+        [409] = new("Refused", "n4 is named as lost, but it answers. If its data is gone, stop it."),
         [503] = new("No answer", "n4 is unavailable: it does not answer."),
     };
 

@@ -2,12 +2,13 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Raft.Actors.AspNetCore.Answers;
+using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
 using Raft.Actors.Placement;
 
 namespace Raft.Actors.AspNetCore.Http;
 
-/// <summary>Serves <c>/api/placement</c>: shows where the replicas of a service are, and drains its processes.</summary>
+/// <summary>Serves <c>/api/placement</c>: shows where the replicas are, drains processes and recovers groups.</summary>
 internal sealed class PlacementRoutes(Func<RaftGroups> groups)
 {
     private const string Drained = "/placement/drained/{node}";
@@ -16,12 +17,16 @@ internal sealed class PlacementRoutes(Func<RaftGroups> groups)
         StatusCodes.Status404NotFound, PlacementDocument.NoPlacement.Title, PlacementDocument.NoPlacement.Detail);
 
     /// <param name="routes">The route group at the prefix of the API.</param>
-    /// <param name="allowChanges">Whether processes can be drained.</param>
+    /// <param name="allowChanges">Whether processes can be drained, and groups recovered.</param>
     public void Map(IEndpointRouteBuilder routes, bool allowChanges)
     {
         routes.MapGet("/placement", StatusAsync).Produces<PlacementAnswer>().Documented(PlacementDocument.Status);
         routes.MapGet("/placement/plan", PlanAsync).Produces<PlanAnswer>().Documented(PlacementDocument.Plan);
+        routes.MapGet("/placement/recovery", PlanRecoveryAsync).Produces<RecoveryAnswer>()
+            .Documented(PlacementDocument.PlanRecovery);
         if (!allowChanges) return;
+        routes.MapPost("/placement/recovery/{plan}", RecoverAsync).Answers(StatusCodes.Status204NoContent, typeof(void))
+            .Documented(PlacementDocument.Recover);
         routes.MapPut(Drained, DrainAsync).Answers(StatusCodes.Status204NoContent, typeof(void))
             .Documented(PlacementDocument.Drain);
         routes.MapDelete(Drained, UndrainAsync).Answers(StatusCodes.Status204NoContent, typeof(void))
@@ -40,6 +45,21 @@ internal sealed class PlacementRoutes(Func<RaftGroups> groups)
         await Task.WhenAll(plan, status).ConfigureAwait(false);
         return RaftJson.Answer(PlanAnswer.Of(await plan.ConfigureAwait(false), await status.ConfigureAwait(false), drained));
     }
+
+    private async Task<IResult> PlanRecoveryAsync(HttpRequest request, CancellationToken cancellationToken) =>
+        RaftJson.Answer(RecoveryAnswer.Of(await RecoveryOfAsync(request, cancellationToken).ConfigureAwait(false)));
+
+    private async Task<IResult> RecoverAsync(string plan, HttpRequest request, CancellationToken cancellationToken)
+    {
+        var current = await RecoveryOfAsync(request, cancellationToken).ConfigureAwait(false);
+        if (RecoveryAnswer.Of(current).Plan != plan)
+            throw new GroupRefusedException("The groups have changed since the plan was made. Plan the recovery again.");
+        await Placement.RecoverAsync(current, cancellationToken).ConfigureAwait(false);
+        return TypedResults.NoContent();
+    }
+
+    private Task<RecoveryPlan> RecoveryOfAsync(HttpRequest request, CancellationToken cancellationToken) =>
+        Placement.PlanRecoveryAsync(QueryParameters.Nodes(request, "lost"), cancellationToken);
 
     private async Task<IResult> DrainAsync(string node, CancellationToken cancellationToken)
     {

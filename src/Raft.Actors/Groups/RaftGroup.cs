@@ -44,6 +44,7 @@ public sealed class RaftGroup : IRaftGroup
     private IActorRef _diagnostics = ActorRefs.Nobody;
     private volatile IActorRef? _delivery;
     private bool _ownsSupervisor;
+    private Occupy? _start;
 
     private RaftGroup(ActorSystem system, RaftSettings settings, GroupNodes nodes, IActorRef node, ChangeLog changes,
         NodeScope scope, NodeTelemetry telemetry)
@@ -144,6 +145,7 @@ public sealed class RaftGroup : IRaftGroup
         var node = vacant ?? system.ActorOf(
             RaftNodeSupervisor.Props(start.Settings, start.Node, start.Check), RaftNodeSupervisor.NameOf(settings.Group));
         var group = new RaftGroup(system, settings, nodes, node, changes, scope, telemetry) { _ownsSupervisor = vacant is null };
+        group._start = start;
         if (vacant is null || !group.IsPlaced) group.StartHelpers(links.Peers, disk ?? journal?.Disk);
         links.Add(settings.Group, node, directory);
         RunningGroups.Of(system).Add(group);
@@ -332,6 +334,21 @@ public sealed class RaftGroup : IRaftGroup
         if (_monitor.IsValueCreated) await _monitor.Value.StopAsync(StopTimeout).ConfigureAwait(false);
         RunningGroups.Of(_system).Remove(Settings.Group);
         Release();
+    }
+
+    /// <summary>Restarts the node to enter a recovered cluster. Clients, watches and work stay valid.</summary>
+    internal async Task RestartAsync(ClusterId cluster, ClusterRecovery? recovery, Func<Task> whileStopped)
+    {
+        await Node.Ask<Vacate>(Vacate.Instance, Timeout.InfiniteTimeSpan).ConfigureAwait(false);
+        try
+        {
+            _nodes.Cluster.LearnFromOwnNode(cluster);
+            await whileStopped().ConfigureAwait(false);
+        }
+        finally
+        {
+            Node.Tell(_start! with { Settings = _start.Settings.With(journalLoss: null).WithRecovery(recovery) });
+        }
     }
 
     /// <summary>Ends the watches of changes and the metrics. Nothing writes to them any more.</summary>

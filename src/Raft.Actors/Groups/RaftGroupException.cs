@@ -58,6 +58,6 @@ public sealed class MembersRefusedException(MembersRefusal refusal, string messa
     public MembersRefusal Refusal { get; } = refusal;
 }
 
-/// <summary>The group was not created. Nothing was changed.</summary>
+/// <summary>The group was not created, dropped or recovered, and is unchanged.</summary>
 /// <param name="message">A sentence that says why, and what to do.</param>
 public sealed class GroupRefusedException(string message) : RaftGroupException(message);

@@ -82,16 +82,7 @@ internal sealed class DrainCommand(ClientCall call, NodeId node)
     private async Task SendAsync(HttpMethod method, CancellationToken cancellationToken)
     {
         using var request = new HttpRequestMessage(method, $"{PlacementCommand.Path}/drained/{Uri.EscapeDataString(node.Value)}");
-        try
-        {
-            (await call.Api.SendAsync(request, cancellationToken).ConfigureAwait(false)).Dispose();
-        }
-        catch (CommandFailedException e) when (e.IsUnknownPath)
-        {
-            // If there is no placement here at all, this says so.
-            await GetAsync(cancellationToken).ConfigureAwait(false);
-            throw new CommandFailedException("this address allows no changes: the service must set AllowChanges in MapRaft.");
-        }
+        await PlacementCommand.ChangeAsync(call, request, timeout: null, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Moves of other processes count as progress, because repairs come before a drain.</summary>

@@ -40,6 +40,23 @@ internal static class PlacementCommand
         return plan;
     }
 
+    /// <summary>Sends a request that changes the placement.</summary>
+    /// <exception cref="CommandFailedException">The request failed, or the server has no such route.</exception>
+    public static async Task ChangeAsync(
+        ClientCall call, HttpRequestMessage request, TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        try
+        {
+            (await call.Api.SendAsync(request, cancellationToken, timeout).ConfigureAwait(false)).Dispose();
+        }
+        catch (CommandFailedException e) when (e.IsUnknownPath)
+        {
+            // If there is no placement here at all, this says so.
+            await GetAsync<PlacementAnswer>(call, Path, cancellationToken).ConfigureAwait(false);
+            throw new CommandFailedException("this address allows no changes: the service must set AllowChanges in MapRaft.");
+        }
+    }
+
     /// <summary>Reads a route of the placement.</summary>
     /// <exception cref="CommandFailedException">The request failed, or the server has no such routes.</exception>
     public static async Task<(T Answer, string Text)> GetAsync<T>(

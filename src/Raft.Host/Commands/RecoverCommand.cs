@@ -42,9 +42,13 @@ internal static class RecoverCommand
             floor.Term,
             abandon,
         };
+        var online = new OnlineRecovery(command, yes);
         command.SetAction((parsed, cancellationToken) =>
         {
             var console = parsed.InvocationConfiguration;
+            if (online.IsMeant(parsed))
+                return ClientCommand.ReportAsync(
+                    console, () => online.RunAsync(parsed, variables, cancellationToken), cancellationToken);
             var request = new RecoverRequest(parsed.GetRequiredValue(data), parsed.GetValue(members) ?? [], parsed.GetValue(yes))
             {
                 Floor = floor.Of(parsed),

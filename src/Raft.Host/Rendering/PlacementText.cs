@@ -41,6 +41,18 @@ internal static class PlacementText
         output.WriteLine($"{Count(plan.Moves.Count, "move")} planned. Nothing was changed.");
     }
 
+    /// <summary>Writes how the groups without a majority would continue, and what that may lose.</summary>
+    public static void WriteRecovery(TextWriter output, RecoveryAnswer plan)
+    {
+        if (plan is { Groups: [], WithoutReplica: [] }) output.WriteLine("Every group has a majority. Nothing was changed.");
+        if (plan.Groups.Count == 0) return;
+        Terminal.WriteTable(output, ["GROUP", "SURVIVOR", "#TERM", "#LAST ENTRY", "#COMMITTED"], plan.Groups
+            .Select(g => new TableRow(Tone.Plain, g.Group, g.Survivor, $"{g.LastTerm}", $"{g.LastIndex}", $"{g.CommitIndex}"))
+            .Concat(plan.WithoutReplica.Select(group => new TableRow(Tone.Bad, group, "none", "", "", ""))));
+        Terminal.WriteLine(output, "Writes after a survivor's last entry are lost, even acknowledged ones.", Tone.Warning);
+        output.WriteLine("A lost process that returns deletes its replicas of these groups.");
+    }
+
     /// <summary>Returns what a process that is draining still has, and what is leaving it.</summary>
     public static string Progress(PlacementAnswer placement, PlacedProcessAnswer process)
     {

@@ -155,7 +155,9 @@ internal sealed class LeaderMoves(ActorStore store, IDecidingLeader leader, Deci
         _indexTimer?.Dispose();
         _indexTimer = decider.Scheduler.Turns.Schedule(IndexTime, DropIndex);
         var owned = store.Slots.Owners.SlotsOf(Host.Group!.Value, store.Groups);
-        var slots = request.Slots is > 0 and <= Slot.MaxCount ? index.Choose(owned, request.Slots, Host.MoveLimits) : default;
+        var (count, forgotten) = (request.Slots, SlotRange.Of(request.Forgotten));
+        if (forgotten.Count > 0) (owned, count) = (owned.Select(forgotten.Within).Where(run => run.Count > 0), forgotten.Count);
+        var slots = count is > 0 and <= Slot.MaxCount ? index.Choose(owned, count, Host.MoveLimits) : default;
         var why = ObstacleOf(request, slots) ?? (Host.Hold.TryBeginMove() ? null : "A backup is being taken.");
         if (why is not null)
         {

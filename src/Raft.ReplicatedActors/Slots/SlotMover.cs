@@ -22,7 +22,7 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, S
 
     private const int MaxNoteBytes = 250 << 10;
 
-    private int? _spreadOver;
+    private (int Groups, int Recoveries) _spreadOver;
     private TimeSpan _publishedAt;
     private int _asked;
 
@@ -41,7 +41,7 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, S
         {
             try
             {
-                if (Wanted is var groups && groups != (_spreadOver ?? steps.Groups))
+                if (Wanted is var groups && groups > steps.Groups && (groups, set.Recoveries) != _spreadOver)
                     await SpreadAsync(groups, cancellationToken).ConfigureAwait(false);
             }
             catch (Exception e) when (e is RaftClientException or RaftGroupException)
@@ -57,18 +57,17 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, S
     private async Task SpreadAsync(int groups, CancellationToken cancellationToken)
     {
         _asked = -1;
+        var recoveries = set.Recoveries;
         await set.GrowAsync(groups, cancellationToken).ConfigureAwait(false);
         var census = await SlotCensus.TakeAsync(steps, groups, cancellationToken).ConfigureAwait(false);
-        if (census.Groups[0].Version == 0 || census.Groups.Any(group => group.Outgoing is not null)) return;
-        if (!census.IsWhole)
-            throw new RaftUnavailableException(
-                "Not every slot is in exactly one group. If that lasts, the groups were recovered from different times.");
+        if (census.Groups[0].Version == 0) return;
 
         // A group that has no slots of a move can still get a release of calls that names them.
         foreach (var (group, _) in census.Groups.Index().Where(group => !group.Item.IsPrepared).ToArray())
             await TakeAsync(census, group, new MoveStep { Prepare = new PrepareMoves() }, cancellationToken)
                 .ConfigureAwait(false);
 
+        if (!await RepairAsync(census, cancellationToken).ConfigureAwait(false)) return;
         var hasMoved = false;
         while (SlotPlanner.Next(census.Counts) is { } move)
         {
@@ -79,8 +78,20 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, S
         }
 
         await PublishAsync(census, groups, cancellationToken).ConfigureAwait(false);
-        _spreadOver = groups;
+        _spreadOver = (groups, recoveries);
         if (hasMoved) OnSpread(groups);
+    }
+
+    /// <summary>Takes the next step that a recovery has lost, unless a handoff is under way.</summary>
+    /// <returns>Whether each slot had exactly one owner.</returns>
+    private async Task<bool> RepairAsync(SlotCensus census, CancellationToken cancellationToken)
+    {
+        if (census.Groups.Any(group => group.Outgoing is not null)) return false;
+        if (SlotRepair.Next(steps.Groups, census.Groups) is not var (number, step))
+            return census.IsWhole ? true : throw new RaftUnavailableException("Not every slot is in exactly one known group.");
+        await steps.TakeAsync(_asked = number, census.Groups[0].Version, step, Empty.Parser, cancellationToken)
+            .ConfigureAwait(false);
+        return false;
     }
 
     /// <summary>A handoff can't be taken back, so the target first shows that it has a leader and space.</summary>

@@ -92,6 +92,7 @@ internal sealed class RpcAdmission(
             if (!state.Members.Current.IsLearner(refused.From))
                 node.WarnOnce($"{refused.From} refused a message of this node: {refused.Reason}");
             if (refused.IsRemoved && refused.Cluster == state.Cluster) membership.OnToldRemoved();
+            if (refused.Cluster.Supersedes(state.Cluster)) membership.OnSuperseded();
             if (refused.IsAlone) names.ClaimMember(refused.From);
             return false;
         }

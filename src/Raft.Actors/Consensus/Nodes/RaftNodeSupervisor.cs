@@ -118,7 +118,7 @@ internal sealed class RaftNodeSupervisor(
 
     private void PassOn(object message)
     {
-        if (node is null) vacant!(message, Sender, Self);
+        if (node is null && vacant is not null) vacant(message, Sender, Self);
         else if (_running is not null) _running.Forward(message);
         else UnavailableNode.Answer(message, Sender, Self, settings.NodeId, WhyDown, _haltReason is not null);
     }
@@ -176,7 +176,7 @@ internal sealed class RaftNodeSupervisor(
     private void OnVacate()
     {
         (node, _vacating) = (null, Sender);
-        _listeners.Clear();
+        if (vacant is not null) _listeners.Clear();
         Timers.CancelAll();
         Context.Child(EffectDelivery.Name).Tell(PoisonPill.Instance);
         if (_running is null) OnTerminated();
@@ -213,7 +213,7 @@ internal sealed record Occupy(
     RaftSettings Settings, Func<RaftSettings, Props> Node, Func<RaftSettings, Task<RaftSettings>>? Check)
     : INoSerializationVerificationNeeded;
 
-/// <summary>Stops the node of a placed group. The same message answers when it has stopped.</summary>
+/// <summary>Stops the node until the next <see cref="Occupy"/>. The same message answers when it has stopped.</summary>
 internal sealed record Vacate : INoSerializationVerificationNeeded
 {
     public static readonly Vacate Instance = new();

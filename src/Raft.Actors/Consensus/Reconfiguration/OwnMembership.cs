@@ -45,6 +45,14 @@ internal sealed class OwnMembership(NodeContext node, IRaftState state, DurableS
             OnToldRemoved();
     }
 
+    /// <summary>A recovery has replaced this node's cluster, so it stops leading and campaigning.</summary>
+    public void OnSuperseded()
+    {
+        if (state.Members.IsToldRemoved) return;
+        state.Members.IsToldRemoved = true;
+        roles.WaitForLeader(state.Role == RaftRole.Follower ? null : "a recovery has replaced its cluster");
+    }
+
     /// <summary>A member says that this node was removed. It believes that until a leader contacts it.</summary>
     public void OnToldRemoved()
     {

@@ -6,3 +6,6 @@ internal sealed record GetProcessReport;
 /// <summary>The report of a process. It is not sent as bare bytes, because the transport drops those.</summary>
 /// <param name="Report">The report, in the format of the actor; empty if the process could not write one.</param>
 internal sealed record ProcessReported(ReadOnlyMemory<byte> Report);
+
+/// <summary>Asks a process to continue the system group as the only voter of a new cluster. It has no answer.</summary>
+internal sealed record RecoverSystemGroup(ClusterId Cluster);

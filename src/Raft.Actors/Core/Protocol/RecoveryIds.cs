@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.IO.Hashing;
+using System.Text;
 using System.Text.RegularExpressions;
 
 namespace Raft.Actors.Protocol;
@@ -24,8 +26,27 @@ internal static partial class RecoveryIds
     /// <summary>Whether an id is that of a cluster, or the name of its recovery.</summary>
     public static bool IsNameOf(this ClusterId name, ClusterId cluster) => cluster == name || NameOf(cluster) == name;
 
-    /// <summary>Whether an id in the settings means a cluster: it is its name, or the cluster has inherited it.</summary>
-    public static bool Covers(this ClusterId name, ClusterId cluster) => name.IsNameOf(cluster) || InheritedBy(cluster) == name;
+    /// <summary>Whether an id means a cluster: it is its name, or the cluster has inherited or superseded it.</summary>
+    public static bool Covers(this ClusterId name, ClusterId cluster) =>
+        name.IsNameOf(cluster) || InheritedBy(cluster) == name || cluster.Supersedes(name);
+
+    /// <summary>
+    /// Returns the id with which a survivor continues a cluster online, such as <c>shop.g5d1c09be001a7f</c>: a hash of the first
+    /// cluster's id, the <see cref="Generation"/>, and a hash of the survivor's name (docs/design/group-recovery.md).
+    /// </summary>
+    public static ClusterId SuccessorAt(this ClusterId former, NodeId survivor)
+    {
+        var stem = former.IsChosen() && StemOf(former).Value is { Length: <= MaxNameLength } name ? $"{name}." : "";
+        return new($"{stem}g{LineageOf(former)}{former.Generation() + 1:x3}{HashOf(survivor.Value)[..3]}");
+    }
+
+    /// <summary>Returns how many online recoveries have led to a cluster.</summary>
+    public static int Generation(this ClusterId cluster) =>
+        Successor().Match(cluster.Value ?? "") is { Success: true } id ? Convert.ToInt32(id.Groups[2].Value, 16) : 0;
+
+    /// <summary>Whether online recoveries have replaced another cluster with this one.</summary>
+    public static bool Supersedes(this ClusterId cluster, ClusterId other) =>
+        cluster.Generation() > other.Generation() && LineageOf(cluster) == LineageOf(other);
 
     /// <summary>Returns an id such as <c>shop.n4f1c09be72</c>, with which settings that say <c>shop</c> stay valid.</summary>
     /// <param name="unused">A generated id. It is the result unless there is exactly one name, and room for it.</param>
@@ -52,10 +73,19 @@ internal static partial class RecoveryIds
 
     private static ClusterId StemOf(ClusterId cluster) => InheritedBy(cluster) ?? NameOf(cluster) ?? cluster;
 
-    [GeneratedRegex(@"\A(.+)\.n[0-9a-f]{10}\z")]
+    private static string LineageOf(ClusterId cluster) => Successor().Match(cluster.Value ?? "") is { Success: true } id
+        ? id.Groups[1].Value
+        : HashOf((NameOf(cluster) ?? cluster).Value ?? "");
+
+    private static string HashOf(string text) => Convert.ToHexStringLower(XxHash32.Hash(Encoding.UTF8.GetBytes(text)));
+
+    [GeneratedRegex(@"(?:\A|\.)g([0-9a-f]{8})([0-9a-f]{3})[0-9a-f]{3}\z")]
+    private static partial Regex Successor();
+
+    [GeneratedRegex(@"\A(.+)\.(?:n[0-9a-f]{10}|g[0-9a-f]{14})\z")]
     private static partial Regex Heir();
 
-    [GeneratedRegex(@"\A[0-9a-f]{16}\z")]
+    [GeneratedRegex(@"\A(?:[0-9a-f]{16}|g[0-9a-f]{14})\z")]
     private static partial Regex Generated();
 
     [GeneratedRegex(@"\A[A-Za-z0-9._-]{1,48}\.r[0-9a-f]{14}\z")]

@@ -14,7 +14,7 @@ internal sealed class OwnCluster(ClusterId? configured = null)
     /// <summary>The cluster; null until it is certain.</summary>
     public ClusterId? Id => _id is { } id ? new ClusterId(id) : null;
 
-    /// <summary>Whether no cluster is known yet, or only the name of the recovery that began this one.</summary>
+    /// <summary>Whether no cluster is known yet, or only the name or a predecessor of this one.</summary>
     public bool MayLearn(ClusterId cluster) => Id is not { } id || (id != cluster && id.Covers(cluster));
 
     /// <summary>A leader and enough other nodes reported the cluster. A cluster that is known already stays.</summary>
@@ -25,11 +25,20 @@ internal sealed class OwnCluster(ClusterId? configured = null)
     }
 
     /// <summary>
+    /// The catalogue names a recovered cluster. It replaces only a predecessor that nodes have reported, because after a
+    /// restore the catalogue is outdated for a moment.
+    /// </summary>
+    public void Supersede(ClusterId cluster)
+    {
+        if (Id is { } id && id != configured && cluster.Supersedes(id)) Learn(cluster);
+    }
+
+    /// <summary>
     /// The process's own node reported its cluster, which it knows from its disk. The process does not follow a node whose
     /// database went back and which has repeated its recovery.
     /// </summary>
     public void LearnFromOwnNode(ClusterId cluster)
     {
-        if (Id?.IsRivalOf(cluster) != true) _id = cluster.Value;
+        if (Id is not { } id || !(id.IsRivalOf(cluster) || id.Supersedes(cluster))) _id = cluster.Value;
     }
 }

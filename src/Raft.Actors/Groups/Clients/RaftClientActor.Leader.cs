@@ -103,7 +103,7 @@ internal sealed partial class RaftClientActor
     }
 
     /// <summary>
-    /// The process's own node now belongs to another cluster. That one has its own terms, and a session with the same number
+    /// The process now uses another cluster. That one has its own terms, and a session with the same number
     /// there is somebody else's.
     /// </summary>
     private void LeaveCluster(ClusterId former)

@@ -1,3 +1,5 @@
+using Raft.Actors.Protocol;
+
 namespace Raft.Actors.Catalog;
 
 /// <summary>Where the replicas of a group are. The group's own log decides who votes, and this follows it.</summary>
@@ -10,6 +12,9 @@ internal sealed record GroupPlacement(IReadOnlyList<string> Voters, long Version
 
     /// <summary>The move that is under way; null if there is none.</summary>
     public ReplicaMove? Move { get; init; }
+
+    /// <summary>Returns <see cref="Cluster"/> as an id.</summary>
+    public ClusterId? ClusterId() => Cluster is null ? null : new ClusterId(Cluster);
 
     /// <summary>Returns whether a process runs a node of the group.</summary>
     public bool Includes(string node) => Voters.Contains(node) || Move?.To == node;
@@ -28,7 +33,7 @@ internal sealed record ReplicaMove(string Group, string? From, string? To, strin
 }
 
 /// <summary>What placement knows besides the groups.</summary>
-/// <param name="Cluster">The cluster of the system group. After a restore or a recovery, all placements are void.</param>
+/// <param name="Cluster">The system group's cluster. After a restore or an offline recovery, all placements are void.</param>
 /// <param name="Version">Log index of the command that wrote this.</param>
 /// <param name="Processes">The processes, ordered by name.</param>
 /// <param name="Notes">What the owners of sets of groups have noted.</param>

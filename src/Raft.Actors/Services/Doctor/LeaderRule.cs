@@ -71,7 +71,7 @@ internal static class LeaderRule
             ? null
             : $"{Sentence.List(lost)} lost journal data, and too few other members are left to elect a leader. Acknowledged "
                 + "writes may be missing. Follow docs/operate/lost-majority.md: continue from one node with raft recover, or, "
-                + "with placement, take raft backup --stale before you stop any process.";
+                + "with placement, stop only those processes and run raft recover --lost.";
     }
 
     private static string Advice(ClusterFacts facts, int answering) =>
@@ -80,7 +80,7 @@ internal static class LeaderRule
             : answering < facts.Majority
                 ? $"{answering} of {facts.Members.Count} members respond, but {facts.Majority} are needed. Start the others, "
                     + "or find out why they are unreachable. Writes wait until then; acknowledged writes are safe as long as no "
-                    + "member's data is deleted."
+                    + "member's data is deleted. If they are gone for good, see raft recover (with placement: --lost)."
                 : "A majority responds, so an election is in progress. It takes one or two election timeouts. If there is "
                     + "still no leader, see the findings on connectivity, disk and configuration.";
 }

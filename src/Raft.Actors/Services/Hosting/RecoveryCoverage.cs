@@ -62,6 +62,6 @@ internal sealed class RecoveryCoverage(NodeId node, IReadOnlyList<GroupId> named
         + (lost.Count > MaxNamed ? $" and {lost.Count - MaxNamed} more groups" : "")
         + (lost.Contains(System) ? ", so it can't know which groups the recovery would lose" : ", which the recovery would lose")
         + ". Keep all data folders, and choose a node that has every group. With placement, start all processes that are left, "
-        + "take a backup with raft backup --stale, and restore it; a group without a majority can lose its last writes "
+        + "and run raft recover --node URL --lost NAMES, which continues each group from its own best replica "
         + "(docs/operate/lost-majority.md)";
 }

@@ -25,6 +25,7 @@ internal sealed class GroupRoutes(
     private readonly ConcurrentDictionary<GroupId, GroupNodes> _nodes = new();
     private readonly ConcurrentDictionary<GroupId, Lazy<RaftGateway>> _gateways = new();
     private readonly ConcurrentDictionary<string, Lazy<IRaftClient>> _clients = new();
+    private readonly ConcurrentDictionary<string, OwnCluster> _clusters = new();
 
     /// <summary>The groups, in the order of their creation.</summary>
     public IEnumerable<CatalogEntry> Entries =>
@@ -38,6 +39,12 @@ internal sealed class GroupRoutes(
     {
         if (!entry.IsDropped)
         {
+            if (entry.Placement?.ClusterId() is { } cluster && cluster.Generation() > 0)
+            {
+                NodesOf(entry).Cluster.Supersede(cluster);
+                _clusters.GetValueOrDefault(entry.Name)?.Supersede(cluster);
+            }
+
             _entries[entry.Name] = entry;
         }
         else if (program.Groups.FirstOrDefault(own => own.Id == entry.Id) is { } named)
@@ -52,6 +59,7 @@ internal sealed class GroupRoutes(
             if (_gateways.TryRemove(entry.Id, out var gateway)) _ = gateway.Value.StopAsync();
 
             // The client of a group that was never used has reached no cluster, and can serve the next group of this name.
+            if (MayBeUsed(known)) _clusters.TryRemove(entry.Name, out _);
             if (MayBeUsed(known) && _clients.TryRemove(entry.Name, out var client)) client.Value.Dispose();
         }
     }
@@ -63,8 +71,8 @@ internal sealed class GroupRoutes(
     {
         var client = (kind is null ? SettingsOf(Find(name)) : program.Kinds[kind].Settings).Client;
         var via = SharedLinks.Of(system).Clients.Via;
-        return RaftClient.Create(
-            system, () => ContactsOf(name), client, ContactKind.AllKnown, new OwnCluster(client.ClusterId), via);
+        var cluster = _clusters[name] = new OwnCluster(client.ClusterId);
+        return RaftClient.Create(system, () => ContactsOf(name), client, ContactKind.AllKnown, cluster, via);
     })).Value;
 
     /// <summary>Returns the replicas of a group, this process's first; all processes if nobody knows the replicas here.</summary>

@@ -1,6 +1,7 @@
 using Raft.Actors.Catalog;
 using Raft.Actors.Clients;
 using Raft.Actors.Groups;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Placement;
 
@@ -24,6 +25,9 @@ internal sealed class GroupSet(string name, PlacedGroups placed) : IGroupSet
     }
 
     public int Processes => Follower.Reader.Table?.Processes.Count(process => process.Stays()) ?? 0;
+
+    public int Recoveries =>
+        Enumerable.Range(0, Count).Sum(number => placed.Routes.Find(NameOf(number))?.Placement?.ClusterId()?.Generation() ?? 0);
 
     public SetNote Note => NoteIn(Follower.Reader.Table);
 

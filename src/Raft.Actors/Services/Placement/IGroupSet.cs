@@ -11,6 +11,9 @@ internal interface IGroupSet
     /// <summary>The processes that can hold replicas.</summary>
     int Processes { get; }
 
+    /// <summary>Rises whenever one of the groups is recovered, and so may have lost its last entries.</summary>
+    int Recoveries => 0;
+
     /// <summary>This process's copy of the note, which may be stale.</summary>
     SetNote Note { get; }
 

@@ -39,8 +39,10 @@ internal sealed class PlacedGroups
 
         // A report tells the planner that a process has placement on.
         if (!settings.IsPlacementOn) return;
-        Operations = new RaftPlacement(Context);
-        process.Serve(new ProcessReporter(process, settings, reconciler));
+        Operations = new RaftPlacement(Context, process);
+        var recovery = new SystemGroupRecovery(Context, process);
+        process.Serve(new ProcessReporter(process, settings, reconciler), recovery);
+        _ = recovery.RunAsync();
         if (settings.DrainOnStop == TimeSpan.Zero) return;
         var shutdown = CoordinatedShutdown.Get(system);
         shutdown.AddTask(DrainPhase, DrainPhase, async () =>

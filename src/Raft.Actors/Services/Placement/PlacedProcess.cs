@@ -16,7 +16,7 @@ using Raft.Actors.Watching;
 namespace Raft.Actors.Placement;
 
 /// <summary>Gives placement an ActorSystem as its process.</summary>
-internal sealed class PlacedProcess : IPlacedProcess
+internal sealed class PlacedProcess : IPlacedProcess, IRecoveringProcess
 {
     /// <summary>The name of the actor that answers with the report. No group's actor has it.</summary>
     private const string ReporterName = "raft.placement";
@@ -55,9 +55,9 @@ internal sealed class PlacedProcess : IPlacedProcess
 
     private RaftSettings Settings => _systemNode.Settings;
 
-    /// <summary>Answers other processes with this one's report from now on.</summary>
-    public void Serve(ProcessReporter reporter) =>
-        _system.ActorOf(ActorProps.Create(() => new Reporting(reporter)), ReporterName);
+    /// <summary>Answers other processes with this one's report from now on, and takes their requests for a recovery.</summary>
+    public void Serve(ProcessReporter reporter, SystemGroupRecovery recovery) =>
+        _system.ActorOf(ActorProps.Create(() => new Reporting(reporter, recovery)), ReporterName);
 
     /// <summary>Asks the planner to move the replicas away.</summary>
     public void Leave() => _isLeaving = true;
@@ -117,6 +117,15 @@ internal sealed class PlacedProcess : IPlacedProcess
             ? ProcessReport.Read(reported.Report.ToArray(), node)
             : null;
 
+    public void RequestRecovery(NodeId survivor, ClusterId cluster) =>
+        _ = AskAsync(ReporterName, survivor, new RecoverSystemGroup(cluster), Settings.HeartbeatInterval);
+
+    public Task RecoverAsync(ClusterRecovery recovery) =>
+        _systemNode.RestartAsync(recovery.Cluster, recovery, () => Task.CompletedTask);
+
+    public Task RejoinAsync(ClusterId cluster) => _systemNode.RestartAsync(
+        cluster, recovery: null, () => DeleteJournalAsync(PlacedProgram.Presume(Settings.Group, kind: "")));
+
     private string JournalOf(CatalogEntry entry) => RaftSettings.PersistenceIdOf(
         (_program.Kinds.GetValueOrDefault(entry.Kind)?.Settings ?? Settings).JournalCluster, entry.Id, Settings.NodeId);
 
@@ -136,10 +145,14 @@ internal sealed class PlacedProcess : IPlacedProcess
 
     private sealed class Reporting : ReceiveActor
     {
-        public Reporting(ProcessReporter reporter) => Receive<GetProcessReport>(_ =>
+        public Reporting(ProcessReporter reporter, SystemGroupRecovery recovery)
         {
-            reporter.ReportAsync().PipeTo(
-                Sender, Self, report => new ProcessReported(report.ToBytes()), failure: _ => new ProcessReported(default));
-        });
+            Receive<RecoverSystemGroup>(request => recovery.OnRequest(request.Cluster));
+            Receive<GetProcessReport>(_ =>
+            {
+                reporter.ReportAsync().PipeTo(
+                    Sender, Self, report => new ProcessReported(report.ToBytes()), failure: _ => new ProcessReported(default));
+            });
+        }
     }
 }

@@ -6,7 +6,7 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Placement;
 
-/// <summary>Shows where the replicas of a service are, and drains its processes. Any process can do so. Thread-safe.</summary>
+/// <summary>Shows where a service's replicas are, drains processes and recovers groups, in any process. Thread-safe.</summary>
 /// <example>
 /// <code>
 /// var placement = groups.Placement!;
@@ -18,8 +18,9 @@ namespace Raft.Actors.Placement;
 public sealed class RaftPlacement
 {
     private readonly PlannerContext _context;
+    private readonly IRecoveringProcess _process;
 
-    internal RaftPlacement(PlannerContext context) => _context = context;
+    internal RaftPlacement(PlannerContext context, IRecoveringProcess process) => (_context, _process) = (context, process);
 
     /// <summary>Asks all processes what they hold. It waits about a second for one that is silent, and changes nothing.</summary>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -90,6 +91,38 @@ public sealed class RaftPlacement
         while ((await GetStatusAsync(cancellationToken).ConfigureAwait(false)).Processes
             .Any(process => process.Node == node && process.State != ProcessState.Drained))
             await Pause.ForAsync(_context.Settings.PlacementInterval, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Finds the groups that have lost their majority, and the best replica of each. It changes nothing.</summary>
+    /// <param name="lost">The processes that are gone for good.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="GroupRefusedException">
+    /// A lost process answers, another replica of such a group does not, or a process runs an earlier release.
+    /// </exception>
+    /// <exception cref="NoAnswerException">This process does not belong to the system group.</exception>
+    public async Task<RecoveryPlan> PlanRecoveryAsync(
+        IReadOnlyCollection<NodeId> lost, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(lost);
+        var (choices, withoutReplica) =
+            await new GroupRecovery(_context, _process, lost).PlanAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+        return new RecoveryPlan([.. lost], choices, withoutReplica);
+    }
+
+    /// <summary>
+    /// Continues each group of a plan from its survivor, and waits until it has a leader. The other groups serve meanwhile. A
+    /// group that has a majority by now is left alone, so the call can be repeated. Acknowledged writes can be lost.
+    /// </summary>
+    /// <param name="plan">The result of <see cref="PlanRecoveryAsync"/>.</param>
+    /// <param name="cancellationToken">Stops waiting. A recovery that has begun continues.</param>
+    /// <exception cref="GroupRefusedException">The plan is outdated, or would be refused now. Plan again.</exception>
+    /// <exception cref="NoAnswerException">A group has no leader yet. Repeat the call.</exception>
+    /// <exception cref="RaftClientException">The system group did not confirm a command. Repeat the call.</exception>
+    public Task RecoverAsync(RecoveryPlan plan, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(plan);
+        return new GroupRecovery(_context, _process, plan.Lost)
+            .RunAsync([.. plan.Groups.Select(group => group.Choice)], cancellationToken);
     }
 
     /// <summary>Returns whether a process has no replica, and no vote in the system group.</summary>

@@ -22,7 +22,7 @@ internal sealed class Redirector(string name, NodeId self, GroupRoutes routes)
     public void Answer(object message, IActorRef requester, IActorRef actor)
     {
         var placement = routes.Find(name)?.Placement;
-        var cluster = placement?.Cluster is { } id ? new ClusterId(id) : (ClusterId?)null;
+        var cluster = placement?.ClusterId();
         if (message is FindLeader && cluster is not null)
             requester.Tell(Direction(cluster, placement!.Voters.Count), actor);
         else if (message is ClientQuery { Consistency: ReadConsistency.Stale or ReadConsistency.Follower } query

@@ -16,6 +16,7 @@ internal sealed record MoveStep(MembersChange? Change = null, GroupPlacement? Re
     /// <param name="givesUp">Whether the move is cancelled, unless its receiver has its vote.</param>
     public static MoveStep Next(GroupPlacement? placement, NodeStatus leader, int replicas, bool givesUp)
     {
+        if (placement?.ClusterId()?.Supersedes(leader.ClusterId) == true) return new MoveStep();
         string[] voters = [.. leader.Members.Select(member => member.NodeId.Value)];
         var move = givesUp ? null : placement?.Move;
         if (leader.Members.Any(member => member.Phase != MemberPhase.Stable)) return new MoveStep();

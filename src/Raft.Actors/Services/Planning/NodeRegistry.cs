@@ -18,7 +18,7 @@ internal sealed class NodeRegistry(PlannerContext context)
     {
         var silent = cluster.Nodes.Where(node => !cluster.Reports.ContainsKey(node));
         _silence.Look(silent, context.Process.Now, node => context.Process.MissedSince(new NodeId(node)));
-        PlacementCommand[] commands = cluster.Table is { } table && table.Cluster == cluster.System.ClusterId.Value
+        PlacementCommand[] commands = cluster.Table is { } table && IsValid(table, cluster.System.ClusterId)
             ? [.. NewsOf(cluster, table).OfType<PlacementCommand>()]
 
             // A member with an earlier version could not apply the command.
@@ -37,6 +37,10 @@ internal sealed class NodeRegistry(PlannerContext context)
         await context.Inquiries.ChangeAsync(cluster.System, MoveStep.Ask(change, cluster.System).Change!).ConfigureAwait(false);
         return true;
     }
+
+    /// <summary>An online recovery of the system group leaves all replicas where they are.</summary>
+    private static bool IsValid(PlacementTable table, ClusterId system) =>
+        table.Cluster == system.Value || system.Supersedes(new ClusterId(table.Cluster));
 
     private MembersChange? NextChange(ClusterStatus cluster, Func<string, string, bool> isLost)
     {

@@ -124,12 +124,38 @@ internal sealed class ReplicaReconciler
     {
         await StartAsync(replica, entry).ConfigureAwait(false);
         if (!entry.IsFormed) await Follower.Formation.ConfirmAsync(entry).ConfigureAwait(false);
-        if (!replica.IsInDoubt || replica.IsConfirmed) return;
-        var current = await Follower.Formation.AskLeaderAsync(entry).ConfigureAwait(false);
-        replica.IsConfirmed = current is not null && current.Placement?.Includes(Self.Value) != false;
+        if (replica.IsInDoubt && !replica.IsConfirmed)
+        {
+            var current = await Follower.Formation.AskLeaderAsync(entry).ConfigureAwait(false);
+            replica.IsConfirmed = current is not null && current.Placement?.Includes(Self.Value) != false;
+        }
+
+        if (entry.Placement?.ClusterId() is { } cluster && cluster.Generation() > 0)
+            await EnterAsync(replica, entry, cluster).ConfigureAwait(false);
     }
 
-    private async Task StartAsync(Replica replica, CatalogEntry entry)
+    /// <summary>
+    /// Takes a replica of a superseded cluster into the recovered one: the survivor with its log, and any other one empty. An old
+    /// copy of the catalogue must not repeat the recovery, so the leader confirms it (docs/design/group-recovery.md).
+    /// </summary>
+    private async Task EnterAsync(Replica replica, CatalogEntry entry, ClusterId cluster)
+    {
+        if (await _inquiries.AskAllAsync(entry.Id, [Self]).ConfigureAwait(false) is not [var own])
+            throw new NoAnswerException($"{Self} has yet to tell its cluster of group {entry.Name}.");
+        if (!cluster.Supersedes(own.ClusterId)) return;
+        var placement = (await Follower.Formation.AskLeaderAsync(entry).ConfigureAwait(false))?.Placement;
+        if (placement?.ClusterId() != cluster) return;
+        NodeId[] others = [.. placement.Voters.Select(voter => new NodeId(voter)).Except([Self])];
+        var recovery = others is [] ? new ClusterRecovery(cluster, []) { Former = [own.ClusterId] } : null;
+        if (recovery is null
+            && (await _inquiries.ConfirmLeaderAsync(entry.Id, others).ConfigureAwait(false))?.ClusterId != cluster)
+            throw new NoAnswerException($"Group {entry.Name} may still need {Self}.");
+        await StopAsync(replica, entry).ConfigureAwait(false);
+        if (recovery is null) await _process.DeleteJournalAsync(entry).ConfigureAwait(false);
+        await StartAsync(replica, entry, recovery).ConfigureAwait(false);
+    }
+
+    private async Task StartAsync(Replica replica, CatalogEntry entry, ClusterRecovery? recovery = null)
     {
         RaftMember[] first = entry.IsFormed || !_settings.IsPlacementOn ? [] : [.. entry.Members.Select(RaftMember.Parse)];
         if (!first.Any(member => member.Id == Self)) first = [];
@@ -137,8 +163,9 @@ internal sealed class ReplicaReconciler
         if (replica.Runs) return;
         string? WhyNoBootstrap() =>
             first.Length > 0 || !_settings.IsPlacementOn ? Follower.Formation.WhyNoBootstrap(entry) : "it waits to be added";
-        await _process.StartAsync(entry, first, settings => settings.OfCreatedGroup(WhyNoBootstrap, () => MayBeGone(replica)))
-            .ConfigureAwait(false);
+        RaftSettings Guarded(RaftSettings settings) =>
+            settings.OfCreatedGroup(WhyNoBootstrap, () => MayBeGone(replica)).WithRecovery(recovery ?? settings.Recovery);
+        await _process.StartAsync(entry, first, Guarded).ConfigureAwait(false);
         (replica.Runs, replica.IsFirst) = (true, first.Length > 0);
     }
 

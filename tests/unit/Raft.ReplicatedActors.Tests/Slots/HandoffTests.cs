@@ -6,6 +6,7 @@ using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Slots;
 using Xunit;
 
 namespace Raft.ReplicatedActors.Tests.Slots;
@@ -100,6 +101,30 @@ public sealed class HandoffTests
         Assert.Equal(
             new EarlierEffect { Group = 0, Id = ActorKey.Bytes(undelivered[1].Id) },
             ActorEffect.Parser.ParseFrom(barrier.Payload.Span).Call.Barrier);
+    }
+
+    [Fact]
+    public void A_target_that_has_lost_an_arrival_gets_the_slots_without_their_actors()
+    {
+        Move();
+        _source.Slots.OnFinished(Moved);
+        var recovered = GroupOf(1);
+
+        var (group, step) = Assert.NotNull(SlotRepair.Next(firstGroups: 1, [_source.OwnSlots, recovered.OwnSlots]));
+        new MoveApplier(recovered).Apply(new CommandContext(new LogIndex(1)), step);
+
+        Assert.Equal((1, _target.OwnSlots), (group, recovered.OwnSlots));
+        Assert.Null(SlotRepair.Next(firstGroups: 1, [_source.OwnSlots, recovered.OwnSlots]));
+    }
+
+    [Fact]
+    public void A_source_that_has_lost_a_handoff_is_asked_for_exactly_those_slots()
+    {
+        Move();
+
+        var (group, step) = Assert.NotNull(SlotRepair.Next(firstGroups: 1, [GroupOf(0).OwnSlots, _target.OwnSlots]));
+
+        Assert.Equal((0, new BeginHandoff { Target = 1, Forgotten = Moved }), (group, step.Begin));
     }
 
     private static ActorStore GroupOf(int number)

@@ -116,6 +116,7 @@ internal static partial class Samples
         new EffectsHeld(WasHeld: true) { CoversCalls = true, Obstacle = "x", WaitMilliseconds = 5 },
         new GetProcessReport(),
         new ProcessReported(Bytes("{}")),
+        new RecoverSystemGroup(new ClusterId("c")),
     ]))));
 
     public static IEnumerable<RaftEvent> Events => All.OfType<RaftEvent>();

@@ -23,7 +23,7 @@ public sealed class RecoveryCoverageTests
     [Fact]
     public async Task A_group_without_a_replica_is_named_unless_the_operator_gives_it_up()
     {
-        Assert.Matches(@"replica of b\.2, which.*raft backup --stale", await WhyAsync());
+        Assert.Matches(@"replica of b\.2, which.*raft recover --node URL --lost", await WhyAsync());
         Assert.Null(await WhyAsync(new GroupId("b.2")));
     }
 

@@ -1,0 +1,106 @@
+using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.Placement;
+using Raft.Actors.Protocol;
+using Raft.Host.Client;
+using Raft.Host.Tests.Commands;
+using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Slots;
+using Xunit;
+
+namespace Raft.Host.Tests.Services.Placement;
+
+public sealed class OnlineRecoveryTests
+{
+    private static readonly int[] All = [1, 2, 3, 4, 5];
+
+    [Theory]
+    [InlineData("--lost n4 --members n1", "either --lost or --members")]
+    [InlineData("--node 127.0.0.1:1", "--node needs --lost")]
+    public async Task The_options_of_a_service_and_of_a_folder_are_not_mixed(string options, string why) => Assert.Contains(
+        why, await CommandLine.ExpectAsync(ExitCode.BadUsage, ["recover", .. options.Split(' ')]), StringComparison.Ordinal);
+
+    [Theory, Trait(Lane.Name, Lane.Soak)]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task All_actors_answer_after_two_of_five_processes_are_lost(bool losesSystem, bool returnEmpty)
+    {
+        await using var fleet = new Fleet
+        {
+            Tills = tills => (tills.Groups, tills.MaxGroups) = (4, 4),
+            HasTls = returnEmpty,
+            SignsLog = returnEmpty,
+        };
+        var status = await StartAsync(fleet);
+        int[] system = [.. status.Processes.Where(process => process.IsSystemVoter).Select(process => NumberOf(process.Node))];
+        var lost = status.Groups.SelectMany(g => g.Voters.Select(kept => g.Voters.Except([kept]).Select(NumberOf).ToArray()))
+            .First(pair => pair.All(system.Contains) == losesSystem);
+        int[] left = [.. All.Except(lost)];
+        Assert.Contains("but it answers", await RecoverAsync(fleet, left[2], lost, ExitCode.Failed), StringComparison.Ordinal);
+        var till = fleet.ActorsOf(left[2]).Get<Till>("0");
+        await fleet.StopAsync(lost);
+
+        var plan = await RecoverAsync(fleet, left[2], lost);
+
+        Assert.Equal(losesSystem, plan.Contains("system", StringComparison.Ordinal));
+        foreach (var number in left) await HaveAsync(fleet, number, coins: 1);
+        await PayAsync(fleet, left[0]);
+        await fleet.SettlesAsync(now => now.Processes.Count == 3);
+        Assert.Contains("Every group has a majority", await RecoverAsync(fleet, left[0], lost), StringComparison.Ordinal);
+        foreach (var number in returnEmpty ? lost : []) Directory.Delete(fleet.FolderOf(number), recursive: true);
+        await fleet.StartAsync(lost);
+        await fleet.SettlesAsync(IsBalanced);
+        foreach (var number in All) await HaveAsync(fleet, number, coins: 2);
+        await till.AskAsync(new Pass(40));
+        await Eventually.TrueAsync(async () => await till.AskAsync(new CountCoins()) == 3);
+    }
+
+    [Fact, Trait(Lane.Name, Lane.Soak)]
+    public async Task A_survivor_that_has_missed_a_split_gives_its_slots_away_again()
+    {
+        await using var fleet = new Fleet { Tills = tills => tills.MaxGroups = 2 };
+        int[] voters = [.. (await StartAsync(fleet)).Groups[0].Voters.Select(NumberOf)];
+        var other = All.Except(voters).First();
+        var slots = fleet.ServicesOf(other).GetRequiredService<ActorSlots>();
+        await fleet.StopAsync(voters[0]);
+        await slots.SplitAsync(3).WaitAsync(TimeSpan.FromMinutes(2));
+        var shares = (await slots.GetStatusAsync()).Groups;
+        await fleet.StopAsync(voters[1..]);
+        await fleet.StartAsync(voters[0]);
+        await Eventually.TrueAsync(async () => await Record.ExceptionAsync(
+            () => fleet[other].Placement!.PlanRecoveryAsync([.. voters[1..].Select(n => new NodeId($"n{n}"))])) is null);
+
+        await RecoverAsync(fleet, other, voters[1..]);
+
+        await Eventually.TrueAsync(async () => (await slots.GetStatusAsync()).Groups.SequenceEqual(shares));
+        await PayAsync(fleet, voters[0]);
+        await HaveAsync(fleet, other, coins: 2);
+    }
+
+    private static int NumberOf(NodeId node) => node.Value[1] - '0';
+
+    private static bool IsBalanced(PlacementStatus status) => status.Processes.Count == All.Length
+        && status.Processes.Max(process => process.Replicas) - status.Processes.Min(process => process.Replicas) <= 1;
+
+    private static async Task<PlacementStatus> StartAsync(Fleet fleet)
+    {
+        await fleet.StartAsync(All);
+        await PayAsync(fleet, 1);
+        foreach (var number in All) await HaveAsync(fleet, number, coins: 1);
+        return await fleet.SettlesAsync(IsBalanced);
+    }
+
+    private static Task<string> RecoverAsync(Fleet fleet, int through, int[] lost, int exitCode = ExitCode.Done) =>
+        CommandLine.ExpectAsync(
+            exitCode,
+            ["recover", "--yes", "--node", $"{fleet.UrlOf(through)}/raft", "--lost", $"n{lost[0]},n{lost[1]}"]);
+
+    private static Task<int[]> EachAsync(Func<string, Task<int>> call) =>
+        Task.WhenAll(Enumerable.Range(0, 40).Select(till => call($"{till}")));
+
+    private static Task<int[]> PayAsync(Fleet fleet, int through) =>
+        EachAsync(name => fleet.ActorsOf(through).Get<Till>(name).AskAsync(new Pass(0)));
+
+    private static async Task HaveAsync(Fleet fleet, int through, int coins) => Assert.Equal(
+        [coins], (await EachAsync(name => fleet.ActorsOf(through).Get<Till>(name).AskAsync(new CountCoins()))).Distinct());
+}
