@@ -1,9 +1,11 @@
+using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
 using Raft.Host.Client;
 using Raft.Host.Tests.Commands;
 using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Slots;
 using Xunit;
 
@@ -75,6 +77,41 @@ public sealed class OnlineRecoveryTests
         await Eventually.TrueAsync(async () => (await slots.GetStatusAsync()).Groups.SequenceEqual(shares));
         await PayAsync(fleet, voters[0]);
         await HaveAsync(fleet, other, coins: 2);
+    }
+
+    [Fact, Trait(Lane.Name, Lane.Soak)]
+    public async Task A_client_outside_the_service_and_its_watch_outlast_the_loss_of_all_voters_of_the_system_group()
+    {
+        await using var fleet = new Fleet
+        {
+            CreatesGroups = true,
+            Tills = tills => (tills.MaxGroups, tills.Raft) = (2, tills.Raft + (raft => raft.Replicas = 5)),
+        };
+        await StartAsync(fleet);
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddReplicatedActors().AddAkka("fleet", akka => akka.AddHocon(Shop.Quiet, HoconAddMode.Prepend)
+            .WithReplicatedActorsClient("tills", client => client.Contacts = [fleet.MemberOf(4), fleet.MemberOf(5)]));
+        using var outside = builder.Build();
+        await outside.StartAsync();
+        var till = outside.Services.GetRequiredService<IActorClient>().Get<Till>("0");
+        Assert.Equal(2, await till.AskAsync(new Pass(0)));
+        var labels = till.WatchAsync<Label>(await till.WatchAsync<Label>().GetStartAsync()).GetAsyncEnumerator();
+        var next = labels.MoveNextAsync().AsTask();
+        await fleet.StopAsync(1, 2, 3);
+
+        var plan = await fleet[5].Placement!.PlanRecoveryAsync([new("n1"), new("n2"), new("n3")]);
+        await fleet[5].Placement!.RecoverAsync(plan);
+
+        Assert.Equal(["system", "tills-0", "tills-1"], plan.Groups.Select(group => group.Group));
+        await fleet.ActorsOf(4).Get<Till>("0").TellAsync(new Label("after"));
+        Assert.True(await next.WaitAsync(TimeSpan.FromMinutes(1)));
+        Assert.Equal("after", labels.Current.Event.Text);
+        await labels.DisposeAsync();
+        Assert.Equal(3, await till.AskAsync(new Pass(0)));
+        await fleet.StartAsync(1, 2, 3);
+        await fleet.SettlesAsync(now => IsBalanced(now) && now.Processes.Skip(3).Any(process => process.IsSystemVoter));
+        Assert.Equal(3, await fleet.ActorsOf(1).Get<Till>("0").AskAsync(new CountCoins()));
+        await outside.StopAsync();
     }
 
     private static int NumberOf(NodeId node) => node.Value[1] - '0';
