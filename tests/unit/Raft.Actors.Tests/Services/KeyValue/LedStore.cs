@@ -105,7 +105,7 @@ internal sealed class LedStore : ILeaderTerm
 
         public void Answer(ReadOnlyMemory<byte> answer) => Answers.Add(StoreResult.Parser.ParseFrom(answer.Span));
 
-        public void Refuse(string why) => throw new NotSupportedException();
+        public void Refuse(string why, byte[]? redirect) => throw new NotSupportedException();
 
         public void Overload() => throw new NotSupportedException();
     }
