@@ -184,7 +184,7 @@ public sealed class PersistenceMachineTests : IDisposable
 
         public void Answer(ReadOnlyMemory<byte> answer) => _answer = Page.Parser.ParseFrom(answer.Span);
 
-        public void Refuse(string why) => Assert.Fail(why);
+        public void Refuse(string why, byte[]? redirect) => Assert.Fail(why);
 
         public void Overload() => Assert.Fail("The query found no room.");
     }
