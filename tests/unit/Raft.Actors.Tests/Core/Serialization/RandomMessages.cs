@@ -97,6 +97,7 @@ internal static class RandomMessages
         if (type == typeof(bool)) return Gen.Bool.Select(v => (object?)v);
         if (type == typeof(TimeSpan)) return GenTime.Select(v => (object?)v);
         if (type == typeof(string)) return GenText.Select(v => (object?)v);
+        if (type == typeof(byte[])) return Gen.Byte.Array[0, 40].Select(v => (object?)v);
         if (type == typeof(ReadOnlyMemory<byte>))
             return Gen.Byte.Array[0, 40].Select(v => (object?)new ReadOnlyMemory<byte>(v));
         if (type.IsEnum) return Gen.OneOf<object?>([.. Enum.GetValues(type).Cast<object?>()]);
