@@ -1,4 +1,5 @@
 using Raft.Simulation.Banking;
+using Raft.Simulation.Everything;
 using Raft.Simulation.Handlers;
 using Raft.Simulation.Moving;
 using Raft.Simulation.Workloads;
@@ -12,10 +13,15 @@ namespace Raft.Simulation;
 internal static class Accounts
 {
     /// <summary>The simulation, without options.</summary>
-    public static ActorSimulation Simulation { get; } = Of(program => new BankWorkload(program));
+    public static ActorSimulation Simulation => field ??= Of(program => new BankWorkload(program));
 
     /// <summary>The workload <c>slots</c>: the same bank, while its groups are split.</summary>
-    public static ActorSimulation Splitting { get; } = Of(program => new SlotsWorkload(program));
+    public static ActorSimulation Splitting => field ??= Of(program => new SlotsWorkload(program));
+
+    /// <summary>Creates the workload <c>everything</c>: the same again, in groups that are placed and backed up.</summary>
+    public static Func<Workload> Everything { get; } = () => Placed.ToOptions().Workload();
+
+    private static ActorSimulation Placed => field ??= Of(program => new EverythingWorkload(program));
 
     private static ActorSimulation Of(Func<ActorProgram, ActorWorkload> workload) =>
         new ActorSimulation(ClerkBuild.Second.NewOptions(), workload)

@@ -87,7 +87,7 @@ public sealed record SimulationOptions
     internal bool CreatesGroups => Workload == CatalogWorkload.Create || PlacesGroups;
 
     /// <summary>Whether a planner places groups on some of the processes, which the clients drain.</summary>
-    internal bool PlacesGroups => Workload == PlacementWorkload.Create;
+    internal bool PlacesGroups => Workload == PlacedGroups.Stores || Workload == Accounts.Everything;
 
     /// <summary>Validates the options.</summary>
     /// <exception cref="ArgumentException">An option is invalid. The message says which, and what is allowed.</exception>

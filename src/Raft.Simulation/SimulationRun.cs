@@ -40,7 +40,7 @@ internal sealed class SimulationRun
         return toTrace(title, command);
     }
 
-    private SimulatedWorld NewWorld()
+    private SimulatedWorld NewWorld(out string shared)
     {
         var options = _plan.Options;
         var draws = new SeededRandom(_plan.ScheduleSeed, "world");
@@ -57,9 +57,8 @@ internal sealed class SimulationRun
         if (options.Workload == LeaseWorkload.Create || options.Workload == LeaseWorkload.WithSingletons)
             limits += $"\n{LeaseWorkload.Settings}";
         var hocon = $"{limits}{QuotaSetting(options)}\n{options.Settings}{BootstrapSetting(options)}{JoinSettings(options)}";
-        var groups = options.Groups == 1
-            ? [hocon]
-            : Enumerable.Range(1, options.Groups).Select(g => $"{hocon}\nraft.group = g{g}");
+        (shared, var count) = (hocon, options.PlacesGroups ? PlacedGroups.Count : options.Groups);
+        var groups = count == 1 ? [hocon] : Enumerable.Range(1, count).Select(g => $"{hocon}\nraft.group = g{g}");
         return new SimulatedWorld(_plan.ScheduleSeed, new WorldOptions(
             [.. groups.Select(group => SimulatedSettings.Of(options.Nodes, group, RunPlan.NonMembersOf(options)))],
             options.Clients,
@@ -72,27 +71,33 @@ internal sealed class SimulationRun
             LatestDiscovery: LatestDiscovery,
             IsWithoutFaults: _plan.Faults.Count == 0,
             MembersChange: options.PlacesGroups || _plan.Faults.Any(f => f.Kind == FaultKind.MemberChange),
+            PlacesGroups: options.PlacesGroups,
             SignsLog: options.HasAdversary,
             HasClone: _plan.Faults.Any(f => f.Kind == FaultKind.ClonedNode)));
     }
 
+    private CatalogGroups? NewCatalog(SimulatedWorld world, string hocon)
+    {
+        var options = _plan.Options;
+        var faultsEnd = _plan.Faults.Count > 0 ? options.Duration : TimeSpan.Zero;
+        return options.PlacesGroups ? new PlacedGroups(world, hocon, faultsEnd)
+            : options.CreatesGroups ? new CreatedGroups(world, hocon, faultsEnd) { LosesDisk = options.Faults.BlankDisk > 0 }
+            : null;
+    }
+
     private RunResult Run(out Func<string, string, Trace> toTrace)
     {
-        using var world = NewWorld();
-        SimulatedGroup? Failed() => world.Groups.FirstOrDefault(group => group.Observer.Violation is not null);
-        var adversary = _plan.Options.HasAdversary ? new Adversary(world.Groups[0]) : null;
-        using ICreatedGroups? created =
-            _plan.Options.PlacesGroups ? new PlacedGroups(world, _plan.Faults.Count > 0 ? _plan.Options.Duration : TimeSpan.Zero)
-            : _plan.Options.CreatesGroups ? new CreatedGroups(world)
-            : null;
+        using var world = NewWorld(out var hocon);
+        SimulatedGroup? Failed() => world.AllGroups.FirstOrDefault(group => group.Observer.Violation is not null);
+        var adversary = _plan.Options.HasAdversary ? new Adversary(world.AllGroups[0]) : null;
+        var created = NewCatalog(world, hocon);
         Violation? violation = null;
         try
         {
             Trouble(world);
-            new Recovery(world).Run();
-            foreach (var group in world.Groups) group.Observer.End();
+            new Recovery(world).Run(created is null ? null : created.Settle);
+            foreach (var group in world.AllGroups) group.Observer.End();
             adversary?.Run();
-            created?.Settle(_plan.Options.Faults);
         }
         catch (ViolationException e)
         {
@@ -109,9 +114,9 @@ internal sealed class SimulationRun
                 $"{e.GetType().Name}: {e.Message}");
         }
 
-        if (violation is not null && world.Groups.Count > 1 && Failed() is { } failed)
+        if (violation is not null && world.AllGroups.Count > 1 && Failed() is { } failed)
             violation = violation with { Fact = $"in group {failed.Settings.Group}, {violation.Fact}" };
-        toTrace = (title, command) => _recorder!.ToTrace(title, command, world.Groups[_recorder.Group], violation);
+        toTrace = (title, command) => _recorder!.ToTrace(title, command, world.AllGroups[_recorder.Group], violation);
         return Result(world, violation, Failed(), adversary, created);
     }
 
@@ -137,24 +142,25 @@ internal sealed class SimulationRun
     private void Trouble(SimulatedWorld world)
     {
         foreach (var host in world.Hosts) host.Start("start");
-        foreach (var client in world.Groups.SelectMany(group => group.Clients)) client.Start();
+        foreach (var client in world.AllGroups.SelectMany(group => group.Clients)) client.Start();
         foreach (var caller in world.Callers) caller.Work();
-        foreach (var group in world.Groups) group.Effects?.Start();
+        foreach (var group in world.AllGroups) group.Effects?.Start();
         new FaultInjector(world).Arm(_plan.Faults, _plan.Options.Duration);
-        foreach (var group in world.Groups) new LeaderWork(group).Begin();
+        foreach (var group in world.AllGroups) new LeaderWork(group).Begin();
         world.RunUntil(_plan.Options.Duration);
     }
 
     private RunResult Result(
-        SimulatedWorld world, Violation? violation, SimulatedGroup? failed, Adversary? adversary, ICreatedGroups? created)
+        SimulatedWorld world, Violation? violation, SimulatedGroup? failed, Adversary? adversary, CatalogGroups? created)
     {
-        RunObserver[] observers = [.. world.Groups.Select(group => group.Observer)];
+        RunObserver[] observers = [.. world.AllGroups.Select(group => group.Observer)];
         var checks = observers.SelectMany(o => o.Checks).AggregateBy(c => c.Name, 0L, (sum, check) => sum + check.Examined);
         if (adversary is not null)
             checks = [.. checks, new(Adversary.Detection, adversary.HasAttacked ? 1 : 0), new(RunObserver.Innocence, 1)];
-        var hosted = world.Groups.Select(group => group.Workload).OfType<IHostedWorkload>().SelectMany(w => w.Rules);
+        var hosted = world.AllGroups.Select(group => group.Workload).OfType<IHostedWorkload>().SelectMany(w => w.Rules)
+            .Concat(created?.Rules ?? []);
         checks = [.. checks, .. hosted.Distinct().AggregateBy(rule => rule.Name, 0L, (sum, rule) => sum + rule.Examined)];
-        if (created is not null) checks = [.. checks, .. created.Examined];
+        checks = [.. checks, .. world.Crashes?.Counts ?? []];
         return new RunResult(
             _plan.Seed,
             violation,
@@ -169,7 +175,7 @@ internal sealed class SimulationRun
             {
                 [WorkloadInvariant.Name] = observers.Sum(o => o.Invariant.Examined),
                 [StateReplay.Name] = observers.Sum(o => o.Replay.Examined),
-                [world.Groups[0].Workload.Criterion] = observers.Sum(o => o.Judged),
+                [world.AllGroups.MaxBy(group => group.Observer.Judged)!.Workload.Criterion] = observers.Sum(o => o.Judged),
                 [Recovery.Name] = violation is null ? 1 : 0,
             })
         {

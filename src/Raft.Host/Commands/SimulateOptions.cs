@@ -39,7 +39,8 @@ internal sealed class SimulateOptions
         + "actors, which send each other messages; "
         + "slots, which move with such actors from one group to all --groups; "
         + "placement, to move replicas; "
-        + "backups, which are taken of such actors and restored; or catalog, to create and drop groups.");
+        + "backups, which are taken of such actors and restored; catalog, to create and drop groups; "
+        + "or everything, which combines slots, placement and backups.");
 
     private readonly Option<bool> _adversary =
         new("--adversary") { Description = "Sign the log, and let one member forge, equivocate, replay or rewrite." };

@@ -33,6 +33,7 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
 
     private const string Catalog = "catalog";
     private const string Placement = "placement";
+    private const string Everything = "everything";
 
     private const string Leases = "leases";
     private const string Singletons = "singletons";
@@ -102,12 +103,13 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
         Backups => Payments.Simulation.ToOptions().Workload,
         Slots => Accounts.Splitting.ToOptions().Workload,
         Catalog => CatalogWorkload.Create,
-        Placement => PlacementWorkload.Create,
+        Placement => PlacedGroups.Stores,
+        Everything => Accounts.Everything,
         Leases => LeaseWorkload.Create,
         Singletons => LeaseWorkload.WithSingletons,
         _ => throw new FormatException(
             $"'{name}' is not a workload. Use {KeyValue}, {Leases}, {Singletons}, {Actors}, {Slots}, {Placement}, "
-            + $"{Backups} or {Catalog}."),
+            + $"{Backups}, {Catalog} or {Everything}."),
     };
 
     private static SearchStrategy Search(string name) => name switch

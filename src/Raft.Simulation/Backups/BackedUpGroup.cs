@@ -1,7 +1,7 @@
-using Akka.Actor;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 using Raft.Simulation.Clusters;
+using Raft.Simulation.Network;
 
 namespace Raft.Simulation.Backups;
 
@@ -34,19 +34,21 @@ internal sealed class BackedUpGroup(SimulatedGroup group, BackupOperator holder)
             Leader == leader && 2 * group.Members.Count(node => node.View.State.Term == leader.Term) > group.Members.Count);
 
     public Task<EffectsHeld> HoldAsync(NodeId leader, HoldEffects hold, CancellationToken cancellationToken) =>
-        AskAsync<EffectsHeld>(leader, hold);
+        AskAsync<EffectsHeld>(leader, hold, ProtocolStep.BackupHoldAnswered);
 
     /// <summary>Returns the bytes of a snapshot with all that was committed before.</summary>
     public async Task<ReadOnlyMemory<byte>> TakeSnapshotAsync()
     {
         await holder.AfterAsync(LatestSnapshot).ConfigureAwait(false);
         var (needed, (node, _)) = (group.Observer.Committed, await FindLeaderAsync(default).ConfigureAwait(false));
-        var taken = await AskAsync<SnapshotTaken>(node, new TakeSnapshot()).ConfigureAwait(false);
+        var taken = await AskAsync<SnapshotTaken>(node, new TakeSnapshot(), ProtocolStep.BackupSnapshotTaken)
+            .ConfigureAwait(false);
         if (taken.Index < needed) throw new SnapshotRefusedException("The snapshot was under way already.");
         var (index, length, bytes) = (LogIndex.Zero, 1L, new List<byte>());
         while (bytes.Count < length)
         {
-            var part = await AskAsync<SnapshotBytes>(node, new ReadSnapshot(index, bytes.Count)).ConfigureAwait(false);
+            var part = await AskAsync<SnapshotBytes>(node, new ReadSnapshot(index, bytes.Count), ProtocolStep.BackupPartRead)
+                .ConfigureAwait(false);
             if (part.Last.Index < needed) throw new SnapshotRefusedException("The node has lost its snapshot.");
             (index, length) = (part.Last.Index, part.Length);
             bytes.AddRange(part.Bytes.Span);
@@ -55,23 +57,18 @@ internal sealed class BackedUpGroup(SimulatedGroup group, BackupOperator holder)
         return bytes.ToArray();
     }
 
-    private async Task<T> AskAsync<T>(NodeId node, object message)
+    private async Task<T> AskAsync<T>(NodeId node, object message, ProtocolStep step)
         where T : class
     {
         await holder.AfterAsync(LongestWay).ConfigureAwait(false);
         var answer = new TaskCompletionSource<object?>();
         holder.Schedule(Timeout, () => answer.TrySetResult(null));
-        group.NodeOf(node).Supervisor?.Tell(
-            message, new Asker(group.System, reply => holder.Schedule(TimeSpan.Zero, () => answer.TrySetResult(reply))));
+        var asked = group.NodeOf(node);
+        asked.Supervisor?.Tell(message, new Receiver(asked.SupervisorEndpoint, (reply, _) =>
+        {
+            if (reply is T) group.World.Crashes?.After(step, asked);
+            holder.Schedule(TimeSpan.Zero, () => answer.TrySetResult(reply));
+        }));
         return await answer.Task.ConfigureAwait(false) as T ?? throw new NoAnswerException($"{node} is silent, or has refused.");
-    }
-
-    private sealed class Asker(ExtendedActorSystem system, Action<object> onAnswer) : MinimalActorRef
-    {
-        public override ActorPath Path { get; } = system.DeadLetters.Path.Root / "backup";
-
-        public override IActorRefProvider Provider => system.Provider;
-
-        protected override void TellInternal(object message, IActorRef sender) => onAnswer(message);
     }
 }

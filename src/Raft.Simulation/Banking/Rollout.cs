@@ -10,7 +10,7 @@ namespace Raft.Simulation.Banking;
 /// <summary>What a process runs.</summary>
 internal enum Deployment
 {
-    /// <summary>The first program on db5aba17, which does not decide.</summary>
+    /// <summary>The first program on db5aba17, which does not decide and has no placement.</summary>
     Earlier,
 
     /// <summary>The first program as on a8431fab, which reports no format and so has no inboxes.</summary>
@@ -52,7 +52,7 @@ internal sealed class Rollout
         var first = world.Groups[0];
         Rule = new WorkloadRule("all members read what is written", first);
         _first = world.Options.IsWithoutFaults || first.Settings.BootstrapExpect > 0 ? Deployment.Changed
-            : _random.Chance(FromEarlier) ? Deployment.Earlier
+            : _random.Chance(FromEarlier) ? (first.IsOfCatalog ? Deployment.Previous : Deployment.Earlier)
             : _random.Chance(FromPrevious) ? Deployment.Previous
             : Deployment.Changed;
         _skipsPrevious = _random.Chance(0.5);

@@ -1,108 +1,241 @@
+using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Catalog;
+using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Membership;
+using Raft.Actors.Placement;
 using Raft.Actors.Planning;
 using Raft.Actors.Protocol;
 using Raft.Actors.Watching;
 using Raft.Simulation.Clusters;
+using Raft.Simulation.Network;
 
 namespace Raft.Simulation.Catalog;
 
-/// <summary>Runs the real reconciler in a simulated process, and the real balancer while it leads the system group.</summary>
+/// <summary>
+/// Runs the real reconciler, reporter and redirectors in a simulated process, and the real planner while it leads the system
+/// group. As a machine it is the sender of their inquiries, which all have one request id and are therefore hidden from checks.
+/// </summary>
 #pragma warning disable CA1001 // A source of cancellation without a timer holds nothing.
-internal sealed class CatalogProcess : IPlacedProcess, ICatalogProcess
+internal sealed class CatalogProcess : Machine, IPlacedProcess, ICatalogProcess, IGroupRoutes
 #pragma warning restore CA1001
 {
-    private readonly CreatedGroups _groups;
-    private readonly CatalogMachine _machine;
-    private readonly HostProcess _process;
-    private readonly ProcessAccess _access;
-    private readonly ProcessTasks _tasks;
-    private readonly PlannerContext _context;
-    private CancellationTokenSource? _leads;
+    private const int LateCopies = 2;
 
-    public CatalogProcess(CreatedGroups groups, CatalogMachine machine, HostProcess process)
+    private static readonly TimeSpan LatestCopy = TimeSpan.FromSeconds(12);
+    private static readonly TimeSpan LongestHesitation = TimeSpan.FromSeconds(4);
+
+    private readonly CatalogGroups _groups;
+    private readonly HostProcess _process;
+    private readonly ProcessReporter _reporter;
+    private readonly Dictionary<string, CatalogEntry> _entries = [];
+    private readonly Dictionary<SimulatedGroup, Redirector> _redirectors = [];
+    private CancellationTokenSource? _leads;
+    private bool _isLeaving;
+
+    public CatalogProcess(CatalogGroups groups, HostProcess process)
+        : base(process.Machines[0].Name, process.Machines[0].Number, groups.SystemGroup.Number)
     {
-        (_groups, _machine, _process) = (groups, machine, process);
-        var settings = machine.SystemNode.Settings;
-        _access = new ProcessAccess(machine, process);
-        _tasks = _access.Tasks;
-        var reconciler = new ReplicaReconciler(this, settings, _access.StartClient(), NoLogger.Instance, _ => { });
-        _context = new PlannerContext(this, settings, reconciler.Follower, NoLogger.Instance);
-        _tasks.Post(() => _ = reconciler.RunAsync());
+        (_groups, _process, Process) = (groups, process, process);
+        var client = process.ClientOf(groups.SystemGroup);
+        var reconciler = new ReplicaReconciler(this, Settings, client, NoLogger.Instance, OnChanged);
+        Context = new PlannerContext(this, Settings, reconciler.Follower, NoLogger.Instance);
+        _reporter = new ProcessReporter(this, Settings, reconciler);
+        Reporter = new Receiver(groups.Reporters[Number], (request, planner) => Tasks.Post(() => _ = ReportAsync(planner)));
+        Tasks.Post(() => _ = reconciler.RunAsync());
     }
+
+    public PlannerContext Context { get; }
+
+    /// <summary>Answers planners.</summary>
+    public IActorRef Reporter { get; }
+
+    public ProcessTasks Tasks => _process.Tasks;
+
+    public override bool IsObserved => false;
 
     public bool HasEnded => _process.IsDead;
 
-    public TimeSpan Now => SystemGroup.System.Scheduler.MonotonicClock;
+    public TimeSpan Now => _groups.World.System.Scheduler.MonotonicClock;
 
-    public IReadOnlyList<RaftMember> Known => SystemGroup.Settings.Members;
+    public IReadOnlyList<RaftMember> Known => Settings.Members;
 
-    public IReadOnlyList<CatalogEntry> OfProgram => [];
+    public IReadOnlyList<CatalogEntry> OfProgram => _groups.OfProgram;
 
-    private SimulatedGroup SystemGroup => _machine.SystemNode.Group;
+    private SimulatedNode SystemNode => _groups.SystemGroup.Nodes[Number];
 
-    /// <summary>Returns the node that the process finds under a group's name; null if there is none.</summary>
-    public CreatedNode? Find(string name) =>
-        _context.Follower.Reader.Entries.Where(entry => entry.Name == name && !entry.IsDropped).Select(NodeOf).LastOrDefault();
+    private RaftSettings Settings => SystemNode.Settings;
 
-    /// <summary>The process has made a step.</summary>
+    private SimulatedNetwork Network => _groups.World.Network;
+
+    /// <summary>Returns an address that no actor had before, so that no answer reaches a later process.</summary>
+    public override Endpoint EndpointOf(IActorRef actor) => Network.Add(this, $"temp-{Network.Endpoints.Count}", () => actor);
+
     public void Observe()
     {
-        _tasks.Observe();
-        var leads = _machine.SystemNode.View.State is { IsRunning: true, Role: RaftRole.Leader };
-        if (leads && _leads is null && Planner.IsNeeded(_context.Settings))
-        {
-            var token = (_leads = new CancellationTokenSource()).Token;
-            _tasks.Post(() => _ = new Planner(_context).RunAsync(token));
-        }
-        else if (!leads && _leads is not null)
-        {
-            _leads.Cancel();
-            _leads = null;
-        }
+        var leads = SystemNode.View.State is { IsRunning: true, Role: RaftRole.Leader } && Planner.IsNeeded(Settings);
+        if (leads == _leads is not null) return;
+        _leads?.Cancel();
+        if ((_leads = leads ? new CancellationTokenSource() : null) is { Token: var token })
+            Tasks.Post(() => _ = new Planner(Context).RunAsync(token));
     }
 
-    public IAsyncEnumerable<Change> WatchCatalog(ChangePosition after) => _access.WatchCatalog(after);
-
-    public Task StartAsync(CatalogEntry entry, IReadOnlyList<RaftMember> first, Func<RaftSettings, RaftSettings> guarded)
+    /// <summary>Ends when a process that was told to stop may do so.</summary>
+    public Task LeaveAsync()
     {
-        NodeOf(entry).StartIn(_process, guarded);
-        return Task.CompletedTask;
+        _isLeaving = true;
+        return new Departure(Context).WaitAsync();
     }
 
-    public Task StopAsync(CatalogEntry entry) => _access.StopAsync(NodeOf(entry));
+    public ProcessFacts Describe() =>
+        new(_groups.HasZones ? $"z{Number % CatalogGroups.Replicas}" : "", Name, [CatalogGroups.Kind]) { IsLeaving = _isLeaving };
 
-    public Task DeleteJournalAsync(CatalogEntry entry)
+    public int ReplicasOf(CatalogEntry entry) => CatalogGroups.Replicas;
+
+    public TimeSpan? MissedSince(NodeId node) => null;
+
+    public Task PauseAsync(TimeSpan time) => Tasks.PauseAsync(time);
+
+    public async IAsyncEnumerable<Change> WatchCatalog(ChangePosition after)
     {
-        var node = _groups.Of(entry).Nodes[_machine.Number];
-        node.Group.IsDropped = true;
-        return _access.DeleteJournalAsync(node, newStart: null);
+        var changes = SystemNode.Changes!;
+        var watch = changes.WatchPrefix("", after);
+        while (true)
+        {
+            var applied = changes.Applied;
+            if (watch.TryNext() is { } change) yield return change;
+            else await Tasks.WhenAsync(() => changes.Applied != applied).ConfigureAwait(false);
+        }
     }
 
-    public Task PauseAsync(TimeSpan time) => _tasks.PauseAsync(time);
+    public async Task<bool> HasJournalAsync(CatalogEntry entry)
+    {
+        var (id, found) = (entry.Id.Value, new TaskCompletionSource<bool>());
+        await UseJournalAsync(entry, Props.Create(() => new JournalProbe(id, found)), found.Task).ConfigureAwait(false);
+        return await found.Task.ConfigureAwait(false);
+    }
+
+    public async Task StartAsync(CatalogEntry entry, IReadOnlyList<RaftMember> first, Func<RaftSettings, RaftSettings> guarded)
+    {
+        var replica = await IdleReplicaAsync(entry).ConfigureAwait(false);
+        var members = Settings.IsPlacementOn ? first : FullReplication.MembersOf(entry, Known[Number]);
+        replica.Occupy(guarded(SimulatedSettings.OfReplica(Number, entry.Id, members, _groups.Hocon)));
+        if (entry.Placement?.Move?.To == Name) After(ProtocolStep.NewReplicaStarted);
+        else if (!entry.IsFormed) After(ProtocolStep.FirstReplicaStarted);
+    }
+
+    public async Task StopAsync(CatalogEntry entry)
+    {
+        // A process can be slow between any two steps.
+        if (_groups.HasFaults && _groups.Random.Chance(0.5))
+            await PauseAsync(_groups.Random.Between(TimeSpan.Zero, LongestHesitation)).ConfigureAwait(false);
+        await ReplicaOf(entry).VacateAsync().ConfigureAwait(false);
+        After(ProtocolStep.OldReplicaStopped);
+    }
+
+    public async Task DeleteJournalAsync(CatalogEntry entry)
+    {
+        if (!entry.IsDropped) _groups.OnDeleting(ReplicaOf(entry));
+        After(ProtocolStep.DeletionBegun);
+        var (id, ended, next) = (entry.Id.Value, new TaskCompletionSource(), ReplicaOf(entry).BeginDeletion(entry.IsDropped));
+        await UseJournalAsync(entry, Props.Create(() => new JournalDeletion(id, ended, next)), ended.Task).ConfigureAwait(false);
+        After(ProtocolStep.JournalDeleted);
+    }
 
     public Task<object?> AskNodeAsync(GroupId group, NodeId node, object message, TimeSpan timeout)
     {
-        if (message is TransferLeadership { Target: { } to }) _groups.OnTransfer(new LeaderMove(group, node, to));
-        var endpoint = group == _context.Settings.Group
-            ? SystemGroup.Nodes.First(one => one.View.Id == node).SupervisorEndpoint
-            : _groups.All.FirstOrDefault(one => one.Entry.Id == group)?[node].Endpoint;
-        return endpoint is null ? Task.FromResult<object?>(null) : _access.AskAsync(endpoint, message, timeout);
+        var endpoint = _groups[group].NodeOf(node).SupervisorEndpoint;
+        if (message is TransferLeadership)
+        {
+            _groups.Transfers++;
+            After(ProtocolStep.TransferRequested);
+        }
+        else if (message is ChangeMembers && group != Settings.Group)
+        {
+            After(ProtocolStep.ChangeRequested);
+
+            // The request comes again seconds later, as from a planner that was suspended and has been replaced.
+            for (var copy = 0; copy < LateCopies && _groups.HasFaults; copy++)
+                Tasks.Post(_groups.Random.Between(TimeSpan.Zero, LatestCopy), () => _ = AskAsync(endpoint, message, timeout));
+        }
+
+        return AskAsync(endpoint, message, timeout);
     }
 
-    public ProcessFacts Describe() => throw NotPlanned();
+    public async Task<ProcessReport?> AskProcessAsync(NodeId node, TimeSpan timeout) =>
+        await AskAsync(_groups.Reporters[_groups.SystemGroup.NodeOf(node).Number], new GetProcessReport(), timeout)
+            .ConfigureAwait(false) is ProcessReported reported
+            ? ProcessReport.Read(reported.Report.ToArray(), node)
+            : null;
 
-    public int ReplicasOf(CatalogEntry entry) => throw NotPlanned();
+    public void Redirect(SimulatedGroup group, object message, IActorRef requester, IActorRef supervisor)
+    {
+        if (!_redirectors.TryGetValue(group, out var redirector))
+            _redirectors[group] = redirector = new Redirector(group.Settings.Group.Value, Settings.NodeId, this);
+        redirector.Answer(message, requester, supervisor);
+    }
 
-    public TimeSpan? MissedSince(NodeId node) => throw NotPlanned();
+    public IReadOnlyList<IActorRef> ContactsOf(SimulatedGroup group) =>
+    [
+        .. group.Nodes.Where(node => Find(group.Settings.Group.Value)?.Placement?.Includes(node.Name) != false)
+            .OrderBy(node => node.Number != Number).Select(node => _process.RefTo(node.SupervisorEndpoint)),
+    ];
 
-    public Task<bool> HasJournalAsync(CatalogEntry entry) => throw NotPlanned();
+    /// <summary>Simulated clients name a group by its id.</summary>
+    public CatalogEntry? Find(string name) => _entries.GetValueOrDefault(name);
 
-    public Task<ProcessReport?> AskProcessAsync(NodeId node, TimeSpan timeout) => throw NotPlanned();
+    public IReadOnlyList<IActorRef> ContactsOf(string name) => ContactsOf(_groups[new GroupId(name)]);
 
-    private static NotSupportedException NotPlanned() => new("Only a process with raft.placement on needs this.");
+    public IRaftClient ClientOf(string name, string? kind = null) => _process.ClientOf(_groups[new GroupId(name)]);
 
-    private CreatedNode NodeOf(CatalogEntry entry) => _groups.Of(entry).Nodes[_machine.Number];
+    public string PathOf(IActorRef node) => node.Path.ToSerializationFormat();
+
+    public bool IsOfService(IActorRef actor) => actor is not NetworkRef { Endpoint.Machine: SimulatedClient };
+
+    /// <returns>The answer; null if none came in time.</returns>
+    private Task<object?> AskAsync(Endpoint asked, object message, TimeSpan timeout)
+    {
+        var answer = new TaskCompletionSource<object?>();
+        var question = new Receiver(asked, (reply, _) => Tasks.Post(() => answer.TrySetResult(reply)));
+        _process.RefTo(asked).Tell(message, _process.RefTo(EndpointOf(question)));
+        Tasks.Post(timeout, () => answer.TrySetResult(null));
+        return answer.Task;
+    }
+
+    private async Task ReportAsync(IActorRef planner)
+    {
+        var report = await _reporter.ReportAsync().ConfigureAwait(false);
+        planner.Tell(new ProcessReported(report.ToBytes()), Reporter);
+        if (report.Facts.IsLeaving) After(ProtocolStep.DepartureReported);
+    }
+
+    /// <summary>Runs an actor on the journal of a node that does not run, until it completes a task.</summary>
+    private async Task UseJournalAsync(CatalogEntry entry, Props actor, Task ended)
+    {
+        _process.StartOnJournal(await IdleReplicaAsync(entry).ConfigureAwait(false), actor);
+        await Tasks.WhenAsync(() => ended.IsCompleted).ConfigureAwait(false);
+        await ended.ConfigureAwait(false);
+    }
+
+    /// <summary>A journal plugin replays only after the writes that are under way.</summary>
+    private async Task<SimulatedReplica> IdleReplicaAsync(CatalogEntry entry)
+    {
+        while (!ReplicaOf(entry).Disk.IsIdle) await PauseAsync(Settings.HeartbeatInterval).ConfigureAwait(false);
+        return ReplicaOf(entry);
+    }
+
+    private void OnChanged(CatalogEntry entry)
+    {
+        var group = _groups[entry.Id];
+        (_entries[entry.Id.Value], group.Observer.Cluster.VoterCount) = (entry, entry.Members.Count);
+        if (entry.IsDropped) group.World.Drop(group);
+        else if (_leads is not null && !entry.IsFormed) After(ProtocolStep.GroupDeclared);
+        else if (_leads is not null)
+            After(entry.Placement?.Move is null ? ProtocolStep.PlacementRecorded : ProtocolStep.MoveBegun);
+    }
+
+    private void After(ProtocolStep step) => _groups.World.Crashes?.After(step, SystemNode);
+
+    private SimulatedReplica ReplicaOf(CatalogEntry entry) => (SimulatedReplica)_groups[entry.Id].Nodes[Number];
 }

@@ -27,8 +27,8 @@ internal sealed class CatalogWorkload : Workload
         var members = random.Next(2) == 0 ? Members : [Members[random.Next(Members.Count)]];
         return random.NextDouble() switch
         {
-            < 0.03 => Command(new CatalogCommand { Drop = name }),
-            < 0.3 => Command(new CatalogCommand { Create = new CreateGroup(name, "store", members, int.MaxValue) }),
+            < 0.06 => Command(new CatalogCommand { Drop = name }),
+            < 0.3 => Command(new CatalogCommand { Create = new CreateGroup(name, CatalogGroups.Kind, members, int.MaxValue) }),
             _ => new Request(RequestType.Query, CatalogCodec.Json.Write(new CatalogQuery(After: 0)), "list the groups"),
         };
     }

@@ -19,7 +19,7 @@ internal sealed class ClusterView(IReadOnlyList<NodeView> nodes, RaftSettings se
         nodes.Min(n => n.ElectionTimeoutMin) ?? settings.ElectionTimeoutMin;
 
     /// <summary>The number of voters with which the cluster is formed.</summary>
-    public int VoterCount => Settings.BootstrapExpect > 0 ? Settings.BootstrapExpect : Settings.Members.Count;
+    public int VoterCount { get; set; } = settings.BootstrapExpect > 0 ? settings.BootstrapExpect : settings.Members.Count;
 
     /// <summary>The members with which the cluster is formed; all nodes until that is known.</summary>
     public ClusterConfiguration FirstMembers { get; internal set; } = ClusterConfiguration.First(
@@ -54,7 +54,7 @@ internal sealed class ClusterView(IReadOnlyList<NodeView> nodes, RaftSettings se
 
     /// <summary>Returns the members according to a node's log up to an entry.</summary>
     public ClusterConfiguration MembersOf(NodeView node, LogIndex index) => node.Members.AsOf(index)
-        ?? (!IsFormed && Settings.BootstrapExpect == 1 ? ClusterConfiguration.First([node.Id], []) : FirstMembers);
+        ?? (!IsFormed && VoterCount == 1 ? ClusterConfiguration.First([node.Id], []) : FirstMembers);
 
     /// <summary>Returns the node with this name.</summary>
     public NodeView this[NodeId id]

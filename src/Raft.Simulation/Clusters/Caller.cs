@@ -51,9 +51,9 @@ internal sealed class Caller(SimulatedWorld world, int index)
         if (_hurriedRequests > 0) _hurriedRequests--;
 
         // The first groups are busy, and the last ones have time to hibernate.
-        var group = _groups.Next(_groups.Next(world.Groups.Count) + 1);
-        var request = world.Groups[group].Workload.NextRequest(index, _requests);
-        _client = world.Groups[request.Group ?? group].Clients[index];
+        var group = world.LiveGroups[_groups.Next(_groups.Next(world.LiveGroups.Count) + 1)];
+        var request = group.Workload.NextRequest(index, _requests);
+        _client = world.AllGroups[request.Group ?? group.Number].Clients[index];
         _client.Invoke(request);
     }
 }

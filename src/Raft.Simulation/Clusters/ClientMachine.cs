@@ -67,7 +67,14 @@ internal abstract class ClientMachine : Machine
 
         // Props compiles the expression of an argument at run time, unless it is a variable.
         Func<IReadOnlyList<IActorRef>> contacts = Contacts;
+        var kind = ContactKind.Named;
+        if (process is HostProcess { Catalog: { } catalog })
+        {
+            contacts = () => catalog.ContactsOf(Group);
+            kind = Group.IsOfCatalog ? ContactKind.AllKnown : ContactKind.OwnNodeFirst;
+        }
+
         var cluster = new OwnCluster();
-        return Props.Create(() => new RaftClientActor(contacts, resolve, settings, ContactKind.Named, cluster, null));
+        return Props.Create(() => new RaftClientActor(contacts, resolve, settings, kind, cluster, null));
     }
 }

@@ -12,13 +12,24 @@ internal sealed class CommittedLog
 {
     private readonly List<LogEntry> _entries = [];
 
+    /// <summary>The newest members that are committed; null until an entry is.</summary>
+    public ClusterConfiguration? Members { get; private set; }
+
+    /// <summary>Gets the node that is the first to commit a change of <see cref="Members"/>, and the new members.</summary>
+    public Action<NodeId, ClusterConfiguration>? OnMembersChanging { get; set; }
+
     /// <summary>Records the entries that a node committed before any other node did.</summary>
-    public void Observe(NodeChange change)
+    public void Observe(ClusterView cluster, NodeChange change)
     {
         var log = change.Node.Log;
         while (_entries.Count < change.After.CommitIndex.Value && log.TermAt(new LogIndex(_entries.Count + 1)) is not null
             && log.FirstIndex.Value <= _entries.Count + 1)
+        {
             _entries.Add(log[new LogIndex(_entries.Count + 1)]);
+            var members = cluster.MembersOf(change.Node, _entries[^1].Index);
+            if (_entries[^1].Kind == EntryKind.Configuration) OnMembersChanging?.Invoke(change.Node.Id, members);
+            Members = members;
+        }
     }
 
     /// <summary>

@@ -70,6 +70,7 @@ internal sealed class DiskFaults(SimulatedWorld world)
     /// </summary>
     private static bool MayLoseData(SimulatedNode node)
     {
+        if (node is SimulatedReplica replica) return replica.IsDispensable;
         var group = node.Group;
         var isBootstrapped = group.Nodes.Count(other => other.View.Disk.Cluster is not null) >= group.Observer.Cluster.VoterCount;
         return !node.IsDamaged && isBootstrapped && node.View.Disk.Cluster is not null
@@ -79,10 +80,8 @@ internal sealed class DiskFaults(SimulatedWorld world)
     private static Action Lose(Fault fault, SimulatedNode[] nodes)
     {
         var host = nodes[0].Host;
-        var created = fault.Kind == FaultKind.BlankDisk ? host.Created : null;
-        if (!nodes.All(MayLoseData) || created is { MayLoseDisk: false }) return () => { };
+        if (!nodes.All(MayLoseData)) return () => { };
         host.Crash("crash; its disk loses data");
-        created?.LoseDisk();
         foreach (var node in nodes)
         {
             if (fault.Kind == FaultKind.BlankDisk) node.LoseDisk(isNoticed: fault.Strength < 0.5);
@@ -118,14 +117,15 @@ internal sealed class DiskFaults(SimulatedWorld world)
     {
         if (node.IsDamaged || node.Disk.Rows == 0) return () => { };
         node.Host.Crash("crash; a bit flips in its journal");
-        var row = (int)(fault.Strength * node.Disk.Rows);
-        node.Disk.FlipBit(row);
+
+        // The crash can complete the deletion of a dropped group's last events.
+        var repair = node.Disk.Rows == 0 ? null : node.Disk.FlipBit((int)(fault.Strength * node.Disk.Rows));
         node.IsDamaged = true;
         node.Host.Start("restart with a damaged journal");
         return () =>
         {
             node.Host.Crash("stopped, to restore its journal");
-            node.Disk.FlipBit(row);
+            repair?.Invoke();
             node.IsDamaged = false;
             node.Host.Start("restart with its restored journal");
         };

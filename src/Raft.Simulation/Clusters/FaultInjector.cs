@@ -29,7 +29,7 @@ internal sealed class FaultInjector(SimulatedWorld world)
         {
             world.Loop.Schedule(fault.At, () =>
             {
-                if (fault.Aim is null) Begin(fault, world.Groups[_groups.Next(world.Groups.Count)]);
+                if (fault.Aim is null) Begin(fault, world.LiveGroups[_groups.Next(world.LiveGroups.Count)]);
                 else (world.Ambush ??= new Ambush(world, end, Begin)).Add(fault);
             });
         }
@@ -37,7 +37,7 @@ internal sealed class FaultInjector(SimulatedWorld world)
 
     private void Begin(Fault fault, SimulatedGroup group)
     {
-        foreach (var each in world.Groups) each.Observer.OnFault(fault);
+        world.OnFault(fault);
         SimulatedNode Victim() => group.Nodes[fault.Nodes[0]];
         var end = fault.Kind switch
         {
@@ -123,7 +123,7 @@ internal sealed class FaultInjector(SimulatedWorld world)
     private Action Clone(SimulatedNode member, bool isBlank)
     {
         if (member.Group.Clone is not { IsFree: true } clone || member.IsDamaged || member.View.Disk.Cluster is null
-            || !new MemberChanges(member.Group).MayLoseData(member))
+            || member.Group.IsOfCatalog || !new MemberChanges(member.Group).MayLoseData(member))
             return () => { };
 
         clone.Clone(member, isBlank);

@@ -11,7 +11,7 @@ internal sealed class GroupsObserver(SimulatedWorld world) : INetworkObserver
     {
         if (!packet.IsObserved) return;
         if (packet.Message is not ProcessSignal) Of(packet).OnSent(packet);
-        else foreach (var group in world.Groups) group.Observer.OnSent(packet);
+        else foreach (var group in world.AllGroups) group.Observer.OnSent(packet);
     }
 
     public void OnUnderWay(Packet packet, int count) => Of(packet).OnUnderWay(packet, count);
@@ -37,5 +37,5 @@ internal sealed class GroupsObserver(SimulatedWorld world) : INetworkObserver
         Message = part.Message,
     });
 
-    private RunObserver Of(Packet packet) => world.Groups[packet.To.Machine.GroupNumber].Observer;
+    private RunObserver Of(Packet packet) => world.AllGroups[packet.To.Machine.GroupNumber].Observer;
 }

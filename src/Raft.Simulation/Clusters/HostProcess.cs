@@ -28,6 +28,9 @@ internal sealed class HostProcess(SimulatedHost host, SimulatedWorld world)
     /// <summary>Sends and receives batches; null in a process with one group.</summary>
     public SimulatedLinks? Links { get; private set; }
 
+    /// <summary>Follows the catalogue; null if the run has none.</summary>
+    public ICatalogProcess? Catalog { get; set; }
+
     /// <summary>Runs the code of the workload in this process.</summary>
     public ProcessTasks Tasks => _tasks ??= new ProcessTasks(this, world.System.Scheduler);
 
@@ -38,16 +41,21 @@ internal sealed class HostProcess(SimulatedHost host, SimulatedWorld world)
     /// <summary>The process has made a step.</summary>
     public void Observe()
     {
-        host.Created?.Observe();
+        Catalog?.Observe();
         _tasks?.Observe();
     }
 
     public IActorRef StartSupervisor(NodeMachine node, Props props)
     {
+        Machines = [.. host.Nodes];
         var isFirst = _bySupervisor.Count == 0;
         _bySupervisor.Add(isFirst ? Name : NameOf(node.Settings.Group.Value), node);
         return isFirst ? Root = world.System.ActorOf(props, Name) : StartCompanion(props, node.Settings.Group.Value);
     }
+
+    /// <summary>Starts an actor that uses the journal of a node in its place.</summary>
+    public void StartOnJournal(NodeMachine node, Props props) =>
+        _bySupervisor.Add(StartCompanion(props, $"journal-{Companions.Count}").Path.Name, node);
 
     public IActorRef StartCompanion(Props props, string name)
     {
@@ -58,7 +66,7 @@ internal sealed class HostProcess(SimulatedHost host, SimulatedWorld world)
     public void StartMonitors()
     {
         var settings = host.Nodes[0].Settings;
-        if (host.Nodes.Count > 1) Links = new SimulatedLinks(world, host, this);
+        if (host.Nodes.Count > 1 || host.FollowCatalog is not null) Links = new SimulatedLinks(world, host, this);
         if (settings.HibernateAfter == TimeSpan.Zero) return;
 
         IActorRef[] others = [.. world.Hosts.Where(other => other != host).Select(other => RefTo(other.SignalsEndpoint))];
@@ -71,8 +79,7 @@ internal sealed class HostProcess(SimulatedHost host, SimulatedWorld world)
     public NodeMachine NodeAt(string path) =>
         path.Split('/', '#', ']').Select(_bySupervisor.GetValueOrDefault).FirstOrDefault(n => n is not null) ?? host.Nodes[0];
 
-    public SimulatedDisk DiskOf(string actor) =>
-        _bySupervisor.TryGetValue(actor, out var node) ? node.Disk : host.Created!.DiskOf(actor);
+    public SimulatedDisk DiskOf(string actor) => _bySupervisor[actor].Disk;
 
     public override Endpoint EndpointOf(IActorRef sender, Endpoint receiver)
     {
@@ -81,7 +88,7 @@ internal sealed class HostProcess(SimulatedHost host, SimulatedWorld world)
             if (client.Client.Equals(sender)) return client.EndpointOf(sender);
         }
 
-        return host.Created?.FindEndpoint(sender) ?? base.EndpointOf(sender, receiver);
+        return base.EndpointOf(sender, receiver);
     }
 
     public override TimeSpan StateMachineSlowness(string supervisor) =>

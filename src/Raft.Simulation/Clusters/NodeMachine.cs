@@ -53,13 +53,13 @@ internal abstract class NodeMachine : Machine, IDisposable
     public virtual string? MarkedLoss => null;
 
     /// <summary>The node's supervisor; null while the host is down.</summary>
-    public IActorRef? Supervisor { get; private set; }
+    public IActorRef? Supervisor { get; protected set; }
 
     /// <summary>The running node; null while there is none.</summary>
     protected RaftNode? Node { get; private set; }
 
     /// <summary>What the node's state machine published in the current process; null if none runs.</summary>
-    public ChangeLog? Changes { get; private set; }
+    public ChangeLog? Changes { get; protected set; }
 
     /// <summary>How long the node's state machine takes for each message.</summary>
     public TimeSpan StateMachineSlowness { get; set; }
@@ -81,9 +81,11 @@ internal abstract class NodeMachine : Machine, IDisposable
     {
         (Process, Changes) = (process, new ChangeLog(Settings.WatchBufferBytes));
         var settings = MarkedLoss is { } loss ? Settings.With(loss) : Settings;
-        Supervisor = process.StartSupervisor(
-            this, RaftNodeSupervisor.Props(settings, told => Props.CreateBy(new NodeProducer(this, process, told.JournalLoss))));
+        Supervise(settings, told => Props.CreateBy(new NodeProducer(this, process, told.JournalLoss)));
     }
+
+    protected virtual void Supervise(RaftSettings settings, Func<RaftSettings, Props> node) =>
+        Supervisor = Host.Process!.StartSupervisor(this, RaftNodeSupervisor.Props(settings, node));
 
     /// <summary>The process of the host was killed.</summary>
     public virtual void OnKilled(string why)
@@ -92,10 +94,11 @@ internal abstract class NodeMachine : Machine, IDisposable
         Disk.Crash();
     }
 
-    /// <summary>The supervisor is asked for its child only after the last one has ended.</summary>
+    /// <summary>The supervisor is asked for its child only after the last one has ended. A vacant one answers itself.</summary>
     private IActorRef RunningNode()
     {
         if (Supervisor is not ActorRefWithCell supervisor) return ActorRefs.Nobody;
+        if (Changes is null) return supervisor;
         if (_child is not ActorRefWithCell { Underlying.IsTerminated: false })
             _child = supervisor.GetSingleChild(RaftNodeSupervisor.NodeName);
         return _child!;

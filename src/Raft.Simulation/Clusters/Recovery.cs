@@ -25,7 +25,14 @@ internal sealed class Recovery(SimulatedWorld world)
 
     private static string Fact => $"the last fault ended {RecoveryBound.TotalSeconds:0} s ago";
 
-    public void Run()
+    /// <summary>Describes the nodes of a group.</summary>
+    public static string StatesOf(SimulatedGroup group) => string.Join(", ", group.Nodes.Select(n => n.View.State is var s
+        ? $"{n.Name} {(s.IsRunning ? s.Role.ToString().ToLowerInvariant() : "down")} of term {s.Term} with log to "
+            + $"{s.LastIndex}, committed {s.CommitIndex}"
+        : ""));
+
+    /// <param name="settle">Runs until the processes have followed the catalogue; null if the run has none.</param>
+    public void Run(Action? settle)
     {
         world.RunUntil(world.Loop.Now + TimeSpan.FromMilliseconds(1));
         foreach (var group in world.Groups) (group.Workload as IHostedWorkload)?.OnFaultsEnded();
@@ -45,7 +52,13 @@ internal sealed class Recovery(SimulatedWorld world)
         world.IsLoaded = false;
         Await(HasDelivered, "effects are not delivered");
         Await(group => (group.Workload as IHostedWorkload)?.Unfinished is null, "the workload does not finish");
-        if (world.Groups.Count > 1) AwaitWhatIsShared();
+        if (settle is not null)
+        {
+            settle();
+            _bound = world.Loop.Now + RecoveryBound;
+        }
+
+        if (world.LiveGroups.Count > 1) AwaitWhatIsShared();
         Await(group => !group.Nodes.Any(node => node.IsTakingSnapshot), "a snapshot never begins");
         Await(
             group => world.Callers.All(caller => !caller.IsWaiting) && HasDelivered(group) && HasConverged(group),
@@ -54,7 +67,7 @@ internal sealed class Recovery(SimulatedWorld world)
 
     private static bool HasDelivered(SimulatedGroup group) => group.Effects?.AreDelivered != false;
 
-    private static bool HasConverged(SimulatedGroup group)
+    public static bool HasConverged(SimulatedGroup group)
     {
         if (group.Observer.Cluster.CommittedMembers.IsChanging) return false;
         var members = group.Members;
@@ -98,14 +111,10 @@ internal sealed class Recovery(SimulatedWorld world)
     /// <summary>Runs until a condition holds for all groups at once.</summary>
     private void Await(Func<SimulatedGroup, bool> holds, string otherwise)
     {
-        if (world.RunUntil(_bound, () => world.Groups.All(holds))) return;
-        var group = world.Groups.First(group => !holds(group));
-        var states = string.Join(", ", group.Nodes.Select(n => n.View.State is var s
-            ? $"{n.Name} {(s.IsRunning ? s.Role.ToString().ToLowerInvariant() : "down")} of term {s.Term} with log to "
-                + $"{s.LastIndex}, committed {s.CommitIndex}"
-            : ""));
+        if (world.RunUntil(_bound, () => world.LiveGroups.All(holds))) return;
+        var group = world.LiveGroups.First(group => !holds(group));
         if (!world.IsLoaded && (group.Workload as IHostedWorkload)?.Unfinished is { } left) otherwise += $", and {left}";
-        var violation = new Violation(Name, "liveness: Raft §5.4.3, dissertation §3.9", Fact, $"{otherwise}: {states}");
+        var violation = new Violation(Name, "liveness: Raft §5.4.3, dissertation §3.9", Fact, $"{otherwise}: {StatesOf(group)}");
         group.Observer.Found(violation);
         throw new ViolationException(violation);
     }

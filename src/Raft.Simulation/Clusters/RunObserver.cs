@@ -88,7 +88,7 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
     {
         if (change.After.Role == RaftRole.Leader && change.Before.Role != RaftRole.Leader) Elections++;
         Committed = LogIndex.Max(Committed, change.After.CommitIndex);
-        group.Committed.Observe(change);
+        group.Committed.Observe(_cluster, change);
         group.Loop.Record(change.After.Term.Value);
         group.Loop.Record(change.After.CommitIndex.Value);
         recorder?.OnNodeChanged(group, change);
@@ -113,6 +113,8 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
         {
             foreach (var reply in replies.Replies)
             {
+                // A vacant supervisor relays the answer of a replica, which the checks have seen there.
+                if (reply is QueryAnswered && packet.From == node.SupervisorEndpoint && group.IsOfCatalog) continue;
                 foreach (var check in _checks.OnReplySent) check.OnReplySent(cluster, node.View, packet.To.Machine.Name, reply);
             }
         }
@@ -245,6 +247,8 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
         {
             FirstMembers = _cluster.FirstMembers,
             IsFormed = _cluster.IsFormed,
+            IsWithoutFaults = _cluster.IsWithoutFaults,
+            VoterCount = _cluster.VoterCount,
         };
         OnNote(node, "its disk lost data");
         var cluster = Cluster;
@@ -306,7 +310,7 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
     /// <summary>A request ended.</summary>
     public void OnReturned(Operation operation)
     {
-        operation.MayHaveWaited = group.Workload.MayWait(operation.Request)
+        operation.MayHaveWaited = group.Workload.MayWait(operation.Request) || group.MayDelay(operation.Request)
             || (group.Workload is IDecidingWorkload deciding && deciding.HasWaitedSince(operation.InvokedAt));
         foreach (var check in _checks.OnReturned) check.OnReturned(operation);
     }

@@ -12,17 +12,18 @@ internal sealed class SimulatedGroup
 {
     private readonly TimeSpan[,]? _discoveries;
 
-    public SimulatedGroup(SimulatedWorld world, int number)
+    public SimulatedGroup(
+        SimulatedWorld world, int number, IReadOnlyList<RaftSettings> settings, Workload workload, bool isOfCatalog)
     {
         (World, Number, var options) = (world, number, world.Options);
-        Workload = options.Workload();
-        Settings = options.Settings[number][0];
+        (Workload, Settings, IsOfCatalog) = (workload, settings[0], isOfCatalog);
+        var hasSeveralGroups = options.Settings.Count > 1 || isOfCatalog;
         Observer = new RunObserver(
             this,
-            options.Checks ?? StandardChecks.Create(
-                Workload.HasEffects, hasSeveralGroups: options.Settings.Count > 1, decides: Workload is IDecidingWorkload),
+            options.Checks ?? StandardChecks.Create(Workload.HasEffects, hasSeveralGroups, Workload is IDecidingWorkload),
             options.Recorder?.Group == number ? options.Recorder : null);
-        Nodes = [.. options.Settings[number].Select((settings, i) => new SimulatedNode(this, settings, i))];
+        Nodes =
+            [.. settings.Select((own, i) => isOfCatalog ? new SimulatedReplica(this, own, i) : new SimulatedNode(this, own, i))];
         if (Settings.BootstrapExpect > 0) _discoveries = Discoveries(options.LatestDiscovery);
         if (Settings.BootstrapExpect == 1 && Nodes.Count > 1) Growth = new GrowthFromOne(this);
         Clients = [.. Enumerable.Range(0, options.Clients).Select(i => new SimulatedClient(this, i, Nodes.Count + i))];
@@ -36,6 +37,15 @@ internal sealed class SimulatedGroup
 
     /// <summary>Its number among the groups of the run, from 0.</summary>
     public int Number { get; }
+
+    /// <summary>Whether the reconcilers start and stop its nodes, each of which is a <see cref="SimulatedReplica"/>.</summary>
+    public bool IsOfCatalog { get; }
+
+    /// <summary>Whether a process knows that it was dropped.</summary>
+    public bool IsDropped => !World.LiveGroups.Contains(this);
+
+    /// <summary>Whether its nodes can't reach each other, while those of the other groups can.</summary>
+    public bool LosesAllRpcs { get; set; }
 
     public EventLoop Loop => World.Loop;
 
@@ -84,9 +94,17 @@ internal sealed class SimulatedGroup
 
     /// <summary>
     /// Whether clients know a node: operators tell them the members. While a cluster is bootstrapped, they know all nodes.
+    /// For a group of the catalogue they know all processes, which redirect them.
     /// </summary>
     public bool IsContact(SimulatedNode node) =>
-        Settings.BootstrapExpect > 0 || Observer.Cluster.CommittedMembers.Contains(node.View.Id);
+        IsOfCatalog || Settings.BootstrapExpect > 0 || Observer.Cluster.CommittedMembers.Contains(node.View.Id);
+
+    /// <summary>
+    /// Whether a request may wait without a fault because replicas come and go. A client repeats local queries at its nearest
+    /// process, and does not believe a leader that no other process confirms.
+    /// </summary>
+    public bool MayDelay(Request request) => IsOfCatalog
+        && (IsDropped || request.Kind is RequestType.StaleQuery or RequestType.FollowerQuery || Members.Count == 1);
 
     public SimulatedNode NodeOf(NodeId id)
     {

@@ -14,8 +14,8 @@ internal sealed class SimulatedHost(SimulatedWorld world)
     /// <summary>Its process; null while it is down.</summary>
     public HostProcess? Process { get; private set; }
 
-    /// <summary>Its nodes of created groups; null if the run creates none.</summary>
-    public ICreatedNodes? Created { get; set; }
+    /// <summary>Starts what follows the catalogue in a process; null if the run has no catalogue.</summary>
+    public Func<HostProcess, ICatalogProcess>? FollowCatalog { get; set; }
 
     /// <summary>Receives the signals of other processes.</summary>
     public Endpoint SignalsEndpoint { get; private set; } = null!;
@@ -53,7 +53,7 @@ internal sealed class SimulatedHost(SimulatedWorld world)
         Process.SetClockRate(ClockRate, world.Loop.Now);
         foreach (var node in _nodes) node.StartIn(Process, why);
         Process.StartMonitors();
-        Created?.StartIn(Process);
+        Process.Catalog = FollowCatalog?.Invoke(Process);
     }
 
     /// <summary>Kills the process between two messages; nothing in it runs again.</summary>
@@ -63,6 +63,5 @@ internal sealed class SimulatedHost(SimulatedWorld world)
         process.Kill();
         Process = null;
         foreach (var node in _nodes) node.OnKilled(why);
-        Created?.OnKilled();
     }
 }

@@ -43,6 +43,7 @@ internal sealed class SimulatedLinks : MinimalActorRef
     {
         if (_process.IsDead) return;
         receiver.Group.Observer.OnRpcSent((SimulatedNode)_host.Nodes[receiver.GroupNumber], receiver, rpc);
+        if (receiver.Group.LosesAllRpcs) return;
         _batchers[receiver.Number].Add(new GroupMessage(receiver.Settings.Group, rpc), isUrgent);
     }
 

@@ -9,7 +9,7 @@ using Raft.Simulation.Disks;
 namespace Raft.Simulation.Clusters;
 
 /// <summary>A node of the cluster, or one that waits outside. Checks observe it.</summary>
-internal sealed class SimulatedNode : NodeMachine, IDiskObserver
+internal class SimulatedNode : NodeMachine, IDiskObserver
 {
     private static readonly ClusterId SimulatedClusterId = new("simulated");
 
@@ -37,7 +37,7 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
     /// </summary>
     public NodeView View { get; private set; }
 
-    public override SimulatedDisk Disk { get; }
+    public sealed override SimulatedDisk Disk { get; }
 
     public override string? MarkedLoss => _mark.Loss;
 
@@ -73,11 +73,11 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
 
     /// <summary>Replaces the disk of a node that is down by a blank one.</summary>
     /// <param name="isNoticed">Whether its host notices that there was a journal.</param>
-    public void LoseDisk(bool isNoticed) => OnLost(Disk.Lose(left: 0), isNoticed ? "its journal is gone" : null);
+    public virtual void LoseDisk(bool isNoticed) => OnLost(Disk.Lose(left: 0), isNoticed ? "its journal is gone" : null);
 
     /// <summary>Removes the newest events from the disk of a node that is down; its host notices.</summary>
     /// <param name="left">The fraction of the events that remains, from 0 to 1.</param>
-    public void TruncateJournal(double left)
+    public virtual void TruncateJournal(double left)
     {
         const int BootstrapEvents = 2;
         var rows = Math.Min(BootstrapEvents + (int)(left * Disk.Rows), Disk.Rows);
@@ -88,7 +88,7 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
 
     /// <summary>Returns the disk of a node that is down to an earlier state; its host marks the loss.</summary>
     /// <param name="events">The least number of events that are lost.</param>
-    public void RollBackJournal(int events)
+    public virtual void RollBackJournal(int events)
     {
         var (written, deleted) = Disk.RollBack(events);
         OnLost(written, loss: null);
@@ -98,7 +98,7 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
 
     public override void StartIn(HostProcess process, string why)
     {
-        var isMember = Group.Settings.Members.Any(m => m.Id == Settings.NodeId);
+        var isMember = !Group.IsOfCatalog && Group.Settings.Members.Any(m => m.Id == Settings.NodeId);
         if (Disk.IsNew && isMember && !Group.World.Options.StartsBlank) WriteBootstrap();
         if (MarkedLoss is not null) View.HasLostData = true;
         _whyItStarts = why;
@@ -127,7 +127,7 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
         Group.Observer.OnNodeChanged(new NodeChange(View, before, changed));
     }
 
-    void IDiskObserver.OnStored(IReadOnlyList<RaftEvent> events)
+    public virtual void OnStored(IReadOnlyList<RaftEvent> events)
     {
         foreach (var e in events)
         {
@@ -144,9 +144,9 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
         Group.Observer.OnWritten(View, events);
     }
 
-    void IDiskObserver.OnDeleted(long toSequenceNr) => Group.Observer.OnDeleted(View, toSequenceNr);
+    public virtual void OnDeleted(long toSequenceNr) => Group.Observer.OnDeleted(View, toSequenceNr);
 
-    void IDiskObserver.OnTrouble(string what) => Group.Observer.OnNote(this, what);
+    public void OnTrouble(string what) => Group.Observer.OnNote(this, what);
 
     protected override RaftSettings OnStarting()
     {
@@ -163,6 +163,14 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
 
     protected override IStateMachine NewStateMachine() => View.Machine = ObservedStateMachine.Create(this);
 
+    /// <summary>From now on checks see a node with an empty journal.</summary>
+    protected void ReplaceView()
+    {
+        _shadow = new LogShadow(Group.Committed);
+        View = NewView(View);
+        Group.Observer.OnDiskLost(this);
+    }
+
     private void Down()
     {
         if (!View.State.IsRunning) return;
@@ -178,16 +186,14 @@ internal sealed class SimulatedNode : NodeMachine, IDiskObserver
             ElectionTimeoutMin = Settings.ElectionTimeoutMin,
             MayAvoidLeading = former?.MayAvoidLeading ?? false,
             Former = former,
-            ClockRate = former?.ClockRate ?? 1,
+            ClockRate = Host.ClockRate,
             HasLostData = former is not null,
         };
 
     private void OnLost(IReadOnlyList<RaftEvent> events, string? loss)
     {
-        _shadow = new LogShadow(Group.Committed);
-        View = NewView(View);
-        Group.Observer.OnDiskLost(this);
-        ((IDiskObserver)this).OnStored(events);
+        ReplaceView();
+        OnStored(events);
         (View.HasLostData, _loss) = (true, loss);
     }
 }

@@ -91,8 +91,6 @@ internal static class SimulatedSettings
 
     private static readonly ConcurrentDictionary<(int Nodes, int NonMembers, string Hocon), RaftSettings[]> Cache = new();
 
-    private static readonly ConcurrentDictionary<string, RaftSettings> Created = new();
-
     /// <summary>Returns the settings that a run draws; empty if it draws none.</summary>
     /// <param name="random">The source of randomness.</param>
     /// <param name="given">Settings that are fixed: the draw does not contradict what leases need.</param>
@@ -137,13 +135,12 @@ internal static class SimulatedSettings
     public static IReadOnlyList<RaftSettings> Of(int nodes, string hocon, int nonMembers = 0) =>
         Cache.GetOrAdd((nodes, nonMembers, hocon), key => Read(key.Nodes, key.NonMembers, key.Hocon));
 
-    /// <summary>Returns the settings of a node of a group that is created in the run.</summary>
-    public static RaftSettings OfCreated(NodeId node, GroupId group, IEnumerable<RaftMember> members, string hocon)
+    /// <summary>Returns the settings of a host's node of a group of the catalogue. Without members, it only joins.</summary>
+    public static RaftSettings OfReplica(int host, GroupId group, IReadOnlyList<RaftMember> members, string hocon)
     {
-        var list = string.Join(", ", members.Select(member => $"\"{member}\""));
-        return Created.GetOrAdd(
-            $"raft {{ node-id = {node}, group = \"{group}\", members = [{list}] }}\n{hocon}",
-            own => Read(ConfigurationFactory.ParseString(own)));
+        var (list, expect) = (string.Join(", ", members.Select(member => $"\"{member}\"")), members.Count == 0 ? 9 : 0);
+        var own = $"{hocon}\nraft {{ group = \"{group}\", members = [{list}], bootstrap-expect = {expect} }}";
+        return Read(host + 1, ConfigurationFactory.ParseString(own));
     }
 
     private static bool SaysHowToLead(string hocon)

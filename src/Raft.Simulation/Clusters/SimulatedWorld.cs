@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Event;
+using Raft.Actors.Configuration;
 using Raft.Simulation.Engine;
+using Raft.Simulation.Faults;
 using Raft.Simulation.Network;
 using Raft.Simulation.Workloads;
 
@@ -14,8 +16,8 @@ internal sealed class SimulatedWorld : IDisposable
 
     private readonly long _seed;
     private readonly SimulatedSystem _system = SimulatedSystem.Rent();
-    private readonly SimulatedGroup[] _groups;
     private readonly FailureListener _failures;
+    private SimulatedGroup[] _groups;
     private int _processes;
     private int _operationsLeft;
 
@@ -25,7 +27,8 @@ internal sealed class SimulatedWorld : IDisposable
         Loop.Begin(Random("schedule"), RunObserver.OnStep);
         Network = new SimulatedNetwork(Loop, System, Random("network"), options.Latency, new GroupsObserver(this));
         Hosts = [.. options.Settings[0].Select(_ => new SimulatedHost(this))];
-        _groups = [.. options.Settings.Select((_, i) => new SimulatedGroup(this, i))];
+        Groups = LiveGroups = _groups =
+            [.. options.Settings.Select((own, i) => new SimulatedGroup(this, i, own, options.Workload(), options.PlacesGroups))];
         Workload[] workloads = [.. _groups.Select(group => group.Workload)];
         foreach (var group in _groups) group.Workload.Join(group.Number, workloads);
         foreach (var group in _groups) (group.Workload as IHostedWorkload)?.Begin(group);
@@ -46,7 +49,17 @@ internal sealed class SimulatedWorld : IDisposable
     /// <summary>The hosts; each has a node of every group.</summary>
     public IReadOnlyList<SimulatedHost> Hosts { get; }
 
-    public IReadOnlyList<SimulatedGroup> Groups => _groups;
+    /// <summary>The groups of the workload.</summary>
+    public IReadOnlyList<SimulatedGroup> Groups { get; }
+
+    /// <summary>Those and all that were added, by their numbers.</summary>
+    public IReadOnlyList<SimulatedGroup> AllGroups => _groups;
+
+    /// <summary>The groups that were not dropped, a system group first.</summary>
+    public IReadOnlyList<SimulatedGroup> LiveGroups { get; private set; }
+
+    /// <summary>Crashes processes after steps of protocols; null unless groups are placed.</summary>
+    public StepCrashes? Crashes { get; set; }
 
     public IReadOnlyList<Caller> Callers { get; }
 
@@ -58,6 +71,27 @@ internal sealed class SimulatedWorld : IDisposable
 
     /// <summary>Returns the random number generator for a purpose.</summary>
     public SeededRandom Random(string stream) => new(_seed, stream);
+
+    /// <summary>Adds a system group before the run begins, or a group of its catalogue at any time after that.</summary>
+    public SimulatedGroup Add(IReadOnlyList<RaftSettings> settings, Workload workload, bool isOfCatalog)
+    {
+        var group = new SimulatedGroup(this, _groups.Length, settings, workload, isOfCatalog);
+        _groups = [.. _groups, group];
+        LiveGroups = isOfCatalog ? [.. LiveGroups, group] : [group, .. LiveGroups];
+        if (!isOfCatalog) return group;
+        foreach (var node in group.Nodes.Where(node => node.Host.Process is not null)) node.StartIn(node.Host.Process!, "start");
+        foreach (var client in group.Clients) client.Start();
+        new LeaderWork(group).Begin();
+        return group;
+    }
+
+    /// <summary>The checks go on observing the group, but it gets no more requests and need not recover.</summary>
+    public void Drop(SimulatedGroup group) => LiveGroups = [.. LiveGroups.Where(other => other != group)];
+
+    public void OnFault(Fault fault)
+    {
+        foreach (var group in _groups) group.Observer.OnFault(fault);
+    }
 
     public string NewProcessName(string machine, out int number)
     {
@@ -118,7 +152,7 @@ internal sealed class SimulatedWorld : IDisposable
             var machine = world.Loop.Current is HostProcess host
                 ? host.NodeAt(error.LogSource)
                 : (world.Loop.Current as NetworkedProcess)?.Machines[0];
-            world.Groups[machine?.GroupNumber ?? 0].Observer.OnError(machine, error);
+            world.AllGroups[machine?.GroupNumber ?? 0].Observer.OnError(machine, error);
         }
     }
 }

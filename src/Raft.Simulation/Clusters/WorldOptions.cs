@@ -21,6 +21,7 @@ namespace Raft.Simulation.Clusters;
 /// <param name="HasOldJournals">Whether an earlier version formed the cluster, whose journals have no numbers.</param>
 /// <param name="HasClone">Whether members' machines are cloned in this run.</param>
 /// <param name="SignsLog">Whether the nodes sign their logs.</param>
+/// <param name="PlacesGroups">Whether a planner decides where these groups have nodes.</param>
 internal sealed record WorldOptions(
     IReadOnlyList<IReadOnlyList<RaftSettings>> Settings,
     int Clients,
@@ -36,4 +37,5 @@ internal sealed record WorldOptions(
     bool MembersChange = false,
     bool HasOldJournals = false,
     bool HasClone = false,
-    bool SignsLog = false);
+    bool SignsLog = false,
+    bool PlacesGroups = false);

@@ -29,7 +29,7 @@ internal sealed class SimulatedDisk(EventLoop loop, Serialization serialization,
     private int _reads;
 
     /// <summary>The current faults.</summary>
-    public DiskTrouble Trouble { get; init; } = new();
+    public DiskTrouble Trouble { get; } = new();
 
     /// <summary>The duration of a write or read without faults.</summary>
     public Latency Latency { get; set; } = new(MinWrite, MaxWrite);
@@ -57,7 +57,7 @@ internal sealed class SimulatedDisk(EventLoop loop, Serialization serialization,
     /// <summary>The number of times the disk lost events. Writes that were in progress before are dropped.</summary>
     private int _losses;
 
-    private long LastSequenceNr => _deleted + _rows.Count;
+    public long LastSequenceNr => _deleted + _rows.Count;
 
     /// <summary>Writes events to the disk of a node that is not running.</summary>
     public void Store(params IReadOnlyList<RaftEvent> events)
@@ -123,7 +123,13 @@ internal sealed class SimulatedDisk(EventLoop loop, Serialization serialization,
 
     /// <summary>Flips a bit of an event, as a bad sector does.</summary>
     /// <param name="row">The event.</param>
-    public void FlipBit(int row) => _rows[row].Bytes[^1] ^= 1;
+    /// <returns>An action that flips it back, even if events were deleted meanwhile.</returns>
+    public Action FlipBit(int row)
+    {
+        var bytes = _rows[row].Bytes;
+        bytes[^1] ^= 1;
+        return () => bytes[^1] ^= 1;
+    }
 
     public void Write(WriteMessages write)
     {

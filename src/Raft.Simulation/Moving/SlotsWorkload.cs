@@ -22,7 +22,7 @@ namespace Raft.Simulation.Moving;
 /// messages use the real client in the processes of the nodes; the clients of the run only keep each group busy.
 /// </summary>
 /// <param name="program">The actors.</param>
-internal sealed class SlotsWorkload(ActorProgram program) : BankWorkload(program)
+internal class SlotsWorkload(ActorProgram program) : BankWorkload(program)
 {
     private const double Keyed = 0.2;
 
@@ -112,7 +112,7 @@ internal sealed class SlotsWorkload(ActorProgram program) : BankWorkload(program
     protected override void OnCommitted(CommandContext context, ActorStateMachine machine)
     {
         base.OnCommitted(context, machine);
-        if (!_slots.Equals(machine.Slots)) _growth.OnStep(Group);
+        if (!_slots.Equals(machine.Slots)) OnSlotsChanged(_slots, machine.Slots);
         var own = _first._owners[Group.Number] = SlotMap.Of((_slots = machine.Slots).Owners);
         foreach (var (key, _) in machine.Actors)
         {
@@ -122,6 +122,9 @@ internal sealed class SlotsWorkload(ActorProgram program) : BankWorkload(program
                 _owner.Violated($"group {Group.Number} has {key}", $"{owners} groups own its slot, or that one does not");
         }
     }
+
+    /// <summary>A step of a move is committed.</summary>
+    protected virtual void OnSlotsChanged(GroupSlots before, GroupSlots after) => _growth.OnStep(Group);
 
     private Router RouterOf(HostProcess process) => ProcessOf(process).Router ??=
         new Router(Catalog.Groups, group => process.ClientOf(Group.World.Groups[group]), _growth.RetryOptionsOf(process));

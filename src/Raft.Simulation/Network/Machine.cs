@@ -56,7 +56,7 @@ internal class NetworkedProcess(string name, int number, Machine[] machines, Sim
 {
     private NetworkRef?[] _references = new NetworkRef?[network.Endpoints.Count];
 
-    public Machine[] Machines { get; } = machines;
+    public Machine[] Machines { get; protected set; } = machines;
 
     /// <summary>Returns its machine as the group of the receiver sees it.</summary>
     public Machine MachineFor(Endpoint receiver) => Machines[Machines.Length == 1 ? 0 : receiver.Machine.GroupNumber];

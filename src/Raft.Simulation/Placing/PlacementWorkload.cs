@@ -1,34 +1,30 @@
 using Raft.Actors.Catalog;
 using Raft.Actors.StateMachines;
+using Raft.Simulation.Catalog;
 using Raft.Simulation.Workloads;
 
 namespace Raft.Simulation.Placing;
 
 /// <summary>Operators who drain processes and take that back. The catalogue must keep enough for a group.</summary>
-internal sealed class PlacementWorkload : Workload
+/// <param name="processes">The number of processes.</param>
+internal sealed class PlacementWorkload(int processes) : Workload
 {
     /// <summary>Until the catalogue checks drains, the operators leave enough processes by themselves.</summary>
     private bool _areDrainsChecked;
-
-    /// <summary>Creates the workload. Runs with it also place groups.</summary>
-    public static Func<Workload> Create { get; } = () => new PlacementWorkload();
-
-    /// <summary>The number of processes; set before the run.</summary>
-    public int Processes { get; set; }
 
     public override IStateMachine CreateStateMachine() => new GroupCatalog();
 
     /// <summary>Drains are rare, so that most moves end. A command that changes nothing shows that commands are served.</summary>
     public override Request NextRequest(int client, Random random)
     {
-        var spare = Processes - PlacedGroups.Replicas;
+        var spare = processes - CatalogGroups.Replicas;
         return random.NextDouble() switch
         {
-            < 0.08 when spare > 0 => Command(new PlacementCommand
+            < 0.15 when spare > 0 => Command(new PlacementCommand
             {
-                Drain = new($"n{1 + random.Next(_areDrainsChecked ? Processes : spare)}", random.Next(2) == 0)
+                Drain = new($"n{1 + random.Next(_areDrainsChecked ? processes : spare)}", random.Next(2) == 0)
                 {
-                    Needed = PlacedGroups.Replicas,
+                    Needed = CatalogGroups.Replicas,
                 },
             }),
             < 0.4 => Command(new PlacementCommand { Forget = "nobody" }),
@@ -41,8 +37,8 @@ internal sealed class PlacementWorkload : Workload
         if (((GroupCatalog)machine).Table is not { } table) return null;
         _areDrainsChecked |= table.ChecksDrains();
         var drained = table.Processes.Count(process => process.IsDrained);
-        return drained > 0 && Processes - drained < PlacedGroups.Replicas
-            ? $"{drained} of {Processes} processes are drained, and a group needs {PlacedGroups.Replicas}"
+        return drained > 0 && processes - drained < CatalogGroups.Replicas
+            ? $"{drained} of {processes} processes are drained, and a group needs {CatalogGroups.Replicas}"
             : null;
     }
 

@@ -19,7 +19,7 @@ namespace Raft.Actors.Placement;
 /// <param name="directory">The addresses of all processes.</param>
 /// <param name="program">The program's groups.</param>
 internal sealed class GroupRoutes(
-    ExtendedActorSystem system, RaftSettings settings, NodeDirectory directory, PlacedProgram program)
+    ExtendedActorSystem system, RaftSettings settings, NodeDirectory directory, PlacedProgram program) : IGroupRoutes
 {
     private readonly ConcurrentDictionary<string, CatalogEntry> _entries = new(program.Groups.ToDictionary(entry => entry.Name));
     private readonly ConcurrentDictionary<GroupId, GroupNodes> _nodes = new();

@@ -12,7 +12,7 @@ namespace Raft.Actors.Placement;
 /// <param name="name">The group's name.</param>
 /// <param name="self">This process's name.</param>
 /// <param name="routes">Knows where the group is.</param>
-internal sealed class Redirector(string name, NodeId self, GroupRoutes routes)
+internal sealed class Redirector(string name, NodeId self, IGroupRoutes routes)
 {
     private int _turn;
 

@@ -52,7 +52,7 @@ public sealed class CatalogSimulationTests
         Assert.Null(run.Violation);
         Assert.Equal(run.TraceHash, again.TraceHash);
         Assert.All(
-            [CreatedGroup.FormedOnce, CreatedGroups.Followed, CreatedGroups.Balanced],
+            ["bootstrapped by all", "linearizability", CreatedGroups.Followed, CreatedGroups.Balanced],
             check => Assert.InRange(run.Checks[check], 1, long.MaxValue));
     }
 

@@ -1,3 +1,4 @@
+using Raft.Simulation.Clusters;
 using Raft.Simulation.Faults;
 using Raft.Simulation.Placing;
 using Xunit;
@@ -11,8 +12,10 @@ public sealed class PlacementSimulationTests
         Nodes = 5,
         Faults = FaultOptions.All,
         Duration = TimeSpan.FromSeconds(20),
-        Workload = PlacementWorkload.Create,
+        Workload = PlacedGroups.Stores,
     });
+
+    private static readonly Simulator Everything = new(Placed.Options with { Workload = Accounts.Everything });
 
     [Fact]
     public void Replicas_move_in_the_same_way_each_time()
@@ -22,16 +25,21 @@ public sealed class PlacementSimulationTests
         Assert.Null(run.Violation);
         Assert.Equal(run.TraceHash, again.TraceHash);
         Assert.InRange(run.Checks["only a journal that is not needed is deleted"], 1, long.MaxValue);
+        Assert.InRange(run.Checks["linearizability"], 1, long.MaxValue);
     }
 
     [Fact]
     [Trait(Lane.Name, Lane.Soak)]
-    public void A_move_survives_a_crash_at_each_of_its_steps()
-    {
-        RunResult[] runs = [.. Enumerable.Range(1, 60).Select(seed => Placed.Run(seed))];
+    public void Everything_happens_in_the_same_way_each_time() =>
+        Assert.Equal(Everything.Run(2).TraceHash, Everything.Run(2).TraceHash);
 
-        Assert.All(runs, run => Assert.Null(run.Violation));
-        Assert.All(
-            Enum.GetValues<MoveStage>(), stage => Assert.Contains(runs, run => run.Checks[PlacedGroups.CrashAt(stage)] > 0));
+    [Fact]
+    [Trait(Lane.Name, Lane.Soak)]
+    public void Each_protocol_survives_a_crash_after_each_of_its_steps()
+    {
+        var report = Everything.Run(new SeedRange(1, 60));
+
+        Assert.Empty(report.Failures.Select(run => $"seed {run.Seed}: {run.Violation}"));
+        Assert.Empty(Enum.GetValues<ProtocolStep>().Select(StepCrashes.NameOf).Except(report.Checks.Keys));
     }
 }

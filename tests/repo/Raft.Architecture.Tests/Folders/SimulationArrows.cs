@@ -23,10 +23,11 @@ internal static class SimulationArrows
         ("Banking", ["Engine", "Network", "Faults", "Workloads", "Checks", "Clusters", "Handlers"]),
         ("Moving", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers", "Banking"]),
         ("Backups", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers"]),
+        ("Everything", ["Checks", "Clusters", "Handlers", "Moving", "Backups"]),
         (Arrows.Root,
         [
             "Engine", "Traces", "Faults", "Workloads", "Checks", "Clusters", "Attacks", "Catalog", "Handlers", "Banking",
-            "Backups", "Moving", "Placing", "Leasing",
+            "Backups", "Moving", "Placing", "Leasing", "Everything",
         ]),
     ]);
 

@@ -1,0 +1,73 @@
+using Raft.Simulation.Engine;
+using Raft.Simulation.Faults;
+
+namespace Raft.Simulation.Clusters;
+
+/// <summary>Crashes processes right after they have made a step of a protocol, and counts the crashes of each step.</summary>
+/// <param name="world">The world.</param>
+/// <param name="end">When the faults must have ended.</param>
+internal sealed class StepCrashes(SimulatedWorld world, TimeSpan end)
+{
+    private const double Crashing = 0.1;
+
+    private static readonly TimeSpan LongestRestart = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LatestCrash = TimeSpan.FromMilliseconds(10);
+
+    private readonly SeededRandom _random = world.Random("crashes after steps");
+    private readonly SortedDictionary<ProtocolStep, long> _crashes = [];
+
+    public IEnumerable<KeyValuePair<string, long>> Counts =>
+        _crashes.Select(step => KeyValuePair.Create(NameOf(step.Key), step.Value));
+
+    /// <summary>Returns the name under which the crashes after a step are counted.</summary>
+    public static string NameOf(ProtocolStep step) =>
+        $"crashes after{string.Concat(step.ToString().Select(c => char.IsUpper(c) ? $" {char.ToLowerInvariant(c)}" : $"{c}"))}";
+
+    /// <summary>A step that was hit already is hit less often, so that the frequent ones leave time for the others.</summary>
+    public void After(ProtocolStep step, NodeMachine node)
+    {
+        var down = _random.Between(LatestCrash, LongestRestart);
+        if (world.Loop.Now + (2 * down) >= end || node.Host.Process is not { } process) return;
+        if (!_random.Chance(_crashes.ContainsKey(step) ? Crashing * Crashing : Crashing)) return;
+        world.Loop.Schedule(_random.Between(TimeSpan.Zero, LatestCrash), () =>
+        {
+            if (process.IsDead) return;
+            _crashes[step] = _crashes.GetValueOrDefault(step) + 1;
+            world.OnFault(new Fault(FaultKind.Crash, world.Loop.Now, down, [node.Number], 0));
+            node.Host.Crash($"crash after the step {step}");
+            world.Loop.Schedule(down, () => node.Host.Start("restart"));
+        });
+    }
+}
+
+/// <summary>The steps of the protocols that span several processes or groups, each protocol in its order.</summary>
+internal enum ProtocolStep
+{
+    GroupDeclared,
+    FirstReplicaStarted,
+
+    MoveBegun,
+    NewReplicaStarted,
+    ChangeRequested,
+    LearnerAdded,
+    JointConsensusEntered,
+    VotersChanged,
+    PlacementRecorded,
+    OldReplicaStopped,
+    DeletionBegun,
+    JournalDeleted,
+
+    DepartureReported,
+
+    TransferRequested,
+
+    SlotsPrepared,
+    SlotsCut,
+    SlotDataCopied,
+    SlotsArrived,
+    SlotMoveFinished,
+
+    BackupHoldAnswered,
+    BackupSnapshotTaken,
+    BackupPartRead,
+}
