@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Event;
+using Raft.Actors.Configuration;
 using Raft.Actors.Lease.Holding;
 
 namespace Raft.Actors.Lease;
@@ -28,7 +29,7 @@ internal sealed class SystemLeases : IExtension
 
     public ConcurrentQueue<ProtectedActors> Singletons { get; } = [];
 
-    public static SystemLeases Of(ActorSystem system) => system.WithExtension<SystemLeases, Provider>();
+    public static SystemLeases Of(ActorSystem system) => system.GetOrAdd(own => new SystemLeases(own));
 
     /// <summary>Returns the locks with some settings. The first call asks for their lease, long before a partition.</summary>
     /// <exception cref="Configuration.RaftConfigurationException">The store's address can't be used.</exception>
@@ -60,11 +61,6 @@ internal sealed class SystemLeases : IExtension
     {
         await store.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         new LeaseShutdown(_system, locks, settings).Register(() => Singletons.Any(actors => actors.RunsSingleton));
-    }
-
-    private sealed class Provider : ExtensionIdProvider<SystemLeases>
-    {
-        public override SystemLeases CreateExtension(ExtendedActorSystem system) => new(system);
     }
 }
 

@@ -29,7 +29,9 @@ internal sealed class PersistenceGroups : IExtension
     /// <summary>Why this process must not use the groups; null if nothing is known.</summary>
     public string? Mismatch { get; private set; }
 
-    public static PersistenceGroups Of(ActorSystem system) => system.WithExtension<PersistenceGroups, Provider>();
+    public static PersistenceGroups Of(ActorSystem system) => system.GetOrAdd(own => own.Settings.Config.HasPath($"{Journal}.groups")
+        ? new PersistenceGroups(own)
+        : throw new ConfigurationException("The Raft journal needs a call of WithRaftPersistence."));
 
     public static string NameOf(int group) => $"persistence-{group}";
 
@@ -67,13 +69,5 @@ internal sealed class PersistenceGroups : IExtension
                 + $"can't change: set Groups to {stored.Value}.";
             throw new RaftConfigurationException(Mismatch);
         }
-    }
-
-    private sealed class Provider : ExtensionIdProvider<PersistenceGroups>
-    {
-        public override PersistenceGroups CreateExtension(ExtendedActorSystem system) =>
-            system.Settings.Config.HasPath($"{Journal}.groups")
-                ? new PersistenceGroups(system)
-                : throw new ConfigurationException("The Raft journal needs a call of WithRaftPersistence.");
     }
 }

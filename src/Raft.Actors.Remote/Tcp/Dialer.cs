@@ -4,6 +4,7 @@ using System.Security.Authentication;
 using System.Text;
 using Akka.Actor;
 using Akka.Remote.Transport;
+using Raft.Actors.Configuration;
 using Raft.Actors.Remote.Security;
 
 namespace Raft.Actors.Remote.Tcp;
@@ -33,7 +34,7 @@ internal sealed class Dialer : IExtension
     public CredentialSource? Credentials { get; }
 
     /// <summary>The dialer of an ActorSystem.</summary>
-    public static Dialer Of(ActorSystem system) => system.WithExtension<Dialer, Provider>();
+    public static Dialer Of(ActorSystem system) => system.GetOrAdd(own => new Dialer(own));
 
     /// <summary>
     /// What a listener says first: its address. Otherwise anybody could pass a connection on to a node, and so get that node's
@@ -105,10 +106,5 @@ internal sealed class Dialer : IExtension
             socket.Dispose();
             throw;
         }
-    }
-
-    private sealed class Provider : ExtensionIdProvider<Dialer>
-    {
-        public override Dialer CreateExtension(ExtendedActorSystem system) => new(system);
     }
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
+using Raft.Actors.Configuration;
 
 namespace Raft.Actors.Remote.Tcp;
 
@@ -21,7 +22,8 @@ internal sealed class Refusals(ILoggingAdapter log) : IExtension
     public long Messages => Interlocked.Read(ref _messages);
 
     /// <summary>The refusals of an ActorSystem.</summary>
-    public static Refusals Of(ActorSystem system) => system.WithExtension<Refusals, Provider>();
+    public static Refusals Of(ActorSystem system) =>
+        system.GetOrAdd(own => new Refusals(Akka.Event.Logging.GetLogger(own, typeof(TcpTransport))));
 
     /// <summary>The transport refuses a connection.</summary>
     public void OnConnection(string warning)
@@ -49,11 +51,5 @@ internal sealed class Refusals(ILoggingAdapter log) : IExtension
         }
 
         log.Warning("{Warning}", warning);
-    }
-
-    private sealed class Provider : ExtensionIdProvider<Refusals>
-    {
-        public override Refusals CreateExtension(ExtendedActorSystem system) =>
-            new(Akka.Event.Logging.GetLogger(system, typeof(TcpTransport)));
     }
 }

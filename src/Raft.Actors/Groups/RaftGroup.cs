@@ -134,7 +134,7 @@ public sealed class RaftGroup : IRaftGroup
         if (journal is not null) telemetry.ObserveJournal(() => journal.Damage, () => journal.WhyReadOnly);
         var changes = new ChangeLog(settings.WatchBufferBytes);
         telemetry.ObserveWatches(() => changes.Watches.Count, () => changes.GoneCount);
-        var shared = SharedByNodesOfSystem.Instance.Apply(system);
+        var shared = system.GetOrAdd(_ => new SharedByNodes());
         var cluster = new OwnCluster(settings.ConfiguredClusterId);
         var nodes = new GroupNodes((ExtendedActorSystem)system, settings.Group, directory, cluster);
         var start = new Occupy(

@@ -32,7 +32,7 @@ internal sealed class RunningGroups : IExtension
     }
 
     /// <summary>The groups of an ActorSystem.</summary>
-    public static RunningGroups Of(ActorSystem system) => system.WithExtension<RunningGroups, Provider>();
+    public static RunningGroups Of(ActorSystem system) => system.GetOrAdd(own => new RunningGroups(own));
 
     /// <summary>Adds a group that has started.</summary>
     public void Add(RaftGroup group)
@@ -49,10 +49,5 @@ internal sealed class RunningGroups : IExtension
         var leaving = _groups.Values.Where(group => group.Settings.IsTransferAtShutdownOn);
         await Task.WhenAll(leaving.Select(group => group.TransferOnShutdownAsync())).ConfigureAwait(false);
         return Done.Instance;
-    }
-
-    private sealed class Provider : ExtensionIdProvider<RunningGroups>
-    {
-        public override RunningGroups CreateExtension(ExtendedActorSystem system) => new(system);
     }
 }

@@ -27,7 +27,7 @@ internal sealed class ConnectedActors : IExtension
         foreach (var (name, service) in setup.Value.Services) _clients.Add(name, Connect(system, name, service));
     }
 
-    public static ConnectedActors Get(ActorSystem system) => system.WithExtension<ConnectedActors, Provider>();
+    public static ConnectedActors Get(ActorSystem system) => system.GetOrAdd(own => new ConnectedActors(own));
 
     /// <summary>Returns the client with this name, or the only one; null if the process's own actors are meant.</summary>
     /// <exception cref="InvalidOperationException">None has this name, or there are several and the name is null.</exception>
@@ -60,11 +60,6 @@ internal sealed class ConnectedActors : IExtension
         };
         system.RegisterOnTermination(client.Dispose);
         return client;
-    }
-
-    private sealed class Provider : ExtensionIdProvider<ConnectedActors>
-    {
-        public override ConnectedActors CreateExtension(ExtendedActorSystem system) => new(system);
     }
 }
 

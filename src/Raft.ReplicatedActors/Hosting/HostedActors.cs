@@ -3,6 +3,7 @@ using Akka.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Raft.Actors.Configuration;
 using Raft.Actors.Delivery;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
@@ -34,7 +35,7 @@ internal sealed class HostedActors : IExtension
     private IServiceProvider Services =>
         ((ServiceProviderDependencyResolver)DependencyResolver.For(_system).Resolver).ServiceProvider;
 
-    public static HostedActors Get(ActorSystem system) => system.WithExtension<HostedActors, Provider>();
+    public static HostedActors Get(ActorSystem system) => system.GetOrAdd(own => new HostedActors(own));
 
     /// <summary>Returns the client of the actors with this name, or of the only ones.</summary>
     /// <exception cref="InvalidOperationException">
@@ -162,9 +163,4 @@ internal sealed class HostedActors : IExtension
 
     /// <summary>How this process reaches the actors of one name.</summary>
     private sealed record Access(ActorClient Client, ActorInspector Inspector, Router Router, HostedSlots? Slots);
-
-    private sealed class Provider : ExtensionIdProvider<HostedActors>
-    {
-        public override HostedActors CreateExtension(ExtendedActorSystem system) => new(system);
-    }
 }

@@ -20,15 +20,11 @@ internal sealed class JournalSetup(Func<ActorSystem, IReportingJournal> open, st
     /// <summary>Returns the journal of a system; null if it has one that reports nothing.</summary>
     /// <exception cref="RaftConfigurationException">The journal can't be opened.</exception>
     public static IReportingJournal? JournalOf(ActorSystem system) =>
-        system.Settings.Setup.Get<JournalSetup>().HasValue ? system.WithExtension<Opened, Provider>().Journal.Value : null;
+        system.Settings.Setup.Get<JournalSetup>() is { HasValue: true } setup
+            ? system.GetOrAdd(setup.Value.OpenLater).Journal.Value
+            : null;
 
-    private IReportingJournal Open(ActorSystem system) => open(system);
+    private Opened OpenLater(ActorSystem system) => new(new Lazy<IReportingJournal>(() => open(system)));
 
     private sealed record Opened(Lazy<IReportingJournal> Journal) : IExtension;
-
-    private sealed class Provider : ExtensionIdProvider<Opened>
-    {
-        public override Opened CreateExtension(ExtendedActorSystem system) =>
-            new(new Lazy<IReportingJournal>(() => system.Settings.Setup.Get<JournalSetup>().Value.Open(system)));
-    }
 }

@@ -9,7 +9,7 @@ internal sealed class LogKeys : IExtension
     private (INodeKeys? Keys, string HowToSign)? _given;
 
     /// <summary>The keys of an ActorSystem.</summary>
-    public static LogKeys Of(ActorSystem system) => system.WithExtension<LogKeys, Provider>();
+    public static LogKeys Of(ActorSystem system) => system.GetOrAdd(_ => new LogKeys());
 
     /// <summary>The keys; null if the logs are not signed.</summary>
     public INodeKeys? Keys => _given?.Keys;
@@ -22,9 +22,4 @@ internal sealed class LogKeys : IExtension
     /// <summary>Returns the settings of a node with the keys, unless they have their own.</summary>
     public RaftSettings AddTo(RaftSettings settings) =>
         _given is var (keys, howToSign) ? settings.SignedWith(settings.Keys ?? keys, howToSign) : settings;
-
-    private sealed class Provider : ExtensionIdProvider<LogKeys>
-    {
-        public override LogKeys CreateExtension(ExtendedActorSystem system) => new();
-    }
 }

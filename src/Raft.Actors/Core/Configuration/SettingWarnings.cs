@@ -28,7 +28,7 @@ internal sealed class SettingWarnings : IExtension
 
     /// <summary>Logs warnings about values. The first call also logs the unknown keys of the ActorSystem.</summary>
     public static void Log(ActorSystem system, IEnumerable<string> warnings) =>
-        system.WithExtension<SettingWarnings, Provider>().LogNew(warnings);
+        system.GetOrAdd(own => new SettingWarnings(own)).LogNew(warnings);
 
     /// <summary>Returns a warning for each key of Raft that nothing reads.</summary>
     public static IEnumerable<string> OfUnknownKeys(Config config)
@@ -53,10 +53,5 @@ internal sealed class SettingWarnings : IExtension
     private void LogNew(IEnumerable<string> warnings)
     {
         foreach (var warning in warnings.Where(warning => _logged.TryAdd(warning, true))) _log.Warning("{Warning}", warning);
-    }
-
-    private sealed class Provider : ExtensionIdProvider<SettingWarnings>
-    {
-        public override SettingWarnings CreateExtension(ExtendedActorSystem system) => new(system);
     }
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Akka.Actor;
+using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Telemetry;
@@ -10,7 +11,7 @@ internal sealed class ProcessLimits : IExtension
     private readonly Lock _lock = new();
     private readonly Dictionary<Meter, LimitGauges> _gauges = [];
 
-    public static ProcessLimits Of(ActorSystem system) => system.WithExtension<ProcessLimits, Provider>();
+    public static ProcessLimits Of(ActorSystem system) => system.GetOrAdd(_ => new ProcessLimits());
 
     /// <summary>Returns the limits that a Meter reports.</summary>
     /// <param name="meter">The Meter.</param>
@@ -24,10 +25,5 @@ internal sealed class ProcessLimits : IExtension
     public IReadOnlyList<LimitUse> NearlyFull()
     {
         lock (_lock) return [.. _gauges.Values.SelectMany(gauges => gauges.NearlyFull())];
-    }
-
-    private sealed class Provider : ExtensionIdProvider<ProcessLimits>
-    {
-        public override ProcessLimits CreateExtension(ExtendedActorSystem system) => new();
     }
 }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Raft.Actors.Configuration;
 
 namespace Raft.Actors.Clients;
 
@@ -19,7 +20,7 @@ internal sealed class SearchBudget : IExtension
     private int _taken;
 
     /// <summary>The budget of an ActorSystem.</summary>
-    public static SearchBudget Of(ActorSystem system) => system.WithExtension<SearchBudget, Provider>();
+    public static SearchBudget Of(ActorSystem system) => system.GetOrAdd(_ => new SearchBudget());
 
     /// <summary>Returns whether a client may repeat its search now.</summary>
     public bool TryTake(TimeSpan now)
@@ -30,10 +31,5 @@ internal sealed class SearchBudget : IExtension
             if (window != _window) (_window, _taken) = (window, 0);
             return ++_taken <= Searches;
         }
-    }
-
-    private sealed class Provider : ExtensionIdProvider<SearchBudget>
-    {
-        public override SearchBudget CreateExtension(ExtendedActorSystem system) => new();
     }
 }

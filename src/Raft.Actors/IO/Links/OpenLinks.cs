@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Raft.Actors.Configuration;
 
 namespace Raft.Actors.Links;
 
@@ -15,7 +16,7 @@ internal sealed class OpenLinks : IExtension
     public bool AreKnown { get; private set; }
 
     /// <summary>The connections of an ActorSystem.</summary>
-    public static OpenLinks Of(ActorSystem system) => system.WithExtension<OpenLinks, OpenLinksProvider>();
+    public static OpenLinks Of(ActorSystem system) => system.GetOrAdd(_ => new OpenLinks());
 
     /// <summary>The newest connection to an address; null if none is open.</summary>
     public Link? Find(string host, int port) => _open.GetValueOrDefault((host, port));
@@ -33,9 +34,4 @@ internal sealed class OpenLinks : IExtension
     public void Closed(Link link) => _open.TryRemove(KeyValuePair.Create(KeyOf(link), link));
 
     private static (string Host, int Port) KeyOf(Link link) => (link.RemoteAddress.Host ?? "", link.RemoteAddress.Port ?? 0);
-
-    private sealed class OpenLinksProvider : ExtensionIdProvider<OpenLinks>
-    {
-        public override OpenLinks CreateExtension(ExtendedActorSystem system) => new();
-    }
 }

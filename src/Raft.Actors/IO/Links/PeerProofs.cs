@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Akka.Actor;
+using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Links;
@@ -17,18 +18,13 @@ internal sealed class PeerProofs : IExtension
     public bool AreRequired => Transport is { HasTls: true };
 
     /// <summary>The proofs of an ActorSystem.</summary>
-    public static PeerProofs Of(ActorSystem system) => system.WithExtension<PeerProofs, Provider>();
+    public static PeerProofs Of(ActorSystem system) => system.GetOrAdd(_ => new PeerProofs());
 
     /// <summary>Returns whether the process at an address may act as a node.</summary>
     public bool Is(Address process, NodeId node) => !AreRequired || Transport!.NodeAt(process) == node.Value;
 
     /// <summary>Returns whether the process at an address may act as some node.</summary>
     public bool IsNode(Address process) => !AreRequired || Transport!.NodeAt(process) is not null;
-
-    private sealed class Provider : ExtensionIdProvider<PeerProofs>
-    {
-        public override PeerProofs CreateExtension(ExtendedActorSystem system) => new();
-    }
 }
 
 /// <summary>A transport that, with TLS, delivers a message only if its sender has the address of the proven peer.</summary>

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Raft.Actors.Configuration;
 
 namespace Raft.Actors.Links;
 
@@ -10,7 +11,7 @@ internal sealed class RemoteClients : IExtension
     private readonly HashSet<(string? Host, int? Port)> _all = [];
     private readonly Queue<(string? Host, int? Port)> _order = new();
 
-    public static RemoteClients Of(ActorSystem system) => system.WithExtension<RemoteClients, Provider>();
+    public static RemoteClients Of(ActorSystem system) => system.GetOrAdd(_ => new RemoteClients());
 
     public void Add(Address client)
     {
@@ -24,10 +25,5 @@ internal sealed class RemoteClients : IExtension
     public bool Contains(Address address)
     {
         lock (_all) return _all.Contains((address.Host, address.Port));
-    }
-
-    private sealed class Provider : ExtensionIdProvider<RemoteClients>
-    {
-        public override RemoteClients CreateExtension(ExtendedActorSystem system) => new();
     }
 }

@@ -59,7 +59,7 @@ internal sealed class SharedLinks : IExtension
     public int Groups => _nodes.Count;
 
     /// <summary>The links of an ActorSystem.</summary>
-    public static SharedLinks Of(ActorSystem system) => system.WithExtension<SharedLinks, Provider>();
+    public static SharedLinks Of(ActorSystem system) => system.GetOrAdd(own => new SharedLinks(own));
 
     /// <summary>Starts the link monitor and the signal monitor, unless they run. Call it before a node starts.</summary>
     /// <param name="settings">The node's settings; those of the first group count.</param>
@@ -145,9 +145,4 @@ internal sealed class SharedLinks : IExtension
 
     /// <summary>This process's node of a group.</summary>
     private sealed record LocalNode(IActorRef Supervisor, NodeDirectory Directory);
-
-    private sealed class Provider : ExtensionIdProvider<SharedLinks>
-    {
-        public override SharedLinks CreateExtension(ExtendedActorSystem system) => new(system);
-    }
 }

@@ -22,8 +22,8 @@ internal static class ActorsArrows
         ("Log", ["Protocol", "Events"]),
         ("Quorums", ["Protocol", "Events"]),
         ("Membership", ["Protocol", "Events", "Quorums"]),
-        ("Telemetry", ["Protocol", "Events", "Quorums", "Membership"]),
         ("Configuration", ["Protocol", "Membership"]),
+        ("Telemetry", ["Protocol", "Events", "Quorums", "Membership", "Configuration"]),
 
         // IO
         ("Storage", ["Protocol", "Events"]),
