@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using Npgsql;
 using Raft.Actors.Protocol;
+using Raft.Actors.Sql;
 
 namespace Raft.Actors.Postgres;
 
@@ -9,7 +9,8 @@ namespace Raft.Actors.Postgres;
 /// </summary>
 internal sealed class DatabaseProbe(PostgresDatabase database)
 {
-    private const int Commits = 5;
+    private const string Size = $"SELECT pg_total_relation_size('{PostgresDatabase.Table}')";
+    private const string Commit = "SELECT pg_logical_emit_message(true, 'raft doctor', '')";
 
     /// <summary>Measures, on this thread.</summary>
     public DiskDiagnostics Measure()
@@ -19,29 +20,12 @@ internal sealed class DatabaseProbe(PostgresDatabase database)
         {
             using var connection = database.OpenForReading();
             found = found with { JournalMode = Durability.Read(connection).ToString() };
-            found = found with { JournalBytes = SizeOfJournals(connection) };
-            return found with { SyncMicroseconds = Commit(connection) };
+            found = found with { JournalBytes = (long)connection.Scalar(Size)! };
+            return found with { SyncMicroseconds = SharedProbe.Time(() => connection.Scalar(Commit)) };
         }
         catch (NpgsqlException e)
         {
             return found with { Problem = $"can't use {database.Name}: {e.Message}." };
         }
-    }
-
-    private static long SizeOfJournals(NpgsqlConnection connection)
-    {
-        using var size = new NpgsqlCommand($"SELECT pg_total_relation_size('{PostgresDatabase.Table}')", connection);
-        return (long)size.ExecuteScalar()!;
-    }
-
-    private static long[] Commit(NpgsqlConnection connection)
-    {
-        using var commit = new NpgsqlCommand("SELECT pg_logical_emit_message(true, 'raft doctor', '')", connection);
-        return [.. Enumerable.Range(0, Commits).Select(_ =>
-        {
-            var began = Stopwatch.GetTimestamp();
-            commit.ExecuteNonQuery();
-            return (long)Stopwatch.GetElapsedTime(began).TotalMicroseconds;
-        })];
     }
 }

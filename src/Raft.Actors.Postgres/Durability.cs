@@ -1,4 +1,5 @@
 using Npgsql;
+using Raft.Actors.Sql;
 
 namespace Raft.Actors.Postgres;
 
@@ -31,13 +32,8 @@ internal readonly record struct Durability(string Fsync, string SynchronousCommi
 
     /// <summary>Reads the settings of a session.</summary>
     /// <exception cref="NpgsqlException">The connection is lost.</exception>
-    public static Durability Read(NpgsqlConnection connection)
-    {
-        using var command = new NpgsqlCommand(Query, connection);
-        using var reader = command.ExecuteReader();
-        reader.Read();
-        return new Durability(reader.GetString(0), reader.GetString(1), reader.GetBoolean(2), reader.GetBoolean(3));
-    }
+    public static Durability Read(NpgsqlConnection connection) => new NpgsqlCommand(Query, connection)
+        .ReadAll(row => new Durability(row.GetString(0), row.GetString(1), row.GetBoolean(2), row.GetBoolean(3)))[0];
 
     /// <summary>The settings as <c>raft doctor</c> shows them.</summary>
     public override string ToString() => $"fsync {Fsync}, synchronous_commit {SynchronousCommit}";

@@ -16,18 +16,16 @@ internal static class NodeRows
 
     /// <summary>Returns the number of the newest event of each journal; 0 for one that has none.</summary>
     /// <exception cref="NpgsqlException">The connection is lost.</exception>
-    public static Dictionary<string, long> Highest(NpgsqlConnection connection, string[] persistenceIds)
-    {
-        using var command = Command(connection, $"SELECT id, {HighestOf("id")} FROM unnest($1) AS id", [persistenceIds]);
-        return Read(command, reader => reader.GetInt64(1));
-    }
+    public static Dictionary<string, long> Highest(NpgsqlConnection connection, string[] persistenceIds) =>
+        Command(connection, $"SELECT DISTINCT id, {HighestOf("id")} FROM unnest($1) AS id", [persistenceIds])
+            .ReadAll(row => (row.GetString(0), row.GetInt64(1))).ToDictionary();
 
     /// <summary>Returns the owners of those journals that have events, ordered by name.</summary>
     /// <exception cref="NpgsqlException">The connection is lost.</exception>
     public static IReadOnlyList<JournalOwner> Owners(NpgsqlConnection connection, string[] persistenceIds)
     {
         var events = $"FROM {Table} WHERE persistence_id = id AND identifier = {RaftSerializer.Id} AND NOT deleted";
-        using var command = Command(
+        var command = Command(
             connection,
             $"""
             SELECT id, newest.manifest, newest.message FROM unnest($1) AS id
@@ -36,7 +34,7 @@ internal static class NodeRows
             WHERE EXISTS (SELECT 1 {events})
             """,
             [persistenceIds]);
-        return [.. Read(command, JournalOwner.Of).Values.OrderBy(owner => owner.Name, StringComparer.Ordinal)];
+        return [.. command.ReadAll(JournalOwner.Of).OrderBy(owner => owner.Name, StringComparer.Ordinal)];
     }
 
     /// <summary>
@@ -61,14 +59,14 @@ internal static class NodeRows
     public static Dictionary<string, string> NotedLosses(NpgsqlConnection connection)
     {
         var name = $"substr(note.persistence_id, {Lost.Length + 1})";
-        using var command = Command(
+        var command = Command(
             connection,
             $"""
             SELECT {name}, message FROM {Table} note
             WHERE note.persistence_id LIKE '{Lost}%' AND note.sequence_number = {HighestOf(name)}
             """,
             []);
-        return Read(command, reader => Encoding.UTF8.GetString(reader.GetFieldValue<byte[]>(1)));
+        return command.ReadAll(row => (row.GetString(0), Encoding.UTF8.GetString(row.GetFieldValue<byte[]>(1)))).ToDictionary();
     }
 
     /// <summary>Says in the newest events of a writer that its process has stopped all nodes, so that nobody waits.</summary>
@@ -96,13 +94,5 @@ internal static class NodeRows
         var command = new NpgsqlCommand(sql, connection);
         foreach (var value in values) command.Parameters.Add(new NpgsqlParameter { Value = value });
         return command;
-    }
-
-    private static Dictionary<string, T> Read<T>(NpgsqlCommand command, Func<NpgsqlDataReader, T> value)
-    {
-        using var reader = command.ExecuteReader();
-        var found = new Dictionary<string, T>();
-        while (reader.Read()) found[reader.GetString(0)] = value(reader);
-        return found;
     }
 }

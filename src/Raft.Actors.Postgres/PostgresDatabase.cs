@@ -95,7 +95,7 @@ internal sealed class PostgresDatabase
 
     /// <summary>Opens a pooled connection that changes no journal.</summary>
     /// <exception cref="NpgsqlException">The server can't be reached or refuses the connection.</exception>
-    public NpgsqlConnection OpenForReading() => Opened(new NpgsqlConnection(ConnectionString), _ => { });
+    public NpgsqlConnection OpenForReading() => new NpgsqlConnection(ConnectionString).Opened();
 
     /// <summary>
     /// Opens a connection that changes journals, verifies that a commit on it is durable, and creates the table if it does not
@@ -118,7 +118,7 @@ internal sealed class PostgresDatabase
             AutoPrepareMinUsages = 2,
             ApplicationName = "raft journal",
         }.ConnectionString);
-        return Opened(connection, Prepare);
+        return connection.Opened(Prepare);
     }
 
     /// <summary>Verifies that the database can keep journals, and creates their table.</summary>
@@ -151,14 +151,14 @@ internal sealed class PostgresDatabase
     {
         const string Session = "SELECT pg_backend_pid()";
         var unpooled = new NpgsqlConnectionStringBuilder(ConnectionString) { Pooling = false, Multiplexing = false };
-        using var first = Opened(new NpgsqlConnection(unpooled.ConnectionString), _ => { });
-        var own = Execute(first, Session);
+        using var first = new NpgsqlConnection(unpooled.ConnectionString).Opened();
+        var own = first.Scalar(Session);
 
         // A pooler gives its clients a number of its own. One that shares sessions hands the idle one to the next client, or
         // takes turns.
         if (first.ProcessID.Equals(own)) return;
-        using var second = Opened(new NpgsqlConnection(unpooled.ConnectionString), _ => { });
-        if (Equals(own, Execute(second, Session)) || !Equals(own, Execute(first, Session)))
+        using var second = new NpgsqlConnection(unpooled.ConnectionString).Opened();
+        if (Equals(own, second.Scalar(Session)) || !Equals(own, first.Scalar(Session)))
             throw new UnusableJournalException(
                 $"{Name} is a pooler that shares sessions between connections, so a node could not keep the lock of its journal. "
                 + "Set pool_mode = session, or name the server itself.");
@@ -179,32 +179,11 @@ internal sealed class PostgresDatabase
     private static bool HasPassword(string? value) =>
         value is not null && value.Contains('=') && value.Contains("password", StringComparison.OrdinalIgnoreCase);
 
-    private static NpgsqlConnection Opened(NpgsqlConnection connection, Action<NpgsqlConnection> prepare)
-    {
-        try
-        {
-            connection.Open();
-            prepare(connection);
-            return connection;
-        }
-        catch
-        {
-            connection.Dispose();
-            throw;
-        }
-    }
-
     private void Prepare(NpgsqlConnection connection)
     {
-        Execute(connection, SetSession);
+        connection.Scalar(SetSession);
         if (Durability.Read(connection).Problem is { } problem)
             throw new UnusableJournalException($"{Name} {problem}");
-        if (Execute(connection, $"SELECT to_regclass('{Table}')::text") is DBNull) Execute(connection, CreateTable);
-    }
-
-    private static object? Execute(NpgsqlConnection connection, string sql)
-    {
-        using var command = new NpgsqlCommand(sql, connection);
-        return command.ExecuteScalar();
+        if (connection.Scalar($"SELECT to_regclass('{Table}')::text") is DBNull) connection.Scalar(CreateTable);
     }
 }

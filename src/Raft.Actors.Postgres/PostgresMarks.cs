@@ -50,7 +50,7 @@ internal sealed class PostgresMarks : IDisposable
         var hadFile = events == 0 && File.Exists(Path.Combine(_dataFolder, "journal.db"));
         var loss = events == 0 && _marks.Exist ? $"the database has no journal {first} any more"
             : hadFile ? $"the database has no journal {first}, and the data folder has one in SQLite"
-            : ReachedEvents.Short(events, _marks.Reached) ?? _byGroup.Short(highest);
+            : ReachedMark.Short(events, _marks.Reached) ?? _byGroup.Short(highest);
         if (loss is not null) Losses.RecordForAll(loss);
 
         // Only a journal that had an event can lose one.

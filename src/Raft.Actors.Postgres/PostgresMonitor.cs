@@ -19,9 +19,11 @@ internal sealed class PostgresMonitor : INodeJournal
     private readonly Lock _once = new();
     private readonly JournalHost _host;
     private readonly PostgresMarks? _marks;
-    private readonly ReachedEvents _reached = new();
     private readonly ConcurrentDictionary<string, bool> _nodes = new();
     private readonly Timer _timer;
+
+    /// <summary>The newest durable event of each node. A standby that takes over while the process runs may lack it.</summary>
+    private readonly ConcurrentDictionary<string, long> _reached = new();
 
     /// <summary>The losses that a process without a folder has noted in the database; null before the first node.</summary>
     private volatile Dictionary<string, string>? _noted;
@@ -123,7 +125,7 @@ internal sealed class PostgresMonitor : INodeJournal
     /// <summary>An event of a node is durable.</summary>
     public void OnWritten(string persistenceId, long sequenceNr)
     {
-        _reached.Add(persistenceId, sequenceNr);
+        Reach(persistenceId, sequenceNr);
         _marks?.Losses.OnWritten(persistenceId);
     }
 
@@ -137,7 +139,7 @@ internal sealed class PostgresMonitor : INodeJournal
     /// <exception cref="NpgsqlException">The loss can't be written to the database.</exception>
     public void Check(string persistenceId, long highest)
     {
-        if (_reached.Check(persistenceId, highest) is not { } loss) return;
+        if (ReachedMark.Short(highest, Reach(persistenceId, highest)) is not { } loss) return;
         if (_marks is not null)
         {
             _marks.Losses.RecordFor(persistenceId, loss);
@@ -181,6 +183,9 @@ internal sealed class PostgresMonitor : INodeJournal
         }
     }
 
+    private long Reach(string persistenceId, long sequenceNr) => _reached.AddOrUpdate(
+        persistenceId, static (_, next) => next, static (_, known, next) => Math.Max(known, next), sequenceNr);
+
     private static void Try(Action mark)
     {
         try
@@ -204,7 +209,7 @@ internal sealed class PostgresMonitor : INodeJournal
                 using var session = new PostgresSession(connection);
                 Takeover.Begin(session, first);
                 var highest = NodeRows.Highest(connection, known);
-                foreach (var (persistenceId, sequenceNr) in highest) _reached.Add(persistenceId, sequenceNr);
+                foreach (var (persistenceId, sequenceNr) in highest) Reach(persistenceId, sequenceNr);
                 _marks?.Begin(first, highest);
                 return NodeRows.NotedLosses(connection);
             });

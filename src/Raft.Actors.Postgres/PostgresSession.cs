@@ -50,9 +50,7 @@ internal sealed class PostgresSession(NpgsqlConnection connection) : IDisposable
     /// Returns the session that holds the lock of a journal; null if there is none or this user may not see it.
     /// </summary>
     /// <exception cref="NpgsqlException">The connection is lost.</exception>
-    public LockHolder? HolderOf(string persistenceId)
-    {
-        using var command = Command(
+    public LockHolder? HolderOf(string persistenceId) => Command(
             $"""
             SELECT a.pid, COALESCE(host(a.client_addr), 'the machine of the database'), a.state_change
             FROM pg_locks l JOIN pg_stat_activity a USING (pid)
@@ -60,10 +58,8 @@ internal sealed class PostgresSession(NpgsqlConnection connection) : IDisposable
               AND l.database = (SELECT oid FROM pg_database WHERE datname = current_database())
               AND (l.classid::bigint << 32) | l.objid::bigint = {Key} AND a.state_change IS NOT NULL
             """,
-            Text(persistenceId));
-        using var reader = command.ExecuteReader();
-        return reader.Read() ? new LockHolder(reader.GetInt32(0), reader.GetString(1), reader.GetDateTime(2)) : null;
-    }
+            Text(persistenceId))
+        .ReadAll(row => new LockHolder(row.GetInt32(0), row.GetString(1), row.GetDateTime(2))).FirstOrDefault();
 
     /// <summary>Ends another session, unless it has run a command since it was seen. It can't write after that.</summary>
     /// <exception cref="NpgsqlException">The connection is lost, or this user may not end the session.</exception>
@@ -74,15 +70,10 @@ internal sealed class PostgresSession(NpgsqlConnection connection) : IDisposable
 
     /// <summary>Returns the number and the writer of the newest event of a persistent actor; 0 if it has none.</summary>
     /// <exception cref="NpgsqlException">The connection is lost.</exception>
-    public (long SequenceNr, string? Writer) Newest(string persistenceId)
-    {
-        using var command = new NpgsqlCommand(
+    public (long SequenceNr, string? Writer) Newest(string persistenceId) => Command(
             $"SELECT sequence_number, writer_uuid FROM {Table} WHERE persistence_id = $1 ORDER BY sequence_number DESC LIMIT 1",
-            connection);
-        command.Parameters.Add(Text(persistenceId));
-        using var reader = command.ExecuteReader();
-        return reader.Read() ? (reader.GetInt64(0), reader.IsDBNull(1) ? null : reader.GetString(1)) : (0, null);
-    }
+            Text(persistenceId))
+        .ReadAll(row => (row.GetInt64(0), row.IsDBNull(1) ? null : row.GetString(1))).FirstOrDefault();
 
     /// <summary>Inserts rows in one transaction and one round trip. They are durable when the method returns.</summary>
     /// <param name="rows">The rows.</param>
@@ -142,13 +133,10 @@ internal sealed class PostgresSession(NpgsqlConnection connection) : IDisposable
     /// <exception cref="NpgsqlException">The connection is lost.</exception>
     public IReadOnlyList<string> NamesWith(string prefix)
     {
-        using var command = Command(
+        var command = Command(
             $"SELECT DISTINCT persistence_id FROM {Table} WHERE starts_with(persistence_id, $1) ORDER BY 1", Text(prefix));
         command.CommandTimeout = WholeTableSeconds;
-        using var reader = command.ExecuteReader();
-        var names = new List<string>();
-        while (reader.Read()) names.Add(reader.GetString(0));
-        return names;
+        return command.ReadAll(row => row.GetString(0));
     }
 
     /// <summary>Puts a text before the names of journals whose locks this session holds, in one transaction.</summary>

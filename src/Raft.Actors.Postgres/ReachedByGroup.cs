@@ -26,7 +26,7 @@ internal sealed class ReachedByGroup
 
     /// <summary>Returns what one of these journals has lost, as a clause; null if each is as long as it was.</summary>
     public string? Short(IReadOnlyDictionary<string, long> highest) => highest
-        .Select(journal => ReachedEvents.Short(journal.Value, _reached.GetValueOrDefault(journal.Key)))
+        .Select(journal => ReachedMark.Short(journal.Value, _reached.GetValueOrDefault(journal.Key)))
         .FirstOrDefault(loss => loss is not null);
 
     /// <summary>Raises the marks of the journals that have grown.</summary>

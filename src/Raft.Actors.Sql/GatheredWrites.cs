@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
+using Raft.Actors.Runtime;
 
 namespace Raft.Actors.Sql;
 
@@ -24,18 +25,19 @@ internal sealed class GatheredWrites(IActorRef journal, ExtendedActorSystem syst
     public void Add(WriteMessages request, IEnumerable<AtomicWrite> events)
     {
         var now = system.Scheduler.Now.UtcTicks;
-        var write = new PendingWrite(request);
+        var write = new PendingWrite(request, Rows: [], Rejections: []);
         foreach (var atomic in events)
         {
             try
             {
-                write.Add(_rows.Rows(atomic, now));
+                write.Rows.AddRange(_rows.Rows(atomic, now));
+                write.Rejections.Add(null);
             }
 #pragma warning disable CA1031 // A serializer is any code; whatever it throws rejects these events alone.
             catch (Exception e)
 #pragma warning restore CA1031
             {
-                write.Reject(e);
+                write.Rejections.Add(e);
             }
         }
 
@@ -71,13 +73,16 @@ internal sealed class GatheredWrites(IActorRef journal, ExtendedActorSystem syst
 #pragma warning restore CA1031
         {
             _pending.Clear();
-            foreach (var write in writes) write.Fail(e, journal);
+            foreach (var write in writes) write.Request.Fail(e, journal);
             return;
         }
 
         _pending.Clear();
-        foreach (var write in writes) write.Succeed(journal);
+        foreach (var write in writes) write.Request.Succeed(write.Rejections, journal);
     }
+
+    /// <summary>A write that waits for its commit. Each of its atomic writes has a rejection, or null for none.</summary>
+    private sealed record PendingWrite(WriteMessages Request, List<JournalRow> Rows, List<Exception?> Rejections);
 
     /// <summary>Follows the writes that are in the mailbox together.</summary>
     public sealed class Commit

@@ -24,6 +24,11 @@ internal sealed class ReachedMark : IDisposable
         _file = File.OpenHandle(_path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
     }
 
+    /// <summary>Returns what a journal has lost, as a clause; null if it is as long as it was.</summary>
+    public static string? Short(long highest, long reached) => highest >= reached
+        ? null
+        : string.Create(CultureInfo.InvariantCulture, $"the journal ends with event {highest}, but it once had event {reached}");
+
     /// <summary>Reads the number; 0 if none is known.</summary>
     /// <exception cref="IOException">The file can't be read.</exception>
     public long Read()

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Raft.Actors.Inspection;
 using Raft.Actors.Protocol;
 
@@ -7,8 +8,18 @@ namespace Raft.Actors.Sql;
 /// <param name="measure">Measures; it blocks its thread.</param>
 internal sealed class SharedProbe(Func<DiskDiagnostics> measure) : IDiskProbe
 {
+    private const int Syncs = 5;
+
     private readonly Lock _lock = new();
     private Task<DiskDiagnostics>? _running;
+
+    /// <summary>Makes a few synced writes, and returns the microseconds of each.</summary>
+    public static long[] Time(Action write) => [.. Enumerable.Range(0, Syncs).Select(_ =>
+    {
+        var began = Stopwatch.GetTimestamp();
+        write();
+        return (long)Stopwatch.GetElapsedTime(began).TotalMicroseconds;
+    })];
 
     /// <inheritdoc/>
     public Task<DiskDiagnostics> MeasureAsync(CancellationToken cancellationToken)

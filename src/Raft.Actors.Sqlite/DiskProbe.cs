@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Microsoft.Data.Sqlite;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sql;
@@ -13,7 +12,6 @@ namespace Raft.Actors.Sqlite;
 /// <param name="monitor">Knows of damage and of the disk.</param>
 internal sealed class DiskProbe(string folder, JournalFile journal, SqliteMonitor monitor)
 {
-    private const int Writes = 5;
     private const int WriteBytes = 4096;
     private const string FileName = "disk-probe";
 
@@ -42,12 +40,10 @@ internal sealed class DiskProbe(string folder, JournalFile journal, SqliteMonito
         using var stream = new FileStream(
             file, FileMode.Create, FileAccess.Write, FileShare.Delete, bufferSize: 0, FileOptions.DeleteOnClose);
         var block = new byte[WriteBytes];
-        return [.. Enumerable.Range(0, Writes).Select(_ =>
+        return SharedProbe.Time(() =>
         {
-            var began = Stopwatch.GetTimestamp();
             stream.Write(block);
             FileSync.Flush(stream.SafeFileHandle, file);
-            return (long)Stopwatch.GetElapsedTime(began).TotalMicroseconds;
-        })];
+        });
     }
 }

@@ -50,6 +50,9 @@ internal sealed class JournalFile(string path)
     /// <summary>The path of the database file.</summary>
     public string Path => path;
 
+    /// <summary>The folder of the database file.</summary>
+    public string Folder => _database.DirectoryName!;
+
     /// <summary>
     /// The path of the write-ahead log, which SQLite creates beside the database and deletes with the last connection.
     /// </summary>
@@ -108,12 +111,8 @@ internal sealed class JournalFile(string path)
 
     /// <summary>Executes a statement and returns its first value; an empty text if it has none.</summary>
     /// <exception cref="SqliteException">The journal can't be used.</exception>
-    public static string Query(SqliteConnection connection, string sql)
-    {
-        using var command = connection.CreateCommand();
-        command.CommandText = sql;
-        return Convert.ToString(command.ExecuteScalar(), CultureInfo.InvariantCulture) ?? "";
-    }
+    public static string Query(SqliteConnection connection, string sql) =>
+        Convert.ToString(connection.Scalar(sql), CultureInfo.InvariantCulture) ?? "";
 
     /// <summary>Returns the mode in which the journal is written, such as <c>wal, synchronous 2</c>.</summary>
     /// <exception cref="SqliteException">The journal can't be read.</exception>
@@ -132,8 +131,7 @@ internal sealed class JournalFile(string path)
     public SqliteConnection Open()
     {
         PrivateFiles.PrepareDatabase(path);
-        var connection = Connect($"{ConnectionString};Pooling=False");
-        try
+        return Connect($"{ConnectionString};Pooling=False", connection =>
         {
             JournalSpace.Begin(connection);
             var mode = Pragma(connection, "journal_mode = WAL");
@@ -143,36 +141,21 @@ internal sealed class JournalFile(string path)
                     $"{path} has journal_mode {mode} and synchronous {synchronous}. They must be wal and 2 (FULL), or a power "
                     + "failure can lose acknowledged writes. Do not put the data folder on a network drive.");
             Query(connection, Table);
-            return connection;
-        }
-        catch
-        {
-            connection.Dispose();
-            throw;
-        }
+        });
     }
 
     /// <summary>Opens a connection that changes the journal and waits for the lock of another writer.</summary>
     /// <returns>A connection outside of the pool, which syncs every commit.</returns>
     /// <exception cref="SqliteException">The journal can't be used.</exception>
-    public SqliteConnection OpenForWriting()
-    {
-        var connection = Connect($"{ConnectionString};Pooling=False;Default Timeout={LockTimeoutSeconds}");
-        try
+    public SqliteConnection OpenForWriting() =>
+        Connect($"{ConnectionString};Pooling=False;Default Timeout={LockTimeoutSeconds}", connection =>
         {
             Pragma(connection, "synchronous = FULL");
             Pragma(connection, $"journal_size_limit = {UsualLogBytes}");
 
             // SQLite looks again after a few milliseconds; Microsoft.Data.Sqlite would sleep for 150.
             Pragma(connection, $"busy_timeout = {LockTimeoutSeconds * 1000}");
-            return connection;
-        }
-        catch
-        {
-            connection.Dispose();
-            throw;
-        }
-    }
+        });
 
     /// <summary>Opens a connection of the pool.</summary>
     /// <exception cref="SqliteException">The journal can't be read.</exception>
@@ -187,12 +170,18 @@ internal sealed class JournalFile(string path)
     public void Sync()
     {
         if (HasLog) FileSync.File(LogPath);
-        FileSync.Folder(_database.DirectoryName!);
+        FileSync.Folder(Folder);
+        // After a failed sync, Linux considers the pages written. A checkpoint writes them again, elsewhere.
+        using var connection = OpenForReading();
+        CheckpointIfRoom(connection, "PASSIVE");
+    }
+
+    /// <summary>Like <see cref="Checkpoint"/>, but a full disk is no failure.</summary>
+    public static void CheckpointIfRoom(SqliteConnection connection, string mode)
+    {
         try
         {
-            // After a failed sync, Linux considers the pages written. A checkpoint writes them again, elsewhere.
-            using var connection = OpenForReading();
-            Checkpoint(connection, "PASSIVE");
+            Checkpoint(connection, mode);
         }
         catch (SqliteException e) when (e.SqliteErrorCode == DiskIsFull)
         {
@@ -203,21 +192,12 @@ internal sealed class JournalFile(string path)
     /// <summary>On macOS an ordinary sync leaves the data in the cache of the drive. Other systems ignore the pragma.</summary>
     public static void UseFullSync(SqliteConnection connection) => Pragma(connection, "fullfsync = ON");
 
-    private static SqliteConnection Connect(string connectionString)
-    {
-        var connection = new SqliteConnection(connectionString);
-        try
+    private static SqliteConnection Connect(string connectionString, Action<SqliteConnection>? prepare = null) =>
+        new SqliteConnection(connectionString).Opened(connection =>
         {
-            connection.Open();
             UseFullSync(connection);
-            return connection;
-        }
-        catch
-        {
-            connection.Dispose();
-            throw;
-        }
-    }
+            prepare?.Invoke(connection);
+        });
 
     private static long LengthOf(FileInfo file)
     {

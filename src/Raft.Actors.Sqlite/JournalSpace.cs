@@ -34,7 +34,7 @@ internal static class JournalSpace
         if (JournalFile.Pragma(connection, "auto_vacuum") == Incremental) return;
         try
         {
-            if (DiskFull.RoomAt(Path.GetDirectoryName(file.Path)!) < 3 * file.DatabaseBytes) return;
+            if (DiskFull.RoomAt(file.Folder) < 3 * file.DatabaseBytes) return;
             host.Info($"{file.Path} is being rewritten, once, so that it can shrink from now on.");
             Begin(connection);
             using var vacuum = connection.CreateCommand();

@@ -96,7 +96,7 @@ public static class SqliteHostingExtensions
         ServiceFolder.AddTo(builder, path);
         AddOptions(builder, file.ConnectionString);
         return builder
-            .AddHocon($"{Plugin}\n{SqliteNodeJournal.ConfigOf(file)}", HoconAddMode.Prepend)
+            .AddHocon($"{Plugin}\n{SqliteMonitor.ConfigOf(file)}", HoconAddMode.Prepend)
             .AddHocon("akka.persistence.journal.sql { disk-reserve = 16MiB, replay-filter.mode = fail }", HoconAddMode.Append)
             .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
             .WithJournal(path, options.Opened, (system, host) =>

@@ -37,7 +37,7 @@ internal class SqliteJournal : SyncedJournal, IWithTimers
         var reserve = journalConfig.GetByteSize("disk-reserve") ?? 0;
         _disk = new JournalDisk(File, reserve, Opened.Health, Context.GetLogger());
         _connection = new JournalConnection(File.OpenForWriting, _isDirect && TagTable.IsWanted(journalConfig));
-        _reached = new ReachedMark(Path.GetDirectoryName(File.Path)!);
+        _reached = new ReachedMark(File.Folder);
         var system = (ExtendedActorSystem)Context.System;
         _writes = new GatheredWrites(Self, system, journalConfig);
         _reader = new EventReader(File, system);
@@ -188,7 +188,7 @@ internal class SqliteJournal : SyncedJournal, IWithTimers
         }
         catch (SqliteException e)
         {
-            if (FailedSync.IsCause(e)) Opened.Health.OnFailedSync(File.Path, e);
+            if (SqliteErrors.IsFailedSync(e)) Opened.Health.OnFailedSync(File.Path, e);
 
             // The disk fails, or has not even the room to open the file.
             return 0;

@@ -32,7 +32,7 @@ internal sealed class SqliteJournals(JournalHost host) : INodeJournals
         {
             // A process whose last sync failed has left pages in memory that are not on the disk.
             if (file.HasLog) FileSync.ForgetMemory(file.LogPath);
-            return new SqliteNodeJournal(file, Begin(file, JournalMarks.Read(folder), node, wasThere));
+            return Begin(file, JournalMarks.Read(folder), node, wasThere);
         }
         catch (Exception e) when (SqliteErrors.IsDiskFull(e, folder))
         {

@@ -1,5 +1,8 @@
-using System.Globalization;
+using System.Collections.Concurrent;
 using Microsoft.Data.Sqlite;
+using Raft.Actors.Configuration;
+using Raft.Actors.Inspection;
+using Raft.Actors.Protocol;
 using Raft.Actors.Sql;
 
 namespace Raft.Actors.Sqlite;
@@ -8,7 +11,7 @@ namespace Raft.Actors.Sqlite;
 /// Guards a journal while it is open: detects what it lost, maintains the marks for the next start, and holds an open connection,
 /// without which SQLite would delete the write-ahead log of a node that has not written for minutes.
 /// </summary>
-internal sealed class SqliteMonitor : IDisposable
+internal sealed class SqliteMonitor : INodeJournal
 {
     /// <summary>
     /// The size in bytes above which the write-ahead log is truncated. SQLite moves 4 MB at a time and then overwrites the log
@@ -26,6 +29,8 @@ internal sealed class SqliteMonitor : IDisposable
     private readonly SqliteConnection _connection;
     private readonly JournalMarks _marks;
     private readonly JournalScrub _scrub = new();
+    private readonly ConcurrentDictionary<string, bool> _nodes = new();
+    private readonly GroupLosses _losses;
     private readonly JournalHost _host;
     private readonly Action<string>? _onDamage;
     private readonly Timer _timer;
@@ -43,9 +48,10 @@ internal sealed class SqliteMonitor : IDisposable
         _connection = connection;
         _marks = marks;
         _count = JournalFile.EventCount(connection);
-        Losses = losses;
+        _losses = losses;
         Health = new JournalHealth(host.EndsAfterFailedSync);
 
+        Disk = new SharedProbe(new DiskProbe(file.Folder, file, this).Measure);
         // After a loss the mark begins anew. The loss itself is on disk by now.
         marks.WriteReached(_count);
         _timer = new Timer(_ => Look(), state: null, Interval, Interval);
@@ -54,14 +60,25 @@ internal sealed class SqliteMonitor : IDisposable
     /// <summary>What the journal lost, as a clause; null if nothing is known to be missing, or all groups know.</summary>
     public string? Loss => _marks.Loss;
 
-    /// <summary>Tells the groups of the loss.</summary>
-    public GroupLosses Losses { get; }
-
     /// <summary>What the journal says about its disk.</summary>
     public JournalHealth Health { get; }
 
     /// <summary>Damage that was found while the node runs, as a clause; null for none.</summary>
     public string? Damage => _scrub.Damage;
+
+    public string? WhyReadOnly => Health.WhyReadOnly;
+
+    public bool IsOnReserve => Health.IsOnReserve;
+
+    public string? Failure => Health.Failure;
+
+    public IDiskProbe Disk { get; }
+
+    public string Config => ConfigOf(_file);
+
+    /// <summary>Returns HOCON that names a file.</summary>
+    public static string ConfigOf(JournalFile file) =>
+        $"akka.persistence.journal.sql.connection-string = {HoconText.Quoted(file.ConnectionString)}";
 
     /// <summary>
     /// Opens a journal and creates it if it does not exist. A detected loss is recorded on disk before the journal is touched,
@@ -88,9 +105,11 @@ internal sealed class SqliteMonitor : IDisposable
         try
         {
             JournalOrder.Require(connection);
-            if (Short(JournalFile.EventCount(connection), marks.Reached) is { } shortened) losses.RecordForAll(shortened);
+            if (ReachedMark.Short(JournalFile.EventCount(connection), marks.Reached) is { } loss) losses.RecordForAll(loss);
             file.Sync();
-            BeginLog(connection);
+            // After a power failure the log may have committed frames of a write that nobody was told of, behind its end. The
+            // next start would take them for proof of damage.
+            JournalFile.CheckpointIfRoom(connection, "TRUNCATE");
 
             // Without a loss, the journal knows all its groups, and the list can forget those that were dropped.
             var stored = JournalFile.Groups(connection);
@@ -104,6 +123,20 @@ internal sealed class SqliteMonitor : IDisposable
             throw;
         }
     }
+
+    public string? Join(string persistenceId)
+    {
+        _nodes[persistenceId] = true;
+        return _losses.Join(persistenceId);
+    }
+
+    public bool TryBeginRecovery(ClusterId cluster) => _losses.TryBeginRecovery(cluster);
+
+    /// <summary>Returns whether a persistent actor is the node of a group, and not one of the service's own.</summary>
+    public bool IsNode(string persistenceId) => _nodes.ContainsKey(persistenceId);
+
+    /// <summary>An event is durable.</summary>
+    public void OnWritten(string persistenceId) => _losses.OnWritten(persistenceId);
 
     /// <summary>
     /// Records how far the journal is, truncates a write-ahead log that a reader made grow, frees pages of deleted events, and
@@ -120,7 +153,7 @@ internal sealed class SqliteMonitor : IDisposable
             if (JournalSpace.Shrink(_connection) && isIdle) _timer.Change(ShrinkingInterval, Interval);
             if (!_isEnding && _scrub.Step(_connection) is { } damage) _onDamage?.Invoke(damage);
         }
-        catch (Exception e) when (FailedSync.IsCause(e))
+        catch (Exception e) when (SqliteErrors.IsFailedSync(e))
         {
             Health.OnFailedSync(_file.Path, e);
         }
@@ -147,11 +180,12 @@ internal sealed class SqliteMonitor : IDisposable
         {
             if (_isOver) return;
             _isOver = true;
-            Losses.Close();
+            _losses.Close();
             if (Health.Failure is null && IsEnded()) _connection.Dispose();
             else KeptOpen.Add(_connection);
             _marks.Dispose();
         }
+        SqliteConnection.ClearPool(new SqliteConnection(_file.ConnectionString));
     }
 
     /// <returns>Whether a node has written since the last look.</returns>
@@ -160,7 +194,7 @@ internal sealed class SqliteMonitor : IDisposable
         var before = _count;
         _count = JournalFile.EventCount(_connection);
         if (_count > _marks.Reached) _marks.WriteReached(_count);
-        Losses.Save();
+        _losses.Save();
         return _count != before;
     }
 
@@ -173,22 +207,6 @@ internal sealed class SqliteMonitor : IDisposable
         JournalFile.Checkpoint(_connection, "TRUNCATE");
     }
 
-    /// <summary>
-    /// Empties the write-ahead log. After a power failure it may have committed frames of a write that nobody was told of, behind
-    /// its end. The next start would take them for proof of damage.
-    /// </summary>
-    private static void BeginLog(SqliteConnection connection)
-    {
-        try
-        {
-            JournalFile.Checkpoint(connection, "TRUNCATE");
-        }
-        catch (SqliteException e) when (e.SqliteErrorCode == JournalFile.DiskIsFull)
-        {
-            // The log remains as it is.
-        }
-    }
-
     private bool IsEnded()
     {
         try
@@ -197,7 +215,7 @@ internal sealed class SqliteMonitor : IDisposable
             _marks.WriteEnded();
             return true;
         }
-        catch (Exception e) when (FailedSync.IsCause(e))
+        catch (Exception e) when (SqliteErrors.IsFailedSync(e))
         {
             Health.OnFailedSync(_file.Path, e);
             return false;
@@ -214,8 +232,4 @@ internal sealed class SqliteMonitor : IDisposable
         : wasThere && file.DatabaseBytes == 0 ? $"{file.Path} is empty"
         : marks.EndedAbruptly && !file.HasLog ? $"{file.LogPath} is missing, and the node was not shut down cleanly"
         : null;
-
-    private static string? Short(long count, long reached) => count >= reached
-        ? null
-        : string.Create(CultureInfo.InvariantCulture, $"the journal ends with event {count}, but it once had event {reached}");
 }

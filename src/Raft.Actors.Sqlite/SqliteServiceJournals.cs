@@ -29,11 +29,7 @@ internal sealed class SqliteServiceJournals : IServiceJournals
         try
         {
             using var connection = file.OpenForReading();
-            using var command = new SqliteCommand(Owners, connection);
-            using var rows = command.ExecuteReader();
-            var owners = new List<JournalOwner>();
-            while (rows.Read()) owners.Add(JournalOwner.Of(rows));
-            return owners;
+            return new SqliteCommand(Owners, connection).ReadAll(JournalOwner.Of);
         }
         catch (SqliteException e)
         {

@@ -22,7 +22,7 @@ internal class SyncedJournal : SqlWriteJournal
         : base(journalConfig)
     {
         File = JournalFile.Of(journalConfig.GetString("connection-string"));
-        Opened = JournalSetup.JournalOf(Context.System) as SqliteNodeJournal
+        Opened = JournalSetup.JournalOf(Context.System) as SqliteMonitor
             ?? throw new InvalidOperationException("This plugin needs the folder that WithSqliteJournal opens.");
         _sync = new SharedSync(Sync);
     }
@@ -31,7 +31,7 @@ internal class SyncedJournal : SqlWriteJournal
     protected JournalFile File { get; }
 
     /// <summary>What the journal shares with the groups.</summary>
-    protected SqliteNodeJournal Opened { get; }
+    protected SqliteMonitor Opened { get; }
 
     public override async Task<long> ReadHighestSequenceNrAsync(
         string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
@@ -112,7 +112,7 @@ internal class SyncedJournal : SqlWriteJournal
         {
             await change().ConfigureAwait(false);
         }
-        catch (Exception e) when (FailedSync.IsCause(e.GetBaseException()))
+        catch (Exception e) when (SqliteErrors.IsFailedSync(e.GetBaseException()))
         {
             Opened.Health.OnFailedSync(File.Path, e.GetBaseException());
             throw;
@@ -128,7 +128,7 @@ internal class SyncedJournal : SqlWriteJournal
         {
             File.Sync();
         }
-        catch (Exception e) when (FailedSync.IsCause(e))
+        catch (Exception e) when (SqliteErrors.IsFailedSync(e))
         {
             Opened.Health.OnFailedSync(File.Path, e);
         }

@@ -16,7 +16,7 @@ public sealed class FileSyncTests
         disk.BeginToLose();
         File.AppendAllText(disk.File, new string('x', 1 << 20));
 
-        Assert.True(FailedSync.IsCause(Assert.Throws<FailedSyncException>(() => FileSync.File(disk.File))));
+        Assert.True(SqliteErrors.IsFailedSync(Assert.Throws<FailedSyncException>(() => FileSync.File(disk.File))));
         FileSync.File(disk.File);
         Assert.EndsWith("x", File.ReadAllText(disk.File), StringComparison.Ordinal);
 

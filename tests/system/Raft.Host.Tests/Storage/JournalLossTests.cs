@@ -114,7 +114,7 @@ public sealed class JournalLossTests : IDisposable
         for (var start = 0; start < 3; start++)
         {
             using var keeper = Begin("n1");
-            Assert.Equal($"{Journal("n1")} is missing", keeper.Losses.Join("n1"));
+            Assert.Equal($"{Journal("n1")} is missing", keeper.Join("n1"));
             keeper.Look();
             if (isKilled) KillIn("n1");
         }
@@ -167,7 +167,7 @@ public sealed class JournalLossTests : IDisposable
 
         using var keeper = Begin("n1");
 
-        Assert.Equal("it is old", keeper.Losses.Join("n1"));
+        Assert.Equal("it is old", keeper.Join("n1"));
     }
 
     [Fact]
@@ -175,15 +175,15 @@ public sealed class JournalLossTests : IDisposable
     {
         using (var keeper = SqliteMonitor.Begin(new JournalFile(Journal(".")), JournalMarks.Read(_root.Path), wasThere: false))
         {
-            Assert.Null(keeper.Losses.Join("a") ?? keeper.Losses.Join("b"));
+            Assert.Null(keeper.Join("a") ?? keeper.Join("b"));
         }
 
         for (var loss = 0; loss < 2; loss++)
         {
             File.Delete(Journal("."));
             using var keeper = Begin(".");
-            Assert.NotNull(keeper.Losses.Join("a"));
-            keeper.Losses.OnWritten("a");
+            Assert.NotNull(keeper.Join("a"));
+            keeper.OnWritten("a");
         }
     }
 
@@ -195,7 +195,7 @@ public sealed class JournalLossTests : IDisposable
         using var folder = DataFolder.Open(_root.File(node), new NodeId("n1"));
         folder.Journal.Join("n1");
         Journals.Append(Journal(node), appends);
-        ((SqliteNodeJournal)folder.Journal).OnWritten("n1");
+        ((SqliteMonitor)folder.Journal).OnWritten("n1");
     }
 
     /// <summary>Runs the node up to a SIGKILL, in the folder <c>killed</c>. Its marks were written just before.</summary>

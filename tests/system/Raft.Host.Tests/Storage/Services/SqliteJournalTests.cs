@@ -149,7 +149,7 @@ public sealed class SqliteJournalTests : JournalSuite
         await service.PutAsync("a", "key");
         await service.PutAsync("b", "key");
         var events = EventsOf("n1", "raft-a-n1");
-        var journal = (SqliteNodeJournal)JournalSetup.JournalOf(service.System)!;
+        var journal = (SqliteMonitor)JournalSetup.JournalOf(service.System)!;
         using var inbox = Inbox.Create(service.System);
 
         journal.Health.OnFailedSync("journal.db", new IOException("Input/output error"));
