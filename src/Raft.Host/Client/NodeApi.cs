@@ -63,12 +63,12 @@ internal sealed class NodeApi : IDisposable
 
     private Uri Node => _nodes.Current;
 
-    /// <summary>Sends a GET request for JSON.</summary>
+    /// <summary>Sends a request without a body.</summary>
     /// <returns>The text of the response.</returns>
     /// <exception cref="CommandFailedException">The request failed.</exception>
-    public async Task<string> GetTextAsync(string path, CancellationToken cancellationToken)
+    public async Task<string> SendAsync(HttpMethod method, string path, CancellationToken cancellationToken)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, path);
+        using var request = new HttpRequestMessage(method, path);
         using var answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
         return await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
     }
@@ -96,7 +96,7 @@ internal sealed class NodeApi : IDisposable
     /// <exception cref="CommandFailedException">The request failed.</exception>
     public async Task<(T Answer, string Text)> GetAsync<T>(string path, CancellationToken cancellationToken)
     {
-        var text = await GetTextAsync(path, cancellationToken).ConfigureAwait(false);
+        var text = await SendAsync(HttpMethod.Get, path, cancellationToken).ConfigureAwait(false);
         return (Parse<T>(text), text);
     }
 

@@ -15,12 +15,7 @@ internal static class ChoiceOption
             DefaultValueFactory = _ => words[0],
         };
         option.CompletionSources.Add(words);
-        option.Validators.Add(result =>
-        {
-            if (result.Tokens.Count > 0 && !words.Contains(result.Tokens[0].Value))
-                result.AddError(
-                    $"{name} is '{result.Tokens[0].Value}'; it must be {string.Join(", ", words[..^1])} or {words[^1]}.");
-        });
-        return option;
+        return option.Refusing(text =>
+            words.Contains(text) ? null : $"{name} is '{text}'; it must be {string.Join(", ", words[..^1])} or {words[^1]}.");
     }
 }

@@ -39,21 +39,38 @@ internal sealed class ClientCommand : Command
         return this;
     }
 
-    /// <summary>Adds a subcommand. It has the same options, which may precede or follow its name.</summary>
-    public ClientCommand AddSubcommand(string name, string description)
+    /// <summary>Adds a subcommand. Besides its own, it has the same options, which may precede or follow its name.</summary>
+    public ClientCommand AddSubcommand(string name, string description, params Symbol[] own)
     {
         _node.Recursive = _json.Recursive = true;
         var command = new ClientCommand(this, name, description);
+        foreach (var argument in own.OfType<Argument>()) command.Add(argument);
+        foreach (var option in own.OfType<Option>()) command.Add(option);
         Subcommands.Add(command);
         return command;
     }
 
     /// <summary>Sets the action of the command. If it does not throw, the exit code is <see cref="ExitCode.Done"/>.</summary>
-    public void Does(Func<ClientCall, CancellationToken, Task> action) => Does(async (call, cancellationToken) =>
+    /// <param name="action">The action.</param>
+    /// <param name="ifNoRoute">What to say if the server lacks this part of the API; null for the server's answer.</param>
+    public void Does(Func<ClientCall, CancellationToken, Task> action, string? ifNoRoute = null) => Does(async (call, token) =>
     {
-        await action(call, cancellationToken).ConfigureAwait(false);
+        await OnRouteAsync(action(call, token), ifNoRoute).ConfigureAwait(false);
         return ExitCode.Done;
     });
+
+    /// <summary>Waits for requests, and fails with a sentence if the server lacks their part of the API.</summary>
+    public static async Task OnRouteAsync(Task requests, string? ifNoRoute)
+    {
+        try
+        {
+            await requests.ConfigureAwait(false);
+        }
+        catch (CommandFailedException e) when (e.IsUnknownPath && ifNoRoute is not null)
+        {
+            throw new CommandFailedException(ifNoRoute);
+        }
+    }
 
     /// <summary>Sets the action of the command, which returns the exit code.</summary>
     public void Does(Func<ClientCall, CancellationToken, Task<int>> action) => SetAction(async (parsed, cancellationToken) =>
@@ -114,6 +131,15 @@ internal sealed record ClientCall(ParseResult Parsed, NodeApi Api, bool IsJson)
         var (answer, text) = await Api.GetAsync<T>(path, cancellationToken).ConfigureAwait(false);
         await PrintAsync(answer, text, write).ConfigureAwait(false);
         return answer;
+    }
+
+    /// <summary>Sends a POST request with a JSON body, and prints the response in the same way.</summary>
+    /// <exception cref="CommandFailedException">The request failed.</exception>
+    public async Task PostAsync<T>(string path, object body, Action<TextWriter, T> write, CancellationToken cancellationToken)
+    {
+        var (answer, text) = await Api.WriteAsync<T>(
+            HttpMethod.Post, path, JsonContent.Create(body), idempotencyKey: null, cancellationToken).ConfigureAwait(false);
+        await PrintAsync(answer, text, write).ConfigureAwait(false);
     }
 
     /// <summary>Prints a response: unchanged with <c>--json</c>, otherwise as text.</summary>

@@ -19,7 +19,7 @@ internal sealed class DrainCommand(ClientCall call, NodeId node)
     /// <summary>Creates the command.</summary>
     public static Command Create()
     {
-        var node = new Argument<NodeId>("NODE") { Description = "The process.", CustomParser = ParseNode };
+        var node = new Argument<string>("NODE") { Description = "The process." }.Refusing(Checks.Parses(NodeId.Parse));
         var dryRun = new Option<bool>("--dry-run") { Description = "Show the moves, and change nothing." };
         var noWait = new Option<bool>("--no-wait") { Description = "Return as soon as the drain is recorded." };
         var undo = new Option<bool>("--undo") { Description = "Let the process take its share again." };
@@ -36,25 +36,12 @@ internal sealed class DrainCommand(ClientCall call, NodeId node)
         });
         command.Does((call, cancellationToken) =>
         {
-            var drain = new DrainCommand(call, call.Parsed.GetRequiredValue(node));
+            var drain = new DrainCommand(call, NodeId.Parse(call.Parsed.GetRequiredValue(node)));
             return call.Parsed.GetValue(dryRun) ? drain.PlanAsync(cancellationToken)
                 : call.Parsed.GetValue(undo) ? drain.UndoAsync(cancellationToken)
                 : drain.RunAsync(waits: !call.Parsed.GetValue(noWait), cancellationToken);
-        });
+        }, PlacementCommand.NoRoute);
         return command;
-    }
-
-    private static NodeId ParseNode(ArgumentResult result)
-    {
-        try
-        {
-            return NodeId.Parse(result.Tokens[0].Value);
-        }
-        catch (FormatException e)
-        {
-            result.AddError(e.Message);
-            return default;
-        }
     }
 
     private async Task PlanAsync(CancellationToken cancellationToken)
@@ -134,5 +121,5 @@ internal sealed class DrainCommand(ClientCall call, NodeId node)
     }
 
     private Task<(PlacementAnswer Answer, string Text)> GetAsync(CancellationToken cancellationToken) =>
-        PlacementCommand.GetAsync<PlacementAnswer>(call, PlacementCommand.Path, cancellationToken);
+        call.Api.GetAsync<PlacementAnswer>(PlacementCommand.Path, cancellationToken);
 }

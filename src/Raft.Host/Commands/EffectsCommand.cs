@@ -29,8 +29,7 @@ internal static class EffectsCommand
         command.Does((call, cancellationToken) => ListAsync(call, Query(call), cancellationToken));
 
         var id = new Argument<string>("ID") { Description = "The effect, as raft effects lists it." };
-        var drop = command.AddSubcommand("drop", "Give up an effect, as if it was delivered. This can't be undone.");
-        drop.Add(id);
+        var drop = command.AddSubcommand("drop", "Give up an effect, as if it was delivered. This can't be undone.", id);
         drop.Does((call, cancellationToken) => DropAsync(call, call.Parsed.GetRequiredValue(id), Query(call), cancellationToken));
         return command;
     }
@@ -51,8 +50,7 @@ internal static class EffectsCommand
     {
         if (!Guid.TryParse(id, out var effect))
             throw new CommandFailedException($"'{id}' is not the id of an effect. See raft effects.", ExitCode.BadUsage);
-        using var request = new HttpRequestMessage(HttpMethod.Delete, $"{Path}/{effect}{query}");
-        using var answer = await call.Api.SendAsync(request, cancellationToken).ConfigureAwait(false);
+        await call.Api.SendAsync(HttpMethod.Delete, $"{Path}/{effect}{query}", cancellationToken).ConfigureAwait(false);
         if (!call.IsJson) Terminal.WriteLine(call.Out, $"Effect {effect} is dropped.", Tone.Good);
     }
 }

@@ -47,37 +47,27 @@ internal static class GroupsCommand
             Description = "The kind of its state machine, as the service names it.",
             Required = true,
         };
-        var command = groups.AddSubcommand("create", "Create a group on all nodes, and wait until it has a leader.");
-        command.Add(name);
-        command.Add(kind);
-        command.Does(async (call, cancellationToken) =>
-        {
-            using var request = new HttpRequestMessage(HttpMethod.Post, Path)
-            {
-                Content = JsonContent.Create(
-                    new { name = call.Parsed.GetRequiredValue(name), kind = call.Parsed.GetRequiredValue(kind) }),
-            };
-            using var answer = await call.Api.SendAsync(request, cancellationToken).ConfigureAwait(false);
-            var text = await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
-            await call.PrintAsync(call.Api.Parse<GroupAnswer>(text), text, GroupsText.WriteCreated).ConfigureAwait(false);
-        });
+        var command = groups.AddSubcommand("create", "Create a group on all nodes, and wait until it has a leader.", name, kind);
+        command.Does((call, cancellationToken) => call.PostAsync<GroupAnswer>(
+            Path,
+            new { name = call.Parsed.GetRequiredValue(name), kind = call.Parsed.GetRequiredValue(kind) },
+            GroupsText.WriteCreated,
+            cancellationToken));
     }
 
     private static void AddDrop(ClientCommand groups)
     {
         var name = new Argument<string>("NAME") { Description = "The group's name." };
         var yes = new Option<bool>("--yes") { Description = "Don't ask for confirmation." };
-        var command = groups.AddSubcommand("drop", "Drop a group and delete its data on all nodes.");
-        command.Add(name);
-        command.Add(yes);
+        var command = groups.AddSubcommand("drop", "Drop a group and delete its data on all nodes.", name, yes);
         command.Does(async (call, cancellationToken) =>
         {
             var group = call.Parsed.GetRequiredValue(name);
             if (!call.Parsed.GetValue(yes)
                 && !await Confirmation.IsGivenAsync(group, call.Error, cancellationToken).ConfigureAwait(false))
                 throw new CommandFailedException("nothing was changed.");
-            using var request = new HttpRequestMessage(HttpMethod.Delete, $"{Path}/{Uri.EscapeDataString(group)}");
-            using var answer = await call.Api.SendAsync(request, cancellationToken).ConfigureAwait(false);
+            await call.Api.SendAsync(HttpMethod.Delete, $"{Path}/{Uri.EscapeDataString(group)}", cancellationToken)
+                .ConfigureAwait(false);
             if (!call.IsJson) Terminal.WriteLine(call.Out, $"{group} is dropped, and all nodes delete its data.", Tone.Good);
         });
     }

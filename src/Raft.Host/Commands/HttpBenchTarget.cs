@@ -86,7 +86,7 @@ internal sealed class HttpBenchTarget : IBenchTarget, IDisposable
         {
             try
             {
-                var metrics = await node.GetTextAsync("/metrics", cancellationToken).ConfigureAwait(false);
+                var metrics = await node.SendAsync(HttpMethod.Get, "/metrics", cancellationToken).ConfigureAwait(false);
                 compiled += Warmup.CompiledIn(metrics) ?? TimeSpan.Zero;
             }
             catch (CommandFailedException)

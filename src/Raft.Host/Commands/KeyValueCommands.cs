@@ -29,17 +29,9 @@ internal static class KeyValueCommands
         };
 
     /// <summary>Creates the argument KEY.</summary>
-    internal static Argument<string> Key()
-    {
-        var argument = new Argument<string>("KEY") { Description = "The key; 1 to 1024 bytes of UTF-8." };
-        argument.Validators.Add(result =>
-        {
-            if (result.Tokens is not [{ Value: var key }]) return;
-            if (!KeyValueStore.IsValidKey(key, out var problem)) result.AddError(problem!);
-            if (key is "." or "..") result.AddError($"The key '{key}' can't be used over HTTP, because every URL drops it.");
-        });
-        return argument;
-    }
+    internal static Argument<string> Key() => new Argument<string>("KEY") { Description = "The key; 1 to 1024 bytes of UTF-8." }
+        .Refusing(key => KeyValueStore.IsValidKey(key, out var problem) ? null : problem)
+        .Refusing(key => key is "." or ".." ? $"The key '{key}' can't be used over HTTP, because every URL drops it." : null);
 
     /// <summary>Creates the option <c>--consistency</c>.</summary>
     internal static Option<string> Consistency() => ChoiceOption.Create(

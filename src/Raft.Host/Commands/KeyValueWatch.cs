@@ -27,11 +27,9 @@ internal static class KeyValueWatch
                 + "changes in entry 12. Default: begin with the next change.",
             HelpName = "ID",
         };
-        after.Validators.Add(result =>
-        {
-            if (result.Tokens is [{ Value: var text }] && IdOf(text) is null)
-                result.AddError($"--after is '{text}'; it must be a log index, such as 12, or the id of a change, such as 12.3.");
-        });
+        after.Refusing(text => IdOf(text) is null
+            ? $"--after is '{text}'; it must be a log index, such as 12, or the id of a change, such as 12.3."
+            : null);
         var json = new Option<bool>("--json") { Description = "Print each change as a line of JSON, with its value in base64." };
         var nodes = NodeOption.Several();
         var command = new Command("watch", "Print changes of keys as they happen, each once. Ctrl-C ends the command.")

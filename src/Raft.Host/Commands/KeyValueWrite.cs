@@ -27,7 +27,7 @@ internal static class KeyValueWrite
         var file = FileOption.Create("--file", "Read the value from a file.");
         var (ifRevision, idempotencyKey) = (IfRevision(), IdempotencyKey());
         var ifAbsent = new Option<bool>("--if-absent") { Description = "Write only if the key does not exist." };
-        var lease = PositionOption.Create("--lease", "The lease with which the key ends.");
+        var lease = NumberOption.Position("--lease", "The lease with which the key ends.");
         var timeToLive = DurationArgument.TimeToLive($"Delete the key after this time, {DurationArgument.Rule}.");
         var command = new ClientCommand("put", "Set a key. Without --lease or --ttl it stays, also if it had either.", Json)
         {
@@ -70,7 +70,7 @@ internal static class KeyValueWrite
             Description = "Delete all keys that start with this text, or with KEY, in one revision.",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var limit = PositionOption.Create("--limit", "With --prefix, delete only the first keys, at most so many.");
+        var limit = NumberOption.Position("--limit", "With --prefix, delete only the first keys, at most so many.");
         var (ifRevision, idempotencyKey) = (IfRevision(), IdempotencyKey());
         var command = new ClientCommand("delete", "Delete a key, or the keys with a prefix.", $"{Json}, or the number of keys,")
         {
@@ -99,7 +99,7 @@ internal static class KeyValueWrite
     }
 
     private static Option<long?> IfRevision() =>
-        PositionOption.Create("--if-revision", "Write only if the key has this revision.");
+        NumberOption.Position("--if-revision", "Write only if the key has this revision.");
 
     /// <summary>Creates the option <c>--idempotency-key</c>.</summary>
     public static Option<string?> IdempotencyKey()
@@ -110,18 +110,7 @@ internal static class KeyValueWrite
                 + "it only once.",
             HelpName = "KEY",
         };
-        option.Validators.Add(result =>
-        {
-            try
-            {
-                if (result.Tokens.Count > 0) Raft.Actors.Protocol.IdempotencyKey.Parse(result.Tokens[0].Value);
-            }
-            catch (FormatException e)
-            {
-                result.AddError($"--idempotency-key is not valid. {e.Message}");
-            }
-        });
-        return option;
+        return option.Refusing(Checks.Parses(Raft.Actors.Protocol.IdempotencyKey.Parse, "--idempotency-key is not valid. "));
     }
 
     private static async Task SendAsync(ClientCall call, Write write, TimeSpan timeToLive, CancellationToken cancellationToken)

@@ -31,8 +31,8 @@ internal static class KindsCommand
         {
             kind, name, prefix, after, limit, consistency,
         };
-        command.Does((call, cancellationToken) => ReadAsync(() =>
-            (call.Parsed.GetValue(kind), call.Parsed.GetValue(name)) switch
+        command.Does(
+            (call, cancellationToken) => (call.Parsed.GetValue(kind), call.Parsed.GetValue(name)) switch
             {
                 (null, _) => call.ShowAsync<KindsAnswer>(Path, KindsText.Write, cancellationToken),
                 ({ } one, null) => ListAsync(
@@ -45,7 +45,9 @@ internal static class KindsCommand
                     call,
                     $"{PathOf(one)}/actor?name={Uri.EscapeDataString(actor)}&consistency={call.Parsed.GetValue(consistency)}",
                     cancellationToken),
-            }));
+            },
+            "there are no replicated actors at this URL. Name the dashboard of one of their groups, such as "
+            + "--node http://localhost:5101/raft; the service shows them if MapRaft has options.Actors.");
         return command;
     }
 
@@ -71,20 +73,6 @@ internal static class KindsCommand
         using var answer = await call.Api.ReadAsync(path, call.Error, cancellationToken).ConfigureAwait(false);
         var text = await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
         await call.PrintAsync(call.Api.Parse<ReplicatedActorAnswer>(text), text, KindsText.Write).ConfigureAwait(false);
-    }
-
-    private static async Task ReadAsync(Func<Task> read)
-    {
-        try
-        {
-            await read().ConfigureAwait(false);
-        }
-        catch (CommandFailedException e) when (e.IsUnknownPath)
-        {
-            throw new CommandFailedException(
-                "there are no replicated actors at this URL. Name the dashboard of one of their groups, such as "
-                + "--node http://localhost:5101/raft; the service shows them if MapRaft has options.Actors.");
-        }
     }
 
     private static string PathOf(string kind) => $"{Path}/{Uri.EscapeDataString(kind)}";

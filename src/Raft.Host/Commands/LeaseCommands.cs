@@ -130,7 +130,7 @@ internal static class LeaseCommands
     private static ClientCommand CreateList()
     {
         var limit = Limit("leases");
-        var after = PositionOption.Create("--after", "Continue a listing after this lease.");
+        var after = NumberOption.Position("--after", "Continue a listing after this lease.");
         var command = new ClientCommand("list", "List leases, a page at a time.", "the response of /api/leases") { limit, after };
         command.Does(async (call, cancellationToken) =>
         {

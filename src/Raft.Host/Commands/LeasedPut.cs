@@ -13,7 +13,8 @@ internal static class LeasedPut
     {
         try
         {
-            await api.GetTextAsync($"{LeaseCommands.PathOf(lease)}?limit=1", cancellationToken).ConfigureAwait(false);
+            await api.SendAsync(HttpMethod.Get, $"{LeaseCommands.PathOf(lease)}?limit=1", cancellationToken)
+                .ConfigureAwait(false);
         }
         catch (CommandFailedException e) when (e.IsNotFound && !e.IsUnknownPath)
         {
@@ -40,8 +41,7 @@ internal static class LeasedPut
         catch (CommandFailedException e) when (e.ExitCode == ExitCode.Failed && idempotencyKey is null)
         {
             // Otherwise a loop that polls with --if-absent would pile up leases.
-            Task revoke = api.WriteAsync<RevokedLeaseAnswer>(
-                HttpMethod.Delete, LeaseCommands.PathOf(grant.Id), content: null, idempotencyKey: null, cancellationToken);
+            Task revoke = api.SendAsync(HttpMethod.Delete, LeaseCommands.PathOf(grant.Id), cancellationToken);
             await revoke.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }

@@ -99,17 +99,9 @@ internal sealed class LockCommand : Command
     }
 
     /// <summary>Creates the argument NAME.</summary>
-    public static Argument<string> NameArgument(string description)
-    {
-        var argument = new Argument<string>("NAME") { Description = description };
-        argument.Validators.Add(result =>
-        {
-            if (result.Tokens is not [{ Value: var name }]) return;
-            if (!LockClient.IsValidName(name, out var problem)) result.AddError(problem!);
-            if (name is "." or "..") result.AddError($"The name '{name}' can't be used over HTTP, because every URL drops it.");
-        });
-        return argument;
-    }
+    public static Argument<string> NameArgument(string description) => new Argument<string>("NAME") { Description = description }
+        .Refusing(name => LockClient.IsValidName(name, out var problem) ? null : problem)
+        .Refusing(name => name is "." or ".." ? $"The name '{name}' can't be used over HTTP, because every URL drops it." : null);
 
     private void Does(Func<ParseResult, RaftKeyValueClient, Signals, Task<int>> action) =>
         SetAction(async (parsed, cancellationToken) =>

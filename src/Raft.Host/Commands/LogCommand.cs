@@ -14,7 +14,7 @@ internal static class LogCommand
     /// <summary>Creates the command.</summary>
     public static Command Create()
     {
-        var from = PositionOption.Create("--from", "First index to show. Default: show the end of the log.");
+        var from = NumberOption.Position("--from", "First index to show. Default: show the end of the log.");
         var limit = NumberOption.Create(
             "--limit", "Maximum number of entries to show.", DefaultLimit, min: 1, ApiLimits.MaxLogPage);
         var command = new ClientCommand("log", "Show entries of a node's log.", "the response of /api/log") { from, limit };

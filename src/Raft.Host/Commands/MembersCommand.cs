@@ -105,20 +105,7 @@ internal static class MembersCommand
     {
         var node = new Argument<string>(name) { Description = description };
         node.CompletionSources.Add(NodeNames.Complete);
-        node.Validators.Add(result =>
-        {
-            var text = result.Tokens[0].Value;
-            if (text is "." or "..")
-                result.AddError($"A node called '{text}' can't be named over HTTP, because every URL drops it.");
-            try
-            {
-                NodeId.Parse(text);
-            }
-            catch (FormatException e)
-            {
-                result.AddError(e.Message);
-            }
-        });
-        return node;
+        return node.Refusing(Checks.Parses(NodeId.Parse)).Refusing(
+            text => text is "." or ".." ? $"A node called '{text}' can't be named over HTTP, because every URL drops it." : null);
     }
 }

@@ -15,6 +15,8 @@ internal static class MessagesCommand
     private const string Path = "/api/messages";
     private const string Any = "any";
     private const string Discard = "discard";
+    private const string NoRoute = "this URL does not list failed messages. Name the dashboard of a service whose MapRaft has "
+        + "options.Actors, such as --node http://localhost:5101/raft.";
 
     private static readonly string[] Statuses = ["parked", "waiting", "retrying"];
 
@@ -45,7 +47,7 @@ internal static class MessagesCommand
                 ("after", call.Parsed.GetValue(after)),
                 ("limit", call.Parsed.GetValue(limit).ToString(CultureInfo.InvariantCulture)),
                 ("consistency", call.Parsed.GetValue(consistency))),
-            cancellationToken));
+            cancellationToken), NoRoute);
         AddOrder(command, "resend", "Try messages again now, with all attempts of their policy.");
         AddOrder(command, Discard, "End messages as if they were refused; those behind them go on. This can't be undone.");
         return command;
@@ -62,21 +64,12 @@ internal static class MessagesCommand
 
     private static async Task ListAsync(ClientCall call, string query, CancellationToken cancellationToken)
     {
-        try
-        {
-            var page = await call.ShowAsync<FailedMessagesAnswer>($"{Path}?{query}", MessagesText.Write, cancellationToken)
+        var page = await call.ShowAsync<FailedMessagesAnswer>($"{Path}?{query}", MessagesText.Write, cancellationToken)
+            .ConfigureAwait(false);
+        if (!call.IsJson && page.Next is { } next)
+            await call.Error.WriteLineAsync($"There are more messages. Continue with --after {Terminal.Printable(next)}")
                 .ConfigureAwait(false);
-            if (!call.IsJson && page.Next is { } next)
-                await call.Error.WriteLineAsync($"There are more messages. Continue with --after {Terminal.Printable(next)}")
-                    .ConfigureAwait(false);
-            KindsCommand.RequireWhole(page.SilentGroups);
-        }
-        catch (CommandFailedException e) when (e.IsUnknownPath)
-        {
-            throw new CommandFailedException(
-                "this URL does not list failed messages. Name the dashboard of a service whose MapRaft has options.Actors, "
-                + "such as --node http://localhost:5101/raft.");
-        }
+        KindsCommand.RequireWhole(page.SilentGroups);
     }
 
     private static void AddOrder(ClientCommand messages, string verb, string description)
@@ -90,9 +83,7 @@ internal static class MessagesCommand
         var status = ChoiceOption.Create("--status", "With --all: the status of the messages.", Statuses);
         var (kind, name) = (KindOption(), NameOption());
         var yes = new Option<bool>("--yes") { Description = "Don't ask for confirmation." };
-        var command = messages.AddSubcommand(verb, description);
-        command.Add(id);
-        foreach (var option in (Option[])[all, status, kind, name]) command.Add(option);
+        var command = messages.AddSubcommand(verb, description, id, all, status, kind, name);
         if (verb == Discard) command.Add(yes);
         command.Does(async (call, cancellationToken) =>
         {
@@ -110,7 +101,7 @@ internal static class MessagesCommand
                 JsonSerializer.Serialize(done, NodeApi.Json),
                 (output, _) => MessagesText.WriteDone(output, verb == Discard ? "Discarded" : "Resent", done.Count))
                 .ConfigureAwait(false);
-        });
+        }, $"this URL can't {verb} messages: the service's MapRaft needs options.Actors and options.AllowChanges.");
     }
 
     private static async Task ConfirmAsync(ClientCall call, Order order, CancellationToken cancellationToken)
@@ -142,11 +133,6 @@ internal static class MessagesCommand
         catch (CommandFailedException e) when (done.Count > 0)
         {
             throw new CommandFailedException($"it stopped after {done.Count} messages: {e.Message}", ExitCode.OutcomeUnknown);
-        }
-        catch (CommandFailedException e) when (e.IsUnknownPath)
-        {
-            throw new CommandFailedException(
-                $"this URL can't {order.Verb} messages: the service's MapRaft needs options.Actors and options.AllowChanges.");
         }
     }
 

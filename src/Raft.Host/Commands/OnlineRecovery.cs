@@ -44,8 +44,9 @@ internal sealed class OnlineRecovery
         using var api = new NodeApi(parsed.GetRequiredValue(_node), ApiEnvironment.Prefix(variables));
         var (call, lost) = (new ClientCall(parsed, api, IsJson: false), string.Join(',', parsed.GetRequiredValue(_lost)));
         var (path, query) = ($"{PlacementCommand.Path}/recovery", $"?lost={Uri.EscapeDataString(lost)}");
-        var (plan, _) = await PlacementCommand.GetAsync<RecoveryAnswer>(call, path + query, cancellationToken)
-            .ConfigureAwait(false);
+        var planning = api.GetAsync<RecoveryAnswer>(path + query, cancellationToken);
+        await ClientCommand.OnRouteAsync(planning, PlacementCommand.NoRoute).ConfigureAwait(false);
+        var (plan, _) = await planning.ConfigureAwait(false);
         PlacementText.WriteRecovery(call.Out, plan);
         if (plan.Groups.Count > 0)
         {

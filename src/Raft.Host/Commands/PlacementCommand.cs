@@ -11,6 +11,10 @@ internal static class PlacementCommand
     /// <summary>The path of the placement in the API.</summary>
     public const string Path = "/api/placement";
 
+    /// <summary>What to say if the server lacks that path.</summary>
+    public const string NoRoute =
+        "this address shows no placement: name the URL of MapRaft in a service that sets AllGroups there.";
+
     /// <summary>Creates the command with its subcommand plan.</summary>
     public static ClientCommand Create()
     {
@@ -18,27 +22,18 @@ internal static class PlacementCommand
             "placement",
             "Show which process of a service holds and leads which groups, with sizes, load and the moves under way.",
             "the response of the API");
-        command.Does(async (call, cancellationToken) =>
-        {
-            var (placement, text) = await GetAsync<PlacementAnswer>(call, Path, cancellationToken).ConfigureAwait(false);
-            await call.PrintAsync(placement, text, PlacementText.Write).ConfigureAwait(false);
-        });
+        command.Does((call, token) => call.ShowAsync<PlacementAnswer>(Path, PlacementText.Write, token), NoRoute);
         var drain = NodeNamesOption.Create("--drain", "Plan as if these processes were drained, such as n4,n5.");
-        var plan = command.AddSubcommand("plan", "Show the moves that the planner would make next, and change nothing.");
-        plan.Add(drain);
-        plan.Does((call, cancellationToken) => (Task)ShowPlanAsync(call, call.Parsed.GetValue(drain) ?? [], cancellationToken));
+        var plan = command.AddSubcommand("plan", "Show the moves that the planner would make next, and change nothing.", drain);
+        plan.Does((call, token) => ShowPlanAsync(call, call.Parsed.GetValue(drain) ?? [], token), NoRoute);
         return command;
     }
 
     /// <summary>Prints and returns the plan without some processes.</summary>
     /// <exception cref="CommandFailedException">The request failed.</exception>
-    public static async Task<PlanAnswer> ShowPlanAsync(ClientCall call, NodeId[] drained, CancellationToken cancellationToken)
-    {
-        var path = $"{Path}/plan?drain={Uri.EscapeDataString(string.Join(',', drained))}";
-        var (plan, text) = await GetAsync<PlanAnswer>(call, path, cancellationToken).ConfigureAwait(false);
-        await call.PrintAsync(plan, text, PlacementText.WritePlan).ConfigureAwait(false);
-        return plan;
-    }
+    public static Task<PlanAnswer> ShowPlanAsync(ClientCall call, NodeId[] drained, CancellationToken cancellationToken) =>
+        call.ShowAsync<PlanAnswer>(
+            $"{Path}/plan?drain={Uri.EscapeDataString(string.Join(',', drained))}", PlacementText.WritePlan, cancellationToken);
 
     /// <summary>Sends a request that changes the placement.</summary>
     /// <exception cref="CommandFailedException">The request failed, or the server has no such route.</exception>
@@ -52,24 +47,8 @@ internal static class PlacementCommand
         catch (CommandFailedException e) when (e.IsUnknownPath)
         {
             // If there is no placement here at all, this says so.
-            await GetAsync<PlacementAnswer>(call, Path, cancellationToken).ConfigureAwait(false);
+            await call.Api.GetAsync<PlacementAnswer>(Path, cancellationToken).ConfigureAwait(false);
             throw new CommandFailedException("this address allows no changes: the service must set AllowChanges in MapRaft.");
-        }
-    }
-
-    /// <summary>Reads a route of the placement.</summary>
-    /// <exception cref="CommandFailedException">The request failed, or the server has no such routes.</exception>
-    public static async Task<(T Answer, string Text)> GetAsync<T>(
-        ClientCall call, string path, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await call.Api.GetAsync<T>(path, cancellationToken).ConfigureAwait(false);
-        }
-        catch (CommandFailedException e) when (e.IsUnknownPath)
-        {
-            throw new CommandFailedException(
-                "this address shows no placement: name the URL of MapRaft in a service that sets AllGroups there.");
         }
     }
 }

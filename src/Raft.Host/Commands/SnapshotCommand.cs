@@ -25,8 +25,6 @@ internal static class SnapshotCommand
             .GetAsync("Waiting for the snapshot", () => call.Api.SendAsync(request, cancellationToken, ApiLimits.SnapshotTimeout))
             .ConfigureAwait(false);
         var text = await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
-        var snapshot = call.Api.Parse<SnapshotAnswer>(text);
-        if (call.IsJson) await call.Out.WriteLineAsync(text).ConfigureAwait(false);
-        else SnapshotText.Write(call.Out, snapshot);
+        await call.PrintAsync(call.Api.Parse<SnapshotAnswer>(text), text, SnapshotText.Write).ConfigureAwait(false);
     }
 }

@@ -22,8 +22,8 @@ internal static class StatusCommand
 
     private static async Task RunAsync(ClientCall call, CancellationToken cancellationToken)
     {
-        var nodeText = call.Api.GetTextAsync("/api/status", cancellationToken);
-        var clusterText = call.Api.GetTextAsync("/api/cluster", cancellationToken);
+        var nodeText = call.Api.SendAsync(HttpMethod.Get, "/api/status", cancellationToken);
+        var clusterText = call.Api.SendAsync(HttpMethod.Get, "/api/cluster", cancellationToken);
         await Task.WhenAll(nodeText, clusterText).ConfigureAwait(false);
         if (call.IsJson)
         {

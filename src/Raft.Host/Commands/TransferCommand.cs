@@ -23,19 +23,8 @@ internal static class TransferCommand
         {
             target,
         };
-        command.WithGroupOption()
-            .Does((call, cancellationToken) => RunAsync(call, call.Parsed.GetValue(target), cancellationToken));
+        command.WithGroupOption().Does((call, cancellationToken) => call.PostAsync<TransferAnswer>(
+            "/api/leadership/transfer", new { to = call.Parsed.GetValue(target) }, TransferText.Write, cancellationToken));
         return command;
-    }
-
-    private static async Task RunAsync(ClientCall call, string? target, CancellationToken cancellationToken)
-    {
-        using var request = new HttpRequestMessage(HttpMethod.Post, "/api/leadership/transfer")
-        {
-            Content = JsonContent.Create(new { to = target }),
-        };
-        using var answer = await call.Api.SendAsync(request, cancellationToken).ConfigureAwait(false);
-        var text = await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
-        await call.PrintAsync(call.Api.Parse<TransferAnswer>(text), text, TransferText.Write).ConfigureAwait(false);
     }
 }

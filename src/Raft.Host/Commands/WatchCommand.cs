@@ -26,40 +26,20 @@ internal static class WatchCommand
         {
             nodes, once,
         };
-        command.SetAction((parsed, cancellationToken) => RunAsync(
-            new WatchStream(
-                parsed.GetRequiredValue(nodes), ApiEnvironment.Prefix(new Variables(Environment.GetEnvironmentVariable))),
-            parsed.GetValue(once),
+        command.SetAction((parsed, cancellationToken) => ClientCommand.ReportAsync(
             parsed.InvocationConfiguration,
+            () => RunAsync(
+                parsed.GetRequiredValue(nodes), parsed.GetValue(once), parsed.InvocationConfiguration.Output, cancellationToken),
             cancellationToken));
         return command;
     }
 
-    private static async Task<int> RunAsync(
-        WatchStream stream, bool isOnce, InvocationConfiguration configuration, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(Uri[] nodes, bool isOnce, TextWriter output, CancellationToken cancellationToken)
     {
-        try
-        {
-            if (!isOnce && Console.IsOutputRedirected)
-            {
-                Terminal.WriteLine(
-                    configuration.Error, "raft: watch needs a terminal, and standard output is not one. Use --once.", Tone.Bad);
-                return ExitCode.BadUsage;
-            }
-
-            if (isOnce) Print(configuration.Output, await stream.FirstAsync(cancellationToken).ConfigureAwait(false));
-            else await WatchAsync(stream, configuration.Output, cancellationToken).ConfigureAwait(false);
-            return ExitCode.Done;
-        }
-        catch (CommandFailedException e)
-        {
-            Terminal.WriteLine(configuration.Error, $"raft: {Terminal.Printable(e.Message)}", Tone.Bad);
-            return e.ExitCode;
-        }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-        {
-            return isOnce ? ExitCode.Interrupted : ExitCode.Done;
-        }
+        var stream = new WatchStream(nodes, ApiEnvironment.Prefix(new Variables(Environment.GetEnvironmentVariable)));
+        if (isOnce) Print(output, await stream.FirstAsync(cancellationToken).ConfigureAwait(false));
+        else await WatchAsync(stream, output, cancellationToken).ConfigureAwait(false);
+        return ExitCode.Done;
     }
 
     private static void Print(TextWriter output, WatchState state)
@@ -70,13 +50,16 @@ internal static class WatchCommand
 
     private static async Task WatchAsync(WatchStream stream, TextWriter output, CancellationToken cancellationToken)
     {
+        if (Console.IsOutputRedirected)
+            throw new CommandFailedException(
+                "watch needs a terminal, and standard output is not one. Use --once.", ExitCode.BadUsage);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using var screen = new WatchScreen(output);
         var states = Channel.CreateBounded<WatchState>(
             new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropOldest });
         var reading = ReadAsync(stream, states.Writer, ended.Token);
         var (state, size) = (WatchState.Empty, (0, 0));
-        while (!reading.IsCompleted && !IsQuitPressed())
+        while (!reading.IsCompleted && !ended.IsCancellationRequested && !IsQuitPressed())
         {
             var isNew = states.Reader.TryRead(out var next);
             state = next ?? state;
@@ -86,7 +69,7 @@ internal static class WatchCommand
                 screen.Draw(WatchFrame.Draw(state, size.Item1, size.Item2));
             }
 
-            await Task.Delay(FrameInterval, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(FrameInterval, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         await ended.CancelAsync().ConfigureAwait(false);

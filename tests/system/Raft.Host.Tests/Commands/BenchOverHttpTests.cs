@@ -47,7 +47,7 @@ public sealed class BenchOverHttpTests(CommandCluster cluster) : IClassFixture<C
     {
         using var node = new NodeApi(new Uri(cluster.Urls[0]));
 
-        Assert.NotNull(Warmup.CompiledIn(await node.GetTextAsync("/metrics", CancellationToken.None)));
+        Assert.NotNull(Warmup.CompiledIn(await node.SendAsync(HttpMethod.Get, "/metrics", CancellationToken.None)));
     }
 
     [Theory]
