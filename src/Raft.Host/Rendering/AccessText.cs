@@ -26,5 +26,5 @@ internal static class AccessText
         output,
         ["#INDEX", "WHEN", "WHO", "FROM", "WHAT"],
         answer.Records.Reverse().Select(record => new TableRow(
-            Tone.Plain, Readable.Number(record.Index), $"{record.At:u}", record.Who, record.From, record.What)));
+            Tone.Plain, record.Index, $"{record.At:u}", record.Who, record.From, record.What)));
 }

@@ -33,7 +33,7 @@ internal static class ActorsText
             yield return new TableRow(
                 actor.Queued switch { null => Tone.Faint, > LongQueue => Tone.Warning, _ => Tone.Plain },
                 Lines(actors, i) + NameOf(actors, i) + hidden,
-                actor.Queued is { } queued ? Readable.Number(queued) : "",
+                actor.Queued,
                 actor.Type);
         }
     }

@@ -18,10 +18,6 @@ internal static class EffectsText
         }
 
         Terminal.WriteTable(output, Headings, answer.Effects.Select(effect => new TableRow(
-            Tone.Plain,
-            $"{effect.Id}",
-            Readable.Number(effect.Attempts),
-            Readable.Number(effect.Bytes),
-            Terminal.Printable(effect.Reason))));
+            Tone.Plain, effect.Id, effect.Attempts, effect.Bytes, effect.Reason)));
     }
 }

@@ -14,10 +14,10 @@ internal static class GroupsText
         Terminal.WriteTable(output, Headings, groups.Groups.Select(group => new TableRow(
             ToneOf(group),
             group.Name,
-            group.Kind ?? "",
-            group.LeaderId ?? "",
+            group.Kind,
+            group.LeaderId,
             string.Join(", ", group.Members),
-            Readable.Number(group.CommitIndex),
+            group.CommitIndex,
             group.LeaderId is null ? "no leader" : group.Problems.Count > 0 ? "serves" : "ok")));
         foreach (var problem in groups.Groups.SelectMany(group => group.Problems.Select(why => $"{group.Name}: {why}")))
             Terminal.WriteLine(output, Terminal.Printable(problem), Tone.Bad);

@@ -16,7 +16,7 @@ internal static class KeyValueText
     public static void Write(TextWriter output, KeyPageAnswer page) => Terminal.WriteTable(
         output,
         Headings,
-        page.Keys.Select(k => new TableRow(Tone.Plain, k.Key, Readable.Number(k.Revision), Readable.Number(k.Bytes))));
+        page.Keys.Select(k => new TableRow(Tone.Plain, k.Key, k.Revision, k.Bytes)));
 
     /// <summary>Writes a change after its id, as in <c>12 put colour red</c> or <c>15.1 delete colour</c>.</summary>
     public static void Write(TextWriter output, string id, ChangeAnswer change) => output.WriteLine(Terminal.Printable(
@@ -39,10 +39,10 @@ internal static class KeyValueText
             .. done.Results.SelectMany(result => result.Entries).Select(entry => new TableRow(
                 Tone.Plain,
                 entry.Key,
-                Readable.Number(entry.Revision),
-                Readable.Number(entry.CreateRevision),
-                Readable.Number(entry.Version),
-                entry.Lease == 0 ? "-" : Readable.Number(entry.Lease),
+                entry.Revision,
+                entry.CreateRevision,
+                entry.Version,
+                entry.Lease == 0 ? "-" : entry.Lease,
                 Text(entry.Value))),
         ];
         if (rows.Length > 0) Terminal.WriteTable(output, ["KEY", "#REVISION", "#CREATED", "#VERSION", "#LEASE", "VALUE"], rows);

@@ -24,11 +24,7 @@ internal static class KindsText
     public static void Write(TextWriter output, KindsAnswer answer)
     {
         Terminal.WriteTable(output, KindHeadings, answer.Kinds.Select(kind => new TableRow(
-            Tone.Plain,
-            kind.Kind,
-            Readable.Number(kind.Actors),
-            Readable.Number(kind.Bytes),
-            Readable.Number(kind.CommandsPerMinute))));
+            Tone.Plain, kind.Kind, kind.Actors, kind.Bytes, kind.CommandsPerMinute)));
         output.WriteLine();
         Terminal.WriteTable(output, CallHeadings, answer.Kinds.SelectMany(kind => (TableRow[])
         [
@@ -45,14 +41,14 @@ internal static class KindsText
         if (answer.Busiest.Count == 0) return;
         output.WriteLine();
         Terminal.WriteTable(output, BusyHeadings, answer.Busiest.Select(actor => new TableRow(
-            Tone.Plain, actor.Kind, actor.Name, actor.Group, Readable.Number(actor.CommandsPerMinute))));
+            Tone.Plain, actor.Kind, actor.Name, actor.Group, actor.CommandsPerMinute)));
     }
 
     /// <summary>Writes a page of actors.</summary>
     public static void Write(TextWriter output, ActorPageAnswer page) => Terminal.WriteTable(
         output,
         ActorHeadings,
-        page.Actors.Select(actor => new TableRow(Tone.Plain, actor.Name, actor.Group, Readable.Number(actor.Bytes))));
+        page.Actors.Select(actor => new TableRow(Tone.Plain, actor.Name, actor.Group, actor.Bytes)));
 
     /// <summary>Writes an actor with its state.</summary>
     public static void Write(TextWriter output, ReplicatedActorAnswer actor)
@@ -82,7 +78,7 @@ internal static class KindsText
         output.WriteLine();
         Terminal.WriteTable(output, CommandHeadings, actor.Commands.Select(command => new TableRow(
             command.Outcome == "done" ? Tone.Plain : Tone.Warning,
-            Readable.Number(command.Index),
+            command.Index,
             Ago(command.AgeSeconds),
             command.Message,
             command.Sender,
@@ -107,22 +103,17 @@ internal static class KindsText
             let failed = kind.FailedMessages
             where failed is not null
             select new TableRow(
-                Tone.Warning,
-                kind.Kind,
-                Readable.Number(failed.Retrying),
-                Readable.Number(failed.Waiting),
-                Readable.Number(failed.Parked),
-                Readable.Number(failed.Behind)));
+                Tone.Warning, kind.Kind, failed.Retrying, failed.Waiting, failed.Parked, failed.Behind));
     }
 
     private static TableRow Row(string kind, string type, CallsAnswer calls) => new(
         calls.Failed + calls.Unanswered > 0 ? Tone.Warning : Tone.Plain,
         kind,
         type,
-        Readable.Number(calls.Done),
-        Readable.Number(calls.Refused),
-        Readable.Number(calls.Failed),
-        Readable.Number(calls.Unanswered),
+        calls.Done,
+        calls.Refused,
+        calls.Failed,
+        calls.Unanswered,
         Latency(calls.MedianMs),
         Latency(calls.Percentile99Ms));
 

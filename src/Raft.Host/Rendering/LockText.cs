@@ -10,7 +10,7 @@ internal static class LockText
         output,
         ["#ID", "#TTL", "#REMAINING", "#KEYS"],
         page.Leases.Select(lease => new TableRow(
-            Tone.Plain, Readable.Number(lease.Id), Time(lease.TtlMs), Time(lease.RemainingMs), Readable.Number(lease.KeyCount))));
+            Tone.Plain, lease.Id, Time(lease.TtlMs), Time(lease.RemainingMs), lease.KeyCount)));
 
     public static void Write(TextWriter output, LeaseKeysAnswer page)
     {
@@ -24,7 +24,7 @@ internal static class LockText
     public static void Write(TextWriter output, LockPageAnswer page) => Terminal.WriteTable(
         output,
         ["NAME", "#WAITERS", "#FENCING TOKEN", "#LEASE", "VALUE"],
-        page.Locks.Select(held => new TableRow(Tone.Plain, [held.Name, Readable.Number(held.Waiters), .. Cells(held.Holder)])));
+        page.Locks.Select(held => new TableRow(Tone.Plain, [held.Name, held.Waiters, .. Cells(held.Holder)])));
 
     public static void Write(TextWriter output, ContendersAnswer queue)
     {
@@ -44,8 +44,7 @@ internal static class LockText
         : $"{name} is held{(holder.Value.Length == 0 ? "" : $" by {KeyValueText.Text(holder.Value)}")}: "
             + $"fencing token {holder.FencingToken}, lease {holder.Lease}");
 
-    private static string[] Cells(ContenderAnswer one) =>
-        [Readable.Number(one.FencingToken), Readable.Number(one.Lease), KeyValueText.Text(one.Value)];
+    private static object[] Cells(ContenderAnswer one) => [one.FencingToken, one.Lease, KeyValueText.Text(one.Value)];
 
     private static string Time(long milliseconds) => Readable.Duration(TimeSpan.FromMilliseconds(milliseconds));
 }

@@ -18,10 +18,10 @@ internal static class LogText
 
     private static TableRow Row(LogEntryAnswer entry) => new(
         entry.Applied ? Tone.Plain : entry.Committed ? Tone.Good : Tone.Warning,
-        Readable.Number(entry.Index),
-        Readable.Number(entry.Term),
+        entry.Index,
+        entry.Term,
         entry.Kind,
-        Readable.Number(entry.Bytes),
+        entry.Bytes,
         entry.NoChange ? "no change" : entry.Applied ? "applied" : entry.Committed ? "committed" : "appended",
-        entry.Command ?? "");
+        entry.Command);
 }

@@ -81,8 +81,8 @@ internal static class MembersText
         node.NodeId == leader ? $"{node.NodeId} *" : node.NodeId,
         node.Learner?.CaughtUpPercent is { } percent ? $"{node.Membership}, {percent} %" : node.Membership,
         node.Membership == MembershipName.Waiting ? "" : node.Role ?? (node.Reachable ? "unavailable" : "unreachable"),
-        Number(node.Term),
-        Number(node.Behind),
+        node.Term,
+        node.Behind,
         node.LastHeardMs switch
         {
             null => "never",
@@ -95,6 +95,4 @@ internal static class MembersText
 
     private static string StatusOf(AkkaMemberAnswer process) =>
         process.Reachable ? process.Status : $"{process.Status}, unreachable";
-
-    private static string Number(long? number) => number is { } value ? Readable.Number(value) : "";
 }

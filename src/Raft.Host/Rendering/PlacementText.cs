@@ -36,7 +36,7 @@ internal static class PlacementText
     {
         if (plan.Moves.Count > 0)
             Terminal.WriteTable(output, ["GROUP", "FROM", "TO", "REASON"], plan.Moves.Select(
-                move => new TableRow(Tone.Plain, move.Group, move.From ?? "", move.To ?? "", move.Reason)));
+                move => new TableRow(Tone.Plain, move.Group, move.From, move.To, move.Reason)));
         foreach (var problem in plan.Problems) Terminal.WriteLine(output, Terminal.Printable(problem), Tone.Warning);
         output.WriteLine($"{Count(plan.Moves.Count, "move")} planned. Nothing was changed.");
     }
@@ -85,8 +85,8 @@ internal static class PlacementText
         process.WhyFull is null ? process.State : $"{process.State}, full",
         process.Zone,
         process.Machine,
-        Readable.Number(process.Replicas),
-        Readable.Number(process.Leaderships),
+        process.Replicas,
+        process.Leaderships,
         IfKnown(process, Readable.Bytes(process.StateBytes)),
         IfKnown(process, Rate(process.WritesPerSecond)),
         IfKnown(process, Readable.Bytes(process.MemoryBytes)),
@@ -101,7 +101,7 @@ internal static class PlacementText
         return new(
             tone,
             group.Name,
-            group.LeaderId ?? "",
+            group.LeaderId,
             string.Join(", ", group.Voters),
             group.LeaderId is null ? "" : Readable.Bytes(group.StateBytes),
             group.LeaderId is null ? "" : Rate(group.WritesPerSecond),
@@ -111,8 +111,8 @@ internal static class PlacementText
     private static TableRow RowOf(MoveAnswer move) => new(
         Tone.Plain,
         move.Group,
-        move.From ?? "",
-        move.To ?? "",
+        move.From,
+        move.To,
         move.CaughtUpPercent is { } percent ? $"{percent}%" : "",
         move.Reason);
 

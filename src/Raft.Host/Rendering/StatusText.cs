@@ -57,11 +57,11 @@ internal static class StatusText
                 node.NodeId == leader ? Tone.Good : Tone.Plain,
                 name,
                 RoleText.Of(status),
-                Readable.Number(status.Term),
+                status.Term,
                 status.LeaderId ?? "none",
-                Readable.Number(status.CommitIndex),
-                Readable.Number(status.LastApplied),
-                Readable.Number(status.LastLogIndex),
+                status.CommitIndex,
+                status.LastApplied,
+                status.LastLogIndex,
                 node.Address)
             : new TableRow(Tone.Bad, name, node.Reachable ? "unavailable" : "unreachable", "", "", "", "", "", node.Address);
     }

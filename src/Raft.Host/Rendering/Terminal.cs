@@ -23,8 +23,8 @@ internal enum Tone
 
 /// <summary>A row of a table.</summary>
 /// <param name="Tone">The meaning of the row.</param>
-/// <param name="Cells">The cells, one per column.</param>
-internal sealed record TableRow(Tone Tone, params IReadOnlyList<string> Cells);
+/// <param name="Cells">The cells, one per column: texts, numbers, or null for an empty one.</param>
+internal sealed record TableRow(Tone Tone, params IReadOnlyList<object?> Cells);
 
 /// <summary>
 /// Writes text for people. On a terminal, tables have borders and colours (unless <c>NO_COLOR</c> is set) and fit the width of
@@ -66,7 +66,7 @@ internal static class Terminal
             table.AddColumn(heading.StartsWith('#') ? column.RightAligned() : column);
         }
 
-        foreach (var row in rows) table.AddRow(row.Cells.Select(cell => new Text(Printable(cell), StyleOf(row.Tone))));
+        foreach (var row in rows) table.AddRow(row.Cells.Select(cell => new Text(TextOf(cell), StyleOf(row.Tone))));
         if (console.Profile.Out.IsTerminal) console.Write(table);
         else WritePlain(output, console, table);
     }
@@ -107,6 +107,8 @@ internal static class Terminal
     public static string Printable(string text) => text.Any(char.IsControl)
         ? string.Concat(text.Select(c => char.IsControl(c) ? $"\\u{(int)c:x4}" : c.ToString()))
         : text;
+
+    private static string TextOf(object? cell) => Printable(FormattableString.Invariant($"{cell}"));
 
     /// <summary>Trims the trailing spaces with which a table pads its last column.</summary>
     private static void WritePlain(TextWriter output, IAnsiConsole console, Table table)
