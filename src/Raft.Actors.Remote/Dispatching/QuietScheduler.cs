@@ -43,16 +43,19 @@ internal class QuietScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, I
     }
 
     /// <inheritdoc/>
-    public override TimeSpan MonotonicClock => _time.GetElapsedTime(0);
+    public override TimeSpan MonotonicClock => OfCaller.HighResMonotonicClock;
 
     /// <inheritdoc/>
-    public override TimeSpan HighResMonotonicClock => MonotonicClock;
+    public override TimeSpan HighResMonotonicClock => _time.GetElapsedTime(0);
 
     /// <inheritdoc/>
     protected override DateTimeOffset TimeNow => _time.GetUtcNow();
 
+    /// <summary>The scheduler whose clock the calling actor follows.</summary>
+    protected virtual QuietScheduler OfCaller => this;
+
     /// <summary>Runs what is still scheduled, as Akka's scheduler does, so that no task waits for it forever.</summary>
-    public void Dispose()
+    public virtual void Dispose()
     {
         Appointment[] left;
         lock (_lock)
@@ -71,37 +74,37 @@ internal class QuietScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, I
     /// <inheritdoc/>
     protected override void InternalScheduleTellOnce(
         TimeSpan delay, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
-        Add(delay, new Appointment(() => receiver.Tell(message, sender), null, cancelable));
+        OfCaller.Add(delay, new Appointment(() => receiver.Tell(message, sender), null, cancelable));
 
     /// <inheritdoc/>
     protected override void InternalScheduleTellRepeatedly(
         TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
-        Add(initialDelay, new Appointment(() => receiver.Tell(message, sender), interval, cancelable));
+        OfCaller.Add(initialDelay, new Appointment(() => receiver.Tell(message, sender), interval, cancelable));
 
     /// <inheritdoc/>
     protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable cancelable) =>
-        Add(delay, new Appointment(action, null, cancelable));
+        OfCaller.Add(delay, new Appointment(action, null, cancelable));
 
     /// <inheritdoc/>
     protected override void InternalScheduleOnce(TimeSpan delay, IRunnable action, ICancelable cancelable) =>
-        Add(delay, new Appointment(action.Run, null, cancelable));
+        OfCaller.Add(delay, new Appointment(action.Run, null, cancelable));
 
     /// <inheritdoc/>
     protected override void InternalScheduleRepeatedly(
         TimeSpan initialDelay, TimeSpan interval, Action action, ICancelable cancelable) =>
-        Add(initialDelay, new Appointment(action, interval, cancelable));
+        OfCaller.Add(initialDelay, new Appointment(action, interval, cancelable));
 
     /// <inheritdoc/>
     protected override void InternalScheduleRepeatedly(
         TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable cancelable) =>
-        Add(initialDelay, new Appointment(action.Run, interval, cancelable));
+        OfCaller.Add(initialDelay, new Appointment(action.Run, interval, cancelable));
 
     private void Add(TimeSpan delay, Appointment appointment)
     {
         lock (_lock)
         {
             if (_isDisposed) throw new SchedulerException("The scheduler has stopped.");
-            var now = MonotonicClock;
+            var now = HighResMonotonicClock;
             if (_appointments.Count >= _sweepAt) Sweep();
             _appointments.Enqueue(appointment, now + delay);
             if (now + delay < _ringsAt) RingAt(now + delay, now);
@@ -132,7 +135,7 @@ internal class QuietScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, I
     {
         lock (_lock)
         {
-            var now = MonotonicClock;
+            var now = HighResMonotonicClock;
             while (!_isDisposed && _appointments.TryPeek(out var first, out var due))
             {
                 if (due > now && !first.IsCancelled)

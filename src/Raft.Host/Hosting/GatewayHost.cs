@@ -17,23 +17,21 @@ internal sealed class GatewayHost : IRunningSystem
     private readonly ActorSystem _system;
     private readonly RaftGateway _gateway;
     private readonly NodeServer _server;
-    private readonly LifeWatch _life;
     private readonly CancellationTokenSource _watches = new();
     private readonly Task<Ending> _succeeded;
     private readonly bool _isConfigured;
 
     private GatewayHost(
-        GatewayOptions options, ActorSystem system, RaftGateway gateway, NodeServer server, LifeWatch life,
-        Task<Ending> ended, bool isConfigured)
+        GatewayOptions options, ActorSystem system, RaftGateway gateway, NodeServer server, Task<Ending> ended, bool isConfigured)
     {
         _options = options;
         _system = system;
         _gateway = gateway;
         _server = server;
-        _life = life;
+        var life = LifeWatch.RunAsync(gateway.Inspection.FindFatalProblemAsync, LifeWatch.Interval, _watches.Token);
         _isConfigured = isConfigured;
         _succeeded = new SuccessorWatch(gateway, () => Learned).RunAsync(_watches.Token);
-        Ended = Task.WhenAny(ended, _succeeded).Unwrap();
+        Ended = Task.WhenAny(ended, life, _succeeded).Unwrap();
     }
 
     /// <inheritdoc/>
@@ -79,10 +77,7 @@ internal sealed class GatewayHost : IRunningSystem
                 Moves = former.Moves,
                 RaftCluster = () => Task.FromResult(gateway.Cluster?.Value),
             };
-            var life = LifeWatch.Start(gateway.Inspection.FindFatalProblemAsync, LifeWatch.Interval);
-            var joined = AkkaMembership.Join(system, joining);
-            var ended = Task.WhenAny(joined, life.Ended).Unwrap();
-            return new GatewayHost(options, system, gateway, server, life, ended, isConfigured);
+            return new GatewayHost(options, system, gateway, server, AkkaMembership.Join(system, joining), isConfigured);
         }
         catch
         {
@@ -94,7 +89,6 @@ internal sealed class GatewayHost : IRunningSystem
     /// <summary>Stops the server, leaves the Akka cluster, and stops the client and the ActorSystem.</summary>
     public async ValueTask DisposeAsync()
     {
-        _life.Dispose();
         await _watches.CancelAsync().ConfigureAwait(false);
         await _server.DisposeAsync().ConfigureAwait(false);
         await ActorSystems.StopAsync(_system).ConfigureAwait(false);

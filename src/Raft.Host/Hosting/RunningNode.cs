@@ -21,16 +21,15 @@ internal sealed class RunningNode : IRunningSystem
     private readonly NodeHost _node;
     private readonly NodeServer _server;
     private readonly CancellationTokenSource _watches = new();
-    private readonly LifeWatch _life;
 
-    private RunningNode(NodeHost node, NodeServer server, LifeWatch life, Task<Ending> ended)
+    private RunningNode(NodeHost node, NodeServer server, Task<Ending> ended)
     {
         _node = node;
         _server = server;
-        _life = life;
+        var life = LifeWatch.RunAsync(node.Group.Inspection.FindFatalProblemAsync, LifeWatch.Interval, _watches.Token);
         Ended = node.Options.IsDataShared
-            ? Task.WhenAny(ended, new TakeoverWatch(node).RunAsync(_watches.Token)).Unwrap()
-            : ended;
+            ? Task.WhenAny(ended, life, new TakeoverWatch(node).RunAsync(_watches.Token)).Unwrap()
+            : Task.WhenAny(ended, life).Unwrap();
     }
 
     /// <inheritdoc/>
@@ -59,8 +58,7 @@ internal sealed class RunningNode : IRunningSystem
             var joined = AkkaMembership.Join(node.System, Joining(node, names, former));
             var server = await NodeServer.StartAsync(node).ConfigureAwait(false);
             Console.WriteLine($"{node.Self.Id} listens on {server.Api}/status");
-            var life = LifeWatch.Start(node.Group.Inspection.FindFatalProblemAsync, LifeWatch.Interval);
-            return new RunningNode(node, server, life, Task.WhenAny(joined, halted.Task, life.Ended).Unwrap());
+            return new RunningNode(node, server, Task.WhenAny(joined, halted.Task).Unwrap());
         }
         catch
         {
@@ -72,7 +70,6 @@ internal sealed class RunningNode : IRunningSystem
     /// <summary>Stops the server, transfers leadership, leaves the Akka cluster and stops.</summary>
     public async ValueTask DisposeAsync()
     {
-        _life.Dispose();
         await _watches.CancelAsync().ConfigureAwait(false);
         await _server.DisposeAsync().ConfigureAwait(false);
         await _node.DisposeAsync().ConfigureAwait(false);

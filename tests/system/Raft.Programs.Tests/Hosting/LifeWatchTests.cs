@@ -12,9 +12,9 @@ public sealed class LifeWatchTests
     [Fact]
     public async Task Dead_at_two_looks_in_a_row_it_ends_with_the_reason()
     {
-        using var watch = LifeWatch.Start(_ => Task.FromResult<string?>("The node has stopped."), Interval);
+        var watch = LifeWatch.RunAsync(_ => Task.FromResult<string?>("The node has stopped."), Interval, default);
 
-        var end = await Assert.ThrowsAsync<ProcessEndException>(() => watch.Ended);
+        var end = await Assert.ThrowsAsync<ProcessEndException>(() => watch);
 
         Assert.StartsWith("The node has stopped.", end.Message, StringComparison.Ordinal);
     }
@@ -24,16 +24,19 @@ public sealed class LifeWatchTests
     {
         var looks = 0;
         var seen = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        using var watch = LifeWatch.Start(
+        using var stop = new CancellationTokenSource();
+        var watch = LifeWatch.RunAsync(
             _ =>
             {
                 if (++looks == 9) seen.SetResult();
                 return Task.FromResult<string?>(looks % 2 == 0 ? "It has stopped." : null);
             },
-            Interval);
+            Interval,
+            stop.Token);
 
         await seen.Task;
 
-        Assert.False(watch.Ended.IsCompleted);
+        Assert.False(watch.IsCompleted);
+        await stop.CancelAsync();
     }
 }
