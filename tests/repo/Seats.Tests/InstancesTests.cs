@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Xunit;
 
 namespace Seats.Tests;
@@ -11,20 +10,19 @@ public sealed class InstancesTests : IDisposable
 
     private readonly string _data = Directory.CreateTempSubdirectory("instances-").FullName;
     private readonly int[] _ports = ServiceProcesses.FreePorts(6);
-    private readonly Process _parent;
+    private readonly ChildProcess _parent;
 
     public InstancesTests()
     {
         var program = Path.Combine(AppContext.BaseDirectory, "seats.dll");
         string[] args = [program, "--instances", "3", .. ServiceProcesses.Settings(_data, _ports)];
-        _parent = Process.Start(new ProcessStartInfo("dotnet", args) { RedirectStandardOutput = true })!;
+        _parent = new ChildProcess(["dotnet", .. args]);
     }
 
     public void Dispose()
     {
-        _parent.Kill(entireProcessTree: true);
-        _parent.WaitForExit();
-        _parent.Dispose();
+        _parent.Kill(withChildren: true);
+        _parent.Close();
         Directory.Delete(_data, recursive: true);
     }
 
@@ -34,14 +32,11 @@ public sealed class InstancesTests : IDisposable
         using var patience = new CancellationTokenSource(Patience);
         using var http = new HttpClient();
 
-        // The nodes inherit the pipe, so it ends only when all of them have ended.
-        var reading = _parent.StandardOutput.ReadToEndAsync(patience.Token);
         foreach (var port in _ports[..3]) await ServiceProcesses.ReadyAsync(http, $"http://127.0.0.1:{port}", patience.Token);
-        using var kill = Process.Start("kill", ["-TERM", $"{_parent.Id}"]);
-        var output = await reading;
-        await _parent.WaitForExitAsync(patience.Token);
+        // The nodes inherit the output, so this waits until all of them have ended.
+        var (exitCode, output) = (await _parent.SignalAsync("TERM"), _parent.Output);
 
-        Assert.Equal(0, _parent.ExitCode);
+        Assert.Equal(0, exitCode);
         Assert.All(["n1", "n2", "n3"], node => Assert.Contains($"{node} ended\n", output, StringComparison.Ordinal));
         Assert.DoesNotMatch("AssociationError|Tried to associate|Remoting (started|shut)|CoordinatedShutdown invoked", output);
     }

@@ -1,13 +1,11 @@
-using System.Diagnostics;
-
 namespace Raft.Testing;
 
 /// <summary>Makes system calls of a running process slow or fail, with strace, until it is disposed.</summary>
 public sealed class DiskTrouble : IAsyncDisposable
 {
-    private readonly Process _strace;
+    private readonly ChildProcess _strace;
 
-    private DiskTrouble(Process strace) => _strace = strace;
+    private DiskTrouble(ChildProcess strace) => _strace = strace;
 
     /// <summary>Why it is not possible here; null if it is.</summary>
     public static string? WhyNot { get; } =
@@ -40,14 +38,8 @@ public sealed class DiskTrouble : IAsyncDisposable
     /// <summary>Ends the trouble; the process continues.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (!_strace.HasExited)
-        {
-            using var kill = Process.Start("kill", ["-INT", $"{_strace.Id}"]);
-            await kill.WaitForExitAsync();
-        }
-
-        await _strace.WaitForExitAsync();
-        _strace.Dispose();
+        await _strace.SignalAsync("INT");
+        await _strace.DisposeAsync();
     }
 
     private static async Task<DiskTrouble> BeginAsync(int process, string calls, string effect, params string[] filter)
@@ -56,16 +48,8 @@ public sealed class DiskTrouble : IAsyncDisposable
         [
             "-f", "-o", "/dev/null", .. filter, "-e", $"trace={calls}", "-e", $"inject={calls}:{effect}", "-p", $"{process}",
         ];
-        var strace = Process.Start(new ProcessStartInfo("strace", args) { RedirectStandardError = true })!;
-        while (await strace.StandardError.ReadLineAsync() is { } line)
-        {
-            if (!line.Contains("attached", StringComparison.Ordinal)) continue;
-
-            // It also reports each new thread, and would block if nobody read that.
-            _ = strace.StandardError.ReadToEndAsync();
-            return new DiskTrouble(strace);
-        }
-
-        throw new InvalidOperationException("strace could not attach to the process.");
+        var strace = new ChildProcess(["strace", .. args]);
+        await strace.UntilAsync("attached");
+        return new DiskTrouble(strace);
     }
 }

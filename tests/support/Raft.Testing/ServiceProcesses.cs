@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Net;
 
 namespace Raft.Testing;
@@ -13,7 +12,7 @@ public sealed class ServiceProcesses : IDisposable
     private readonly string _program;
     private readonly string _data = Directory.CreateTempSubdirectory("service-").FullName;
     private readonly int[] _ports = FreePorts(2 * Count);
-    private readonly List<Process> _processes;
+    private readonly List<ChildProcess> _processes;
     private readonly List<int[]> _addedPorts = [];
     private readonly ConcurrentQueue<string> _log = [];
 
@@ -45,11 +44,7 @@ public sealed class ServiceProcesses : IDisposable
     }
 
     /// <summary>Kills a process with SIGKILL, like a crash.</summary>
-    public void Kill(int node)
-    {
-        _processes[node].Kill();
-        _processes[node].WaitForExit();
-    }
+    public void Kill(int node) => _processes[node].Kill();
 
     /// <summary>Whether a process has ended.</summary>
     public bool HasEnded(int node) => _processes[node].HasExited;
@@ -57,17 +52,13 @@ public sealed class ServiceProcesses : IDisposable
     /// <summary>Starts a process again that was killed, with these additional arguments.</summary>
     public void Restart(int node, params string[] arguments)
     {
-        _processes[node].Dispose();
+        _processes[node].Close();
         _processes[node] = Start(node, arguments);
     }
 
     /// <summary>Starts the program with the settings of the nodes, but as none of them. The caller ends it.</summary>
-    public Process StartClient(params string[] arguments) => Process.Start(
-        new ProcessStartInfo("dotnet", [_program, .. arguments, .. Settings(_data, _ports)])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-        })!;
+    public ChildProcess StartClient(params string[] arguments) =>
+        new(["dotnet", _program, .. arguments, .. Settings(_data, _ports)], hasInput: true);
 
     /// <summary>Sends a request until a process does it, to one after the other.</summary>
     /// <param name="urls">The addresses of the processes.</param>
@@ -114,11 +105,7 @@ public sealed class ServiceProcesses : IDisposable
 
     public void Dispose()
     {
-        for (var node = 0; node < _processes.Count; node++)
-        {
-            Kill(node);
-            _processes[node].Dispose();
-        }
+        foreach (var process in _processes) process.Close();
 
         Directory.Delete(_data, recursive: true);
     }
@@ -126,24 +113,15 @@ public sealed class ServiceProcesses : IDisposable
     private static string[] AddressesOf(int node, int http, int raft) =>
         [$"--Nodes:n{node + 1}:Http", $"http://127.0.0.1:{http}", $"--Nodes:n{node + 1}:Raft", $"127.0.0.1:{raft}"];
 
-    private Process Start(int node, string[] arguments)
+    private ChildProcess Start(int node, string[] arguments)
     {
         var own = node < Count ? [] : AddressesOf(node, _addedPorts[node - Count][0], _addedPorts[node - Count][1]);
         string[] args = [_program, "--node", $"n{node + 1}", .. arguments, .. Settings(_data, _ports), .. own];
-        var start = new ProcessStartInfo("dotnet", args) { RedirectStandardOutput = true, RedirectStandardError = true };
         // The process ends before it pays to compile its hot methods a second time.
-        start.Environment["DOTNET_TC_CallCountingDelayMs"] = "FFFFFF";
-        var process = Process.Start(start)!;
-        process.OutputDataReceived += Keep;
-        process.ErrorDataReceived += Keep;
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
-        return process;
-
-        void Keep(object sender, DataReceivedEventArgs line)
+        return new ChildProcess(["dotnet", .. args], [new("DOTNET_TC_CallCountingDelayMs", "FFFFFF")], line =>
         {
-            if (line.Data is not null) _log.Enqueue($"n{node + 1} {line.Data}");
+            _log.Enqueue($"n{node + 1} {line}");
             if (_log.Count > KeptLines) _log.TryDequeue(out _);
-        }
+        });
     }
 }

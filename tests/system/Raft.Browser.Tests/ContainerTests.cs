@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Raft.Browser.Tests.Browser;
 using Xunit;
 using static Microsoft.Playwright.Assertions;
@@ -30,7 +29,7 @@ public sealed class ContainerTests
         var (leader, term) = ((await view.Leader.GetAttributeAsync("data-node"))!, await view.TermAsync());
         var container = await view.Card(leader).Locator(".host code").InnerTextAsync();
 
-        await DockerAsync("pause", container);
+        await ChildProcess.ExpectAsync(["docker", "pause", container]);
         try
         {
             await Expect(view.Card(leader).Locator(".role")).ToHaveTextAsync("unreachable");
@@ -44,7 +43,7 @@ public sealed class ContainerTests
         }
         finally
         {
-            await DockerAsync("unpause", container);
+            await ChildProcess.ExpectAsync(["docker", "unpause", container]);
         }
 
         await Expect(view.Page.Locator("#headline")).ToContainTextAsync("3 of 3 nodes take part");
@@ -60,13 +59,6 @@ public sealed class ContainerTests
         await Expect(second.Locator("#keys")).ToContainTextAsync("colour");
         await Expect(second.Locator("#log-grid")).ToContainTextAsync("colour");
         await Pictures.TakeAsync(second, "page-login");
-    }
-
-    private static async Task DockerAsync(string command, string container)
-    {
-        using var docker = Process.Start("docker", [command, container]);
-        await docker.WaitForExitAsync();
-        Assert.True(docker.ExitCode == 0, $"docker {command} {container} ended with {docker.ExitCode}.");
     }
 }
 

@@ -24,7 +24,7 @@ internal sealed class EtcdCluster : IBenchmarkedCluster
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
     private readonly int _firstPort = RaftProcess.FreePorts(2 * Size);
-    private readonly List<EtcdProcess> _members = [];
+    private readonly List<ChildProcess> _members = [];
     private readonly List<GrpcChannel> _channels = [];
     private readonly ByteString[] _keys = [.. Enumerable.Range(0, Load.Keys).Select(i => ByteString.CopyFromUtf8(Load.KeyOf(i)))];
     private readonly ByteString _value = ByteString.CopyFrom(Load.Payload);
@@ -132,7 +132,7 @@ internal sealed class EtcdCluster : IBenchmarkedCluster
                 if (leader is not (null or "0") && views.All(v => v.Leader == leader))
                     return Array.FindIndex(views, v => v.Id == leader);
                 if (_members.FirstOrDefault(m => m.HasExited) is { } ended)
-                    throw new InvalidOperationException($"A member of etcd has ended. Its last lines:\n{ended.Output}");
+                    throw new InvalidOperationException($"A member of etcd has ended. Its output:\n{ended.Output}");
                 await Task.Delay(PollInterval, patience.Token);
             }
         }

@@ -9,16 +9,13 @@ internal sealed class WorkerProcess : IAsyncDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
 
-    private readonly Process _process;
+    private readonly ChildProcess _process;
     private readonly Channel<string> _answers = Channel.CreateUnbounded<string>();
 
-    /// <summary>Reads the output all the time, because a process stalls when its log has filled the pipe.</summary>
-    private WorkerProcess(ProcessStartInfo start)
+    private WorkerProcess(string[] args, params KeyValuePair<string, string>[] environment)
     {
-        (start.RedirectStandardInput, start.RedirectStandardOutput) = (true, true);
-        _process = Process.Start(start)!;
-        _process.OutputDataReceived += (_, output) => OnLine(output.Data);
-        _process.BeginOutputReadLine();
+        _process = new ChildProcess(["dotnet", .. args], environment, OnLine, hasInput: true);
+        _ = _process.WaitForExitAsync().ContinueWith(_ => _answers.Writer.TryComplete(), TaskScheduler.Default);
     }
 
     /// <summary>The process id.</summary>
@@ -29,8 +26,8 @@ internal sealed class WorkerProcess : IAsyncDisposable
     {
         get
         {
-            _process.Refresh();
-            return _process.WorkingSet64;
+            using var process = Process.GetProcessById(Id);
+            return process.WorkingSet64;
         }
     }
 
@@ -39,11 +36,9 @@ internal sealed class WorkerProcess : IAsyncDisposable
     /// <param name="args">The command and its arguments.</param>
     public static WorkerProcess AsService(string program, params string[] args)
     {
-        var start = new ProcessStartInfo("dotnet", [program, .. args]);
-
         // The projects in tests turn it off.
-        start.Environment.TryAdd("DOTNET_TieredPGO", "1");
-        return new WorkerProcess(start);
+        const string Pgo = "DOTNET_TieredPGO";
+        return new WorkerProcess([program, .. args], [new(Pgo, Environment.GetEnvironmentVariable(Pgo) ?? "1")]);
     }
 
     /// <summary>Starts a process with the libraries of a build, and the settings of the runtime that its raft has.</summary>
@@ -51,7 +46,7 @@ internal sealed class WorkerProcess : IAsyncDisposable
     /// <param name="data">The folder of the cluster.</param>
     /// <param name="args">The command and its arguments.</param>
     public static WorkerProcess AsRaft(Build build, string data, params string[] args) =>
-        new(new ProcessStartInfo("dotnet", ["exec", "--runtimeconfig", build.RuntimeConfig, build.Benchmark(data), .. args]));
+        new(["exec", "--runtimeconfig", build.RuntimeConfig, build.Benchmark(data), .. args]);
 
     /// <summary>Gives an order and waits for the answer. The process obeys as soon as it has started.</summary>
     /// <exception cref="InvalidOperationException">The process could not obey, or has ended.</exception>
@@ -59,8 +54,8 @@ internal sealed class WorkerProcess : IAsyncDisposable
     public async Task<long[]> AskAsync(string order, IEnumerable<int> numbers, CancellationToken cancellationToken)
     {
         var line = string.Join(' ', [order, .. numbers.Select(n => n.ToString(CultureInfo.InvariantCulture))]);
-        await _process.StandardInput.WriteLineAsync(line.AsMemory(), cancellationToken);
-        await _process.StandardInput.FlushAsync(cancellationToken);
+        await _process.Input.WriteLineAsync(line.AsMemory(), cancellationToken);
+        await _process.Input.FlushAsync(cancellationToken);
         if (!await _answers.Reader.WaitToReadAsync(cancellationToken).AsTask().WaitAsync(Patience, cancellationToken))
             throw new InvalidOperationException($"A process has ended before it obeyed '{order}'; its last lines are above.");
         var answer = await _answers.Reader.ReadAsync(cancellationToken);
@@ -71,17 +66,11 @@ internal sealed class WorkerProcess : IAsyncDisposable
     }
 
     /// <summary>Kills the process with SIGKILL, like a crash, and returns when it has ended.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        if (!_process.HasExited) _process.Kill();
-        await _process.WaitForExitAsync();
-        _process.Dispose();
-    }
+    public ValueTask DisposeAsync() => _process.DisposeAsync();
 
-    private void OnLine(string? line)
+    private void OnLine(string line)
     {
-        if (line is null) _answers.Writer.TryComplete();
-        else if (line.StartsWith(Worker.Done, StringComparison.Ordinal)) _answers.Writer.TryWrite(line);
+        if (line.StartsWith(Worker.Done, StringComparison.Ordinal)) _answers.Writer.TryWrite(line);
         else if (line.StartsWith(Worker.Failed, StringComparison.Ordinal)) _answers.Writer.TryWrite(line);
         else Console.Error.WriteLine(line);
     }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Reflection;
 using Raft.Faults.Network;
 
@@ -12,7 +11,7 @@ internal sealed class BankProcesses(FaultNetwork network, string folder) : IAsyn
     /// <summary>The number of processes.</summary>
     public const int Count = 3;
 
-    private readonly Process?[] _processes = new Process?[Count];
+    private readonly ChildProcess?[] _processes = new ChildProcess?[Count];
 
     /// <summary>The network.</summary>
     public FaultNetwork Network => network;
@@ -30,17 +29,7 @@ internal sealed class BankProcesses(FaultNetwork network, string folder) : IAsyn
         for (var i = 0; i < Count; i++)
             command.AddRange(
                 [$"--Nodes:n{i + 1}:Http", UrlOf(i), $"--Nodes:n{i + 1}:Raft", $"{FaultNetwork.AddressOf(i)}:4053"]);
-        var start = new ProcessStartInfo(command[0], command.Skip(1))
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        var process = Process.Start(start)!;
-        _processes[node] = process;
-        process.OutputDataReceived += (_, line) => Log(node, line.Data);
-        process.ErrorDataReceived += (_, line) => Log(node, line.Data);
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
+        _processes[node] = new ChildProcess(command, onLine: line => Log(node, line));
     }
 
     /// <summary>Kills a process with SIGKILL, and returns when it has ended.</summary>
@@ -48,19 +37,16 @@ internal sealed class BankProcesses(FaultNetwork network, string folder) : IAsyn
     {
         if (_processes[node] is not { } process) return;
         _processes[node] = null;
-        process.Kill();
-        await process.WaitForExitAsync();
-        process.Dispose();
+        await process.DisposeAsync();
     }
 
     /// <summary>Sends a signal, such as STOP, to a process.</summary>
-    public Task SignalAsync(int node, string signal) => Shell.SignalAsync(_processes[node]!.Id, signal);
+    public Task SignalAsync(int node, string signal) => ChildProcess.SendAsync(_processes[node]!.Id, signal);
 
     public async ValueTask DisposeAsync() => await Task.WhenAll(Enumerable.Range(0, Count).Select(KillAsync));
 
-    private void Log(int node, string? line)
+    private void Log(int node, string line)
     {
-        if (line is null) return;
         lock (_processes) File.AppendAllText(Path.Combine(folder, $"bank-n{node + 1}.log"), $"{line}\n");
     }
 }

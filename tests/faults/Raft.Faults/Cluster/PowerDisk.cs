@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
-using Raft.Faults.Network;
 
 namespace Raft.Faults.Cluster;
 
@@ -38,8 +37,8 @@ internal sealed class PowerDisk : IAsyncDisposable
     public static async Task<PowerDisk> MountAsync(string folder)
     {
         var disk = new PowerDisk(Directory.CreateDirectory(folder).FullName);
-        await Shell.RunAsync(["truncate", "--size", Size, disk._image]);
-        await Shell.RunAsync(["mkfs.ext4", "-q", disk._image]);
+        await ChildProcess.ExpectAsync(["truncate", "--size", Size, disk._image]);
+        await ChildProcess.ExpectAsync(["mkfs.ext4", "-q", disk._image]);
         await disk.MountAsync();
         return disk;
     }
@@ -56,18 +55,18 @@ internal sealed class PowerDisk : IAsyncDisposable
     /// <summary>The power is back: the disk has what was on it. No process may use it.</summary>
     public async Task RestoreAsync()
     {
-        await Shell.RunAsync(["umount", Folder]);
+        await ChildProcess.ExpectAsync(["umount", Folder]);
         await MountAsync();
     }
 
     /// <summary>Removes the disk. No process may use it.</summary>
     public async ValueTask DisposeAsync()
     {
-        await Shell.RunAsync(["umount", Folder]);
+        await ChildProcess.ExpectAsync(["umount", Folder]);
         File.Delete(_image);
     }
 
-    private Task MountAsync() => Shell.RunAsync(["mount", "-o", "loop", _image, Folder]);
+    private Task MountAsync() => ChildProcess.ExpectAsync(["mount", "-o", "loop", _image, Folder]);
 
     [DllImport("libc", EntryPoint = "open", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

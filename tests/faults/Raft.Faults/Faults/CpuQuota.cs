@@ -1,5 +1,4 @@
 using System.Globalization;
-using Raft.Faults.Network;
 
 namespace Raft.Faults.Faults;
 
@@ -61,9 +60,9 @@ internal sealed class CpuQuota : IAsyncDisposable
     {
         while (!end.IsCancellationRequested)
         {
-            await Shell.SignalAsync(process, "STOP");
+            await ChildProcess.SendAsync(process, "STOP");
             await Task.Delay(TimeSpan.FromMicroseconds(PeriodUs - QuotaUs), CancellationToken.None);
-            await Shell.SignalAsync(process, "CONT");
+            await ChildProcess.SendAsync(process, "CONT");
             await Task.Delay(TimeSpan.FromMicroseconds(QuotaUs), CancellationToken.None);
         }
     }

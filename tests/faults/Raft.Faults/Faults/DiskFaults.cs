@@ -1,6 +1,5 @@
 using Microsoft.Data.Sqlite;
 using Raft.Faults.Cluster;
-using Raft.Faults.Network;
 
 namespace Raft.Faults.Faults;
 
@@ -28,7 +27,7 @@ internal static class DiskFaults
         var data = scene.Cluster.DataOf(node);
         var backup = $"{data}-backup";
         await (scene.Random.Next(2) == 0 ? scene.Cluster.StopAsync(node) : scene.Cluster.KillAsync(node));
-        await Shell.RunAsync(["cp", "--archive", data, backup]);
+        await ChildProcess.ExpectAsync(["cp", "--archive", data, backup]);
         await scene.Cluster.StartAsync(node);
         await new Settling(scene.Cluster).WaitAsync(CatchUp, scene.Cancellation);
         await scene.HoldAsync(RunSeconds);

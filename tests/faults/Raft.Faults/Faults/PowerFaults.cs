@@ -1,5 +1,3 @@
-using Raft.Faults.Network;
-
 namespace Raft.Faults.Faults;
 
 /// <summary>The power of all nodes fails at the same moment, under load.</summary>
@@ -37,7 +35,7 @@ internal static class PowerFaults
     /// <summary>Stops a process, and waits until each of its threads has left the kernel.</summary>
     private static async Task FreezeAsync(int process)
     {
-        await Shell.SignalAsync(process, "STOP");
+        await ChildProcess.SendAsync(process, "STOP");
         while (Directory.GetDirectories($"/proc/{process}/task").Any(thread => !IsStopped(thread))) await Task.Yield();
     }
 

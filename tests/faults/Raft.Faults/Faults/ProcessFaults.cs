@@ -1,5 +1,4 @@
 using Raft.Faults.Cluster;
-using Raft.Faults.Network;
 
 namespace Raft.Faults.Faults;
 
@@ -29,9 +28,9 @@ internal static class ProcessFaults
     public static async Task PauseLeaderAsync(Scene scene)
     {
         var process = scene.Cluster.ProcessOf(scene.Leader);
-        await Shell.SignalAsync(process, "STOP");
+        await ChildProcess.SendAsync(process, "STOP");
         await scene.HoldAsync(PauseSeconds);
-        await Shell.SignalAsync(process, "CONT");
+        await ChildProcess.SendAsync(process, "CONT");
     }
 
     /// <summary>
@@ -45,9 +44,9 @@ internal static class ProcessFaults
         var start = scene.Cluster.StartAsync(starting);
         for (var i = 0; i < 3; i++)
         {
-            await Shell.SignalAsync(standing, "STOP");
+            await ChildProcess.SendAsync(standing, "STOP");
             await scene.HoldAsync(ShortPauseSeconds);
-            await Shell.SignalAsync(standing, "CONT");
+            await ChildProcess.SendAsync(standing, "CONT");
             await scene.HoldAsync(ShortGapSeconds);
         }
 

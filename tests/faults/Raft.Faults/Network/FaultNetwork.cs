@@ -56,5 +56,5 @@ internal sealed class FaultNetwork(string name)
     private string[] Enter(string place) => ["nsenter", $"--net=/run/netns/{name}-{place}"];
 
     private Task RestoreAsync(int node, string rules) =>
-        Shell.RunAsync([.. EnterNode(node), "iptables-restore", "--noflush"], $"*filter\n{rules}COMMIT\n");
+        ChildProcess.ExpectAsync([.. EnterNode(node), "iptables-restore", "--noflush"], $"*filter\n{rules}COMMIT\n");
 }

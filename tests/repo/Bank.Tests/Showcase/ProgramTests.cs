@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.ServerSentEvents;
 using System.Net.WebSockets;
@@ -29,15 +28,8 @@ public sealed class ProgramTests : IDisposable
         foreach (var url in _nodes.Urls) await ServiceProcesses.ReadyAsync(_http, url, _patience.Token);
         await ShopAsync();
         await PlayAsync();
-        using var console = _nodes.StartClient("--room", "general", "--name", "ann");
-        try
-        {
-            await ChatAsync(console);
-        }
-        finally
-        {
-            console.Kill();
-        }
+        await using var console = _nodes.StartClient("--room", "general", "--name", "ann");
+        await ChatAsync(console);
     }
 
     private async Task ShopAsync()
@@ -72,13 +64,13 @@ public sealed class ProgramTests : IDisposable
         await AwaitAsync("lobbies/eu/players/ann", """{"coins":11,"stakes":1}""");
     }
 
-    private async Task ChatAsync(Process console)
+    private async Task ChatAsync(ChildProcess console)
     {
-        await console.StandardInput.WriteLineAsync("hello");
-        Assert.EndsWith(" ann: hello", await console.StandardOutput.ReadLineAsync(_patience.Token));
+        await console.Input.WriteLineAsync("hello");
+        Assert.EndsWith(" ann: hello", Assert.Single(await console.UntilAsync(": ")));
         _nodes.Kill(0);
-        await console.StandardInput.WriteLineAsync("still here");
-        Assert.EndsWith(" ann: still here", await console.StandardOutput.ReadLineAsync(_patience.Token));
+        await console.Input.WriteLineAsync("still here");
+        Assert.EndsWith(" ann: still here", Assert.Single(await console.UntilAsync(": ")));
 
         using var hub = new ClientWebSocket();
         await hub.ConnectAsync(new Uri($"ws://{new Uri(_nodes.Urls[1]).Authority}/chat"), _patience.Token);
@@ -86,12 +78,11 @@ public sealed class ProgramTests : IDisposable
         var oldest = EventPosition.Oldest;
         await SendAsync(hub, $$"""{"type":4,"invocationId":"1","target":"Watch","arguments":["general","{{oldest}}"]}""");
         await SendAsync(hub, """{"type":1,"target":"Say","arguments":["general","bob","welcome"]}""");
-        Assert.EndsWith(" bob: welcome", await console.StandardOutput.ReadLineAsync(_patience.Token));
+        Assert.EndsWith(" bob: welcome", Assert.Single(await console.UntilAsync(": ")));
         Assert.Matches("hello.*still here.*welcome", await ReceiveAsync(hub, until: "welcome"));
 
-        console.StandardInput.Close();
-        await console.WaitForExitAsync(_patience.Token);
-        Assert.Equal(0, console.ExitCode);
+        console.Input.Close();
+        Assert.Equal(0, await console.ExitCodeAsync());
     }
 
     /// <summary>SignalR ends each message with a record separator.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Raft.Host.Client;
 using Raft.Host.Commands;
 using Raft.Host.Tests.Http;
@@ -84,12 +83,5 @@ public sealed class CompletionTests(SharedNode shared) : IClassFixture<SharedNod
 
     private static string[] Suggest(string line) => [.. CompletionCommand.Suggest(RaftCommandLine.Create(), line, line.Length)];
 
-    private static async Task<string> BashAsync(string script)
-    {
-        using var bash = Process.Start(new ProcessStartInfo("bash", ["-c", script]) { RedirectStandardOutput = true })!;
-        var output = await bash.StandardOutput.ReadToEndAsync();
-        await bash.WaitForExitAsync();
-        Assert.Equal(0, bash.ExitCode);
-        return output;
-    }
+    private static Task<string> BashAsync(string script) => ChildProcess.ExpectAsync(["bash", "-c", script]);
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using Raft.Client;
@@ -44,9 +43,9 @@ public sealed class LockHandOverTests : IAsyncLifetime, IDisposable
         var tokens = await ContendAsync(store, string.Join(',', cluster.Urls.OrderBy(url => url != cluster.Url(leader))), 4);
 
         // A frozen leader accepts connections and answers nothing, like one that is cut off.
-        await SignalAsync(cluster.ProcessOf(leader), "STOP");
+        await cluster.ProcessOf(leader).SendAsync("STOP");
         await OutlastAsync(store, tokens[0]);
-        await SignalAsync(cluster.ProcessOf(leader), "CONT");
+        await cluster.ProcessOf(leader).SendAsync("CONT");
         var killed = await LeaderAsync(cluster);
         await cluster.KillAsync(killed);
         await OutlastAsync(store, tokens[0]);
@@ -54,7 +53,7 @@ public sealed class LockHandOverTests : IAsyncLifetime, IDisposable
         await _contenders[0].KillAsync();
         await Eventually.TrueAsync(() => Tokens.Contains(tokens[1]));
 
-        await SignalAsync(_contenders[1], "STOP");
+        await _contenders[1].SendAsync("STOP");
         await Eventually.TrueAsync(() => Tokens.Contains(tokens[2]));
         Assert.Equal(ExitCode.LockLost, await _contenders[1].SignalAsync("CONT"));
 
@@ -103,11 +102,5 @@ public sealed class LockHandOverTests : IAsyncLifetime, IDisposable
             return status.GetProperty("role").GetString() == "leader";
         });
         return turn % 3;
-    }
-
-    private static async Task SignalAsync(RaftProcess process, string signal)
-    {
-        using var kill = Process.Start("kill", [$"-{signal}", $"{process.Id}"]);
-        await kill.WaitForExitAsync();
     }
 }

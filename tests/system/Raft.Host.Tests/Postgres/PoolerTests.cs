@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Npgsql;
 using Raft.Actors.Postgres;
 using Raft.Actors.Sql;
@@ -41,22 +40,10 @@ public sealed class PoolerTests
             pool_mode = {mode}
             {(Environment.IsPrivilegedProcess ? $"user = {server.Username}" : "")}
             """);
-        using var pooler = Process.Start(new ProcessStartInfo(Program, [folder.File("pgbouncer.ini")])
-        {
-            RedirectStandardError = true,
-        })!;
-        try
-        {
-            await Eventually.GetAsync(
-                pooler.StandardError.ReadLineAsync, line => line?.Contains("process up", StringComparison.Ordinal) != false);
-            server.Port = port;
-            return Record.Exception(new PostgresDatabase(server.ConnectionString).RequireOwnSessions);
-        }
-        finally
-        {
-            pooler.Kill();
-            await pooler.WaitForExitAsync();
-        }
+        await using var pooler = new ChildProcess([Program, folder.File("pgbouncer.ini")]);
+        await pooler.UntilAsync("process up");
+        server.Port = port;
+        return Record.Exception(new PostgresDatabase(server.ConnectionString).RequireOwnSessions);
     }
 
     private sealed class PgBouncerFactAttribute : FactAttribute

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Raft.Host.Tests.Commands;
 using Xunit;
 
@@ -127,11 +126,8 @@ public sealed class AddressTests
     private static async Task<int> HealthAsync(string http, params string[] path)
     {
         var script = Repository.PathOf("docker/health");
-        var start = new ProcessStartInfo("bash", [script, .. path]) { RedirectStandardError = true };
-        start.Environment["RAFT_HTTP"] = http;
-        using var health = Process.Start(start)!;
-        await health.WaitForExitAsync();
-        return health.ExitCode;
+        await using var health = new ChildProcess(["bash", script, .. path], [new("RAFT_HTTP", http)]);
+        return await health.ExitCodeAsync();
     }
 
     private sealed class Nodes(IReadOnlyList<InProcessNode> nodes) : IAsyncDisposable

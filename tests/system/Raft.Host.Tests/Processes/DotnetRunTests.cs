@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Xunit;
 
 namespace Raft.Host.Tests.Processes;
@@ -11,15 +10,9 @@ public sealed class DotnetRunTests
     [Fact]
     public async Task Dotnet_run_keeps_the_callers_folder()
     {
-        using var msbuild = Process.Start(new ProcessStartInfo(
-            "dotnet", ["msbuild", Repository.PathOf("src/Raft.Host"), "-getProperty:RunWorkingDirectory"])
-        {
-            RedirectStandardOutput = true,
-        })!;
-        var folder = await msbuild.StandardOutput.ReadToEndAsync();
-        await msbuild.WaitForExitAsync();
+        var folder = await ChildProcess.ExpectAsync(
+            ["dotnet", "msbuild", Repository.PathOf("src/Raft.Host"), "-getProperty:RunWorkingDirectory"]);
 
-        Assert.Equal(0, msbuild.ExitCode);
         Assert.Equal("", folder.Trim());
     }
 }

@@ -65,16 +65,10 @@ public sealed class LinkTests(ITestOutputHelper output) : IDisposable
             await Task.Delay(random.Next(50, 600), CancellationToken.None);
             if (processes.IsEmpty) continue;
             var process = processes.ElementAt(random.Next(processes.Count));
-            await SignalAsync(process, "STOP");
+            await ChildProcess.SendAsync(process, "STOP");
             await Task.Delay(random.Next(300, 3000), CancellationToken.None);
-            await SignalAsync(process, "CONT");
+            await ChildProcess.SendAsync(process, "CONT");
         }
-    }
-
-    private static async Task SignalAsync(int process, string signal)
-    {
-        using var kill = Process.Start("kill", [$"-{signal}", process.ToString(CultureInfo.InvariantCulture)]);
-        await kill.WaitForExitAsync();
     }
 
     /// <summary>

@@ -36,7 +36,7 @@ public sealed class StrangersTests
         var lines = await lighthouse.UntilAsync(NoMessages);
 
         Assert.Single(lines);
-        Assert.True(lighthouse.IsRunning);
+        Assert.False(lighthouse.HasExited);
     }
 
     [Fact]
@@ -51,9 +51,9 @@ public sealed class StrangersTests
         await lighthouse.UntilAsync($"addressed this process as akka.tcp://other@127.0.0.1:{port}");
 
         // The next line reports the shutdown: nothing more was logged about the stranger, and no other process joined.
-        await lighthouse.SignalAsync("TERM");
+        await lighthouse.SendAsync("TERM");
         Assert.Single(await lighthouse.UntilAsync("Stopping."));
-        Assert.Equal(0, await lighthouse.EndAsync());
+        Assert.Equal(0, await lighthouse.ExitCodeAsync());
     }
 
     [Theory]
@@ -65,9 +65,9 @@ public sealed class StrangersTests
         await using var lighthouse = Start(Free(), "raft");
         await lighthouse.UntilAsync(Joined);
 
-        await lighthouse.SignalAsync(signal);
+        await lighthouse.SendAsync(signal);
 
-        Assert.Equal(0, await lighthouse.EndAsync());
+        Assert.Equal(0, await lighthouse.ExitCodeAsync());
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class StrangersTests
         await using var lighthouse = new LighthouseProcess(("RAFT_SEED_NODES", "somewhere"));
 
         Assert.Single(await lighthouse.UntilAsync("RAFT_SEED_NODES: 'somewhere' is not an address"));
-        Assert.Equal(2, await lighthouse.EndAsync());
+        Assert.Equal(2, await lighthouse.ExitCodeAsync());
     }
 
     [Fact]
@@ -88,7 +88,7 @@ public sealed class StrangersTests
         await using var lighthouse = new LighthouseProcess(("RAFT_REMOTE", $"{taken.LocalEndpoint}"));
 
         await lighthouse.UntilAsync($"raft-lighthouse: Akka.Remote can't listen on {taken.LocalEndpoint}");
-        Assert.Equal(2, await lighthouse.EndAsync());
+        Assert.Equal(2, await lighthouse.ExitCodeAsync());
     }
 
     private static LighthouseProcess Start(int port, string cluster) =>
