@@ -19,7 +19,7 @@ internal sealed class VotersFile(string root)
     {
         try
         {
-            return Content().Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).ToHashSet(StringComparer.Ordinal);
+            return Voters();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -31,10 +31,20 @@ internal sealed class VotersFile(string root)
     /// <summary>
     /// Returns why a new replica must not bootstrap a cluster; null if it may. Members that are paused or cut off can't tell it.
     /// </summary>
-    public string? WhyNoBootstrap(NodeId node) => Read() is { Count: > 0 } voters && !voters.Contains(node.Value)
-        ? $"{_path} records a cluster of {string.Join(", ", voters.Order(StringComparer.Ordinal))}, so it waits for those "
-            + "nodes. Delete that file only if their data is gone for good"
-        : null;
+    public string? WhyNoBootstrap(NodeId node)
+    {
+        try
+        {
+            return Voters() is { Count: > 0 } voters && !voters.Contains(node.Value)
+                ? $"{_path} records a cluster of {string.Join(", ", voters.Order(StringComparer.Ordinal))}, so it waits for "
+                    + "those nodes. Delete that file only if their data is gone for good"
+                : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return $"{_path} may record a cluster, but can't be read: {e.Message.TrimEnd('.')}";
+        }
+    }
 
     /// <summary>
     /// Records the voters, once they decide alone and the entry that says so is committed. Before that, the former ones count.
@@ -49,6 +59,8 @@ internal sealed class VotersFile(string root)
         if (voters != _seen) (_seen, _seenAt) = (voters, leader.LastLogIndex);
         if (leader.CommitIndex >= _seenAt && Content() != voters) FileSync.Replace(_path, voters);
     }
+
+    private HashSet<string> Voters() => [.. Content().Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)];
 
     private string Content() => File.Exists(_path) ? File.ReadAllText(_path) : "";
 }

@@ -44,5 +44,13 @@ public sealed class VotersFileTests : IDisposable
     [Fact]
     public void There_are_none_before_a_leader_has_recorded_them() => Assert.Empty(_file.Read());
 
+    [Fact]
+    public void A_record_that_cannot_be_read_keeps_a_new_replica_from_forming_a_cluster()
+    {
+        using var unreadable = File.Open(_root.File("voters"), FileMode.Create, FileAccess.Write, FileShare.None);
+
+        Assert.Contains("can't be read", _file.WhyNoBootstrap(new NodeId("n4")), StringComparison.Ordinal);
+    }
+
     private string Recorded() => string.Join(' ', new VotersFile(_root.Path).Read().Order(StringComparer.Ordinal));
 }
