@@ -49,15 +49,20 @@ public static class RaftLeaseExtensions
     private static ProcessLease LeaseOf(ActorSystem system) =>
         SystemLeases.Of(system).LocksOf(SettingsOf(system.Settings.Config)).Lease;
 
-    /// <summary>A rollout with a wrong store stops at its first process. A later outage takes none out of service.</summary>
+    /// <summary>
+    /// A rollout with a wrong address of the store stops at its first process. A later outage takes none out of service, and a
+    /// group that this process runs has a readiness check of its own.
+    /// </summary>
     private sealed class LeaseCheck : IAkkaHealthCheck
     {
         public Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken)
         {
-            var lease = LeaseOf(context.ActorSystem);
+            var system = context.ActorSystem;
+            var lease = LeaseOf(system);
+            var isKnown = lease.HasBegun || LeaseStores.HasNode(system, SettingsOf(system.Settings.Config).Store);
             return Task.FromResult(lease.Problem is not { } problem
                 ? HealthCheckResult.Healthy()
-                : new(lease.HasBegun ? HealthStatus.Degraded : HealthStatus.Unhealthy, $"No lease can be acquired. {problem}"));
+                : new(isKnown ? HealthStatus.Degraded : HealthStatus.Unhealthy, $"No lease can be acquired. {problem}"));
         }
     }
 }

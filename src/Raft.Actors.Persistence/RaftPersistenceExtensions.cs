@@ -97,15 +97,21 @@ public static class RaftPersistenceExtensions
         protected override StringBuilder Build(StringBuilder sb) => base.Build(sb).Replace("serializer = null", "");
     }
 
-    /// <summary>A process is not ready until the number of groups is confirmed, so a rollout of a wrong one stops.</summary>
+    /// <summary>
+    /// A process is not ready until the number of groups is confirmed, so a rollout of a wrong one stops. While the first group
+    /// is down and can't confirm it, the readiness check of that group decides.
+    /// </summary>
     private sealed class GroupsCheck : IAkkaHealthCheck
     {
-        public Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken)
+        public async Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken)
         {
-            var groups = PersistenceGroups.Of(context.ActorSystem);
-            return Task.FromResult(groups.GetAsync(0).AsTask().IsCompletedSuccessfully
-                ? HealthCheckResult.Healthy()
-                : HealthCheckResult.Unhealthy(groups.Mismatch ?? "The groups have not yet confirmed their number."));
+            var (groups, name) = (PersistenceGroups.Of(context.ActorSystem), PersistenceGroups.NameOf(0));
+            if (groups.Mismatch is { } mismatch) return HealthCheckResult.Unhealthy(mismatch);
+            if (groups.GetAsync(0).AsTask().IsCompletedSuccessfully) return HealthCheckResult.Healthy();
+            var first = await RaftGroups.Get(context.ActorSystem).Readiness.CheckAsync(name, cancellationToken)
+                .ConfigureAwait(false);
+            var status = first.Status == HealthStatus.Degraded ? HealthStatus.Degraded : HealthStatus.Unhealthy;
+            return new HealthCheckResult(status, $"Group {name} has not yet confirmed the number of groups.");
         }
     }
 }

@@ -15,23 +15,23 @@ internal sealed class PersistenceGroups : IExtension
     public const string SnapshotStore = "akka.persistence.snapshot-store.raft";
 
     private readonly GroupClient[] _groups;
-    private readonly Lock _gate = new();
-    private volatile Task? _opening;
+    private readonly Task?[] _openings;
 
-    private PersistenceGroups(ActorSystem system) => _groups =
-    [
-        .. Enumerable.Range(0, system.Settings.Config.GetInt($"{Journal}.groups")).Select(NameOf)
-            .Select(name => new GroupClient(() => RaftGroups.Get(system).GetClient(name))),
-    ];
+    private PersistenceGroups(ActorSystem system)
+    {
+        if (!system.Settings.Config.HasPath($"{Journal}.groups"))
+            throw new ConfigurationException("The Raft journal needs a call of WithRaftPersistence.");
+        var names = Enumerable.Range(0, system.Settings.Config.GetInt($"{Journal}.groups")).Select(NameOf);
+        _groups = [.. names.Select(name => new GroupClient(() => RaftGroups.Get(system).GetClient(name)))];
+        _openings = new Task?[Count];
+    }
 
     public int Count => _groups.Length;
 
     /// <summary>Why this process must not use the groups; null if nothing is known.</summary>
     public string? Mismatch { get; private set; }
 
-    public static PersistenceGroups Of(ActorSystem system) => system.GetOrAdd(own => own.Settings.Config.HasPath($"{Journal}.groups")
-        ? new PersistenceGroups(own)
-        : throw new ConfigurationException("The Raft journal needs a call of WithRaftPersistence."));
+    public static PersistenceGroups Of(ActorSystem system) => system.GetOrAdd(own => new PersistenceGroups(own));
 
     public static string NameOf(int group) => $"persistence-{group}";
 
@@ -49,25 +49,29 @@ internal sealed class PersistenceGroups : IExtension
     /// <exception cref="RaftConfigurationException">The data has another number of groups.</exception>
     public async ValueTask<GroupClient> GetAsync(int number)
     {
-        if (_opening is not { IsCompletedSuccessfully: true }) await Opening().ConfigureAwait(false);
+        if (Volatile.Read(ref _openings[number]) is not { IsCompletedSuccessfully: true })
+            await Opening(number).ConfigureAwait(false);
         return _groups[number];
     }
 
-    private Task Opening()
+    private Task Opening(int number)
     {
-        lock (_gate) return _opening is null || (_opening.IsFaulted && Mismatch is null) ? _opening = OpenAsync() : _opening;
+        lock (_openings)
+        {
+            if (_openings[number] is { IsFaulted: true } && Mismatch is null) _openings[number] = null;
+            return _openings[number] ??= OpenAsync(number);
+        }
     }
 
-    /// <summary>The first group decides, before any other is touched.</summary>
-    private async Task OpenAsync()
+    /// <summary>The first group decides, before any other is touched. The others don't wait for each other.</summary>
+    private async Task OpenAsync(int number)
     {
-        foreach (var group in _groups)
-        {
-            var stored = await group.SendAloneAsync(new Operation { Open = Count }, CancellationToken.None).ConfigureAwait(false);
-            if (stored.Value == Count) continue;
-            Mismatch = $"WithRaftPersistence has Groups = {Count}, but the data was written with {stored.Value}. The number "
-                + $"can't change: set Groups to {stored.Value}.";
-            throw new RaftConfigurationException(Mismatch);
-        }
+        if (number > 0) await Opening(0).ConfigureAwait(false);
+        var open = new Operation { Open = Count };
+        var stored = await _groups[number].SendAloneAsync(open, CancellationToken.None).ConfigureAwait(false);
+        if (stored.Value == Count) return;
+        Mismatch = $"WithRaftPersistence has Groups = {Count}, but the data was written with {stored.Value}. The number "
+            + $"can't change: set Groups to {stored.Value}.";
+        throw new RaftConfigurationException(Mismatch);
     }
 }

@@ -1,9 +1,11 @@
+using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors.Configuration;
 using Raft.Actors.Lease.Holding;
+using Raft.Actors.Sqlite;
 using Xunit;
 
 namespace Raft.Actors.Lease.Tests;
@@ -69,6 +71,26 @@ public sealed class LeaseSettingsTests
 
         Assert.Equal(HealthStatus.Unhealthy, report.Entries["raft.lease"].Status);
         await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_process_that_starts_while_its_own_group_of_leases_is_down_is_only_degraded()
+    {
+        using var folder = new TempFolder();
+        var port = RaftProcess.FreePorts(2);
+        var options = new RaftLeaseOptions
+        {
+            Raft = raft => (raft.NodeId, raft.Members) = ("n1", [$"n1=127.0.0.1:{port}", $"n2=127.0.0.1:{port + 1}"]),
+        };
+        using var host = Service.HostOf(akka => akka.WithSqliteJournal(folder.Path).WithRaftLease(options)
+            .AddHocon("akka.coordinated-shutdown.run-by-actor-system-terminate = off", HoconAddMode.Prepend));
+        await host.StartAsync();
+
+        var report = await host.Services.GetRequiredService<HealthCheckService>()
+            .CheckHealthAsync(check => check.Name == "raft.lease");
+        await host.Services.GetRequiredService<ActorSystem>().Terminate();
+
+        Assert.Equal(HealthStatus.Degraded, report.Status);
     }
 
     private static RaftLeaseSettings Read(string keys) => RaftLeaseSettings.Read(ConfigurationFactory.ParseString(keys));

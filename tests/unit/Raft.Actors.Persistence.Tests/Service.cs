@@ -9,6 +9,7 @@ using Akka.Persistence.Query;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Raft.Actors.Persistence.Query;
 using Raft.Actors.Sqlite;
@@ -44,12 +45,16 @@ internal sealed class Service(IHost host) : IAsyncDisposable
     public static async Task<Service> StartAsync(Action<AkkaConfigurationBuilder> configure)
     {
         var builder = new HostApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
+        builder.Services.AddHealthChecks();
         builder.Services.AddAkka(
             "test", akka => configure(akka.AddHocon("akka { loglevel = OFF, stdout-loglevel = OFF }", HoconAddMode.Append)));
         var host = builder.Build();
         await host.StartAsync();
         return new Service(host);
     }
+
+    public async Task<HealthStatus> ReadinessAsync() => (await host.Services.GetRequiredService<HealthCheckService>()
+        .CheckHealthAsync(check => check.Tags.Contains("ready"))).Status;
 
     public IActorRef Open(string id) => System.ActorOf(Props.Create(() => new Diary(id, false)));
 
