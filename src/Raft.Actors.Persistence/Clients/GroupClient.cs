@@ -11,8 +11,6 @@ internal sealed class GroupClient
     /// <summary>A failure stops an actor, so a request outlasts an overload of about as long as it waits for a leader.</summary>
     private const int MaxAttempts = 100;
 
-    private static readonly TimeSpan OverloadPause = TimeSpan.FromMilliseconds(250);
-
     private readonly Func<IRaftClient> _client;
     private readonly OperationBatcher _batcher;
 
@@ -22,6 +20,9 @@ internal sealed class GroupClient
         _client = client;
         _batcher = new OperationBatcher(command => ProposeAsync(command, CancellationToken.None), RunBatch.Queue);
     }
+
+    /// <summary>The time between two attempts.</summary>
+    public TimeSpan OverloadPause { get; init; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Sends an operation together with others.</summary>
     public Task<Result> SendAsync(Operation operation, CancellationToken cancellationToken) =>
@@ -66,7 +67,7 @@ internal sealed class GroupClient
             : "The Raft group refused the operation as invalid. Nothing was stored.");
     }
 
-    private static async ValueTask<T> RetryAsync<T>(Func<Task<T>> request, CancellationToken cancellationToken)
+    private async ValueTask<T> RetryAsync<T>(Func<Task<T>> request, CancellationToken cancellationToken)
     {
         for (var attempt = 1; ; attempt++)
         {

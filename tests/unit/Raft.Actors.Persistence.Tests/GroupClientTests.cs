@@ -16,7 +16,7 @@ public sealed class GroupClientTests
     {
         using var group = new FailingOnce(new OverloadedException("Too many commands wait."));
 
-        await new GroupClient(() => group).SendAsync(Write, default);
+        await new GroupClient(() => group) { OverloadPause = TimeSpan.Zero }.SendAsync(Write, default);
 
         Assert.Equal(2, group.Proposals);
     }
