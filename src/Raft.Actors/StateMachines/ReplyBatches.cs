@@ -49,15 +49,7 @@ internal sealed class ReplyBatches(IActorRef sender, int maxBytes)
         _ => new RequestRefused(reply.RequestId, $"The answer has {bytes} bytes; at most {maxBytes} can be sent."),
     };
 
-    private static int EncodedBytes(ClientReply reply) => ReplyOverhead + reply switch
-    {
-        CommandApplied applied => applied.Result.Length,
-        QueryAnswered answered => answered.Result.Length,
-        RequestRefused refused => (4 * refused.Reason.Length) + (refused.Redirect?.Length ?? 0),
-        ReadOnly readOnly => 4 * readOnly.Reason.Length,
-        OutcomeUnknown unknown => 4 * unknown.Reason.Length,
-        _ => 0,
-    };
+    private static int EncodedBytes(ClientReply reply) => ReplyOverhead + reply.PayloadBytes();
 
     private sealed class Batch
     {

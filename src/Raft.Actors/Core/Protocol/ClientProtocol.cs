@@ -123,7 +123,19 @@ internal sealed record ClientReplies(IReadOnlyList<ClientReply> Replies)
 
 /// <summary>The answer to one request.</summary>
 /// <param name="RequestId">The answered request.</param>
-public abstract record ClientReply(long RequestId);
+public abstract record ClientReply(long RequestId)
+{
+    /// <summary>At least the encoded size of its result or its text.</summary>
+    internal int PayloadBytes() => this switch
+    {
+        CommandApplied applied => applied.Result.Length,
+        QueryAnswered answered => answered.Result.Length,
+        RequestRefused refused => (4 * refused.Reason.Length) + (refused.Redirect?.Length ?? 0),
+        ReadOnly readOnly => 4 * readOnly.Reason.Length,
+        OutcomeUnknown unknown => 4 * unknown.Reason.Length,
+        _ => 0,
+    };
+}
 
 /// <summary>
 /// The command is committed, durable on a majority, and applied. A command that is sent again gets its first answer.

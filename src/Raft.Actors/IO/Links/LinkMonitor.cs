@@ -99,7 +99,7 @@ internal sealed class LinkMonitor : ReceiveActor, IWithTimers
 
         _links.To(member).Groups = _links.Groups;
         if (probe is not null) _links.To(member).OnProbe(probe);
-        _links.To(member).Check(isProbed: hearsNothing is not null, _links.HasSeveralGroups);
+        _links.To(member).Check(isProbed: hearsNothing is not null);
         _links.MonitorOf(member).Tell(new LinkProbe(_settings.NodeId, !isHeard) { TakesClientMessages = true });
     }
 

@@ -57,9 +57,7 @@ internal sealed class RpcBatcher(IActorRef own, IActorRef other, int maxBytes, I
 
     /// <summary>The link monitor checks the connection. One lost probe does not count.</summary>
     /// <param name="isProbed">Whether a probe has arrived since the last check.</param>
-    /// <param name="hasSeveralGroups">Whether this process has several groups.</param>
-    public void Check(bool isProbed, bool hasSeveralGroups) =>
-        (IsOpen, _wasProbed) = (hasSeveralGroups && (isProbed || _wasProbed), isProbed);
+    public void Check(bool isProbed) => (IsOpen, _wasProbed) = (Groups > 1 && (isProbed || _wasProbed), isProbed);
 
     /// <summary>Adds a message to the next batch.</summary>
     public void Add(GroupMessage message, bool isUrgent)
@@ -110,19 +108,13 @@ internal sealed class RpcBatcher(IActorRef own, IActorRef other, int maxBytes, I
         _isUrgent = true;
     }
 
-    /// <summary>The rare replies with texts or with news of slow requests travel alone.</summary>
+    /// <summary>The rare replies with news of slow requests travel alone.</summary>
     private long BytesOf(ClientMessage message) => message.Message switch
     {
         Propose propose => propose.Proposals.Sum(
             one => RequestBytes + one.Command.Length + (one.Origin?.EncodedBytes ?? 0L)),
         ClientQuery query => query.Queries.Sum(one => RequestBytes + one.Payload.Length),
-        ClientReplies { Slow.Count: 0 } replies => replies.Replies.Sum(one => RequestBytes + one switch
-        {
-            CommandApplied applied => applied.Result.Length,
-            QueryAnswered answered => answered.Result.Length,
-            RequestRefused or ReadOnly or OutcomeUnknown => maxBytes,
-            _ => 0,
-        }),
+        ClientReplies { Slow.Count: 0 } replies => replies.Replies.Sum(one => RequestBytes + one.PayloadBytes()),
         _ => maxBytes,
     };
 

@@ -52,9 +52,6 @@ internal sealed class SharedLinks : IExtension
     /// <summary>Returns whether a node has a known address.</summary>
     public bool IsKnown(NodeId node) => _nodes.Any(n => n.Value.Directory.Find(node) is not null);
 
-    /// <summary>Whether RPCs of one group can travel with those of another.</summary>
-    public bool HasSeveralGroups => _nodes.Count > 1;
-
     /// <summary>The number of groups.</summary>
     public int Groups => _nodes.Count;
 
@@ -83,7 +80,7 @@ internal sealed class SharedLinks : IExtension
     public void Add(GroupId group, IActorRef node, NodeDirectory directory)
     {
         _nodes[group] = new LocalNode(node, directory);
-        if (!HasSeveralGroups) _monitor?.Actor.Tell(LinkMonitor.LookNow.Instance, ActorRefs.NoSender);
+        if (Groups == 1) _monitor?.Actor.Tell(LinkMonitor.LookNow.Instance, ActorRefs.NoSender);
     }
 
     /// <summary>Removes this process's node of a group that was dropped. The link monitor goes on.</summary>
@@ -98,7 +95,7 @@ internal sealed class SharedLinks : IExtension
 
     /// <summary>Sets the processes that get this one's signals.</summary>
     public void SignalTo(IEnumerable<RaftMember> others) =>
-        _signalMonitors = HasSeveralGroups ? [.. others.Select(member => Resolve(SignalsName, member))] : [];
+        _signalMonitors = Groups > 1 ? [.. others.Select(member => Resolve(SignalsName, member))] : [];
 
     /// <summary>Returns the way of RPCs to a node's process.</summary>
     public RpcBatcher To(RaftMember member) => _processes.GetOrAdd((member.Host, member.Port), _ =>

@@ -39,7 +39,7 @@ public sealed class ClientLinksTests : TestKit
     {
         var time = new VirtualTime(RaftConfig.Reference, NoLogger.Instance);
         _toN2 = new RpcBatcher(new RecordingRef("own"), _monitor, MaxBytes, time) { Groups = 16 };
-        _toN2.Check(isProbed: true, hasSeveralGroups: true);
+        _toN2.Check(isProbed: true);
         Probe(takesClientMessages: true);
         _links = new ClientLinks((ExtendedActorSystem)Sys, process => process == ProcessOfN2 ? _toN2 : null);
     }

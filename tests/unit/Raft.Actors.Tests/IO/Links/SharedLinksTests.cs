@@ -38,14 +38,14 @@ public sealed class SharedLinksTests : IDisposable
         akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0, maximum-frame-size = 1MiB }
         """).WithFallback(RaftConfig.Reference));
 
-    public SharedLinksTests() => _toN2 = new RpcBatcher(_ownKeeper, _keeper, MaxBytes, _time);
+    public SharedLinksTests() => _toN2 = new RpcBatcher(_ownKeeper, _keeper, MaxBytes, _time) { Groups = 2 };
 
     public void Dispose() => _system.Dispose();
 
     [Fact]
     public void Heartbeats_of_two_groups_travel_in_one_message()
     {
-        _toN2.Check(isProbed: true, hasSeveralGroups: true);
+        _toN2.Check(isProbed: true);
 
         new BatchingRef(_ordersOfN2, Orders, _toN2, isUrgent: false).Tell(Heartbeat(1));
         new BatchingRef(_stockOfN2, Stock, _toN2, isUrgent: false).Tell(Heartbeat(2));
@@ -102,7 +102,8 @@ public sealed class SharedLinksTests : IDisposable
     public void They_go_directly_to_an_earlier_version_which_sends_no_probes_and_from_a_process_with_one_group(
         bool isProbed, bool hasSeveralGroups)
     {
-        _toN2.Check(isProbed, hasSeveralGroups);
+        _toN2.Groups = hasSeveralGroups ? 2 : 1;
+        _toN2.Check(isProbed);
 
         new BatchingRef(_ordersOfN2, Orders, _toN2, isUrgent: false).Tell(Heartbeat(1));
         _time.Advance(Moment);
@@ -114,11 +115,11 @@ public sealed class SharedLinksTests : IDisposable
     [Fact]
     public void One_lost_probe_changes_nothing_and_two_do()
     {
-        _toN2.Check(isProbed: true, hasSeveralGroups: true);
-        _toN2.Check(isProbed: false, hasSeveralGroups: true);
+        _toN2.Check(isProbed: true);
+        _toN2.Check(isProbed: false);
         Assert.True(_toN2.IsOpen);
 
-        _toN2.Check(isProbed: false, hasSeveralGroups: true);
+        _toN2.Check(isProbed: false);
         Assert.False(_toN2.IsOpen);
     }
 
