@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Raft.Actors.Persistence.Tests;
 
-public sealed class ReadinessTests : IDisposable
+public sealed class PluginReadinessTests : IDisposable
 {
     private readonly TempFolder _folder = new();
 
