@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.Formatting;
 using Raft.Actors.Protocol;

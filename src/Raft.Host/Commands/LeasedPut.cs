@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Raft.Actors.AspNetCore.Answers;
 using Raft.Host.Client;
 
 namespace Raft.Host.Commands;

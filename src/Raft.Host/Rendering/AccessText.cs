@@ -1,4 +1,3 @@
-using Raft.Actors.Formatting;
 using Raft.Host.Answers;
 
 namespace Raft.Host.Rendering;

@@ -1,5 +1,4 @@
 using Raft.Actors.AspNetCore.Answers;
-using Raft.Actors.Formatting;
 
 namespace Raft.Host.Rendering;
 
