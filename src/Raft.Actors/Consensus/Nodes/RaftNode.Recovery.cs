@@ -107,6 +107,8 @@ internal sealed partial class RaftNode
 
     private void ReplayEntries(IReadOnlyList<LogEntry> entries)
     {
+        if (entries.FirstOrDefault(entry => !Enum.IsDefined(entry.Kind)) is { } unknown)
+            throw new NodeHaltedException($"entry {unknown.Index} of its journal needs a newer release. Start it with that one.");
         Ownership.RequireKeys(isSigned: entries is [{ Link: not null }, ..]);
         _handlers.Signed?.OnEntriesReplayed(entries);
         _log.Append(entries);

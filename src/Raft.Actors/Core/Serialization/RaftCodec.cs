@@ -12,6 +12,12 @@ namespace Raft.Actors.Serialization;
 /// </summary>
 internal static partial class RaftCodec
 {
+    /// <summary>
+    /// Ends the manifest of an event with an entry of the kind <see cref="EntryKind.SecondUpgrade"/>. Earlier releases replay
+    /// their own journal without checking the kinds, but they halt at an unknown manifest, and show it to the operator.
+    /// </summary>
+    private const string Upgraded = "-needs-newer-release";
+
     private static readonly Format[] Formats =
     [
         Format.OfRpc<RequestVote, RequestVoteRpc>("RV", ToProto, RequestVoteRpc.Parser, FromProto, p => p.Rpc),
@@ -102,13 +108,15 @@ internal static partial class RaftCodec
 
     private static readonly FrozenDictionary<Type, Format> ByType = Formats.ToFrozenDictionary(f => f.Type);
 
-    private static readonly FrozenDictionary<string, Format> ByManifest = Formats.ToFrozenDictionary(f => f.Manifest);
+    private static readonly FrozenDictionary<string, Format> ByManifest = Formats
+        .Concat(Formats.Where(f => f.Manifest is "E3" or "EC").Select(f => f with { Manifest = f.Manifest + Upgraded }))
+        .ToFrozenDictionary(f => f.Manifest);
 
     /// <summary>All types that have a format.</summary>
     public static IEnumerable<Type> Types => Formats.Select(f => f.Type);
 
     /// <exception cref="ArgumentException">The type has no wire format.</exception>
-    public static string Manifest(object message) => Find(message).Manifest;
+    public static string Manifest(object message) => Find(message).Manifest + (HasUpgrade(message) ? Upgraded : "");
 
     /// <exception cref="ArgumentException">The type has no wire format.</exception>
     public static IMessage ToProto(object message) => Find(message).Encode(message);
@@ -126,6 +134,17 @@ internal static partial class RaftCodec
         {
             throw new FormatException($"The bytes are not a valid {format.Type.Name}: {e.Message}", e);
         }
+    }
+
+    private static bool HasUpgrade(object message)
+    {
+        var entries = (message as EntriesAppended)?.Entries ?? (message as SnapshotEntriesSaved)?.Entries;
+        for (var i = 0; i < entries?.Count; i++)
+        {
+            if (entries[i].Kind == EntryKind.SecondUpgrade) return true;
+        }
+
+        return false;
     }
 
     private static Format Find(object message) =>

@@ -70,7 +70,7 @@ internal sealed class CommandDecider(IWaitingStateMachine machine, IActorRef rep
         _isUpgrading |= entry.Kind == EntryKind.SecondUpgrade;
         if (!_isUpgrading || machine is not IVersionedStateMachine { Version: > 1 }) return;
 
-        // An earlier release would misread the entries of its own journal, but it stops at this snapshot.
+        // A snapshot from just before this command may have replaced the entry at which earlier releases halt.
         _isUpgrading = false;
         WantSnapshot(entry.Index);
     }
