@@ -42,12 +42,12 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
 
     /// <summary>The members that hold up the version upgrade.</summary>
     public IReadOnlyList<string> WaitsFor =>
-        store.LogsDecisions ? [] : [.. leader.NonReaders.Select(node => node.Value).Order(StringComparer.Ordinal)];
+        store.LogsDecisions ? [] : [.. leader.Members.NonReaders.Select(node => node.Value).Order(StringComparer.Ordinal)];
 
     /// <summary>The newest format that all members apply.</summary>
-    private int Format => Math.Min(leader.MembersFormat, decider.Scheduler.Host.LatestFormat);
+    private int Format => Math.Min(leader.Members.Common.Version, decider.Scheduler.Host.LatestFormat);
 
-    private bool AwaitsComparison => store.ResyncFrom is not null && !leader.IsConfirmed;
+    private bool AwaitsComparison => store.ResyncFrom is not null && !leader.Members.ConfirmState;
 
     public void Admit(IUndecidedCommand command)
     {
@@ -84,10 +84,11 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
         if (!_hasReviewedShapes && (_hasReviewedShapes = decider.RecordsShapes)) ShapeRecorder.Review(store, decider);
         if (store.LogsDecisions || _awaited is not null) return;
         var isNew = store.Version == 0;
-        if (!isNew && leader.Readers != DecisionReaders.All) _report ??= decider.Scheduler.Turns.Schedule(ReportDelay, Report);
-        if (isNew && (first is null || _hasPassed || leader.Readers == DecisionReaders.SomeCannot)) return;
-        if (!isNew && leader.Readers != DecisionReaders.All) return;
-        if (!isNew && !leader.IsConfirmed)
+        if (!isNew && leader.Members.Readers != DecisionReaders.All)
+            _report ??= decider.Scheduler.Turns.Schedule(ReportDelay, Report);
+        if (isNew && (first is null || _hasPassed || leader.Members.Readers == DecisionReaders.SomeCannot)) return;
+        if (!isNew && leader.Members.Readers != DecisionReaders.All) return;
+        if (!isNew && !leader.Members.ConfirmState)
         {
             Compare();
             return;

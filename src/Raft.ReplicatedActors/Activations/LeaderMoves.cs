@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Raft.Actors.Deciding;
+using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
 
@@ -104,7 +105,8 @@ internal sealed class LeaderMoves(ActorStore store, IDecidingLeader leader, Deci
         : store.Slots.IsPrepared ? null
         : step.Prepare is null ? "It does not take part in moves yet."
         : !store.LogsDecisions || store.ResyncFrom is not null ? "Its upgrade from db5aba17 is not over."
-        : !leader.AllReadMoves ? "Some of its members run an earlier release, or have not answered its leader."
+        : !leader.Members.Common.Has(Features.Moves)
+            ? "Some of its members run an earlier release, or have not answered its leader."
         : null;
 
     /// <summary>The entry changes a group once. Earlier releases stop at it, as they do at the version upgrade.</summary>
@@ -177,7 +179,7 @@ internal sealed class LeaderMoves(ActorStore store, IDecidingLeader leader, Deci
     /// <summary>An actor whose slot the program does not know would stay behind, and be lost when its kind is back.</summary>
     private string? ObstacleOf(BeginHandoff request, SlotRange slots) =>
         request.Target <= Host.Group || request.Target < store.Groups ? "Slots move only to an added group with a higher number."
-        : request.TargetFormat < Math.Max(store.Format, Math.Min(leader.MembersFormat, Host.LatestFormat))
+        : request.TargetFormat < Math.Max(store.Format, Math.Min(leader.Members.Common.Version, Host.LatestFormat))
             ? "Some members of the target run an earlier release, or have not answered its leader."
         : store.Groups != decider.Scheduler.Catalog.Groups ? "The process of its leader has another number of Groups."
         : store.Actors.Kinds.Keys.Concat(store.Inboxes.Counts.Select(counts => counts.Kind)).Order(StringComparer.Ordinal)

@@ -22,7 +22,8 @@ internal sealed class LeaderResync(ActorStore store, IDecidingLeader leader, Dec
     /// <summary>Begins if there is anything to do, and no majority outvotes the leader's copy.</summary>
     public void Review()
     {
-        if (store.ResyncFrom is not null && leader.IsConfirmed) _timer ??= decider.Scheduler.Turns.Schedule(Interval, AppendNext);
+        if (store.ResyncFrom is not null && leader.Members.ConfirmState)
+            _timer ??= decider.Scheduler.Turns.Schedule(Interval, AppendNext);
     }
 
     /// <summary>The term is over.</summary>

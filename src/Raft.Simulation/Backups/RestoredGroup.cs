@@ -46,15 +46,8 @@ internal sealed class RestoredGroup : IStateMachineTurns, IDecidingLeader, IHand
 
     public long MaxStateBytes => 0;
 
-    public DecisionReaders Readers => DecisionReaders.All;
-
-    public IReadOnlyList<NodeId> NonReaders => [];
-
-    public bool IsConfirmed => true;
-
-    public bool AllReadMoves => true;
-
-    public int MembersFormat => int.MaxValue;
+    public MemberReports Members { get; } =
+        new(new FeatureSet(Features.Decisions | Features.Moves, int.MaxValue), DecisionReaders.All, [], ConfirmState: true);
 
     public int MaxCommandBytes => int.MaxValue;
 

@@ -64,15 +64,7 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
 
         public long MaxStateBytes => leader.MaxStateBytes;
 
-        public DecisionReaders Readers => leader.Readers;
-
-        public IReadOnlyList<NodeId> NonReaders => leader.NonReaders;
-
-        public bool IsConfirmed => leader.IsConfirmed;
-
-        public bool AllReadMoves => leader.AllReadMoves;
-
-        public int MembersFormat => leader.MembersFormat;
+        public MemberReports Members => leader.Members;
 
         public bool KeepsKeysFrom(TimeSpan time) => leader.KeepsKeysFrom(time);
 

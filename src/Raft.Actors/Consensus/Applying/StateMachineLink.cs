@@ -50,8 +50,10 @@ internal sealed class StateMachineLink(
     /// <summary>The state machine; null if it has no versions.</summary>
     public IVersionedStateMachine? Versioned { get; private set; }
 
-    /// <summary>The newest version of commands, or format of decisions, that the state machine applies.</summary>
-    public int LatestVersion => Versioned?.LatestVersion ?? _deciding?.LatestFormat ?? 0;
+    /// <summary>What this replica can apply.</summary>
+    public FeatureSet Features => new(
+        Decides ? Protocol.Features.Decisions | Protocol.Features.Moves : default,
+        Versioned?.LatestVersion ?? _deciding?.LatestFormat ?? 0);
 
     /// <summary>The version of its state after the newest applied entry.</summary>
     public int Version { get; private set; }

@@ -45,15 +45,13 @@ internal sealed class Leadership
         Transfer = new LeaderTransfer(node, state, leader, send, transfer, Effects.Checkpoint);
         Lease = new LeaderLease(node, state, leader, Transfer);
         Reads = new LeaderReads(node, state, leader, Replicator, machine, handlers.Queries, Lease);
-        Decisions = machine.Decides ? new LeaderDecisions(node, state.Cluster, leader, proposals, machine, transfer) : null;
+        Gate = new VersionGate(node, state, leader, Replicator, machine, transfer);
+        Decisions = machine.Decides ? new LeaderDecisions(node, state.Cluster, leader, proposals, machine, transfer, Gate) : null;
         handlers.Announcer.Clock = machine.Decides ? leader.Clock : null;
-        Versions = machine.Versioned is { } versioned
-            ? new VersionGate(node, state, leader, Replicator, machine, versioned, transfer)
-            : null;
-        Versions?.Share();
+        Gate.Share();
         _leaderTasks =
             machine.HasLeaderTasks ? new LeaderTaskEntries(node, leader, proposals, machine, Hibernation.Interrupt) : null;
-        Intake = new ProposalIntake(node, state, leader, proposals, machine, Reads, transfer, Decisions, Versions);
+        Intake = new ProposalIntake(node, state, leader, proposals, machine, Reads, transfer, Decisions, Gate);
         Changes = new MemberChanges(node, state, leader, Replicator, Transfer, handlers.Inspector);
         node.Telemetry.Limits.Add(
             this, () => [.. proposals.ReadLimits(), new(LimitNames.PendingReads, Reads.Count, node.Settings.MaxPendingReads)]);
@@ -70,8 +68,7 @@ internal sealed class Leadership
     /// <summary>Null unless the state machine decides.</summary>
     public LeaderDecisions? Decisions { get; }
 
-    /// <summary>Null unless the state machine has versions.</summary>
-    public VersionGate? Versions { get; }
+    public VersionGate Gate { get; }
 
     public LeaderReads Reads { get; }
 
@@ -148,7 +145,7 @@ internal sealed class Leadership
         Decisions?.CheckReaders();
         Decisions?.Continue();
         _leaderTasks?.Continue();
-        Versions?.Share();
+        Gate.Share();
     }
 
     /// <summary>Stops the leader's timers and answers all who wait for it.</summary>

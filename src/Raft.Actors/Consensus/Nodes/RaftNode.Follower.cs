@@ -119,10 +119,7 @@ internal sealed partial class RaftNode
     private AppendAccepted Accepted(LogIndex match, AppendEntries append) =>
         new(Cluster, Id, Term, _machine.Acknowledgeable(match), append.Round, _handlers.Transfer.Preference)
         {
-            ReadsMembers = true,
-            ReadsDecisions = _machine.Decides,
-            ReadsMoves = _machine.Decides,
-            MachineVersion = _machine.LatestVersion,
+            Features = _machine.Features,
             KeepsLeaderFor = _settings.IsPreVoteOn ? _settings.ElectionTimeoutMin : TimeSpan.Zero,
         };
 

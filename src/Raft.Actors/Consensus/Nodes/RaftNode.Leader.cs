@@ -144,9 +144,8 @@ internal sealed partial class RaftNode
         progress.IsNear = progress.IsNear || _handlers.Parts.Shared.Near.Learn(
             reply.From, _context.Peers.AddressOf(reply.From), leader.State.Pace.IsInTime(progress, Now));
         _machine.Integrity.Comparison.OnAnswer(reply.From, reply.Report);
-        (progress.Preference, progress.ReadsMembers) = (reply.Preference, reply.ReadsMembers);
-        leader.Decisions?.OnAccepted(reply);
-        leader.Versions?.OnAccepted(progress, reply);
+        progress.Preference = reply.Preference;
+        if (leader.Gate.Learn(progress, reply.Features)) leader.Decisions?.CheckReaders();
         progress.IsHasty = reply.KeepsLeaderFor < _settings.ElectionTimeoutMin;
         if (!progress.IsHasty) progress.LeaseRound = Math.Max(progress.LeaseRound, reply.Round);
         progress.CatchUp?.OnMatch(progress.Match, _log.LastIndex, Now);

@@ -20,64 +20,36 @@ internal sealed class LeaderDecisions
     private readonly ProposalQueue _queue;
     private readonly StateMachineLink _machine;
     private readonly LeadershipTransfer _transfer;
+    private readonly VersionGate _gate;
     private readonly Dictionary<long, PendingProposal> _undecided = [];
     private readonly Queue<Decided> _decided = new();
     private List<AdmittedCommand> _admitted = [];
-    private DecisionReaders _readers;
-    private NodeId[] _nonReaders;
+    private MemberReports _members;
     private long _tickets;
-    private bool _isConfirmed;
-    private bool _allReadMoves;
-    private int _format;
     private bool _hasEnded;
 
     public LeaderDecisions(
         NodeContext node, ClusterId cluster, LeaderState leader, ProposalQueue queue, StateMachineLink machine,
-        LeadershipTransfer transfer)
+        LeadershipTransfer transfer, VersionGate gate)
     {
-        (_node, _leader, _queue, _machine, _transfer) = (node, leader, queue, machine, transfer);
+        (_node, _leader, _queue, _machine, _transfer, _gate) = (node, leader, queue, machine, transfer, gate);
         (queue.Decide, queue.IsAwaited) = (OnAdmitted, machine.IsAwaited);
-        (_readers, _nonReaders, _isConfirmed) = (Readers(), NonReaders(), leader.Followers.Count == 0);
-        (var now, _allReadMoves, _format) = (node.Now, AllReadMoves(), MembersFormat());
-        machine.TellDecider(new BeginDeciding(leader.Term, cluster, leader.Clock.At(now), now, _readers, _nonReaders)
-        {
-            IsConfirmed = _isConfirmed,
-            AllReadMoves = _allReadMoves,
-            MembersFormat = _format,
-        });
+        _members = gate.Reports() with { ConfirmState = leader.Followers.Count == 0 };
+        var now = node.Now;
+        machine.TellDecider(new BeginDeciding(leader.Term, cluster, leader.Clock.At(now), now, _members));
     }
 
     /// <summary>The number of commands that have neither a decision nor a reply yet.</summary>
     public int Undecided => _undecided.Count;
 
-    /// <summary>A follower has answered. An answer to a snapshot does not say what its sender reads.</summary>
-    public void OnAccepted(AppendAccepted reply)
-    {
-        var progress = _leader.Followers[reply.From];
-        var known = (progress.ReadsDecisions, progress.ReadsMoves, progress.MachineVersion);
-        if (!reply.ReadsMembers || known == (reply.ReadsDecisions, reply.ReadsMoves, reply.MachineVersion)) return;
-        progress.MachineVersion = reply.MachineVersion;
-        progress.ReadsMoves = reply.ReadsMoves;
-        progress.ReadsDecisions = reply.ReadsDecisions;
-        CheckReaders();
-    }
-
     /// <summary>Tells the state machine if the members or what they read have changed, or they have confirmed it.</summary>
     public void CheckReaders()
     {
-        var (readers, nonReaders, allReadMoves, format) = (Readers(), NonReaders(), AllReadMoves(), MembersFormat());
-        var isConfirmed = _isConfirmed || _machine.ConfirmedAt >= _leader.FirstIndexOfTerm;
-        if (readers == _readers && nonReaders.SequenceEqual(_nonReaders) && isConfirmed == _isConfirmed
-            && allReadMoves == _allReadMoves && format == _format)
-            return;
-        (_readers, _nonReaders, _isConfirmed, _allReadMoves) = (readers, nonReaders, isConfirmed, allReadMoves);
-        _format = format;
-        _machine.TellDecider(new ReadersChanged(readers, nonReaders)
-        {
-            IsConfirmed = isConfirmed,
-            AllReadMoves = allReadMoves,
-            MembersFormat = format,
-        });
+        var isConfirmed = _members.ConfirmState || _machine.ConfirmedAt >= _leader.FirstIndexOfTerm;
+        var members = _gate.Reports() with { ConfirmState = isConfirmed };
+        if (members.IsSameAs(_members)) return;
+        _members = members;
+        _machine.TellDecider(members);
     }
 
     /// <summary>A decision of an earlier term rests on a state that other leaders may have changed since.</summary>
@@ -146,26 +118,5 @@ internal sealed class LeaderDecisions
         }
 
         replies?.Send();
-    }
-
-    private NodeId[] NonReaders() =>
-        [.. _leader.Followers.Where(one => one.Value is { Removed: null, ReadsDecisions: not true }).Select(one => one.Key)];
-
-    private bool AllReadMoves() => _leader.Followers.Values.All(progress => progress.Removed is not null || progress.ReadsMoves);
-
-    private int MembersFormat() => _leader.Followers.Values.Where(progress => progress.Removed is null)
-        .Select(progress => progress.MachineVersion ?? 0).Append(_machine.LatestVersion).Min();
-
-    private DecisionReaders Readers()
-    {
-        var readers = DecisionReaders.All;
-        foreach (var progress in _leader.Followers.Values)
-        {
-            if (progress.Removed is not null) continue;
-            if (progress.ReadsDecisions == false) return DecisionReaders.SomeCannot;
-            if (progress.ReadsDecisions is null) readers = DecisionReaders.Unknown;
-        }
-
-        return readers;
     }
 }

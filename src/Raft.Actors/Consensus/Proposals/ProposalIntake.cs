@@ -11,7 +11,7 @@ namespace Raft.Actors.Proposals;
 /// <summary>Accepts the proposals for which a leader has room, and refuses the others.</summary>
 internal sealed class ProposalIntake(
     NodeContext node, IRaftState state, LeaderState leader, ProposalQueue queue, StateMachineLink machine, LeaderReads reads,
-    LeadershipTransfer transfer, LeaderDecisions? decisions, VersionGate? versions)
+    LeadershipTransfer transfer, LeaderDecisions? decisions, VersionGate gate)
 {
     public void OnPropose(Propose propose)
     {
@@ -38,9 +38,9 @@ internal sealed class ProposalIntake(
                 Refuse(proposal, new ReadOnly(proposal.RequestId, noSpace) { LacksSpace = true }, "no-space");
             else if (machine.Leases?.Refusal(proposal) is { } tooMany)
                 Refuse(proposal, new ReadOnly(proposal.RequestId, tooMany) { LacksSpace = true }, "no-space");
-            else if (versions?.Refusal(proposal) is { } tooNew)
+            else if (gate.Refusal(proposal) is { } tooNew)
                 Refuse(proposal, tooNew, "version");
-            else if (machine.IsLagging || !queue.TryEnqueue(versions?.Admit(proposal) ?? proposal, node.Sender))
+            else if (machine.IsLagging || !queue.TryEnqueue(gate.Admit(proposal), node.Sender))
                 Refuse(proposal, new Overloaded(proposal.RequestId), "overloaded");
         }
 

@@ -1,4 +1,5 @@
 using Raft.Actors.Applying;
+using Raft.Actors.Deciding;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replication;
 using Raft.Actors.Runtime;
@@ -10,29 +11,45 @@ using Raft.Actors.Transfers;
 namespace Raft.Actors.Proposals;
 
 /// <summary>
-/// Raises the version of a state machine once all members can apply it, and until then refuses the commands that need it
-/// (docs/design/store.md). A group stays as it is until such a command arrives, so an upgrade can be undone.
+/// Knows which features the members have, so that a leader appends nothing that one of them would misread. It raises the version
+/// of a state machine once all members can apply it, and until then refuses the commands that need it (docs/design/store.md). A
+/// group stays as it is until such a command arrives, so an upgrade can be undone.
 /// </summary>
 internal sealed class VersionGate(
-    NodeContext node, IRaftState state, LeaderState leader, ILeaderLog log, StateMachineLink machine,
-    IVersionedStateMachine versions, LeadershipTransfer transfer)
+    NodeContext node, IRaftState state, LeaderState leader, ILeaderLog log, StateMachineLink machine, LeadershipTransfer transfer)
 {
     private readonly TimeSpan _electedAt = node.Now;
+    private readonly IVersionedStateMachine? _versions = machine.Versioned;
 
     /// <summary>What earlier leaders have heard from the members. It stands for those that this one does not hear.</summary>
     private readonly (int Version, LogIndex MembersAt) _inherited = machine.Reported;
     private int _announced;
 
-    /// <summary>
-    /// A follower has answered. An answer to a snapshot looks like that of the first release: it says nothing of what its sender
-    /// reads.
-    /// </summary>
-    public void OnAccepted(Progress progress, AppendAccepted reply)
+    /// <summary>Records the features in a follower's acknowledgement, and returns whether they have changed.</summary>
+    public bool Learn(Progress progress, FeatureSet? features)
     {
-        if (!reply.ReadsMembers || machine.Version >= versions.LatestVersion || progress.MachineVersion == reply.MachineVersion)
-            return;
-        progress.MachineVersion = reply.MachineVersion;
-        Share();
+        progress.ReportsFeatures = features is not null;
+        if (features is null || features == progress.Features) return false;
+        progress.Features = features;
+        if (machine.Version < _versions?.LatestVersion) Share();
+        return true;
+    }
+
+    /// <summary>Sums up the features for a state machine that decides, which chooses by itself when to use them.</summary>
+    public MemberReports Reports()
+    {
+        var (common, readers, nonReaders) = (machine.Features, DecisionReaders.All, Array.Empty<NodeId>());
+        foreach (var (member, progress) in leader.Followers)
+        {
+            if (progress.Removed is not null) continue;
+            common = common.Intersect(progress.Features ?? default);
+            if (progress.Features?.Has(Features.Decisions) == true) continue;
+            nonReaders = [.. nonReaders, member];
+            if (progress.Features is not null) readers = DecisionReaders.SomeCannot;
+            else if (readers == DecisionReaders.All) readers = DecisionReaders.Unknown;
+        }
+
+        return new MemberReports(common, readers, nonReaders);
     }
 
     /// <summary>
@@ -41,7 +58,7 @@ internal sealed class VersionGate(
     /// </summary>
     public void Share()
     {
-        var shared = versions.LatestVersion;
+        var shared = _versions?.LatestVersion ?? 0;
         while (shared > machine.Version && Lacking(shared) is not null) shared--;
         leader.MembersVersion = shared > machine.Version ? shared : 0;
         machine.Reported = (leader.MembersVersion, state.Members.History.ChangedAt);
@@ -56,7 +73,7 @@ internal sealed class VersionGate(
         // A new leader may lack answers and entries that are about to arrive. Its client then asks again.
         if (machine.LastApplied.Next() < leader.FirstIndexOfTerm || node.Now - _electedAt < node.Settings.ElectionTimeoutMax)
             return new NotLeader(proposal.RequestId);
-        return leader.Followers[member] is { MachineVersion: not null } or { Round: > 0, ReadsMembers: false }
+        return leader.Followers[member] is { Features: not null } or { Round: > 0, ReportsFeatures: false }
             ? new RequestRefused(
                 proposal.RequestId, $"{feature} need this release on all members, but {member} runs an earlier one. Upgrade it.")
             : new ReadOnly(
@@ -78,13 +95,13 @@ internal sealed class VersionGate(
         var origin = proposal.Origin is KeyedCommand keyed
             ? keyed with { Decided = Digest.Read(CommandHash.Of(proposal.Command.Span).ToBytes()) }
             : proposal.Origin;
-        return proposal with { Command = versions.Mark(proposal.Command, wish.Version), Origin = origin };
+        return proposal with { Command = _versions!.Mark(proposal.Command, wish.Version), Origin = origin };
     }
 
     /// <returns>Null if the state has the version already.</returns>
     private VersionWish? WishOf(Proposal proposal) =>
-        proposal.Kind == EntryKind.Command && machine.Version < versions.LatestVersion
-        && versions.WishOf(proposal.Command.Span) is var wish && wish.Version > machine.Version
+        proposal.Kind == EntryKind.Command && machine.Version < _versions?.LatestVersion
+        && _versions.WishOf(proposal.Command.Span) is var wish && wish.Version > machine.Version
             ? wish
             : null;
 
@@ -96,8 +113,8 @@ internal sealed class VersionGate(
         foreach (var (member, progress) in leader.Followers)
         {
             if (progress.Removed is not null) continue;
-            if (progress.MachineVersion < version) return member;
-            if (progress.MachineVersion is null && !isInherited) silent ??= member;
+            if (progress.Features?.Version < version) return member;
+            if (progress.Features is null && !isInherited) silent ??= member;
         }
 
         return silent;

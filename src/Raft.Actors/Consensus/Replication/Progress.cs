@@ -69,17 +69,11 @@ internal sealed class Progress
     /// <summary>Whether the follower has acknowledged a batch quickly (<see cref="BatchPace"/>).</summary>
     public bool IsNear { get; set; }
 
-    /// <summary>Whether the follower can read entries that change the members.</summary>
-    public bool ReadsMembers { get; set; }
+    /// <summary>What the follower can apply; null until it has said so.</summary>
+    public FeatureSet? Features { get; set; }
 
-    /// <summary>Whether the follower's state machine can apply decisions; null until it has said so or not.</summary>
-    public bool? ReadsDecisions { get; set; }
-
-    /// <summary>Whether it has said that it can also apply moves.</summary>
-    public bool ReadsMoves { get; set; }
-
-    /// <summary>The newest version of commands that the follower can apply; null until it has said so.</summary>
-    public int? MachineVersion { get; set; }
+    /// <summary>Whether its newest acknowledgement said so. If not, it may run the first release.</summary>
+    public bool ReportsFeatures { get; set; }
 
     /// <summary>For a learner that gets a vote: whether it has caught up; otherwise null.</summary>
     public CatchUp? CatchUp { get; set; }

@@ -109,7 +109,7 @@ internal sealed class LeaderState
         var former = Followers[follower];
         var fresh = NewProgress(lastIndex, now);
         (fresh.IsVoter, fresh.IsOutgoing) = (former.IsVoter, former.IsOutgoing);
-        (fresh.ReadsMembers, fresh.Removed) = (former.ReadsMembers, former.Removed);
+        (fresh.ReportsFeatures, fresh.Removed) = (former.ReportsFeatures, former.Removed);
         if (former.CatchUp is not null) fresh.CatchUp = new CatchUp(_settings.ElectionTimeoutMin, lastIndex, now);
         return Followers[follower] = fresh;
     }
@@ -179,7 +179,7 @@ internal sealed class LeaderState
     {
         foreach (var (id, progress) in Followers)
         {
-            if (!progress.ReadsMembers && IsHeard(id, now)) return id;
+            if (!progress.ReportsFeatures && IsHeard(id, now)) return id;
         }
 
         return null;

@@ -61,19 +61,10 @@ internal sealed record AppendAccepted(
     LeadershipPreference Preference = LeadershipPreference.Neutral) : RaftRpc(Cluster, From, Term)
 {
     /// <summary>
-    /// Whether the follower can read entries that change the members; false if it has an older version. A leader appends none
-    /// before all voters that answer can.
+    /// What the follower can apply. Null in the answer to a snapshot, and from the first release, which can't read entries that
+    /// change the members. A leader appends none of those before all voters that answer can.
     /// </summary>
-    public bool ReadsMembers { get; init; }
-
-    /// <summary>Whether the follower's state machine can apply decisions; false if it has an older version.</summary>
-    public bool ReadsDecisions { get; init; }
-
-    /// <summary>Whether it can also apply the entries that move actors to another group.</summary>
-    public bool ReadsMoves { get; init; }
-
-    /// <summary>The newest version of commands or decisions that the follower's state machine can apply; 0 for none.</summary>
-    public int MachineVersion { get; init; }
+    public FeatureSet? Features { get; init; }
 
     /// <summary>
     /// How long the follower votes for no other candidate after it has heard the leader: its shortest election timeout. Zero if

@@ -99,10 +99,10 @@ internal static partial class RaftCodec
         MatchIndex = m.MatchIndex.Value,
         Round = m.Round,
         Preference = (int)m.Preference,
-        ReadsMembers = m.ReadsMembers,
-        ReadsDecisions = m.ReadsDecisions,
-        ReadsMoves = m.ReadsMoves,
-        MachineVersion = m.MachineVersion,
+        ReadsMembers = m.Features is not null,
+        ReadsDecisions = m.Features?.Has(Features.Decisions) == true,
+        ReadsMoves = m.Features?.Has(Features.Moves) == true,
+        MachineVersion = m.Features?.Version ?? 0,
         KeepsLeaderTicks = m.KeepsLeaderFor.Ticks,
         Report = ComparisonCodec.ToProto(m.Report),
         HibernationEpoch = m.HibernationEpoch,
@@ -111,13 +111,11 @@ internal static partial class RaftCodec
     private static AppendAccepted FromProto(AppendAcceptedRpc p)
     {
         var (cluster, from, term) = Header(p.Rpc);
+        var flags = (p.ReadsDecisions ? Features.Decisions : Features.None) | (p.ReadsMoves ? Features.Moves : Features.None);
         return new AppendAccepted(
             cluster, from, term, new LogIndex(p.MatchIndex), p.Round, (LeadershipPreference)p.Preference)
         {
-            ReadsMembers = p.ReadsMembers,
-            ReadsDecisions = p.ReadsDecisions,
-            ReadsMoves = p.ReadsMoves,
-            MachineVersion = p.MachineVersion,
+            Features = p.ReadsMembers ? new FeatureSet(flags, p.MachineVersion) : null,
             KeepsLeaderFor = new TimeSpan(p.KeepsLeaderTicks),
             Report = ComparisonCodec.FromProto(p.Report),
             HibernationEpoch = p.HibernationEpoch,

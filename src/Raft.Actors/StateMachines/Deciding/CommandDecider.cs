@@ -51,7 +51,7 @@ internal sealed class CommandDecider(IWaitingStateMachine machine, IActorRef rep
         {
             case DecideCommands decide: _term!.OnAdmitted(decide.Commands); return true;
             case BeginDeciding begin: _term = new DecidingTerm(_deciding!, _state, _turns, settings, begin); return true;
-            case ReadersChanged changed: _term!.OnReaders(changed); return true;
+            case MemberReports members: _term!.OnReports(members); return true;
             case EndDeciding: EndTerm(); return true;
             case BeginLeaderTasks begin: _leaderTasks =
                 new LeaderTaskTerm(_leading!, _context, _state, _turns, settings, begin); return true;

@@ -8,35 +8,8 @@ namespace Raft.Actors.Deciding;
 /// <param name="Cluster">Its cluster.</param>
 /// <param name="LogTime">The log time at the election.</param>
 /// <param name="ElectedAt">The monotonic clock at the election.</param>
-/// <param name="Readers">Whether the other members can read decisions.</param>
-/// <param name="NonReaders">Those that are not known to.</param>
-internal sealed record BeginDeciding(
-    Term Term, ClusterId Cluster, TimeSpan LogTime, TimeSpan ElectedAt, DecisionReaders Readers, NodeId[] NonReaders)
-{
-    /// <inheritdoc cref="IDecidingLeader.IsConfirmed"/>
-    public bool IsConfirmed { get; init; }
-
-    /// <inheritdoc cref="IDecidingLeader.AllReadMoves"/>
-    public bool AllReadMoves { get; init; }
-
-    /// <inheritdoc cref="IDecidingLeader.MembersFormat"/>
-    public int MembersFormat { get; init; }
-}
-
-/// <summary>The leader knows more about the other members.</summary>
-/// <param name="Readers">Whether they can read decisions.</param>
-/// <param name="NonReaders">Those that are not known to.</param>
-internal sealed record ReadersChanged(DecisionReaders Readers, NodeId[] NonReaders)
-{
-    /// <inheritdoc cref="IDecidingLeader.IsConfirmed"/>
-    public bool IsConfirmed { get; init; }
-
-    /// <inheritdoc cref="IDecidingLeader.AllReadMoves"/>
-    public bool AllReadMoves { get; init; }
-
-    /// <inheritdoc cref="IDecidingLeader.MembersFormat"/>
-    public int MembersFormat { get; init; }
-}
+/// <param name="Members">What it knows of the other members. It sends each change as a message of its own.</param>
+internal sealed record BeginDeciding(Term Term, ClusterId Cluster, TimeSpan LogTime, TimeSpan ElectedAt, MemberReports Members);
 
 /// <summary>The leader has stepped down, and has answered the clients of all commands that are not in its log.</summary>
 internal sealed record EndDeciding

@@ -49,28 +49,16 @@ internal sealed class DecidingTerm(
     public long MaxStateBytes => settings.MaxStateBytes;
 
     /// <inheritdoc/>
-    public DecisionReaders Readers { get; private set; } = begin.Readers;
-
-    /// <inheritdoc/>
-    public IReadOnlyList<NodeId> NonReaders { get; private set; } = begin.NonReaders;
-
-    /// <inheritdoc/>
-    public bool IsConfirmed { get; private set; } = begin.IsConfirmed;
-
-    /// <inheritdoc/>
-    public bool AllReadMoves { get; private set; } = begin.AllReadMoves;
-
-    /// <inheritdoc/>
-    public int MembersFormat { get; private set; } = begin.MembersFormat;
+    public MemberReports Members { get; private set; } = begin.Members;
 
     /// <summary>Whether the state machine works on commands.</summary>
     public bool IsWorking => _undecided.Count > 0;
 
-    public void OnReaders(ReadersChanged changed)
+    public void OnReports(MemberReports members)
     {
-        var isNews = Readers != changed.Readers || IsConfirmed != changed.IsConfirmed || MembersFormat != changed.MembersFormat;
-        (Readers, NonReaders, IsConfirmed) = (changed.Readers, changed.NonReaders, changed.IsConfirmed);
-        (AllReadMoves, MembersFormat) = (changed.AllReadMoves, changed.MembersFormat);
+        var isNews = Members.Readers != members.Readers || Members.ConfirmState != members.ConfirmState
+            || Members.Common.Version != members.Common.Version;
+        Members = members;
         if (_hasBegun && isNews) machine.OnReadersChanged();
     }
 

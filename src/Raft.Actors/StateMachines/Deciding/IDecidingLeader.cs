@@ -27,20 +27,8 @@ internal interface IDecidingLeader
     /// <summary>The quota of the state in bytes; 0 for none. The leader checks it only for the commands of clients.</summary>
     long MaxStateBytes { get; }
 
-    /// <summary>Whether the other members can read decisions.</summary>
-    DecisionReaders Readers { get; }
-
-    /// <summary>The members that can't, or have not said so in this term.</summary>
-    IReadOnlyList<NodeId> NonReaders { get; }
-
-    /// <summary>Whether the replicas have compared their states in this term, and no majority has another one.</summary>
-    bool IsConfirmed { get; }
-
-    /// <summary>Whether all other members have said in this term that they can apply moves.</summary>
-    bool AllReadMoves { get; }
-
-    /// <summary>The newest format of decisions that all other members have said in this term that they can apply.</summary>
-    int MembersFormat { get; }
+    /// <inheritdoc cref="MemberReports"/>
+    MemberReports Members { get; }
 
     /// <summary>Whether the group may still remember an idempotency key that was used at this log time or before.</summary>
     bool KeepsKeysFrom(TimeSpan time);
@@ -50,6 +38,17 @@ internal interface IDecidingLeader
 
     /// <summary>Appends a command that has neither a client nor an origin.</summary>
     void Append(ReadOnlyMemory<byte> entry);
+}
+
+/// <summary>What the members have told the leader in this term.</summary>
+/// <param name="Common">The features that all of them have reported.</param>
+/// <param name="Readers">Whether they can read decisions.</param>
+/// <param name="NonReaders">Those that can't, or have not said so.</param>
+/// <param name="ConfirmState">Whether they have compared their states, and no majority differs from the leader.</param>
+internal sealed record MemberReports(FeatureSet Common, DecisionReaders Readers, NodeId[] NonReaders, bool ConfirmState = false)
+{
+    public bool IsSameAs(MemberReports other) =>
+        NonReaders.SequenceEqual(other.NonReaders) && this == other with { NonReaders = NonReaders };
 }
 
 /// <summary>Which voters and learners run a release that reads decisions, by their answers to the leader.</summary>

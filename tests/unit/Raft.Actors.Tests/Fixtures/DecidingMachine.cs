@@ -43,7 +43,7 @@ internal sealed class DecidingMachine(TextMachine texts) : IDecidingStateMachine
         _calls.Enqueue($"begin after {texts.Applied.Count}");
     }
 
-    public void OnReadersChanged() => _calls.Enqueue($"{Leader.Readers}");
+    public void OnReadersChanged() => _calls.Enqueue($"{Leader.Members.Readers}");
 
     public void EndTerm() => _calls.Enqueue("end");
 

@@ -47,11 +47,13 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public DecisionReaders Readers { get; set; } = DecisionReaders.All;
 
-    public IReadOnlyList<NodeId> NonReaders => Readers == DecisionReaders.All ? [] : [new NodeId("n3")];
+    public MemberReports Members => new(
+        new FeatureSet(Features.Decisions | Features.Moves, MembersFormat),
+        Readers,
+        Readers == DecisionReaders.All ? [] : [new NodeId("n3")],
+        IsConfirmed);
 
     public bool IsConfirmed { get; set; } = true;
-
-    public bool AllReadMoves { get; set; } = true;
 
     public int MembersFormat { get; set; } = int.MaxValue;
 

@@ -154,7 +154,7 @@ public sealed class ProposalQueueTests
         leader.TryEnqueue(opening, _ann);
         Assert.Equal(EntryKind.OpenSession, Assert.Single(leader.DrainBatch(new LogIndex(11), TimeSpan.Zero)).Kind);
 
-        foreach (var progress in state.Followers.Values) progress.ReadsMembers = true;
+        foreach (var progress in state.Followers.Values) progress.ReportsFeatures = true;
         leader.TryEnqueue(opening, _ann);
         Assert.Equal(EntryKind.OpenSaltedSession, Assert.Single(leader.DrainBatch(new LogIndex(12), TimeSpan.Zero)).Kind);
     }

@@ -259,13 +259,13 @@ public sealed class DecisionTests : DecidingScenario
     public void The_state_machine_learns_whether_all_members_read_decisions()
     {
         var term = EstablishedLeader();
-        var accepted = Accepted(N2, term) with { ReadsMembers = true };
+        var accepted = Accepted(N2, term) with { Features = default(FeatureSet) };
 
-        N2.Sends(accepted with { ReadsDecisions = true });
+        N2.Sends(accepted with { Features = new(Features.Decisions, 0) });
         Assert.Equal([Begin], Calls);
-        Assert.Equal([N3.Id], Decider.Leader.NonReaders);
+        Assert.Equal([N3.Id], Decider.Leader.Members.NonReaders);
         N3.Sends(accepted with { From = N3.Id });
-        N3.Sends(accepted with { From = N3.Id, ReadsDecisions = true });
+        N3.Sends(accepted with { From = N3.Id, Features = new(Features.Decisions, 0) });
 
         Assert.Equal([Begin, "SomeCannot", "All"], Calls);
     }
@@ -276,7 +276,7 @@ public sealed class DecisionTests : DecidingScenario
         Node();
         N2.Heartbeats(term: 1);
 
-        Assert.True(N2.ExpectsAccepted(match: 0).ReadsDecisions);
+        Assert.True(N2.ExpectsAccepted(match: 0).Features?.Has(Features.Decisions));
     }
 
     [Fact]

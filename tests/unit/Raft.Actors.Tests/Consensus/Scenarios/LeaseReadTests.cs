@@ -197,7 +197,7 @@ public sealed class LeaseReadTests : RaftScenario
         void Accept(Peer peer, long match) =>
             peer.Sends(new AppendAccepted(Cluster, peer.Id, new Term(term), new LogIndex(match), 1)
             {
-                ReadsMembers = true,
+                Features = default(FeatureSet),
                 KeepsLeaderFor = TimeSpan.FromMilliseconds(peer == N3 ? milliseconds : 500),
             });
         AskForLeadership();

@@ -127,7 +127,6 @@ public sealed class StoreLeaderTaskTests : RaftScenario
     private static void Answers(Peer peer, long term, long round, int version) => peer.Sends(
         new AppendAccepted(Cluster, peer.Id, new Term(term), new LogIndex(1), round)
         {
-            ReadsMembers = true,
-            MachineVersion = version,
+            Features = new(Features.None, version),
         });
 }

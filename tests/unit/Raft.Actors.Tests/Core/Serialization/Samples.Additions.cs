@@ -42,13 +42,13 @@ internal static partial class Samples
     private static IReadOnlyList<object> WithVersions(IReadOnlyList<object> earlier) =>
     [
         earlier.OfType<AppendEntries>().First() with { MembersVersion = 2 },
-        earlier.OfType<AppendAccepted>().First() with { MachineVersion = 2 },
+        earlier.OfType<AppendAccepted>().First() with { Features = new(Features.Decisions | Features.Moves, 2) },
         .. earlier,
     ];
 
     /// <summary>What moving slots adds, before the earlier samples.</summary>
     private static IReadOnlyList<object> WithMoves(IReadOnlyList<object> earlier) =>
-        [earlier.OfType<AppendAccepted>().First() with { ReadsMoves = true }, .. earlier];
+        [earlier.OfType<AppendAccepted>().First() with { Features = new(Features.Decisions | Features.Moves, 0) }, .. earlier];
 
     /// <summary>What a state machine that decides adds.</summary>
     private static IEnumerable<object> WithDecisions()
@@ -57,7 +57,7 @@ internal static partial class Samples
         LogEntry[] entries = [.. EntriesOfSessions.SkipLast(1), EntriesOfSessions[^1] with { Origin = keyed }];
         return
         [
-            WithComparisons().OfType<AppendAccepted>().First() with { ReadsDecisions = true },
+            WithComparisons().OfType<AppendAccepted>().First() with { Features = new(Features.Decisions, 0) },
             WithAlarms().OfType<ClientReplies>().First() with { Slow = [8, 9] },
             WithSignatures().OfType<EntriesAppended>().First() with { Entries = ChainLink.Chain(entries, new Digest(1, 2)) },
             new Propose([new Proposal(1, Bytes("put")) { WasSent = true }]),
@@ -152,7 +152,7 @@ internal static partial class Samples
         },
         new AppendAccepted(Cluster, N2, Term7, new LogIndex(302), Round: 41, LeadershipPreference.Avoid)
         {
-            ReadsMembers = true,
+            Features = default(FeatureSet),
             KeepsLeaderFor = TimeSpan.FromMilliseconds(500),
             HibernationEpoch = 1L << 41,
         },
@@ -190,7 +190,7 @@ internal static partial class Samples
         new BootstrapPresence(Plan.Participants[0], Expect: 3) { Joins = true },
         new AppendAccepted(Cluster, N2, Term7, new LogIndex(302), Round: 41, LeadershipPreference.Avoid)
         {
-            ReadsMembers = true,
+            Features = default(FeatureSet),
             KeepsLeaderFor = TimeSpan.FromMilliseconds(500),
         },
         new InstallSnapshot(Cluster, N1, Term7, Last, Length: 1000, Offset: 512, Bytes("state"), Part: 3, Round: 41)
