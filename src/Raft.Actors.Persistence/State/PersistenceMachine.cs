@@ -1,5 +1,6 @@
 using System.Buffers;
 using Google.Protobuf;
+using Raft.Actors.Execution;
 using Raft.Actors.Persistence.Protocol;
 using Raft.Actors.Persistence.Storage;
 using Raft.Actors.StateMachines;
@@ -10,8 +11,7 @@ namespace Raft.Actors.Persistence.State;
 /// The state machine of a group of <c>WithRaftPersistence</c> (docs/design/persistence.md). Its state is in a file that follows
 /// from snapshot and log, and that no other instance reads.
 /// </summary>
-internal sealed class PersistenceMachine
-    : ICapturingStateMachine, ISizedStateMachine, IWaitingStateMachine, ISkippingStateMachine, IDisposable
+internal sealed class PersistenceMachine : ICapturingStateMachine, ISizedStateMachine, IHasCapabilities, IDisposable
 {
     private readonly string _path;
     private Store? _store;
@@ -26,7 +26,7 @@ internal sealed class PersistenceMachine
     public long StateBytes => _store?.Tables.All.Sum(table => table.Bytes) ?? 0;
 
     /// <summary>A skipped command would take acknowledged events away from later ones.</summary>
-    public bool CanSkip => false;
+    public Capabilities Capabilities => new() { Skipping = new(() => false), Waiting = new(TryBeginQuery, Attach, Dispose) };
 
     private Store Store => _store ??= new Store(_path) { Appended = append => _waiting?.OnAppended(append) };
 
@@ -60,11 +60,7 @@ internal sealed class PersistenceMachine
         if (isLast) _waiting?.WakeAll();
     }
 
-    public void Skip(CommandContext context, ReadOnlyMemory<byte> command) => throw new NotSupportedException();
-
     public void Attach(IStateMachineTurns turns) => (_turns, _waiting) = (turns, new WaitingReads(turns));
-
-    public void Detach() => Dispose();
 
     public void Dispose()
     {

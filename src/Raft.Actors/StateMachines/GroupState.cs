@@ -26,6 +26,9 @@ internal sealed class GroupState
         _sessions = new SessionTable(ApplyCommand) { Skips = Skips, WasVoid = () => _isVoid };
     }
 
+    /// <summary>Null if any command can be skipped without telling the state machine.</summary>
+    public SkipPolicy? Skipping { get; init; }
+
     /// <summary>Whether a command has emitted effects since this was last reset.</summary>
     public bool HasEmitted { get; set; }
 
@@ -99,12 +102,12 @@ internal sealed class GroupState
 
     private bool Skips(LogEntry entry)
     {
-        if (!_guards.Calls.Skips(entry, canSkip: _machine is not ISkippingStateMachine { CanSkip: false })) return false;
+        if (!_guards.Calls.Skips(entry, canSkip: Skipping?.CanSkip() != false)) return false;
         _guards.Hashes.AddSkip(entry.Index);
-        if (_machine is ISkippingStateMachine skipping)
+        if (Skipping?.OnSkipped is { } onSkipped)
         {
             var context = ContextOf(entry);
-            skipping.Skip(context, entry.Command);
+            onSkipped(context, entry.Command);
             KeepEffects(context);
         }
 
@@ -137,3 +140,8 @@ internal sealed class GroupState
         HasEmitted |= context.Emitted.Count > 0;
     }
 }
+
+/// <summary>How a state machine treats a command that an operator wants skipped.</summary>
+/// <param name="CanSkip">Whether the next command can be skipped. It depends on the log alone, so all nodes agree.</param>
+/// <param name="OnSkipped">Takes note of it without running the user's code, to recognise its repetitions.</param>
+internal sealed record SkipPolicy(Func<bool> CanSkip, Action<CommandContext, ReadOnlyMemory<byte>>? OnSkipped = null);

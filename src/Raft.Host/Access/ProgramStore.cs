@@ -1,11 +1,9 @@
 using System.Buffers;
 using Google.Protobuf;
-using Raft.Actors.Configuration;
+using Raft.Actors.Execution;
 using Raft.Actors.Protocol;
-using Raft.Actors.Runtime;
 using Raft.Actors.StateMachines;
 using Raft.Actors.StateMachines.KeyValue;
-using Raft.Actors.Telemetry;
 using Raft.Host.Access.Proto;
 using Operation = Raft.Host.Access.Proto.StoreCommand.OperationOneofCase;
 
@@ -15,9 +13,7 @@ namespace Raft.Host.Access;
 /// The state machine of the program: the key-value store, and the tokens and the audit trail of its API. A snapshot has those
 /// before the keys.
 /// </summary>
-internal sealed class ProgramStore
-    : ICapturingStateMachine, ISizedStateMachine, ICanonicalStateMachine, IVersionedStateMachine, ILeadingStateMachine,
-        ILimitedStateMachine
+internal sealed class ProgramStore : ICapturingStateMachine, ISizedStateMachine, ICanonicalStateMachine, IHasCapabilities
 {
     private static readonly MessageParser<AccessQuery> QueryParser = AccessQuery.Parser.WithDiscardUnknownFields(true);
 
@@ -26,15 +22,13 @@ internal sealed class ProgramStore
 
     public long StateBytes => _keys.StateBytes;
 
-    public int Version => Versions.Version;
+    public Capabilities Capabilities => OfKeys with
+    {
+        Versions = OfKeys.Versions! with { WishOf = WishOf },
+        ReadLimits = _ => [new(LimitNames.Tokens, _access.TokenCount, AccessState.MaxTokens)],
+    };
 
-    public int LatestVersion => Versions.LatestVersion;
-
-    public ILeaseCounts Counts => LeaderTasks.Counts;
-
-    private IVersionedStateMachine Versions => _keys;
-
-    private ILeadingStateMachine LeaderTasks => _keys;
+    private Capabilities OfKeys => ((IHasCapabilities)_keys).Capabilities;
 
     /// <summary>Describes a command for people who read the log; never throws.</summary>
     public static string Describe(ReadOnlyMemory<byte> command) => Parse(command).OperationCase switch
@@ -54,26 +48,11 @@ internal sealed class ProgramStore
     };
 
     /// <summary>Earlier releases would reject a token with long prefixes, and their state would differ.</summary>
-    public VersionWish WishOf(ReadOnlySpan<byte> command) =>
+    private static VersionWish WishOf(ReadOnlySpan<byte> command) =>
         StoreVersions.FirstField(command) == StoreCommand.CreateTokenFieldNumber
         && Parse(command.ToArray()).CreateToken is { Prefixes.Count: > 0 }
             ? new VersionWish(StoreVersions.Coordinates, "Tokens with prefixes")
-            : Versions.WishOf(command);
-
-    public ReadOnlyMemory<byte> Mark(ReadOnlyMemory<byte> command, int version) => Versions.Mark(command, version);
-
-    public IEnumerable<LimitUse> ReadLimits(RaftSettings settings) =>
-        [new(LimitNames.Tokens, _access.TokenCount, AccessState.MaxTokens)];
-
-    public bool GrantsLease(ReadOnlyMemory<byte> command) => LeaderTasks.GrantsLease(command);
-
-    public bool IsForLeader(ReadOnlySpan<byte> query) => LeaderTasks.IsForLeader(query);
-
-    public ILeaderTasks Lead(ILeaderTerm term) => LeaderTasks.Lead(term);
-
-    public bool MayWait(ReadOnlySpan<byte> query) => LeaderTasks.MayWait(query);
-
-    public bool TryBeginQuery(ReadOnlyMemory<byte> query, IPendingQuery pending) => LeaderTasks.TryBeginQuery(query, pending);
+            : StoreVersions.WishOf(command);
 
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
     {
@@ -115,7 +94,7 @@ internal sealed class ProgramStore
     private WriteOutcome CreateToken(StoreCommand command)
     {
         _keys.Raise(command.Version);
-        return _access.Create(command.CreateToken, isUpgraded: Version >= StoreVersions.Coordinates);
+        return _access.Create(command.CreateToken, isUpgraded: _keys.Version >= StoreVersions.Coordinates);
     }
 
     private static StoreCommand Parse(ReadOnlyMemory<byte> command) =>

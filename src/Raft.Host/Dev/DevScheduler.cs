@@ -2,9 +2,9 @@ using Akka.Actor.Internal;
 using Akka.Configuration;
 using Akka.Event;
 using Raft.Actors.Clients;
+using Raft.Actors.Execution;
 using Raft.Actors.Nodes;
 using Raft.Actors.Remote.Dispatching;
-using Raft.Actors.StateMachines;
 
 namespace Raft.Host.Dev;
 

@@ -1,10 +1,9 @@
 using System.Buffers;
 using Google.Protobuf;
-using Raft.Actors.Configuration;
 using Raft.Actors.Deciding;
 using Raft.Actors.Effects;
+using Raft.Actors.Execution;
 using Raft.Actors.Protocol;
-using Raft.Actors.Runtime;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Kinds;
@@ -18,9 +17,7 @@ namespace Raft.ReplicatedActors.Activations;
 /// The state machine of a group of actors. The leader runs the handler of a command and appends what came out; all nodes store
 /// that. Only the entries before the version upgrade have the commands themselves.
 /// </summary>
-internal sealed class ActorStateMachine
-    : ICapturingStateMachine, ISkippingStateMachine, ISizedStateMachine, IDecidingStateMachine, IPartlyCanonicalStateMachine,
-        ILimitedStateMachine
+internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMachine, IDecidingStateMachine, IHasCapabilities
 {
     private readonly ActorCatalog _catalog;
     private readonly int _maxActive;
@@ -98,7 +95,6 @@ internal sealed class ActorStateMachine
     /// <summary>All actors with their states, ordered by their keys.</summary>
     public IEnumerable<(string Key, ActorRecord Record)> Actors => _store.Actors.All;
 
-    /// <inheritdoc/>
     public LogIndex ComparesAt { get; private set; }
 
     /// <inheritdoc/>
@@ -107,8 +103,15 @@ internal sealed class ActorStateMachine
     /// <inheritdoc/>
     public long StateBytes => _store.Bytes;
 
-    /// <summary>A decision runs no handler, and without it all later ones of its actor would be void.</summary>
-    public bool CanSkip => !_store.LogsDecisions;
+    public Capabilities Capabilities => new()
+    {
+        // A decision runs no handler, and without it all later ones of its actor would be void.
+        Skipping = new(CanSkip: () => !_store.LogsDecisions, Skip),
+        Waiting = new(TryBeginQuery, Attach, Detach),
+        CaptureCanonical = CaptureCanonical,
+        ComparesAt = () => ComparesAt,
+        ReadLimits = _ => ReadLimits(),
+    };
 
     private bool IsCompared => ComparesAt > LogIndex.Zero && ComparesAt == LastApplied;
 
@@ -180,7 +183,6 @@ internal sealed class ActorStateMachine
         return answer.ToByteArray();
     }
 
-    /// <inheritdoc/>
     public bool TryBeginQuery(ReadOnlyMemory<byte> query, IPendingQuery pending)
     {
         if (_node is not { } node || Entries.ParseQuery(query) is not { } parsed) return false;
@@ -196,7 +198,6 @@ internal sealed class ActorStateMachine
     /// <inheritdoc/>
     public IStateCapture Capture() => _store.Capture();
 
-    /// <inheritdoc/>
     public IStateCapture? CaptureCanonical() => _store.LogsDecisions || IsCompared ? _store.Capture() : null;
 
     /// <inheritdoc/>
@@ -210,7 +211,6 @@ internal sealed class ActorStateMachine
         if (isLast) _restoration.End();
     }
 
-    /// <inheritdoc/>
     public void Attach(IStateMachineTurns turns)
     {
         var scheduler = new ActivationScheduler(_catalog, _host, turns, _onFailure) { Shapes = _store.Shapes };
@@ -225,7 +225,6 @@ internal sealed class ActorStateMachine
     /// <inheritdoc/>
     public void Attach(Outbox outbox) => _node!.Value.Shapes.Outbox = outbox;
 
-    /// <inheritdoc/>
     public void Detach()
     {
         EndTerm();
@@ -280,8 +279,7 @@ internal sealed class ActorStateMachine
         if (Entries.ParseCommand(decision)?.Decision is { } lost) OnSettled(lost, isApplied: false);
     }
 
-    /// <inheritdoc/>
-    public IEnumerable<LimitUse> ReadLimits(RaftSettings settings) =>
+    public IEnumerable<LimitUse> ReadLimits() =>
     [
         new(LimitNames.AnsweredCalls, _store.Calls.Count, AnsweredCalls.MaxCalls),
         new(LimitNames.AnsweredBytes, _store.Calls.OutcomeBytes, AnsweredCalls.MaxBytes),

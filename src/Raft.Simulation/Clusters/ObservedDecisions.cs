@@ -1,13 +1,12 @@
 using Raft.Actors.Deciding;
 using Raft.Actors.Effects;
 using Raft.Actors.Protocol;
-using Raft.Actors.StateMachines;
 
 namespace Raft.Simulation.Clusters;
 
 /// <summary>Wraps a state machine that decides, and shows the checks what it is asked and what it appends.</summary>
 internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? node, IDecidingStateMachine machine)
-    : ObservedStateMachine(group, node, machine), IDecidingStateMachine, IPartlyCanonicalStateMachine
+    : ObservedStateMachine(group, node, machine), IDecidingStateMachine
 {
     private readonly SimulatedNode? _node = node;
     private readonly IDecidingStateMachine _machine = machine;
@@ -21,17 +20,9 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
 
     public int LatestFormat => _machine.LatestFormat;
 
-    public LogIndex ComparesAt => (_machine as IPartlyCanonicalStateMachine)?.ComparesAt ?? LogIndex.Zero;
-
-    public IStateCapture? CaptureCanonical() => (_machine as IPartlyCanonicalStateMachine)?.CaptureCanonical();
-
-    public void Attach(IStateMachineTurns turns) => _machine.Attach(turns);
-
     public void Attach(Outbox outbox) => _machine.Attach(outbox);
 
     public bool IsAwaited(ReadOnlyMemory<byte> command) => _machine.IsAwaited(command);
-
-    public void Detach() => _machine.Detach();
 
     public void BeginTerm(IDecidingLeader leader) => _machine.BeginTerm(_leader = new Leader(_node, leader));
 
@@ -47,8 +38,6 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
     }
 
     public void OnNotApplied(ReadOnlyMemory<byte> decision) => _machine.OnNotApplied(decision);
-
-    public bool TryBeginQuery(ReadOnlyMemory<byte> query, IPendingQuery pending) => _machine.TryBeginQuery(query, pending);
 
     private sealed class Leader(SimulatedNode? node, IDecidingLeader leader) : IDecidingLeader
     {

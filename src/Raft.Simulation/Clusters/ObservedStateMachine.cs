@@ -1,9 +1,9 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using Raft.Actors.Deciding;
+using Raft.Actors.Execution;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
-using Raft.Actors.Telemetry;
 
 namespace Raft.Simulation.Clusters;
 
@@ -12,7 +12,7 @@ namespace Raft.Simulation.Clusters;
 /// restored state contains.
 /// </summary>
 internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, IStateMachine inner)
-    : ICapturingStateMachine, ISizedStateMachine
+    : ICapturingStateMachine, ISizedStateMachine, IHasCapabilities
 {
     private readonly IStateMachine _machine = inner;
     private LogIndex _lastCommand = LogIndex.Zero;
@@ -23,24 +23,27 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
 
     public long StateBytes => (_machine as ISizedStateMachine)?.StateBytes ?? 0;
 
-    /// <summary>
-    /// Wraps a new state machine of the workload. The wrapper is canonical, or decides, if that one does.
-    /// </summary>
+    /// <summary>Those of the user's state machine. A store has its leader tasks only if the workload asks for them.</summary>
+    public Capabilities Capabilities
+    {
+        get
+        {
+            var own = Capabilities.Of(_machine) with { Skipping = null, ReadLimits = null };
+            if (own.Leading is not null && !group.Workload.HasLeaderTasks) own = new Capabilities();
+            return _machine is ICanonicalStateMachine ? own with { CaptureCanonical = Capture } : own;
+        }
+    }
+
+    /// <summary>Wraps a new state machine of the workload.</summary>
     public static ObservedStateMachine Create(NodeMachine machine)
     {
         var (group, node) = (machine.Group, machine as SimulatedNode);
         var inner = group.Workload is IHostedWorkload hosted
             ? hosted.CreateStateMachine(machine)
             : group.Workload.CreateStateMachine();
-        return inner switch
-        {
-            IDecidingStateMachine deciding => new ObservedDecisions(group, node, deciding),
-            IVersionedStateMachine versions and ILeadingStateMachine tasks and ICanonicalStateMachine
-                when group.Workload.HasLeaderTasks => new Leading(group, node, versions, tasks),
-            ICanonicalStateMachine => new Canonical(group, node, inner),
-            IWaitingStateMachine waiting => new Waiting(group, node, waiting),
-            _ => new ObservedStateMachine(group, node, inner),
-        };
+        return inner is IDecidingStateMachine deciding
+            ? new ObservedDecisions(group, node, deciding)
+            : new ObservedStateMachine(group, node, inner);
     }
 
     public bool NeedsSpace(ReadOnlyMemory<byte> command) => (_machine as ISizedStateMachine)?.NeedsSpace(command) ?? true;
@@ -79,51 +82,6 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
     private void OnCaptured(LogIndex lastCommand, ReadOnlySpan<byte> bytes)
     {
         if (node is not null) group.Observer.OnSnapshot(node.View, lastCommand, bytes, restored: null);
-    }
-
-    private sealed class Canonical(SimulatedGroup group, SimulatedNode? node, IStateMachine inner)
-        : ObservedStateMachine(group, node, inner), ICanonicalStateMachine;
-
-    private sealed class Waiting(SimulatedGroup group, SimulatedNode? node, IWaitingStateMachine inner)
-        : ObservedStateMachine(group, node, inner), IWaitingStateMachine
-    {
-        private readonly IWaitingStateMachine _waiting = inner;
-
-        public void Attach(IStateMachineTurns turns) => _waiting.Attach(turns);
-
-        public void Detach() => _waiting.Detach();
-
-        public bool MayWait(ReadOnlySpan<byte> query) => _waiting.MayWait(query);
-
-        public bool TryBeginQuery(ReadOnlyMemory<byte> query, IPendingQuery pending) => _waiting.TryBeginQuery(query, pending);
-    }
-
-    private sealed class Leading(
-        SimulatedGroup group, SimulatedNode? node, IVersionedStateMachine versions, ILeadingStateMachine tasks)
-        : ObservedStateMachine(group, node, tasks), ICanonicalStateMachine, IVersionedStateMachine, ILeadingStateMachine
-    {
-        private readonly ILeadingStateMachine _leaderTasks = tasks;
-
-        public int Version => versions.Version;
-
-        public int LatestVersion => versions.LatestVersion;
-
-        public ILeaseCounts Counts => _leaderTasks.Counts;
-
-        public VersionWish WishOf(ReadOnlySpan<byte> command) => versions.WishOf(command);
-
-        public ReadOnlyMemory<byte> Mark(ReadOnlyMemory<byte> command, int version) => versions.Mark(command, version);
-
-        public bool GrantsLease(ReadOnlyMemory<byte> command) => _leaderTasks.GrantsLease(command);
-
-        public bool IsForLeader(ReadOnlySpan<byte> query) => _leaderTasks.IsForLeader(query);
-
-        public ILeaderTasks Lead(ILeaderTerm term) => _leaderTasks.Lead(term);
-
-        public bool MayWait(ReadOnlySpan<byte> query) => _leaderTasks.MayWait(query);
-
-        public bool TryBeginQuery(ReadOnlyMemory<byte> query, IPendingQuery pending) =>
-            _leaderTasks.TryBeginQuery(query, pending);
     }
 
     private sealed class ObservedCapture(ObservedStateMachine machine, IStateCapture capture) : IStateCapture

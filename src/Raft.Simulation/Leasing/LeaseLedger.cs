@@ -37,7 +37,7 @@ internal sealed class LeaseLedger(SimulatedGroup group)
 
     public int Alive => _alive.Count + Keys.Alive;
 
-    private int Version => ((IVersionedStateMachine)_store).Version;
+    private int Version => _store.Version;
 
     /// <returns>Whether no node has applied the entry before.</returns>
     public bool OnApplied(CommandContext context, ReadOnlyMemory<byte> bytes)

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Raft.Actors.Configuration;
-using Raft.Actors.Deciding;
+using Raft.Actors.Execution;
 using Raft.Actors.Integrity;
 using Raft.Actors.Protocol;
 using Raft.Actors.Runtime;
@@ -29,7 +29,6 @@ internal sealed class StateMachineLink(
     private SnapshotRestoring? _restoring;
     private StoredSnapshot? _toRestore;
     private EntriesReapplying? _reapplying;
-    private IDecidingStateMachine? _deciding;
     private Exception? _failure;
 
     /// <summary>The newest entry that the state machine has applied.</summary>
@@ -39,7 +38,7 @@ internal sealed class StateMachineLink(
     public bool HasTimers { get; private set; }
 
     /// <summary>Whether the state machine decides commands before the log.</summary>
-    public bool Decides => _deciding is not null;
+    public bool Decides => Capabilities.Deciding is not null;
 
     /// <summary>Whether the state machine has tasks while its node leads.</summary>
     public bool HasLeaderTasks => Leases is not null;
@@ -47,13 +46,11 @@ internal sealed class StateMachineLink(
     /// <summary>Whether there is room for more leases; null if the state machine has none.</summary>
     public LeaseLimit? Leases { get; private set; }
 
-    /// <summary>The state machine; null if it has no versions.</summary>
-    public IVersionedStateMachine? Versioned { get; private set; }
+    /// <summary>What the state machine can do.</summary>
+    public Capabilities Capabilities { get; private set; } = new();
 
     /// <summary>What this replica can apply.</summary>
-    public FeatureSet Features => new(
-        Decides ? Protocol.Features.Decisions | Protocol.Features.Moves : default,
-        Versioned?.LatestVersion ?? _deciding?.LatestFormat ?? 0);
+    public FeatureSet Features { get; private set; }
 
     /// <summary>The version of its state after the newest applied entry.</summary>
     public int Version { get; private set; }
@@ -111,29 +108,28 @@ internal sealed class StateMachineLink(
     public IReadOnlyList<LogIndex> WithoutChanges(IEnumerable<LogEntry> entries) =>
         changes.WithoutChanges(entries.Where(e => e.Kind == EntryKind.Command && e.Index <= LastApplied).Select(e => e.Index));
 
-    /// <inheritdoc cref="IDecidingStateMachine.IsAwaited"/>
-    public bool IsAwaited(ReadOnlyMemory<byte> command) => _deciding?.IsAwaited(command) == true;
-
     /// <summary>Starts the state machine's actor as a child of the node.</summary>
     public void Start(IActorContext context)
     {
         // A state machine writes a little more than it is asked for, and the journal would need a second event for the rest.
         var partBytes = Math.Max(1, settings.SnapshotChunkBytes / 8 * 7);
         var empty = machine();
-        Quota.Machine = empty as ISizedStateMachine;
+        Capabilities = Capabilities.Of(empty);
+        Features = Capabilities.Deciding is { } deciding
+            ? new(Protocol.Features.Decisions | Protocol.Features.Moves, deciding.LatestFormat)
+            : new(Protocol.Features.None, Capabilities.Versions?.Latest ?? 0);
+        Quota.Machine = Capabilities.Sized;
         telemetry.Gauges.Alarms = integrity;
-        _deciding = empty as IDecidingStateMachine;
-        Versioned = empty as IVersionedStateMachine;
-        Leases = empty is ILeadingStateMachine leading ? new LeaseLimit(leading, settings.MaxLeases) : null;
-        telemetry.Gauges.Leases = Leases?.Counts;
-        var decider = empty is IWaitingStateMachine waiting ? new CommandDecider(waiting, context.Parent, settings) : null;
+        Leases = Capabilities.Leading is { } leading ? new LeaseLimit(leading, settings.MaxLeases) : null;
+        telemetry.Gauges.Leases = Capabilities.Leading?.Counts;
+        var decider = Capabilities.Waiting is null ? null : new CommandDecider(Capabilities, context.Parent, settings);
         telemetry.Limits.Add(this, () =>
         [
             new(LimitNames.StateBytes, Quota.StateBytes, Quota.Machine is null ? 0 : settings.MaxStateBytes),
             new(LimitNames.PendingReads, Unanswered, settings.MaxPendingReads),
             .. Leases?.ReadLimits() ?? [],
             .. decider?.ReadLimits() ?? [],
-            .. (empty as ILimitedStateMachine)?.ReadLimits(settings) ?? [],
+            .. Capabilities.ReadLimits?.Invoke(settings) ?? [],
         ]);
         var actor = StateMachineActor.Props(
             empty, settings.Group, context.Parent, settings.MaxAppendBytes, partBytes, telemetry, changes, integrity.Guards,

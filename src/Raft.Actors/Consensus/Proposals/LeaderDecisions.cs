@@ -33,7 +33,7 @@ internal sealed class LeaderDecisions
         LeadershipTransfer transfer, VersionGate gate)
     {
         (_node, _leader, _queue, _machine, _transfer, _gate) = (node, leader, queue, machine, transfer, gate);
-        (queue.Decide, queue.IsAwaited) = (OnAdmitted, machine.IsAwaited);
+        (queue.Decide, queue.IsAwaited) = (OnAdmitted, machine.Capabilities.Deciding!.IsAwaited);
         _members = gate.Reports() with { ConfirmState = leader.Followers.Count == 0 };
         var now = node.Now;
         machine.TellDecider(new BeginDeciding(leader.Term, cluster, leader.Clock.At(now), now, _members));

@@ -1,11 +1,11 @@
 using Raft.Actors.Applying;
 using Raft.Actors.Deciding;
+using Raft.Actors.Execution;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replication;
 using Raft.Actors.Runtime;
 using Raft.Actors.Sessions;
 using Raft.Actors.State;
-using Raft.Actors.StateMachines;
 using Raft.Actors.Transfers;
 
 namespace Raft.Actors.Proposals;
@@ -19,7 +19,7 @@ internal sealed class VersionGate(
     NodeContext node, IRaftState state, LeaderState leader, ILeaderLog log, StateMachineLink machine, LeadershipTransfer transfer)
 {
     private readonly TimeSpan _electedAt = node.Now;
-    private readonly IVersionedStateMachine? _versions = machine.Versioned;
+    private readonly VersionCapability? _versions = machine.Capabilities.Versions;
 
     /// <summary>What earlier leaders have heard from the members. It stands for those that this one does not hear.</summary>
     private readonly (int Version, LogIndex MembersAt) _inherited = machine.Reported;
@@ -31,7 +31,7 @@ internal sealed class VersionGate(
         progress.ReportsFeatures = features is not null;
         if (features is null || features == progress.Features) return false;
         progress.Features = features;
-        if (machine.Version < _versions?.LatestVersion) Share();
+        if (machine.Version < _versions?.Latest) Share();
         return true;
     }
 
@@ -58,7 +58,7 @@ internal sealed class VersionGate(
     /// </summary>
     public void Share()
     {
-        var shared = _versions?.LatestVersion ?? 0;
+        var shared = _versions?.Latest ?? 0;
         while (shared > machine.Version && Lacking(shared) is not null) shared--;
         leader.MembersVersion = shared > machine.Version ? shared : 0;
         machine.Reported = (leader.MembersVersion, state.Members.History.ChangedAt);
@@ -100,7 +100,7 @@ internal sealed class VersionGate(
 
     /// <returns>Null if the state has the version already.</returns>
     private VersionWish? WishOf(Proposal proposal) =>
-        proposal.Kind == EntryKind.Command && machine.Version < _versions?.LatestVersion
+        proposal.Kind == EntryKind.Command && machine.Version < _versions?.Latest
         && _versions.WishOf(proposal.Command.Span) is var wish && wish.Version > machine.Version
             ? wish
             : null;

@@ -1,7 +1,7 @@
 using System.Buffers;
 using Raft.Actors.Configuration;
+using Raft.Actors.Execution;
 using Raft.Actors.Protocol;
-using Raft.Actors.Runtime;
 using Raft.Actors.StateMachines;
 
 namespace Raft.Actors.Catalog;
@@ -12,7 +12,7 @@ namespace Raft.Actors.Catalog;
 /// were down.
 /// </summary>
 internal sealed class GroupCatalog()
-    : RaftStateMachine<CatalogCommand, CatalogResult, CatalogQuery, CatalogPage>(CatalogCodec.Json), ILimitedStateMachine
+    : RaftStateMachine<CatalogCommand, CatalogResult, CatalogQuery, CatalogPage>(CatalogCodec.Json), IHasCapabilities
 {
     /// <summary>The topic of changes of the <see cref="PlacementTable"/>; no group can have this id.</summary>
     private const string TableTopic = "(placement)";
@@ -66,7 +66,9 @@ internal sealed class GroupCatalog()
     }
 
     /// <inheritdoc/>
-    public IEnumerable<LimitUse> ReadLimits(RaftSettings settings) =>
+    public Capabilities Capabilities => new() { ReadLimits = ReadLimits };
+
+    private IEnumerable<LimitUse> ReadLimits(RaftSettings settings) =>
     [
         new(LimitNames.Groups, _entries.Count, settings.MaxGroups),
         new(LimitNames.Processes, Table?.Processes.Count ?? 0, ClusterConfiguration.MaxPlacedMembers),

@@ -8,7 +8,7 @@ namespace Raft.Actors.Deciding;
 /// decisions. Every member is called, and every callback must be made, on the turn of the state machine's actor, so nothing
 /// needs a lock. An exception stops the node, as one of <see cref="IStateMachine.Apply"/> does.
 /// </summary>
-internal interface IDecidingStateMachine : IWaitingStateMachine
+internal interface IDecidingStateMachine : IStateMachine
 {
     /// <summary>
     /// Whether the node shall take a snapshot soon, and keep none of the entries so far. The node resets it on noticing it.

@@ -8,8 +8,8 @@ namespace Raft.Actors.Deciding;
 
 /// <summary>One term of a leader whose state machine has leader tasks: it begins and ends them, and wakes them in time.</summary>
 internal sealed class LeaderTaskTerm(
-    ILeadingStateMachine machine, IActorContext context, GroupState state, StateMachineTurns turns, RaftSettings settings,
-    BeginLeaderTasks begin) : ILeaderTerm
+    Func<ILeaderTerm, ILeaderTasks> lead, IActorContext context, GroupState state, StateMachineTurns turns,
+    RaftSettings settings, BeginLeaderTasks begin) : ILeaderTerm
 {
     /// <summary>A scheduler has a longest delay.</summary>
     private static readonly TimeSpan LongestTimer = TimeSpan.FromHours(1);
@@ -37,7 +37,7 @@ internal sealed class LeaderTaskTerm(
     /// <summary>Before the first entry of its term, a leader's state may lack what others have committed (§8).</summary>
     public void OnApplied(LogEntry entry)
     {
-        if (_leaderTasks is null && entry.Term == Term) _leaderTasks = machine.Lead(this);
+        if (_leaderTasks is null && entry.Term == Term) _leaderTasks = lead(this);
     }
 
     /// <summary>A deposed leader must promise nothing that its successor does not know of, so it must be confirmed.</summary>

@@ -38,6 +38,7 @@ internal static class ActorsArrows
         ("Watching", ["Protocol"]),
         ("StateMachines", ["Protocol", "Effects", "Sessions", "Stacks", "Storage", "Telemetry", "Watching"]),
         ("Deciding", ["Protocol", "Effects", "Log", "Sessions", "StateMachines", "Configuration"]),
+        ("Execution", ["Protocol", "Sessions", "Configuration", "Telemetry", "Watching", "StateMachines", "Deciding"]),
         ("Integrity", ["Protocol", "Quorums", "Configuration", "StateMachines", "Telemetry"]),
 
         // Consensus
@@ -47,14 +48,14 @@ internal static class ActorsArrows
         ("Applying",
         [
             "Protocol", "Events", "Storage", "Configuration", "Telemetry", "StateMachines", "Watching", "Runtime", "Integrity",
-            "Deciding",
+            "Execution",
         ]),
         ("SignedLogs", OfHandlers),
         ("Transfers", OfHandlers),
         ("Readmission", [.. OfHandlers, "Transfers"]),
         ("Snapshots", [.. OfHandlers, "Applying", "SignedLogs", "Readmission"]),
         ("Reads", [.. OfHandlers, "Applying", "Transfers"]),
-        ("Proposals", [.. OfHandlers, "Applying", "Transfers", "Reads", "Deciding"]),
+        ("Proposals", [.. OfHandlers, "Applying", "Transfers", "Reads", "Deciding", "Execution"]),
         ("Hibernation", [.. OfHandlers, "Transfers", "Snapshots", "Reads", "Deciding"]),
         ("Delivery", [.. OfHandlers, "Applying", "Transfers", "Hibernation"]),
         ("Inspection", [.. OfHandlers, "Serialization", "Applying", "SignedLogs", "Transfers", "Snapshots", "Integrity"]),
@@ -79,10 +80,10 @@ internal static class ActorsArrows
         ]),
 
         // Services
-        ("KeyValue", ["Protocol", "Telemetry", "Watching", "StateMachines", "Clients"]),
+        ("KeyValue", ["Protocol", "Telemetry", "Watching", "StateMachines", "Execution", "Clients"]),
         ("Doctor", [.. Pure, "Formatting", "Monitoring", "Groups"]),
         ("Catalog",
-            [.. Pure, "Configuration", "StateMachines", "Runtime", "Nodes", "Clients", "Monitoring", "Watching", "Groups"]),
+            [.. Pure, "Configuration", "StateMachines", "Execution", "Nodes", "Clients", "Monitoring", "Watching", "Groups"]),
         ("Planning", [.. Pure, "Configuration", "Nodes", "Clients", "Groups", "Catalog"]),
         ("Placement",
         [

@@ -84,12 +84,14 @@ public sealed class ProgramStoreTests
 
         store.Apply(context, command);
         Assert.Empty(SnapshotOf(store));
-        store.Apply(context, store.Mark(command, store.WishOf(command).Version));
+        var versions = store.Capabilities.Versions!;
+        store.Apply(context, versions.Mark(command, versions.WishOf(command).Version));
         ((IStateMachine)restored).Restore(new ReadOnlySequence<byte>(Convert.FromHexString(SnapshotOf(store))));
 
         var tokens = restored.Query(new AccessQuery { Tokens = true }.ToByteArray());
-        Assert.Equal((1, token), (restored.Version, Assert.Single(TokenList.Parser.ParseFrom(tokens.Span).Tokens)));
-        Assert.All(Log, former => Assert.Equal(default, store.WishOf(Convert.FromHexString(former))));
+        Assert.Equal(1, restored.Capabilities.Versions!.Current());
+        Assert.Equal(token, Assert.Single(TokenList.Parser.ParseFrom(tokens.Span).Tokens));
+        Assert.All(Log, former => Assert.Equal(default, versions.WishOf(Convert.FromHexString(former))));
     }
 
     private static WriteOutcome[] Apply(IStateMachine store) =>

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using Raft.Actors.Deciding;
+using Raft.Actors.Execution;
 using Raft.Actors.StateMachines;
 
 namespace Raft.Actors.Tests.Fixtures;
@@ -9,7 +10,7 @@ namespace Raft.Actors.Tests.Fixtures;
 /// Decides a text as that text in capitals, and applies it as a <see cref="TextMachine"/>. Commands and queries that begin with
 /// <see cref="Slow"/> wait for the test.
 /// </summary>
-internal sealed class DecidingMachine(TextMachine texts) : IDecidingStateMachine
+internal sealed class DecidingMachine(TextMachine texts) : IDecidingStateMachine, IHasCapabilities
 {
     public const string Slow = "slow";
 
@@ -30,6 +31,8 @@ internal sealed class DecidingMachine(TextMachine texts) : IDecidingStateMachine
     public List<IPendingQuery> Queries { get; } = [];
 
     public bool WantsSnapshot { get; set; }
+
+    public Capabilities Capabilities => new() { Waiting = new(TryBeginQuery, Attach, Detach) };
 
     public void Attach(IStateMachineTurns turns) => Turns = turns;
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using Akka.Actor;
+using Raft.Actors.Execution;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;

@@ -23,7 +23,10 @@ public sealed class FollowerTests : WorkerTests
         var follower = NewFollower(CatalogOf(name => name));
         var limits = new CallLimits(new NodeId("n1"), group, TimeSpan.Zero, "", [skipped]);
         var (calls, hashes) = (new CallGuard(limits, null!, NoLogger.Instance), new ReplicaHashes(version: 1));
-        var state = new GroupState(follower, group, new ChangeLog(0), new StateMachineGuards(calls, hashes, TimeSpan.Zero));
+        var state = new GroupState(follower, group, new ChangeLog(0), new StateMachineGuards(calls, hashes, TimeSpan.Zero))
+        {
+            Skipping = follower.Capabilities.Skipping,
+        };
 
         foreach (var entry in Node.Log) state.Apply(entry);
 

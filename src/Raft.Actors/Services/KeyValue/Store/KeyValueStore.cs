@@ -1,12 +1,12 @@
 using System.Buffers;
 using System.Text;
 using Google.Protobuf;
+using Raft.Actors.Execution;
 using Raft.Actors.StateMachines.KeyValue.Keys;
 using Raft.Actors.StateMachines.KeyValue.Leases;
 using Raft.Actors.StateMachines.KeyValue.Locks;
 using Raft.Actors.StateMachines.KeyValue.Proto;
 using Raft.Actors.StateMachines.KeyValue.Transactions;
-using Raft.Actors.Telemetry;
 using Operation = Raft.Actors.StateMachines.KeyValue.Proto.Command.OperationOneofCase;
 
 namespace Raft.Actors.StateMachines.KeyValue;
@@ -17,8 +17,7 @@ namespace Raft.Actors.StateMachines.KeyValue;
 /// is safe against a key that was deleted and created again. It publishes each change with the key as the topic, and the new
 /// value, or null for a deletion.
 /// </summary>
-public sealed class KeyValueStore
-    : ICapturingStateMachine, ISizedStateMachine, ICanonicalStateMachine, IVersionedStateMachine, ILeadingStateMachine
+public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, ICanonicalStateMachine, IHasCapabilities
 {
     /// <summary>Maximum length of a key in bytes of UTF-8.</summary>
     public const int MaxKeyBytes = 1024;
@@ -55,13 +54,15 @@ public sealed class KeyValueStore
     public long StateBytes => _keys.Bytes + _leases.Bytes;
 
     /// <inheritdoc/>
-    int IVersionedStateMachine.Version => _version;
+    Capabilities IHasCapabilities.Capabilities => new()
+    {
+        Versions = new(StoreVersions.Latest, () => _version, StoreVersions.WishOf, StoreVersions.Mark),
+        Leading = new(Lead, StoreLeaderTasks.Answers, new LeaseCounts(_leases, _keys), GrantsLease),
+        Waiting = new((query, pending) => _leaderTasks!.TryBegin(ParseQuery(query), pending)) { MayWait = MayWait },
+    };
 
-    /// <inheritdoc/>
-    int IVersionedStateMachine.LatestVersion => StoreVersions.Latest;
-
-    /// <inheritdoc/>
-    ILeaseCounts ILeadingStateMachine.Counts => new LeaseCounts(_leases, _keys);
+    /// <inheritdoc cref="VersionCapability.Current"/>
+    internal int Version => _version;
 
     /// <summary>Whether <paramref name="key"/> may be used: 1 to <see cref="MaxKeyBytes"/> bytes of valid UTF-8.</summary>
     /// <param name="key">The key.</param>
@@ -143,30 +144,14 @@ public sealed class KeyValueStore
             throw new FormatException($"The snapshot of the store ends within a key: {snapshot.Length} bytes are left.");
     }
 
-    /// <inheritdoc/>
-    VersionWish IVersionedStateMachine.WishOf(ReadOnlySpan<byte> command) => StoreVersions.WishOf(command);
-
-    /// <inheritdoc/>
-    ReadOnlyMemory<byte> IVersionedStateMachine.Mark(ReadOnlyMemory<byte> command, int version) =>
-        StoreVersions.Mark(command, version);
-
-    /// <inheritdoc/>
-    bool ILeadingStateMachine.GrantsLease(ReadOnlyMemory<byte> command) =>
+    private static bool GrantsLease(ReadOnlyMemory<byte> command) =>
         TryParse(Command.Parser, command, out var parsed) && parsed.HasGrantLease;
 
-    /// <inheritdoc/>
-    bool ILeadingStateMachine.IsForLeader(ReadOnlySpan<byte> query) => StoreLeaderTasks.Answers(query);
-
-    /// <inheritdoc/>
-    ILeaderTasks ILeadingStateMachine.Lead(ILeaderTerm term) => _leaderTasks = new StoreLeaderTasks(
+    private StoreLeaderTasks Lead(ILeaderTerm term) => _leaderTasks = new StoreLeaderTasks(
         new LeaseKeeper(_leases, _keys, term), new LockWaits(_keys.Queues, _locks, term), onEnded: () => _leaderTasks = null);
 
     /// <summary>Keep-alives don't wait, so no number of waiters can cost a holder its lease.</summary>
-    bool IWaitingStateMachine.MayWait(ReadOnlySpan<byte> query) => StoreVersions.FirstField(query) == KeyQuery.WaitFieldNumber;
-
-    /// <inheritdoc/>
-    bool IWaitingStateMachine.TryBeginQuery(ReadOnlyMemory<byte> query, IPendingQuery pending) =>
-        _leaderTasks!.TryBegin(ParseQuery(query), pending);
+    private static bool MayWait(ReadOnlySpan<byte> query) => StoreVersions.FirstField(query) == KeyQuery.WaitFieldNumber;
 
     private static KeyQuery ParseQuery(ReadOnlyMemory<byte> query) =>
         TryParse(KeyQuery.Parser, query, out var parsed)

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Raft.Actors.Execution;
 using Raft.Actors.StateMachines.KeyValue.Proto;
 
 namespace Raft.Actors.StateMachines.KeyValue;

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Google.Protobuf;
+using Raft.Actors.Execution;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.StateMachines.KeyValue;
@@ -30,7 +31,7 @@ internal sealed class LedStore : ILeaderTerm
 
     public List<(long Index, string Key)> Deletions { get; } = [];
 
-    public ILeaseCounts Counts => ((ILeadingStateMachine)_store).Counts;
+    public ILeaseCounts Counts => Capabilities.Of(_store).Leading!.Counts;
 
     public long StateBytes => _store.StateBytes;
 
@@ -46,7 +47,7 @@ internal sealed class LedStore : ILeaderTerm
         ((IStateMachine)_store).Restore(new ReadOnlySequence<byte>(snapshot));
         Pending.Clear();
         (Term, LogTime) = (new Term(Term.Value + terms), RecordedTime);
-        _leaderTasks = ((ILeadingStateMachine)_store).Lead(this);
+        _leaderTasks = Capabilities.Of(_store).Leading!.Lead(this);
     }
 
     public byte[] Snapshot()
@@ -62,8 +63,8 @@ internal sealed class LedStore : ILeaderTerm
     public List<StoreResult> Ask(KeyQuery query)
     {
         var (bytes, pending) = (query.ToByteArray(), new PendingQuery());
-        IWaitingStateMachine store = _store;
-        if (!store.MayWait(bytes) || !store.TryBeginQuery(bytes, pending)) pending.Answer(store.Query(bytes));
+        var waiting = Capabilities.Of(_store).Waiting!;
+        if (!waiting.MayWait(bytes) || !waiting.TryBegin(bytes, pending)) pending.Answer(_store.Query(bytes));
         return pending.Answers;
     }
 

@@ -1,21 +1,20 @@
 using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
 
-namespace Raft.Actors.StateMachines;
+namespace Raft.Actors.Execution;
 
 /// <summary>Runs one <see cref="StateCheck"/> at a time in the state machine's actor, between its other messages.</summary>
-/// <param name="machine">The state machine.</param>
+/// <param name="machine">What the state machine can do.</param>
 /// <param name="guards">The interval, and the receiver of the hashes.</param>
 /// <param name="partBytes">Size of a part in bytes.</param>
 /// <param name="actor">The state machine's actor.</param>
 /// <param name="log">Its log.</param>
 internal sealed class StateChecks(
-    IStateMachine machine, StateMachineGuards guards, int partBytes, IActorRef actor, ILoggingAdapter log)
+    Capabilities machine, StateMachineGuards guards, int partBytes, IActorRef actor, ILoggingAdapter log)
 {
-    private readonly TimeSpan _interval =
-        machine is ICanonicalStateMachine or IPartlyCanonicalStateMachine ? guards.StateCheckInterval : TimeSpan.Zero;
-    private readonly IPartlyCanonicalStateMachine? _partly = machine as IPartlyCanonicalStateMachine;
+    private readonly TimeSpan _interval = machine.CaptureCanonical is null ? TimeSpan.Zero : guards.StateCheckInterval;
     private StateCheck? _current;
 
     /// <summary>
@@ -29,15 +28,14 @@ internal sealed class StateChecks(
         ReplicaHashes.Passes(before, entry.Time, _interval) && !ReplicaHashes.Passes(entry.Time, last.Time, _interval);
 
     /// <summary>Whether the state machine wants its state hashed after the entry that it has just applied.</summary>
-    public bool IsWanted(LogIndex applied) => _partly?.ComparesAt == applied;
+    public bool IsWanted(LogIndex applied) => machine.ComparesAt?.Invoke() == applied;
 
     public void Begin(LogIndex lastApplied)
     {
         End();
         Attempt(() =>
         {
-            var state = _partly is not null ? _partly.CaptureCanonical() : WholeState.CaptureOf(machine);
-            if (state is not null) actor.Tell(_current = new StateCheck(lastApplied, state, partBytes));
+            if (machine.CaptureCanonical!() is { } state) actor.Tell(_current = new StateCheck(lastApplied, state, partBytes));
         });
     }
 

@@ -1,19 +1,20 @@
 using Akka.Actor;
 using Raft.Actors.Configuration;
+using Raft.Actors.Deciding;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 
-namespace Raft.Actors.Deciding;
+namespace Raft.Actors.Execution;
 
 /// <summary>Connects a state machine to its actor: its turns, its queries, and its terms as a leader, if it has any.</summary>
-/// <param name="machine">The state machine.</param>
+/// <param name="machine">What the state machine can do, which includes waiting.</param>
 /// <param name="replyAs">The sender of the answers to clients.</param>
 /// <param name="settings">The node's settings.</param>
-internal sealed class CommandDecider(IWaitingStateMachine machine, IActorRef replyAs, RaftSettings settings) : ICommandDecider
+internal sealed class CommandDecider(Capabilities machine, IActorRef replyAs, RaftSettings settings)
 {
-    private readonly PendingQueries _queries = new(machine.TryBeginQuery, replyAs, settings);
-    private readonly IDecidingStateMachine? _deciding = machine as IDecidingStateMachine;
-    private readonly ILeadingStateMachine? _leading = machine as ILeadingStateMachine;
+    private readonly WaitingCapability _waiting = machine.Waiting!;
+    private readonly PendingQueries _queries = new(machine.Waiting!.TryBegin, replyAs, settings);
+    private readonly IDecidingStateMachine? _deciding = machine.Deciding;
     private IActorContext _context = null!;
     private GroupState _state = null!;
     private StateMachineTurns _turns = null!;
@@ -23,28 +24,25 @@ internal sealed class CommandDecider(IWaitingStateMachine machine, IActorRef rep
     private bool _isUpgrading;
     private LogIndex? _snapshotWantedAt;
 
-    /// <inheritdoc/>
     public bool Decides => _deciding is not null;
 
-    /// <inheritdoc/>
     public void OnStarted(IActorContext context, GroupState state)
     {
         (_context, _state, _turns) = (context, state, new StateMachineTurns(context.Self, context.System.Scheduler));
-        machine.Attach(_turns);
+        _waiting.Attach?.Invoke(_turns);
         _deciding?.Attach(state.Outbox);
     }
 
-    /// <inheritdoc/>
     public void OnStopped()
     {
         _queries.Redirect();
         _queries.SendReplies();
         EndTerm();
         _leaderTasks?.End();
-        machine.Detach();
+        _waiting.Detach?.Invoke();
     }
 
-    /// <inheritdoc/>
+    /// <returns>False for a message about something else.</returns>
     public bool Receive(object message)
     {
         switch (message)
@@ -54,7 +52,7 @@ internal sealed class CommandDecider(IWaitingStateMachine machine, IActorRef rep
             case MemberReports members: _term!.OnReports(members); return true;
             case EndDeciding: EndTerm(); return true;
             case BeginLeaderTasks begin: _leaderTasks =
-                new LeaderTaskTerm(_leading!, _context, _state, _turns, settings, begin); return true;
+                new LeaderTaskTerm(machine.Leading!.Lead, _context, _state, _turns, settings, begin); return true;
             case EndLeaderTasks: OnEndLeaderTasks(); return true;
             case SnapshotTaken taken: OnSnapshotTaken(taken.Index); return true;
             case SnapshotRefused: _turns.Schedule(settings.SnapshotRetryPause, RequestSnapshot); return true;
@@ -62,27 +60,26 @@ internal sealed class CommandDecider(IWaitingStateMachine machine, IActorRef rep
         }
     }
 
-    /// <inheritdoc/>
     public void OnApplied(LogEntry entry)
     {
         _term?.OnApplied(entry);
         _leaderTasks?.OnApplied(entry);
         _isUpgrading |= entry.Kind == EntryKind.SecondUpgrade;
-        if (!_isUpgrading || machine is not IVersionedStateMachine { Version: > 1 }) return;
+        if (!_isUpgrading || machine.Versions?.Current() is not > 1) return;
 
         // A snapshot from just before this command may have replaced the entry at which earlier releases halt.
         _isUpgrading = false;
         WantSnapshot(entry.Index);
     }
 
-    /// <inheritdoc/>
+    /// <summary>The state is known to be wrong.</summary>
     public void OnDiverged() => _queries.Redirect();
 
-    /// <inheritdoc/>
+    /// <returns>False if the actor has to answer the query.</returns>
     public bool TryBeginQuery(IActorRef client, Query query, LogIndex lastApplied, Term? confirmedIn)
     {
-        if (_leading?.IsForLeader(query.Payload.Span) != true || _leaderTasks?.Answers(confirmedIn) == true)
-            return machine.MayWait(query.Payload.Span) && _queries.TryBegin(client, query, lastApplied);
+        if (machine.Leading?.IsForLeader(query.Payload.Span) != true || _leaderTasks?.Answers(confirmedIn) == true)
+            return _waiting.MayWait(query.Payload.Span) && _queries.TryBegin(client, query, lastApplied);
         ClientReply reply = confirmedIn is null
             ? new RequestRefused(query.RequestId, "Only the leader answers this query. Send it as a linearizable read.")
             : new NotLeader(query.RequestId);
@@ -90,7 +87,7 @@ internal sealed class CommandDecider(IWaitingStateMachine machine, IActorRef rep
         return true;
     }
 
-    /// <inheritdoc/>
+    /// <summary>The actor has handled a message: sends what came of it, in batches.</summary>
     public void EndTurn(LogIndex lastApplied)
     {
         if (_term?.EndTurn() is { } decided) _context.Parent.Tell(decided, _context.Self);

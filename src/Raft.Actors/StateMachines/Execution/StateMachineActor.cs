@@ -3,10 +3,11 @@ using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sessions;
+using Raft.Actors.StateMachines;
 using Raft.Actors.Telemetry;
 using Raft.Actors.Watching;
 
-namespace Raft.Actors.StateMachines;
+namespace Raft.Actors.Execution;
 
 /// <summary>
 /// Owns a node's state machine, so that slow commands and snapshots never delay a heartbeat (§5.1). It applies each index exactly
@@ -24,14 +25,15 @@ namespace Raft.Actors.StateMachines;
 /// <param name="decider">
 /// Null unless the state machine decides commands, has leader tasks, or lets queries wait.
 /// </param>
+/// <param name="capabilities">What else the state machine can do.</param>
 internal sealed class StateMachineActor(
     IStateMachine machine, GroupId group, IActorRef replyAs, int maxReplyBytes, int partBytes, NodeTelemetry telemetry,
-    ChangeLog changes, StateMachineGuards guards, ICommandDecider? decider)
+    ChangeLog changes, StateMachineGuards guards, CommandDecider? decider, Capabilities capabilities)
     : UntypedActor
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly GroupState _state = new(machine, group, changes, guards);
-    private readonly StateChecks _checks = new(machine, guards, partBytes, Context.Self, Context.GetLogger());
+    private readonly GroupState _state = new(machine, group, changes, guards) { Skipping = capabilities.Skipping };
+    private readonly StateChecks _checks = new(capabilities, guards, partBytes, Context.Self, Context.GetLogger());
     private readonly IScheduler _clock = Context.System.Scheduler;
     private LogIndex _lastApplied = LogIndex.Zero;
     private TimeSpan _appliedAt;
@@ -44,9 +46,9 @@ internal sealed class StateMachineActor(
 
     public static Props Props(
         IStateMachine machine, GroupId group, IActorRef replyAs, int maxReplyBytes, int partBytes, NodeTelemetry telemetry,
-        ChangeLog changes, StateMachineGuards guards, ICommandDecider? decider = null) =>
+        ChangeLog changes, StateMachineGuards guards, CommandDecider? decider = null) =>
         Akka.Actor.Props.Create<StateMachineActor>(
-            machine, group, replyAs, maxReplyBytes, partBytes, telemetry, changes, guards, decider);
+            machine, group, replyAs, maxReplyBytes, partBytes, telemetry, changes, guards, decider, Capabilities.Of(machine));
 
     protected override void OnReceive(object message)
     {
@@ -125,9 +127,9 @@ internal sealed class StateMachineActor(
         _state.HasSkipped = false;
     }
 
-    private EntriesApplied Progress() => new(_lastApplied, (machine as ISizedStateMachine)?.StateBytes ?? 0, _state.HasTimers)
+    private EntriesApplied Progress() => new(_lastApplied, capabilities.Sized?.StateBytes ?? 0, _state.HasTimers)
     {
-        Version = (machine as IVersionedStateMachine)?.Version ?? 0,
+        Version = capabilities.Versions?.Current() ?? 0,
     };
 
     private ClientReply? Apply(LogEntry entry, bool hasDiverged)
@@ -266,90 +268,4 @@ internal sealed class StateMachineActor(
             return new RequestRefused(query.RequestId, $"The state machine could not answer the query: {e.Message}");
         }
     }
-}
-
-/// <summary>Applies the next entries in order.</summary>
-/// <param name="Entries">Committed entries.</param>
-/// <param name="Waiting">The clients that wait for some of them, ordered by index.</param>
-internal sealed record ApplyCommitted(IReadOnlyList<LogEntry> Entries, IReadOnlyList<WaitingClient> Waiting)
-{
-    /// <summary>When they were committed here; null if nothing measures.</summary>
-    public TimeSpan? CommittedAt { get; init; }
-
-    /// <summary>Whether the state is known to be wrong, so that watches must not get its changes.</summary>
-    public bool HasDiverged { get; init; }
-}
-
-/// <summary>Answers queries from the state when the message arrives.</summary>
-/// <param name="Client">The client.</param>
-/// <param name="Queries">The queries.</param>
-/// <param name="HasDiverged">Whether the state is known to be wrong, so that the client has to ask another node.</param>
-internal sealed record AnswerQueries(IActorRef Client, IReadOnlyList<Query> Queries, bool HasDiverged = false)
-{
-    /// <summary>The term in which a majority confirmed this leader after the queries arrived; null if none did.</summary>
-    public Term? ConfirmedIn { get; init; }
-}
-
-/// <summary>Queries were answered.</summary>
-/// <param name="Count">How many.</param>
-internal sealed record QueriesAnswered(int Count);
-
-/// <summary>Writes a snapshot of the state, in place of one that is being written.</summary>
-internal sealed record WriteSnapshot
-{
-    public static readonly WriteSnapshot Instance = new();
-}
-
-/// <summary>The next part of a snapshot. <see cref="ContinueSnapshot"/> answers it, unless it is the last one.</summary>
-/// <param name="Capture">The number of the capture.</param>
-/// <param name="Index">Last index applied when the state was captured.</param>
-/// <param name="Bytes">The part.</param>
-/// <param name="IsFirst">Whether it is the first part.</param>
-/// <param name="IsLast">Whether it completes the snapshot.</param>
-internal sealed record SnapshotPart(long Capture, LogIndex Index, ReadOnlyMemory<byte> Bytes, bool IsFirst, bool IsLast);
-
-/// <summary>Writes the next part of a snapshot, or drops the snapshot.</summary>
-/// <param name="Capture">The number of the capture; has no effect if it has ended.</param>
-/// <param name="IsWanted">Whether the snapshot is still wanted.</param>
-internal sealed record ContinueSnapshot(long Capture, bool IsWanted);
-
-/// <summary>The state machine failed to write a snapshot.</summary>
-/// <param name="Reason">The exception's message.</param>
-internal sealed record SnapshotFailed(string Reason);
-
-/// <summary>
-/// Replaces the state by a snapshot, of which this is the next part. <see cref="PartRestored"/> answers it, or
-/// <see cref="EntriesApplied"/> if it is the last one.
-/// </summary>
-/// <param name="Index">Last index that the snapshot replaces.</param>
-/// <param name="Bytes">The part.</param>
-/// <param name="IsFirst">Whether it is the first part.</param>
-/// <param name="IsLast">Whether it completes the snapshot.</param>
-internal sealed record RestorePart(LogIndex Index, ReadOnlyMemory<byte> Bytes, bool IsFirst, bool IsLast);
-
-/// <summary>The state machine has read a part of a snapshot.</summary>
-internal sealed record PartRestored
-{
-    public static readonly PartRestored Instance = new();
-}
-
-/// <summary>All entries up to an index are applied.</summary>
-/// <param name="LastApplied">Last index applied.</param>
-/// <param name="StateBytes">The size of the state; 0 if the state machine does not know it.</param>
-/// <param name="HasTimers">Whether effects wait for a later log time.</param>
-internal sealed record EntriesApplied(LogIndex LastApplied, long StateBytes = 0, bool HasTimers = false)
-{
-    /// <inheritdoc cref="IVersionedStateMachine.Version"/>
-    public int Version { get; init; }
-}
-
-/// <summary>A client that waits for an entry.</summary>
-/// <param name="Index">The entry's index.</param>
-/// <param name="Client">The client.</param>
-/// <param name="RequestId">The client's request.</param>
-/// <param name="Bytes">Size of the command in bytes.</param>
-internal readonly record struct WaitingClient(LogIndex Index, IActorRef Client, long RequestId, int Bytes)
-{
-    /// <summary>What is measured of the command.</summary>
-    public AcceptedCommand Accepted { get; init; }
 }

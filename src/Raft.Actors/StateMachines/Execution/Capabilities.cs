@@ -1,0 +1,89 @@
+using Raft.Actors.Configuration;
+using Raft.Actors.Deciding;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines;
+using Raft.Actors.Telemetry;
+
+namespace Raft.Actors.Execution;
+
+/// <summary>A state machine of the library, which can do more than the public interfaces say.</summary>
+internal interface IHasCapabilities
+{
+    Capabilities Capabilities { get; }
+}
+
+/// <summary>
+/// What a state machine can do besides commands, queries and snapshots; null for what it can't. Functions run on the turn of its
+/// actor, unless they say otherwise. The bytes of commands and queries may be invalid.
+/// </summary>
+internal sealed record Capabilities
+{
+    public ISizedStateMachine? Sized { get; private init; }
+
+    public IDecidingStateMachine? Deciding { get; private init; }
+
+    /// <summary>Deciding and leading need it, too.</summary>
+    public WaitingCapability? Waiting { get; init; }
+
+    public LeadingCapability? Leading { get; init; }
+
+    public VersionCapability? Versions { get; init; }
+
+    /// <summary>Captures the state to compare it with other replicas; returns null while they may rightly differ.</summary>
+    public Func<IStateCapture?>? CaptureCanonical { get; init; }
+
+    /// <summary>The newest entry after which the replicas compare their states at once, whatever the settings say.</summary>
+    public Func<LogIndex>? ComparesAt { get; init; }
+
+    public SkipPolicy? Skipping { get; init; }
+
+    /// <summary>Its own limits. Any thread calls this, also during a command, so it must read only plain numbers.</summary>
+    public Func<RaftSettings, IEnumerable<LimitUse>>? ReadLimits { get; init; }
+
+    /// <summary>Returns what a state machine declares, and what follows from its interfaces.</summary>
+    public static Capabilities Of(IStateMachine machine)
+    {
+        var own = (machine as IHasCapabilities)?.Capabilities ?? new Capabilities();
+        if (machine is ICanonicalStateMachine) own = own with { CaptureCanonical = () => WholeState.CaptureOf(machine) };
+        return own with { Sized = machine as ISizedStateMachine, Deciding = machine as IDecidingStateMachine };
+    }
+}
+
+/// <summary>Queries can wait for later commands.</summary>
+/// <param name="TryBegin">Begins to answer, on any node; false if <see cref="IStateMachine.Query"/> shall do so.</param>
+/// <param name="Attach">Called once, before anything else; never if it only replays a log or reads a backup.</param>
+/// <param name="Detach">The actor stops. What is posted from now on never runs.</param>
+internal sealed record WaitingCapability(
+    Func<ReadOnlyMemory<byte>, IPendingQuery, bool> TryBegin, Action<IStateMachineTurns>? Attach = null, Action? Detach = null)
+{
+    /// <summary>Cheaply selects the queries that are begun. The others are answered at once, however many wait.</summary>
+    public Func<ReadOnlySpan<byte>, bool> MayWait { get; init; } = _ => true;
+}
+
+/// <summary>There are tasks while the node leads, such as ending leases. Unlike deciding, they cost commands nothing.</summary>
+/// <param name="Lead">This node leads, and has applied everything up to the first entry of its term.</param>
+/// <param name="IsForLeader">
+/// Cheaply tells whether a query needs the tasks. The state machine gets such a query only while they last, and only if a
+/// majority has confirmed the leader of their term after it arrived.
+/// </param>
+/// <param name="Counts">The leases and locks.</param>
+/// <param name="GrantsLease">Whether a command adds a lease. It runs on the node's thread, so it must not read the state.</param>
+internal sealed record LeadingCapability(
+    Func<ILeaderTerm, ILeaderTasks> Lead, Func<ReadOnlySpan<byte>, bool> IsForLeader, ILeaseCounts Counts,
+    Func<ReadOnlyMemory<byte>, bool> GrantsLease);
+
+/// <summary>
+/// The state machine has gained commands since a release. It behaves as that release did until a leader, which knows what the
+/// members can apply, marks a command with a newer version (docs/design/store.md).
+/// </summary>
+/// <param name="Latest">The highest version that this release can apply.</param>
+/// <param name="Current">The highest version with which an applied command was marked; 0 if none was.</param>
+/// <param name="WishOf">Cheaply finds a command's version. It runs on the node's thread, so it must not read the state.</param>
+/// <param name="Mark">Returns the same command, which first raises the version. It runs on the node's thread, too.</param>
+internal sealed record VersionCapability(
+    int Latest, Func<int> Current, Func<ReadOnlySpan<byte>, VersionWish> WishOf, Func<ReadOnlyMemory<byte>, int, byte[]> Mark);
+
+/// <summary>The version of a state machine that a command needs.</summary>
+/// <param name="Version">The version; 0 if all releases apply the command alike.</param>
+/// <param name="Feature">What needs it, as the plural subject of a sentence; null for version 0.</param>
+internal readonly record struct VersionWish(int Version, string? Feature);
