@@ -1,3 +1,5 @@
+using System.Collections;
+using System.Collections.Concurrent;
 using Raft.Actors.Formatting;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Kinds;
@@ -26,6 +28,9 @@ internal sealed class ActivationScheduler(
     public ActorHost Host => host;
 
     public GroupShapes Shapes { get; init; } = new(catalog.Shapes);
+
+    /// <summary>The queues of actors that are measured, as a set. Any thread may read their lengths.</summary>
+    public ConcurrentDictionary<ICollection, bool> LongQueues { get; } = new(concurrencyLevel: 1, capacity: 1);
 
     public IStateMachineTurns Turns => turns;
 

@@ -17,6 +17,8 @@ internal sealed class ActivationTable(ActivationScheduler scheduler, int maxIdle
 
     public IEnumerable<Activation> All => _all.Values;
 
+    public int Busy => _all.Count - _idle.Count;
+
     /// <summary>Learns the key of each new activation; null for nobody.</summary>
     public Action<string>? OnActivated { get; set; }
 
@@ -33,7 +35,7 @@ internal sealed class ActivationTable(ActivationScheduler scheduler, int maxIdle
             return activation;
         }
 
-        if (_all.Count - _idle.Count >= (isAwaited ? 2 * MaxBusy : MaxBusy)) return null;
+        if (Busy >= (isAwaited ? 2 * MaxBusy : MaxBusy)) return null;
         OnActivated?.Invoke(key);
         return _all[key] = new Activation(key);
     }
@@ -61,6 +63,7 @@ internal sealed class ActivationTable(ActivationScheduler scheduler, int maxIdle
     {
         if (activation.IdleNode.List is not null) _idle.Remove(activation.IdleNode);
         _all.Remove(activation.Key);
+        activation.Waiting.End();
         ActivationTimer.StopAll(activation);
         scheduler.End(activation.Instance);
         activation.Instance = null;

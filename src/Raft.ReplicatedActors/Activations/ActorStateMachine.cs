@@ -283,6 +283,9 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
     [
         new(LimitNames.AnsweredCalls, _store.Calls.Count, AnsweredCalls.MaxCalls),
         new(LimitNames.AnsweredBytes, _store.Calls.OutcomeBytes, AnsweredCalls.MaxBytes),
+        new(LimitNames.Shapes, _store.Shapes.UsedCount, GroupShapes.MaxShapes),
+        new(LimitNames.BusyActors, _term?.Decider?.Activations.Busy ?? 0, ActivationTable.MaxBusy),
+        new(LimitNames.ActorQueue, _node?.Scheduler?.LongQueues.Max(one => (int?)one.Key.Count) ?? 0, Decider.MaxWaiting),
     ];
 
     private GroupOverview Overview(GroupReports group) => new(group.Overview(_store.LogsDecisions, _term?.Gate.WaitsFor ?? []))

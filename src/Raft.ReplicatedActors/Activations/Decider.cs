@@ -120,7 +120,7 @@ internal sealed class Decider
         };
         CrashLoopGuard.OnQueued(job);
         Scheduler.Host.Hold.OnQueued(job);
-        activation.Waiting.Enqueue(job);
+        activation.Waiting.Add(job);
         Pump(activation);
         if (call.Chain.Count > 0 && activation.Waiting.Count > 0) Cycles.Watch(activation);
         return job;

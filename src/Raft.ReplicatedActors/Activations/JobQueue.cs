@@ -15,8 +15,19 @@ internal sealed class JobQueue<TJob>(int limit) : Queue<TJob>
     /// <summary>The first job when the queue last stood still.</summary>
     private TJob? _stuck;
     private bool _isWatched;
+    private ActivationScheduler? _listedAt;
 
     public bool IsFull => Count >= limit;
+
+    /// <summary>Adds a new job. A queue is measured once it has reached a hundredth of its limit.</summary>
+    public void Add(TJob job)
+    {
+        Enqueue(job);
+        if (_listedAt is null && Count >= limit / 100) (_listedAt = job.Scheduler).LongQueues[this] = true;
+    }
+
+    /// <summary>The queue is no longer used.</summary>
+    public void End() => _listedAt?.LongQueues.TryRemove(this, out _);
 
     /// <summary>Whether a job may be added although the queue is full.</summary>
     /// <param name="turns">The state machine's turns.</param>

@@ -64,7 +64,7 @@ internal sealed class Queries(ActivationScheduler scheduler, ActorStore store, i
         // An asynchronous query of a handler can't queue up: those before it may be waiting for that handler.
         var starts = lane.IsAsynchronous ? busy.Running < MaxAwaiting || call.Chain.Count > 0 : busy.Running < MaxRunning;
         if (starts) busy.Running++;
-        else (busy.Waiting ??= new JobQueue<QueryJob>(MaxWaiting)).Enqueue(job);
+        else (busy.Waiting ??= new JobQueue<QueryJob>(MaxWaiting)).Add(job);
         _busy[lane] = busy;
         if (starts) Start(job);
     }
@@ -95,6 +95,7 @@ internal sealed class Queries(ActivationScheduler scheduler, ActorStore store, i
         else scheduler.End(job.Kept);
         var lane = (job.Key, job.Handler.IsAsynchronous);
         var busy = _busy[lane];
+        if (busy.Waiting is { Count: 0 } empty) empty.End();
         if (busy.Waiting is { Count: > 0 } waiting) Start(waiting.Dequeue());
         else if (busy.Running == 1) _busy.Remove(lane);
         else _busy[lane] = (busy.Running - 1, null);

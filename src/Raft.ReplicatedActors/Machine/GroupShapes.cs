@@ -29,6 +29,9 @@ internal sealed class GroupShapes(ProgramShapes program)
     /// <summary>The shapes that states, reminders or events have, the oldest first.</summary>
     public IEnumerable<NamedShape> InUse => _history.All.Where(IsInUse);
 
+    /// <summary>The number of shapes that can't be forgotten. Any thread may read it.</summary>
+    public int UsedCount => _uses.Count;
+
     /// <summary>All shapes, for a snapshot or a handoff.</summary>
     public IEnumerable<StoredShape> Stored => _history.All.Select(shape => shape.Stored);
 

@@ -53,8 +53,8 @@ internal sealed class Leadership
             machine.HasLeaderTasks ? new LeaderTaskEntries(node, leader, proposals, machine, Hibernation.Interrupt) : null;
         Intake = new ProposalIntake(node, state, leader, proposals, machine, Reads, transfer, Decisions, Gate);
         Changes = new MemberChanges(node, state, leader, Replicator, Transfer, handlers.Inspector);
-        node.Telemetry.Limits.Add(
-            this, () => [.. proposals.ReadLimits(), new(LimitNames.PendingReads, Reads.Count, node.Settings.MaxPendingReads)]);
+        node.Telemetry.Limits.Add(this, () =>
+            [.. proposals.ReadLimits(), Changes.Limit, new(LimitNames.PendingReads, Reads.Count, node.Settings.MaxPendingReads)]);
     }
 
     public LeaderState State { get; }

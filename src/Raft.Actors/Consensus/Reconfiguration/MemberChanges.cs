@@ -21,6 +21,8 @@ internal sealed class MemberChanges(
 
     private readonly PendingChanges _pending = new(NonMemberTimeouts * node.Settings.ElectionTimeoutMax);
 
+    public LimitUse Limit => new(LimitNames.Members, state.Members.Current.All.Count, MaxMembers);
+
     private int MaxMembers =>
         node.Settings.IsPlacementOn ? ClusterConfiguration.MaxPlacedMembers : ClusterConfiguration.MaxMembers;
 

@@ -30,6 +30,11 @@ internal static class LimitNames
     public const string LaneBytes = "lane-bytes";
     public const string AnsweredCalls = "answered-calls";
     public const string AnsweredBytes = "answered-bytes";
+    public const string BusyActors = "busy-actors";
+    public const string ActorQueue = "actor-queue";
+    public const string Shapes = "shapes";
+    public const string Members = "members";
+    public const string ClientRequests = "client-requests";
     public const string Subscriptions = "subscriptions";
     public const string Groups = "groups";
     public const string Processes = "processes";

@@ -13,17 +13,17 @@ internal sealed class LimitGauges
     private ImmutableDictionary<object, Func<IEnumerable<LimitUse>>> _owners =
         ImmutableDictionary<object, Func<IEnumerable<LimitUse>>>.Empty;
 
-    /// <param name="meter">The Meter.</param>
+    /// <param name="meter">The Meter; null for no metrics.</param>
     /// <param name="own">Tags of every measurement.</param>
-    public LimitGauges(Meter meter, params KeyValuePair<string, object?>[] own)
+    public LimitGauges(Meter? meter, params KeyValuePair<string, object?>[] own)
     {
         IEnumerable<Measurement<long>> Measure(Func<LimitUse, long> value) =>
             Fullest(All).Select(limit => new Measurement<long>(value(limit), [.. own, new("raft.limit", limit.Name)]));
-        meter.CreateObservableGauge("raft.limit.used", () => Measure(limit => limit.Used), null, "The used part of a limit.");
-        meter.CreateObservableGauge("raft.limit.max", () => Measure(limit => limit.Max), null, "The use at which it is full.");
+        meter?.CreateObservableGauge("raft.limit.used", () => Measure(limit => limit.Used), null, "The used part of a limit.");
+        meter?.CreateObservableGauge("raft.limit.max", () => Measure(limit => limit.Max), null, "The use at which it is full.");
     }
 
-    private IEnumerable<LimitUse> All =>
+    public IEnumerable<LimitUse> All =>
         Volatile.Read(ref _owners).Values.SelectMany(read => read()).Where(limit => limit.Max > 0);
 
     public IReadOnlyList<LimitUse> NearlyFull() => Fullest(All.Where(limit => limit.IsNearlyFull)).ToArray();

@@ -11,6 +11,9 @@ internal sealed class ProcessLimits : IExtension
     private readonly Lock _lock = new();
     private readonly Dictionary<Meter, LimitGauges> _gauges = [];
 
+    /// <summary>The limits of its clients. A client has no Meter, so the first one of the process reports them.</summary>
+    public LimitGauges Clients { get; } = new(meter: null);
+
     public static ProcessLimits Of(ActorSystem system) => system.GetOrAdd(_ => new ProcessLimits());
 
     /// <summary>Returns the limits that a Meter reports.</summary>
@@ -19,11 +22,16 @@ internal sealed class ProcessLimits : IExtension
     public LimitGauges GaugesOf(Meter meter, NodeId? node)
     {
         KeyValuePair<string, object?>[] tags = node is { } id ? [new(RaftTelemetry.NodeTag, id.Value)] : [];
-        lock (_lock) return _gauges.TryGetValue(meter, out var gauges) ? gauges : _gauges[meter] = new LimitGauges(meter, tags);
+        lock (_lock)
+        {
+            if (!_gauges.TryGetValue(meter, out var gauges)) _gauges[meter] = gauges = new LimitGauges(meter, tags);
+            if (_gauges.Count == 1) gauges.Add(Clients, () => Clients.All);
+            return gauges;
+        }
     }
 
     public IReadOnlyList<LimitUse> NearlyFull()
     {
-        lock (_lock) return [.. _gauges.Values.SelectMany(gauges => gauges.NearlyFull())];
+        lock (_lock) return [.. _gauges.Values.DefaultIfEmpty(Clients).SelectMany(gauges => gauges.NearlyFull())];
     }
 }

@@ -63,7 +63,9 @@ public sealed class RaftClient : IRaftClient, IMetadataClient
         Func<IActorRef, IActorRef>? via = null)
     {
         Func<string, IActorRef> resolve = ((ExtendedActorSystem)system).Provider.ResolveActorRef;
-        var actor = ActorProps.Create(() => new RaftClientActor(contacts, resolve, settings, kind, cluster, via))
+        var limits = ProcessLimits.Of(system).Clients;
+        var actor = ActorProps
+            .Create(() => new RaftClientActor(contacts, resolve, settings, kind, cluster, via) { Limits = limits })
             .WithDispatcher(RaftDispatchers.Nodes);
         return new RaftClient(system, system.ActorOf(actor, $"{ActorName.OfClients}{Interlocked.Increment(ref _count)}"));
     }

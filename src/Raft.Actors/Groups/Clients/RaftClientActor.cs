@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
+using Raft.Actors.Telemetry;
 
 namespace Raft.Actors.Clients;
 
@@ -54,6 +55,11 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
+    /// <summary>Reports its pending requests; null in the simulation.</summary>
+    public LimitGauges? Limits { get; init; }
+
+    private int UnderWay => _pending.Count - _waiting - (_opening is null ? 0 : 1);
+
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     /// <inheritdoc/>
@@ -72,8 +78,13 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
     }
 
     /// <inheritdoc/>
+    protected override void PreStart() =>
+        Limits?.Add(this, () => [new(LimitNames.ClientRequests, UnderWay, _settings.MaxPendingRequests)]);
+
+    /// <inheritdoc/>
     protected override void PostStop()
     {
+        Limits?.Remove(this);
         foreach (var request in _pending.Values.Where(r => r != _opening)) request.GiveUp("The client was stopped");
     }
 
@@ -87,11 +98,10 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
         }
 
         if (!request.Metadata.IsEmpty && request.EncodedBytes > _settings.MaxBatchBytes) request.Metadata = default;
-        var underWay = _pending.Count - _waiting - (_opening is null ? 0 : 1);
-        if (underWay >= _settings.MaxPendingRequests)
+        if (UnderWay >= _settings.MaxPendingRequests)
         {
             request.Fail(new OverloadedException(
-                $"The client has {underWay} requests in flight, its limit; try again after a pause."));
+                $"The client has {UnderWay} requests in flight, its limit; try again after a pause."));
             return;
         }
 

@@ -9,8 +9,8 @@ internal static class LimitTexts
     private const string Undelivered =
         "Check that all groups have a leader, and read the errors with raft messages and raft effects.";
 
-    /// <returns>What is counted, after an amount; what is refused at the limit, in the plural; and what to do.</returns>
-    public static (string Things, string Refused, string Advice) Of(string limit, SettingNames names) => limit switch
+    /// <returns>What is counted, after an amount; what is refused at the limit, if anything, in the plural; and advice.</returns>
+    public static (string Things, string? Refused, string Advice) Of(string limit, SettingNames names) => limit switch
     {
         LimitNames.StateBytes => ("of state", "writes that need space",
             "Delete unused items through the API. If memory and disk allow, raise raft.max-state-bytes on one node at a time."),
@@ -32,6 +32,15 @@ internal static class LimitTexts
         LimitNames.LaneBytes => ("of undelivered messages of one actor to another", "further ones", Undelivered),
         LimitNames.AnsweredCalls => ("kept answers to calls between actors", "such calls", Undelivered),
         LimitNames.AnsweredBytes => ("of kept answers to calls between actors", "such calls", Undelivered),
+        LimitNames.BusyActors => ("busy actors", "commands for further actors",
+            "Look for handlers that wait for long, or spread the actors over more groups."),
+        LimitNames.ActorQueue => ("calls that wait for one actor", "further calls of a stuck or asynchronous handler",
+            "Look for a slow handler with raft actors, or divide that actor's work among several."),
+        LimitNames.Shapes => ("shapes of stored data in use", null,
+            "At the limit it forgets all other shapes. Send commands to actors that were stored by old builds, or delete them."),
+        LimitNames.Members => ("members in its group", "new members", "Remove those that are gone with raft members remove."),
+        LimitNames.ClientRequests => ("pending requests in one client", "further requests of that client",
+            $"{Slow} The limit is raft.client.max-pending-requests."),
         LimitNames.Subscriptions => ("subscriptions to actors", "further ones",
             "Spread the subscribers over more processes, or raise raft.client.max-pending-requests."),
         LimitNames.Groups => ("groups in its catalog", "new groups",

@@ -35,14 +35,14 @@ internal static class LimitsRule
     private static Finding Of(NodeId? node, LimitUse limit, SettingNames names, bool refuses = true)
     {
         var (things, refused, advice) = LimitTexts.Of(limit.Name, names);
-        var isFull = refuses && limit.Used >= limit.Max;
+        var isFull = refuses && refused is not null && limit.Used >= limit.Max;
         Func<long, string> amount = limit.Name.Contains("bytes", StringComparison.Ordinal) ? Readable.Bytes : Readable.Grouped;
         return new Finding(
             isFull ? Severity.Problem : Severity.Warning,
             "limits",
             node,
-            $"{node?.Value ?? "This process"} has {amount(limit.Used)} {things}, and the limit is {amount(limit.Max)}. "
-            + (isFull ? $"It refuses {refused}." : $"At the limit, {refused} are refused."),
+            $"{node?.Value ?? "This process"} has {amount(limit.Used)} {things}, and the limit is {amount(limit.Max)}."
+            + (refused is null ? "" : isFull ? $" It refuses {refused}." : $" At the limit, {refused} are refused."),
             advice);
     }
 }

@@ -27,6 +27,8 @@ public sealed class LimitsTests
         var metrics = PrometheusText.Parse(await node.Http.GetStringAsync("/metrics"));
         double Of(string gauge, string limit) => metrics.With($"raft_limit_{gauge}", "raft_limit", limit).Single().Value;
         Assert.Equal([4, 5, 1, 1], [Of("used", "leases"), Of("max", "leases"), Of("used", "watches"), Of("max", "watches")]);
+        Assert.Equal([1, 32], [Of("used", "members"), Of("max", "members")]);
+        Assert.InRange(Of("used", "client-requests"), 0, Of("max", "client-requests") - 1);
         Assert.Equal(
             [
                 "n1 has 1 watches and waits for locks, and the limit is 1. It refuses further ones.",
@@ -42,6 +44,15 @@ public sealed class LimitsTests
 
         Assert.Equal(Severity.Warning, Assert.Single(FindingsOf(Healthy.With(N2, Full))).Severity);
         Assert.Equal(Severity.Problem, Assert.Single(FindingsOf(Healthy.With(N2, Full).With(N1, Full))).Severity);
+    }
+
+    [Fact]
+    public void A_full_limit_that_refuses_nothing_is_a_warning()
+    {
+        var finding = Assert.Single(FindingsOf(Healthy.With(N1, node => node with { Limits = [new(LimitNames.Shapes, 5, 5)] })));
+
+        Assert.Equal(Severity.Warning, finding.Severity);
+        Assert.Equal("n1 has 5 shapes of stored data in use, and the limit is 5.", finding.What);
     }
 
     [Fact]

@@ -42,6 +42,24 @@ public sealed class BurstTests : WorkerTests
         Assert.Equal(running + Decider.MaxWaiting, calls.Count(call => call.IsCompletedSuccessfully));
     }
 
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, Queries.MaxRunning)]
+    public void The_limits_show_the_longest_queue_and_the_busy_actors_until_the_work_is_done(bool areCommands, int running)
+    {
+        Node.HoldsHandlers = true;
+        _ = Burst(areCommands);
+        var scheduler = Node.FirstHeld.Scheduler;
+        long Used(string name) => Bank.Machine.ReadLimits().Single(limit => limit.Name == name).Used;
+        Assert.Equal([Size - running, areCommands ? 1 : 0], [Used("actor-queue"), Used("busy-actors")]);
+
+        RunAll();
+
+        Assert.Equal([0, 0, areCommands ? 1 : 0], [Used("actor-queue"), Used("busy-actors"), Used("shapes")]);
+        Bank.Machine.EndTerm();
+        Assert.Empty(scheduler.LongQueues);
+    }
+
     [Fact]
     public void Busy_actors_leave_room_for_those_that_they_await()
     {
