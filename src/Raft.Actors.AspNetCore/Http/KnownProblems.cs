@@ -18,10 +18,10 @@ internal static class KnownProblems
     public static ProblemDetails? Of(Exception e) => e switch
     {
         RequestProblemException known => known.Problem,
-        RaftUnavailableException => Problem(StatusCodes.Status503ServiceUnavailable, "Unavailable", e.Message),
+        RaftUnavailableException failed => WithCode(StatusCodes.Status503ServiceUnavailable, "Unavailable", failed),
         OverloadedException => Problem(StatusCodes.Status429TooManyRequests, "Overloaded", e.Message),
         NoSpaceException => Problem(StatusCodes.Status507InsufficientStorage, "No space", e.Message),
-        RequestRefusedException => Problem(StatusCodes.Status400BadRequest, "Refused", e.Message),
+        RequestRefusedException refused => WithCode(StatusCodes.Status400BadRequest, "Refused", refused),
         LeaseNotFoundException ended => NoSuchLease(ended.Lease, ended.Message).Problem,
         OutcomeUnknownException => Problem(StatusCodes.Status504GatewayTimeout, ApiNames.OutcomeUnknown, e.Message),
         OutOfScopeException => Problem(StatusCodes.Status403Forbidden, "Forbidden", e.Message),
@@ -81,6 +81,13 @@ internal static class KnownProblems
         MembersRefusal.NoLeader => Problem(StatusCodes.Status503ServiceUnavailable, "No leader", refused.Message),
         _ => Problem(StatusCodes.Status504GatewayTimeout, ApiNames.OutcomeUnknown, refused.Message),
     };
+
+    private static ProblemDetails WithCode(int status, string title, RaftClientException e)
+    {
+        var problem = Problem(status, title, e.Message);
+        if (e.Code is not null) problem.Extensions["code"] = e.Code;
+        return problem;
+    }
 
     private static ProblemDetails Gone(ChangesGoneException gone)
     {

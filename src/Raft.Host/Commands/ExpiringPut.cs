@@ -1,12 +1,11 @@
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Actors.Clients.KeyValue;
-using Raft.Actors.Sessions;
+using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Client;
 using Raft.Coordination;
 using Raft.Host.Client;
-using StoreCalls = Raft.Actors.Clients.KeyValue.StoreCalls;
 
 namespace Raft.Host.Commands;
 
@@ -28,15 +27,13 @@ internal static class ExpiringPut
 
     /// <summary>
     /// Returns whether the put was refused because the server or a member may run an earlier release, or because it may repeat
-    /// one that was made with a lease.
+    /// one that was made with a lease. Only a server of an earlier release has no code for that.
     /// </summary>
     public static bool NeedsLease(CommandFailedException refusal) =>
-        refusal.ExitCode != ExitCode.OutcomeUnknown
-        && (Answer.LacksTimeToLive(refusal.Message)
-            || refusal.Message.StartsWith(StoreVersions.ExpiringKeys, StringComparison.Ordinal)
-            || refusal.Message.Contains(SessionTable.KeyIsUsed, StringComparison.Ordinal));
+        refusal.Code is RefusalCodes.UpgradeNeeded or RefusalCodes.UnknownCommand or RefusalCodes.KeyIsUsed
+        || Answer.LacksTimeToLive(refusal.Message);
 
     /// <summary>Returns the idempotency key for the put with a lease: another one if the refused put has used it up.</summary>
     public static string? KeyAfter(CommandFailedException refusal, string? idempotencyKey) =>
-        refusal.Message == StoreCalls.NoExpiringKeys ? LeasedPut.DerivedKey("put", idempotencyKey) : idempotencyKey;
+        refusal.Code == RefusalCodes.UnknownCommand ? LeasedPut.DerivedKey("put", idempotencyKey) : idempotencyKey;
 }

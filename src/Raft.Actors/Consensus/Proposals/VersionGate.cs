@@ -76,9 +76,11 @@ internal sealed class VersionGate(
         return leader.Followers[member] is { Features: not null } or { Round: > 0, ReportsFeatures: false }
             ? new RequestRefused(
                 proposal.RequestId, $"{feature} need this release on all members, but {member} runs an earlier one. Upgrade it.")
+            { Code = RefusalCodes.UpgradeNeeded }
             : new ReadOnly(
                 proposal.RequestId,
-                $"{feature} can be used once all members have reported their release, but {member} has not. Start or remove it.");
+                $"{feature} can be used once all members have reported their release, but {member} has not. Start or remove it.")
+            { Code = RefusalCodes.UpgradeNeeded };
     }
 
     /// <summary>Returns a command without a <see cref="Refusal"/> as it enters the log.</summary>

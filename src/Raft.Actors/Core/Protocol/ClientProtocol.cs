@@ -183,13 +183,30 @@ internal sealed record ReadOnly(long RequestId, string Reason) : ClientReply(Req
 {
     /// <summary>Whether only space is lacking, so that deletions go on.</summary>
     public bool LacksSpace { get; init; }
+
+    /// <summary>One of <see cref="RefusalCodes"/>; null if it has none.</summary>
+    public string? Code { get; init; }
 }
 
 /// <summary>The request can never succeed as it is; it had no effect.</summary>
 /// <param name="RequestId">The answered request.</param>
 /// <param name="Reason">What to change, as a sentence.</param>
 /// <param name="Redirect">Where to send it instead, in the state machine's format; null if no other group would take it.</param>
-internal sealed record RequestRefused(long RequestId, string Reason, byte[]? Redirect = null) : ClientReply(RequestId);
+internal sealed record RequestRefused(long RequestId, string Reason, byte[]? Redirect = null) : ClientReply(RequestId)
+{
+    /// <summary>One of <see cref="RefusalCodes"/>; null if it has none.</summary>
+    public string? Code { get; init; }
+}
+
+/// <summary>Names the refusals on which programs act, on the wire and in the HTTP API (docs/operate/errors.md).</summary>
+internal static class RefusalCodes
+{
+    public const string UpgradeNeeded = "upgrade-needed";
+    public const string KeyIsUsed = "idempotency-key-used";
+
+    /// <summary>A leader of an earlier release has appended the command, so its idempotency key is used up.</summary>
+    public const string UnknownCommand = "unknown-command";
+}
 
 /// <summary>
 /// The command is in a log, but the leader stepped down before the command was committed. It may or may not be applied later.

@@ -122,11 +122,11 @@ internal static partial class RaftCodec
                 proto.Overloaded = new Empty();
                 break;
             case RequestRefused m:
-                proto.Refused = m.Reason;
+                (proto.Refused, proto.Code) = (m.Reason, m.Code ?? "");
                 if (m.Redirect is not null) proto.Redirect = UnsafeByteOperations.UnsafeWrap(m.Redirect);
                 break;
             case ReadOnly m:
-                (proto.ReadOnly, proto.LacksSpace) = (m.Reason, m.LacksSpace);
+                (proto.ReadOnly, proto.LacksSpace, proto.Code) = (m.Reason, m.LacksSpace, m.Code ?? "");
                 break;
             case OutcomeUnknown m:
                 (proto.Unknown, proto.IsFinal) = (m.Reason, m.IsFinal);
@@ -152,13 +152,19 @@ internal static partial class RaftCodec
             p.RequestId, new LogIndex(p.Answered.AppliedIndex), p.Answered.Result.Memory),
         Reply.OutcomeOneofCase.NotLeader => new NotLeader(p.RequestId),
         Reply.OutcomeOneofCase.Overloaded => new Overloaded(p.RequestId),
-        Reply.OutcomeOneofCase.Refused => new RequestRefused(p.RequestId, p.Refused, p.HasRedirect ? [.. p.Redirect] : null),
-        Reply.OutcomeOneofCase.ReadOnly => new ReadOnly(p.RequestId, p.ReadOnly) { LacksSpace = p.LacksSpace },
+        Reply.OutcomeOneofCase.Refused =>
+            new RequestRefused(p.RequestId, p.Refused, p.HasRedirect ? [.. p.Redirect] : null) { Code = CodeOf(p) },
+        Reply.OutcomeOneofCase.ReadOnly => new ReadOnly(p.RequestId, p.ReadOnly) { LacksSpace = p.LacksSpace, Code = CodeOf(p) },
         Reply.OutcomeOneofCase.Unknown => new OutcomeUnknown(p.RequestId, p.Unknown) { IsFinal = p.IsFinal },
         Reply.OutcomeOneofCase.SessionOpened => new SessionOpened(p.RequestId, new SessionId(p.SessionOpened)),
         Reply.OutcomeOneofCase.SessionExpired => new SessionExpired(p.RequestId),
         _ => throw new FormatException($"The reply to request {p.RequestId} has no outcome."),
     };
+
+    /// <summary>Earlier releases send only the text.</summary>
+    private static string? CodeOf(Reply p) => p.Code.Length > 0 ? p.Code
+        : p.Refused.Contains("' was used for another command", StringComparison.Ordinal) ? RefusalCodes.KeyIsUsed
+        : null;
 
     private static LeaderIsMessage ToProto(LeaderIs m)
     {

@@ -232,13 +232,15 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
             case SessionExpired: OnSessionExpired(request); break;
             case CommandApplied: request.Succeed(reply); break;
             case QueryAnswered: OnAnswered(request, reply); break;
-            case RequestRefused no: request.Fail(new RequestRefusedException(no.Reason) { Redirect = no.Redirect }); break;
+            case RequestRefused refused:
+                request.Fail(new RequestRefusedException(refused.Reason) { Code = refused.Code, Redirect = refused.Redirect });
+                break;
             case ReadOnly { LacksSpace: true } full:
                 request.Fail(new NoSpaceException($"{full.Reason} This attempt changed nothing."));
                 break;
             case ReadOnly readOnly:
                 var effect = request.Key is null ? "Nothing was done." : "This attempt changed nothing.";
-                request.Fail(new RaftUnavailableException($"{readOnly.Reason} {effect}"));
+                request.Fail(new RaftUnavailableException($"{readOnly.Reason} {effect}") { Code = readOnly.Code });
                 break;
             case OutcomeUnknown unknown: request.Fail(new OutcomeUnknownException(unknown.Reason) { IsFinal = true }); break;
             default: request.Fail(new OverloadedException("The leader's queue is full; try again after a pause.")); break;

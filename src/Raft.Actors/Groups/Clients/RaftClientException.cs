@@ -10,6 +10,9 @@ public abstract class RaftClientException : Exception
         : base(message)
     {
     }
+
+    /// <inheritdoc cref="Protocol.RequestRefused.Code"/>
+    internal string? Code { get; init; }
 }
 
 /// <summary>

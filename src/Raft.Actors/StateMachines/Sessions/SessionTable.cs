@@ -8,9 +8,6 @@ namespace Raft.Actors.Sessions;
 /// </summary>
 internal sealed class SessionTable
 {
-    /// <summary>A part of the refusal of an idempotency key that another command has used.</summary>
-    public const string KeyIsUsed = "was used for another command";
-
     /// <summary>The reply to a void decision. Clients of all releases then send the command again, and tell no caller.</summary>
     private static readonly NotLeader Again = new(RequestId: 0);
 
@@ -244,7 +241,9 @@ internal sealed class SessionTable
         : first.Command == command ? first.Reply.Reply
         : new RequestRefused(
             RequestId: 0,
-            $"The idempotency key '{key}' {KeyIsUsed}, or for this one in another form; use a new key only for a new request.");
+            $"The idempotency key '{key}' was used for another command, or for this one in another form; "
+            + "use a new key only for a new request.")
+        { Code = RefusalCodes.KeyIsUsed };
 
     private sealed class KeyedReply(CommandHash command)
     {

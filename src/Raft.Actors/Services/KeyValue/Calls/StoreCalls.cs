@@ -9,8 +9,7 @@ namespace Raft.Actors.Clients.KeyValue;
 /// <summary>Sends the requests of leases, transactions and locks, and turns the store's refusals into exceptions.</summary>
 internal readonly struct StoreCalls(IRaftClient client)
 {
-    /// <summary>A leader without the version gate has appended the command, so its idempotency key is used up.</summary>
-    public const string NoExpiringKeys = $"{StoreVersions.ExpiringKeys} are unknown to the leader, so nothing was changed. "
+    private const string NoExpiringKeys = $"{StoreVersions.ExpiringKeys} are unknown to the leader, so nothing was changed. "
         + "Upgrade all members, and use the KeyValueStore itself as the state machine.";
 
     /// <summary>What a release without these queries says of them.</summary>
@@ -59,6 +58,7 @@ internal readonly struct StoreCalls(IRaftClient client)
                 $"Lease {result.Lease} has {KeyValueStore.MaxDeletedKeys} keys, its limit. Use another lease.",
             _ => null,
         };
-        return refusal is null ? result : throw new RequestRefusedException(refusal);
+        var code = result.Outcome == StoreOutcome.Invalid ? RefusalCodes.UnknownCommand : null;
+        return refusal is null ? result : throw new RequestRefusedException(refusal) { Code = code };
     }
 }

@@ -15,7 +15,7 @@ internal static class StoreVersions
 
     public const int Latest = ExpiresKeys;
 
-    /// <summary>Begins each refusal for want of <see cref="ExpiresKeys"/>. The command line recognises them by it.</summary>
+    /// <summary>Begins each refusal for want of <see cref="ExpiresKeys"/>.</summary>
     public const string ExpiringKeys = "Keys with a time to live";
 
     private const int MaxVarintBytes = 9;

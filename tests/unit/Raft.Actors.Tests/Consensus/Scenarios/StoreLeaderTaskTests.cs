@@ -25,10 +25,13 @@ public sealed class StoreLeaderTaskTests : RaftScenario
         }
 
         Client.Proposes(Grant);
-        Assert.Contains("n3 has not", Client.Expects<ReadOnly>().Reason, StringComparison.Ordinal);
+        var unreported = Client.Expects<ReadOnly>();
+        Assert.Contains("n3 has not", unreported.Reason, StringComparison.Ordinal);
         Answers(N3, term, round: 11, version: 0);
         Client.Proposes(Grant);
-        Assert.Contains("n3 runs an earlier one", Client.Expects<RequestRefused>().Reason, StringComparison.Ordinal);
+        var outdated = Client.Expects<RequestRefused>();
+        Assert.Equal((RefusalCodes.UpgradeNeeded, RefusalCodes.UpgradeNeeded), (unreported.Code, outdated.Code));
+        Assert.Contains("n3 runs an earlier one", outdated.Reason, StringComparison.Ordinal);
         Answers(N3, term, round: 11, version: 1);
         Client.Proposes(Grant);
 
