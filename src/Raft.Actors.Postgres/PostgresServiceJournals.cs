@@ -11,6 +11,9 @@ namespace Raft.Actors.Postgres;
 /// <param name="host">The process.</param>
 internal sealed class PostgresServiceJournals(PostgresDatabase database, JournalHost host) : IServiceJournals
 {
+    /// <summary>How long the session of a node that has just been stopped may take to end.</summary>
+    private static readonly TimeSpan LockTimeout = TimeSpan.FromSeconds(2);
+
     /// <summary>Returns whether a folder has the marks of such journals.</summary>
     public static bool AreIn(string folder) => Directory.Exists(PostgresMarks.FolderIn(folder));
 
@@ -37,12 +40,20 @@ internal sealed class PostgresServiceJournals(PostgresDatabase database, Journal
                 .Select(owner => (owner.Name, Node: owner.Node!.Value));
             var named = groups.SelectMany(group => members.Select(node => (Name: NameOf(group, node), Node: node)));
             var journals = owned.Union(named.IntersectBy(alike, one => one.Name)).Where(one => one.Node != kept).ToArray();
-            PostgresJournals.SetAside(database, session, [.. journals.Select(one => one.Name)], successor);
+            string[] names = [.. journals.Select(one => one.Name)];
+            if (names.FirstOrDefault(name => !session.TryLock(name, LockTimeout)) is { } used)
+                throw new UnusableJournalException(
+                    $"A process at {session.HolderOf(used)?.Address ?? "an unknown address"} uses the journal {used} in "
+                    + $"{database.Name}. Stop all nodes of the old cluster first; nothing was changed.");
+            session.Rename(names, Before(successor));
             return [.. journals.Select(one => one.Node).Distinct()];
         });
 
     public string SetAsideStatement(IReadOnlyList<GroupJournal> groups, IReadOnlyList<NodeId> nodes, ClusterId successor) =>
-        PostgresJournals.StatementFor(groups.SelectMany(group => nodes.Select(node => NameOf(group, node))), successor);
+        $"UPDATE {PostgresDatabase.Table} SET persistence_id = '{Before(successor)}' || persistence_id WHERE persistence_id IN "
+        + $"({string.Join(", ", groups.SelectMany(group => nodes.Select(node => $"'{NameOf(group, node)}'")))});";
+
+    private static string Before(ClusterId successor) => $"before-{successor}/";
 
     private static string NameOf(GroupJournal group, NodeId node) =>
         RaftSettings.PersistenceIdOf(group.JournalCluster, group.Group, node);

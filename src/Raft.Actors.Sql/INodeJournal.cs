@@ -29,20 +29,4 @@ internal interface INodeJournals
     /// <param name="wasThere">Whether the folder has had a journal.</param>
     /// <exception cref="UnusableJournalException">It can't be used. The message says why and what to do.</exception>
     INodeJournal Open(string folder, NodeId node, bool wasThere);
-
-    /// <summary>
-    /// Renames the journals of a cluster that is replaced, so that no node finds them when it starts with an empty data folder.
-    /// Journals in data folders stay as they are.
-    /// </summary>
-    /// <param name="kept">The node whose journal continues; null for none.</param>
-    /// <param name="successor">The new cluster, which becomes a part of the new names.</param>
-    /// <returns>The nodes whose journals were renamed.</returns>
-    /// <exception cref="UnusableJournalException">A process uses one of the journals, or the database failed.</exception>
-    IReadOnlyList<NodeId> SetAside(NodeId? kept, ClusterId successor);
-
-    /// <summary>Returns the SQL that does the same in another database.</summary>
-    /// <param name="nodes">The nodes.</param>
-    /// <param name="successor">The new cluster, which becomes a part of the new names.</param>
-    /// <returns>Null if an empty data folder is enough.</returns>
-    string? SetAsideStatement(IReadOnlyList<NodeId> nodes, ClusterId successor);
 }

@@ -14,11 +14,16 @@ internal interface IServiceJournals
     /// <exception cref="UnusableJournalException">They can't be read.</exception>
     IReadOnlyList<JournalOwner> OwnersIn(string folder);
 
-    /// <inheritdoc cref="INodeJournals.SetAside"/>
+    /// <summary>
+    /// Renames the journals of a cluster that is replaced, so that no node finds them when it starts with an empty data folder.
+    /// Journals in data folders stay as they are.
+    /// </summary>
     /// <param name="groups">The groups that are replaced.</param>
     /// <param name="members">The members of the new cluster.</param>
     /// <param name="kept">The node whose journals continue; null for none.</param>
     /// <param name="successor">The new cluster, which becomes a part of the new names.</param>
+    /// <returns>The nodes whose journals were renamed.</returns>
+    /// <exception cref="UnusableJournalException">A process uses one of the journals, or the database failed.</exception>
     IReadOnlyList<NodeId> SetAside(
         IReadOnlyList<GroupJournal> groups, IReadOnlyList<NodeId> members, NodeId? kept, ClusterId successor);
 

@@ -19,12 +19,6 @@ internal sealed class SqliteJournals(JournalHost host) : INodeJournals
     }
 
     /// <inheritdoc/>
-    public IReadOnlyList<NodeId> SetAside(NodeId? kept, ClusterId successor) => [];
-
-    /// <inheritdoc/>
-    public string? SetAsideStatement(IReadOnlyList<NodeId> nodes, ClusterId successor) => null;
-
-    /// <inheritdoc/>
     public INodeJournal Open(string folder, NodeId node, bool wasThere)
     {
         var file = new JournalFile(Path.Combine(folder, FileName));

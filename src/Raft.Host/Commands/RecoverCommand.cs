@@ -1,5 +1,6 @@
 using System.CommandLine;
-using Raft.Actors.Groups;
+using Raft.Actors.Backups;
+using Raft.Actors.Configuration;
 using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Host.Client;
@@ -75,53 +76,68 @@ internal static class RecoverCommand
     private static async Task<int> RunAsync(
         RecoverRequest request, Variables variables, InvocationConfiguration console, CancellationToken cancellationToken)
     {
-        if (DataFolder.IsOfService(request.Folder))
-        {
-            await ServiceFolderCommands.RecoverAsync(request, variables, console, cancellationToken)
-                .ConfigureAwait(false);
-            return ExitCode.Done;
-        }
-
-        if (request.Abandoned.Count > 0)
+        await using var folder = new OfflineFolder(request.Folder, variables, DataFolder.IsOfService(request.Folder));
+        if (request.Abandoned.Count > 0 && !folder.IsOfService)
             throw new CommandFailedException("--abandon needs the folder of a service.", ExitCode.BadUsage);
-        var folder = new OfflineFolder(request.Folder, variables);
-        var before = await new Progress(console.Error).GetAsync("Reading the journal", () => ReadAsync(folder, cancellationToken))
-            .ConfigureAwait(false);
-        RecoverText.WriteState(console.Output, before);
-        if (request.Members.Count == 0)
-        {
-            RecoverText.WriteSteps(console.Output, before, request.Folder);
-            return ExitCode.Done;
-        }
-
-        var others = await request.ConfirmAsync([before], console.Output, cancellationToken).ConfigureAwait(false);
-        var recovery = NewCluster.Plan(others, request.Floor, variables, [before]);
-        var cluster = new NewCluster(folder, recovery);
-        cluster.SetOldJournalsAside(kept: before.NodeId, console.Output);
+        var (output, progress) = (console.Output, new Progress(console.Error));
         try
         {
-            var node = await cluster.BeginAsync(console, cancellationToken).ConfigureAwait(false);
-            cluster.WriteDone(console.Output, node, before.Members.Select(m => m.NodeId));
+            var groups = await progress.GetAsync("Reading the journal", () => folder.ReadAsync(null, cancellationToken));
+            NodeStatus[] usable = [.. groups.Select(group => group.Status).OfType<NodeStatus>()];
+            if (folder.IsOfService) RecoverText.WriteGroups(output, folder.Node, groups);
+            else if (usable is [var only]) RecoverText.WriteState(output, only);
+            if (usable.Length == 0)
+                throw new CommandFailedException($"nothing was changed: no group can continue from here: {groups[0].Problem}.");
+            var plan = new ClusterRecovery(JournalImport.NewClusterId(), []) { Abandoned = request.Abandoned };
+            var loss = await progress.GetAsync(
+                "Looking for missing groups", () => folder.WhyIncompleteAsync(plan).WaitAsync(cancellationToken));
+            if (request.Members.Count == 0 && loss is null) RecoverText.WriteSteps(output, usable[0], request.Folder);
+            else if (request.Members.Count == 0) Terminal.WriteLine(output, $"Nothing was changed. {loss}.", Tone.Warning);
+            else if (loss is not null) throw new CommandFailedException($"nothing was changed: {loss}.");
+            else await RecoverAsync(request, folder, usable, variables, console, cancellationToken);
             return ExitCode.Done;
         }
-        catch (IOException e)
+        catch (Exception e) when (folder.IsProblem(e))
         {
-            throw new CommandFailedException(
-                $"{e.Message} Run the command without --members to see whether it already belongs to cluster "
-                + $"{recovery.Cluster}. Keep its data.",
-                ExitCode.OutcomeUnknown);
+            throw new CommandFailedException($"nothing was recovered: {e.Message}");
         }
     }
 
-    private static async Task<NodeStatus> ReadAsync(OfflineFolder folder, CancellationToken cancellationToken)
+    private static async Task RecoverAsync(
+        RecoverRequest request, OfflineFolder folder, NodeStatus[] groups, Variables variables, InvocationConfiguration console,
+        CancellationToken cancellationToken)
     {
+        var history = new NewHistory(DateTimeOffset.UtcNow, request.Floor);
+        if (history.WarningAfter(groups.Max(group => group.LastLogIndex), groups.Max(group => group.Term)) is { } warning)
+            Terminal.WriteLine(console.Error, warning, Tone.Warning);
+        var plan = NewCluster.Plan(request.Floor, variables, groups) with
+        {
+            Others = await request.ConfirmAsync(groups, console.Output, cancellationToken),
+            Abandoned = request.Abandoned,
+        };
+        if (folder.IsOfService)
+        {
+            // The request stays in the folder, so it must say whom it concerns, and expire.
+            var now = DateTimeOffset.FromUnixTimeSeconds(DateTimeOffset.UtcNow.ToUnixTimeSeconds());
+            plan = plan with { Node = folder.Node, Former = [.. groups.Select(g => g.ClusterId).Distinct()], DecidedAt = now };
+            if (plan.WhyUnsafe() is { } why) throw new RaftConfigurationException(why);
+        }
+
+        var journals = folder.Groups.IntersectBy(groups.Select(group => group.GroupId), journal => journal.Group);
+        var cluster = new NewCluster(folder, [.. journals], plan, console.Output);
+        cluster.SetOldJournalsAside(request.Members, kept: folder.Node);
         try
         {
-            return await folder.ReadAsync(verifier: null, cancellationToken).ConfigureAwait(false);
+            var leader = await new Progress(console.Error)
+                .GetAsync("Saving the state as a new cluster", () => folder.BeginAsync(plan, cancellationToken));
+            cluster.WriteDone(leader, groups.SelectMany(group => group.Members).Select(member => member.NodeId));
         }
-        catch (NodeDownException e)
+        catch (IOException e) when (!folder.IsOfService)
         {
-            throw new CommandFailedException($"nothing was changed: {e.Message}");
+            throw new CommandFailedException(
+                $"{e.Message} Run the command without --members to see whether it already belongs to cluster {plan.Cluster}. "
+                + "Keep its data.",
+                ExitCode.OutcomeUnknown);
         }
     }
 }

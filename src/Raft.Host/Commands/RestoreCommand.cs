@@ -62,39 +62,69 @@ internal static class RestoreCommand
         string file, RestoreRequest request, Variables variables, InvocationConfiguration console,
         CancellationToken cancellationToken)
     {
-        var (folder, members, isTrusted, group, floor) = request;
-        var progress = new Progress(console.Error);
-        if (!RestoreFolder.IsEmpty(folder))
+        if (!RestoreFolder.IsEmpty(request.Folder))
             throw new CommandFailedException(
-                $"{folder} is not empty, and nothing was changed. Name a folder for the new cluster.", ExitCode.BadUsage);
-
+                $"{request.Folder} is not empty, and nothing was changed. Name a folder for the new cluster.", ExitCode.BadUsage);
+        if (request.Members.Length > ClusterConfiguration.MaxMembers)
+            throw new CommandFailedException($"nothing was restored: name up to {ClusterConfiguration.MaxMembers} members.");
+        var (self, progress) = (request.Members[0], new Progress(console.Error));
+        var plan = NewCluster.Plan(request.Floor, variables, former: []) with { Others = request.Members[1..] };
+        void Warn(string warning) => Terminal.WriteLine(console.Error, warning, Tone.Warning);
+        OfflineFolder? folder = null;
         try
         {
-            await using var backup = await progress.GetAsync("Opening the backup", () => Task.FromResult(File.OpenRead(file)));
-            if (group is not null || (backup.CanSeek && BackupFormat.IsOfService(backup)))
+            await using var given = await progress.GetAsync("Opening the backup", () => Task.FromResult(File.OpenRead(file)));
+            using var target = new RestoreFolder(request.Folder);
+            NewCluster cluster;
+            NodeStatus? leader;
+            await using (var backup = await progress.GetAsync("Reading", () => target.SeekableAsync(given, cancellationToken)))
+            await using (folder = new(target.Unfinished, variables, request.Group != null || BackupFormat.IsOfService(backup)))
             {
-                await ServiceFolderCommands.RestoreAsync(backup, request, variables, console, cancellationToken)
-                    .ConfigureAwait(false);
-                return ExitCode.Done;
+                var groups = await progress.GetAsync(
+                    "Verifying the backup", () => VerifyAsync(backup, request, folder, variables, cancellationToken), backup);
+                cluster = new NewCluster(folder, [.. groups.Select(group => group.Journal)], plan, console.Output);
+                cluster.SetOldJournalsAside(request.Members, kept: null);
+                await progress.ShowAsync(
+                    "Writing the journal",
+                    () => folder.RestoreAsync(self, backup, groups, plan, Warn, cancellationToken),
+                    backup);
+                leader = await progress.GetAsync("Loading the state", () => folder.BeginAsync(recovery: null, cancellationToken));
             }
 
-            using var target = new RestoreFolder(folder);
-            var unfinished = new OfflineFolder(target.Unfinished, variables);
-            var cluster = new NewCluster(unfinished, NewCluster.Plan(members[1..], floor, variables, former: []));
-            await progress.ShowAsync(
-                "Verifying the backup", () => unfinished.VerifyAsync(members[0], backup, isTrusted, cancellationToken), backup);
-            cluster.SetOldJournalsAside(kept: null, console.Output);
-            await progress.ShowAsync(
-                "Writing the journal", () => unfinished.RestoreAsync(members[0], backup, isTrusted, cancellationToken), backup);
-            var node = await cluster.BeginAsync(console, cancellationToken).ConfigureAwait(false);
             target.Finish();
-            cluster.WriteDone(console.Output, node, former: []);
+            cluster.WriteDone(leader, former: []);
             return ExitCode.Done;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
+        catch (Exception e) when (
+            e is IOException or UnauthorizedAccessException or InvalidDataException or FormatException
+            || folder?.IsProblem(e) == true)
         {
             throw new CommandFailedException($"nothing was restored: {e.Message}");
         }
+    }
+
+    /// <summary>Reads the whole backup, and returns its groups with the names that they will have.</summary>
+    private static async Task<VerifiedGroup[]> VerifyAsync(
+        Stream backup, RestoreRequest request, OfflineFolder folder, Variables variables, CancellationToken cancellationToken)
+    {
+        var keys = folder.KeysOf(request.Members[0]) is { } own && !request.IsTrusted ? own : null;
+        if (!folder.IsOfService)
+        {
+            var (header, position) = await RaftBackup.ReadAsync(backup, keys, cancellationToken);
+            return [new VerifiedGroup(folder.OwnGroup, header, position)];
+        }
+
+        var only = request.Group is null ? null : new GroupJournal(GroupId.Parse(request.Group), JournalCluster: null);
+        var groups = await RaftServiceBackup.ReadAsync(backup, only, keys, cancellationToken);
+        var (id, journals) = (NewCluster.IdIn(variables, "RAFT_CLUSTER_ID"), NewCluster.IdIn(variables, "RAFT_JOURNAL_CLUSTER"));
+
+        // Whoever names the id of one group replaces that service, and makes no copy for a test. So the others keep theirs, too.
+        var keepsIds = groups.Any(group => id?.Covers(group.Header.Cluster) == true);
+        return [.. groups.Select(group => group with
+        {
+            Journal = group.Journal with { JournalCluster = journals ?? group.Journal.JournalCluster },
+            ConfiguredId = keepsIds && group.Header.Cluster.IsChosen() ? [group.Header.Cluster] : [],
+        })];
     }
 }
 

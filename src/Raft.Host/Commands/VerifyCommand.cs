@@ -4,7 +4,6 @@ using System.Text.Json;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.Backups;
 using Raft.Actors.Configuration;
-using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 using Raft.Actors.Remote.Security;
 using Raft.Actors.Remote.Signing;
@@ -71,7 +70,6 @@ internal static class VerifyCommand
     {
         try
         {
-            if (DataFolder.IsOfService(path)) return await VerifyServiceAsync(path, keys, variables, cancellationToken);
             if (Directory.Exists(path)) return await VerifyJournalAsync(path, keys, variables, cancellationToken);
             await using var file = File.OpenRead(path);
             if (BackupFormat.IsOfService(file))
@@ -80,20 +78,17 @@ internal static class VerifyCommand
                 return ["The backup matches its signatures.", .. groups.Select(g => DescribeWithGroup(g.Header.Signature!.Head))];
             }
 
-            return ReceiptIn(file) is { } receipt
-                ? VerifyReceipt(receipt, keys, signers)
-                : ["The backup matches its signatures.", Describe(await RaftBackup.VerifyAsync(file, keys, cancellationToken))];
-        }
-        catch (NodeDownException e)
-        {
-            throw new CommandFailedException(e.Down.Reason);
+            if (ReceiptIn(file) is { } receipt) return VerifyReceipt(receipt, keys, signers);
+            var (header, _) = await RaftBackup.ReadAsync(file, keys, cancellationToken);
+            return ["The backup matches its signatures.", Describe(header.Signature!.Head)];
         }
         catch (JsonException)
         {
             throw new CommandFailedException($"{path} is not a receipt. Save what raft receipt prints, unchanged.");
         }
         catch (Exception e) when (
-            e is InvalidDataException or NotSupportedException or RaftConfigurationException || CertificateFolder.IsProblem(e))
+            e is InvalidDataException or NotSupportedException or RaftConfigurationException or UnusableJournalException
+            || CertificateFolder.IsProblem(e))
         {
             throw new CommandFailedException($"{path}: {e.Message}");
         }
@@ -109,25 +104,17 @@ internal static class VerifyCommand
     }
 
     private static async Task<string[]> VerifyJournalAsync(
-        string folder, CertificateKeys keys, Variables variables, CancellationToken cancellation)
-    {
-        var status = await new OfflineFolder(folder, variables).ReadAsync(keys, cancellation);
-        return status.Verified is { Count: > 0 } heads
-            ? [$"The journal of {status.NodeId} matches its signatures.", .. heads.Select(Describe), MayBeOld]
-            : throw new CommandFailedException($"the log of {status.NodeId} is empty, so nothing in it is signed.");
-    }
-
-    private static async Task<string[]> VerifyServiceAsync(
         string path, CertificateKeys keys, Variables variables, CancellationToken cancellation)
     {
-        await using var folder = await ServiceFolder.OpenAsync(path, JournalEnvironment.OfService(variables, path), cancellation);
+        await using var folder = new OfflineFolder(path, variables, DataFolder.IsOfService(path));
         var groups = await folder.ReadAsync(keys, cancellation);
         if (groups.FirstOrDefault(group => group.Status is null) is { } failed)
             throw new CommandFailedException($"group {failed.Name}: {failed.Problem}.");
         string[] signed = [.. groups.SelectMany(group => group.Status!.Verified is { Count: > 0 } heads
-            ? heads.Select(DescribeWithGroup)
+            ? heads.Select(head => folder.IsOfService ? DescribeWithGroup(head) : Describe(head))
             : throw new CommandFailedException($"the log of group {group.Name} is empty, so nothing in it is signed."))];
-        return [$"The journals of {folder.Node} match their signatures.", .. signed, MayBeOld];
+        var what = folder.IsOfService ? $"journals of {folder.Node} match their" : $"journal of {folder.Node} matches its";
+        return [$"The {what} signatures.", .. signed, MayBeOld];
     }
 
     private static string[] VerifyReceipt(Receipt receipt, CertificateKeys keys, int needed)

@@ -1,6 +1,7 @@
 using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Persistence.Sql;
+using Raft.Actors.Backups;
 using Raft.Actors.Configuration;
 using Raft.Actors.Postgres;
 using Raft.Actors.Protocol;
@@ -58,10 +59,18 @@ internal static class NodeConfig
     public static INodeJournals Journals(NodeOptions options)
     {
         if (options.Postgres is not { } database) return ProgramJournals.Sqlite;
-        var settings = new SettingsReader(Layers(options, own: ""));
-        var cluster = settings.Parsed("raft.journal-cluster", ClusterId.Parse);
-        var group = settings.Parsed("raft.group", GroupId.Parse);
+        var (group, cluster) = GroupOf(options);
         return new PostgresJournals(database, node => RaftSettings.PersistenceIdOf(cluster, group, node), ProgramJournals.Host);
+    }
+
+    /// <summary>Returns the one group of the program.</summary>
+    /// <inheritdoc cref="Journals"/>
+    public static GroupJournal GroupOf(NodeOptions options)
+    {
+        var settings = new SettingsReader(Layers(options, own: ""));
+        return new(
+            settings.Parsed("raft.group", GroupId.Parse),
+            options.Postgres is null ? null : settings.Parsed("raft.journal-cluster", ClusterId.Parse));
     }
 
     /// <summary>

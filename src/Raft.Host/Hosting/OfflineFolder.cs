@@ -11,6 +11,7 @@ using Raft.Actors.Remote.Security;
 using Raft.Actors.Remote.Signing;
 using Raft.Actors.Sql;
 using Raft.Actors.Sqlite;
+using Raft.Actors.StateMachines;
 using Raft.Host.Access;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
@@ -21,112 +22,155 @@ using Raft.Programs.Security;
 namespace Raft.Host.Hosting;
 
 /// <summary>
-/// Opens a <see cref="RaftOfflineNode"/> on the data folder of a stopped node, with the program's configuration. If the folder
-/// can't be used, the methods throw a <see cref="StartupException"/>.
+/// The data folder of a stopped process. <c>raft node</c> counts as a service with one group. The difference is that this program
+/// has its configuration and its state machine, and so can start that group.
 /// </summary>
 /// <param name="folder">The data folder.</param>
-/// <param name="variables">The variables of the node, which say where its journal is.</param>
-internal sealed class OfflineFolder(string folder, Variables variables)
+/// <param name="variables">The variables of the process, which say where its journal is.</param>
+/// <param name="isOfService">Whether the process is not <c>raft node</c>.</param>
+internal sealed class OfflineFolder(string folder, Variables variables, bool isOfService) : IAsyncDisposable
 {
-    /// <summary>
-    /// Without members, and with more nodes to wait for than there are, the node bootstraps no cluster if its journal has none.
-    /// </summary>
-    private const string Overrides = """
-        akka.loglevel = ERROR
-        raft { bootstrap-expect = 9, cluster-id = "", transfer-at-shutdown = off }
-        """;
+    private RaftOfflineNode? _node;
+    private DataFolder? _data;
+    private IReadOnlyList<JournalOwner> _journals = [];
 
-    /// <summary>Where the node, and the other nodes of its cluster, keep their journals.</summary>
-    public INodeJournals Journals => NodeConfig.Journals(Options());
+    public bool IsOfService => isOfService;
+
+    /// <summary>Where the process, and the others of its cluster, keep their journals.</summary>
+    public IServiceJournals Store => field ??= DataFolder.IsOfService(folder)
+        ? JournalEnvironment.OfService(variables, folder)
+        : JournalEnvironment.OfService(variables);
+
+    /// <summary>The node whose folder it is, once that is read or restored.</summary>
+    public NodeId Node { get; private set; }
+
+    /// <summary>The groups that <see cref="ReadAsync"/> has found.</summary>
+    public IReadOnlyList<GroupJournal> Groups => [.. _journals.Select(owner => owner.Journal).OfType<GroupJournal>()];
+
+    /// <summary>The group of <c>raft node</c>.</summary>
+    public GroupJournal OwnGroup => NodeConfig.GroupOf(Options());
+
+    private Func<IStateMachine>? Machine => isOfService ? null : () => new ProgramStore();
 
     /// <summary>Returns the keys of a node that signs its log; null for one that does not.</summary>
-    public static CertificateKeys? KeysOf(NodeId node, Variables variables) =>
-        PeerSecurity.Read(variables) is { SignsLog: true } security
-            ? new(security.CredentialsOf(new(variables.Cluster(), PeerKind.Node, node.Value)))
-            : null;
+    public CertificateKeys? KeysOf(NodeId node) => PeerSecurity.Read(variables) is { SignsLog: true } security
+        ? new(security.CredentialsOf(new(variables.Cluster(), PeerKind.Node, node.Value)))
+        : null;
 
-    /// <summary>Reads the journal and returns the node's status.</summary>
-    /// <param name="verifier">Keys with which the node only verifies its journal; null for a node that runs.</param>
+    /// <summary>Returns whether an exception says why the folder can't be used. Wrong settings of the program don't.</summary>
+    public bool IsProblem(Exception e) => e is IOException or UnauthorizedAccessException or UnusableJournalException
+        || (isOfService && e is RaftConfigurationException);
+
+    /// <summary>Locks the folder and reads the journals of all groups.</summary>
+    /// <param name="verifier">Keys with which to compare the journals with their signatures; null for none.</param>
     /// <param name="cancellationToken">Stops reading.</param>
-    /// <exception cref="NodeDownException">The journal belongs to no cluster, or is damaged.</exception>
-    public Task<NodeStatus> ReadAsync(INodeKeys? verifier, CancellationToken cancellationToken) =>
-        UseAsync(newNode: null, verifier, node => node.ReadAsync(() => new ProgramStore(), verifier, cancellationToken));
-
-    /// <summary>Makes the node the only voter of a new cluster, and waits until it leads.</summary>
-    /// <exception cref="NodeDownException">The node has halted.</exception>
-    public Task<NodeStatus> RecoverAsync(ClusterRecovery recovery, CancellationToken cancellationToken) => UseAsync(
-        newNode: null,
-        verifier: null,
-        node => node.RecoverAsync(
-            recovery,
-            () => new ProgramStore(),
-            client => new KeyValueClient(client).GetAsync("any", cancellationToken: cancellationToken),
-            cancellationToken));
-
-    /// <summary>
-    /// Verifies a backup as <see cref="RestoreAsync"/> will, and rewinds it. A pipe can be read only once, so it is left alone.
-    /// </summary>
-    /// <exception cref="InvalidDataException">The stream is not a backup, or it is damaged or incomplete.</exception>
-    public async Task VerifyAsync(NodeId id, Stream backup, bool isTrusted, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<StoredGroup>> ReadAsync(INodeKeys? verifier, CancellationToken cancellationToken)
     {
-        if (!backup.CanSeek) return;
-        if (!isTrusted && KeysOf(id, variables) is { } keys)
-            await RaftBackup.VerifyAsync(backup, keys, cancellationToken).ConfigureAwait(false);
-        else
-            await RaftBackup.VerifyAsync(backup, cancellationToken).ConfigureAwait(false);
-        backup.Position = 0;
+        // The journal must be checked for losses before anything else opens its file.
+        var (node, path) = (await OpenAsync(newNode: null, verifier, cancellationToken), Path.GetFullPath(folder));
+        _journals = _data is null ? Store.OwnersIn(path) : [new JournalOwner(path, OwnGroup, _data.Node)];
+        NodeId[] nodes = [.. _journals.Select(journal => journal.Node).OfType<NodeId>().Distinct()];
+        Node = nodes is [var id] ? id : throw new RaftConfigurationException(nodes.Length == 0
+            ? $"The journal of {path} has the Raft groups of no node. If it is in a database, check the connection."
+            : $"{path} has the Raft groups of {string.Join(" and ", nodes)}, not of one.");
+        var groups = new List<StoredGroup>();
+        foreach (var (name, journal, _) in _journals)
+        {
+            try
+            {
+                groups.Add(journal is null
+                    ? new(name, Status: null, "no whole event says whose journal it is")
+                    : new(journal.Group.Value, await node.ReadAsync(Node, journal, Machine, verifier, cancellationToken), null));
+            }
+            catch (NodeDownException e)
+            {
+                groups.Add(new(journal!.Group.Value, Status: null, e.Down.Reason.TrimEnd('.')));
+            }
+        }
+
+        return groups;
     }
 
-    /// <summary>Writes a backup to the empty folder, for a node. If it throws, the folder is unusable.</summary>
-    /// <exception cref="IOException">The disk failed.</exception>
-    /// <exception cref="InvalidDataException">The stream is not a backup, or it is damaged or incomplete.</exception>
-    public Task RestoreAsync(NodeId id, Stream backup, bool isTrusted, CancellationToken cancellationToken) =>
-        UseAsync(id, verifier: null, async node =>
-        {
-            node.TrustsBackup = isTrusted;
-            await node.ImportAsync(backup, cancellationToken).ConfigureAwait(false);
-            return id;
-        });
+    /// <inheritdoc cref="RecoveryCoverage.WhyIncompleteAsync"/>
+    public async Task<string?> WhyIncompleteAsync(ClusterRecovery recovery) =>
+        isOfService ? await _node!.WhyIncompleteAsync(Node, Groups, recovery) : null;
 
-    private async Task<T> UseAsync<T>(NodeId? newNode, INodeKeys? verifier, Func<RaftOfflineNode, Task<T>> use)
+    /// <summary>Writes the groups of a verified backup to the empty folder. If it throws, the folder is unusable.</summary>
+    public async Task RestoreAsync(
+        NodeId self, Stream backup, VerifiedGroup[] groups, ClusterRecovery cluster, Action<string> warn,
+        CancellationToken cancellationToken)
     {
-        if (newNode is null && !DataFolder.IsOfOneNode(folder))
-            throw new StartupException(
-                $"{Path.GetFullPath(folder)} is not the data folder of a node. A folder that replicas share contains one folder "
-                + "for each node, such as n1.");
+        var node = await OpenAsync(Node = self, KeysOf(self), cancellationToken);
+        await node.WriteAsync(backup, groups, cluster, warn, cancellationToken);
+    }
+
+    /// <summary>Begins the new cluster. That needs the state machines, so a service does it when it starts.</summary>
+    /// <param name="recovery">The recovery; null after a restore.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>The status of the new leader; null for a service.</returns>
+    /// <exception cref="IOException">The node does not lead, or the disk failed. The cluster may exist nevertheless.</exception>
+    public async Task<NodeStatus?> BeginAsync(ClusterRecovery? recovery, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (Machine is { } machine) return await _node!.LeadAsync(OwnGroup, recovery, machine, cancellationToken);
+            if (recovery is not null) RecoveryFile.Write(Path.GetFullPath(folder), recovery);
+            return null;
+        }
+        catch (Exception e) when (e is NodeDownException or RaftClientException)
+        {
+            throw new IOException($"the node did not become leader: {e.Message}", e);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_node is not null) await _node.DisposeAsync();
+        _data?.Dispose();
+    }
+
+    private async Task<RaftOfflineNode> OpenAsync(NodeId? newNode, INodeKeys? keys, CancellationToken cancellationToken)
+    {
+        AkkaConfigurationBuilder Signed(AkkaConfigurationBuilder akka) =>
+            akka.StartActors((system, _) => LogKeys.Of(system).Use(keys, PeerSecurity.Names.SignLog));
+        if (isOfService)
+        {
+            // Reading needs no name.
+            return _node = await RaftOfflineNode.OpenAsync(
+                "raft", newNode?.Value ?? "unknown", akka => Store.AddTo(Signed(akka), folder), cancellationToken);
+        }
+
         var options = Options();
         var journals = NodeConfig.Journals(options);
         if (newNode is null) RequireJournalIn(journals);
-        using var data = DataFolder.Open(folder, newNode, journals);
-        await using var node = await OpenAsync(options, data, verifier ?? KeysOf(data.Node, variables)).ConfigureAwait(false);
-        return await use(node).ConfigureAwait(false);
+        var data = _data = DataFolder.Open(folder, newNode, journals);
+        var config = NodeConfig.Build(options, data);
+        keys ??= KeysOf(data.Node);
+        foreach (var warning in Hocon.Strays(config)) ProgramLog.Warn(warning);
+        try
+        {
+            return _node = await RaftOfflineNode.OpenAsync(
+                options.Cluster, data.Node.Value, akka => Signed(akka.WithNodeConfig(config, options, data)), cancellationToken);
+        }
+        catch (Exception e) when (e is not OperationCanceledException)
+        {
+            throw new StartupException($"Akka.NET can't start: {e.GetBaseException().Message}", e);
+        }
     }
 
     /// <summary>With wrong variables, the folder would mark its journal as lost, and the node would lose its vote.</summary>
     private void RequireJournalIn(INodeJournals journals)
     {
+        if (!DataFolder.IsOfOneNode(folder))
+            throw new StartupException(
+                $"{Path.GetFullPath(folder)} is not the data folder of a node. A folder that replicas share contains one folder "
+                + "for each node, such as n1.");
         if (journals is PostgresJournals postgres)
             ProgramJournals.Try(() => postgres.RequireEventsOf(new NodeId(DataFolder.OwnersOf(folder)[0])));
         else if (PostgresServiceJournals.AreIn(folder) && !SqliteServiceJournals.AreIn(folder))
             throw new StartupException(
                 $"{Path.GetFullPath(folder)} belongs to a node with its journal in PostgreSQL. Set RAFT_JOURNAL=postgres and "
                 + "RAFT_JOURNAL_CONNECTION.");
-    }
-
-    private static async Task<RaftOfflineNode> OpenAsync(NodeOptions options, DataFolder data, INodeKeys? keys)
-    {
-        var config = NodeConfig.Build(options, data);
-        foreach (var warning in Hocon.Strays(config)) ProgramLog.Warn(warning);
-        void Configure(AkkaConfigurationBuilder akka) => akka.WithNodeConfig(config, options, data)
-            .StartActors((system, _) => LogKeys.Of(system).Use(keys, PeerSecurity.Names.SignLog));
-        try
-        {
-            return await RaftOfflineNode.OpenAsync(options.Cluster, data.Node.Value, Configure).ConfigureAwait(false);
-        }
-        catch (Exception e)
-        {
-            throw new StartupException($"Akka.NET can't start: {e.GetBaseException().Message}", e);
-        }
     }
 
     private NodeOptions Options()
@@ -139,7 +183,7 @@ internal sealed class OfflineFolder(string folder, Variables variables)
             Postgres = JournalEnvironment.Read(variables),
             Http = nowhere,
             Remote = new OwnAddress(nowhere),
-            Overrides = RaftKeys.Overrides(variables) + Overrides,
+            Overrides = RaftKeys.Overrides(variables) + "akka.loglevel = ERROR",
         };
     }
 }

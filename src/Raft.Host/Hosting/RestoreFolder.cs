@@ -1,4 +1,5 @@
 using Raft.Actors.Sql;
+using Raft.Actors.Storage;
 using Raft.Programs.Configuration;
 
 namespace Raft.Host.Hosting;
@@ -36,6 +37,15 @@ internal sealed class RestoreFolder : IDisposable
     /// <summary>Returns whether a folder is missing, or has nothing that a restore could destroy.</summary>
     public static bool IsEmpty(string path) =>
         !Directory.Exists(path) || Directory.EnumerateFileSystemEntries(path).All(e => Harmless.Contains(Path.GetFileName(e)));
+
+    /// <summary>A backup is verified before it is written, so a pipe is saved to a file that ends with its stream.</summary>
+    public async Task<FileStream> SeekableAsync(FileStream backup, CancellationToken cancellationToken)
+    {
+        if (backup.CanSeek) return backup;
+        var path = Path.Combine(Unfinished, "backup");
+        await using (var copy = PrivateFiles.Create(path)) await backup.CopyToAsync(copy, cancellationToken);
+        return new FileStream(path, new FileStreamOptions { Options = FileOptions.DeleteOnClose });
+    }
 
     /// <summary>Moves the files to their place.</summary>
     /// <exception cref="IOException">The disk failed.</exception>

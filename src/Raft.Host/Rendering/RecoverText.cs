@@ -1,3 +1,4 @@
+using Raft.Actors.Configuration;
 using Raft.Actors.Formatting;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sql;
@@ -7,8 +8,6 @@ namespace Raft.Host.Rendering;
 /// <summary>Formats the output of <c>raft recover</c>.</summary>
 internal static class RecoverText
 {
-    private const string NoOldNode = "Make sure that no node of the old cluster is running, or starts again with its data.";
-
     /// <summary>Writes what the node's journal has.</summary>
     public static void WriteState(TextWriter output, NodeStatus node) => output.WriteLine(
         $"""
@@ -28,23 +27,6 @@ internal static class RecoverText
                     + $"ends with entry {Readable.Number(status.LastLogIndex.Value)} of term {status.LastLogTerm}."));
         output.WriteLine();
     }
-
-    /// <summary>Writes the result for a service, and what to do next.</summary>
-    public static void WriteServiceDone(
-        TextWriter output, string result, NodeId node, IReadOnlyList<NodeId> others, IReadOnlyList<NodeId> elsewhere,
-        string? setAside)
-    {
-        Terminal.WriteLine(output, result, Tone.Good);
-        output.WriteLine(NoOldNode);
-        WriteStatement(output, elsewhere, setAside);
-        output.WriteLine(HowToStart(node, others));
-    }
-
-    /// <summary>Writes what the setting with the cluster's id has to be.</summary>
-    public static void WriteSetting(TextWriter output, string setting, ClusterId cluster) => output.WriteLine(
-        RecoveryIds.InheritedBy(cluster) is { } name
-            ? $"Where {setting} is {name}, it can stay. Change any other value to that first."
-            : $"If {setting} is set anywhere, change it to {cluster} first.");
 
     /// <summary>Writes how to decide, for an operator who has changed nothing yet.</summary>
     public static void WriteSteps(TextWriter output, NodeStatus node, string folder) => output.WriteLine(
@@ -81,25 +63,20 @@ internal static class RecoverText
     /// <summary>Writes the result and what to do next.</summary>
     /// <param name="output">Receives the text.</param>
     /// <param name="node">The only voter of the new cluster.</param>
-    /// <param name="others">The nodes that join it.</param>
+    /// <param name="plan">The new cluster.</param>
+    /// <param name="leader">The status of the node; null for a service, which has yet to start.</param>
     /// <param name="elsewhere">The nodes whose old journals may be in another database.</param>
     /// <param name="setAside">The SQL that renames these journals; null if there is nothing to rename.</param>
     public static void WriteDone(
-        TextWriter output, NodeStatus node, IReadOnlyList<NodeId> others, IReadOnlyList<NodeId> elsewhere, string? setAside)
+        TextWriter output, NodeId node, ClusterRecovery plan, NodeStatus? leader, NodeId[] elsewhere, string? setAside)
     {
-        Terminal.WriteLine(
-            output,
-            $"{node.NodeId} is the only voter of cluster {node.ClusterId}, which has all entries up to "
-            + $"{Readable.Number(node.CommitIndex.Value)}.",
-            Tone.Good);
-        output.WriteLine(NoOldNode);
-        WriteStatement(output, elsewhere, setAside);
-        output.WriteLine(HowToStart(node.NodeId, others));
-        WriteSetting(output, "RAFT_CLUSTER_ID", node.ClusterId);
-    }
-
-    private static void WriteStatement(TextWriter output, IReadOnlyList<NodeId> elsewhere, string? setAside)
-    {
+        var voter = $"the only voter of cluster {plan.Cluster}";
+        var result = leader is not null
+            ? $"{node} is {voter}, which has all entries up to {Readable.Number(leader.CommitIndex.Value)}."
+            : plan.DecidedAt is null ? $"{node} is {voter} in all groups."
+            : $"If it starts within an hour, {node} becomes {voter}. Each group derives its id from that one.";
+        Terminal.WriteLine(output, result, Tone.Good);
+        output.WriteLine("Make sure that no node of the old cluster is running, or starts again with its data.");
         if (setAside is not null)
             output.WriteLine(
                 $"""
@@ -108,11 +85,14 @@ internal static class RecoverText
                 cluster would serve again, even with empty data folders. It deletes nothing:
                   {setAside}
                 """);
+        output.WriteLine(plan.Others.Count == 0
+            ? $"Start {node} as before."
+            : $"Start {node} as before, and then {Names(plan.Others)} with empty data folders.");
+        var setting = leader is null ? "RaftOptions.ClusterId" : "RAFT_CLUSTER_ID";
+        output.WriteLine(plan.DecidedAt is not null || RecoveryIds.InheritedBy(plan.Cluster) is not null
+            ? $"Where {setting} is the name that you gave the cluster, it can stay."
+            : $"If {setting} is set anywhere, change it to {plan.Cluster} first.");
     }
-
-    private static string HowToStart(NodeId node, IReadOnlyList<NodeId> others) => others.Count == 0
-        ? $"Start {node} as before."
-        : $"Start {node} as before, and then {Names(others)} with empty data folders.";
 
     private static string Names(IEnumerable<NodeId> nodes) => string.Join(", ", nodes);
 }

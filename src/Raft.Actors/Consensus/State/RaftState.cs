@@ -41,7 +41,9 @@ internal sealed class RaftState(NodeContext node, DurableJournal journal) : IRaf
     public ClusterId Cluster => Members.Cluster;
 
     public ClusterRecovery? DueRecovery =>
-        node.Settings.Recovery is { Refusal: null } recovery && recovery.IsDue(node.Id, Cluster) ? recovery : null;
+        node.Settings.Recovery is { Refusal: null } recovery && recovery.IsDue(node.Id, Cluster)
+            ? recovery.Keeping(node.Settings.ConfiguredClusterId, Cluster)
+            : null;
 
     public long DueRecoveryNumber => field != 0 ? field : field = node.Numbers.Next() + 1;
 

@@ -11,7 +11,8 @@ namespace Raft.Actors.Configuration;
 /// <param name="Cluster">
 /// The id of the new cluster, never used before. A node that already belongs to it does nothing. With a
 /// <see cref="DecidedAt"/>, it has up to 48 characters and the node appends a random number, so that clients notice if an older
-/// copy of its data repeats the recovery; <c>raft.cluster-id</c> may omit the number.
+/// copy of its data repeats the recovery; <c>raft.cluster-id</c> may omit the number. If that setting still names one of the
+/// <see cref="Former"/> clusters, such as <c>shop</c>, it stays valid: the group's new id then begins with <c>shop.n</c>.
 /// </param>
 /// <param name="Others">The nodes that get a vote as soon as they have caught up. They start with empty journals.</param>
 public sealed record ClusterRecovery(ClusterId Cluster, IReadOnlyList<NodeId> Others)
@@ -59,8 +60,16 @@ public sealed record ClusterRecovery(ClusterId Cluster, IReadOnlyList<NodeId> Ot
         (Node ?? node) == node && Replaces(cluster);
 
     /// <summary>Returns whether a cluster is one from before the recovery.</summary>
-    internal bool Replaces(ClusterId cluster) =>
-        !Cluster.IsNameOf(cluster) && Former?.Any(former => former.IsNameOf(cluster)) != false;
+    internal bool Replaces(ClusterId cluster) => Former?.Any(former => former.IsNameOf(cluster)) != false && !HasBegun(cluster);
+
+    /// <summary>Returns whether a cluster is the result of this recovery.</summary>
+    internal bool HasBegun(ClusterId cluster) => Cluster.IsNameOf(cluster) || Cluster.Inheriting([cluster]).IsNameOf(cluster);
+
+    /// <summary>Returns the recovery for a node of a cluster, named so that its <c>raft.cluster-id</c> stays valid.</summary>
+    internal ClusterRecovery Keeping(ClusterId? configured, ClusterId cluster) =>
+        DecidedAt is not null && Former is not null && configured is { } name && name.Covers(cluster)
+            ? this with { Cluster = Cluster.Inheriting([name]) }
+            : this;
 
     /// <summary>Returns the id of one execution. Programs of db5aba17 set no date, and rely on their own id.</summary>
     internal ClusterId IdOf(long number) => DecidedAt is null ? Cluster : RecoveryIds.Of(Cluster, number);
@@ -74,7 +83,7 @@ public sealed record ClusterRecovery(ClusterId Cluster, IReadOnlyList<NodeId> Ot
             ? "Recovery has an invalid name: use 1 to 64 letters, digits, dots, dashes and underscores."
         : Cluster.Value.Length > RecoveryIds.MaxNameLength
             ? $"Recovery needs an id of at most {RecoveryIds.MaxNameLength} characters."
-        : Former.Any(former => Cluster.IsNameOf(former))
+        : Former.Any(HasBegun)
             ? $"Recovery needs a new id, but {Cluster} is that of a cluster that it replaces."
         : Others.Distinct().Count() < Others.Count || Others.Count >= ClusterConfiguration.MaxMembers
             ? $"Recovery needs fewer than {ClusterConfiguration.MaxMembers} other nodes, each named once."

@@ -15,6 +15,7 @@ internal static partial class RecoveryIds
     public const int MaxNameLength = 64 - SuffixLength;
 
     private const int SuffixLength = 16;
+    private const int MaxInheritedLength = MaxNameLength - 12;
 
     /// <summary>Returns the id of one execution.</summary>
     public static ClusterId Of(ClusterId name, long number) =>
@@ -28,7 +29,7 @@ internal static partial class RecoveryIds
 
     /// <summary>Whether an id means a cluster: it is its name, or the cluster has inherited or superseded it.</summary>
     public static bool Covers(this ClusterId name, ClusterId cluster) =>
-        name.IsNameOf(cluster) || InheritedBy(cluster) == name || cluster.Supersedes(name);
+        name.IsNameOf(cluster) || InheritedBy(cluster) == Shortened(name) || cluster.Supersedes(name);
 
     /// <summary>
     /// Returns the id with which a survivor continues a cluster online, such as <c>shop.g5d1c09be001a7f</c>: a hash of the first
@@ -36,7 +37,7 @@ internal static partial class RecoveryIds
     /// </summary>
     public static ClusterId SuccessorAt(this ClusterId former, NodeId survivor)
     {
-        var stem = former.IsChosen() && StemOf(former).Value is { Length: <= MaxNameLength } name ? $"{name}." : "";
+        var stem = former.IsChosen() ? $"{Shortened(StemOf(former))}." : "";
         return new($"{stem}g{LineageOf(former)}{former.Generation() + 1:x3}{HashOf(survivor.Value)[..3]}");
     }
 
@@ -49,12 +50,11 @@ internal static partial class RecoveryIds
         cluster.Generation() > other.Generation() && LineageOf(cluster) == LineageOf(other);
 
     /// <summary>Returns an id such as <c>shop.n4f1c09be72</c>, with which settings that say <c>shop</c> stay valid.</summary>
-    /// <param name="unused">A generated id. It is the result unless there is exactly one name, and room for it.</param>
+    /// <param name="unused">A new id. It is the result unless there is exactly one name, which does not cover it yet.</param>
     /// <param name="names">The ids that the settings have.</param>
     public static ClusterId Inheriting(this ClusterId unused, IEnumerable<ClusterId> names) =>
-        names.Select(StemOf).Distinct().ToArray() is [var name]
-        && $"{name}.n{unused.Value[^10..]}" is { Length: <= MaxNameLength } id
-            ? new ClusterId(id)
+        names.Select(StemOf).Distinct().ToArray() is [var name] && !name.Covers(unused)
+            ? new ClusterId($"{Shortened(name)}.n{HashOf(unused.Value)[..10]}")
             : unused;
 
     /// <summary>Returns the name that a cluster has inherited; null for none.</summary>
@@ -75,9 +75,13 @@ internal static partial class RecoveryIds
 
     private static string LineageOf(ClusterId cluster) => Successor().Match(cluster.Value ?? "") is { Success: true } id
         ? id.Groups[1].Value
-        : HashOf((NameOf(cluster) ?? cluster).Value ?? "");
+        : HashOf((NameOf(cluster) ?? cluster).Value ?? "")[..8];
 
-    private static string HashOf(string text) => Convert.ToHexStringLower(XxHash32.Hash(Encoding.UTF8.GetBytes(text)));
+    /// <summary>A long name leaves no room for the suffixes, so its hash replaces its end.</summary>
+    private static ClusterId Shortened(ClusterId name) =>
+        name.Value is { Length: > MaxInheritedLength } id ? new(id[..(MaxInheritedLength - 16)] + HashOf(id)) : name;
+
+    private static string HashOf(string text) => Convert.ToHexStringLower(XxHash3.Hash(Encoding.UTF8.GetBytes(text)));
 
     [GeneratedRegex(@"(?:\A|\.)g([0-9a-f]{8})([0-9a-f]{3})[0-9a-f]{3}\z")]
     private static partial Regex Successor();

@@ -62,20 +62,20 @@ public sealed class RaftBackup
     public static async Task<LogIndex> VerifyAsync(Stream backup, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(backup);
-        var header = await BackupFormat.ReadHeaderAsync(backup, cancellationToken).ConfigureAwait(false);
-        await ReadBytesAsync(backup, header, _ => Task.CompletedTask, cancellationToken).ConfigureAwait(false);
-        return header.Last.Index;
+        return (await ReadAsync(backup, keys: null, cancellationToken).ConfigureAwait(false)).Header.Last.Index;
     }
 
-    /// <summary>Reads a whole backup and compares it with its signature.</summary>
-    /// <returns>What was signed.</returns>
+    /// <summary>Reads a whole backup and compares it with its hash, and with its signature if there are keys.</summary>
+    /// <returns>Its header, and where its snapshot begins in a stream that can seek.</returns>
     /// <exception cref="InvalidDataException">The stream is not a backup, or not the one that a node has signed.</exception>
-    internal static async Task<Head> VerifyAsync(Stream backup, INodeKeys keys, CancellationToken cancellationToken)
+    internal static async Task<(SnapshotBytes Header, long Position)> ReadAsync(
+        Stream backup, INodeKeys? keys, CancellationToken cancellationToken)
     {
         var header = await BackupFormat.ReadHeaderAsync(backup, cancellationToken).ConfigureAwait(false);
+        var position = backup.CanSeek ? backup.Position : 0;
         var state = await ReadBytesAsync(backup, header, _ => Task.CompletedTask, cancellationToken).ConfigureAwait(false);
-        RequireSignature(header, state, keys);
-        return header.Signature!.Head;
+        if (keys is not null) RequireSignature(header, state, keys);
+        return (header, position);
     }
 
     /// <summary>
@@ -89,13 +89,8 @@ public sealed class RaftBackup
     /// <param name="cancellationToken">Stops writing.</param>
     /// <exception cref="InvalidDataException">The stream is not a backup, or it is damaged or incomplete.</exception>
     /// <exception cref="IOException">The journal is not empty, or it failed.</exception>
-    public static Task RestoreAsync(
-        ActorSystem system, RaftSettings settings, Stream backup, CancellationToken cancellationToken = default) =>
-        ImportAsync(system, settings, backup, isTrusted: false, cancellationToken);
-
-    /// <summary>Restores a backup. A node that signs its log requires a valid signature, unless the backup is trusted.</summary>
-    internal static async Task ImportAsync(
-        ActorSystem system, RaftSettings settings, Stream backup, bool isTrusted, CancellationToken cancellationToken)
+    public static async Task RestoreAsync(
+        ActorSystem system, RaftSettings settings, Stream backup, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(system);
         ArgumentNullException.ThrowIfNull(settings);
@@ -106,7 +101,7 @@ public sealed class RaftBackup
         await using (import.ConfigureAwait(false))
         {
             var state = await import.WriteAsync(backup, cancellationToken).ConfigureAwait(false);
-            if (settings.Keys is { } keys && !isTrusted) RequireSignature(header, state, keys);
+            if (settings.Keys is { } keys) RequireSignature(header, state, keys);
             await import.CompleteAsync(state, recovery: null, cancellationToken).ConfigureAwait(false);
         }
     }
@@ -121,7 +116,7 @@ public sealed class RaftBackup
         Func<ReadSnapshot, CancellationToken, Task<SnapshotBytes>> read, CancellationToken cancellationToken) =>
         new(await read(new ReadSnapshot(LogIndex.Zero, Offset: 0), cancellationToken).ConfigureAwait(false), read);
 
-    internal static void RequireSignature(SnapshotBytes header, Digest state, INodeKeys keys)
+    private static void RequireSignature(SnapshotBytes header, Digest state, INodeKeys keys)
     {
         if (LogAuthenticator.ProblemOf(header.Signature, header.Last, state, keys) is { } problem)
             throw new InvalidDataException($"The backup fails verification: {problem}. See docs/signed-log.md.");

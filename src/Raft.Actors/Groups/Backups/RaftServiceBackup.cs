@@ -79,11 +79,7 @@ public sealed class RaftServiceBackup
         {
             try
             {
-                var header = await BackupFormat.ReadHeaderAsync(backup, cancellationToken).ConfigureAwait(false);
-                var position = backup.CanSeek ? backup.Position : 0;
-                var state = await RaftBackup.ReadBytesAsync(backup, header, _ => Task.CompletedTask, cancellationToken)
-                    .ConfigureAwait(false);
-                if (keys is not null) RaftBackup.RequireSignature(header, state, keys);
+                var (header, position) = await RaftBackup.ReadAsync(backup, keys, cancellationToken).ConfigureAwait(false);
                 if (header.Signature?.Head.Group is { } signed && signed != journal.Group)
                     throw new InvalidDataException($"The backup was signed for group {signed}.");
                 var named = only is null ? journal : journal with { JournalCluster = header.JournalCluster };
@@ -114,4 +110,8 @@ public sealed class RaftServiceBackup
 /// <param name="Journal">The group.</param>
 /// <param name="Header">Describes its snapshot.</param>
 /// <param name="Position">Where the bytes of the snapshot begin, in a stream that can seek.</param>
-internal sealed record VerifiedGroup(GroupJournal Journal, SnapshotBytes Header, long Position);
+internal sealed record VerifiedGroup(GroupJournal Journal, SnapshotBytes Header, long Position)
+{
+    /// <summary>The <c>raft.cluster-id</c> that stays valid for the restored group; empty for none.</summary>
+    public IReadOnlyList<ClusterId> ConfiguredId { get; init; } = [];
+}

@@ -18,7 +18,7 @@ internal sealed class ServiceRestore(ActorSystem system, Func<GroupJournal, Raft
     /// <param name="groups">Its groups.</param>
     /// <param name="wanted">The new cluster. An earlier attempt that completed a group has decided its id.</param>
     /// <param name="cancellationToken">Stops writing.</param>
-    /// <returns>The id of the new cluster, which all groups have.</returns>
+    /// <returns>The id of the new cluster. A group with another configured id gets one that is derived from it.</returns>
     /// <exception cref="IOException">A node has used a journal, it has other members, or it failed.</exception>
     public async Task<ClusterId> RunAsync(
         Stream backup, IReadOnlyList<VerifiedGroup> groups, ClusterRecovery wanted, CancellationToken cancellationToken)
@@ -40,8 +40,8 @@ internal sealed class ServiceRestore(ActorSystem system, Func<GroupJournal, Raft
                 states.Add(await import.WriteAsync(backup, cancellationToken).ConfigureAwait(false));
             }
 
-            var recovery = wanted with { Cluster = cluster };
-            await Task.WhenAll(left.Select((one, i) => one.Import.CompleteAsync(states[i], recovery, cancellationToken)))
+            ClusterRecovery Of(VerifiedGroup group) => wanted with { Cluster = cluster.Inheriting(group.ConfiguredId) };
+            await Task.WhenAll(left.Select((one, i) => one.Import.CompleteAsync(states[i], Of(one.Group), cancellationToken)))
                 .ConfigureAwait(false);
             return cluster;
         }

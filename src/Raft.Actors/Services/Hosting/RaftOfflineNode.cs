@@ -48,18 +48,6 @@ public sealed class RaftOfflineNode : IAsyncDisposable
     /// <inheritdoc cref="ClusterRecovery.TermFloor"/>
     public long TermFloor { get; set; }
 
-    /// <summary>What the operator should know of the last restore; null for nothing.</summary>
-    internal string? Warning { get; private set; }
-
-    /// <summary>The keys with which the node signs its log; null for those of <c>WithRaftTls</c>, if any.</summary>
-    internal INodeKeys? Keys { get; set; }
-
-    /// <summary>Whether a node that signs its log takes a backup without valid signatures.</summary>
-    internal bool TrustsBackup { get; set; }
-
-    /// <summary>Gets the groups of a verified backup and the new cluster, before a restore uses the journal.</summary>
-    internal Action<IReadOnlyList<GroupJournal>, ClusterId>? BeforeRestore { get; set; }
-
     /// <summary>Opens the journal.</summary>
     /// <param name="systemName">The name of the service's ActorSystem.</param>
     /// <param name="nodeId">The node's id.</param>
@@ -102,7 +90,7 @@ public sealed class RaftOfflineNode : IAsyncDisposable
     /// <see cref="RaftOptions.JournalCluster"/>: configure <c>raft.journal-cluster</c> with the journal.
     /// </param>
     /// <param name="cancellationToken">Stops writing.</param>
-    /// <returns>The id of the new cluster. A <c>raft.cluster-id</c> that is configured here stays valid for it.</returns>
+    /// <returns>The first group's new cluster id. Each <c>raft.cluster-id</c> that is configured here stays valid.</returns>
     /// <exception cref="ArgumentException">The stream can't seek, or the names are wrong.</exception>
     /// <exception cref="InvalidDataException">The stream is not a backup, or it is damaged or incomplete.</exception>
     /// <exception cref="IOException">A node has used the journal, it has other members, or it failed.</exception>
@@ -118,18 +106,13 @@ public sealed class RaftOfflineNode : IAsyncDisposable
             || !members.Contains(_node.Value))
             throw new ArgumentException(
                 $"Name up to {ClusterConfiguration.MaxMembers} members, each once, and {_node} among them.", nameof(members));
-        var keys = Keys ?? LogKeys.Of(_system).Keys;
-        var groups = await RaftServiceBackup.ReadAsync(backup, Only(group), TrustsBackup ? null : keys, cancellationToken)
+        var read = await RaftServiceBackup.ReadAsync(backup, Only(group), LogKeys.Of(_system).Keys, cancellationToken)
             .ConfigureAwait(false);
-        var id = JournalImport.NewClusterId().Inheriting(groups.SelectMany(one => ConfiguredIds(one.Journal.Group)));
+        VerifiedGroup[] groups = [.. read.Select(one => one with { ConfiguredId = ConfiguredIds(one.Journal.Group) })];
+        var id = JournalImport.NewClusterId().Inheriting(groups[0].ConfiguredId);
         var cluster = new ClusterRecovery(id, others) { IndexFloor = IndexFloor, TermFloor = TermFloor };
-        var history = new NewHistory(_system.Scheduler.Now, cluster.Floor);
-        if (history.Problem is { } problem) throw new RaftConfigurationException(problem);
-        Warning = history.WarningAfter(groups.Max(one => one.Header.Last.Index), groups.Max(one => one.Header.Last.Term));
-        if (Warning is not null) _system.Log.Warning(Warning);
-        BeforeRestore?.Invoke([.. groups.Select(one => Configured(one.Journal))], cluster.Cluster);
-        var restore = new ServiceRestore(_system, journal => Join(journal, keys), history);
-        return await restore.RunAsync(backup, groups, cluster, cancellationToken).ConfigureAwait(false);
+        return await WriteAsync(backup, groups, cluster, text => _system.Log.Warning(text), cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>Compares a backup with its signatures, as <c>raft verify</c> does, and changes nothing.</summary>
@@ -159,7 +142,8 @@ public sealed class RaftOfflineNode : IAsyncDisposable
     /// <exception cref="ArgumentException">The name is invalid.</exception>
     /// <exception cref="NodeDownException">The journal belongs to no cluster, or is damaged or forged.</exception>
     public Task<NodeStatus> GetStatusAsync(string group, CancellationToken cancellationToken = default) => ReadAsync(
-        _node, new(new GroupId(Checked(group, nameof(group))), JournalCluster: null), verifier: null, cancellationToken);
+        _node, new(new GroupId(Checked(group, nameof(group))), JournalCluster: null), machine: null, verifier: null,
+        cancellationToken);
 
     /// <summary>Closes the journal.</summary>
     public async ValueTask DisposeAsync()
@@ -169,11 +153,27 @@ public sealed class RaftOfflineNode : IAsyncDisposable
         await _services.DisposeAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Reads the journal of a group, and compares it with its signatures if there are keys.</summary>
+    /// <summary>Writes the groups of a verified backup to the empty journal, as a new cluster.</summary>
+    internal Task<ClusterId> WriteAsync(
+        Stream backup, IReadOnlyList<VerifiedGroup> groups, ClusterRecovery cluster, Action<string> warn,
+        CancellationToken cancellationToken)
+    {
+        var history = new NewHistory(_system.Scheduler.Now, cluster.Floor);
+        if (history.Problem is { } problem) throw new RaftConfigurationException(problem);
+        var (index, term) = (groups.Max(one => one.Header.Last.Index), groups.Max(one => one.Header.Last.Term));
+        if (history.WarningAfter(index, term) is { } warning) warn(warning);
+        return new ServiceRestore(_system, Join, history).RunAsync(backup, groups, cluster, cancellationToken);
+    }
+
+    /// <summary>
+    /// Reads the journal of a group, and compares it with its signatures if there are keys. With a state machine the node starts
+    /// as it would for a recovery, so that whatever would halt it shows before anything is changed.
+    /// </summary>
     internal Task<NodeStatus> ReadAsync(
-        NodeId node, GroupJournal journal, INodeKeys? verifier, CancellationToken cancellationToken) => RunAsync(
-        new RaftSettings(ConfigOf(journal, node)) { OnlyReports = true, Keys = verifier },
-        () => throw new InvalidOperationException("The node only reports."),
+        NodeId node, GroupJournal journal, Func<IStateMachine>? machine, INodeKeys? verifier,
+        CancellationToken cancellationToken) => RunAsync(
+        new RaftSettings(ConfigOf(journal, node)) { OnlyReports = machine is null, Keys = verifier },
+        machine ?? (() => throw new InvalidOperationException("The node only reports.")),
         (group, wait) => ReportAsync(group, wait, isVerified: verifier is not null, cancellationToken));
 
     /// <inheritdoc cref="RecoveryCoverage.WhyIncompleteAsync"/>
@@ -186,38 +186,19 @@ public sealed class RaftOfflineNode : IAsyncDisposable
         return new RecoveryCoverage(node, [.. journals.Select(one => one.Group)], ReadReplicaAsync).WhyIncompleteAsync(recovery);
     }
 
-    /// <summary>
-    /// Reads the journal of the group that <c>raft.group</c> names. Without a verifier the node starts as it would for a
-    /// recovery, so that whatever would halt it shows before anything is changed.
-    /// </summary>
-    internal Task<NodeStatus> ReadAsync(Func<IStateMachine> machine, INodeKeys? verifier, CancellationToken cancellationToken) =>
-        RunAsync(
-            new RaftSettings(_system.Settings.Config) { Keys = verifier },
-            machine,
-            (group, wait) => ReportAsync(group, wait, isVerified: verifier is not null, cancellationToken));
-
-    /// <summary>Makes the node the only voter of a new cluster in the group that <c>raft.group</c> names.</summary>
-    /// <param name="recovery">The new cluster.</param>
-    /// <param name="machine">Creates the state machine.</param>
-    /// <param name="read">A linearizable read, which returns once the node has committed an entry of its term.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
-    internal Task<NodeStatus> RecoverAsync(
-        ClusterRecovery recovery, Func<IStateMachine> machine, Func<IRaftClient, Task> read, CancellationToken cancellationToken)
-    {
-        return RunAsync(new RaftSettings(_system.Settings.Config) { Recovery = recovery }, machine, LeadAsync);
-
-        async Task<NodeStatus> LeadAsync(RaftGroup group, JournalStatus wait)
+    /// <summary>Starts the only voter of a key-value store, or makes the node that by a recovery, and lets it lead.</summary>
+    internal Task<NodeStatus> LeadAsync(
+        GroupJournal journal, ClusterRecovery? recovery, Func<IStateMachine> machine, CancellationToken cancellationToken) =>
+        RunAsync(new RaftSettings(ConfigOf(journal, _node)) { Recovery = recovery }, machine, async (group, wait) =>
         {
             await wait.ReadAsync(group, cancellationToken).ConfigureAwait(false);
             var client = group.CreateClient();
-            await using (client.ConfigureAwait(false)) await read(client).ConfigureAwait(false);
-            return await wait.ReadAsync(group, cancellationToken).ConfigureAwait(false);
-        }
-    }
 
-    /// <summary>Writes a backup, which may be a pipe, for the group that <c>raft.group</c> names. A recovery follows.</summary>
-    internal Task ImportAsync(Stream backup, CancellationToken cancellationToken) =>
-        RaftBackup.ImportAsync(_system, new RaftSettings(_system.Settings.Config), backup, TrustsBackup, cancellationToken);
+            // A linearizable read returns once the node has committed an entry of its term.
+            await using (client.ConfigureAwait(false))
+                await new KeyValueClient(client).GetAsync("any", cancellationToken: cancellationToken).ConfigureAwait(false);
+            return await wait.ReadAsync(group, cancellationToken).ConfigureAwait(false);
+        });
 
     private async Task<NodeStatus> RunAsync(
         RaftSettings settings, Func<IStateMachine> machine, Func<RaftGroup, JournalStatus, Task<NodeStatus>> use)
@@ -232,6 +213,10 @@ public sealed class RaftOfflineNode : IAsyncDisposable
         {
             // A node that is stuck does not stop either, which must not hide the reason.
             await group.StopAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+            // The next start needs the actors' names. Their parent frees those between two messages at the latest.
+            for (var i = 0; i < 2; i++)
+                await _system.ActorSelection("/user").ResolveOne(settings.StallTimeout()).ConfigureAwait(false);
         }
     }
 
@@ -247,9 +232,9 @@ public sealed class RaftOfflineNode : IAsyncDisposable
     /// <summary>
     /// A journal that was emptied for the restore has a loss. The backup settles it, or the only voter would await readmission.
     /// </summary>
-    private RaftSettings Join(GroupJournal journal, INodeKeys? keys)
+    private RaftSettings Join(GroupJournal journal)
     {
-        var settings = new RaftSettings(ConfigOf(journal, _node)) { Keys = keys };
+        var settings = new RaftSettings(ConfigOf(journal, _node)) { Keys = LogKeys.Of(_system).Keys };
         JournalSetup.JournalOf(_system)?.Join(settings.PersistenceId);
         return settings;
     }

@@ -31,7 +31,7 @@ internal sealed class RecoveryCoverage(NodeId node, IReadOnlyList<GroupId> named
             var replica = group == System ? system! : await read(group).ConfigureAwait(false);
 
             // It has passed this check at an earlier start, and replicas may have moved since.
-            if (replica.Cluster is { } cluster && recovery.Cluster.IsNameOf(cluster)) return null;
+            if (replica.Cluster is { } cluster && recovery.HasBegun(cluster)) return null;
 
             // A replica that is arriving or has moved away may lack any number of entries.
             var isKept = replica.HasState && entry?.Placement?.Voters.Contains(node.Value) != false;

@@ -93,7 +93,7 @@ internal static class ActorsArrows
         ("Hosting",
         [
             .. Pure, "Configuration", "Serialization", "Telemetry", "StateMachines", "Nodes", "Clients", "Monitoring", "Groups",
-            "Catalog", "Reporting", "Doctor", "Backups", "Inspection", "Placement",
+            "Catalog", "Reporting", "Doctor", "Backups", "Inspection", "Placement", "KeyValue",
         ]),
     ]) with
     {

@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using System.IO.Pipes;
 using Raft.Actors.Protocol;
 using Raft.Host.Client;
 using Raft.Host.Commands;
@@ -71,12 +72,27 @@ public sealed class BackupCommandTests(SharedNode shared) : IClassFixture<Shared
     }
 
     [Fact]
+    public async Task A_backup_is_restored_from_a_pipe_and_no_copy_of_it_stays()
+    {
+        if (!OperatingSystem.IsLinux()) return;
+        await CommandLine.DoAsync(shared.Node, "backup", Backup);
+        var pipe = new AnonymousPipeServerStream(PipeDirection.Out);
+        using var end = pipe.ClientSafePipeHandle;
+        var path = $"/dev/fd/{pipe.GetClientHandleAsString()}";
+        await using (pipe) await pipe.WriteAsync(await File.ReadAllBytesAsync(Backup));
+
+        await CommandLine.ExpectAsync(ExitCode.Done, ["restore", path, "--data", _data.File("n1"), "--members", "n1"]);
+
+        Assert.False(File.Exists(Path.Combine(_data.File("n1"), "backup")));
+    }
+
+    [Fact]
     public void A_restore_does_not_claim_that_journals_exist_in_another_database()
     {
         using var said = new StringWriter();
         NodeId[] others = [new("n2")];
 
-        RecoverText.WriteDone(said, Statuses.Leader("n1"), others, elsewhere: others, setAside: "UPDATE");
+        RecoverText.WriteDone(said, new("n1"), new(new("c"), others), Statuses.Leader("n1"), elsewhere: others, setAside: "UPDATE");
 
         Assert.Contains("If all nodes use this database, no journal is left to rename.", $"{said}", StringComparison.Ordinal);
         Assert.Contains("Only if n2 will use another database", $"{said}", StringComparison.Ordinal);

@@ -7,6 +7,7 @@ using Raft.Actors.Sqlite;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Client;
 using Raft.Host.Tests.Commands;
+using Raft.Host.Tests.Processes;
 using Raft.Host.Tests.Storage.Services;
 using Raft.ReplicatedActors;
 using Xunit;
@@ -77,6 +78,33 @@ public sealed class ServiceBackupTests : IAsyncLifetime
         await _shop.StartAsync("n1", "n2");
         await _shop.HasVotersAsync(groups: 5, "n1,n2");
         Assert.Equal(recovered, (await _shop.StatusesAsync()).Select(status => status.ClusterId));
+    }
+
+    [Fact, Trait(Lane.Name, Lane.Soak)]
+    public async Task Each_group_keeps_its_configured_id_through_a_recovery_and_a_restore()
+    {
+        var file = _shop.PathOf("shop.backup");
+        _shop.More = akka => akka.AddHocon(
+            $"raft.groups {{ tills-0.cluster-id = east, tills-1.cluster-id = {new string('w', 64)} }}", HoconAddMode.Prepend);
+        await _shop.StartAsync("n1", "n2");
+        await _shop.Actors.Get<Till>("0").AskAsync(new Pass(0));
+        await _shop.HasVotersAsync(groups: 3, "n1,n2");
+        await _shop.StopAsync();
+        _shop.Lose("n2");
+
+        await CommandLine.ExpectAsync(ExitCode.Done, ["recover", "--data", _shop.PathOf("n1"), "--members", "n1,n2", "--yes"]);
+        await _shop.StartAsync("n1", "n2");
+        await _shop.HasVotersAsync(groups: 3, "n1,n2");
+        (await _shop.RunAsync("backup", file)).EndedWith(0);
+        await _shop.StopAsync();
+        _shop.Lose("n1");
+        string[] restore = ["restore", file, "--data", _shop.PathOf("n1"), "--members", "n1"];
+        IRunner runner = InProcessRunner.Instance;
+        await runner.ExpectAsync(ExitCode.Done, restore, new() { ["RAFT_CLUSTER_ID"] = "east" });
+        await _shop.StartAsync("n1");
+
+        await _shop.HasVotersAsync(groups: 3, "n1");
+        Assert.Equal(1, await CountAsync());
     }
 
     [Fact]

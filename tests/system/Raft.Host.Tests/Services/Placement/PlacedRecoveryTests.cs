@@ -51,6 +51,33 @@ public sealed class PlacedRecoveryTests
         Assert.Equal(1, await fleet.ActorsOf(1).Get<Till>("0").AskAsync(new CountCoins()));
     }
 
+    [Fact, Trait(Lane.Name, Lane.Soak)]
+    public async Task Abandoned_groups_begin_empty_and_the_others_keep_their_state()
+    {
+        await using var fleet = new Fleet
+        {
+            Options = (_, raft) => raft.Replicas = 1,
+            Tills = tills => (tills.Groups, tills.MaxGroups) = (3, 3),
+        };
+        Task<int[]> AskAllAsync(Func<string, Task<int>> ask) => Task.WhenAll(Enumerable.Range(0, 20).Select(i => ask($"{i}")));
+        Task<int[]> PayAsync() => AskAllAsync(till => fleet.ActorsOf(1).Get<Till>(till).AskAsync(new Pass(0)));
+        await fleet.StartAsync(1, 2, 3);
+        var placed = await fleet.SettlesAsync(status => status.Processes.Count(process => process.Replicas == 1) == 3);
+        await PayAsync();
+        await fleet.StopAsync();
+        foreach (var other in new[] { 2, 3 }) Directory.Delete(fleet.FolderOf(other), recursive: true);
+        string[] lost = [.. placed.Groups.Where(group => group.Leader != new NodeId("n1")).Select(group => group.Name)];
+        string[] recover = ["recover", "--members", "n1,n2,n3", "--yes", "--data", fleet.FolderOf(1), "--abandon"];
+
+        var refused = await CommandLine.ExpectAsync(ExitCode.Failed, [.. recover, lost[0]]);
+        await CommandLine.ExpectAsync(ExitCode.Done, [.. recover, string.Join(',', lost)]);
+        await fleet.StartAsync(1, 2, 3);
+
+        Assert.Contains($"no usable replica of {lost[1]}", refused, StringComparison.Ordinal);
+        await fleet.SettlesAsync(status => status.Groups.Count == 3);
+        Assert.Equal([1, 2], (await PayAsync()).Distinct().Order());
+    }
+
     private static async Task<ClusterId> ClusterAsync(Fleet fleet)
     {
         NodeStatus? status = null;

@@ -30,7 +30,8 @@ public sealed class StuckNodeTests
             return new KeyValueStore();
         }
 
-        var failure = await Record.ExceptionAsync(() => node.ReadAsync(Stuck, verifier: null, CancellationToken.None));
+        var failure = await Record.ExceptionAsync(
+            () => node.ReadAsync(new("n1"), new(new("default"), null), Stuck, verifier: null, CancellationToken.None));
         released.Set();
 
         Assert.Contains("no progress", Assert.IsType<NodeDownException>(failure).Message, StringComparison.Ordinal);

@@ -80,6 +80,45 @@ public sealed class ClusterRecoveryTests : RaftScenario
     }
 
     [Fact]
+    public void A_recovery_with_a_name_of_its_own_keeps_the_configured_id_valid_and_is_not_repeated()
+    {
+        var recovery = Dated with { Node = N1, Former = [Cluster] };
+        Store(Terms(1, 2), term: 2, votedFor: null, members: 3);
+        Start(recovery: recovery);
+        var own = Status().ClusterId;
+
+        CrashAndRestart();
+
+        Assert.Equal(own, ClusterThatAnswers(Cluster));
+        Assert.True(recovery.HasBegun(own));
+        Assert.Contains("needs a new id", (recovery with { Former = [own] }).WhyUnsafe(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_recovery_does_not_adopt_a_configured_id_of_another_cluster()
+    {
+        Store(Terms(1, 2), term: 2, votedFor: null, members: 3);
+
+        Start(settings: "raft.cluster-id = other", recovery: Dated with { Node = N1, Former = [Cluster] });
+
+        Assert.Contains("raft.cluster-id is other", HaltReason(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(36)]
+    [InlineData(37)]
+    [InlineData(64)]
+    public void A_long_id_stays_valid_and_is_told_from_one_that_differs_at_its_end(int length)
+    {
+        var (name, other) = (new ClusterId("a".PadLeft(length, 'x')), new ClusterId("b".PadLeft(length, 'x')));
+
+        var heir = RecoveryIds.Of(new ClusterId("first").Inheriting([name]), 7);
+        var next = RecoveryIds.Of(new ClusterId("second").Inheriting([heir]), 7);
+
+        Assert.All([heir, next], id => Assert.True(NameRule.IsValid(id.Value) && name.Covers(id) && !other.Covers(id)));
+    }
+
+    [Fact]
     public void The_settings_may_name_the_new_cluster_although_the_journal_began_in_the_old_one()
     {
         Store(Terms(1, 2), term: 2, votedFor: null, members: 3);
