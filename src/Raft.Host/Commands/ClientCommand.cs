@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Raft.Actors.Groups;
 using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Host.Rendering;
@@ -102,10 +103,11 @@ internal sealed class ClientCommand : Command
         {
             return await action().ConfigureAwait(false);
         }
-        catch (CommandFailedException e)
+        catch (Exception e) when (e is CommandFailedException or MembersRefusedException or NoAnswerException)
         {
             Terminal.WriteLine(console.Error, $"raft: {Terminal.Printable(e.Message)}", Tone.Bad);
-            return e.ExitCode;
+            return (e as CommandFailedException)?.ExitCode
+                ?? (e is NoAnswerException ? ExitCode.OutcomeUnknown : ExitCode.Failed);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {

@@ -1,34 +1,43 @@
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Formatting;
+using Raft.Actors.Protocol;
 using Raft.Host.Client;
 using Raft.Host.Rendering;
 
 namespace Raft.Host.Commands;
 
 /// <summary>A change of the members, as the API expects it.</summary>
-/// <param name="Node">The node that gets or loses its membership.</param>
-/// <param name="Goal">What the node is once the change is done, one of <see cref="MembershipName"/>.</param>
-/// <param name="Method">The HTTP method.</param>
-/// <param name="Path">The path of the request.</param>
-/// <param name="Body">The JSON body; null for an empty one.</param>
-internal sealed record MembersRequest(string Node, string Goal, HttpMethod Method, string Path, object? Body = null)
+internal sealed record MembersRequest(MembersChange Change)
 {
-    /// <summary>Whether <see cref="Node"/> may be a node that is not yet a member.</summary>
-    public bool IsOfNewNode { get; init; }
+    /// <summary>The node that gets or loses its membership.</summary>
+    public string Node => Change.Node.Value;
 
     /// <summary>The voter that <see cref="Node"/> replaces; null if there is none.</summary>
-    public string? Replaced { get; init; }
+    public string? Replaced => Change.Replaced?.Value;
 
-    /// <summary>Whether the change is made even if the remaining voters that respond are no quorum.</summary>
-    public bool IsForced { get; init; }
+    /// <summary>What the node is once the change is done, one of <see cref="MembershipName"/>.</summary>
+    public string Goal => Change.Kind == MembersChangeKind.Remove ? MembershipName.None
+        : Change.Kind == MembersChangeKind.AddLearner ? MembershipName.Learner
+        : MembershipName.Voter;
+
+    /// <summary>Whether <see cref="Node"/> may be a node that is not yet a member.</summary>
+    public bool IsOfNewNode => Change.Kind is MembersChangeKind.Add or MembersChangeKind.AddLearner;
 
     /// <summary>Creates the request.</summary>
     /// <param name="awaitsNode">Whether the API waits until the new node has contacted the leader.</param>
-    public HttpRequestMessage ToMessage(bool awaitsNode) => new(Method, With(With(Path, "force", IsForced), "wait", awaitsNode))
+    public HttpRequestMessage ToMessage(bool awaitsNode)
     {
-        Content = Method == HttpMethod.Post ? JsonContent.Create(Body ?? new { }) : null,
-    };
+        (string Path, JsonContent? Body) to = Change.Kind switch
+        {
+            MembersChangeKind.Remove => ($"/{Node}", null),
+            MembersChangeKind.Promote => ($"/{Node}/promote", JsonContent.Create(new { })),
+            MembersChangeKind.Replace => ($"/{Replaced}/replace", JsonContent.Create(new { by = Node })),
+            _ => (With("", "learner", Goal == MembershipName.Learner), JsonContent.Create(new { node = Node })),
+        };
+        var url = With(With($"/api/members{to.Path}", "force", Change.IsForced), "wait", awaitsNode);
+        return new(to.Body is null ? HttpMethod.Delete : HttpMethod.Post, url) { Content = to.Body };
+    }
 
     private static string With(string path, string flag, bool isSet) =>
         isSet ? $"{path}{(path.Contains('?', StringComparison.Ordinal) ? '&' : '?')}{flag}=true" : path;

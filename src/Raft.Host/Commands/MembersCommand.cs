@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Raft.Actors.AspNetCore.Answers;
+using Raft.Actors.Hosting;
 using Raft.Actors.Protocol;
 using Raft.Host.Rendering;
 
@@ -8,8 +9,6 @@ namespace Raft.Host.Commands;
 /// <summary><c>raft members</c>: shows the members of the group and the other processes, and changes the members.</summary>
 internal static class MembersCommand
 {
-    private const string Path = "/api/members";
-
     /// <summary>Creates the command with its subcommands list, add, promote, remove and replace.</summary>
     public static Command Create()
     {
@@ -23,16 +22,22 @@ internal static class MembersCommand
             "List the members: role, replication lag, last contact, and the member's process in the Akka cluster.");
         list.Does(ListAsync);
         AddAdd(command);
-        AddChange(command, "promote", "Give a learner a vote as soon as it has caught up.", "The learner.", node => new(
-            node, MembershipName.Voter, HttpMethod.Post, $"{Path}/{node}/promote"));
-        AddChange(command, "remove", "Remove a member, running or not.", "The member to remove.", node => new(
-            node, MembershipName.None, HttpMethod.Delete, $"{Path}/{node}"));
+        AddChange(command, "promote", "Give a learner a vote as soon as it has caught up.", "The learner.", MembersChange.Promote);
+        AddChange(command, "remove", "Remove a member, running or not.", "The member to remove.", MembersChange.Remove);
         AddReplace(command);
         return command;
     }
 
-    private static Task ListAsync(ClientCall call, CancellationToken cancellationToken) =>
-        call.ShowAsync<MembersAnswer>(Path, MembersText.Write, cancellationToken);
+    private static async Task ListAsync(ClientCall call, CancellationToken cancellationToken)
+    {
+        var (members, text) = await call.Api.GetAsync<MembersAnswer>("/api/members", cancellationToken).ConfigureAwait(false);
+        var needsAdvice = !call.IsJson && members.Nodes.Any(node => !node.Member);
+        var found = needsAdvice ? await ServiceGroups.FindAsync(call.Api, cancellationToken).ConfigureAwait(false) : null;
+        var name = call.Api.Group ?? found?.DefaultGroup;
+        var isPlaced = found is { Placement: true }
+            && (name == RaftGroups.SystemGroup || found.Groups.Any(group => group.Name == name && group.Placed));
+        await call.PrintAsync(members, text, (output, now) => MembersText.Write(output, now, isPlaced)).ConfigureAwait(false);
+    }
 
     private static void AddAdd(ClientCommand members)
     {
@@ -45,14 +50,7 @@ internal static class MembersCommand
         command.Add(node);
         command.Add(learner);
         DoesChange(command, parsed => new(
-            parsed.GetRequiredValue(node),
-            parsed.GetValue(learner) ? MembershipName.Learner : MembershipName.Voter,
-            HttpMethod.Post,
-            $"{Path}?learner={(parsed.GetValue(learner) ? "true" : "false")}",
-            new { node = parsed.GetRequiredValue(node) })
-        {
-            IsOfNewNode = true,
-        });
+            parsed.GetValue(learner) ? MembersChangeKind.AddLearner : MembersChangeKind.Add, new(parsed.GetRequiredValue(node))));
     }
 
     private static void AddReplace(ClientCommand members)
@@ -62,27 +60,19 @@ internal static class MembersCommand
         var command = members.AddSubcommand("replace", "Replace a voter with another node once that node has caught up.");
         command.Add(old);
         command.Add(by);
-        DoesChange(command, parsed => new(
-            parsed.GetRequiredValue(by),
-            MembershipName.Voter,
-            HttpMethod.Post,
-            $"{Path}/{parsed.GetRequiredValue(old)}/replace",
-            new { by = parsed.GetRequiredValue(by) })
-        {
-            Replaced = parsed.GetRequiredValue(old),
-        });
+        DoesChange(command, parsed => MembersChange.Replace(new(parsed.GetRequiredValue(old)), new(parsed.GetRequiredValue(by))));
     }
 
     private static void AddChange(
-        ClientCommand members, string name, string description, string ofNode, Func<string, MembersRequest> change)
+        ClientCommand members, string name, string description, string ofNode, Func<NodeId, MembersChange> change)
     {
         var node = Node("NODE", ofNode);
         var command = members.AddSubcommand(name, description);
         command.Add(node);
-        DoesChange(command, parsed => change(parsed.GetRequiredValue(node)));
+        DoesChange(command, parsed => change(new(parsed.GetRequiredValue(node))));
     }
 
-    private static void DoesChange(ClientCommand command, Func<ParseResult, MembersRequest> change)
+    private static void DoesChange(ClientCommand command, Func<ParseResult, MembersChange> change)
     {
         var force = new Option<bool>("--force")
         {
@@ -94,14 +84,12 @@ internal static class MembersCommand
         };
         command.Add(force);
         command.Add(noWait);
-        command.Does((call, cancellationToken) =>
-        {
-            var request = change(call.Parsed) with { IsForced = call.Parsed.GetValue(force) };
-            return new ServiceMembersChanging(call, request).RunAsync(!call.Parsed.GetValue(noWait), cancellationToken);
-        });
+        command.Does((call, cancellationToken) => new RemoteMembers(call, waits: !call.Parsed.GetValue(noWait))
+            .RunAsync(change(call.Parsed) with { IsForced = call.Parsed.GetValue(force) }, cancellationToken));
     }
 
-    private static Argument<string> Node(string name, string description)
+    /// <summary>Creates an argument that names a node in a URL.</summary>
+    public static Argument<string> Node(string name, string description)
     {
         var node = new Argument<string>(name) { Description = description };
         node.CompletionSources.Add(NodeNames.Complete);

@@ -12,7 +12,7 @@ internal static class MembersText
     private static readonly string[] OtherHeadings = ["OTHER PROCESS", "AKKA", "AKKA ROLES"];
 
     /// <summary>Writes the members, the nodes that are not members, and the other processes.</summary>
-    public static void Write(TextWriter output, MembersAnswer members)
+    public static void Write(TextWriter output, MembersAnswer members, bool isPlaced = false)
     {
         Terminal.WriteTable(output, Headings, members.Nodes.Select(n => Row(n, members.LeaderId)));
         foreach (var absent in members.Nodes.Where(n => n.Problem is not null && n.Membership != MembershipName.Waiting))
@@ -21,7 +21,7 @@ internal static class MembersText
             output, "There is no leader. Run raft doctor to find out why.", Tone.Bad);
         foreach (var node in members.Nodes)
         {
-            if (RemarkOf(node) is { } remark) Terminal.WriteLine(output, remark, Tone.Warning);
+            if (RemarkOf(node, isPlaced) is { } remark) Terminal.WriteLine(output, remark, Tone.Warning);
         }
 
         if (members.Others.Count == 0) return;
@@ -57,12 +57,13 @@ internal static class MembersText
         return $"{node} {what}. The voters are {string.Join(", ", voters)}.";
     }
 
-    private static string? RemarkOf(MemberViewAnswer node) => node switch
+    private static string? RemarkOf(MemberViewAnswer node, bool isPlaced) => node switch
     {
         { Membership: MembershipName.Joining or MembershipName.Leaving } =>
             $"{node.NodeId} is {node.Membership}: the old and the new voters decide together.",
         { Learner: { WillVote: true, Replaces: { } old } } => $"{node.NodeId} takes the place of {old} once it has caught up.",
         { Learner.WillVote: true } => $"{node.NodeId} gets a vote once it has caught up.",
+        { Member: false } when isPlaced => $"{node.NodeId} has no vote here. The planner gives the votes: see raft placement.",
         { Learner: not null } => $"{node.NodeId} is a learner. raft members promote {node.NodeId} gives it a vote.",
         { Membership: MembershipName.Waiting } =>
             $"{node.NodeId} is not a member of the group. raft members add {node.NodeId} adds it.",

@@ -1,7 +1,7 @@
 using Raft.Actors.Backups;
 using Raft.Actors.Doctor;
 using Raft.Actors.Groups;
-using Raft.Actors.Membership;
+using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Hosting;
@@ -42,13 +42,14 @@ public static class RaftGroupsExtensions
 
     /// <summary>
     /// Changes the members of one group after the other, and waits until each is done. It skips the groups that have the change
-    /// already, so repeat the call after a failure.
+    /// already, so repeat the call after a failure. With placement, a process that is removed is drained; one that is added or
+    /// promoted is awaited, and its drain is undone.
     /// </summary>
     /// <param name="groups">The groups.</param>
     /// <param name="change">The change, such as <see cref="MembersChange.Add"/>.</param>
     /// <param name="cancellationToken">Stops before the next group; a change that has begun continues.</param>
-    /// <returns>The names of the groups that needed the change.</returns>
-    /// <exception cref="MembersRefusedException">A group refused the change, or the service uses placement.</exception>
+    /// <returns>The names of the groups that needed the change. The system group stands for all placed ones.</returns>
+    /// <exception cref="MembersRefusedException">The change was refused; the message says why.</exception>
     /// <exception cref="NoAnswerException">A group has no leader, or made no progress for a minute.</exception>
     /// <exception cref="GroupRefusedException">This process can't run one of the groups.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
@@ -57,31 +58,41 @@ public static class RaftGroupsExtensions
     {
         ArgumentNullException.ThrowIfNull(groups);
         ArgumentNullException.ThrowIfNull(change);
-        if (groups.Placement is not null) throw new MembersRefusedException(MembersRefusal.Invalid, MembersPolicy.LeftToPlanner);
-        var changed = new List<string>();
-
-        // A new node learns of the created groups from the system group, whose voters are also those of the next one.
-        if (groups.Catalog is { } system && await ChangeAsync(system, change, cancellationToken).ConfigureAwait(false))
-            changed.Add(RaftGroups.SystemGroup);
-        foreach (var served in groups.All.Where(served => served.Group is null || served.Group != groups.Catalog))
-        {
-            if (await ChangeAsync((RaftGroup)served.Require(), change, cancellationToken).ConfigureAwait(false))
-                changed.Add(served.Name);
-        }
-
-        return changed;
+        return await new LocalMembers(groups).ChangeAsync(change, groups.Placement is not null, cancellationToken)
+            .ConfigureAwait(false);
     }
 
-    private static async Task<bool> ChangeAsync(RaftGroup group, MembersChange change, CancellationToken cancellationToken)
+    private sealed class LocalMembers(RaftGroups groups) : ServiceMembers(waits: true)
     {
-        try
+        protected override TimeSpan Now => groups.Catalog!.Inspection.System.Scheduler.MonotonicClock;
+
+        public override Task SetDrainedAsync(NodeId node, bool isDrained, CancellationToken cancellation) =>
+            isDrained ? groups.Placement!.DrainAsync(node, cancellation) : groups.Placement!.UndrainAsync(node, cancellation);
+
+        protected override async Task<(ProcessState? State, string Progress)?> LookAsync(
+            NodeId node, CancellationToken cancellation)
         {
-            return await new MembersCompletion(group, change).RunAsync(cancellationToken).ConfigureAwait(false);
+            var status = await groups.Placement!.GetStatusAsync(cancellation).ConfigureAwait(false);
+            var process = status.Processes.FirstOrDefault(one => one.Node == node);
+            return (process?.State, $"{process?.Replicas} {string.Concat(status.Moves)}");
         }
-        catch (RaftGroupException e)
+
+        protected override Task<IEnumerable<string>> ListUnplacedAsync(CancellationToken cancellation) =>
+            Task.FromResult(groups.All.Where(served => served.Gateway is null).Select(served => served.Name));
+
+        protected override async Task<bool> ChangeGroupAsync(string group, MembersChange change, CancellationToken cancellation)
         {
-            var why = $"Group {group.Settings.Group}: {e.Message}";
-            throw e is MembersRefusedException no ? new MembersRefusedException(no.Refusal, why) : new NoAnswerException(why);
+            // The group may have been dropped meanwhile.
+            if (groups.All.FirstOrDefault(served => served.Name == group)?.Require() is not RaftGroup node) return false;
+            try
+            {
+                return await new MembersCompletion(node, change).RunAsync(cancellation).ConfigureAwait(false);
+            }
+            catch (RaftGroupException e)
+            {
+                var why = $"Group {node.Settings.Group}: {e.Message}";
+                throw e is MembersRefusedException no ? new MembersRefusedException(no.Refusal, why) : new NoAnswerException(why);
+            }
         }
     }
 }

@@ -137,7 +137,7 @@ public sealed class MembersCommandTests
             OnChange = ChangingGroup.Refuse,
         });
         using var api = new NodeApi(node.Url);
-        var request = new MembersRequest("n4", "voter", HttpMethod.Post, "/api/members", new { node = "n4" });
+        var request = new MembersRequest(MembersChange.Add(new("n4")));
 
         Assert.False(await new MembersChanging(CallOf(api), request).EnsureAsync(waits: true, CancellationToken.None));
     }
@@ -205,7 +205,7 @@ public sealed class MembersCommandTests
     {
         await using var node = await StartAsync(WithLearner);
         using var api = new NodeApi(node.Url);
-        var request = new MembersRequest("n3", "none", HttpMethod.Delete, "/api/members/n3");
+        var request = new MembersRequest(MembersChange.Remove(new("n3")));
         var changing = new MembersChanging(CallOf(api), request) { Timeout = TimeSpan.Zero };
 
         var stuck = await Assert.ThrowsAsync<CommandFailedException>(
@@ -221,7 +221,7 @@ public sealed class MembersCommandTests
         await using var node = await TestNode.StartAsync(
             served: group => new ChangingGroup(group) { Seen = [Three], OnChange = ChangingGroup.Refuse });
         using var api = new NodeApi(node.Url);
-        var request = new MembersRequest("leaderless", "none", HttpMethod.Delete, "/api/members/leaderless");
+        var request = new MembersRequest(MembersChange.Remove(new("leaderless")));
         var changing = new MembersChanging(CallOf(api), request) { Timeout = TimeSpan.Zero };
 
         var failure = await Assert.ThrowsAsync<CommandFailedException>(

@@ -1,7 +1,9 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Groups;
+using Raft.Actors.Hosting;
 using Raft.Actors.Membership;
+using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
 using Raft.Host.Client;
 using Raft.Host.Tests.Commands;
@@ -46,13 +48,37 @@ public sealed class PartialOutageTests
         await fleet.StartAsync(1, 2, 3, 4);
         await fleet.SettlesAsync(status => status.Processes.Count(process => process.Replicas > 0) == 4);
 
-        foreach (var line in new[] { "members remove n2", "members add n5", "members remove n2 --group tills-0 --force" })
+        foreach (var line in new[] { "members add n5 --group system", "members remove n2 --group tills-0 --force" })
             Assert.Contains(MembersPolicy.LeftToPlanner, (await RunAsync(fleet, line)).EndedWith(ExitCode.Failed).Error);
         var failures = await Task.WhenAll(Enumerable.Range(1, 4).Select(
             process => Record.ExceptionAsync(() => fleet[process].Placement!.DrainAsync(new NodeId($"n{process}")))));
 
         Assert.Single(failures, failure => failure is null);
         Assert.Equal(3, failures.Count(failure => failure is MembersRefusedException { Refusal: MembersRefusal.Invalid }));
+    }
+
+    [Fact]
+    public async Task A_change_of_the_members_of_all_groups_adds_and_drains_processes()
+    {
+        await using var fleet = new Fleet { Tills = tills => tills.MaxGroups = 2 };
+        async Task<string> DrainedAsync() => string.Concat((await fleet[1].Placement!.GetStatusAsync()).Processes
+            .Where(process => process.State == ProcessState.Drained).Select(process => process.Node));
+        await fleet.StartAsync(1, 2, 3);
+        await fleet.SettlesAsync(_ => true);
+        foreach (var line in new[] { "remove n3", "remove n9", "replace n9 n4", "add n4 --learner", "add n4 --no-wait" })
+            (await RunAsync(fleet, $"members {line}")).EndedWith(ExitCode.Failed);
+
+        var replacing = RunAsync(fleet, "members replace n3 n4");
+        await fleet.StartAsync(4);
+
+        Assert.Contains("n3 is drained", (await replacing).EndedWith(0).Output);
+        Assert.Equal("n3", await DrainedAsync());
+        Assert.Contains("n3 has no vote here. The planner", (await RunAsync(fleet, "members --group system")).Output);
+        Assert.Equal(["system"], await fleet[1].ChangeMembersAsync(MembersChange.Replace(new("n4"), by: new("n3"))));
+        Assert.Equal("n4", await DrainedAsync());
+        Assert.Empty(await fleet[1].ChangeMembersAsync(MembersChange.Remove(new("n4"))));
+        (await RunAsync(fleet, "members add n4")).EndedWith(0);
+        Assert.Empty(await DrainedAsync());
     }
 
     [Fact]
