@@ -164,8 +164,7 @@ internal sealed class NodeApi : IDisposable
 
     private static bool IsOfTransaction(HttpRequestMessage request) => request.RequestUri!.OriginalString == "/api/txn";
 
-    private static bool IsOfLeaseOrLock(HttpRequestMessage request) =>
-        request.RequestUri!.OriginalString.Split('/', '?') is ["", "api", "leases" or "locks", ..];
+    private static bool IsOfLeaseOrLock(HttpRequestMessage request) => AreaOf(request) is "leases" or "locks";
 
     /// <summary>A message can be sent only once. The content stays that of the original.</summary>
     public static HttpRequestMessage CopyOf(HttpRequestMessage request, Uri url)
@@ -211,7 +210,8 @@ internal sealed class NodeApi : IDisposable
             // A proxy that lost its node responds like this, and the node may have applied the write.
             var isKnown = status < StatusCodes.Status500InternalServerError || request.Method == HttpMethod.Get;
             return isKnown
-                ? new CommandFailedException($"{Node} responded with status {status} and no reason. Is it a raft node?")
+                ? new CommandFailedException(
+                    NotOffered(request, status) ?? $"{Node} responded with status {status} and no reason. Is it a raft node?")
                 {
                     IsUnknownPath = status == StatusCodes.Status404NotFound,
                 }
@@ -227,8 +227,10 @@ internal sealed class NodeApi : IDisposable
             return new CommandFailedException(ignored);
         if (status == StatusCodes.Status401Unauthorized && _variables["RAFT_TOKEN"] is null)
             return new CommandFailedException($"{problem.Detail} This command sends the token in RAFT_TOKEN.".TrimStart());
+        var isUnknown = problem.Detail is null || (problem.Title == ApiNames.UnknownPath && AreaOf(request) == "placement");
         return new CommandFailedException(
-            problem.Detail ?? problem.Title ?? $"the node responded with status {status}",
+            (isUnknown ? NotOffered(request, status) : null) ?? problem.Detail ?? problem.Title
+                ?? $"the node responded with status {status}",
             problem.Title == ApiNames.OutcomeUnknown ? ExitCode.OutcomeUnknown : CodeOf(status))
         {
             IsUnavailable = status == StatusCodes.Status503ServiceUnavailable,
@@ -240,6 +242,26 @@ internal sealed class NodeApi : IDisposable
                 && (problem.Detail is null || problem.Title == ApiNames.UnknownPath),
         };
     }
+
+    /// <summary>A service maps most routes only with an option, and ASP.NET Core refuses the others without a reason.</summary>
+    private string? NotOffered(HttpRequestMessage request, int status)
+    {
+        var reads = request.Method == HttpMethod.Get;
+        var options = AreaOf(request) switch
+        {
+            "doctor" or "actors" => "Diagnostics",
+            "backup" or "receipts" => "AllowChanges",
+            "placement" => reads ? "AllGroups" : "AllGroups and AllowChanges",
+            "kv" or "changes" => reads ? "IsKeyValueStore" : "IsKeyValueStore and AllowChanges",
+            _ => reads ? null : "AllowChanges",
+        };
+        return options is not null && status is StatusCodes.Status404NotFound or StatusCodes.Status405MethodNotAllowed
+            ? $"{Node} does not offer this. A service must set {options} in MapRaft, and the URL must end with that call's path."
+            : null;
+    }
+
+    private static string? AreaOf(HttpRequestMessage request) =>
+        request.RequestUri!.OriginalString.Split('/', '?') is ["", "api", var area, ..] ? area : null;
 
     private CommandFailedException Unreachable(HttpRequestMessage request, HttpRequestException e)
     {

@@ -85,10 +85,6 @@ internal static class BackupCommand
                 output, $"{path} holds {what}, {Readable.Number(bytes)} bytes. It was read back.", Tone.Good))
                 .ConfigureAwait(false);
         }
-        catch (CommandFailedException e) when (e.IsUnknownPath && service is not null)
-        {
-            throw new CommandFailedException("this service has no backup here: it must set AllowChanges in MapRaft.");
-        }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or HttpRequestException)
         {
             throw new CommandFailedException($"no backup was written: {e.Message}");

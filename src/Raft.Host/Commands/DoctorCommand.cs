@@ -19,7 +19,10 @@ internal static class DoctorCommand
             "the response of /api/doctor");
         command.WithGroupOption("all").Does(async (call, cancellationToken) =>
         {
-            var doctor = await ShowAsync(call, cancellationToken).ConfigureAwait(false);
+            var groups = await ServiceGroups.FindAsync(call.Api, cancellationToken).ConfigureAwait(false);
+            var doctor = await call.ShowAsync<DoctorAnswer>("/api/doctor", DoctorText.Write, cancellationToken)
+                .ConfigureAwait(false);
+            ServiceGroups.WarnIfPartial(call, groups);
             return doctor.Severity switch
             {
                 "problem" => ExitCode.Problems,
@@ -28,21 +31,5 @@ internal static class DoctorCommand
             };
         });
         return command;
-    }
-
-    private static async Task<DoctorAnswer> ShowAsync(ClientCall call, CancellationToken cancellationToken)
-    {
-        var groups = await ServiceGroups.FindAsync(call.Api, cancellationToken).ConfigureAwait(false);
-        try
-        {
-            var doctor = await call.ShowAsync<DoctorAnswer>("/api/doctor", DoctorText.Write, cancellationToken)
-                .ConfigureAwait(false);
-            ServiceGroups.WarnIfPartial(call, groups);
-            return doctor;
-        }
-        catch (CommandFailedException e) when (e.IsUnknownPath && groups is not null)
-        {
-            throw new CommandFailedException("this service has no doctor at this address: it must set Diagnostics in MapRaft.");
-        }
     }
 }

@@ -44,9 +44,8 @@ internal sealed class OnlineRecovery
         using var api = new NodeApi(parsed.GetRequiredValue(_node), ApiEnvironment.Prefix(variables));
         var (call, lost) = (new ClientCall(parsed, api, IsJson: false), string.Join(',', parsed.GetRequiredValue(_lost)));
         var (path, query) = ($"{PlacementCommand.Path}/recovery", $"?lost={Uri.EscapeDataString(lost)}");
-        var planning = api.GetAsync<RecoveryAnswer>(path + query, cancellationToken);
-        await ClientCommand.OnRouteAsync(planning, PlacementCommand.NoRoute).ConfigureAwait(false);
-        var (plan, _) = await planning.ConfigureAwait(false);
+        var (plan, _) = await call.Api.GetAsync<RecoveryAnswer>(path + query, cancellationToken)
+            .ConfigureAwait(false);
         PlacementText.WriteRecovery(call.Out, plan);
         if (plan.Groups.Count > 0)
         {
@@ -54,7 +53,7 @@ internal sealed class OnlineRecovery
                 && !await Confirmation.IsGivenAsync(lost, call.Out, cancellationToken).ConfigureAwait(false))
                 throw new CommandFailedException("nothing was changed.");
             using var request = new HttpRequestMessage(HttpMethod.Post, $"{path}/{plan.Plan}{query}");
-            await PlacementCommand.ChangeAsync(call, request, Timeout, cancellationToken).ConfigureAwait(false);
+            (await call.Api.SendAsync(request, cancellationToken, Timeout).ConfigureAwait(false)).Dispose();
             Terminal.WriteLine(call.Out, "The recovered groups serve, and get more replicas: see raft placement.", Tone.Good);
         }
 

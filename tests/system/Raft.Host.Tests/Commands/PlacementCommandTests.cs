@@ -21,9 +21,9 @@ public sealed class PlacementCommandTests(ActorService service) : IClassFixture<
     [Theory]
     [InlineData("raft", "placement", "This service has no placement")]
     [InlineData("raft", "placement plan --drain n1", "This service has no placement")]
-    [InlineData("raft", "drain n1", "This service has no placement")]
-    [InlineData("group", "placement", "sets AllGroups")]
-    [InlineData("group", "drain n1 --undo", "sets AllGroups")]
+    [InlineData("raft", "drain n1", "must set AllGroups and AllowChanges")]
+    [InlineData("group", "placement", "must set AllGroups")]
+    [InlineData("group", "drain n1 --undo", "must set AllGroups")]
     public async Task An_address_without_placement_says_so_in_one_line(string path, string line, string why)
     {
         var run = await CommandLine.RunAsync([], [.. line.Split(' '), "--node", $"{service.Url}{path}"]);

@@ -64,17 +64,18 @@ public sealed class StrangeServerTests
     }
 
     [Theory]
-    [InlineData("members")]
-    [InlineData("actors")]
-    [InlineData("doctor")]
-    public async Task An_inspection_of_what_is_no_node_says_so(string command)
+    [InlineData("members", "Is it a raft node?")]
+    [InlineData("actors", "must set Diagnostics in MapRaft, and the URL must")]
+    [InlineData("doctor", "must set Diagnostics in MapRaft, and the URL must")]
+    [InlineData("snapshot", "must set AllowChanges in MapRaft, and the URL must")]
+    public async Task A_missing_route_is_explained_by_the_url_or_by_an_option_of_MapRaft(string command, string why)
     {
         using var server = new StrangeServer("HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n");
 
         var run = await CommandLine.RunAsync([], [command, "--node", server.Address]);
 
         Assert.Equal((ExitCode.Failed, ""), (run.ExitCode, run.Output));
-        Assert.Contains("Is it a raft node?", run.Error, StringComparison.Ordinal);
+        Assert.Contains(why, run.Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -44,6 +44,8 @@ public sealed class ServiceOperationsTests : IAsyncLifetime
 
         var doctor = await CommandLine.ExpectAsync(ExitCode.Failed, ["doctor", "--node", _shop.Url("/plain")]);
         Assert.Contains("must set Diagnostics", doctor, StringComparison.Ordinal);
+        var change = await CommandLine.ExpectAsync(ExitCode.Failed, ["members", "add", "n2", "--node", _shop.Url("/plain")]);
+        Assert.Contains("must set AllowChanges", change, StringComparison.Ordinal);
         var foreign = await CommandLine.ExpectAsync(ExitCode.Failed, ["log", "--group", "system", "--node", _shop.Url("/one")]);
         Assert.Contains("must set AllGroups", foreign, StringComparison.Ordinal);
         var status = await _shop.RunAsync("status", "--group", "system", "--json");
