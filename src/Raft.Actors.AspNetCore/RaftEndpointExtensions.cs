@@ -1,6 +1,9 @@
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Raft.Actors.AspNetCore.Access;
 using Raft.Actors.AspNetCore.Dashboard;
 using Raft.Actors.AspNetCore.Health;
 using Raft.Actors.AspNetCore.Http;
@@ -40,6 +43,7 @@ public static class RaftEndpointExtensions
     /// <exception cref="InvalidOperationException">
     /// <c>AddRaftGroups</c> was not called, or <c>AddReplicatedActors</c> if the options name actors.
     /// </exception>
+    /// <exception cref="RaftConfigurationException">An option needs another one.</exception>
     public static IEndpointConventionBuilder MapRaft(
         this IEndpointRouteBuilder endpoints, string pattern = "/raft", Action<RaftEndpointOptions>? configure = null)
     {
@@ -59,7 +63,6 @@ public static class RaftEndpointExtensions
             .WithKnownProblems();
         var api = group.MapGroup(DashboardPage.StandardApi);
         if (options.LoopbackOnly) OperatorAccess.RequireLoopback(api);
-        if (options.Token is { } token) OperatorAccess.RequireToken(api, token);
         var routes = new RaftRoutes
         {
             Group = () => Find<IRaftGroup>(services, NameOf(services, options)),
@@ -71,11 +74,14 @@ public static class RaftEndpointExtensions
             AllowChanges = options.AllowChanges,
             MaxWatches = (options.MaxWatches, $"{nameof(RaftEndpointOptions)}.{nameof(options.MaxWatches)}"),
         };
+        if (options.IssueTokens) IssueTokens(api, services, options, routes.Choice);
+        else if (options.Token is { } token) OperatorAccess.RequireToken(api, token);
         routes.Map(api);
         if (options.Diagnostics)
             new OperatorRoutes(routes.Choice, SettingNames.OfService, routes.Actors).Map(routes.OfAnyGroup(api));
         if (options.AllowChanges)
-            new ReceiptRoutes(routes.Choice, KeysOf, RaftSettings.SignLogOption).Map(routes.OfAnyGroup(api));
+            new ReceiptRoutes(routes.Choice, KeysOf, RaftSettings.SignLogOption) { Authorize = TokenGuard.AuthorizeReceipt }
+                .Map(routes.OfAnyGroup(api));
         if (options.Dashboard) DashboardRoutes.Map(group, new DashboardPage());
         return group;
     }
@@ -92,6 +98,44 @@ public static class RaftEndpointExtensions
         var group = endpoints.MapGroup(pattern);
         HealthRoutes.Map(group);
         return group;
+    }
+
+    private static void IssueTokens(
+        RouteGroupBuilder api, IServiceProvider services, RaftEndpointOptions options, GroupChoice choice)
+    {
+        if (options is not { IsKeyValueStore: true, Token: { } root })
+            throw new RaftConfigurationException("IssueTokens needs IsKeyValueStore, and a Token with which to create others.");
+        var access = new AccessClient(Client, isOfService: true);
+        var tokens = new TokenCache(access, () => root, TimeProvider.System);
+        var audit = new AuditTrail(access, services.GetRequiredService<ILoggerFactory>());
+        var guard = new TokenGuard(tokens, audit, RequireOwnGroup, auditsWrites: false);
+        api.AddEndpointFilter(async (context, next) =>
+        {
+            var http = context.HttpContext;
+            var inApi = ((RouteEndpoint)http.GetEndpoint()!).RoutePattern.RawText!.Split($"{DashboardPage.StandardApi}/")[^1];
+            await guard.AdmitAsync(http, inApi, Roles.Needed(http.Request.Method, inApi)).ConfigureAwait(false);
+            return await next(context).ConfigureAwait(false);
+        });
+        new AccessRoutes(access, tokens, TimeProvider.System).Map(api, options.AllowChanges);
+
+        void RequireOwnGroup(HttpContext http, Caller? caller)
+        {
+            if (caller is { Role: < Role.Admin } && !choice.IsStandard(http.Request))
+                throw TokenGuard.Forbidden(caller, "is for the store, and another group needs the role admin");
+        }
+
+        IRaftClient Client()
+        {
+            try
+            {
+                return Find<IRaftClient>(services, NameOf(services, options));
+            }
+            catch (InvalidOperationException e)
+            {
+                // The root token must be able to create the store's group.
+                throw GroupChoice.NoSuchGroup(e.Message);
+            }
+        }
     }
 
     private static INodeKeys? KeysOf(IRaftGroup group) => (group as RaftGroup)?.Settings.Keys;

@@ -54,6 +54,13 @@ public sealed class RaftEndpointOptions
     }
 
     /// <summary>
+    /// Whether the API also accepts the tokens of <c>raft token create</c>, which have roles and can be limited to prefixes, and
+    /// keeps an audit trail. Off by default. It needs <see cref="IsKeyValueStore"/>, because that store holds both, and
+    /// <see cref="Token"/>, which becomes the root token. Only administrators reach other groups.
+    /// </summary>
+    public bool IssueTokens { get; set; }
+
+    /// <summary>
     /// Whether the API answers only requests from this machine; others get 403. Off by default. It recognises a proxy on this
     /// machine only by headers such as <c>X-Forwarded-For</c>, so behind one, set <see cref="Token"/> instead.
     /// </summary>

@@ -235,9 +235,8 @@ internal sealed record LogAnswer(
 {
     /// <param name="page">The page.</param>
     /// <param name="isKeyValue">Whether the state machine is the key-value store, whose commands are known.</param>
-    /// <param name="describe">Describes its commands; null if they are only those of the store.</param>
-    public static LogAnswer Of(LogPage page, bool isKeyValue, Func<ReadOnlyMemory<byte>, string>? describe = null) => new(
-        [.. page.Entries.Select(e => LogEntryAnswer.Of(e, page, isKeyValue, describe ?? KeyValueDescription.Of))],
+    public static LogAnswer Of(LogPage page, bool isKeyValue) => new(
+        [.. page.Entries.Select(e => LogEntryAnswer.Of(e, page, isKeyValue))],
         page.CommitIndex.Value,
         page.LastApplied.Value,
         page.LastIndex.Value,
@@ -263,8 +262,7 @@ internal sealed record LogEntryAnswer(
         + "for entries whose changes it still keeps for watches.")]
     bool NoChange = false)
 {
-    public static LogEntryAnswer Of(
-        LogEntry entry, LogPage page, bool isKeyValue, Func<ReadOnlyMemory<byte>, string> describe) => new(
+    public static LogEntryAnswer Of(LogEntry entry, LogPage page, bool isKeyValue) => new(
         entry.Index.Value,
         entry.Term.Value,
         entry.Kind switch
@@ -278,7 +276,7 @@ internal sealed record LogEntryAnswer(
             _ => "no-op",
         },
         entry.Command.Length,
-        isKeyValue && entry.Kind == EntryKind.Command ? describe(entry.Command) : null,
+        isKeyValue && entry.Kind == EntryKind.Command ? KeyValueDescription.Of(entry.Command) : null,
         Committed: entry.Index <= page.CommitIndex,
         Applied: entry.Index <= page.LastApplied,
         NoChange: isKeyValue && page.WithoutChanges.Contains(entry.Index) && KeyValueDescription.IsWrite(entry.Command));

@@ -14,9 +14,7 @@ namespace Raft.Actors.AspNetCore.Http;
 /// </summary>
 /// <param name="group">Chooses the group.</param>
 /// <param name="isKeyValue">Whether the state machine is the key-value store.</param>
-/// <param name="describe">Describes its commands; null if they are only those of the store.</param>
-internal sealed class InspectionRoutes(
-    GroupChoice group, bool isKeyValue, Func<ReadOnlyMemory<byte>, string>? describe = null)
+internal sealed class InspectionRoutes(GroupChoice group, bool isKeyValue)
 {
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -50,7 +48,7 @@ internal sealed class InspectionRoutes(
         var meant = group.Of(request);
         var page = await meant.GetLogAsync(new LogIndex(from), (int)limit, ApiLimits.NodeTimeout, node, cancellationToken)
             .ConfigureAwait(false);
-        var log = LogAnswer.Of(page, isKeyValue && group.IsStandard(request), describe);
+        var log = LogAnswer.Of(page, isKeyValue && group.IsStandard(request));
         return log with { Entries = [.. log.Entries.Zip(page.Entries, (told, e) => told.WithKey(e, values))] };
     }
 

@@ -32,9 +32,6 @@ internal sealed class RaftRoutes
     /// </summary>
     public required Func<KeyValueClient>? Store { get; init; }
 
-    /// <summary>Describes the commands of a state machine that wraps the key-value store; null for the store itself.</summary>
-    public Func<ReadOnlyMemory<byte>, string>? Describe { get; init; }
-
     /// <summary>Returns the groups of the service; null if the process has only the one.</summary>
     public Func<RaftGroups>? Groups { get; init; }
 
@@ -86,7 +83,7 @@ internal sealed class RaftRoutes
         }
 
         var anyGroup = OfAnyGroup(routes);
-        new InspectionRoutes(Choice, isKeyValue: Store is not null, Describe).Map(anyGroup);
+        new InspectionRoutes(Choice, isKeyValue: Store is not null).Map(anyGroup);
         new EventRoutes(Choice, events).Map(anyGroup);
         if (Groups is not null) new GroupsRoutes(Groups, Choice).Map(routes, AllowChanges);
         if (AllGroups) new PlacementRoutes(Groups!).Map(routes, AllowChanges);

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Connections;
+using Raft.Actors.AspNetCore.Access;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Host.Api;
 

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Raft.Programs.Security;
+using Raft.Actors.StateMachines.KeyValue.Access;
 
 namespace Raft.Host.Api;
 

@@ -1,11 +1,12 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using Raft.Host.Access;
+using Raft.Actors.AspNetCore.Access;
+using Raft.Actors.AspNetCore.Answers;
+using Raft.Actors.StateMachines.KeyValue.Access;
 using Raft.Host.Answers;
 using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Host.Rendering;
-using Raft.Programs.Security;
 
 namespace Raft.Host.Commands;
 
@@ -13,7 +14,8 @@ namespace Raft.Host.Commands;
 internal static class AccessCommands
 {
     private const string Tokens = "/api/tokens";
-    private const string NoTokens = "this node requires no tokens, and has no audit trail. Start it with RAFT_REQUIRE_TOKENS=1.";
+    private const string NoTokens = "this node requires no tokens, and has no audit trail. Start it with RAFT_REQUIRE_TOKENS=1;"
+        + " a service must set IssueTokens and AllowChanges in MapRaft.";
 
     /// <summary>How a server begins to refuse a field that it does not know.</summary>
     private const string UnknownField = "Send the name and the role";

@@ -61,7 +61,7 @@ internal sealed class ClientCommand : Command
     });
 
     /// <summary>Waits for requests, and fails with a sentence if the server lacks their part of the API.</summary>
-    public static async Task OnRouteAsync(Task requests, string? ifNoRoute)
+    private static async Task OnRouteAsync(Task requests, string? ifNoRoute)
     {
         try
         {

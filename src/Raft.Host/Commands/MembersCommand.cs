@@ -22,7 +22,8 @@ internal static class MembersCommand
             "List the members: role, replication lag, last contact, and the member's process in the Akka cluster.");
         list.Does(ListAsync);
         AddAdd(command);
-        AddChange(command, "promote", "Give a learner a vote as soon as it has caught up.", "The learner.", MembersChange.Promote);
+        AddChange(
+            command, "promote", "Give a learner a vote as soon as it has caught up.", "The learner.", MembersChange.Promote);
         AddChange(command, "remove", "Remove a member, running or not.", "The member to remove.", MembersChange.Remove);
         AddReplace(command);
         return command;

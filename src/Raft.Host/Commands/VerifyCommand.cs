@@ -9,7 +9,6 @@ using Raft.Actors.Remote.Security;
 using Raft.Actors.Remote.Signing;
 using Raft.Actors.Sql;
 using Raft.Actors.StateMachines.KeyValue;
-using Raft.Host.Access;
 using Raft.Host.Client;
 using Raft.Host.Hosting;
 using Raft.Host.Rendering;
@@ -126,7 +125,7 @@ internal static class VerifyCommand
         return
         [
             $"{signers} signed that entry {entry.Index} of cluster {receipt.ClusterId} is committed:",
-            $"  {(entry.Kind == EntryKind.Command ? ProgramStore.Describe(entry.Command) : "no command")}",
+            $"  {(entry.Kind == EntryKind.Command ? KeyValueDescription.Of(entry.Command) : "no command")}",
             .. entry.Kind == EntryKind.Command && KeyValueDescription.ValueOf(entry.Command) is { } value
                 ? [$"  SHA-256 of the value: {Convert.ToHexStringLower(SHA256.HashData(value.Span))}"]
                 : Array.Empty<string>(),

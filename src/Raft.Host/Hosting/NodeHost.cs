@@ -7,7 +7,7 @@ using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.Remote.Joining;
 using Raft.Actors.Sql;
-using Raft.Host.Access;
+using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Hooks;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
@@ -133,7 +133,7 @@ internal sealed class NodeHost : IAsyncDisposable
 
     private void Configure(RaftOptions raft)
     {
-        raft.StateMachine = () => new ProgramStore();
+        raft.StateMachine = () => new KeyValueStore { IsOfProgram = true };
         raft.KnownAddresses = [.. KnownMembers.Nodes];
         raft.JoinedSeedNodes =
             [.. _options.Seeds.Select(seed => new Address("akka.tcp", _options.Cluster, seed.Host, seed.Port))];

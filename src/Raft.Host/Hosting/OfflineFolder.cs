@@ -12,7 +12,7 @@ using Raft.Actors.Remote.Signing;
 using Raft.Actors.Sql;
 using Raft.Actors.Sqlite;
 using Raft.Actors.StateMachines;
-using Raft.Host.Access;
+using Raft.Actors.StateMachines.KeyValue;
 using Raft.Programs.Addresses;
 using Raft.Programs.Configuration;
 using Raft.Programs.Hosting;
@@ -50,7 +50,7 @@ internal sealed class OfflineFolder(string folder, Variables variables, bool isO
     /// <summary>The group of <c>raft node</c>.</summary>
     public GroupJournal OwnGroup => NodeConfig.GroupOf(Options());
 
-    private Func<IStateMachine>? Machine => isOfService ? null : () => new ProgramStore();
+    private Func<IStateMachine>? Machine => isOfService ? null : () => new KeyValueStore { IsOfProgram = true };
 
     /// <summary>Returns the keys of a node that signs its log; null for one that does not.</summary>
     public CertificateKeys? KeysOf(NodeId node) => PeerSecurity.Read(variables) is { SignsLog: true } security

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http.HttpResults;
+using Raft.Actors.AspNetCore.Access;
 using Raft.Actors.AspNetCore.Http;
-using Raft.Host.Access;
 using Raft.Host.Answers;
 using Raft.Host.Api;
 

@@ -1,9 +1,7 @@
+using Raft.Actors.AspNetCore.Access;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Actors.Groups;
-using Raft.Actors.Protocol;
 using Raft.Actors.Remote.Signing;
-using Raft.Actors.StateMachines.KeyValue;
-using Raft.Host.Access;
 using Raft.Host.Api;
 
 namespace Raft.Host.Http;
@@ -18,15 +16,8 @@ internal static class ProgramRoutes
         new OperatorRoutes(choice, VariableNames.All).Map(routes);
         new ReceiptRoutes(choice, _ => keys, "RAFT_SIGN_LOG")
         {
-            Authorize = RequireRole,
+            Authorize = TokenGuard.AuthorizeReceipt,
             Rule = "An entry that writes no key needs the role `admin`.",
         }.Map(routes);
-    }
-
-    private static void RequireRole(HttpContext context, LogEntry entry)
-    {
-        if (context.Features.Get<Caller>() is { Role: < Role.Admin } && !KeyValueDescription.IsWrite(entry.Command))
-            throw new RequestProblemException(
-                StatusCodes.Status403Forbidden, "Forbidden", $"Entry {entry.Index} writes no key, so it needs the role admin.");
     }
 }

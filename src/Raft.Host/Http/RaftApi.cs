@@ -1,14 +1,17 @@
 using Raft.Actors.AspNetCore;
+using Raft.Actors.AspNetCore.Access;
 using Raft.Actors.AspNetCore.Dashboard;
 using Raft.Actors.AspNetCore.Health;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Actors.Clients;
 using Raft.Actors.Groups;
 using Raft.Actors.Remote.Addresses;
+using Raft.Actors.StateMachines.KeyValue.Access;
 using Raft.Host.Access;
 using Raft.Host.Api;
 using Raft.Host.Telemetry;
 using Raft.Programs.Logging;
+using Raft.Programs.Security;
 
 namespace Raft.Host.Http;
 
@@ -59,20 +62,20 @@ internal static class RaftApi
 
         var api = builder.Build();
         var access = new AccessClient(client);
-        var (tokens, audit) = (TokensOf(options, access), new AuditTrail(access));
+        var logins = options.Security.HasLoginLinks ? options.Logins ?? new Logins(options.Time) : null;
+        var (tokens, audit) = (TokensOf(options, access, logins), new AuditTrail(access, ProgramLog.Factory));
         Use(api, options, tokens, audit);
         var routes = api.MapGroup(options.Prefix).WithKnownProblems();
         new RaftRoutes
         {
             Group = () => group,
             Store = () => new KeyValueClient(client()),
-            Describe = ProgramStore.Describe,
             AllowChanges = true,
             MaxWatches = (options.MaxWatches, ApiEnvironment.MaxWatchesVariable),
         }.Map(routes);
         ProgramRoutes.Map(routes, group, options);
-        if (tokens is not null) new AccessRoutes(access, tokens, options.Time).Map(routes);
-        if (tokens?.Logins is { } logins) new LoginRoutes(logins, tokens, audit, options).Map(routes);
+        if (tokens is not null) new AccessRoutes(access, tokens, options.Time).Map(routes, allowChanges: true);
+        if (tokens is not null && logins is not null) new LoginRoutes(logins, tokens, audit, options).Map(routes);
         more(routes);
         api.MapRaftHealthChecks(Health);
         DashboardRoutes.Map(api, new DashboardPage
@@ -87,18 +90,18 @@ internal static class RaftApi
         return api;
     }
 
-    private static TokenCache? TokensOf(ApiOptions options, AccessClient access) => !options.Security.RequiresTokens
-        ? null
-        : new TokenCache(access, options.Security.Folder, options.Time)
+    private static TokenCache? TokensOf(ApiOptions options, AccessClient access, Logins? logins) =>
+        !options.Security.RequiresTokens ? null : new TokenCache(access, () => options.Security.Folder?.ReadRootToken(), options.Time)
         {
-            Logins = options.Security.HasLoginLinks ? options.Logins ?? new Logins(options.Time) : null,
+            HashOfSecret = logins is null ? TokenSecret.HashOf : logins.TokenHashOf,
         };
 
     /// <summary>What every request goes through.</summary>
     private static void Use(WebApplication api, ApiOptions options, TokenCache? tokens, AuditTrail audit)
     {
         var limits = api.Services.GetRequiredService<ClientLimits>();
-        var (guard, access) = (new OriginGuard(options.Hosts, HowToList), new AccessGuard(options, tokens, audit, limits));
+        var byToken = tokens is null ? null : new TokenGuard(tokens, audit, limits.Count, options.Security.AuditsWrites);
+        var (guard, access) = (new OriginGuard(options.Hosts, HowToList), new AccessGuard(options, byToken, limits));
         if (options.Security.HasHttps || options.Security.MonitoringHasHttps)
             api.MapWhen(ProtocolSwitch.IsPlain, plain => new PlainHttp(options, limits).Configure(plain, guard));
         api.UsePathBase(options.BasePath);

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
+using Raft.Actors.AspNetCore.Access;
 using Raft.Host.Api;
 using Raft.Host.Compatibility;
 

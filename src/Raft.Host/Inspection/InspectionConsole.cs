@@ -7,7 +7,6 @@ using Raft.Actors.Doctor;
 using Raft.Actors.Groups;
 using Raft.Actors.Inspection;
 using Raft.Actors.Protocol;
-using Raft.Host.Access;
 using Raft.Host.Api;
 using Raft.Host.Rendering;
 
@@ -50,7 +49,7 @@ internal sealed class InspectionConsole(IRaftGroup group, IRaftClient client)
         if (from is null)
             page = await PageAsync(NodeOf(node), Math.Max(1, page.LastIndex.Value - LogEntries + 1), LogEntries)
                 .ConfigureAwait(false);
-        LogText.Write(output, LogAnswer.Of(page, isKeyValue: true, ProgramStore.Describe));
+        LogText.Write(output, LogAnswer.Of(page, isKeyValue: true));
     });
 
     /// <summary>Like <c>raft kv get</c>, with the value as text.</summary>

@@ -1,4 +1,4 @@
-using Raft.Host.Answers;
+using Raft.Actors.AspNetCore.Answers;
 
 namespace Raft.Host.Rendering;
 

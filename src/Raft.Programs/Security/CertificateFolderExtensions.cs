@@ -1,4 +1,5 @@
 using Raft.Actors.Remote.Security;
+using Raft.Actors.StateMachines.KeyValue.Access;
 using Raft.Programs.Configuration;
 
 namespace Raft.Programs.Security;

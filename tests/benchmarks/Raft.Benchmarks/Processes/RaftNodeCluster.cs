@@ -1,9 +1,9 @@
 using System.Net.Http.Json;
 using System.Runtime;
+using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.Remote.Security;
 using Raft.Benchmarks.Locks;
 using Raft.Benchmarks.Method;
-using Raft.Host.Answers;
 using Raft.Host.Api;
 using Raft.Host.Client;
 using Raft.Host.Commands;

@@ -80,7 +80,7 @@ internal static class ActorsArrows
         ]),
 
         // Services
-        ("KeyValue", ["Protocol", "Telemetry", "Watching", "StateMachines", "Execution", "Clients"]),
+        ("KeyValue", ["Protocol", "Configuration", "Telemetry", "Watching", "StateMachines", "Execution", "Clients"]),
         ("Doctor", [.. Pure, "Formatting", "Monitoring", "Groups"]),
         ("Catalog",
             [.. Pure, "Configuration", "StateMachines", "Execution", "Nodes", "Clients", "Monitoring", "Watching", "Groups"]),

@@ -10,8 +10,9 @@ internal static class AspNetCoreArrows
         ("Api", []),
         ("Answers", []),
         ("Http", ["Api", "Answers"]),
+        ("Access", ["Api", "Answers", "Http"]),
         ("Health", ["Answers", "Http"]),
         ("Dashboard", []),
-        (Arrows.Root, ["Api", "Dashboard", "Health", "Http"]),
+        (Arrows.Root, ["Api", "Access", "Dashboard", "Health", "Http"]),
     ]);
 }

@@ -92,7 +92,8 @@ public sealed class BackupCommandTests(SharedNode shared) : IClassFixture<Shared
         using var said = new StringWriter();
         NodeId[] others = [new("n2")];
 
-        RecoverText.WriteDone(said, new("n1"), new(new("c"), others), Statuses.Leader("n1"), elsewhere: others, setAside: "UPDATE");
+        RecoverText.WriteDone(
+            said, new("n1"), new(new("c"), others), Statuses.Leader("n1"), elsewhere: others, setAside: "UPDATE");
 
         Assert.Contains("If all nodes use this database, no journal is left to rename.", $"{said}", StringComparison.Ordinal);
         Assert.Contains("Only if n2 will use another database", $"{said}", StringComparison.Ordinal);

@@ -12,7 +12,7 @@ using Raft.Actors.Groups;
 using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
-using Raft.Host.Access;
+using Raft.Actors.StateMachines.KeyValue;
 using Raft.Host.Api;
 using Raft.Host.Http;
 using Xunit;
@@ -101,7 +101,7 @@ internal sealed class TestNode : IAsyncDisposable
         var system = NewSystem($"raft.check-quorum = on\n{overrides}");
         var lost = NewSystem("raft.node-id = n2");
         var members = $"\"n1={AddressOf(system)}\", \"n2={AddressOf(lost)}\"";
-        RaftGroup.Start(lost, SettingsOf(lost, members), () => new ProgramStore());
+        RaftGroup.Start(lost, SettingsOf(lost, members), () => new KeyValueStore { IsOfProgram = true });
 
         // The two nodes commit nothing: n2 stops as soon as the cluster is bootstrapped.
         var founded = new TaskCompletionSource();
@@ -135,7 +135,7 @@ internal sealed class TestNode : IAsyncDisposable
         ApiOptions? options,
         Func<RaftGroup, IRaftGroup>? served)
     {
-        var group = RaftGroup.Start(system, settings, stateMachine ?? (() => new ProgramStore()));
+        var group = RaftGroup.Start(system, settings, stateMachine ?? (() => new KeyValueStore { IsOfProgram = true }));
         var client = contact is null
             ? group.CreateClient()
             : RaftClient.Create(system, [contact(system, group)], settings.Client);

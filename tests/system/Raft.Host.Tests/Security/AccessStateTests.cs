@@ -1,6 +1,6 @@
 using Raft.Actors.StateMachines.KeyValue;
-using Raft.Host.Access;
-using Raft.Host.Access.Proto;
+using Raft.Actors.StateMachines.KeyValue.Access;
+using Raft.Actors.StateMachines.KeyValue.Proto;
 using Xunit;
 
 namespace Raft.Host.Tests.Security;

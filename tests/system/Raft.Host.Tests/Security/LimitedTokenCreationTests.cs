@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Raft.Actors.AspNetCore.Access;
 using Raft.Actors.Protocol;
-using Raft.Host.Access;
-using Raft.Host.Access.Proto;
+using Raft.Actors.StateMachines.KeyValue.Proto;
 using Raft.Host.Client;
 using Raft.Host.Tests.Commands;
 using Xunit;

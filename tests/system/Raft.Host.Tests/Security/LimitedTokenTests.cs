@@ -7,7 +7,6 @@ using Raft.Actors.Clients.KeyValue;
 using Raft.Actors.StateMachines.KeyValue.Keys;
 using Raft.Actors.StateMachines.KeyValue.Proto;
 using Raft.Client;
-using Raft.Host.Access.Proto;
 using Raft.Host.Tests.Http;
 using Xunit;
 

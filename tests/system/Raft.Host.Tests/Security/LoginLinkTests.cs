@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Raft.Actors.Remote.Security;
+using Raft.Actors.StateMachines.KeyValue.Access;
 using Raft.Host.Api;
 using Raft.Host.Hosting;
 using Raft.Host.Tests.Http.Documents;

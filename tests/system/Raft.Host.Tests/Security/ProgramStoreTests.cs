@@ -1,11 +1,11 @@
 using System.Buffers;
 using Google.Protobuf;
+using Raft.Actors.AspNetCore.Access;
+using Raft.Actors.Execution;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Actors.StateMachines.KeyValue.Proto;
-using Raft.Host.Access;
-using Raft.Host.Access.Proto;
 using Xunit;
 
 namespace Raft.Host.Tests.Security;
@@ -23,7 +23,7 @@ public sealed class ProgramStoreTests
     [Fact]
     public void A_log_of_the_release_gives_its_snapshot()
     {
-        var store = new ProgramStore();
+        var store = new KeyValueStore { IsOfProgram = true };
 
         Assert.All(Apply(store), outcome => Assert.Equal(WriteOutcome.Done, outcome));
         Assert.Equal(Snapshot, SnapshotOf(store));
@@ -35,7 +35,7 @@ public sealed class ProgramStoreTests
         var bytes = Convert.FromHexString(Snapshot);
         for (var split = 0; split <= bytes.Length; split++)
         {
-            var store = new ProgramStore();
+            var store = new KeyValueStore { IsOfProgram = true };
             store.Apply(new CommandContext(new LogIndex(1)), Convert.FromHexString(Log[1]));
             var part = new ReadOnlySequence<byte>(bytes, 0, split);
             store.RestoreNext(ref part, isFirst: true, isLast: false);
@@ -60,12 +60,13 @@ public sealed class ProgramStoreTests
 
     [Fact]
     public void Only_the_write_of_a_key_needs_space() =>
-        Assert.Equal([Log[^1]], Log.Where(command => new ProgramStore().NeedsSpace(Convert.FromHexString(command))));
+        Assert.Equal(
+            [Log[^1]], Log.Where(command => new KeyValueStore { IsOfProgram = true }.NeedsSpace(Convert.FromHexString(command))));
 
     [Fact]
     public void The_log_names_the_commands_of_the_program() => Assert.Equal(
         ["create a token", "create a token", "revoke a token", "audit record", "put k (1 byte)"],
-        Log.Select(command => ProgramStore.Describe(Convert.FromHexString(command))));
+        Log.Select(command => KeyValueDescription.Of(Convert.FromHexString(command))));
 
     [Theory]
     [InlineData(long.MinValue)]
@@ -77,21 +78,39 @@ public sealed class ProgramStoreTests
     [Fact]
     public void A_token_with_long_prefixes_exists_only_from_a_version_that_the_release_lacks()
     {
-        ProgramStore store = new(), restored = new();
+        KeyValueStore store = new() { IsOfProgram = true }, restored = new() { IsOfProgram = true };
         var token = new Token { Name = "a", Prefixes = { new string('p', 256) } };
-        var command = new StoreCommand { CreateToken = token }.ToByteArray();
+        var command = new AccessCommand { CreateToken = token }.ToByteArray();
         var context = new CommandContext(new LogIndex(1));
 
         store.Apply(context, command);
         Assert.Empty(SnapshotOf(store));
-        var versions = store.Capabilities.Versions!;
+        var versions = Capabilities.Of(store).Versions!;
         store.Apply(context, versions.Mark(command, versions.WishOf(command).Version));
         ((IStateMachine)restored).Restore(new ReadOnlySequence<byte>(Convert.FromHexString(SnapshotOf(store))));
 
         var tokens = restored.Query(new AccessQuery { Tokens = true }.ToByteArray());
-        Assert.Equal(1, restored.Capabilities.Versions!.Current());
+        Assert.Equal(1, Capabilities.Of(restored).Versions!.Current());
         Assert.Equal(token, Assert.Single(TokenList.Parser.ParseFrom(tokens.Span).Tokens));
         Assert.All(Log, former => Assert.Equal(default, versions.WishOf(Convert.FromHexString(former))));
+    }
+
+    /// <summary>A leader of a8431fab appends the command without a mark, and its replica skips it.</summary>
+    [Fact]
+    public void A_service_has_tokens_only_from_a_version_that_the_releases_lack()
+    {
+        KeyValueStore store = new(), restored = new();
+        var command = new Command { Access = ByteString.CopyFrom(Convert.FromHexString(Log[0])) }.ToByteArray();
+        var (context, versions) = (new CommandContext(new LogIndex(1)), Capabilities.Of(store).Versions!);
+        var query = new AccessQuery { Tokens = true }.ToByteArray();
+
+        store.Apply(context, versions.Mark(command, StoreVersions.Coordinates));
+        Assert.True(store.Query(query).IsEmpty);
+        store.Apply(context, versions.Mark(command, versions.WishOf(command).Version));
+        ((IStateMachine)restored).Restore(new ReadOnlySequence<byte>(Convert.FromHexString(SnapshotOf(store))));
+
+        Assert.Equal("a", Assert.Single(TokenList.Parser.ParseFrom(restored.Query(query).Span).Tokens).Name);
+        Assert.False(store.NeedsSpace(command));
     }
 
     private static WriteOutcome[] Apply(IStateMachine store) =>

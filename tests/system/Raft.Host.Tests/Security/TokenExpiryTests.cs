@@ -1,7 +1,7 @@
 using System.Text.Json;
+using Raft.Actors.AspNetCore.Access;
 using Raft.Actors.Protocol;
-using Raft.Host.Access;
-using Raft.Host.Access.Proto;
+using Raft.Actors.StateMachines.KeyValue.Proto;
 using Raft.Host.Tests.Commands;
 using Raft.Host.Tests.Http;
 using Xunit;
@@ -56,7 +56,7 @@ public sealed class TokenExpiryTests
     {
         await using var node = await GuardedNode.StartAsync(time: _time);
         var client = node.Node.Group.CreateClient();
-        var other = new TokenCache(new AccessClient(() => client), folder: null, _time);
+        var other = new TokenCache(new AccessClient(() => client), readRoot: () => null, _time);
         var token = (await CreateAsync(node, "ann", "1h")).GetProperty("token").GetString()!;
         Assert.NotNull(await other.FindAsync(token, mayBeStale: true));
 

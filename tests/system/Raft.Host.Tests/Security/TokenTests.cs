@@ -2,11 +2,11 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Routing;
+using Raft.Actors.AspNetCore.Access;
 using Raft.Actors.AspNetCore.Http;
-using Raft.Host.Access;
+using Raft.Actors.StateMachines.KeyValue.Access;
 using Raft.Host.Tests.Http;
 using Raft.Host.Tests.Http.Documents;
-using Raft.Programs.Security;
 using Xunit;
 
 namespace Raft.Host.Tests.Security;
@@ -111,7 +111,7 @@ public sealed class TokenTests
     {
         await using var node = await GuardedNode.StartAsync();
         var clock = new Clock();
-        var other = new TokenCache(new AccessClient(() => node.Node.Client), folder: null, clock);
+        var other = new TokenCache(new AccessClient(() => node.Node.Client), readRoot: () => null, clock);
         Assert.Null(await other.FindAsync(TokenSecret.New(), mayBeStale: false));
 
         var token = await node.CreateAsync("ann", "write");
@@ -127,7 +127,7 @@ public sealed class TokenTests
     {
         await using var node = await GuardedNode.StartAsync();
         var (clock, client) = (new Clock(), node.Node.Group.CreateClient());
-        var other = new TokenCache(new AccessClient(() => client), folder: null, clock);
+        var other = new TokenCache(new AccessClient(() => client), readRoot: () => null, clock);
         var token = await node.CreateAsync("ann", "admin");
         await other.FindAsync(token, mayBeStale: false);
 

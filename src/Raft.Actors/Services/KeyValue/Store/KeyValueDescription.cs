@@ -1,5 +1,6 @@
 using System.Globalization;
 using Google.Protobuf;
+using Raft.Actors.StateMachines.KeyValue.Access;
 using Raft.Actors.StateMachines.KeyValue.Keys;
 using Raft.Actors.StateMachines.KeyValue.Proto;
 using Raft.Coordination;
@@ -28,7 +29,13 @@ internal static class KeyValueDescription
             Command.OperationOneofCase.Checkpoint => Of(parsed.Checkpoint),
             Command.OperationOneofCase.Lock => $"lock {parsed.Lock.Name} with lease {parsed.Lock.Lease}",
             Command.OperationOneofCase.Proclaim => $"proclaim in {parsed.Proclaim.Name} with lease {parsed.Proclaim.Lease}",
-            _ => $"not a key-value command ({Bytes(command.Length)})",
+            _ => AccessState.Parse(parsed is { HasAccess: true } ? parsed.Access.Memory : command) switch
+            {
+                { CreateToken: not null } => "create a token",
+                { HasRevokeToken: true } => "revoke a token",
+                { Audit: not null } => "audit record",
+                _ => $"not a key-value command ({Bytes(command.Length)})",
+            },
         };
     }
 

@@ -2,6 +2,8 @@ using System.Buffers;
 using System.Text;
 using Google.Protobuf;
 using Raft.Actors.Execution;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines.KeyValue.Access;
 using Raft.Actors.StateMachines.KeyValue.Keys;
 using Raft.Actors.StateMachines.KeyValue.Leases;
 using Raft.Actors.StateMachines.KeyValue.Locks;
@@ -38,6 +40,7 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
     private readonly LeaseTable _leases;
     private readonly LockCommands _locks;
     private StoreLeaderTasks? _leaderTasks;
+    private AccessState _access = new();
     private int _version;
 
     /// <summary>Creates an empty store.</summary>
@@ -56,13 +59,18 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
     /// <inheritdoc/>
     Capabilities IHasCapabilities.Capabilities => new()
     {
-        Versions = new(StoreVersions.Latest, () => _version, StoreVersions.WishOf, StoreVersions.Mark),
+        Versions = new(StoreVersions.Latest, () => _version, WishOf, StoreVersions.Mark),
         Leading = new(Lead, StoreLeaderTasks.Answers, new LeaseCounts(_leases, _keys), GrantsLease),
         Waiting = new((query, pending) => _leaderTasks!.TryBegin(ParseQuery(query), pending)) { MayWait = MayWait },
+        ReadLimits = _ =>
+            IsOfProgram || _access.TokenCount > 0 ? [new(LimitNames.Tokens, _access.TokenCount, AccessState.MaxTokens)] : [],
     };
 
     /// <inheritdoc cref="VersionCapability.Current"/>
     internal int Version => _version;
+
+    /// <summary>Whether this is the store of <c>raft</c>, which has had tokens since before the store had versions.</summary>
+    internal bool IsOfProgram { get; init; }
 
     /// <summary>Whether <paramref name="key"/> may be used: 1 to <see cref="MaxKeyBytes"/> bytes of valid UTF-8.</summary>
     /// <param name="key">The key.</param>
@@ -83,6 +91,10 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
         {
             Operation.Delete or Operation.RenewLease or Operation.RevokeLease or Operation.Checkpoint => false,
             Operation.Txn => TransactionRules.Puts(parsed.Txn),
+
+            // An administrator must be able to revoke a token, and to be recorded, also above the quota.
+            Operation.Access => false,
+            Operation.None => AccessIn(parsed, command) is null,
             _ => true,
         };
 
@@ -95,6 +107,8 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
         {
             Operation.Put => Put(context, parsed.Put),
             Operation.Delete => Delete(context, parsed.Delete),
+            Operation.None or Operation.Access when AccessIn(parsed, command) is { } access =>
+                Result(_access.Apply(access, context.Index.Value, isUpgraded: _version >= StoreVersions.Coordinates), 0),
 
             // A leader of an earlier release appends any command, and its followers must all give its result.
             _ when _version < StoreVersions.Coordinates => Result(WriteOutcome.Invalid, 0),
@@ -119,14 +133,14 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
             KeyQuery.QueryOneofCase.Txn => Read(parsed.Txn).ToByteArray(),
             KeyQuery.QueryOneofCase.Locks => _locks.List(parsed.Locks).ToByteArray(),
             KeyQuery.QueryOneofCase.Contenders => _locks.Contenders(parsed.Contenders).ToByteArray(),
-            KeyQuery.QueryOneofCase.None => throw new FormatException("The query is empty."),
+            KeyQuery.QueryOneofCase.None => _access.Query(query) ?? throw new FormatException("The query is empty."),
             _ when _leaderTasks is not null && StoreLeaderTasks.Answers(query.Span) => _leaderTasks.Answer(parsed).ToByteArray(),
             _ => throw new FormatException("Leases and locks need the key-value store itself as the group's state machine."),
         };
     }
 
     /// <inheritdoc/>
-    public IStateCapture Capture() => StoreSnapshot.Capture(_version, _leases, _keys);
+    public IStateCapture Capture() => _access.CaptureBefore(StoreSnapshot.Capture(_version, _leases, _keys), !IsOfProgram);
 
     /// <inheritdoc/>
     /// <exception cref="FormatException">The bytes are not a snapshot of the key-value store.</exception>
@@ -134,15 +148,29 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
     {
         if (isFirst)
         {
-            _version = 0;
+            (_version, _access) = (0, new AccessState());
             _leases.Clear();
             _keys.Clear();
         }
 
+        _access.Restore(ref snapshot, !IsOfProgram);
         StoreSnapshot.Read(ref snapshot, ref _version, _leases, _keys);
         if (isLast && !snapshot.IsEmpty)
             throw new FormatException($"The snapshot of the store ends within a key: {snapshot.Length} bytes are left.");
     }
+
+    /// <summary>Returns the change of the tokens or the audit trail in a command, if every member applies it.</summary>
+    private AccessCommand? AccessIn(Command parsed, ReadOnlyMemory<byte> command) =>
+        parsed.HasAccess && _version >= StoreVersions.ExpiresKeys ? AccessState.Parse(parsed.Access.Memory)
+        : IsOfProgram ? AccessState.Parse(command)
+        : null;
+
+    /// <summary>Earlier releases of the program would reject a token with long prefixes, and their state would differ.</summary>
+    private VersionWish WishOf(ReadOnlySpan<byte> command) =>
+        IsOfProgram && StoreVersions.FirstField(command) == AccessCommand.CreateTokenFieldNumber
+        && AccessState.Parse(command.ToArray())?.CreateToken is { Prefixes.Count: > 0 }
+            ? new VersionWish(StoreVersions.Coordinates, "Tokens with prefixes")
+            : StoreVersions.WishOf(command);
 
     private static bool GrantsLease(ReadOnlyMemory<byte> command) =>
         TryParse(Command.Parser, command, out var parsed) && parsed.HasGrantLease;
@@ -159,12 +187,12 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
             : throw new FormatException("The bytes are not a query of the key-value store.");
 
     /// <summary>Applies the mark of a command.</summary>
-    internal void Raise(int version)
+    private void Raise(int version)
     {
         if (version > _version) _version = Math.Min(version, StoreVersions.Latest);
     }
 
-    internal byte[] Put(CommandContext context, Put put)
+    private byte[] Put(CommandContext context, Put put)
     {
         if (!IsValidKey(put.Key, out _)) return Result(WriteOutcome.Invalid, 0);
         var current = _keys.Find(put.Key);

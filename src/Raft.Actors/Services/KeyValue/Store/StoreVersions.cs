@@ -10,7 +10,7 @@ internal static class StoreVersions
     /// <summary>The store has leases, transactions and locks, and the version and create revision of each key.</summary>
     public const int Coordinates = 1;
 
-    /// <summary>A put can have a time to live.</summary>
+    /// <summary>A put can have a time to live, and the store of a service has tokens.</summary>
     public const int ExpiresKeys = 2;
 
     public const int Latest = ExpiresKeys;
@@ -34,6 +34,7 @@ internal static class StoreVersions
         var isAlone = rest.IsEmpty || (FirstField(rest) == Command.ScopeFieldNumber && LengthOfFirstField(rest) == rest.Length);
         if (isAlone && field is >= Command.TxnFieldNumber and <= Command.ProclaimFieldNumber) return Coordination;
         if (!KeyValueStore.TryParse(Command.Parser, command.ToArray(), out var parsed)) return default;
+        if (parsed.HasAccess) return new VersionWish(ExpiresKeys, "Tokens");
         if (parsed.ExpiringTxn is not null || parsed.Version >= ExpiresKeys) return new VersionWish(ExpiresKeys, ExpiringKeys);
         return parsed.Version == 0 && parsed.OperationCase <= Command.OperationOneofCase.Delete ? default : Coordination;
     }

@@ -59,6 +59,9 @@ internal sealed class Fleet : IAsyncDisposable
     /// <summary>The PostgreSQL database of their journals; null for SQLite.</summary>
     public string? Database { get; init; }
 
+    /// <summary>Maps more endpoints.</summary>
+    public Action<WebApplication> Map { get; init; } = _ => { };
+
     public RaftGroups this[int number] => ServicesOf(number).GetRequiredService<RaftGroups>();
 
     public IServiceProvider ServicesOf(int number) => _processes[number].App.Services;
@@ -161,6 +164,7 @@ internal sealed class Fleet : IAsyncDisposable
         app.MapRaft("/raft", options =>
             (options.AllGroups, options.Diagnostics, options.AllowChanges, options.Actors) = (true, true, true, "tills"));
         app.MapRaftHealthChecks();
+        Map(app);
         return app;
     }
 }

@@ -1,22 +1,21 @@
 using System.Security.Cryptography;
 using Google.Protobuf;
+using Microsoft.AspNetCore.Http;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Actors.Protocol;
-using Raft.Actors.Remote.Security;
-using Raft.Host.Access.Proto;
-using Raft.Host.Api;
-using Raft.Programs.Security;
+using Raft.Actors.StateMachines.KeyValue.Access;
+using Raft.Actors.StateMachines.KeyValue.Proto;
 
-namespace Raft.Host.Access;
+namespace Raft.Actors.AspNetCore.Access;
 
 /// <summary>
 /// Finds the owners of tokens, without a read of the replicated state for each request. Whatever strangers send, one read is
 /// under way at a time. Thread-safe.
 /// </summary>
 /// <param name="access">Reads the tokens.</param>
-/// <param name="folder">Has the root token.</param>
+/// <param name="readRoot">Returns the root token; null if there is none.</param>
 /// <param name="time">The clock.</param>
-internal sealed class TokenCache(AccessClient access, CertificateFolder? folder, TimeProvider time)
+internal sealed class TokenCache(AccessClient access, Func<string?> readRoot, TimeProvider time)
 {
     /// <summary>A revoked token changes nothing with a request that arrives this much later.</summary>
     public static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(1);
@@ -32,8 +31,8 @@ internal sealed class TokenCache(AccessClient access, CertificateFolder? folder,
     private volatile RootHash _root = new(null, long.MinValue);
     private Task _reading = Task.CompletedTask;
 
-    /// <summary>The sessions that stand for tokens; null if the server has no login links.</summary>
-    public Logins? Logins { get; init; }
+    /// <summary>Returns the hash of a token, or of the token that a session stands for.</summary>
+    public Func<string, byte[]> HashOfSecret { get; init; } = TokenSecret.HashOf;
 
     /// <summary>Returns the owner of a token; null if there is no such token, or it has expired.</summary>
     /// <param name="secret">The token, or a session that stands for it.</param>
@@ -41,13 +40,14 @@ internal sealed class TokenCache(AccessClient access, CertificateFolder? folder,
     /// <exception cref="RequestProblemException">Nobody can tell at the moment.</exception>
     public async ValueTask<Caller?> FindAsync(string secret, bool mayBeStale)
     {
-        if (!TokenSecret.IsWellFormed(secret)) return null;
-        var hash = UnsafeByteOperations.UnsafeWrap(Logins?.TokenHashOf(secret) ?? TokenSecret.HashOf(secret));
+        var isWellFormed = TokenSecret.IsWellFormed(secret);
+        var hash = UnsafeByteOperations.UnsafeWrap(isWellFormed ? HashOfSecret(secret) : TokenSecret.HashOf(secret));
         var arrived = time.GetTimestamp();
         var age = (long)(MaxAge.TotalSeconds * time.TimestampFrequency);
         if (_root.ReadAt < arrived - age)
-            _root = new RootHash(folder?.ReadRootToken() is { } root ? TokenSecret.HashOf(root) : null, arrived);
+            _root = new RootHash(readRoot() is { } root ? TokenSecret.HashOf(root) : null, arrived);
         if (CryptographicOperations.FixedTimeEquals(_root.Hash, hash.Span)) return Caller.Root;
+        if (!isWellFormed) return null;
 
         // Under load the next read is done before anybody has to wait for it.
         if (_known.AskedAt < arrived - (age / 2)) _ = Refresh();

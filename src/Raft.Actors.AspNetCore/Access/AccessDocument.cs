@@ -2,10 +2,9 @@ using System.Text.Json.Nodes;
 using Microsoft.OpenApi;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Http;
-using Raft.Host.Access;
-using Raft.Host.Answers;
+using Raft.Actors.StateMachines.KeyValue.Access;
 
-namespace Raft.Host.Http;
+namespace Raft.Actors.AspNetCore.Access;
 
 /// <summary>The documentation of <see cref="AccessRoutes"/>.</summary>
 internal static class AccessDocument

@@ -1,16 +1,17 @@
 using System.Text.RegularExpressions;
 using Google.Protobuf;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue;
-using Raft.Host.Access;
-using Raft.Host.Access.Proto;
-using Raft.Host.Answers;
-using Raft.Programs.Security;
+using Raft.Actors.StateMachines.KeyValue.Access;
+using Raft.Actors.StateMachines.KeyValue.Proto;
 
-namespace Raft.Host.Http;
+namespace Raft.Actors.AspNetCore.Access;
 
 /// <summary>
 /// Serves tokens and the audit trail. A server that requires no tokens has none of these routes; otherwise anybody could create
@@ -18,14 +19,15 @@ namespace Raft.Host.Http;
 /// </summary>
 internal sealed partial class AccessRoutes(AccessClient access, TokenCache tokens, TimeProvider time)
 {
-    public void Map(IEndpointRouteBuilder routes)
+    public void Map(IEndpointRouteBuilder routes, bool allowChanges)
     {
         routes.MapGet("/whoami", WhoAmI).Produces<CallerAnswer>().Documented(AccessDocument.WhoAmI);
         routes.MapGet("/tokens", ListAsync).Produces<TokensAnswer>().Documented(AccessDocument.List);
+        routes.MapGet("/audit", AuditAsync).Produces<AuditAnswer>().Documented(AccessDocument.Audit);
+        if (!allowChanges) return;
         routes.MapPost("/tokens", CreateAsync).Produces<NewTokenAnswer>().Documented(AccessDocument.Create);
         routes.MapDelete("/tokens/{name}", RevokeAsync).Answers(StatusCodes.Status204NoContent, typeof(void))
             .Documented(AccessDocument.Revoke);
-        routes.MapGet("/audit", AuditAsync).Produces<AuditAnswer>().Documented(AccessDocument.Audit);
     }
 
     private static IResult WhoAmI(HttpContext context)
@@ -83,7 +85,7 @@ internal sealed partial class AccessRoutes(AccessClient access, TokenCache token
             + "{\"name\":\"shop\",\"role\":\"write\",\"expiresIn\":\"30d\",\"prefixes\":[\"shop/\"]}.");
         var secret = TokenSecret.New();
         var token = TokenOf(wanted, secret);
-        var outcome = await access.WriteAsync(new StoreCommand { CreateToken = token }, cancellationToken).ConfigureAwait(false);
+        var outcome = await access.WriteAsync(new AccessCommand { CreateToken = token }, cancellationToken).ConfigureAwait(false);
         request.HttpContext.Response.Headers.CacheControl = "no-store";
         var owner = Caller.Of(token);
         return outcome == WriteOutcome.Done
@@ -99,7 +101,7 @@ internal sealed partial class AccessRoutes(AccessClient access, TokenCache token
 
     private async Task<IResult> RevokeAsync(string name, CancellationToken cancellationToken)
     {
-        var outcome = await access.WriteAsync(new StoreCommand { RevokeToken = name }, cancellationToken).ConfigureAwait(false);
+        var outcome = await access.WriteAsync(new AccessCommand { RevokeToken = name }, cancellationToken).ConfigureAwait(false);
         await tokens.OnChangedAsync().ConfigureAwait(false);
         return outcome == WriteOutcome.Done
             ? TypedResults.NoContent()
@@ -107,7 +109,7 @@ internal sealed partial class AccessRoutes(AccessClient access, TokenCache token
                 StatusCodes.Status404NotFound,
                 "No such token",
                 name == Caller.Root.Name
-                    ? "The root token is a file. Replace it with raft cert root-token."
+                    ? "The root token is not stored. Replace it with raft cert root-token, or in the options of MapRaft."
                     : $"There is no token {name}. Nothing was changed.");
     }
 

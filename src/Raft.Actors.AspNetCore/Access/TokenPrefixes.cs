@@ -1,7 +1,7 @@
 using System.Text;
 using Raft.Actors.StateMachines.KeyValue;
 
-namespace Raft.Host.Access;
+namespace Raft.Actors.AspNetCore.Access;
 
 /// <summary>The prefixes to which a token can be limited. All tokens together must fit into the answer to one query.</summary>
 internal static class TokenPrefixes

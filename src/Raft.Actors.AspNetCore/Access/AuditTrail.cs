@@ -1,14 +1,16 @@
 using System.Text.Json;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Extensions;
+using Microsoft.Extensions.Logging;
 using Raft.Actors.AspNetCore.Http;
 using Raft.Actors.Clients;
-using Raft.Host.Access.Proto;
-using Raft.Programs.Logging;
+using Raft.Actors.StateMachines.KeyValue;
+using Raft.Actors.StateMachines.KeyValue.Proto;
 
-namespace Raft.Host.Access;
+namespace Raft.Actors.AspNetCore.Access;
 
 /// <summary>Appends who asks for what to the log, before the request runs (docs/design/security.md).</summary>
-internal sealed class AuditTrail(AccessClient access)
+internal sealed class AuditTrail(AccessClient access, ILoggerFactory logs)
 {
     private const int MaxPartChars = 400;
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
@@ -16,7 +18,7 @@ internal sealed class AuditTrail(AccessClient access)
     /// <summary>Records the write of a key.</summary>
     /// <exception cref="RaftClientException">The record may be missing, so the write must not run.</exception>
     public Task RecordWriteAsync(HttpContext context, Caller caller) => access.WriteAsync(
-        new StoreCommand { Audit = RecordOf(context, caller, body: "", isWrite: true) }, context.RequestAborted);
+        new AccessCommand { Audit = RecordOf(context, caller, body: "", isWrite: true) }, context.RequestAborted);
 
     /// <summary>
     /// Records the request of an administrator, who must be able to mend a cluster without a leader. Then only the log of this
@@ -27,15 +29,20 @@ internal sealed class AuditTrail(AccessClient access)
         var record = RecordOf(context, caller, Plain(body), isWrite: false);
         var line = $"Audit: {record.Who} from {record.From}: {record.What}";
         using var late = new CancellationTokenSource(Timeout);
+        WriteOutcome? outcome;
         try
         {
-            await access.WriteAsync(new StoreCommand { Audit = record }, late.Token).ConfigureAwait(false);
-            ProgramLog.Info(line);
+            outcome = await access.WriteAsync(new AccessCommand { Audit = record }, late.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is OperationCanceledException || KnownProblems.Of(e) is not null)
         {
-            ProgramLog.Warn($"{line} (raft audit may lack this: no leader confirmed the record)");
+            outcome = null;
         }
+
+        var (level, text) = outcome == WriteOutcome.Done
+            ? (LogLevel.Information, line)
+            : (LogLevel.Warning, $"{line} (raft audit may lack this: no leader confirmed the record)");
+        logs.CreateLogger("Raft").Log(level, default, text, null, static (state, _) => state);
     }
 
     private static AuditRecord RecordOf(HttpContext context, Caller caller, string body, bool isWrite) => new()

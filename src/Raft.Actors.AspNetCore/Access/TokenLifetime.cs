@@ -1,6 +1,6 @@
 using Raft.Actors.Configuration;
 
-namespace Raft.Host.Access;
+namespace Raft.Actors.AspNetCore.Access;
 
 /// <summary>How long a token lives, as people write it.</summary>
 internal static class TokenLifetime

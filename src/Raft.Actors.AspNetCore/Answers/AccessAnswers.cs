@@ -1,7 +1,6 @@
 using System.ComponentModel;
-using Raft.Actors.AspNetCore.Answers;
 
-namespace Raft.Host.Answers;
+namespace Raft.Actors.AspNetCore.Answers;
 
 /// <summary>A token that was just created.</summary>
 internal sealed record NewTokenAnswer(
@@ -10,14 +9,6 @@ internal sealed record NewTokenAnswer(
     [property: Description("The secret. The cluster keeps only its hash.")] string Token,
     [property: Description(CallerAnswer.Expiry)] DateTimeOffset? ExpiresAt = null,
     [property: Description(CallerAnswer.Limits)] IReadOnlyList<string>? Prefixes = null);
-
-/// <summary>A login link that was just created.</summary>
-internal sealed record LoginLinkAnswer(
-    [property: Description("The dashboard, with the code in its fragment.")] string Url, DateTimeOffset ExpiresAt);
-
-/// <summary>A session that a login link has opened.</summary>
-internal sealed record SessionAnswer(
-    [property: Description("The secret. Send it like a token, to the same process.")] string Token, DateTimeOffset ExpiresAt);
 
 /// <summary>All tokens but the root token.</summary>
 internal sealed record TokensAnswer(IReadOnlyList<TokenAnswer> Tokens);

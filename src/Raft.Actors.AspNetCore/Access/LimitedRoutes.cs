@@ -1,6 +1,4 @@
-using Raft.Host.Api;
-
-namespace Raft.Host.Access;
+namespace Raft.Actors.AspNetCore.Access;
 
 /// <summary>
 /// The routes that a token with prefixes may use, if its role allows them. All others refuse it. A route belongs here only if all
@@ -18,7 +16,5 @@ internal static class LimitedRoutes
     ];
 
     /// <inheritdoc cref="Roles.Needed"/>
-    public static bool Include(string method, string route, ApiOptions options) =>
-        route.StartsWith($"{options.Prefix}/", StringComparison.Ordinal)
-        && Operations.Contains($"{method} {route[(options.Prefix.Length + 1)..]}");
+    public static bool Include(string method, string? inApi) => Operations.Contains($"{method} {inApi}");
 }

@@ -1,7 +1,7 @@
 using Raft.Actors.StateMachines.KeyValue.Keys;
-using Raft.Host.Access.Proto;
+using Raft.Actors.StateMachines.KeyValue.Proto;
 
-namespace Raft.Host.Access;
+namespace Raft.Actors.AspNetCore.Access;
 
 /// <summary>What a token allows. Each role includes those before it. The replicated state has the numbers.</summary>
 internal enum Role

@@ -1,6 +1,6 @@
-using Raft.Host.Api;
+using Microsoft.AspNetCore.Http;
 
-namespace Raft.Host.Access;
+namespace Raft.Actors.AspNetCore.Access;
 
 /// <summary>Which role each route needs. A route that is not named here needs <see cref="Role.Admin"/>.</summary>
 internal static class Roles
@@ -22,19 +22,10 @@ internal static class Roles
 
     public static string NameOf(Role role) => role.ToString().ToLowerInvariant();
 
-    /// <summary>Returns whether a route is one of metrics or health.</summary>
-    public static bool IsMonitoring(string route) => route is "/metrics" or "/health/live" or "/health/ready";
-
     /// <param name="method">The method of the request.</param>
-    /// <param name="route">The pattern of the route, not the path of the request, which has many spellings.</param>
-    /// <param name="options">The paths of the API.</param>
-    public static Role Needed(string method, string route, ApiOptions options)
+    /// <param name="inApi">The route's pattern below the API's prefix, not the request's path, which has many spellings.</param>
+    public static Role Needed(string method, string? inApi)
     {
-        var prefix = $"{options.Prefix}/";
-        var inApi = route.StartsWith(prefix, StringComparison.Ordinal) ? route[prefix.Length..] : null;
-
-        // These requests have a secret of their own: the code of a login link, or the session that ends.
-        if (inApi == "session" && (HttpMethods.IsPost(method) || HttpMethods.IsDelete(method))) return Role.None;
         if (!HttpMethods.IsGet(method))
             return inApi is Key or "kv" or Transaction or "leases" or Lease or KeepAlive or Lock or Holder
                 ? Role.Write
@@ -44,9 +35,6 @@ internal static class Roles
             Key or "kv" or "changes" or "status" or "cluster" or "members" or "log" or "events" => Role.Read,
             "leases" or Lease or "locks" or Lock or Holder => Role.Read,
             "whoami" or "receipts/{index}" or "dev/faults" or "dev/motion" => Role.Read,
-            null when route == "/metrics" => Role.Read,
-            null when route == "/" || route == options.DocumentPath || IsMonitoring(route) => Role.None,
-            null when route.StartsWith("/page/", StringComparison.Ordinal) => Role.None,
             _ => Role.Admin,
         };
     }

@@ -1,9 +1,8 @@
 using System.Buffers;
-using Raft.Actors.StateMachines;
-using Raft.Actors.StateMachines.KeyValue;
-using Raft.Host.Access.Proto;
+using Google.Protobuf;
+using Raft.Actors.StateMachines.KeyValue.Proto;
 
-namespace Raft.Host.Access;
+namespace Raft.Actors.StateMachines.KeyValue.Access;
 
 /// <summary>
 /// The tokens of the HTTP API, and its audit trail (docs/design/security.md). The limits are constants, because all nodes
@@ -33,6 +32,21 @@ internal sealed class AccessState
 
     public TokenList Tokens => new() { Tokens = { _tokens.Values } };
 
+    /// <summary>Returns the command in these bytes; null if they are none.</summary>
+    public static AccessCommand? Parse(ReadOnlyMemory<byte> bytes) =>
+        KeyValueStore.TryParse(AccessCommand.Parser, bytes, out var command) && command.OperationCase != 0 ? command : null;
+
+    public WriteOutcome Apply(AccessCommand command, long index, bool isUpgraded) =>
+        command.CreateToken is { } token ? Create(token, isUpgraded)
+        : command.Audit is { } record ? Record(record, index)
+        : Revoke(command.RevokeToken);
+
+    /// <returns>Null if the bytes are no query of this state.</returns>
+    public byte[]? Query(ReadOnlyMemory<byte> bytes) =>
+        !KeyValueStore.TryParse(AccessQuery.Parser, bytes, out var query) || query.QueryCase == 0 ? null
+        : query.Audit is { } range ? Read(range).ToByteArray()
+        : Tokens.ToByteArray();
+
     /// <param name="token">The token.</param>
     /// <param name="isUpgraded">Whether no member can be of an earlier release.</param>
     public WriteOutcome Create(Token token, bool isUpgraded = true) =>
@@ -60,15 +74,23 @@ internal sealed class AccessState
     }
 
     /// <summary>Captures this state, to be written before the keys. Tokens and records never change.</summary>
-    public IStateCapture CaptureBefore(IStateCapture keys) => new Capture(
-        new Queue<AccessItem>(_tokens.Values.Select(token => new AccessItem { Token = token })
-            .Concat(_others.Concat(_writes).Select(record => new AccessItem { Audit = record }))),
+    public IStateCapture CaptureBefore(IStateCapture keys, bool isOfService) => new Capture(
+        new Queue<AccessItem>(_tokens.Values.Select(token => new AccessItem { Token = token, IsOfService = isOfService })
+            .Concat(_others.Concat(_writes).Select(record => new AccessItem { Audit = record, IsOfService = isOfService }))),
         keys);
 
-    public void Restore(AccessItem item)
+    /// <summary>Reads the items before the keys; the bytes after them remain.</summary>
+    public void Restore(ref ReadOnlySequence<byte> snapshot, bool isOfService)
     {
-        if (item.Token is { } token) Create(token);
-        if (item.Audit is { } record) Record(record, record.Index);
+        var rest = snapshot;
+        while (!StoreSnapshot.BeginsWithFence(rest) && SnapshotRecords.TryRead(AccessItem.Parser, ref rest, out var item)
+            && item is { Token: not null } or { Audit: not null })
+        {
+            snapshot = rest;
+            if (isOfService && !item.IsOfService) continue;
+            if (item.Token is { } token) Create(token);
+            if (item.Audit is { } record) Record(record, record.Index);
+        }
     }
 
     private sealed class Capture(Queue<AccessItem> items, IStateCapture keys) : IStateCapture
