@@ -91,7 +91,8 @@ internal static class RaftApi
     }
 
     private static TokenCache? TokensOf(ApiOptions options, AccessClient access, Logins? logins) =>
-        !options.Security.RequiresTokens ? null : new TokenCache(access, () => options.Security.Folder?.ReadRootToken(), options.Time)
+        !options.Security.RequiresTokens ? null
+        : new TokenCache(access, () => options.Security.Folder?.ReadRootToken(), options.Time)
         {
             HashOfSecret = logins is null ? TokenSecret.HashOf : logins.TokenHashOf,
         };
