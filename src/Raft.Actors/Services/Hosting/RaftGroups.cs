@@ -68,7 +68,7 @@ public sealed class RaftGroups : IExtension
     /// <summary>Gets the groups of an ActorSystem.</summary>
     /// <param name="system">The ActorSystem.</param>
     /// <exception cref="RaftConfigurationException">Two calls of <c>WithRaft</c> name the same group.</exception>
-    public static RaftGroups Get(ActorSystem system) => system.WithExtension<RaftGroups, Provider>();
+    public static RaftGroups Get(ActorSystem system) => system.GetOrAdd(own => new RaftGroups(own));
 
     /// <summary>The groups' names, as passed to <c>WithRaft</c>.</summary>
     public IReadOnlyCollection<string> Names => _names;
@@ -311,9 +311,4 @@ public sealed class RaftGroups : IExtension
         named == _plan?.System ? _plan.ConfigOfSystem : RaftConfig.ForGroup(_system.Settings.Config, named.Id);
 
     private sealed record HostedGroup(RaftGroup Group, IRaftClient Client, Type StateMachine, NodeDirectory Directory);
-
-    private sealed class Provider : ExtensionIdProvider<RaftGroups>
-    {
-        public override RaftGroups CreateExtension(ExtendedActorSystem system) => new(system);
-    }
 }
