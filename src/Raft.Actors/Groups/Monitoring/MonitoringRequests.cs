@@ -26,8 +26,7 @@ internal sealed class MonitoringRequests : ReceiveActor
     /// <summary>The actor of an ActorSystem.</summary>
     /// <param name="system">The ActorSystem.</param>
     /// <param name="mediator">Its DistributedPubSub mediator.</param>
-    public static IActorRef Of(ActorSystem system, IActorRef mediator) => system.GetOrAdd(
-        own => new Running(own.ActorOf(ActorProps.Create(() => new MonitoringRequests(mediator)), "raft.monitoring"))).Actor;
+    public static IActorRef Of(ActorSystem system, IActorRef mediator) => new OnePerSystem(mediator).Apply(system).Actor;
 
     private static string NameOf(GroupId group) => $"{group}-publisher";
 
@@ -50,8 +49,6 @@ internal sealed class MonitoringRequests : ReceiveActor
         Context.Child(name).GetOrElse(() => Context.ActorOf(node.Publisher, name)).Tell(request);
     }
 
-    private sealed record Running(IActorRef Actor) : IExtension;
-
     private sealed record NodeEnded(GroupId Group) : INoSerializationVerificationNeeded;
 }
 
@@ -60,3 +57,11 @@ internal sealed class MonitoringRequests : ReceiveActor
 /// <param name="Node">The node's supervisor.</param>
 /// <param name="Publisher">Creates its <see cref="StatePublisher"/>.</param>
 internal sealed record MonitoredNode(GroupId Group, IActorRef Node, Props Publisher) : INoSerializationVerificationNeeded;
+
+file sealed class OnePerSystem(IActorRef mediator) : ExtensionIdProvider<OnePerSystem.Running>
+{
+    public override Running CreateExtension(ExtendedActorSystem system) =>
+        new(system.ActorOf(ActorProps.Create(() => new MonitoringRequests(mediator)), "raft.monitoring"));
+
+    public sealed record Running(IActorRef Actor) : IExtension;
+}

@@ -92,6 +92,9 @@ internal sealed class GroupRecovery(PlannerContext context, IRecoveringProcess p
                 + "that runs, or stop the process and name it as lost.");
 
         // The lost processes may only be cut off from this one.
+        if (replicas.FirstOrDefault(r => r.LeaderId is { } id && lost.Contains(id)) is { } follower)
+            throw new GroupRefusedException(
+                $"{follower.LeaderId} is named as lost, but {follower.NodeId} still follows it. Stop it, and try again.");
         var leaders = replicas.Where(r => r.Role == RaftRole.Leader).Select(r => r.NodeId);
         return await context.Inquiries.ConfirmLeaderAsync(group, leaders).ConfigureAwait(false) is { } leader
             ? throw new GroupRefusedException($"{leader.NodeId} still leads group {entry?.Name ?? group.Value} with a majority.")

@@ -91,6 +91,13 @@ public sealed class GroupRecoveryTests : IDisposable
     }
 
     [Fact]
+    public async Task A_group_is_not_recovered_while_a_replica_hears_a_leader_that_is_named_as_lost()
+    {
+        _service.Put(Replica("n2", voters: 5) with { LeaderId = new NodeId("n4") });
+        await IsRefusedAsync("n4 is named as lost, but n2 still follows it. Stop it, and try again.");
+    }
+
+    [Fact]
     public async Task A_group_without_a_replica_is_reported()
     {
         _service.Place(Old, "n3", "n4", "n5");
