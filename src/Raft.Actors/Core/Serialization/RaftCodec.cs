@@ -87,7 +87,10 @@ internal static partial class RaftCodec
             ProcessReportedMessage.Parser,
             p => new(p.Report.Memory)),
         Format.Of<RecoverSystemGroup, RecoverSystemGroupMessage>(
-            "RSG", m => new() { Cluster = m.Cluster.Value }, RecoverSystemGroupMessage.Parser, p => new(new ClusterId(p.Cluster))),
+            "RSG",
+            m => new() { Cluster = m.Cluster.Value },
+            RecoverSystemGroupMessage.Parser,
+            p => new(new ClusterId(p.Cluster))),
         Format.Of<HeadsSeen, HeadsSeenMessage>("HS", ToProto, HeadsSeenMessage.Parser, FromProto),
         Format.Of<RpcBatch, RpcBatchMessage>("HB", ToProto, RpcBatchMessage.Parser, FromProto),
         Format.Of<ClusterFormed, ClusterFormedEvent>("E1", ToProto, ClusterFormedEvent.Parser, FromProto),

@@ -66,7 +66,7 @@ internal sealed class PowerDisk : IAsyncDisposable
         File.Delete(_image);
     }
 
-    private Task MountAsync() => ChildProcess.ExpectAsync(["mount", "-o", "loop", _image, Folder]);
+    private Task<string> MountAsync() => ChildProcess.ExpectAsync(["mount", "-o", "loop", _image, Folder]);
 
     [DllImport("libc", EntryPoint = "open", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

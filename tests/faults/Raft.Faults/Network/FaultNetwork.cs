@@ -55,6 +55,6 @@ internal sealed class FaultNetwork(string name)
     // ip netns exec would hide the control groups.
     private string[] Enter(string place) => ["nsenter", $"--net=/run/netns/{name}-{place}"];
 
-    private Task RestoreAsync(int node, string rules) =>
+    private Task<string> RestoreAsync(int node, string rules) =>
         ChildProcess.ExpectAsync([.. EnterNode(node), "iptables-restore", "--noflush"], $"*filter\n{rules}COMMIT\n");
 }

@@ -119,7 +119,7 @@ public sealed class ProgramStoreTests
             .Select(result => (WriteOutcome)WriteResult.Parser.ParseFrom(result.Span).Outcome),
     ];
 
-    private static string SnapshotOf(IStateMachine store)
+    private static string SnapshotOf(KeyValueStore store)
     {
         var bytes = new ArrayBufferWriter<byte>();
         store.TakeSnapshot(bytes);

@@ -99,7 +99,7 @@ public sealed class ServiceBackupTests : IAsyncLifetime
         await _shop.StopAsync();
         _shop.Lose("n1");
         string[] restore = ["restore", file, "--data", _shop.PathOf("n1"), "--members", "n1"];
-        IRunner runner = InProcessRunner.Instance;
+        var runner = InProcessRunner.Instance;
         await runner.ExpectAsync(ExitCode.Done, restore, new() { ["RAFT_CLUSTER_ID"] = "east" });
         await _shop.StartAsync("n1");
 

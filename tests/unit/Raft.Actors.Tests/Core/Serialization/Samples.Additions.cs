@@ -131,7 +131,7 @@ internal static partial class Samples
     [
         WithHibernation().OfType<NodeStatus>().First() with { SpaceAlarm = "The disk is full." },
         new ClientReplies([new ReadOnly(7, "The disk is full.") { LacksSpace = true }]),
-        new ClientReplies([new RequestRefused(7, "x", Redirect: [1]), new RequestRefused(8, "x", Redirect: [])]),
+        new ClientReplies([new RequestRefused(7, "x", Redirect: [1]) { Code = "c" }, new RequestRefused(8, "x", Redirect: [])]),
     ];
 
     /// <summary>What says whether a group hibernates.</summary>
