@@ -122,7 +122,7 @@ public sealed class ProgramStoreTests
     private static string SnapshotOf(KeyValueStore store)
     {
         var bytes = new ArrayBufferWriter<byte>();
-        store.TakeSnapshot(bytes);
+        ((IStateMachine)store).TakeSnapshot(bytes);
         return Convert.ToHexString(bytes.WrittenSpan);
     }
 }
