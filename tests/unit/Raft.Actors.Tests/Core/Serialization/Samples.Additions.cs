@@ -41,6 +41,7 @@ internal static partial class Samples
     /// <summary>What the versions of the store add, before the earlier samples.</summary>
     private static IReadOnlyList<object> WithVersions(IReadOnlyList<object> earlier) =>
     [
+        new ClientReplies([new ReadOnly(7, "x") { LacksSpace = true, Code = "c" }]) { Slow = [8, 9] },
         earlier.OfType<AppendEntries>().First() with { MembersVersion = 2 },
         earlier.OfType<AppendAccepted>().First() with { Features = new(Features.Decisions | Features.Moves, 2) },
         .. earlier,
@@ -131,7 +132,7 @@ internal static partial class Samples
     [
         WithHibernation().OfType<NodeStatus>().First() with { SpaceAlarm = "The disk is full." },
         new ClientReplies([new ReadOnly(7, "The disk is full.") { LacksSpace = true }]),
-        new ClientReplies([new RequestRefused(7, "x", Redirect: [1]) { Code = "c" }, new RequestRefused(8, "x", Redirect: [])]),
+        new ClientReplies([new RequestRefused(7, "x", Redirect: [1]), new RequestRefused(8, "x", Redirect: [])]),
     ];
 
     /// <summary>What says whether a group hibernates.</summary>
