@@ -38,7 +38,8 @@ internal static class ActorsArrows
         ("Watching", ["Protocol"]),
         ("StateMachines", ["Protocol", "Effects", "Sessions", "Stacks", "Storage", "Telemetry", "Watching"]),
         ("Deciding", ["Protocol", "Effects", "Log", "Sessions", "StateMachines", "Configuration"]),
-        ("Execution", ["Protocol", "Sessions", "Configuration", "Telemetry", "Watching", "StateMachines", "Deciding"]),
+        ("Execution",
+            ["Protocol", "Effects", "Sessions", "Configuration", "Telemetry", "Watching", "StateMachines", "Deciding"]),
         ("Integrity", ["Protocol", "Quorums", "Configuration", "StateMachines", "Telemetry"]),
 
         // Consensus
@@ -48,7 +49,7 @@ internal static class ActorsArrows
         ("Applying",
         [
             "Protocol", "Events", "Storage", "Configuration", "Telemetry", "StateMachines", "Watching", "Runtime", "Integrity",
-            "Execution",
+            "Deciding", "Execution",
         ]),
         ("SignedLogs", OfHandlers),
         ("Transfers", OfHandlers),
@@ -93,7 +94,7 @@ internal static class ActorsArrows
         ("Hosting",
         [
             .. Pure, "Configuration", "Serialization", "Telemetry", "StateMachines", "Nodes", "Clients", "Monitoring", "Groups",
-            "Catalog", "Reporting", "Doctor", "Backups", "Inspection", "Placement", "KeyValue",
+            "Catalog", "Reporting", "Doctor", "Backups", "Inspection", "Placement", "KeyValue", "Formatting",
         ]),
     ]) with
     {
