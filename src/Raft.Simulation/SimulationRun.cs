@@ -80,8 +80,9 @@ internal sealed class SimulationRun
     {
         var options = _plan.Options;
         var faultsEnd = _plan.Faults.Count > 0 ? options.Duration : TimeSpan.Zero;
-        return options.PlacesGroups ? new PlacedGroups(world, hocon, faultsEnd)
-            : options.CreatesGroups ? new CreatedGroups(world, hocon, faultsEnd) { LosesDisk = options.Faults.BlankDisk > 0 }
+        var losesDisks = _plan.Faults.Count > 0 && options.Faults.BlankDisk > 0;
+        return options.PlacesGroups ? new PlacedGroups(world, hocon, faultsEnd) { LosesDisks = losesDisks }
+            : options.CreatesGroups ? new CreatedGroups(world, hocon, faultsEnd) { LosesDisks = losesDisks }
             : null;
     }
 
@@ -98,6 +99,7 @@ internal sealed class SimulationRun
             new Recovery(world).Run(created is null ? null : created.Settle);
             foreach (var group in world.AllGroups) group.Observer.End();
             adversary?.Run();
+            (created as PlacedGroups)?.LoseMajority();
         }
         catch (ViolationException e)
         {

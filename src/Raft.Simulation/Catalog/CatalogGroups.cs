@@ -14,7 +14,7 @@ internal abstract class CatalogGroups
     public const string Kind = "store";
     public const int Replicas = 3;
 
-    protected const string InPeace = "the faults have ended and the clients have stopped";
+    private const string InPeace = "the faults have ended and the clients have stopped";
 
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(120);
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(250);
@@ -47,6 +47,9 @@ internal abstract class CatalogGroups
 
     public bool HasFaults => World.Loop.Now < _faultsEnd;
 
+    /// <summary>Whether disks are also lost after the other faults have ended.</summary>
+    public bool LosesDisks { get; init; }
+
     /// <summary>Whether the processes are spread over as many zones as a group has replicas.</summary>
     public bool HasZones { get; protected init; }
 
@@ -77,7 +80,7 @@ internal abstract class CatalogGroups
     protected static CatalogProcess? ProcessOf(SimulatedHost host) => (CatalogProcess?)host.Process?.Catalog;
 
     /// <summary>Runs until there has been no problem for a while.</summary>
-    protected void Await(WorkloadRule rule, Func<string?> problem, TimeSpan quiet = default)
+    public void Await(WorkloadRule rule, Func<string?> problem, TimeSpan quiet = default)
     {
         var end = World.Loop.Now + Bound;
         for (var since = World.Loop.Now; ; World.RunUntil(World.Loop.Now + BetweenLooks))

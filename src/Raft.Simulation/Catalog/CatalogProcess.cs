@@ -3,6 +3,7 @@ using Akka.Event;
 using Raft.Actors.Catalog;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
+using Raft.Actors.Events;
 using Raft.Actors.Membership;
 using Raft.Actors.Placement;
 using Raft.Actors.Planning;
@@ -18,7 +19,7 @@ namespace Raft.Simulation.Catalog;
 /// group. As a machine it is the sender of their inquiries, which all have one request id and are therefore hidden from checks.
 /// </summary>
 #pragma warning disable CA1001 // A source of cancellation without a timer holds nothing.
-internal sealed class CatalogProcess : Machine, IPlacedProcess, ICatalogProcess, IGroupRoutes
+internal sealed class CatalogProcess : Machine, IPlacedProcess, IRecoveringProcess, ICatalogProcess, IGroupRoutes
 #pragma warning restore CA1001
 {
     private const int LateCopies = 2;
@@ -31,6 +32,7 @@ internal sealed class CatalogProcess : Machine, IPlacedProcess, ICatalogProcess,
     private readonly ProcessReporter _reporter;
     private readonly Dictionary<string, CatalogEntry> _entries = [];
     private readonly Dictionary<SimulatedGroup, Redirector> _redirectors = [];
+    private readonly Dictionary<SimulatedGroup, OwnCluster> _clusters = [];
     private CancellationTokenSource? _leads;
     private bool _isLeaving;
 
@@ -42,7 +44,13 @@ internal sealed class CatalogProcess : Machine, IPlacedProcess, ICatalogProcess,
         var reconciler = new ReplicaReconciler(this, Settings, client, NoLogger.Instance, OnChanged);
         Context = new PlannerContext(this, Settings, reconciler.Follower, NoLogger.Instance);
         _reporter = new ProcessReporter(this, Settings, reconciler);
-        Reporter = new Receiver(groups.Reporters[Number], (request, planner) => Tasks.Post(() => _ = ReportAsync(planner)));
+        var recovery = new SystemGroupRecovery(Context, this);
+        Reporter = new Receiver(groups.Reporters[Number], (message, planner) =>
+        {
+            if (message is RecoverSystemGroup request) recovery.OnRequest(request.Cluster);
+            else Tasks.Post(() => _ = ReportAsync(planner));
+        });
+        if (Settings.IsPlacementOn) Tasks.Post(() => _ = recovery.RunAsync());
         Tasks.Post(() => _ = reconciler.RunAsync());
     }
 
@@ -112,16 +120,19 @@ internal sealed class CatalogProcess : Machine, IPlacedProcess, ICatalogProcess,
     public async Task<bool> HasJournalAsync(CatalogEntry entry)
     {
         var (id, found) = (entry.Id.Value, new TaskCompletionSource<bool>());
-        await UseJournalAsync(entry, Props.Create(() => new JournalProbe(id, found)), found.Task).ConfigureAwait(false);
+        await UseJournalAsync(ReplicaOf(entry), Props.Create(() => new JournalProbe(id, found)), found.Task)
+            .ConfigureAwait(false);
         return await found.Task.ConfigureAwait(false);
     }
 
     public async Task StartAsync(CatalogEntry entry, IReadOnlyList<RaftMember> first, Func<RaftSettings, RaftSettings> guarded)
     {
-        var replica = await IdleReplicaAsync(entry).ConfigureAwait(false);
+        var replica = ReplicaOf(entry);
+        await WhenIdleAsync(replica).ConfigureAwait(false);
         var members = Settings.IsPlacementOn ? first : FullReplication.MembersOf(entry, Known[Number]);
         replica.Occupy(guarded(SimulatedSettings.OfReplica(Number, entry.Id, members, _groups.Hocon)));
-        if (entry.Placement?.Move?.To == Name) After(ProtocolStep.NewReplicaStarted);
+        if (replica.Settings.Recovery is not null) After(ProtocolStep.SurvivorRestarted);
+        else if (entry.Placement?.Move?.To == Name) After(ProtocolStep.NewReplicaStarted);
         else if (!entry.IsFormed) After(ProtocolStep.FirstReplicaStarted);
     }
 
@@ -137,9 +148,7 @@ internal sealed class CatalogProcess : Machine, IPlacedProcess, ICatalogProcess,
     public async Task DeleteJournalAsync(CatalogEntry entry)
     {
         if (!entry.IsDropped) _groups.OnDeleting(ReplicaOf(entry));
-        After(ProtocolStep.DeletionBegun);
-        var (id, ended, next) = (entry.Id.Value, new TaskCompletionSource(), ReplicaOf(entry).BeginDeletion(entry.IsDropped));
-        await UseJournalAsync(entry, Props.Create(() => new JournalDeletion(id, ended, next)), ended.Task).ConfigureAwait(false);
+        await DeleteAsync(ReplicaOf(entry), ReplicaOf(entry).BeginDeletion(entry.IsDropped)).ConfigureAwait(false);
         After(ProtocolStep.JournalDeleted);
     }
 
@@ -164,10 +173,21 @@ internal sealed class CatalogProcess : Machine, IPlacedProcess, ICatalogProcess,
     }
 
     public async Task<ProcessReport?> AskProcessAsync(NodeId node, TimeSpan timeout) =>
-        await AskAsync(_groups.Reporters[_groups.SystemGroup.NodeOf(node).Number], new GetProcessReport(), timeout)
-            .ConfigureAwait(false) is ProcessReported reported
+        await AskAsync(ReporterOf(node), new GetProcessReport(), timeout).ConfigureAwait(false) is ProcessReported reported
             ? ProcessReport.Read(reported.Report.ToArray(), node)
             : null;
+
+    public void RequestRecovery(NodeId survivor, ClusterId cluster)
+    {
+        _ = AskAsync(ReporterOf(survivor), new RecoverSystemGroup(cluster), Settings.HeartbeatInterval);
+        After(ProtocolStep.SystemRecoveryRequested);
+    }
+
+    public Task RecoverAsync(ClusterRecovery recovery) => RestartSystemNodeAsync(recovery.Cluster, recovery);
+
+    public Task RejoinAsync(ClusterId cluster) => RestartSystemNodeAsync(cluster, recovery: null);
+
+    public OwnCluster ClusterOf(SimulatedGroup group) => _clusters.GetValueOrDefault(group) ?? (_clusters[group] = new());
 
     public void Redirect(SimulatedGroup group, object message, IActorRef requester, IActorRef supervisor)
     {
@@ -210,30 +230,52 @@ internal sealed class CatalogProcess : Machine, IPlacedProcess, ICatalogProcess,
         if (report.Facts.IsLeaving) After(ProtocolStep.DepartureReported);
     }
 
-    /// <summary>Runs an actor on the journal of a node that does not run, until it completes a task.</summary>
-    private async Task UseJournalAsync(CatalogEntry entry, Props actor, Task ended)
+    private async Task RestartSystemNodeAsync(ClusterId cluster, ClusterRecovery? recovery)
     {
-        _process.StartOnJournal(await IdleReplicaAsync(entry).ConfigureAwait(false), actor);
+        await SystemNode.VacateAsync().ConfigureAwait(false);
+        ClusterOf(_groups.SystemGroup).LearnFromOwnNode(cluster);
+        await (recovery is null ? DeleteAsync(SystemNode, SystemNode.NewSuccessor()) : WhenIdleAsync(SystemNode))
+            .ConfigureAwait(false);
+        SystemNode.Supervise(Settings.WithRecovery(recovery));
+        After(recovery is null ? ProtocolStep.SystemJournalEmptied : ProtocolStep.SystemSurvivorRestarted);
+    }
+
+    private Task DeleteAsync(SimulatedNode node, JournalBegun? successor)
+    {
+        After(ProtocolStep.DeletionBegun);
+        var (id, ended) = (node.Settings.Group.Value, new TaskCompletionSource());
+        return UseJournalAsync(node, Props.Create(() => new JournalDeletion(id, ended, successor)), ended.Task);
+    }
+
+    /// <summary>Runs an actor on the journal of a node that does not run, until it completes a task.</summary>
+    private async Task UseJournalAsync(SimulatedNode node, Props actor, Task ended)
+    {
+        await WhenIdleAsync(node).ConfigureAwait(false);
+        _process.StartOnJournal(node, actor);
         await Tasks.WhenAsync(() => ended.IsCompleted).ConfigureAwait(false);
         await ended.ConfigureAwait(false);
     }
 
     /// <summary>A journal plugin replays only after the writes that are under way.</summary>
-    private async Task<SimulatedReplica> IdleReplicaAsync(CatalogEntry entry)
+    private async Task WhenIdleAsync(SimulatedNode node)
     {
-        while (!ReplicaOf(entry).Disk.IsIdle) await PauseAsync(Settings.HeartbeatInterval).ConfigureAwait(false);
-        return ReplicaOf(entry);
+        while (!node.Disk.IsIdle) await PauseAsync(Settings.HeartbeatInterval).ConfigureAwait(false);
     }
 
     private void OnChanged(CatalogEntry entry)
     {
         var group = _groups[entry.Id];
         (_entries[entry.Id.Value], group.Observer.Cluster.VoterCount) = (entry, entry.Members.Count);
+        if (entry.Placement?.ClusterId() is { } cluster) ClusterOf(group).Supersede(cluster);
         if (entry.IsDropped) group.World.Drop(group);
-        else if (_leads is not null && !entry.IsFormed) After(ProtocolStep.GroupDeclared);
-        else if (_leads is not null)
-            After(entry.Placement?.Move is null ? ProtocolStep.PlacementRecorded : ProtocolStep.MoveBegun);
+        if (_leads is null) return;
+        After(!entry.IsFormed ? ProtocolStep.GroupDeclared
+            : entry.Placement?.Move is not null ? ProtocolStep.MoveBegun
+            : entry.Placement?.Voters.Count == 1 && group.Observer.HasHistoryEnded ? ProtocolStep.RecoveryRecorded
+            : ProtocolStep.PlacementRecorded);
     }
+
+    private Endpoint ReporterOf(NodeId node) => _groups.Reporters[_groups.SystemGroup.NodeOf(node).Number];
 
     private void After(ProtocolStep step) => _groups.World.Crashes?.After(step, SystemNode);
 

@@ -36,9 +36,6 @@ internal sealed class CreatedGroups : CatalogGroups
         (_followed, _balanced) = (new(Followed, SystemGroup, Source), new(Balanced, SystemGroup, Source));
     }
 
-    /// <summary>Whether one more disk is lost at the end.</summary>
-    public bool LosesDisk { get; init; }
-
     public override IEnumerable<WorkloadRule> Rules => [_followed, _balanced];
 
     private IEnumerable<SimulatedGroup> Created => World.AllGroups.Where(group => group.IsOfCatalog);
@@ -46,7 +43,7 @@ internal sealed class CreatedGroups : CatalogGroups
     public override void Settle()
     {
         Await(_followed, Difference);
-        if (LosesDisk) LoseDisk();
+        if (LosesDisks) LoseDisk();
         Await(_followed, Difference);
         var transfers = Changing(() => Transfers, "the transfers go on");
         Await(_balanced, () => transfers() ?? Imbalance(), QuietIntervals * SystemGroup.Settings.BalanceInterval);

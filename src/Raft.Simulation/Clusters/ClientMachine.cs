@@ -67,14 +67,13 @@ internal abstract class ClientMachine : Machine
 
         // Props compiles the expression of an argument at run time, unless it is a variable.
         Func<IReadOnlyList<IActorRef>> contacts = Contacts;
-        var kind = ContactKind.Named;
+        var (kind, cluster) = (ContactKind.Named, new OwnCluster());
         if (process is HostProcess { Catalog: { } catalog })
         {
-            contacts = () => catalog.ContactsOf(Group);
+            (contacts, cluster) = (() => catalog.ContactsOf(Group), catalog.ClusterOf(Group));
             kind = Group.IsOfCatalog ? ContactKind.AllKnown : ContactKind.OwnNodeFirst;
         }
 
-        var cluster = new OwnCluster();
         return Props.Create(() => new RaftClientActor(contacts, resolve, settings, kind, cluster, null));
     }
 }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Raft.Actors.Clients;
 
 namespace Raft.Simulation.Clusters;
 
@@ -10,6 +11,9 @@ internal interface ICatalogProcess
 
     /// <summary>Returns the nodes that the process's clients of a group ask, by its own copy of the catalogue.</summary>
     IReadOnlyList<IActorRef> ContactsOf(SimulatedGroup group);
+
+    /// <summary>Returns the cluster that those clients believe.</summary>
+    OwnCluster ClusterOf(SimulatedGroup group);
 
     /// <summary>Answers a message for a group of which the process has no replica.</summary>
     void Redirect(SimulatedGroup group, object message, IActorRef requester, IActorRef supervisor);

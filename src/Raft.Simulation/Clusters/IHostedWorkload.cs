@@ -49,3 +49,16 @@ internal interface IDecidingWorkload : IHostedWorkload
     /// <summary>Whether its code has waited for a timer or another actor since this time.</summary>
     bool HasWaitedSince(TimeSpan time);
 }
+
+/// <summary>A workload whose group loses its majority and its last entries, and is recovered.</summary>
+internal interface IRecoveredWorkload
+{
+    /// <summary>Makes a change that the survivor does not get. It is called again if it fails.</summary>
+    Task ChangeAsync(SimulatedGroup group, HostProcess process);
+
+    /// <summary>Uses the recovered group. It is called again if it fails.</summary>
+    Task ContinueAsync(SimulatedGroup group, HostProcess process);
+
+    /// <summary>Returns what is still wrong with the state, as a clause; null if nothing is.</summary>
+    string? ProblemOf(SimulatedGroup group);
+}

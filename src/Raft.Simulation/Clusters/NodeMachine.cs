@@ -81,11 +81,25 @@ internal abstract class NodeMachine : Machine, IDisposable
     {
         (Process, Changes) = (process, new ChangeLog(Settings.WatchBufferBytes));
         var settings = MarkedLoss is { } loss ? Settings.With(loss) : Settings;
-        Supervise(settings, told => Props.CreateBy(new NodeProducer(this, process, told.JournalLoss)));
+        Supervise(settings);
     }
 
-    protected virtual void Supervise(RaftSettings settings, Func<RaftSettings, Props> node) =>
-        Supervisor = Host.Process!.StartSupervisor(this, RaftNodeSupervisor.Props(settings, node));
+    /// <summary>Stops the node, and leaves its supervisor vacant.</summary>
+    public virtual async Task VacateAsync()
+    {
+        var hasStopped = false;
+        Supervisor!.Tell(Vacate.Instance, new Receiver(SupervisorEndpoint, (_, _) => hasStopped = true));
+        await Host.Process!.Tasks.WhenAsync(() => hasStopped).ConfigureAwait(false);
+    }
+
+    /// <summary>Starts the node under a new supervisor, or under one that is vacant.</summary>
+    public void Supervise(RaftSettings settings)
+    {
+        var process = Host.Process!;
+        Props NodeWith(RaftSettings told) => Props.CreateBy(new NodeProducer(this, process, told));
+        if (Supervisor is null) Supervisor = process.StartSupervisor(this, RaftNodeSupervisor.Props(settings, NodeWith));
+        else Supervisor.Tell(new Occupy(settings, NodeWith, Check: null), ActorRefs.NoSender);
+    }
 
     /// <summary>The process of the host was killed.</summary>
     public virtual void OnKilled(string why)
@@ -104,12 +118,12 @@ internal abstract class NodeMachine : Machine, IDisposable
         return _child!;
     }
 
-    private RaftNode Produce(HostProcess process, string? loss)
+    private RaftNode Produce(HostProcess process, RaftSettings told)
     {
-        var settings = OnStarting();
+        var settings = OnStarting().WithRecovery(told.Recovery);
 #pragma warning disable AK1000 // This is how Props.CreateBy makes an actor.
         return Node = new RaftNode(
-            loss is null ? settings : settings.With(loss),
+            told.JournalLoss is { } loss ? settings.With(loss) : settings,
             new Peers(Group, this, process),
             NewStateMachine,
             Changes!,
@@ -126,11 +140,11 @@ internal abstract class NodeMachine : Machine, IDisposable
         OnStopped();
     }
 
-    private sealed class NodeProducer(NodeMachine machine, HostProcess process, string? loss) : IIndirectActorProducer
+    private sealed class NodeProducer(NodeMachine machine, HostProcess process, RaftSettings told) : IIndirectActorProducer
     {
         public Type ActorType => typeof(RaftNode);
 
-        public ActorBase Produce() => machine.Produce(process, loss);
+        public ActorBase Produce() => machine.Produce(process, told);
 
         public void Release(ActorBase actor) => machine.Release(process);
     }

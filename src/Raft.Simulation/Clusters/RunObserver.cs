@@ -7,6 +7,7 @@ using Raft.Actors.Runtime;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Watching;
 using Raft.Simulation.Checks;
+using Raft.Simulation.Checks.Liveness;
 using Raft.Simulation.Disks;
 using Raft.Simulation.Engine;
 using Raft.Simulation.Faults;
@@ -21,6 +22,9 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
 {
     /// <summary>The name of the property that a signed log accuses only who has lied.</summary>
     public const string Innocence = "nobody is wrongly accused";
+
+    /// <summary>The name of the property that still holds after <see cref="EndHistory"/>.</summary>
+    public const string Recovered = "a lost majority is recovered";
 
     private CheckList _checks = new(checks);
     private readonly List<Operation> _history = [];
@@ -61,6 +65,9 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
     /// <summary>The first property that was violated.</summary>
     public Violation? Violation { get; private set; }
 
+    /// <summary>Whether the group may have lost committed entries, so that its logs can't be compared any more.</summary>
+    public bool HasHistoryEnded { get; private set; }
+
     public void Begin()
     {
         _cluster = new ClusterView([.. group.Nodes.Select(n => n.View)], group.Settings)
@@ -71,7 +78,11 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
         foreach (var check in _checks.All) check.Found = Found;
     }
 
-    public void Found(Violation violation) => Violation ??= violation;
+    public void Found(Violation violation)
+    {
+        if (!HasHistoryEnded || violation.Check == Recovered || _checks.All.Any(check => check.Name == violation.Check))
+            Violation ??= violation;
+    }
 
     public static void OnStep(SimulatedProcess process)
     {
@@ -88,7 +99,7 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
     {
         if (change.After.Role == RaftRole.Leader && change.Before.Role != RaftRole.Leader) Elections++;
         Committed = LogIndex.Max(Committed, change.After.CommitIndex);
-        group.Committed.Observe(_cluster, change);
+        if (!HasHistoryEnded) group.Committed.Observe(_cluster, change);
         group.Loop.Record(change.After.Term.Value);
         group.Loop.Record(change.After.CommitIndex.Value);
         recorder?.OnNodeChanged(group, change);
@@ -191,6 +202,7 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
         ReadOnlyMemory<byte> result,
         IStateMachine machine)
     {
+        if (HasHistoryEnded) return;
         var index = context.Index;
         var cluster = Cluster;
 
@@ -223,6 +235,7 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
     /// <summary>A state machine wrote a snapshot, or was restored from one.</summary>
     public void OnSnapshot(NodeView node, LogIndex lastCommand, ReadOnlySpan<byte> bytes, IStateMachine? restored)
     {
+        if (HasHistoryEnded) return;
         Violation ??= Replay.Compare(node, lastCommand, bytes);
         if (restored is null) return;
         var cluster = Cluster;
@@ -332,6 +345,16 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
 
     /// <summary>Ends the checks whose assumption a scenario breaks on purpose.</summary>
     public void EndChecks(Func<Check, bool> isEnded) => _checks = new CheckList([.. _checks.All.Where(check => !isEnded(check))]);
+
+    /// <summary>
+    /// Ends the checks before a recovery. Failures still count, except in the system group, whose node halts at a half-emptied
+    /// journal until its process empties that again.
+    /// </summary>
+    public void EndHistory()
+    {
+        HasHistoryEnded = true;
+        EndChecks(check => check is not NoUnexplainedFailure || !group.IsOfCatalog);
+    }
 
     /// <summary>The run is over.</summary>
     public void End()

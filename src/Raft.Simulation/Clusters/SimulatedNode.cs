@@ -68,6 +68,9 @@ internal class SimulatedNode : NodeMachine, IDiskObserver
             formed with { Participants = participants });
     }
 
+    /// <summary>Returns the first event of a journal that follows a deleted one.</summary>
+    public JournalBegun NewSuccessor() => new(Settings.Group, new Incarnation(View.Id, Group.Loop.Steps), IsSuccessor: true);
+
     /// <summary>Gives a node that is down other settings.</summary>
     public void Reconfigure(RaftSettings settings) => Settings = settings.With(Settings.WhyReadOnly, Settings.Keys);
 
@@ -122,7 +125,7 @@ internal class SimulatedNode : NodeMachine, IDiskObserver
         if (ReferenceEquals(after, before)) return;
         (View.State, View.StateBytes) = (after, node.StateBytes);
         if (!before.IsRunning) Group.Observer.OnUpOrDown(this, isUp: true, _whyItStarts);
-        var changed = _shadow.FirstChange(node.Entries);
+        var changed = Group.Observer.HasHistoryEnded ? null : _shadow.FirstChange(node.Entries);
         if (changed is { } first) View.Members.Read(_shadow.Whole, first);
         Group.Observer.OnNodeChanged(new NodeChange(View, before, changed));
     }
@@ -131,6 +134,7 @@ internal class SimulatedNode : NodeMachine, IDiskObserver
     {
         foreach (var e in events)
         {
+            if (Group.Observer.HasHistoryEnded && e is EntriesAppended or LogTruncated or SnapshotSaved) continue;
             View.Disk.Replay(e, Group.Committed.EndAt);
             if (e is Readmitted || (e is ClusterFormed { Members: { } members } && View.Disk.IsNamedBy(members)))
                 View.HasLostData = false;

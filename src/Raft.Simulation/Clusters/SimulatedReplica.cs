@@ -1,9 +1,6 @@
-using Akka.Actor;
 using Raft.Actors.Configuration;
 using Raft.Actors.Events;
 using Raft.Actors.Nodes;
-using Raft.Actors.Protocol;
-using Raft.Simulation.Network;
 
 namespace Raft.Simulation.Clusters;
 
@@ -53,11 +50,9 @@ internal sealed class SimulatedReplica(SimulatedGroup group, RaftSettings settin
         base.StartIn(Host.Process!, "started by the reconciler");
     }
 
-    public async Task VacateAsync()
+    public override async Task VacateAsync()
     {
-        var hasStopped = false;
-        Supervisor!.Tell(Vacate.Instance, new Receiver(SupervisorEndpoint, (_, _) => hasStopped = true));
-        await Host.Process!.Tasks.WhenAsync(() => hasStopped).ConfigureAwait(false);
+        await base.VacateAsync().ConfigureAwait(false);
         Changes = null;
     }
 
@@ -67,7 +62,7 @@ internal sealed class SimulatedReplica(SimulatedGroup group, RaftSettings settin
     {
         _isDeleting = true;
         if (isDropped) return null;
-        var successor = new JournalBegun(Settings.Group, new Incarnation(View.Id, Group.Loop.Steps), IsSuccessor: true);
+        var successor = NewSuccessor();
         _successors.Add(successor);
         return successor;
     }
@@ -108,7 +103,4 @@ internal sealed class SimulatedReplica(SimulatedGroup group, RaftSettings settin
     {
         if (!_isDeleting) base.OnDeleted(toSequenceNr - _formerEvents);
     }
-
-    protected override void Supervise(RaftSettings settings, Func<RaftSettings, Props> node) =>
-        Supervisor!.Tell(new Occupy(settings, node, Check: null), ActorRefs.NoSender);
 }

@@ -5,16 +5,18 @@ namespace Raft.Simulation.Clusters;
 
 /// <summary>Crashes processes right after they have made a step of a protocol, and counts the crashes of each step.</summary>
 /// <param name="world">The world.</param>
-/// <param name="end">When the faults must have ended.</param>
-internal sealed class StepCrashes(SimulatedWorld world, TimeSpan end)
+internal sealed class StepCrashes(SimulatedWorld world)
 {
-    private const double Crashing = 0.1;
+    private const double Crashing = 0.15;
 
     private static readonly TimeSpan LongestRestart = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LatestCrash = TimeSpan.FromMilliseconds(10);
 
     private readonly SeededRandom _random = world.Random("crashes after steps");
     private readonly SortedDictionary<ProtocolStep, long> _crashes = [];
+
+    /// <summary>When the last process must have restarted.</summary>
+    public required TimeSpan End { get; set; }
 
     public IEnumerable<KeyValuePair<string, long>> Counts =>
         _crashes.Select(step => KeyValuePair.Create(NameOf(step.Key), step.Value));
@@ -27,7 +29,7 @@ internal sealed class StepCrashes(SimulatedWorld world, TimeSpan end)
     public void After(ProtocolStep step, NodeMachine node)
     {
         var down = _random.Between(LatestCrash, LongestRestart);
-        if (world.Loop.Now + (2 * down) >= end || node.Host.Process is not { } process) return;
+        if (world.Loop.Now + (2 * down) >= End || node.Host.Process is not { } process) return;
         if (!_random.Chance(_crashes.ContainsKey(step) ? Crashing * Crashing : Crashing)) return;
         world.Loop.Schedule(_random.Between(TimeSpan.Zero, LatestCrash), () =>
         {
@@ -62,12 +64,18 @@ internal enum ProtocolStep
     TransferRequested,
 
     SlotsPrepared,
-    SlotsCut,
-    SlotDataCopied,
+    HandoffBegun,
+    HandoffPartCopied,
     SlotsArrived,
-    SlotMoveFinished,
+    HandoffFinished,
 
     BackupHoldAnswered,
     BackupSnapshotTaken,
     BackupPartRead,
+
+    SystemRecoveryRequested,
+    SystemSurvivorRestarted,
+    SystemJournalEmptied,
+    RecoveryRecorded,
+    SurvivorRestarted,
 }

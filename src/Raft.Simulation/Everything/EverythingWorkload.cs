@@ -12,8 +12,10 @@ namespace Raft.Simulation.Everything;
 
 /// <summary>The bank, while its slots move between placed groups and an operator takes backups of them.</summary>
 /// <param name="program">The actors.</param>
-internal sealed class EverythingWorkload(ActorProgram program) : SlotsWorkload(program)
+internal sealed class EverythingWorkload(ActorProgram program) : SlotsWorkload(program), IRecoveredWorkload
 {
+    private const int LostSlots = 1000;
+
     private WorkloadRule _whole = null!;
     private Task _backups = Task.CompletedTask;
     private SimulatedNode _applier = null!;
@@ -38,16 +40,42 @@ internal sealed class EverythingWorkload(ActorProgram program) : SlotsWorkload(p
     {
         _applier = Group.NodeOf(node.Id);
         if (node.State.Leader == node.Id && ActorCommand.Parser.ParseFrom(command.Span).Move?.Part is not null)
-            Group.World.Crashes!.After(ProtocolStep.SlotDataCopied, _applier);
+            Group.World.Crashes!.After(ProtocolStep.HandoffPartCopied, _applier);
         base.OnApplied(node, context, command, machine);
+    }
+
+    /// <summary>Moves slots to the last group. If that is this one, it will forget their arrival; else their departure.</summary>
+    public async Task ChangeAsync(SimulatedGroup group, HostProcess process)
+    {
+        var (steps, target) = (Growth.StepsOf(process), group.World.Groups.Count - 1);
+        var source = group.Number % target;
+        var slots = await steps.ReadAsync(source, default).ConfigureAwait(false);
+        var begin = new BeginHandoff { Moves = slots.Moves, Target = target, Slots = LostSlots };
+        begin.TargetFormat = (await steps.ReadAsync(target, default).ConfigureAwait(false)).Format;
+        await steps.TakeAsync(source, slots.Version, new MoveStep { Begin = begin }, GroupSlots.Parser, default)
+            .ConfigureAwait(false);
+    }
+
+    /// <inheritdoc/>
+    public Task ContinueAsync(SimulatedGroup group, HostProcess process)
+    {
+        Growth.OnRecovered();
+        return Growth.StepsOf(process).ReadAsync(group.Number, default);
+    }
+
+    /// <inheritdoc/>
+    public string? ProblemOf(SimulatedGroup group)
+    {
+        var newest = group.World.Groups.Select(each => each.Nodes.MaxBy(node => node.View.State.LastApplied)!.View.Machine!);
+        return ProblemOf(newest.Select(machine => ActorsOf(((ObservedStateMachine)machine).Inner).Slots));
     }
 
     /// <inheritdoc/>
     protected override void OnSlotsChanged(GroupSlots before, GroupSlots after)
     {
         ProtocolStep? step = before.IsPrepared != after.IsPrepared ? ProtocolStep.SlotsPrepared
-            : before.Moves != after.Moves ? ProtocolStep.SlotsCut
-            : before.Outgoing is not null && after.Outgoing is null ? ProtocolStep.SlotMoveFinished
+            : before.Moves != after.Moves ? ProtocolStep.HandoffBegun
+            : before.Outgoing is not null && after.Outgoing is null ? ProtocolStep.HandoffFinished
             : before.IsPrepared && !Equals(before.Owners, after.Owners) ? ProtocolStep.SlotsArrived
             : null;
         if (step is { } made) Group.World.Crashes!.After(made, _applier);
@@ -55,10 +83,14 @@ internal sealed class EverythingWorkload(ActorProgram program) : SlotsWorkload(p
 
     private void OnBackup(IReadOnlyList<ReadOnlyMemory<byte>> snapshots)
     {
-        var census = new SlotCensus(Catalog.Groups, [.. snapshots.Select(SlotsIn)]);
-        if (!_whole.Holds(census.IsWhole))
-            _whole.Violated("a backup has succeeded", $"its groups have {string.Join(", ", census.Counts)} slots");
+        var problem = ProblemOf(snapshots.Select(SlotsIn));
+        if (!_whole.Holds(problem is null)) _whole.Violated("a backup has succeeded", problem!);
     }
+
+    private string? ProblemOf(IEnumerable<GroupSlots> groups) =>
+        new SlotCensus(Catalog.Groups, [.. groups]) is { IsWhole: false } census
+            ? $"not every slot has one owner: the groups have {string.Join(", ", census.Counts)} slots"
+            : null;
 
     private GroupSlots SlotsIn(ReadOnlyMemory<byte> snapshot)
     {

@@ -70,6 +70,13 @@ internal sealed class Growth
         });
     }
 
+    /// <summary>A group was recovered, so from now on there is always a mover.</summary>
+    public void OnRecovered()
+    {
+        _set.Recoveries++;
+        Continue();
+    }
+
     private static HostProcess? LeaderOf(SimulatedGroup group) => group.Nodes
         .FirstOrDefault(node => node.View.State is { IsRunning: true, Role: Actors.Protocol.RaftRole.Leader })?.Host.Process;
 
@@ -83,6 +90,6 @@ internal sealed class Growth
             Run(next, () => new SlotMover(set, StepsOf(next), _world.Groups.Count, RetryOptionsOf(next)).RunAsync(default));
         }
 
-        if (!IsSpread) Continue();
+        if (!IsSpread || _set.Recoveries > 0) Continue();
     });
 }

@@ -16,6 +16,8 @@ internal sealed class SimulatedGroupSet(HostProcess process, SimulatedWorld worl
 
     public int Processes => shared.Processes;
 
+    public int Recoveries => shared.Recoveries;
+
     public SetNote Note => shared.Note;
 
     public IRaftClient ClientOf(int number) => process.ClientOf(world.Groups[number]);
@@ -45,6 +47,8 @@ internal sealed class SharedSet
     public int Count { get; set; }
 
     public int Processes { get; set; }
+
+    public int Recoveries { get; set; }
 
     public SetNote Note { get; set; }
 }

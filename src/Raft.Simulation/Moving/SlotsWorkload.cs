@@ -50,6 +50,8 @@ internal class SlotsWorkload(ActorProgram program) : BankWorkload(program)
             ? $"the subscriber of {behind.Key} lacks events"
         : base.Unfinished;
 
+    protected Growth Growth => _growth;
+
     /// <inheritdoc/>
     protected override bool HasSubscribers => false;
 

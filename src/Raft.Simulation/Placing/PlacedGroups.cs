@@ -29,6 +29,7 @@ internal sealed class PlacedGroups : CatalogGroups
     private readonly WorkloadRule _released;
     private readonly WorkloadRule _converges;
     private readonly WorkloadRule _independent;
+    private readonly WorkloadRule _recovered;
 
     public PlacedGroups(SimulatedWorld world, string hocon, TimeSpan faultsEnd)
         : base(AddSystemGroup(world, hocon), hocon, faultsEnd)
@@ -37,23 +38,24 @@ internal sealed class PlacedGroups : CatalogGroups
         OfProgram = [.. world.Groups.Select(group => PlacedProgram.Presume(group.Settings.Group, Kind))];
         (_tolerance, _released) = (Rule("moves keep the fault tolerance"), Rule("only a journal that is not needed is deleted"));
         (_converges, _independent) = (Rule("the plan converges"), Rule("groups start without the system group's leader"));
+        _recovered = new WorkloadRule(RunObserver.Recovered, SystemGroup, "docs/design/group-recovery.md");
         foreach (var group in world.Groups)
             group.Committed.OnMembersChanging = (node, after) => OnMembersChanging(group.NodeOf(node), after);
-        world.Crashes = new StepCrashes(world, faultsEnd);
+        world.Crashes = new StepCrashes(world) { End = faultsEnd };
         if (faultsEnd <= LongestOutage) return;
         if (Random.Chance(0.5)) world.Loop.Schedule(Random.Between(TimeSpan.Zero, faultsEnd - LongestOutage), BeginOutage);
         if (Random.Chance(0.5)) world.Loop.Schedule(Random.Between(TimeSpan.Zero, faultsEnd - LongestOutage), StopProcess);
     }
 
     /// <summary>Creates the workload <c>placement</c>: key-value stores that are placed.</summary>
-    public static Func<Workload> Stores { get; } = () => new KeyValueWorkload();
+    public static Func<Workload> Stores { get; } = () => new PlacedStore();
 
-    public override IEnumerable<WorkloadRule> Rules => [_tolerance, _released, _converges, _independent];
+    public override IEnumerable<WorkloadRule> Rules => [_tolerance, _released, _converges, _independent, _recovered];
 
     public override void Settle()
     {
         var moves = Changing(() => Newest.Entries.Sum(entry => entry.Placement?.Version ?? 0), "moves go on");
-        Await(_converges, () => moves() ?? new SettledPlacement(Newest, World.Groups, HasZones).Problem(), Quiet);
+        Await(_converges, () => moves() ?? Unsettled(), Quiet);
         if (World.Options.IsWithoutFaults) return;
 
         var settled = new SettledPlacement(Newest, World.Groups, HasZones);
@@ -64,8 +66,18 @@ internal sealed class PlacedGroups : CatalogGroups
         SystemGroup.LosesAllRpcs = false;
     }
 
+    /// <inheritdoc cref="SettledPlacement.Problem"/>
+    public string? Unsettled() => new SettledPlacement(Newest, World.Groups, HasZones).Problem();
+
+    /// <summary>Comes last, because a recovery takes back what Raft has promised.</summary>
+    public void LoseMajority()
+    {
+        if (LosesDisks) new LostMajority(this, _recovered).Run();
+    }
+
     public override void OnDeleting(SimulatedReplica replica)
     {
+        if (replica.Group.Observer.HasHistoryEnded) return;
         var members = replica.Group.Committed.Members;
         if (!_released.Holds(members?.IsVoter(replica.View.Id) == false))
             _released.Violated($"group {replica.Settings.Group} has the members {members}", $"{replica} deletes its journal");

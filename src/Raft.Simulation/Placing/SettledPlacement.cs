@@ -33,9 +33,10 @@ internal sealed class SettledPlacement(CatalogPage catalog, IReadOnlyList<Simula
             return $"{where}, and the processes that stay are {string.Join(", ", _staying.Select(process => process.Node))}";
         if (voters.DistinctBy(voter => voter.Zone).Count() < _staying.DistinctBy(process => process.Zone).Count())
             return $"{where}, although another zone has room";
-        if (group.Committed.Members is not { IsChanging: false } members
+        var members = group.Nodes.First(node => placement.Includes(node.Name)).View.State.Members;
+        if (members is not { IsChanging: false }
             || !members.All.Select(m => m.Node.Value).ToHashSet().SetEquals(placement.Voters))
-            return $"{where}, but its members are {group.Committed.Members}";
+            return $"{where}, but its members are {members}";
         foreach (var node in group.Nodes.Cast<SimulatedReplica>())
         {
             var isVoter = placement.Includes(node.Name);

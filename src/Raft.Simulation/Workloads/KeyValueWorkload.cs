@@ -14,9 +14,9 @@ namespace Raft.Simulation.Workloads;
 /// read identifies the write that it observed. Clients use all kinds of reads; except for stale reads, the history must be
 /// linearizable.
 /// </summary>
-internal sealed class KeyValueWorkload : Workload
+internal class KeyValueWorkload : Workload
 {
-    private const int Keys = 5;
+    protected const int Keys = 5;
 
     /// <summary>Some values are long, so that appends reach their limit of bytes.</summary>
     private const int LongValue = 600;

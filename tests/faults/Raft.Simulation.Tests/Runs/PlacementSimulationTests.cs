@@ -26,6 +26,7 @@ public sealed class PlacementSimulationTests
         Assert.Equal(run.TraceHash, again.TraceHash);
         Assert.InRange(run.Checks["only a journal that is not needed is deleted"], 1, long.MaxValue);
         Assert.InRange(run.Checks["linearizability"], 1, long.MaxValue);
+        Assert.InRange(run.Checks[RunObserver.Recovered], 1, long.MaxValue);
     }
 
     [Fact]
