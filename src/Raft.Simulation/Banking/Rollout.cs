@@ -94,13 +94,17 @@ internal sealed class Rollout
         if (logsDecisions && _first != Deployment.Changed) Rule.Holds(true);
     }
 
-    /// <summary>A node of an earlier release would halt. That is right only if it was removed at some time.</summary>
+    /// <summary>
+    /// A node of an earlier release would halt. That is right only if it was removed at some time, or if a planner has added it
+    /// and it has no vote.
+    /// </summary>
     public void OnUnreadable(NodeMachine node, string what)
     {
         var log = node.Group.Nodes.MaxBy(other => other.View.State.CommitIndex)!.View.Log;
         var wasRemoved = log.Range(log.FirstIndex, log.LastIndex).Any(entry =>
             entry.Kind == EntryKind.Configuration && !MembersCodec.Decode(entry.Command)!.Contains(node.Settings.NodeId));
-        if (!Rule.Holds(wasRemoved))
+        var mayHalt = node.Group.IsOfCatalog ? !node.Group.Committed.Members!.IsVoter(node.Settings.NodeId) : wasRemoved;
+        if (!Rule.Holds(mayHalt))
             Rule.Violated($"the member {node} runs an earlier release", $"it gets {what}, and halts");
     }
 
@@ -135,6 +139,9 @@ internal sealed class Rollout
             : _world.Groups.All(group => group.Members.All(HasSnapshot));
         if (oldest == Deployment.Changed) return;
         SimulatedHost[] hosts = [.. _world.Hosts.Where(host => _installed[host] == oldest)];
+
+        // The last process waits for the end of the faults, so that replicas of upgraded groups are moved to it.
+        if (_world.Options.PlacesGroups && oldest == Deployment.Previous && hosts.Length == 1) return;
         var next = oldest == Deployment.Earlier && _skipsPrevious ? Deployment.Upgraded : oldest + 1;
         if (mayGoOn) Deploy(hosts[_random.Next(hosts.Length)], next);
         _world.Loop.Schedule(_random.Between(LongestRestart, LongestPause), Continue);

@@ -14,7 +14,8 @@ namespace Raft.Actors.Reconfiguration;
 /// leader appends one at a time: the next only when the last is committed, and the first only when an entry of its own term is.
 /// </summary>
 internal sealed class MemberChanges(
-    NodeContext node, IRaftState state, LeaderState leader, ILeaderLog log, LeaderTransfer transfer, NodeInspector inspector)
+    NodeContext node, IRaftState state, LeaderState leader, ILeaderLog log, LeaderTransfer transfer, NodeInspector inspector,
+    FeatureSet features)
 {
     /// <summary>How long the leader remembers a node that waits to be added, in election timeouts.</summary>
     private const int NonMemberTimeouts = 10;
@@ -81,7 +82,7 @@ internal sealed class MemberChanges(
         if (members.IsJoint && leader.NeedsFormerVoters(node.Now)) return;
         if (members.IsJoint) Append(MembersPlan.Leave(members));
         else if (!members.IsVoter(node.Id)) transfer.HandOver();
-        else if (leader.FirstCaughtUp(members.Learners, node.Now) is { } learner
+        else if (leader.FirstCaughtUp(members.Learners, node.Now) is { } learner && !IsOlderThanVoters(learner.Node)
             && MembersPlan.Promote(members, learner) is var next && leader.HasQuorum(next, node.Now))
             Append(next);
         else BeginOwnChange();
@@ -92,6 +93,17 @@ internal sealed class MemberChanges(
             MembersRefusal.Undecided,
             $"{node.Id} lost leadership before the change was committed. Check the members, and try again if necessary."),
         node.Parent);
+
+    /// <summary>
+    /// During a rolling upgrade, a planner may move a replica to a process with an earlier release. The group may already use
+    /// what all its voters have, and a voter that halts at that must not replace one that works.
+    /// </summary>
+    private bool IsOlderThanVoters(NodeId learner)
+    {
+        var version = leader.Followers[learner].Features?.Version ?? 0;
+        return node.Settings.IsPlacementOn && version < features.Version
+            && !state.Members.Current.VoterIds.Any(id => id != node.Id && leader.Followers[id].Features?.Version <= version);
+    }
 
     private string? WhyNotNow() =>
         state.CommitIndex < leader.FirstIndexOfTerm || state.Members.History.ChangedAt > state.CommitIndex
