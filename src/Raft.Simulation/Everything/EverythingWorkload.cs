@@ -17,11 +17,12 @@ internal sealed class EverythingWorkload(ActorProgram program) : SlotsWorkload(p
     private const int LostSlots = 1000;
 
     private WorkloadRule _whole = null!;
+    private WorkloadRule _late = null!;
     private Task _backups = Task.CompletedTask;
     private SimulatedNode _applier = null!;
 
     /// <inheritdoc/>
-    public override IEnumerable<WorkloadRule> Rules => [.. base.Rules, _whole];
+    public override IEnumerable<WorkloadRule> Rules => [.. base.Rules, _whole, _late];
 
     /// <inheritdoc/>
     public override string? Unfinished =>
@@ -32,6 +33,7 @@ internal sealed class EverythingWorkload(ActorProgram program) : SlotsWorkload(p
     {
         base.Begin(group);
         _whole = new WorkloadRule("backups have each slot once", group, "docs/design/slots.md");
+        _late = new WorkloadRule("late requests move no slots", group, "docs/design/slots.md");
         if (group.Number == 0) _backups = new BackupOperator(group.World, OnBackup).RunAsync();
     }
 
@@ -50,10 +52,14 @@ internal sealed class EverythingWorkload(ActorProgram program) : SlotsWorkload(p
         var (steps, target) = (Growth.StepsOf(process), group.World.Groups.Count - 1);
         var source = group.Number % target;
         var slots = await steps.ReadAsync(source, default).ConfigureAwait(false);
-        var begin = new BeginHandoff { Moves = slots.Moves, Target = target, Slots = LostSlots };
+        var begin = new BeginHandoff { Moves = slots.Moves - 1, Target = target, Slots = LostSlots };
         begin.TargetFormat = (await steps.ReadAsync(target, default).ConfigureAwait(false)).Format;
-        await steps.TakeAsync(source, slots.Version, new MoveStep { Begin = begin }, GroupSlots.Parser, default)
-            .ConfigureAwait(false);
+        Task<GroupSlots> SendAsync() =>
+            steps.TakeAsync(source, slots.Version, new() { Begin = begin }, GroupSlots.Parser, default);
+        if (!_late.Holds((await SendAsync().ConfigureAwait(false)).Moves == slots.Moves))
+            _late.Violated($"group {source} has begun {slots.Moves} moves", "it obeys a request from before the last one");
+        begin.Moves++;
+        await SendAsync().ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
