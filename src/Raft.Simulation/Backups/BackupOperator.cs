@@ -20,6 +20,9 @@ internal sealed class BackupOperator(SimulatedWorld world, Action<IReadOnlyList<
 
     private readonly SeededRandom _random = world.Random("backups");
 
+    /// <summary>Called when all groups are held, before their snapshots are taken.</summary>
+    public Action? OnHeld { get; init; }
+
     /// <summary>Ends with the first backup that succeeds, or is rightly refused, after the clients have stopped.</summary>
     public async Task RunAsync()
     {
@@ -67,6 +70,7 @@ internal sealed class BackupOperator(SimulatedWorld world, Action<IReadOnlyList<
         {
             var drainTime = _random.Between(TimeSpan.Zero, LongestDrain);
             if (!await hold.BeginAsync(drainTime, CancellationToken.None).ConfigureAwait(false)) return false;
+            OnHeld?.Invoke();
             var snapshots = await Task.WhenAll(groups.Select(group => group.TakeSnapshotAsync())).ConfigureAwait(false);
             if (!await hold.HasLastedAsync(CancellationToken.None).ConfigureAwait(false)) return false;
             onBackup(snapshots);

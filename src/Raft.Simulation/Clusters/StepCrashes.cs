@@ -8,6 +8,7 @@ namespace Raft.Simulation.Clusters;
 internal sealed class StepCrashes(SimulatedWorld world)
 {
     private const double Crashing = 0.15;
+    private const double CrashingAgain = 0.005;
 
     private static readonly TimeSpan LongestRestart = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LatestCrash = TimeSpan.FromMilliseconds(10);
@@ -30,7 +31,7 @@ internal sealed class StepCrashes(SimulatedWorld world)
     {
         var down = _random.Between(LatestCrash, LongestRestart);
         if (world.Loop.Now + (2 * down) >= End || node.Host.Process is not { } process) return;
-        if (!_random.Chance(_crashes.ContainsKey(step) ? Crashing * Crashing : Crashing)) return;
+        if (!_random.Chance(_crashes.ContainsKey(step) ? CrashingAgain : Crashing)) return;
         world.Loop.Schedule(_random.Between(TimeSpan.Zero, LatestCrash), () =>
         {
             if (process.IsDead) return;

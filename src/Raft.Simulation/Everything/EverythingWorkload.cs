@@ -14,7 +14,9 @@ namespace Raft.Simulation.Everything;
 /// <param name="program">The actors.</param>
 internal sealed class EverythingWorkload(ActorProgram program) : SlotsWorkload(program), IRecoveredWorkload
 {
-    private const int LostSlots = 1000;
+    private const int MovedSlots = 1000;
+
+    private static readonly TimeSpan BetweenSnapshots = TimeSpan.FromMilliseconds(300);
 
     private WorkloadRule _whole = null!;
     private WorkloadRule _late = null!;
@@ -34,7 +36,7 @@ internal sealed class EverythingWorkload(ActorProgram program) : SlotsWorkload(p
         base.Begin(group);
         _whole = new WorkloadRule("backups have each slot once", group, "docs/design/slots.md");
         _late = new WorkloadRule("late requests move no slots", group, "docs/design/slots.md");
-        if (group.Number == 0) _backups = new BackupOperator(group.World, OnBackup).RunAsync();
+        if (group.Number == 0) _backups = new BackupOperator(group.World, OnBackup) { OnHeld = MoveSoon }.RunAsync();
     }
 
     /// <inheritdoc/>
@@ -49,17 +51,10 @@ internal sealed class EverythingWorkload(ActorProgram program) : SlotsWorkload(p
     /// <summary>Moves slots to the last group. If that is this one, it will forget their arrival; else their departure.</summary>
     public async Task ChangeAsync(SimulatedGroup group, HostProcess process)
     {
-        var (steps, target) = (Growth.StepsOf(process), group.World.Groups.Count - 1);
-        var source = group.Number % target;
-        var slots = await steps.ReadAsync(source, default).ConfigureAwait(false);
-        var begin = new BeginHandoff { Moves = slots.Moves - 1, Target = target, Slots = LostSlots };
-        begin.TargetFormat = (await steps.ReadAsync(target, default).ConfigureAwait(false)).Format;
-        Task<GroupSlots> SendAsync() =>
-            steps.TakeAsync(source, slots.Version, new() { Begin = begin }, GroupSlots.Parser, default);
-        if (!_late.Holds((await SendAsync().ConfigureAwait(false)).Moves == slots.Moves))
-            _late.Violated($"group {source} has begun {slots.Moves} moves", "it obeys a request from before the last one");
-        begin.Moves++;
-        await SendAsync().ConfigureAwait(false);
+        var source = group.Number % (group.World.Groups.Count - 1);
+        if (!_late.Holds(await MoveAsync(process, source, isLate: true).ConfigureAwait(false) == 0))
+            _late.Violated($"a request to group {source} was planned before its last move", "the group begins a handoff");
+        await MoveAsync(process, source).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
@@ -85,6 +80,24 @@ internal sealed class EverythingWorkload(ActorProgram program) : SlotsWorkload(p
             : before.IsPrepared && !Equals(before.Owners, after.Owners) ? ProtocolStep.SlotsArrived
             : null;
         if (step is { } made) Group.World.Crashes!.After(made, _applier);
+    }
+
+    /// <summary>Few backups meet a move of the mover, so later ones get a request of their own, which must be refused.</summary>
+    private void MoveSoon() => Group.Loop.Schedule(BetweenSnapshots, () =>
+    {
+        if (Growth.IsSpread && Growth.AnyProcess() is { } process) process.Tasks.Post(() => _ = MoveAsync(process, source: 0));
+    });
+
+    /// <summary>Asks a group to give slots to the last one, and returns how many moves it has begun meanwhile.</summary>
+    private async Task<long> MoveAsync(HostProcess process, int source, bool isLate = false)
+    {
+        var (steps, target) = (Growth.StepsOf(process), Group.World.Groups.Count - 1);
+        var before = await steps.ReadAsync(source, default).ConfigureAwait(false);
+        var begin = new BeginHandoff { Moves = before.Moves - (isLate ? 1 : 0), Target = target, Slots = MovedSlots };
+        begin.TargetFormat = (await steps.ReadAsync(target, default).ConfigureAwait(false)).Format;
+        var after = await steps.TakeAsync(source, before.Version, new MoveStep { Begin = begin }, GroupSlots.Parser, default)
+            .ConfigureAwait(false);
+        return after.Moves - before.Moves;
     }
 
     private void OnBackup(IReadOnlyList<ReadOnlyMemory<byte>> snapshots)

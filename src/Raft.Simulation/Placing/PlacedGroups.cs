@@ -1,3 +1,4 @@
+using Raft.Actors.Catalog;
 using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
 using Raft.Simulation.Catalog;
@@ -58,11 +59,11 @@ internal sealed class PlacedGroups : CatalogGroups
         Await(_converges, () => moves() ?? Unsettled(), Quiet);
         if (World.Options.IsWithoutFaults) return;
 
-        var settled = new SettledPlacement(Newest, World.Groups, HasZones);
+        var catalog = Newest;
         SystemGroup.LosesAllRpcs = true;
         foreach (var host in World.Hosts) host.Crash("crash of all nodes");
         foreach (var host in World.Hosts) host.Start("restart while the system group can't elect a leader");
-        Await(_independent, settled.Problem);
+        Await(_independent, () => Outdated(catalog) ?? new SettledPlacement(catalog, World.Groups, HasZones).Problem());
         SystemGroup.LosesAllRpcs = false;
     }
 
@@ -87,6 +88,15 @@ internal sealed class PlacedGroups : CatalogGroups
         SimulatedSettings.Of(world.Hosts.Count, $"{hocon}\nraft {{ group = system, join = on }}"),
         new PlacementWorkload(world.Hosts.Count),
         isOfCatalog: false);
+
+    /// <summary>Names a process whose copy of the catalogue lacks a change of a group; null if there is none.</summary>
+    private string? Outdated(CatalogPage catalog)
+    {
+        static (long?, int) StateOf(CatalogEntry entry) => (entry.Placement?.Version, entry.Hosts.Count);
+        return World.Hosts.Select(ProcessOf).OfType<CatalogProcess>()
+            .Where(one => !one.Context.Follower.Reader.Entries.Select(StateOf).SequenceEqual(catalog.Entries.Select(StateOf)))
+            .Select(process => $"{process} lacks the last change of the catalogue").FirstOrDefault();
+    }
 
     private void OnMembersChanging(SimulatedNode node, ClusterConfiguration after)
     {
