@@ -23,7 +23,7 @@ internal abstract class CatalogGroups
 
     /// <param name="systemGroup">The system group.</param>
     /// <param name="hocon">The settings that the other groups share.</param>
-    /// <param name="faultsEnd">Until when processes hesitate, and requests come late.</param>
+    /// <param name="faultsEnd">Until when processes hesitate or crash after steps, and requests come late.</param>
     protected CatalogGroups(SimulatedGroup systemGroup, string hocon, TimeSpan faultsEnd)
     {
         (SystemGroup, Hocon, _faultsEnd, Random) = (systemGroup, hocon, faultsEnd, systemGroup.World.Random("catalogue"));
@@ -31,6 +31,7 @@ internal abstract class CatalogGroups
         [
             .. systemGroup.Nodes.Select(node => World.Network.Add(node, "reporter", () => ProcessOf(node.Host)!.Reporter)),
         ];
+        World.Crashes = new StepCrashes(World) { End = faultsEnd };
         foreach (var host in World.Hosts) host.FollowCatalog = process => new CatalogProcess(this, process);
     }
 

@@ -114,7 +114,8 @@ internal sealed class Recovery(SimulatedWorld world)
         if (world.RunUntil(_bound, () => world.LiveGroups.All(holds))) return;
         var group = world.LiveGroups.First(group => !holds(group));
         if (!world.IsLoaded && (group.Workload as IHostedWorkload)?.Unfinished is { } left) otherwise += $", and {left}";
-        var violation = new Violation(Name, "liveness: Raft §5.4.3, dissertation §3.9", Fact, $"{otherwise}: {StatesOf(group)}");
+        var violation =
+            new Violation(Name, "liveness: Raft §5.4.3, dissertation §3.9", Fact, $"{otherwise}: {StatesOf(group)}");
         group.Observer.Found(violation);
         throw new ViolationException(violation);
     }

@@ -101,10 +101,11 @@ internal sealed class SimulatedGroup
 
     /// <summary>
     /// Whether a request may wait without a fault because replicas come and go. A client repeats local queries at its nearest
-    /// process, and does not believe a leader that no other process confirms.
+    /// process, and believes a leader only when half of the processes name its cluster.
     /// </summary>
     public bool MayDelay(Request request) => IsOfCatalog
-        && (IsDropped || request.Kind is RequestType.StaleQuery or RequestType.FollowerQuery || Members.Count == 1);
+        && (IsDropped || request.Kind is RequestType.StaleQuery or RequestType.FollowerQuery
+            || 2 * Members.Count < Nodes.Count);
 
     public SimulatedNode NodeOf(NodeId id)
     {

@@ -58,7 +58,7 @@ internal sealed class SimulatedWorld : IDisposable
     /// <summary>The groups that were not dropped, a system group first.</summary>
     public IReadOnlyList<SimulatedGroup> LiveGroups { get; private set; }
 
-    /// <summary>Crashes processes after steps of protocols; null unless groups are placed.</summary>
+    /// <summary>Crashes processes after steps of protocols; null if the run has no catalogue.</summary>
     public StepCrashes? Crashes { get; set; }
 
     public IReadOnlyList<Caller> Callers { get; }

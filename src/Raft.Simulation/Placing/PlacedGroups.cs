@@ -42,7 +42,6 @@ internal sealed class PlacedGroups : CatalogGroups
         _recovered = new WorkloadRule(RunObserver.Recovered, SystemGroup, "docs/design/group-recovery.md");
         foreach (var group in world.Groups)
             group.Committed.OnMembersChanging = (node, after) => OnMembersChanging(group.NodeOf(node), after);
-        world.Crashes = new StepCrashes(world) { End = faultsEnd };
         if (faultsEnd <= LongestOutage) return;
         if (Random.Chance(0.5)) world.Loop.Schedule(Random.Between(TimeSpan.Zero, faultsEnd - LongestOutage), BeginOutage);
         if (Random.Chance(0.5)) world.Loop.Schedule(Random.Between(TimeSpan.Zero, faultsEnd - LongestOutage), StopProcess);

@@ -56,10 +56,11 @@ public sealed class CatalogSimulationTests
             check => Assert.InRange(run.Checks[check], 1, long.MaxValue));
     }
 
-    /// <summary>Here n3 restarts with a catalogue that is older than a drop for which it has deleted its journal.</summary>
+    /// <summary>A node restarts with a catalogue that is older than a drop for which it has deleted its journal.</summary>
     [Fact]
     public void The_deleted_journal_of_a_dropped_group_is_not_reported_as_damaged() =>
-        Assert.Null(new Simulator(Created with { Duration = TimeSpan.FromSeconds(20) }).Run(43).Violation);
+        Assert.Null(new Simulator(Created with { Duration = TimeSpan.FromSeconds(20), Search = SearchStrategy.Targeted })
+            .Run(49).Violation);
 
     [Fact]
     public void Groups_are_not_created_beside_other_groups() => Assert.Equal(
