@@ -99,7 +99,7 @@ public sealed class RaftPlacement
     /// <exception cref="GroupRefusedException">
     /// A lost process answers, another replica of such a group does not, or a process runs an earlier release.
     /// </exception>
-    /// <exception cref="NoAnswerException">This process does not belong to the system group.</exception>
+    /// <exception cref="NoAnswerException">This process has not joined the system group, or not read its catalogue.</exception>
     public async Task<RecoveryPlan> PlanRecoveryAsync(
         IReadOnlyCollection<NodeId> lost, CancellationToken cancellationToken = default)
     {

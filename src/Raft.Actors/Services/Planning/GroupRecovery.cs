@@ -19,10 +19,14 @@ internal sealed class GroupRecovery(PlannerContext context, IRecoveringProcess p
     /// <summary>Finds the groups without a majority, the system group first. It changes nothing.</summary>
     /// <returns>How they continue, and the names of those that have no replica left.</returns>
     /// <exception cref="GroupRefusedException">A recovery would not be safe.</exception>
-    /// <exception cref="NoAnswerException">This process does not belong to the system group.</exception>
+    /// <exception cref="NoAnswerException">This process has not joined the system group, or not read its catalogue.</exception>
     public async Task<(IReadOnlyList<RecoveryChoice> Choices, IReadOnlyList<string> WithoutReplica)> PlanAsync()
     {
         var cluster = await context.GetClusterStatusAsync().ConfigureAwait(false);
+
+        // A process that has just started, or emptied its journal, would find no group to recover.
+        if (cluster.Table is null)
+            throw new NoAnswerException($"{context.Settings.NodeId} has not read the catalogue of groups yet. Try again.");
         foreach (var report in cluster.Reports.Values)
         {
             if (lost.Contains(new NodeId(report.Node)))

@@ -1,4 +1,5 @@
 using Akka.Event;
+using Raft.Actors.Catalog;
 using Raft.Actors.Clients;
 using Raft.Actors.Groups;
 using Raft.Actors.Placement;
@@ -46,6 +47,15 @@ public sealed class GroupRecoveryTests : IDisposable
 
         Assert.Equal(("g", N2, 2, 7), (group.Group, group.Survivor, group.LastTerm.Value, group.LastIndex.Value));
         Assert.Equal(Old, _service.Placement.ClusterId());
+    }
+
+    [Fact]
+    public async Task A_process_that_has_not_read_the_catalogue_makes_no_plan()
+    {
+        var unread = new CatalogFollower(_service, Settings, _service, NoLogger.Instance, _ => { });
+        var placement = new RaftPlacement(new PlannerContext(_service, Settings, unread, NoLogger.Instance), _service);
+
+        await Assert.ThrowsAsync<NoAnswerException>(() => placement.PlanRecoveryAsync([new("n3"), new("n4"), new("n5")]));
     }
 
     [Fact]
