@@ -30,8 +30,11 @@ internal sealed class CatalogReader(
     /// <summary>The groups in the order of their creation, also dropped ones. Thread-safe.</summary>
     public IEnumerable<CatalogEntry> Entries => _entries.Values.OrderBy(entry => entry.Created);
 
+    /// <summary>The index up to which all changes were read. Thread-safe.</summary>
+    public LogIndex ReadTo => new(Volatile.Read(ref _readTo));
+
     /// <summary>Whether the change that a command has made at this index was read. Thread-safe.</summary>
-    public bool HasRead(LogIndex index) => Volatile.Read(ref _readTo) >= index.Value;
+    public bool HasRead(LogIndex index) => ReadTo >= index;
 
     /// <summary>Whether a group is known to be dropped. Thread-safe.</summary>
     public bool IsDropped(long created) =>

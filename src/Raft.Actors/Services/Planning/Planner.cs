@@ -100,9 +100,12 @@ internal sealed class Planner
     /// </summary>
     private async Task SealAsync()
     {
-        if (!_context.Follower.Reader.HasRead(new LogIndex(_sealedAt.Value + 1))) return;
+        // A seal covers only what was committed when it was appended, which may exclude entries just before it.
+        var committed = _context.Follower.Reader.ReadTo;
+        if (committed <= _sealedAt) return;
         var seal = new CatalogCommand { Placement = new PlacementCommand { IsSeal = true } };
-        _sealedAt = (await _context.Follower.Catalog.ProposeAsync(seal).ConfigureAwait(false)).Index;
+        await _context.Follower.Catalog.ProposeAsync(seal).ConfigureAwait(false);
+        _sealedAt = committed;
     }
 
     private bool IsLost(string group, string voter) => _absence[(group, voter)] >= _context.Settings.RebuildAfter;
