@@ -30,7 +30,10 @@ internal sealed class StepCrashes(SimulatedWorld world)
     public void After(ProtocolStep step, NodeMachine node)
     {
         var down = _random.Between(LatestCrash, LongestRestart);
-        if (world.Loop.Now + (2 * down) >= End || node.Host.Process is not { } process) return;
+
+        // Among other faults a backup seldom gets this far, so these steps are hit afterwards, too.
+        var mayBeLate = End > TimeSpan.Zero && step is ProtocolStep.BackupSnapshotTaken or ProtocolStep.BackupPartRead;
+        if ((world.Loop.Now + (2 * down) >= End && !mayBeLate) || node.Host.Process is not { } process) return;
         if (!_random.Chance(_crashes.ContainsKey(step) ? CrashingAgain : Crashing)) return;
         world.Loop.Schedule(_random.Between(TimeSpan.Zero, LatestCrash), () =>
         {

@@ -135,7 +135,7 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
     /// <inheritdoc/>
     public override string Describe(ReadOnlyMemory<byte> command) => Describe(ActorCommand.Parser.ParseFrom(command.Span));
 
-    protected ActorProcess ProcessOf(HostProcess process) => _first._processes.GetValueOrDefault(process)
+    protected virtual ActorProcess ProcessOf(HostProcess process) => _first._processes.GetValueOrDefault(process)
         ?? (_first._processes[process] = new(Group.World, process, Catalog, _waits, services => AddServices(services, process)));
 
     /// <summary>Returns the option <c>Groups</c>.</summary>

@@ -102,7 +102,7 @@ internal class SlotsWorkload(ActorProgram program) : BankWorkload(program)
     /// <inheritdoc/>
     protected override ActorHost Complete(ActorHost host, HostProcess process) => base.Complete(host, process) with
     {
-        Routes = RouterOf(process).Routes,
+        Routes = ProcessOf(process).Router!.Routes,
         NameOfGroup = group => Group.World.Groups[group].Settings.Group.Value,
         MoveLimits = Limits,
         SendHandoff = handoff => _growth.Run(process, () => new HandoffSender(
@@ -128,14 +128,15 @@ internal class SlotsWorkload(ActorProgram program) : BankWorkload(program)
     /// <summary>A step of a move is committed.</summary>
     protected virtual void OnSlotsChanged(GroupSlots before, GroupSlots after) => _growth.OnStep(Group);
 
-    private Router RouterOf(HostProcess process) => ProcessOf(process).Router ??=
-        new Router(Catalog.Groups, group => process.ClientOf(Group.World.Groups[group]), _growth.RetryOptionsOf(process));
-
-    private ActorClient ClientOf(HostProcess process)
+    /// <inheritdoc/>
+    protected override ActorProcess ProcessOf(HostProcess process)
     {
-        RouterOf(process);
-        return ProcessOf(process).Client;
+        var own = base.ProcessOf(process);
+        own.Router ??= new(Catalog.Groups, group => process.ClientOf(Group.World.Groups[group]), _growth.RetryOptionsOf(process));
+        return own;
     }
+
+    private ActorClient ClientOf(HostProcess process) => ProcessOf(process).Client;
 
     private void Continue() => Group.Loop.Schedule(_random.Between(TimeSpan.Zero, LongestPause), () =>
     {

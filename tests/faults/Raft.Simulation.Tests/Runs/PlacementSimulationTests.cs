@@ -40,7 +40,7 @@ public sealed class PlacementSimulationTests
     {
         var report = Everything.Run(new SeedRange(1, 60));
 
-        Assert.Empty(report.Failures.Select(run => $"seed {run.Seed}: {run.Violation}"));
+        Assert.All(report.Failures, run => Assert.Fail($"seed {run.Seed}: {run.Violation}"));
         Assert.Empty(Enum.GetValues<ProtocolStep>().Select(StepCrashes.NameOf).Except(report.Checks.Keys));
     }
 }
