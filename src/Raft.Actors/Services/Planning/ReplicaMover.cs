@@ -68,7 +68,8 @@ internal sealed class ReplicaMover(PlannerContext context, NodeRegistry registry
 
         // The move itself may have filled the receiver. If it were cancelled while it advances, it would begin again and again.
         var isStuck = cluster.Reports.GetValueOrDefault(to)?.Facts.WhyFull is not null && stalled >= context.Inquiries.Timeout;
-        return isStuck || registry.SilenceOf(to) >= context.SilenceTimeout || cluster.Table?.Find(to)?.Stays() != true;
+        var isGone = registry.SilenceOf(to) >= 2 * context.Inquiries.Timeout;
+        return isStuck || isGone || cluster.Table?.Find(to)?.Stays() != true;
     }
 
     private static (long, int?) ProgressOf(ClusterStatus cluster, CatalogEntry entry) =>

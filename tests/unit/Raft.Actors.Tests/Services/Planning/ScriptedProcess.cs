@@ -33,6 +33,8 @@ internal sealed class ScriptedProcess : IPlacedProcess, IRaftClient
     /// <summary>Whether its own catalogue knows of that move, too.</summary>
     public bool IsReceiver { get; init; }
 
+    public bool IsSilent { get; init; }
+
     public string? WhyFull { get; init; }
 
     public int CaughtUpPercent { get; set; }
@@ -119,10 +121,13 @@ internal sealed class ScriptedProcess : IPlacedProcess, IRaftClient
 
     public Task<bool> HasJournalAsync(CatalogEntry entry) => throw new NotSupportedException();
 
-    public Task<ProcessReport?> AskProcessAsync(NodeId node, TimeSpan timeout) => Task.FromResult<ProcessReport?>(new(
+    public Task<ProcessReport?> AskProcessAsync(NodeId node, TimeSpan timeout) => Task.FromResult(
+        IsSilent && node == Settings.NodeId ? null : ReportOf(node));
+
+    public ProcessReport ReportOf(NodeId node) => new(
         node.Value,
         new ProcessFacts("", "", []) { WhyFull = WhyFull },
-        [new("g.1") { Leads = new LeaderReport(1, "c", Others, []) { CaughtUpPercent = CaughtUpPercent } }]));
+        [new("g.1") { Leads = new LeaderReport(1, "c", Others, []) { CaughtUpPercent = CaughtUpPercent } }]);
 
     public void Dispose()
     {
