@@ -61,7 +61,10 @@ public sealed class OnlineRecoveryTests
     public async Task A_survivor_that_has_missed_a_split_gives_its_slots_away_again()
     {
         await using var fleet = new Fleet { Tills = tills => tills.MaxGroups = 2 };
-        int[] voters = [.. (await StartAsync(fleet)).Groups[0].Voters.Select(NumberOf)];
+        var groups = (await StartAsync(fleet)).Groups;
+
+        // The first one is stopped. It must not lead, because a new leader splits only when it has heard all members.
+        int[] voters = [.. groups[0].Voters.OrderBy(node => groups.Any(group => group.Leader == node)).Select(NumberOf)];
         var other = All.Except(voters).First();
         var slots = fleet.ServicesOf(other).GetRequiredService<ActorSlots>();
         await fleet.StopAsync(voters[0]);
