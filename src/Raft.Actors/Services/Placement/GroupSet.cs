@@ -64,7 +64,8 @@ internal sealed class GroupSet(string name, PlacedGroups placed) : IGroupSet
             {
                 await placed.Context.SendAsync(new PlacementCommand { DropUnformed = unformed.Created }, cancellationToken)
                     .ConfigureAwait(false);
-                throw;
+                throw new NoAnswerException(
+                    $"The group {unformed.Name} has found no leader, because processes are missing. Repeat the call.");
             }
         }
     }
