@@ -15,6 +15,7 @@ internal sealed class StepCrashes(SimulatedWorld world)
 
     private readonly SeededRandom _random = world.Random("crashes after steps");
     private readonly SortedDictionary<ProtocolStep, long> _crashes = [];
+    private bool _wasLate;
 
     /// <summary>When the last process must have restarted.</summary>
     public required TimeSpan End { get; set; }
@@ -31,10 +32,13 @@ internal sealed class StepCrashes(SimulatedWorld world)
     {
         var down = _random.Between(LatestCrash, LongestRestart);
 
-        // Among other faults a backup seldom gets this far, so these steps are hit afterwards, too.
+        // Among other faults a backup seldom gets this far, so these steps are hit afterwards, too. That happens only once,
+        // because the run must then show that a backup succeeds.
         var mayBeLate = End > TimeSpan.Zero && step is ProtocolStep.BackupSnapshotTaken or ProtocolStep.BackupPartRead;
-        if ((world.Loop.Now + (2 * down) >= End && !mayBeLate) || node.Host.Process is not { } process) return;
+        var isLate = world.Loop.Now + (2 * down) >= End;
+        if ((isLate && (!mayBeLate || _wasLate)) || node.Host.Process is not { } process) return;
         if (!_random.Chance(_crashes.ContainsKey(step) ? CrashingAgain : Crashing)) return;
+        _wasLate |= isLate;
         world.Loop.Schedule(_random.Between(TimeSpan.Zero, LatestCrash), () =>
         {
             if (process.IsDead) return;

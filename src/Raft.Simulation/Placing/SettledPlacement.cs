@@ -43,7 +43,7 @@ internal sealed class SettledPlacement(CatalogPage catalog, IReadOnlyList<Simula
             if (isVoter && node.View is not { HasLostData: false, State: { IsRunning: true, Leader: not null } })
                 return $"{where}, but {node} does not serve it: {Recovery.StatesOf(group)}";
             if (!isVoter && (node.IsOccupied || node.Disk.Rows > 1 || listed.IsHostedBy(node.View.Id)))
-                return $"{where}, but {node} runs it or has data of it";
+                return $"{where}, but {node} {(node.IsOccupied ? "runs it" : $"is listed or has {node.Disk.Rows} rows of it")}";
         }
 
         return null;
