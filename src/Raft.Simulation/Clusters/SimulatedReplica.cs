@@ -27,9 +27,9 @@ internal sealed class SimulatedReplica(SimulatedGroup group, RaftSettings settin
     public bool IsDispensable => !IsDamaged
         && (Group.IsDropped || Disk is { Rows: 0, IsIdle: true }
             || (Group.Committed.Members is
-                {
-                    VoterIds.Length: >= VotersThatSurviveALoss, OutgoingIds.Length: 0 or >= VotersThatSurviveALoss,
-                } members
+            {
+                VoterIds.Length: >= VotersThatSurviveALoss, OutgoingIds.Length: 0 or >= VotersThatSurviveALoss,
+            } members
                 && members.All.Select(member => Group.NodeOf(member.Node)).All(other => other == this
                     || other is { IsDamaged: false, MarkedLoss: null, View: { HasLostData: false, Disk.Cluster: not null } })));
 

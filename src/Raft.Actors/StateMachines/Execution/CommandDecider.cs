@@ -51,7 +51,8 @@ internal sealed class CommandDecider(Capabilities machine, IActorRef replyAs, Ra
             case BeginDeciding begin: _term = new DecidingTerm(_deciding!, _state, _turns, settings, begin); return true;
             case MemberReports members: _term!.OnReports(members); return true;
             case EndDeciding: EndTerm(); return true;
-            case BeginLeaderTasks begin: _leaderTasks =
+            case BeginLeaderTasks begin:
+                _leaderTasks =
                 new LeaderTaskTerm(machine.Leading!.Lead, _context, _state, _turns, settings, begin); return true;
             case EndLeaderTasks: OnEndLeaderTasks(); return true;
             case SnapshotTaken taken: OnSnapshotTaken(taken.Index); return true;
