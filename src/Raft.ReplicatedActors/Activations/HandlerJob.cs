@@ -149,6 +149,9 @@ internal abstract class HandlerJob(
         return null;
     }
 
+    /// <summary>Whether the handler has used too much stack, which is likely to end this process.</summary>
+    public bool IsTooDeep { get; set; }
+
     /// <summary>Ends the job as a failure instead of running it. For a runner.</summary>
     /// <param name="why">A sentence for the caller.</param>
     public void Fail(string why) => Return(new Handled(Outcomes.Failed(why)), _given);

@@ -86,8 +86,10 @@ internal sealed class MessageKeeper(ActorStore store, Decider decider)
             return kept;
         }
 
+        // Each further attempt of an endless recursion would end another process.
         var policy = job.Kind.Retry;
-        if (++kept.Failures >= policy.MaxAttempts) kept.Status = InboxStatus.Parked;
+        kept.EndsProcess = job.IsTooDeep;
+        if (++kept.Failures >= policy.MaxAttempts || job.IsTooDeep) kept.Status = InboxStatus.Parked;
         else (kept.Status, kept.Due) = (InboxStatus.Retrying, now + (long)policy.DelayAfter(kept.Failures).TotalMilliseconds);
         return kept.Status == InboxStatus.Parked && !policy.Parks ? null : kept;
     }

@@ -70,6 +70,7 @@ internal sealed class HandlerWork(WorkerRunner runner, HandlerJob job) : Synchro
     {
         var why = $"{job.Call.Kind} used more than {WorkerStack.Limit >> 20} MiB of stack for {job.Call.Type}, probably in an "
             + "endless recursion; its state is unchanged.";
+        job.IsTooDeep = true;
         job.Abandon(why);
         job.Scheduler.OnFailure(new InsufficientExecutionStackException(why), job.Key);
     }

@@ -25,13 +25,13 @@ public sealed class DefectTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
-    public async Task An_endless_recursion_fails_its_message_and_ends_one_process_once()
+    public async Task An_endless_recursion_parks_its_message_and_ends_one_process_once()
     {
-        await Eventually.TrueAsync(async () => await SendAsync("recursion") == 1 && _endings > 0);
+        await Eventually.TrueAsync(async () => await SendAsync("recursion") == 0 && _endings > 0);
         await RestartAllAsync();
 
+        await Eventually.TrueAsync(async () => await SendAsync("recursion?discards=true") == 1);
         Assert.Equal((1, 1), (_endings, Count("runs recursion")));
-        Assert.Equal(1, await SendAsync("nothing"));
     }
 
     [Theory]
@@ -46,7 +46,7 @@ public sealed class DefectTests(ITestOutputHelper output) : IDisposable
         await Eventually.TrueAsync(() => Supervise() && Count("The message is kept") > before && Count("runs nothing") > 0);
 
         Assert.Equal((2, 2), (_endings, Count($"runs {defect}")));
-        Assert.Equal(0, await SendAsync("nothing"));
+        Assert.Equal(0, await SendAsync(defect));
     }
 
     private int Count(string text) => Notes.Count(line => line.Contains(text, StringComparison.Ordinal));

@@ -12,6 +12,7 @@ using Raft.Actors.Remote;
 using Raft.Actors.Sqlite;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Hosting;
+using Raft.ReplicatedActors.Inspection;
 
 namespace Bank.Tests;
 
@@ -62,11 +63,14 @@ internal static class DefectiveService
     }
 
     /// <summary>Has a message with a defect sent, once, and answers with the number of those that came back.</summary>
-    private static async Task<IResult> SendAsync(string defect, IActorClient actors)
+    private static async Task<IResult> SendAsync(string defect, bool? discards, IActorClient actors, ActorInspector inspector)
     {
         try
         {
-            var sender = actors.Get<Defective>("sender");
+            if (discards == true) await inspector.Messages.DiscardAllAsync(new() { Status = FailedMessageStatus.Parked });
+
+            // Each defect has its own sender, whose later messages would wait behind it.
+            var sender = actors.Get<Defective>($"sender of {defect}");
             await sender.TellAsync(new Send(defect), new IdempotencyKey(defect));
             return Results.Ok(await sender.AskAsync(new GetReturned()));
         }

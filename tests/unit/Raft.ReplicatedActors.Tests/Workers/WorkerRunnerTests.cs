@@ -156,6 +156,7 @@ public sealed class WorkerRunnerTests : IDisposable
         });
 
         Assert.StartsWith("Doer used more than 16 MiB of stack for DoLater", (await job.Ended).Failed, StringComparison.Ordinal);
+        Assert.True(job.IsTooDeep);
         Assert.StartsWith("The handler of DoLater in Doer/a", await _ended.Task.WaitAsync(Patience), StringComparison.Ordinal);
     }
 
