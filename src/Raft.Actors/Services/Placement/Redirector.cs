@@ -55,7 +55,7 @@ internal sealed class Redirector(string name, NodeId self, IGroupRoutes routes)
         }
         catch (RequestRefusedException e)
         {
-            reply = new RequestRefused(query.RequestId, e.Message);
+            reply = new RequestRefused(query.RequestId, e.Message, e.Redirect) { Code = e.Code };
         }
         catch (Exception e) when (e is RaftClientException or ObjectDisposedException)
         {
