@@ -52,8 +52,8 @@ internal sealed class CommandDecider(Capabilities machine, IActorRef replyAs, Ra
             case MemberReports members: _term!.OnReports(members); return true;
             case EndDeciding: EndTerm(); return true;
             case BeginLeaderTasks begin:
-                _leaderTasks =
-                new LeaderTaskTerm(machine.Leading!.Lead, _context, _state, _turns, settings, begin); return true;
+                _leaderTasks = new LeaderTaskTerm(machine.Leading!.Lead, _context, _state, _turns, settings, begin);
+                return true;
             case EndLeaderTasks: OnEndLeaderTasks(); return true;
             case SnapshotTaken taken: OnSnapshotTaken(taken.Index); return true;
             case SnapshotRefused: _turns.Schedule(settings.SnapshotRetryPause, RequestSnapshot); return true;
