@@ -23,7 +23,7 @@ internal static class SimulationArrows
         ("Banking", ["Engine", "Network", "Faults", "Workloads", "Checks", "Clusters", "Handlers"]),
         ("Moving", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers", "Banking"]),
         ("Backups", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers"]),
-        ("Everything", ["Workloads", "Banking", "Checks", "Clusters", "Handlers", "Moving", "Backups"]),
+        ("Everything", ["Engine", "Workloads", "Banking", "Checks", "Clusters", "Handlers", "Moving", "Backups"]),
         (Arrows.Root,
         [
             "Engine", "Traces", "Faults", "Workloads", "Checks", "Clusters", "Attacks", "Catalog", "Handlers", "Banking",
