@@ -21,6 +21,9 @@ internal sealed record ActorHost
     /// <summary>Whether a handler can end the process, so that the attempts of repeated commands go to the log.</summary>
     public bool NotesAttempts { get; init; }
 
+    /// <summary>Sends a command to the group, which may get lost. It does not block, and is called from any thread.</summary>
+    public Action<ActorCommand> Report { get; init; } = _ => { };
+
     public ILogger Log { get; init; } = NullLogger.Instance;
 
     /// <summary>The name of the group, for the log.</summary>

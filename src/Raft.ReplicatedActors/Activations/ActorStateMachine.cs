@@ -122,9 +122,10 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         var other => other?.Move?.Prepare is { IsTarget: true },
     };
 
-    /// <summary>The callers of slots that are under way wait for the steps of their move.</summary>
-    public bool IsAwaited(ReadOnlyMemory<byte> command) =>
-        Entries.ParseCommand(command) is { Call.Chain.Count: > 0 } or { Move.Part: not null } or { Move.Finish: not null };
+    /// <summary>Commands wait for the calls of their handlers, the steps of a move, and reports about attempts.</summary>
+    public bool IsAwaited(ReadOnlyMemory<byte> command) => Entries.ParseCommand(command)
+        is { Call.Chain.Count: > 0 } or { Move.Part: not null } or { Move.Finish: not null } or { HasEnded: true }
+        or { Survived: not null };
 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Apply(CommandContext context, ReadOnlyMemory<byte> command)
@@ -350,6 +351,10 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
             case ActorCommand.CommandOneofCase.Ended when _store.LogsDecisions:
                 _store.Attempts.OnEnded(command.Ended);
                 _term?.Decider.CrashLoopGuard.OnNews(command.Ended);
+                break;
+            case ActorCommand.CommandOneofCase.Survived when _store.Format >= Formats.Inboxes:
+                foreach (var id in command.Survived.Ids) _store.Attempts.OnSurvived(id, command.Survived.Term);
+                foreach (var id in command.Survived.Ids) _term?.Decider.CrashLoopGuard.OnNews(id);
                 break;
             case ActorCommand.CommandOneofCase.Fence when _store.LogsDecisions:
                 _store.Calls.OnFence(command.Fence);

@@ -11,7 +11,7 @@ namespace Raft.ReplicatedActors.Activations;
 /// Says whether a command's handler may run. A command that comes again may have ended the previous leader's process, so the log
 /// notes the attempt first; a process that ends within it says so at its next start. A caller then gets a failure. A message or a
 /// reminder is put off instead, because a process may have been killed for another reason, and is parked if it happens again and
-/// again. Used on the turn, for one term.
+/// again. A leader that outlives its term says which attempts were harmless. Used on the turn, for one term.
 /// </summary>
 /// <param name="scheduler">Where the handlers run.</param>
 /// <param name="store">The group's state.</param>
@@ -29,6 +29,9 @@ internal sealed class CrashLoopGuard(
     /// <summary>How many processes a message ends before it is parked, if its group has inboxes.</summary>
     public const int MaxEndings = 3;
 
+    /// <summary>So many fit into a command of 1 KiB.</summary>
+    private const int IdsPerReport = 48;
+
     private const int MaxGraceDoublings = 6;
     private static readonly TimeSpan MaxPause = TimeSpan.FromDays(1);
 
@@ -40,6 +43,8 @@ internal sealed class CrashLoopGuard(
 
     private readonly (TimeSpan Now, TimeSpan LogTime, DateTimeOffset Date) _began =
         (scheduler.Turns.Now, leader.LogTime, store.DateAt(scheduler.Turns.UtcNow));
+
+    private readonly long _term = leader.Term.Value;
 
     /// <summary>The attempts whose entries are under way, and the actors that wait for news of an attempt.</summary>
     private readonly HashSet<Guid> _noting = [];
@@ -62,6 +67,9 @@ internal sealed class CrashLoopGuard(
         if (job.RepeatableId != Guid.Empty) job.AttemptId = job.RepeatableId;
         else if (job.Command?.Identity is { } name) job.AttemptId = new Guid(XxHash128.Hash(Encoding.UTF8.GetBytes(name)));
         if (job.IsMarked && store.Attempts.Find(job.AttemptId) is null) Note(job);
+
+        // A transaction can return while a handler that it has called still runs.
+        if (job.IsMarked && !job.Handler.IsTransaction) job.OnLateReturn = () => ReportSurvived([job.AttemptId]);
     }
 
     /// <summary>Judges the next job of an actor. If it must wait, the actor is woken later.</summary>
@@ -72,7 +80,7 @@ internal sealed class CrashLoopGuard(
         if (scheduler.Host.Runner.RefusalFor(job.Key) is { } refusal) return Reject(job, refusal);
         if (!job.IsMarked) return Verdict.GoOn;
         var attempt = store.Attempts.Find(job.AttemptId);
-        if (attempt?.Term == leader.Term.Value) return Verdict.GoOn;
+        if (attempt?.Term == _term) return Verdict.GoOn;
         if (attempt is null || _noting.Contains(job.AttemptId)) return Begin(job);
         return attempt.HasEnded ? AfterEnding(job, attempt) : AwaitReport(job, attempt);
     }
@@ -81,11 +89,19 @@ internal sealed class CrashLoopGuard(
     public void OnNews(ByteString attempt)
     {
         var id = ReceivedMessages.IdOf(attempt);
-        if (store.Attempts.Find(id) is not { } known || known.Term == leader.Term.Value) _noting.Remove(id);
+        if (store.Attempts.Find(id) is not { } known || known.Term == _term) _noting.Remove(id);
         if (_waiting.Remove(id, out var activation)) wake(activation);
     }
 
-    public void End() => _timer?.Dispose();
+    /// <summary>The term is over. The next leader need not wait for the attempts whose handlers don't run here.</summary>
+    /// <param name="abandoned">The jobs that were started and have not been finished.</param>
+    public void End(IEnumerable<ActorJob> abandoned)
+    {
+        _timer?.Dispose();
+        var noted = store.Attempts.All.Where(one => one.Term == _term).Select(one => ReceivedMessages.IdOf(one.Id));
+        var running = abandoned.Where(job => job is { HasBegun: true, IsAbandoned: true }).Select(job => job.AttemptId);
+        foreach (var ids in noted.Union(_noting.Order()).Except(running).Chunk(IdsPerReport)) ReportSurvived(ids);
+    }
 
     private static bool IsOfCaller(ActorJob job) => job.Command is not null && job.Call.Source.Length == 0;
 
@@ -149,11 +165,19 @@ internal sealed class CrashLoopGuard(
         var attempt = new Attempt
         {
             Id = ActorKey.Bytes(job.AttemptId),
-            Term = leader.Term.Value,
+            Term = _term,
             Date = scheduler.Turns.UtcNow.ToUnixTimeMilliseconds(),
             Program = ProgramOf(job),
         };
         leader.Append(new ActorCommand { Groups = store.Groups, Version = store.Version, Attempt = attempt }.ToByteArray());
+    }
+
+    /// <summary>Thread-safe.</summary>
+    private void ReportSurvived(Guid[] ids)
+    {
+        var report = scheduler.Catalog.NewCommand();
+        report.Survived = new SurvivedAttempts { Term = _term, Ids = { ids.Select(ActorKey.Bytes) } };
+        scheduler.Host.Report(report);
     }
 
     private void WakeAll()

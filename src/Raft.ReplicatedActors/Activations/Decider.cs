@@ -204,9 +204,10 @@ internal sealed class Decider
     {
         _isOver = true;
         _reminders.End();
-        CrashLoopGuard.End();
         Cycles.End();
+        ActorJob[] running = [.. _activations.All.Select(activation => activation.Running).OfType<ActorJob>()];
         foreach (var activation in _activations.All) activation.Abandon("The node is no longer the leader.");
+        CrashLoopGuard.End(running);
         _activations.Clear();
     }
 

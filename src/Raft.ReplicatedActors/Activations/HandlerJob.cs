@@ -54,6 +54,9 @@ internal abstract class HandlerJob(
 
     public bool IsMarked => AttemptId != Guid.Empty;
 
+    /// <summary>Called if the handler returns after the job was abandoned, from any thread.</summary>
+    public Action? OnLateReturn { get; set; }
+
     /// <summary>Whether no caller would learn of a failure.</summary>
     public virtual bool IsDurable => false;
 
@@ -299,6 +302,7 @@ internal abstract class HandlerJob(
         isSound &= instance?.Actor.Unreadable is null;
         if (!isSound) scheduler.End(instance);
         if (isInTime) End(handled, isSound ? instance : null);
+        else OnLateReturn?.Invoke();
     }
 
     private void Cancel()

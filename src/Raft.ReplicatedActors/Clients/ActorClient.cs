@@ -164,6 +164,19 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         return ActorWaits.Parser.ParseFrom((await asked.ConfigureAwait(false)).Answer.Span);
     }
 
+    /// <summary>Sends a command whose loss only costs time.</summary>
+    public async Task ReportAsync(int group, ActorCommand report)
+    {
+        try
+        {
+            await router.ClientOf(group).ProposeAsync(report.ToByteArray(), CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is RaftClientException or ObjectDisposedException)
+        {
+            // The group has no leader, or the process stops.
+        }
+    }
+
     /// <summary>Asks the group that a sender has left, which alone knows for sure, even after a restore.</summary>
     /// <exception cref="ActorRefusedException">It has yet to deliver the effect.</exception>
     private async Task<Outcome> PassAsync(EarlierEffect earlier, CancellationToken cancellationToken)

@@ -44,7 +44,7 @@ internal sealed class HostedActors : IExtension
     public IActorClient GetClient(string? name) => Find(name).Client;
 
     /// <summary>Returns what sends the calls of handlers.</summary>
-    public IActorCalls GetCalls(string name) => Find(name).Client;
+    public ActorClient GetCalls(string name) => Find(name).Client;
 
     /// <inheritdoc cref="GetClient"/>
     public ActorInspector GetInspector(string? name) => Find(name).Inspector;

@@ -96,6 +96,7 @@ public static class ReplicatedActorsExtensions
             Group = group,
             Runner = actors.Runner,
             NotesAttempts = true,
+            Report = report => _ = HostedActors.Get(system).GetCalls(actors.Name).ReportAsync(group, report),
             Log = log,
             Name = actors.NameOf(group),
             OnKept = NewKeptReport(actors, actors.NameOf(group), log),

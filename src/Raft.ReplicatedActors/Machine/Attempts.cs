@@ -33,6 +33,12 @@ internal sealed class Attempts
             Set(new Attempt(attempt) { Endings = attempt.Endings + 1, HasEnded = true });
     }
 
+    /// <summary>Forgets an attempt of a term that did no harm, unless an earlier attempt of its command did.</summary>
+    public void OnSurvived(ByteString id, long term)
+    {
+        if (Find(ReceivedMessages.IdOf(id)) is { Endings: 0 } attempt && attempt.Term == term) Remove(ReceivedMessages.IdOf(id));
+    }
+
     public void Remove(Guid id)
     {
         if (_byId.Remove(id, out var attempt)) _byDate.Remove((attempt.Date, id));

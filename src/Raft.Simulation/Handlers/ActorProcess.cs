@@ -56,8 +56,15 @@ internal sealed class ActorProcess : IActorCalls, IDisposable
     }
 
     /// <summary>Adds the parts of this process to what the options say.</summary>
-    public ActorHost Complete(ActorHost host) =>
-        host with { Runner = _runner, Calls = () => this, Services = _services, Filters = _filters, NotesAttempts = true };
+    public ActorHost Complete(ActorHost host) => host with
+    {
+        Runner = _runner,
+        Calls = () => this,
+        Services = _services,
+        Filters = _filters,
+        NotesAttempts = true,
+        Report = report => Run(() => _ = Client.ReportAsync(host.Group!.Value, report)),
+    };
 
     /// <summary>Runs something in a step of the process.</summary>
     public void Run(Action action) => _runner.Resume(action);

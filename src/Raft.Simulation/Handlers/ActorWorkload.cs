@@ -211,6 +211,7 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
         { VersionUpgrade: not null } => "upgrade the version",
         { Format: > 0 } => "raise the format",
         { RetryWaiting: not null } => "retry the messages that wait for a build",
+        { Survived: not null } => "forget harmless attempts",
         { Start: not null } => "start",
         { Compare: not null } => "compare the replicas",
         { HasFence: true } => "shut out interrupted commands",

@@ -59,6 +59,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
             Services = services?.AddSingleton(_ => Actors!).BuildServiceProvider(validateScopes: true),
             HandlerTimeout = options.HandlerTimeout,
             NotesAttempts = notesAttempts,
+            Report = Reports.Add,
             Log = this,
             OnWouldFail = why => Warnings.Add($"would fail: {why}"),
             OnUnstoredField = Warnings.Add,
@@ -92,6 +93,9 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
     public CallHold Hold => _host.Hold;
 
     public List<Receipt> Receipts { get; } = [];
+
+    /// <summary>What former leaders want to tell the group. A crash loses it, so only a test passes it on.</summary>
+    public List<ActorCommand> Reports { get; } = [];
 
     /// <summary>The handlers that failed.</summary>
     public List<string> Failures { get; } = [];

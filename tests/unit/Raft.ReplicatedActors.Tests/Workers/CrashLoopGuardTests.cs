@@ -1,5 +1,6 @@
 using System.Buffers;
 using Google.Protobuf;
+using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.Clients;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Inspection;
@@ -73,6 +74,63 @@ public sealed class CrashLoopGuardTests : IDisposable
 
         await told;
         Assert.Equal([$"ring {runs}"], await _bank.RungAsync());
+    }
+
+    [Fact]
+    public async Task A_command_runs_at_once_when_the_leader_that_lost_it_says_that_it_has_survived()
+    {
+        var told = await BeginAsync(() => _bank.TellAsync(new Ring("ring")));
+        LoseNotedAttempt();
+        Node.HoldsCommits = false;
+        Node.FailOver();
+        Assert.False(told.IsCompleted);
+
+        await Node.ProposeAsync(Assert.Single(_bank.Reports).ToByteArray());
+
+        Assert.True(told.IsCompletedSuccessfully);
+        Assert.Equal(["ring 0"], await _bank.RungAsync());
+    }
+
+    [Fact]
+    public async Task A_late_report_of_one_leader_says_nothing_about_the_attempt_of_the_next()
+    {
+        var told = await BeginAsync(() => _bank.TellAsync(new Ring("ring")));
+        LoseNotedAttempt();
+        Node.FailOver();
+        _bank.At(30);
+        Node.Commit(1);
+        Node.HoldsCommits = false;
+        Node.FailOver();
+
+        await Node.ProposeAsync(_bank.Reports[0].ToByteArray());
+
+        Assert.False(told.IsCompleted);
+    }
+
+    [Fact]
+    public async Task A_former_leader_reports_a_handler_that_still_runs_only_when_it_has_returned()
+    {
+        var goesOn = new TaskCompletionSource();
+        var services = new ServiceCollection().AddSingleton(goesOn);
+        using var bank = new Bank(options => options.Add<Waiter>(), decides: true, services: services, notesAttempts: true);
+        await bank["a"].TellAsync(new Deposit(1));
+        _ = bank.Actors.Get<Waiter>("a").TellAsync(new Hush());
+        bank.Node.FailOver();
+        bank.Node.FailOver();
+        Assert.Empty(bank.Reports);
+
+        goesOn.SetResult();
+        bank.Node.Run();
+
+        Assert.Single(Assert.Single(bank.Reports).Survived.Ids);
+    }
+
+    [Fact]
+    public void Reports_about_attempts_pass_a_queue_that_is_full_of_commands_which_wait_for_them()
+    {
+        ActorCommand[] reports = [new() { Ended = ActorKey.Bytes(Guid.AllBitsSet) }, new() { Survived = new SurvivedAttempts() }];
+
+        Assert.All(reports, report => Assert.True(_bank.Machine.IsAwaited(report.ToByteArray())));
     }
 
     [Fact]
@@ -234,4 +292,9 @@ public sealed class CrashLoopGuardTests : IDisposable
 
     private async Task ReportEndingAsync() =>
         await Node.ProposeAsync(new ActorCommand { Groups = 1, Version = 1, Ended = Attempts[0].Id }.ToByteArray());
+
+    public sealed class Waiter(TaskCompletionSource goesOn) : ReplicatedActor<AlarmState>
+    {
+        public async Task Handle(Hush hush) => await goesOn.Task;
+    }
 }
