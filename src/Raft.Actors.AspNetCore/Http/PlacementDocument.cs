@@ -72,7 +72,13 @@ internal static class PlacementDocument
     public static RouteDocument Recover => new("recoverGroups", Tag, "Recover the groups without a majority")
     {
         Description = "Carries out a plan of `planRecovery`, while the other groups serve. Acknowledged writes can be lost.",
-        Parameters = [ApiDocument.Path("plan", "The field `plan` of that plan.", "9f2c41d07be3a655"), .. PlanRecovery.Parameters],
+        Parameters =
+        [
+            ApiDocument.Path("plan", "The field `plan` of that plan.", "9f2c41d07be3a655"),
+            .. PlanRecovery.Parameters,
+            ApiDocument.Query("indexFloor", "The recovered groups begin above this index.", ApiDocument.Integer(standard: 0)),
+            ApiDocument.Query("termFloor", "The recovered groups begin above this term.", ApiDocument.Integer(standard: 0)),
+        ],
         Answer = "The groups of the plan have leaders.",
         Problems = new Dictionary<int, string>(PlanRecovery.Problems)
         {

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Routing;
 using Raft.Actors.AspNetCore.Answers;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
+using Raft.Actors.Membership;
 using Raft.Actors.Placement;
 
 namespace Raft.Actors.AspNetCore.Http;
@@ -51,7 +52,10 @@ internal sealed class PlacementRoutes(Func<RaftGroups> groups)
 
     private async Task<IResult> RecoverAsync(string plan, HttpRequest request, CancellationToken cancellationToken)
     {
+        var index = QueryParameters.Number(request, "indexFloor", otherwise: 0, min: 0, HistoryFloor.MaxIndex);
+        var term = QueryParameters.Number(request, "termFloor", otherwise: 0, min: 0, HistoryFloor.MaxTerm);
         var current = await RecoveryOfAsync(request, cancellationToken).ConfigureAwait(false);
+        (current.IndexFloor, current.TermFloor) = (index, term);
         if (RecoveryAnswer.Of(current).Plan != plan)
             throw new GroupRefusedException("The groups have changed since the plan was made. Plan the recovery again.");
         await Placement.RecoverAsync(current, cancellationToken).ConfigureAwait(false);

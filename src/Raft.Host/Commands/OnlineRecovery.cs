@@ -15,6 +15,7 @@ internal sealed class OnlineRecovery
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(10);
 
     private readonly Option<bool> _yes;
+    private readonly FloorOptions _floor;
     private readonly Option<Uri[]> _node = NodeOption.Once();
     private readonly Option<NodeId[]> _lost = NodeNamesOption.Create(
         "--lost",
@@ -22,10 +23,10 @@ internal sealed class OnlineRecovery
         + "without a majority through --node, while the others serve.");
 
     /// <summary>Adds its options to the command, and refuses them together with those of a data folder.</summary>
-    public OnlineRecovery(Command command, Option<bool> yes)
+    public OnlineRecovery(Command command, Option<bool> yes, FloorOptions floor)
     {
-        _yes = yes;
-        Option[] offline = [.. command.Options.Except([yes])];
+        (_yes, _floor) = (yes, floor);
+        Option[] offline = [.. command.Options.Except([yes, floor.Index, floor.Term])];
         command.Add(_lost);
         command.Add(_node);
         command.Validators.Add(result =>
@@ -52,7 +53,9 @@ internal sealed class OnlineRecovery
             if (!parsed.GetValue(_yes)
                 && !await Confirmation.IsGivenAsync(lost, call.Out, cancellationToken).ConfigureAwait(false))
                 throw new CommandFailedException("nothing was changed.");
-            using var request = new HttpRequestMessage(HttpMethod.Post, $"{path}/{plan.Plan}{query}");
+            var (index, term) = _floor.Of(parsed);
+            using var request =
+                new HttpRequestMessage(HttpMethod.Post, $"{path}/{plan.Plan}{query}&indexFloor={index}&termFloor={term}");
             (await call.Api.SendAsync(request, cancellationToken, Timeout).ConfigureAwait(false)).Dispose();
             Terminal.WriteLine(call.Out, "The recovered groups serve, and get more replicas: see raft placement.", Tone.Good);
         }

@@ -43,7 +43,7 @@ internal static class RecoverCommand
             floor.Term,
             abandon,
         };
-        var online = new OnlineRecovery(command, yes);
+        var online = new OnlineRecovery(command, yes, floor);
         command.SetAction((parsed, cancellationToken) =>
         {
             var console = parsed.InvocationConfiguration;

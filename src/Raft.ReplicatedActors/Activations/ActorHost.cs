@@ -59,6 +59,9 @@ internal sealed record ActorHost
     /// <summary>What the process knows of the owners of slots; null if no slots can move.</summary>
     public SlotRoutes? Routes { get; init; }
 
+    /// <summary>Whether the group can trust its slots after so many recoveries.</summary>
+    public Predicate<int> AreSlotsRepaired { get; init; } = _ => true;
+
     /// <summary>Returns the name of one of the first groups; null if no slots can move.</summary>
     public Func<int, string>? NameOfGroup { get; init; }
 

@@ -61,6 +61,13 @@ internal sealed class SlotGate(ActivationScheduler scheduler, ActorStore store)
         return false;
     }
 
+    /// <summary>Has the client wait and send the command again, as for a slot that has yet to arrive.</summary>
+    public static void PutOff(IUndecidedCommand command)
+    {
+        if (command.IsRepeated) command.Overload();
+        else Redirects.Send(new Redirect(), command.Refuse);
+    }
+
     private Redirect Completed(Redirect redirect, IDecidingLeader leader, IUndecidedCommand command, Call call, bool hasBegun)
     {
         redirect.KeepsKeys = leader.KeepsKeysFrom(store.Slots.HandoffAt);

@@ -109,6 +109,8 @@ public static class ReplicatedActorsExtensions
             Hold = actors.HoldOf(group),
             SendHandoff = isPlaced ? handoff => HostedActors.Get(system).SendHandoff(actors.Name, handoff) : null,
             Routes = isPlaced ? actors.Routes : null,
+            AreSlotsRepaired = generation =>
+                !isPlaced || SlotRepair.IsDone(RaftGroups.Get(system).SetOf(actors.Name)!, group, generation),
             NameOfGroup = isPlaced ? actors.NameOf : null,
             Services = services,
             Filters = new ActorFilters(services.GetServices<IActorFilter>),

@@ -22,7 +22,7 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, S
 
     private const int MaxNoteBytes = 250 << 10;
 
-    private (int Groups, int Recoveries) _spreadOver;
+    private (int Groups, int Recoveries, long Note) _spreadOver;
     private TimeSpan _publishedAt;
     private int _asked;
 
@@ -34,6 +34,11 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, S
 
     private int Wanted => SlotPlanner.GroupsWanted(Math.Max(set.Count, steps.Groups), set.Processes, maxGroups);
 
+    private int Recoveries => Enumerable.Range(0, set.Count).Sum(set.GenerationOf);
+
+    /// <summary>A recovered group waits for the repair, so that does not wait for further groups.</summary>
+    private bool NeedsRepair => !Enumerable.Range(0, set.Count).All(g => SlotRepair.IsDone(set, g, set.GenerationOf(g)));
+
     /// <summary>Runs until it is cancelled. While nothing changes it asks no group, so they can hibernate.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -41,8 +46,8 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, S
         {
             try
             {
-                if (Wanted is var groups && groups > steps.Groups && (groups, set.Recoveries) != _spreadOver)
-                    await SpreadAsync(groups, cancellationToken).ConfigureAwait(false);
+                if (Wanted is var groups && groups > steps.Groups && (groups, Recoveries, set.Note.Version) != _spreadOver)
+                    await SpreadAsync(NeedsRepair ? set.Count : groups, cancellationToken).ConfigureAwait(false);
             }
             catch (Exception e) when (e is RaftClientException or RaftGroupException)
             {
@@ -57,8 +62,8 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, S
     private async Task SpreadAsync(int groups, CancellationToken cancellationToken)
     {
         _asked = -1;
-        var recoveries = set.Recoveries;
         await set.GrowAsync(groups, cancellationToken).ConfigureAwait(false);
+        var (note, generations) = (set.Note.Version, Enumerable.Range(0, groups).Select(set.GenerationOf).ToArray());
         var census = await SlotCensus.TakeAsync(steps, groups, cancellationToken).ConfigureAwait(false);
         if (census.Groups[0].Version == 0) return;
 
@@ -68,6 +73,8 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, S
                 .ConfigureAwait(false);
 
         if (!await RepairAsync(census, cancellationToken).ConfigureAwait(false)) return;
+        _asked = -1;
+        await ChangeNoteAsync(old => Compared(old, generations), cancellationToken).ConfigureAwait(false);
         var hasMoved = false;
         while (SlotPlanner.Next(census.Counts) is { } move)
         {
@@ -78,8 +85,15 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, S
         }
 
         await PublishAsync(census, groups, cancellationToken).ConfigureAwait(false);
-        _spreadOver = (groups, recoveries);
+        _spreadOver = (groups, generations.Sum(), note);
         if (hasMoved) OnSpread(groups);
+    }
+
+    private static SlotsNote Compared(SlotsNote note, int[] generations)
+    {
+        note.Generations.Clear();
+        note.Generations.Add(generations);
+        return note;
     }
 
     /// <summary>Takes the next step that a recovery has lost, unless a handoff is under way.</summary>
@@ -126,7 +140,7 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, S
         (_asked, _publishedAt) = (-1, time.Clock());
         var note = new SlotsNote { Owners = census.ToMap(shortest: 1).ToRuns(), SpreadOver = spreadOver };
         for (var shortest = 2; note.CalculateSize() > MaxNoteBytes; shortest *= 2) note.Owners = census.ToMap(shortest).ToRuns();
-        return ChangeNoteAsync(_ => note, cancellationToken);
+        return ChangeNoteAsync(old => new SlotsNote(note) { Generations = { old.Generations } }, cancellationToken);
     }
 
     private async Task ReportAsync(string obstacle, CancellationToken cancellationToken)

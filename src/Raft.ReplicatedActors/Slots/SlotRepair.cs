@@ -1,14 +1,23 @@
 using Google.Protobuf;
+using Raft.Actors.Placement;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Slots;
 
 /// <summary>
 /// Repeats the steps of moves that a recovered group lacks, so that each slot has one owner again. The groups may have answered
-/// at different times: a step that was not missing after all changes nothing (docs/design/group-recovery.md). Pure.
+/// at different times: a step that was not missing after all changes nothing (docs/design/group-recovery.md).
 /// </summary>
 internal static class SlotRepair
 {
+    /// <summary>Returns whether a group can trust its slots: it has never given any away, or they were compared since.</summary>
+    /// <param name="set">The groups. Without processes, this process has not read the note yet.</param>
+    /// <param name="group">The group's number.</param>
+    /// <param name="generation">How often it was recovered.</param>
+    public static bool IsDone(IGroupSet set, int group, int generation) => generation == 0
+        || (set.Processes > 0 && SlotsNote.Parser.ParseFrom(set.Note.Bytes.Span).Generations is var compared
+            && (group >= compared.Count || compared[group] >= generation));
+
     /// <summary>Returns the next step, and the group that takes it; null if none is missing.</summary>
     /// <param name="firstGroups">The number of first groups.</param>
     /// <param name="groups">The slots of each group. None has a handoff under way.</param>

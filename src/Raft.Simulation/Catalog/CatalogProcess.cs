@@ -33,6 +33,7 @@ internal sealed class CatalogProcess : Machine, IPlacedProcess, IRecoveringProce
     private readonly Dictionary<string, CatalogEntry> _entries = [];
     private readonly Dictionary<SimulatedGroup, Redirector> _redirectors = [];
     private readonly Dictionary<SimulatedGroup, OwnCluster> _clusters = [];
+    private readonly CampaignGate? _campaigns;
     private CancellationTokenSource? _leads;
     private bool _isLeaving;
 
@@ -41,16 +42,18 @@ internal sealed class CatalogProcess : Machine, IPlacedProcess, IRecoveringProce
     {
         (_groups, _process, Process) = (groups, process, process);
         var client = process.ClientOf(groups.SystemGroup);
-        var reconciler = new ReplicaReconciler(this, Settings, client, NoLogger.Instance, OnChanged);
+        _campaigns = Settings.IsPlacementOn ? new CampaignGate() : null;
+        var reconciler = new ReplicaReconciler(this, Settings, client, NoLogger.Instance, OnChanged) { Campaigns = _campaigns };
         Context = new PlannerContext(this, Settings, reconciler.Follower, NoLogger.Instance);
         _reporter = new ProcessReporter(this, Settings, reconciler);
         var recovery = new SystemGroupRecovery(Context, this);
         Reporter = new Receiver(groups.Reporters[Number], (message, planner) =>
         {
-            if (message is RecoverSystemGroup request) recovery.OnRequest(request.Cluster);
+            if (message is RecoverSystemGroup request) recovery.OnRequest(request);
             else Tasks.Post(() => _ = ReportAsync(planner));
         });
         if (Settings.IsPlacementOn) Tasks.Post(() => _ = recovery.RunAsync());
+        if (_campaigns is not null) Tasks.Post(() => _ = _campaigns.OpenAsync(Context));
         Tasks.Post(() => _ = reconciler.RunAsync());
     }
 
@@ -177,9 +180,9 @@ internal sealed class CatalogProcess : Machine, IPlacedProcess, IRecoveringProce
             ? ProcessReport.Read(reported.Report.ToArray(), node)
             : null;
 
-    public void RequestRecovery(NodeId survivor, ClusterId cluster)
+    public void RequestRecovery(NodeId survivor, RecoverSystemGroup request)
     {
-        _ = AskAsync(ReporterOf(survivor), new RecoverSystemGroup(cluster), Settings.HeartbeatInterval);
+        _ = AskAsync(ReporterOf(survivor), request, Settings.HeartbeatInterval);
         After(ProtocolStep.SystemRecoveryRequested);
     }
 
@@ -188,6 +191,9 @@ internal sealed class CatalogProcess : Machine, IPlacedProcess, IRecoveringProce
     public Task RejoinAsync(ClusterId cluster) => RestartSystemNodeAsync(cluster, recovery: null);
 
     public OwnCluster ClusterOf(SimulatedGroup group) => _clusters.GetValueOrDefault(group) ?? (_clusters[group] = new());
+
+    public bool MayCampaign(SimulatedGroup group, ClusterId cluster) =>
+        group.IsOfCatalog || _campaigns?.Allows(group.Settings.Group, cluster) != false;
 
     public void Redirect(SimulatedGroup group, object message, IActorRef requester, IActorRef supervisor)
     {

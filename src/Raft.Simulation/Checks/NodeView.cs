@@ -59,6 +59,9 @@ internal sealed class NodeView(NodeId id, Func<RaftLog>? wholeLog = null)
     /// </summary>
     public bool MayAvoidLeading { get; internal set; }
 
+    /// <summary>When its process last kept it from campaigning, because a recovery may have replaced its cluster.</summary>
+    internal TimeSpan HeldBackAt { get; set; }
+
     /// <summary>Its shortest election timeout; null if it is that of <see cref="ClusterView.Settings"/>.</summary>
     public TimeSpan? ElectionTimeoutMin { get; internal init; }
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Raft.Actors.Clients;
+using Raft.Actors.Protocol;
 
 namespace Raft.Simulation.Clusters;
 
@@ -14,6 +15,9 @@ internal interface ICatalogProcess
 
     /// <summary>Returns the cluster that those clients believe.</summary>
     OwnCluster ClusterOf(SimulatedGroup group);
+
+    /// <summary>Returns whether its node of the system group may campaign. Other nodes get that with their settings.</summary>
+    bool MayCampaign(SimulatedGroup group, ClusterId cluster);
 
     /// <summary>Answers a message for a group of which the process has no replica.</summary>
     void Redirect(SimulatedGroup group, object message, IActorRef requester, IActorRef supervisor);

@@ -112,6 +112,11 @@ internal sealed class Recovery(SimulatedWorld world)
     private void Await(Func<SimulatedGroup, bool> holds, string otherwise)
     {
         if (world.RunUntil(_bound, () => world.LiveGroups.All(holds))) return;
+
+        // A backup can be hit by one crash after the other faults, and the time counts from the last one.
+        if (world.Crashes?.LastRestart + RecoveryBound is { } later && later > _bound
+            && world.RunUntil(_bound = later, () => world.LiveGroups.All(holds)))
+            return;
         var group = world.LiveGroups.First(group => !holds(group));
         if (!world.IsLoaded && (group.Workload as IHostedWorkload)?.Unfinished is { } left) otherwise += $", and {left}";
         var violation =

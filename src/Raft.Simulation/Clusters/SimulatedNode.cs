@@ -155,7 +155,14 @@ internal class SimulatedNode : NodeMachine, IDiskObserver
     protected override RaftSettings OnStarting()
     {
         _incarnations++;
-        return _loss is null ? Settings : Settings.With(_loss);
+        return (_loss is null ? Settings : Settings.With(_loss)).CampaigningIf(MayCampaign);
+    }
+
+    private bool MayCampaign(ClusterId cluster)
+    {
+        if (Settings.Attached.MayCampaign(cluster) && Host.Process?.Catalog?.MayCampaign(Group, cluster) != false) return true;
+        View.HeldBackAt = Group.Loop.Now;
+        return false;
     }
 
     protected override void OnStopped()

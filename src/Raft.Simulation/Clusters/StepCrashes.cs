@@ -20,6 +20,9 @@ internal sealed class StepCrashes(SimulatedWorld world)
     /// <summary>When the last process must have restarted.</summary>
     public required TimeSpan End { get; set; }
 
+    /// <summary>When the process of the last crash starts again.</summary>
+    public TimeSpan LastRestart { get; private set; }
+
     public IEnumerable<KeyValuePair<string, long>> Counts =>
         _crashes.Select(step => KeyValuePair.Create(NameOf(step.Key), step.Value));
 
@@ -43,6 +46,7 @@ internal sealed class StepCrashes(SimulatedWorld world)
         {
             if (process.IsDead) return;
             _crashes[step] = _crashes.GetValueOrDefault(step) + 1;
+            LastRestart = world.Loop.Now + down;
             world.OnFault(new Fault(FaultKind.Crash, world.Loop.Now, down, [node.Number], 0));
             node.Host.Crash($"crash after the step {step}");
             world.Loop.Schedule(down, () => node.Host.Start("restart"));

@@ -1,8 +1,11 @@
+using Google.Protobuf;
+using Raft.Actors.Clients;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Slots;
 using Raft.Simulation.Backups;
+using Raft.Simulation.Banking;
 using Raft.Simulation.Checks;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Handlers;
@@ -22,6 +25,7 @@ internal sealed class EverythingWorkload(ActorProgram program) : SlotsWorkload(p
     private WorkloadRule _late = null!;
     private Task _backups = Task.CompletedTask;
     private SimulatedNode _applier = null!;
+    private string? _outdated;
 
     /// <inheritdoc/>
     public override IEnumerable<WorkloadRule> Rules => [.. base.Rules, _whole, _late];
@@ -58,17 +62,35 @@ internal sealed class EverythingWorkload(ActorProgram program) : SlotsWorkload(p
     }
 
     /// <inheritdoc/>
-    public Task ContinueAsync(SimulatedGroup group, HostProcess process)
+    public async Task ContinueAsync(SimulatedGroup group, HostProcess process)
     {
         Growth.OnRecovered();
-        return Growth.StepsOf(process).ReadAsync(group.Number, default);
+        var last = group.World.Groups.Count - 1;
+        var census = await SlotCensus.TakeAsync(Growth.StepsOf(process), last + 1, default).ConfigureAwait(false);
+        var (own, theirs) = (SlotMap.Of(census.Groups[group.Number].Owners), SlotMap.Of(census.Groups[last].Owners));
+        bool IsInBoth(int slot) => group.Number < last && own.OwnerOf(slot) == group.Number && theirs.OwnerOf(slot) == last;
+        var names = Enumerable.Range(0, MovedSlots).Select(number => $"moved{number}");
+        if (names.FirstOrDefault(name => IsInBoth(Catalog.SlotOf(nameof(Account), name))) is not { } moved) return;
+
+        // A caller whose route is as outdated as the survivor.
+        var command = Catalog.NewCommand();
+        command.Call = new Call { Kind = nameof(Account), Name = moved, Type = "Unknown" };
+        try
+        {
+            await process.ClientOf(group).ProposeAsync(command.ToByteArray()).ConfigureAwait(false);
+            _outdated = $"group {group.Number} has answered a command for {moved}, which has moved to group {last}";
+        }
+        catch (RequestRefusedException)
+        {
+            // The caller is told to wait, or where the actor is.
+        }
     }
 
     /// <inheritdoc/>
     public string? ProblemOf(SimulatedGroup group)
     {
         var newest = group.World.Groups.Select(each => each.Nodes.MaxBy(node => node.View.State.LastApplied)!.View.Machine!);
-        return ProblemOf(newest.Select(machine => ActorsOf(((ObservedStateMachine)machine).Inner).Slots));
+        return _outdated ?? ProblemOf(newest.Select(machine => ActorsOf(((ObservedStateMachine)machine).Inner).Slots));
     }
 
     /// <inheritdoc/>

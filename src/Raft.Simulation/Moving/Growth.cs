@@ -24,6 +24,7 @@ internal sealed class Growth
     private readonly int _firstGroups;
     private readonly List<Task> _tasks = [];
     private HostProcess? _planner;
+    private bool _isRecovered;
 
     public Growth(SimulatedWorld world, int firstGroups)
     {
@@ -46,6 +47,8 @@ internal sealed class Growth
             await process.Tasks.PauseAsync(time).ConfigureAwait(false);
             stop.ThrowIfCancellationRequested();
         });
+
+    public SimulatedGroupSet SetOf(HostProcess process) => new(process, _world, _set);
 
     public MoveSteps StepsOf(HostProcess process) => new(_firstGroups, group => process.ClientOf(_world.Groups[group]));
 
@@ -73,7 +76,7 @@ internal sealed class Growth
     /// <summary>A group was recovered, so from now on there is always a mover.</summary>
     public void OnRecovered()
     {
-        _set.Recoveries++;
+        _isRecovered = true;
         Continue();
     }
 
@@ -86,10 +89,10 @@ internal sealed class Growth
         if ((_planner is not { IsDead: false } || _random.Chance(0.2)) && AnyProcess() is { } next && next != _planner)
         {
             _planner = next;
-            var set = new SimulatedGroupSet(next, _world, _set);
+            var set = SetOf(next);
             Run(next, () => new SlotMover(set, StepsOf(next), _world.Groups.Count, RetryOptionsOf(next)).RunAsync(default));
         }
 
-        if (!IsSpread || _set.Recoveries > 0) Continue();
+        if (!IsSpread || _isRecovered) Continue();
     });
 }

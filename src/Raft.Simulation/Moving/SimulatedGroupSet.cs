@@ -1,5 +1,6 @@
 using Raft.Actors.Clients;
 using Raft.Actors.Placement;
+using Raft.Actors.Protocol;
 using Raft.Simulation.Clusters;
 
 namespace Raft.Simulation.Moving;
@@ -16,11 +17,11 @@ internal sealed class SimulatedGroupSet(HostProcess process, SimulatedWorld worl
 
     public int Processes => shared.Processes;
 
-    public int Recoveries => shared.Recoveries;
-
     public SetNote Note => shared.Note;
 
     public IRaftClient ClientOf(int number) => process.ClientOf(world.Groups[number]);
+
+    public int GenerationOf(int number) => process.Catalog?.ClusterOf(world.Groups[number]).Id?.Generation() ?? 0;
 
     public Task GrowAsync(int count, CancellationToken cancellationToken)
     {
@@ -47,8 +48,6 @@ internal sealed class SharedSet
     public int Count { get; set; }
 
     public int Processes { get; set; }
-
-    public int Recoveries { get; set; }
 
     public SetNote Note { get; set; }
 }

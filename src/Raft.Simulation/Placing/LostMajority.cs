@@ -4,6 +4,7 @@ using Raft.Actors.Planning;
 using Raft.Actors.Protocol;
 using Raft.Simulation.Catalog;
 using Raft.Simulation.Clusters;
+using Raft.Simulation.Network;
 
 namespace Raft.Simulation.Placing;
 
@@ -16,6 +17,9 @@ namespace Raft.Simulation.Placing;
 internal sealed class LostMajority(PlacedGroups groups, WorkloadRule rule)
 {
     private static readonly TimeSpan LatestReturn = TimeSpan.FromSeconds(3);
+
+    /// <summary>Longer than an election, and shorter than the time for which a process waits for another one.</summary>
+    private static readonly TimeSpan SlowAnswer = TimeSpan.FromMilliseconds(1200);
 
     private SimulatedWorld World => groups.World;
 
@@ -36,6 +40,15 @@ internal sealed class LostMajority(PlacedGroups groups, WorkloadRule rule)
         World.Crashes!.End = TimeSpan.MaxValue;
         Repeat(process => RecoverAsync((CatalogProcess)process.Catalog!, names), "the recovery does not end");
         Repeat(process => workload.ContinueAsync(victim, process), "the recovered group does not serve");
+        Return(lost, victim.Nodes.Except(lost));
+        groups.Await(rule, () => groups.Unsettled() ?? Divided() ?? workload.ProblemOf(victim), LatestReturn);
+    }
+
+    /// <summary>The lost processes hear each other sooner than they hear the others.</summary>
+    private void Return(SimulatedNode[] lost, IEnumerable<SimulatedNode> others)
+    {
+        Link[] links = [.. others.SelectMany(_ => lost, (from, to) => World.Network[from, to])];
+        foreach (var link in links) link.Slowness += SlowAnswer;
         foreach (var host in lost.Select(node => node.Host))
         {
             World.RunUntil(World.Loop.Now + (groups.Random.Next(2) * groups.Random.Between(TimeSpan.Zero, LatestReturn)));
@@ -44,8 +57,14 @@ internal sealed class LostMajority(PlacedGroups groups, WorkloadRule rule)
             host.Start("return of a lost process");
         }
 
-        groups.Await(rule, () => groups.Unsettled() ?? Divided() ?? workload.ProblemOf(victim), LatestReturn);
+        if (!rule.Holds(!World.RunUntil(World.Loop.Now + LatestReturn, () => OldLeader(lost) is not null)))
+            rule.Violated("a recovery has replaced a cluster", $"{OldLeader(lost)} returns and is elected in it");
+        foreach (var link in links) link.Slowness -= SlowAnswer;
     }
+
+    private static SimulatedNode? OldLeader(SimulatedNode[] lost) => lost.SelectMany(node => node.Host.Nodes.Cast<SimulatedNode>())
+        .FirstOrDefault(node => node.View is { State: { IsRunning: true, Role: RaftRole.Leader }, Disk.Cluster: { } own }
+            && node.Group.Nodes.Any(other => other.View.Disk.Cluster?.Supersedes(own) == true));
 
     /// <summary>The checks of actors span all their groups.</summary>
     private static bool MayLoseEntries(SimulatedGroup group, NodeId[] lost) =>

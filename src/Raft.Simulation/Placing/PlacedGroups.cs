@@ -94,7 +94,8 @@ internal sealed class PlacedGroups : CatalogGroups
         static (long?, int) StateOf(CatalogEntry entry) => (entry.Placement?.Version, entry.Hosts.Count);
         return World.Hosts.Select(ProcessOf).OfType<CatalogProcess>()
             .Where(one => !one.Context.Follower.Reader.Entries.Select(StateOf).SequenceEqual(catalog.Entries.Select(StateOf)))
-            .Select(process => $"{process} lacks the last change of the catalogue").FirstOrDefault();
+            .Select(process => $"{process} lacks the last change of the catalogue: {Recovery.StatesOf(SystemGroup)}")
+            .FirstOrDefault();
     }
 
     private void OnMembersChanging(SimulatedNode node, ClusterConfiguration after)

@@ -11,7 +11,8 @@ internal sealed partial class RaftNode
 {
     /// <summary>
     /// Starts an election, unless the node must not win it: with a stalled disk it could not persist its own vote, before its
-    /// readmission it must not vote, and without a vote it is not to lead. In these cases it keeps waiting for a leader.
+    /// readmission it must not vote, without a vote it is not to lead, and a recovery may have replaced its cluster. In these
+    /// cases it keeps waiting for a leader.
     /// </summary>
     private void OnElectionTimeout()
     {
@@ -23,6 +24,7 @@ internal sealed partial class RaftNode
             if (!_members.Current.IsVoter(Id) || _members.IsToldRemoved || _members.AwaitsReadmission)
                 _handlers.Membership.AnnouncePresence();
         }
+        else if (!_settings.Attached.MayCampaign(Cluster)) WaitForLeader(why: null);
         else if (!_settings.IsPreVoteOn) BecomeCandidate();
         else if (_journal.IsStalled) WaitForLeader(Role == RaftRole.Follower ? null : "its disk is stalled");
         else BeginPreElection();

@@ -55,6 +55,10 @@ public sealed record ClusterRecovery(ClusterId Cluster, IReadOnlyList<NodeId> Ot
     /// <summary>Why the node must not begin the recovery at this start, as a clause; null if it may.</summary>
     internal string? Refusal { get; init; }
 
+    /// <summary>Returns the recovery of one placed group, whose planner adds the other nodes.</summary>
+    internal static ClusterRecovery Online(ClusterId cluster, ClusterId former, HistoryFloor floor) =>
+        new(cluster, []) { Former = [former], IndexFloor = floor.Index, TermFloor = floor.Term };
+
     /// <summary>Returns whether a node that belongs to a cluster has yet to do the recovery.</summary>
     internal bool IsDue(NodeId node, ClusterId cluster) =>
         (Node ?? node) == node && Replaces(cluster);

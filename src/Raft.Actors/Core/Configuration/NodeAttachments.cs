@@ -18,6 +18,9 @@ internal sealed record NodeAttachments
 
     public Func<bool> MayBeDropped { get; init; } = static () => false;
 
+    /// <summary>Whether a node of this cluster may begin an election now. It can follow a leader and vote in any case.</summary>
+    public Predicate<ClusterId> MayCampaign { get; init; } = static _ => true;
+
     public INodeKeys? Keys { get; init; }
 
     public string HowToSign { get; init; } = RaftSettings.SignLogOption;

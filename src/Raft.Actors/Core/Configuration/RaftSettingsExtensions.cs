@@ -14,6 +14,9 @@ internal static class RaftSettingsExtensions
         this RaftSettings settings, Func<string?> whyNoBootstrap, Func<bool> mayBeDropped) =>
         settings.Attach(settings.Attached with { WhyNoBootstrap = whyNoBootstrap, MayBeDropped = mayBeDropped });
 
+    public static RaftSettings CampaigningIf(this RaftSettings settings, Predicate<ClusterId> mayCampaign) =>
+        settings.Attach(settings.Attached with { MayCampaign = mayCampaign });
+
     /// <summary>For another state of the journal: what it lost, or null for nothing.</summary>
     public static RaftSettings With(this RaftSettings settings, string? journalLoss) =>
         settings.Attach(settings.Attached with { JournalLoss = journalLoss });

@@ -72,7 +72,7 @@ internal readonly record struct HistoryFloor(long Index, long Term)
     public const long MaxTerm = 10_000_000_000_000;
 
     /// <summary>Why it is invalid, as a sentence; null if it is valid.</summary>
-    public string? Problem =>
+    internal string? Problem =>
         Index is < 0 or > MaxIndex ? $"IndexFloor must be from 0 to {MaxIndex}."
         : Term is < 0 or > MaxTerm ? $"TermFloor must be from 0 to {MaxTerm}."
         : null;

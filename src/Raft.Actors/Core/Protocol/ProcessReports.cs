@@ -8,4 +8,4 @@ internal sealed record GetProcessReport;
 internal sealed record ProcessReported(ReadOnlyMemory<byte> Report);
 
 /// <summary>Asks a process to continue the system group as the only voter of a new cluster. It has no answer.</summary>
-internal sealed record RecoverSystemGroup(ClusterId Cluster);
+internal sealed record RecoverSystemGroup(ClusterId Cluster, long IndexFloor = 0, long TermFloor = 0);

@@ -88,9 +88,9 @@ internal static partial class RaftCodec
             p => new(p.Report.Memory)),
         Format.Of<RecoverSystemGroup, RecoverSystemGroupMessage>(
             "RSG",
-            m => new() { Cluster = m.Cluster.Value },
+            m => new() { Cluster = m.Cluster.Value, IndexFloor = m.IndexFloor, TermFloor = m.TermFloor },
             RecoverSystemGroupMessage.Parser,
-            p => new(new ClusterId(p.Cluster))),
+            p => new(new ClusterId(p.Cluster), p.IndexFloor, p.TermFloor)),
         Format.Of<HeadsSeen, HeadsSeenMessage>("HS", ToProto, HeadsSeenMessage.Parser, FromProto),
         Format.Of<RpcBatch, RpcBatchMessage>("HB", ToProto, RpcBatchMessage.Parser, FromProto),
         Format.Of<ClusterFormed, ClusterFormedEvent>("E1", ToProto, ClusterFormedEvent.Parser, FromProto),

@@ -1,3 +1,4 @@
+using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Catalog;
@@ -12,6 +13,9 @@ internal sealed record GroupPlacement(IReadOnlyList<string> Voters, long Version
 
     /// <summary>The move that is under way; null if there is none.</summary>
     public ReplicaMove? Move { get; init; }
+
+    /// <summary>Above which the survivor of a recovery begins; null unless an operator has said so.</summary>
+    public HistoryFloor? Floor { get; init; }
 
     /// <summary>Returns <see cref="Cluster"/> as an id.</summary>
     public ClusterId? ClusterId() => Cluster is null ? null : new ClusterId(Cluster);

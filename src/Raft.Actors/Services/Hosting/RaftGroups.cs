@@ -10,6 +10,7 @@ using Raft.Actors.Inspection;
 using Raft.Actors.Membership;
 using Raft.Actors.Monitoring;
 using Raft.Actors.Placement;
+using Raft.Actors.Planning;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 
@@ -42,6 +43,7 @@ public sealed class RaftGroups : IExtension
     private readonly Lazy<PlacedGroups>? _placed;
     private readonly HashSet<string> _names = [];
     private readonly ServiceRecovery _recovery;
+    private readonly CampaignGate _campaigns = new();
     private readonly bool _ignoresOtherSections;
 
     private RaftGroups(ExtendedActorSystem system)
@@ -267,7 +269,7 @@ public sealed class RaftGroups : IExtension
     {
         var system = _groups[SystemGroup].Value;
         var program = plan.ToProgram(Services, system.Group.Settings, _recovery.Of);
-        return new PlacedGroups(_system, system.Group, system.Client, system.Directory, program);
+        return new PlacedGroups(_system, system.Group, system.Client, system.Directory, program, _campaigns);
     }
 
     /// <summary>The system group is meant only if there is no other.</summary>
@@ -295,6 +297,8 @@ public sealed class RaftGroups : IExtension
                 settings = settings.Attach(settings.Attached with { WhyNoBootstrap = () => why });
             else if (named.Options.WhyNoBootstrap is { } whyNoBootstrap)
                 settings = settings.Attach(settings.Attached with { WhyNoBootstrap = whyNoBootstrap });
+            if (named == _plan?.System && settings.IsPlacementOn)
+                settings = settings.CampaigningIf(cluster => _campaigns.Allows(named.Id, cluster));
             var directory = _context.Value.DirectoryFor(settings, named.Options);
             IStateMachine NewMachine() => named.StateMachine(services);
             var machine = StateMachineTrial.Run(NewMachine);

@@ -26,9 +26,6 @@ internal sealed class GroupSet(string name, PlacedGroups placed) : IGroupSet
 
     public int Processes => Follower.Reader.Table?.Processes.Count(process => process.Stays()) ?? 0;
 
-    public int Recoveries =>
-        Enumerable.Range(0, Count).Sum(number => placed.Routes.Find(NameOf(number))?.Placement?.ClusterId()?.Generation() ?? 0);
-
     public SetNote Note => NoteIn(Follower.Reader.Table);
 
     private CatalogFollower Follower => placed.Context.Follower;
@@ -40,6 +37,8 @@ internal sealed class GroupSet(string name, PlacedGroups placed) : IGroupSet
     public static int NumberOf(string group) => int.Parse(group.AsSpan(group.LastIndexOf('-') + 1), provider: null);
 
     public IRaftClient ClientOf(int number) => placed.Routes.ClientOf(NameOf(number), KindOf(name));
+
+    public int GenerationOf(int number) => placed.Routes.Find(NameOf(number))?.Placement?.ClusterId()?.Generation() ?? 0;
 
     /// <summary>Runs work with each node of these groups that this process gets. Call it before the process is ready.</summary>
     /// <param name="work">Gets the group's number, the node, and a token that is cancelled before the node stops.</param>

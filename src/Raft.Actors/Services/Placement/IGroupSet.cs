@@ -11,13 +11,13 @@ internal interface IGroupSet
     /// <summary>The processes that can hold replicas.</summary>
     int Processes { get; }
 
-    /// <summary>Rises whenever one of the groups is recovered, and so may have lost its last entries.</summary>
-    int Recoveries => 0;
-
     /// <summary>This process's copy of the note, which may be stale.</summary>
     SetNote Note { get; }
 
     IRaftClient ClientOf(int number);
+
+    /// <summary>Returns how often a group was recovered online, and so may have lost its last entries.</summary>
+    int GenerationOf(int number);
 
     /// <summary>Creates the missing groups, and waits until they are formed.</summary>
     Task GrowAsync(int count, CancellationToken cancellationToken);

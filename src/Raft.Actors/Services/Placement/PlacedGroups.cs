@@ -22,15 +22,17 @@ internal sealed class PlacedGroups
     /// <param name="client">Its client.</param>
     /// <param name="directory">The addresses of all processes.</param>
     /// <param name="program">The program's groups.</param>
+    /// <param name="campaigns">What the node of the system group asks before it campaigns, if placement is on.</param>
     public PlacedGroups(
-        ExtendedActorSystem system, RaftGroup systemNode, IRaftClient client, NodeDirectory directory, PlacedProgram program)
+        ExtendedActorSystem system, RaftGroup systemNode, IRaftClient client, NodeDirectory directory, PlacedProgram program,
+        CampaignGate campaigns)
     {
         (SystemNode, _program) = (systemNode, program);
         var (settings, log) = (systemNode.Settings, Logging.GetLogger(system, "Placement"));
         Routes = new GroupRoutes(system, settings, directory, program);
         Nodes = new PlacedNodes(system, settings, directory, program, Routes);
         var process = new PlacedProcess(system, systemNode, directory, program, Nodes);
-        var reconciler = new ReplicaReconciler(process, settings, client, log, Follow);
+        var reconciler = new ReplicaReconciler(process, settings, client, log, Follow) { Campaigns = IsPlanned ? campaigns : null };
         Context = new PlannerContext(process, settings, reconciler.Follower, log);
         Administration = new GroupAdministration(this, program, directory);
         foreach (var entry in program.Groups) Nodes.Announce(entry);
@@ -43,6 +45,7 @@ internal sealed class PlacedGroups
         var recovery = new SystemGroupRecovery(Context, process);
         process.Serve(new ProcessReporter(process, settings, reconciler), recovery);
         _ = recovery.RunAsync();
+        _ = campaigns.OpenAsync(Context);
         if (settings.DrainOnStop == TimeSpan.Zero) return;
         var shutdown = CoordinatedShutdown.Get(system);
         shutdown.AddTask(DrainPhase, DrainPhase, async () =>

@@ -117,8 +117,8 @@ internal sealed class PlacedProcess : IPlacedProcess, IRecoveringProcess
             ? ProcessReport.Read(reported.Report.ToArray(), node)
             : null;
 
-    public void RequestRecovery(NodeId survivor, ClusterId cluster) =>
-        _ = AskAsync(ReporterName, survivor, new RecoverSystemGroup(cluster), Settings.HeartbeatInterval);
+    public void RequestRecovery(NodeId survivor, RecoverSystemGroup request) =>
+        _ = AskAsync(ReporterName, survivor, request, Settings.HeartbeatInterval);
 
     public Task RecoverAsync(ClusterRecovery recovery) =>
         _systemNode.RestartAsync(recovery.Cluster, recovery, () => Task.CompletedTask);
@@ -147,7 +147,7 @@ internal sealed class PlacedProcess : IPlacedProcess, IRecoveringProcess
     {
         public Reporting(ProcessReporter reporter, SystemGroupRecovery recovery)
         {
-            Receive<RecoverSystemGroup>(request => recovery.OnRequest(request.Cluster));
+            Receive<RecoverSystemGroup>(recovery.OnRequest);
             Receive<GetProcessReport>(_ =>
             {
                 reporter.ReportAsync().PipeTo(

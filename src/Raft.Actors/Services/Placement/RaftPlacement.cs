@@ -1,6 +1,7 @@
 using Raft.Actors.Catalog;
 using Raft.Actors.Clients;
 using Raft.Actors.Groups;
+using Raft.Actors.Membership;
 using Raft.Actors.Planning;
 using Raft.Actors.Protocol;
 
@@ -115,13 +116,16 @@ public sealed class RaftPlacement
     /// </summary>
     /// <param name="plan">The result of <see cref="PlanRecoveryAsync"/>.</param>
     /// <param name="cancellationToken">Stops waiting. A recovery that has begun continues.</param>
+    /// <exception cref="ArgumentException">A floor of the plan is out of range.</exception>
     /// <exception cref="GroupRefusedException">The plan is outdated, or would be refused now. Plan again.</exception>
     /// <exception cref="NoAnswerException">A group has no leader yet. Repeat the call.</exception>
     /// <exception cref="RaftClientException">The system group did not confirm a command. Repeat the call.</exception>
     public Task RecoverAsync(RecoveryPlan plan, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(plan);
-        return new GroupRecovery(_context, _process, plan.Lost)
+        var floor = new HistoryFloor(plan.IndexFloor, plan.TermFloor);
+        if (floor.Problem is { } problem) throw new ArgumentException(problem, nameof(plan));
+        return new GroupRecovery(_context, _process, plan.Lost) { Floor = floor }
             .RunAsync([.. plan.Groups.Select(group => group.Choice)], cancellationToken);
     }
 

@@ -17,6 +17,12 @@ public sealed class RecoveryPlan
 
     /// <summary>The groups that have no replica left. They stay down, and only a backup has their data.</summary>
     public IReadOnlyList<string> WithoutReplica { get; }
+
+    /// <inheritdoc cref="Configuration.ClusterRecovery.IndexFloor"/>
+    public long IndexFloor { get; set; }
+
+    /// <inheritdoc cref="Configuration.ClusterRecovery.TermFloor"/>
+    public long TermFloor { get; set; }
 }
 
 /// <summary>The recovery of one group. It loses all entries after <see cref="LastIndex"/>, even acknowledged ones.</summary>

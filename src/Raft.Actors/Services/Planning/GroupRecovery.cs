@@ -1,5 +1,6 @@
 using Raft.Actors.Catalog;
 using Raft.Actors.Groups;
+using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Planning;
@@ -15,6 +16,9 @@ internal sealed class GroupRecovery(PlannerContext context, IRecoveringProcess p
 {
     /// <summary>A survivor replays its journal and writes a snapshot, so it gets this many times the usual timeout.</summary>
     private const int TimeoutsToWait = 60;
+
+    /// <summary>Above which the recovered groups begin.</summary>
+    public HistoryFloor Floor { get; init; }
 
     /// <summary>Finds the groups without a majority, the system group first. It changes nothing.</summary>
     /// <returns>How they continue, and the names of those that have no replica left.</returns>
@@ -108,12 +112,17 @@ internal sealed class GroupRecovery(PlannerContext context, IRecoveringProcess p
     /// <summary>The placement's version decides between two operators, and between an operator and the planner.</summary>
     private async Task RecordAsync(CatalogEntry entry, RecoveryChoice choice)
     {
-        if (entry.Placement?.ClusterId() == choice.Cluster) return;
-        var placement =
-            new GroupPlacement([choice.Survivor.NodeId.Value], entry.Placement?.Version ?? 0) { Cluster = choice.Cluster.Value };
+        var placement = new GroupPlacement([choice.Survivor.NodeId.Value], entry.Placement?.Version ?? 0)
+        {
+            Cluster = choice.Cluster.Value,
+            Floor = Floor == default ? null : Floor,
+        };
+        if (entry.Placement?.Cluster == placement.Cluster && placement.Floor is null) return;
         var result = await context.SendAsync(new PlacementCommand { Place = new Placing(entry.Created, placement) })
             .ConfigureAwait(false);
-        if (result.Entry?.Placement?.ClusterId() != choice.Cluster) throw Outdated(choice);
+        var recorded = result.Entry?.Placement;
+        if (recorded?.Cluster != placement.Cluster || (placement.Floor is not null && recorded.Floor != Floor))
+            throw Outdated(choice);
     }
 
     /// <summary>Waits for a leader. That of the system group must have reached this process.</summary>
@@ -123,7 +132,7 @@ internal sealed class GroupRecovery(PlannerContext context, IRecoveringProcess p
         var asked = choice.Entry is null ? context.Settings.NodeId : survivor.NodeId;
         for (var end = context.Process.Now + (TimeoutsToWait * timeout); ; cancellationToken.ThrowIfCancellationRequested())
         {
-            if (choice.Entry is null) process.RequestRecovery(survivor.NodeId, choice.Cluster);
+            if (choice.Entry is null) process.RequestRecovery(survivor.NodeId, new(choice.Cluster, Floor.Index, Floor.Term));
             var answer = await context.Process.AskNodeAsync(survivor.GroupId, asked, GetStatus.Instance, timeout)
                 .ConfigureAwait(false);
             if ((answer is NodeStatus { LeaderId: not null } status && status.ClusterId == choice.Cluster) || HasMoved(choice))

@@ -18,18 +18,25 @@ internal sealed class ProcessReporter(IPlacedProcess process, RaftSettings setti
     {
         var hasLooked = reconciler.HasLooked;
         GroupId[] groups = [.. reconciler.Running];
-        var answers = await Task.WhenAll(groups.Select(
-            group => process.AskNodeAsync(group, settings.NodeId, GetStatus.Instance, settings.ElectionTimeoutMax)))
-            .ConfigureAwait(false);
+        var system = AskAsync(settings.Group);
+        var answers = await Task.WhenAll(groups.Select(AskAsync)).ConfigureAwait(false);
         var rates = RatesOf([.. answers.OfType<NodeStatus>()]);
         ReplicaReport[] replicas = [.. groups.Zip(answers, (id, answer) => Describe(id, answer, rates.GetValueOrDefault(id)))];
         return new ProcessReport(settings.NodeId.Value, process.Describe(), replicas)
         {
             HasLooked = hasLooked,
             ChecksDrains = true,
+            Recovered = RecoveredGroups(await system.ConfigureAwait(false) as NodeStatus),
             Preference = settings.LeadershipPreference,
         };
     }
+
+    private Task<object?> AskAsync(GroupId group) =>
+        process.AskNodeAsync(group, settings.NodeId, GetStatus.Instance, settings.ElectionTimeoutMax);
+
+    private Dictionary<string, string> RecoveredGroups(NodeStatus? system) => reconciler.Follower.Reader.Entries
+        .Select(entry => (entry.Id, Cluster: entry.Placement?.ClusterId())).Append((Id: settings.Group, Cluster: system?.ClusterId))
+        .Where(group => group.Cluster?.Generation() > 0).ToDictionary(group => group.Id.Value, group => group.Cluster!.Value.Value);
 
     private Dictionary<GroupId, double> RatesOf(NodeStatus[] statuses)
     {

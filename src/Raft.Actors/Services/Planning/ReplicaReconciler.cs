@@ -43,6 +43,9 @@ internal sealed class ReplicaReconciler
     /// <summary>The process's copy of the catalogue.</summary>
     public CatalogFollower Follower { get; }
 
+    /// <summary>Says which replicas may campaign; null if no group can be recovered online.</summary>
+    public CampaignGate? Campaigns { get; init; }
+
     /// <inheritdoc cref="ProcessReport.HasLooked"/>
     public bool HasLooked => Volatile.Read(ref _unlooked) == 0;
 
@@ -63,6 +66,7 @@ internal sealed class ReplicaReconciler
     {
         var replica = _replicas.GetOrAdd(entry.Id, _ => new Replica(entry));
         replica.Entry = entry;
+        Campaigns?.Follow(entry);
         Wake(replica);
     }
 
@@ -146,7 +150,7 @@ internal sealed class ReplicaReconciler
         var placement = (await Follower.Formation.AskLeaderAsync(entry).ConfigureAwait(false))?.Placement;
         if (placement?.ClusterId() != cluster) return;
         NodeId[] others = [.. placement.Voters.Select(voter => new NodeId(voter)).Except([Self])];
-        var recovery = others is [] ? new ClusterRecovery(cluster, []) { Former = [own.ClusterId] } : null;
+        var recovery = others is [] ? ClusterRecovery.Online(cluster, own.ClusterId, placement.Floor ?? default) : null;
         if (recovery is null
             && (await _inquiries.ConfirmLeaderAsync(entry.Id, others).ConfigureAwait(false))?.ClusterId != cluster)
             throw new NoAnswerException($"Group {entry.Name} may still need {Self}.");
@@ -163,8 +167,9 @@ internal sealed class ReplicaReconciler
         if (replica.Runs) return;
         string? WhyNoBootstrap() =>
             first.Length > 0 || !_settings.IsPlacementOn ? Follower.Formation.WhyNoBootstrap(entry) : "it waits to be added";
-        RaftSettings Guarded(RaftSettings settings) =>
-            settings.OfCreatedGroup(WhyNoBootstrap, () => MayBeGone(replica)).WithRecovery(recovery ?? settings.Recovery);
+        RaftSettings Guarded(RaftSettings settings) => settings
+            .OfCreatedGroup(WhyNoBootstrap, () => MayBeGone(replica)).WithRecovery(recovery ?? settings.Recovery)
+            .CampaigningIf(cluster => Campaigns?.Allows(entry.Id, cluster) != false);
         await _process.StartAsync(entry, first, Guarded).ConfigureAwait(false);
         (replica.Runs, replica.IsFirst) = (true, first.Length > 0);
     }

@@ -13,10 +13,10 @@ namespace Raft.Actors.Planning;
 /// <param name="process">The same process.</param>
 internal sealed class SystemGroupRecovery(PlannerContext context, IRecoveringProcess process)
 {
-    private string? _requested;
+    private RecoverSystemGroup? _requested;
 
     /// <summary>An operator has chosen this process as the survivor.</summary>
-    public void OnRequest(ClusterId cluster) => Volatile.Write(ref _requested, cluster.Value);
+    public void OnRequest(RecoverSystemGroup request) => Volatile.Write(ref _requested, request);
 
     /// <summary>Works until the process ends. While its node has a leader, it asks no other process.</summary>
     public async Task RunAsync()
@@ -56,10 +56,11 @@ internal sealed class SystemGroupRecovery(PlannerContext context, IRecoveringPro
             context.Log.Warning("{Node} empties its journal of the system group to join {Cluster}.", self, leader.ClusterId);
             await process.RejoinAsync(leader.ClusterId).ConfigureAwait(false);
         }
-        else if (own?.ClusterId.SuccessorAt(self) is { } next && next.Value == requested
+        else if (own?.ClusterId.SuccessorAt(self) is { } next && next == requested?.Cluster
             && !all.Any(other => IsLater(other) || other.LeaderId is not null))
         {
-            await process.RecoverAsync(new ClusterRecovery(next, []) { Former = [own.ClusterId] }).ConfigureAwait(false);
+            var recovery = ClusterRecovery.Online(next, own.ClusterId, new(requested.IndexFloor, requested.TermFloor));
+            await process.RecoverAsync(recovery).ConfigureAwait(false);
         }
     }
 }
@@ -68,7 +69,7 @@ internal sealed class SystemGroupRecovery(PlannerContext context, IRecoveringPro
 internal interface IRecoveringProcess
 {
     /// <summary>Sends a message, which may get lost, to <see cref="SystemGroupRecovery.OnRequest"/> of a process.</summary>
-    void RequestRecovery(NodeId survivor, ClusterId cluster);
+    void RequestRecovery(NodeId survivor, RecoverSystemGroup request);
 
     /// <summary>Restarts the node of the system group with a recovery, and directs its clients to the new cluster.</summary>
     Task RecoverAsync(ClusterRecovery recovery);

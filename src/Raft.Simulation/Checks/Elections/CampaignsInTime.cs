@@ -6,7 +6,7 @@ namespace Raft.Simulation.Checks.Elections;
 /// <summary>
 /// A follower that hears no leader and grants no vote becomes a candidate, or requests pre-votes, within the longest election
 /// timeout by its own clock (Raft §5.2): denied votes, pre-votes and newer terms do not delay it. A node whose disk takes that
-/// long for a write must not campaign, and waits again afterwards. So does one that hibernated.
+/// long for a write must not campaign, and waits again afterwards. So does one that hibernated or was held back.
 /// <para>
 /// A node may be paused, but it handles its messages in order. So if it answers a request that arrived after its timeout, it
 /// must have handled the timeout before. Everything that resets the timer is answered, and before that answer.
@@ -106,6 +106,7 @@ internal sealed class CampaignsInTime : Check
         }
 
         Examine();
+        if (node.HeldBackAt > waiting.Since) waiting.Since = node.HeldBackAt;
         var longest = cluster.Settings.ElectionTimeoutMax;
         if (node.Preference == LeadershipPreference.Avoid || node.MayAvoidLeading) longest += cluster.Settings.ElectionTimeoutMax;
         var most = longest / waiting.SlowestRate;

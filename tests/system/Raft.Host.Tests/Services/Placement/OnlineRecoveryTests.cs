@@ -13,7 +13,10 @@ namespace Raft.Host.Tests.Services.Placement;
 
 public sealed class OnlineRecoveryTests
 {
+    private const long IndexFloor = 5_000_000_000_000_000;
+
     private static readonly int[] All = [1, 2, 3, 4, 5];
+    private static readonly string[] Floors = ["--index-floor", $"{IndexFloor}", "--term-floor", "7"];
 
     [Theory]
     [InlineData("--lost n4 --members n1", "either --lost or --members")]
@@ -46,6 +49,9 @@ public sealed class OnlineRecoveryTests
 
         Assert.Equal(losesSystem, plan.Contains("system", StringComparison.Ordinal));
         foreach (var number in left) await HaveAsync(fleet, number, coins: 1);
+        var broken = status.Groups.First(group => !lost.Except(group.Voters.Select(NumberOf)).Any());
+        var leader = await fleet[left[2]].Reach(losesSystem ? "system" : broken.Name).GetMembersAsync(TimeSpan.FromMinutes(1));
+        Assert.True(leader.CommitIndex.Value > IndexFloor);
         await PayAsync(fleet, left[0]);
         await fleet.SettlesAsync(now => now.Processes.Count == 3);
         Assert.Contains("Every group has a majority", await RecoverAsync(fleet, left[0], lost), StringComparison.Ordinal);
@@ -77,8 +83,9 @@ public sealed class OnlineRecoveryTests
 
         await RecoverAsync(fleet, other, voters[1..]);
 
+        // A command with a key goes to the first owner of its slot, which has yet to learn that it has given the slot away.
+        await EachAsync(name => fleet.ActorsOf(voters[0]).Get<Till>(name).AskAsync(new Pass(0), new IdempotencyKey(name)));
         await Eventually.TrueAsync(async () => (await slots.GetStatusAsync()).Groups.SequenceEqual(shares));
-        await PayAsync(fleet, voters[0]);
         await HaveAsync(fleet, other, coins: 2);
     }
 
@@ -133,7 +140,7 @@ public sealed class OnlineRecoveryTests
     private static Task<string> RecoverAsync(Fleet fleet, int through, int[] lost, int exitCode = ExitCode.Done) =>
         CommandLine.ExpectAsync(
             exitCode,
-            ["recover", "--yes", "--node", $"{fleet.UrlOf(through)}/raft", "--lost", $"n{lost[0]},n{lost[1]}"]);
+            ["recover", "--yes", "--node", $"{fleet.UrlOf(through)}/raft", "--lost", $"n{lost[0]},n{lost[1]}", .. Floors]);
 
     private static Task<int[]> EachAsync(Func<string, Task<int>> call) =>
         Task.WhenAll(Enumerable.Range(0, 40).Select(till => call($"{till}")));

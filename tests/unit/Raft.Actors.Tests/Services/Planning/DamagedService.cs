@@ -41,6 +41,12 @@ internal sealed class DamagedService : IPlacedProcess, IRecoveringProcess, IRaft
 
     public List<string> Steps { get; } = [];
 
+    /// <summary>The recovery with which a node was last started.</summary>
+    public ClusterRecovery? Recovery { get; private set; }
+
+    /// <summary>What the processes report as recovered.</summary>
+    public Dictionary<string, string> Recovered { get; } = [];
+
     public bool IsOfEarlierRelease { get; set; }
 
     /// <summary>What the process's own copy of the catalogue says; null if that is current.</summary>
@@ -111,19 +117,27 @@ internal sealed class DamagedService : IPlacedProcess, IRecoveringProcess, IRaft
             : _nodes.GetValueOrDefault((group, node.Value)));
 
     public Task<ProcessReport?> AskProcessAsync(NodeId node, TimeSpan timeout) => Task.FromResult(Live.Contains(node.Value)
-        ? new ProcessReport(node.Value, Describe(), [new(Group.Value)]) { ChecksDrains = !IsOfEarlierRelease }
+        ? new ProcessReport(node.Value, Describe(), [new(Group.Value)])
+        {
+            ChecksDrains = !IsOfEarlierRelease,
+            Recovered = Recovered,
+        }
         : null);
 
     public Task StartAsync(CatalogEntry entry, IReadOnlyList<RaftMember> first, Func<RaftSettings, RaftSettings> guarded) =>
-        Step(guarded(Settings).Recovery is null ? "start" : "recover");
+        Step((Recovery = guarded(Settings).Recovery) is null ? "start" : "recover");
 
     public Task StopAsync(CatalogEntry entry) => Step("stop");
 
     public Task DeleteJournalAsync(CatalogEntry entry) => Step("delete");
 
-    public void RequestRecovery(NodeId survivor, ClusterId cluster) => Steps.Add($"ask {survivor}");
+    public void RequestRecovery(NodeId survivor, RecoverSystemGroup request) => Steps.Add($"ask {survivor}");
 
-    public Task RecoverAsync(ClusterRecovery recovery) => Step("recover");
+    public Task RecoverAsync(ClusterRecovery recovery)
+    {
+        Recovery = recovery;
+        return Step("recover");
+    }
 
     public Task RejoinAsync(ClusterId cluster) => Step("rejoin");
 

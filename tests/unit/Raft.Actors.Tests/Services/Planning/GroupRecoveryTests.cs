@@ -170,6 +170,30 @@ public sealed class GroupRecoveryTests : IDisposable
     }
 
     [Fact]
+    public async Task The_floors_of_a_plan_reach_the_survivor_even_if_the_recovery_was_recorded_without_them()
+    {
+        var plan = await PlanAsync();
+        await Assert.ThrowsAsync<NoAnswerException>(() => RecoverAsync(plan));
+        (plan.IndexFloor, plan.TermFloor) = (7, 8);
+        await Assert.ThrowsAsync<NoAnswerException>(() => RecoverAsync(plan));
+
+        await ReconcileAsync();
+
+        Assert.Equal((7, 8), (_service.Recovery!.IndexFloor, _service.Recovery.TermFloor));
+    }
+
+    [Fact]
+    public async Task A_floor_out_of_range_changes_nothing()
+    {
+        var plan = await PlanAsync();
+        plan.TermFloor = -1;
+
+        await Assert.ThrowsAsync<ArgumentException>(() => RecoverAsync(plan));
+
+        Assert.Equal(Old, _service.Placement.ClusterId());
+    }
+
+    [Fact]
     public async Task A_survivor_whose_disk_went_back_does_not_repeat_the_recovery()
     {
         _service.Place(Old.SuccessorAt(N1), "n1");
@@ -204,6 +228,7 @@ public sealed class GroupRecoveryTests : IDisposable
     {
         Assert.Empty(await WatchSystemAsync(Old.SuccessorAt(N2)));
         Assert.Equal(["recover"], await WatchSystemAsync(Old.SuccessorAt(N1)));
+        Assert.Equal((7, 8), (_service.Recovery!.IndexFloor, _service.Recovery.TermFloor));
     }
 
     [Fact]
@@ -247,7 +272,7 @@ public sealed class GroupRecoveryTests : IDisposable
     private async Task<List<string>> WatchSystemAsync(ClusterId requested)
     {
         var recovery = new SystemGroupRecovery(await _service.ReadCatalogAsync(), _service);
-        recovery.OnRequest(requested);
+        recovery.OnRequest(new RecoverSystemGroup(requested, IndexFloor: 7, TermFloor: 8));
         await recovery.RunAsync();
         return _service.Steps;
     }
