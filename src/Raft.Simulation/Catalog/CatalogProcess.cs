@@ -123,7 +123,7 @@ internal sealed class CatalogProcess : Machine, IPlacedProcess, IRecoveringProce
     public async Task<bool> HasJournalAsync(CatalogEntry entry)
     {
         var (id, found) = (entry.Id.Value, new TaskCompletionSource<bool>());
-        await UseJournalAsync(ReplicaOf(entry), Props.Create(() => new JournalProbe(id, found)), found.Task)
+        await UseJournalAsync(ReplicaOf(entry), ActorProps.Create(() => new ReplicaReader(id, replica: null, found)), found.Task)
             .ConfigureAwait(false);
         return await found.Task.ConfigureAwait(false);
     }

@@ -83,7 +83,7 @@ internal sealed class PlacedProcess : IPlacedProcess, IRecoveringProcess
     public Task<bool> HasJournalAsync(CatalogEntry entry)
     {
         var (id, found) = (JournalOf(entry), new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously));
-        _system.ActorOf(ActorProps.Create(() => new JournalProbe(id, found)));
+        _system.ActorOf(ActorProps.Create(() => new ReplicaReader(id, replica: null, found)));
         return found.Task;
     }
 
