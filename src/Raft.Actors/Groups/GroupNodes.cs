@@ -128,6 +128,15 @@ internal sealed class GroupNodes(ExtendedActorSystem system, GroupId group, Node
         throw new NoAnswerException(ClusterView.DescribeMissingLeader(seen));
     }
 
+    /// <summary>Returns a query that a leader answers only after a majority has confirmed it.</summary>
+    public static ClientQuery BarrierFor(NodeStatus leader) =>
+        new([new Query(RequestId: 1, Payload: default) { IsBarrier = true }], ReadConsistency.Linearizable)
+        { Cluster = leader.ClusterId };
+
+    /// <summary>Returns whether a later status of a leader shows that it has led ever since.</summary>
+    public static bool StillLeads(NodeStatus leader, NodeStatus now) =>
+        (now.Role, now.Term, now.ClusterId) == (RaftRole.Leader, leader.Term, leader.ClusterId);
+
     /// <summary>
     /// Returns an index at or after every entry that was committed before the call: a majority has confirmed the leader since
     /// then (dissertation §6.4).
@@ -135,8 +144,7 @@ internal sealed class GroupNodes(ExtendedActorSystem system, GroupId group, Node
     /// <exception cref="RaftGroupException">The node does not lead any more, or no majority confirmed it in time.</exception>
     public async Task<LogIndex> ReadIndexAsync(NodeStatus leader, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var barrier = new Query(RequestId: 1, Payload: default) { IsBarrier = true };
-        var query = new ClientQuery([barrier], ReadConsistency.Linearizable) { Cluster = leader.ClusterId };
+        var query = BarrierFor(leader);
         var answer = await AskAsync<ClientReplies>(leader.NodeId, query, timeout, cancellationToken).ConfigureAwait(false);
         if (answer.Replies is [QueryAnswered answered]) return answered.AppliedIndex;
 
@@ -145,7 +153,7 @@ internal sealed class GroupNodes(ExtendedActorSystem system, GroupId group, Node
         {
             var now = await AskAsync<NodeStatus>(leader.NodeId, GetStatus.Instance, timeout, cancellationToken)
                 .ConfigureAwait(false);
-            if ((now.Role, now.Term, now.ClusterId) == (RaftRole.Leader, leader.Term, leader.ClusterId)) return now.CommitIndex;
+            if (StillLeads(leader, now)) return now.CommitIndex;
         }
 
         throw new NoAnswerException($"{leader.NodeId} has lost leadership, or is overloaded.");

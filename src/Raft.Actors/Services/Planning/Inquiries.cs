@@ -1,4 +1,5 @@
 using Raft.Actors.Configuration;
+using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Planning;
@@ -27,13 +28,10 @@ internal sealed class Inquiries(IPlacedProcess process, RaftSettings settings)
     {
         var answers = await AskAllAsync(group, nodes).ConfigureAwait(false);
         if (answers.Where(status => status.Role == RaftRole.Leader).MaxBy(status => status.Term) is not { } leader) return null;
-        var barrier = new Query(RequestId: 1, Payload: default) { IsBarrier = true };
-        var query = new ClientQuery([barrier], ReadConsistency.Linearizable) { Cluster = leader.ClusterId };
+        var query = GroupNodes.BarrierFor(leader);
         if (await AskAsync(leader, query).ConfigureAwait(false) is not ClientReplies { Replies: [QueryAnswered] }) return null;
-        return await AskAsync(leader, GetStatus.Instance).ConfigureAwait(false) is NodeStatus { Role: RaftRole.Leader } now
-            && (now.Term, now.ClusterId) == (leader.Term, leader.ClusterId)
-                ? now
-                : null;
+        var answer = await AskAsync(leader, GetStatus.Instance).ConfigureAwait(false);
+        return answer is NodeStatus now && GroupNodes.StillLeads(leader, now) ? now : null;
     }
 
     /// <summary>Asks a leader to change the members. Whether it has done so shows in its next status.</summary>
