@@ -25,7 +25,7 @@ internal sealed class LeaseWorkload(bool hasSingletons) : Workload, IHostedWorkl
     private static readonly TimeSpan ShortTerm = TimeSpan.FromMilliseconds(800);
 
     private readonly StoreRequests _requests = new();
-    private readonly Dictionary<HostProcess, ILockService> _users = [];
+    private readonly Dictionary<HostProcess, LockService> _users = [];
     private SimulatedGroup _group = null!;
     private LeaseLedger _leases = null!;
     private LockLedger _locks = null!;

@@ -3,16 +3,13 @@ using System.Text;
 using Raft.Actors.Clients;
 using Raft.Coordination;
 using Raft.Simulation.Clusters;
-using Raft.Simulation.Engine;
 using Raft.Simulation.Workloads;
 
 namespace Raft.Simulation.Leasing;
 
-/// <summary>
-/// A service in the process of a node, whose clock, pauses and death it shares. It takes locks with the real
-/// <see cref="Coordinator"/> until the clients stop.
-/// </summary>
-internal sealed class LockUser(SimulatedGroup group, HostProcess process, LeaseLedger leases, LockLedger locks) : ILockService
+/// <summary>A service that takes locks with the real <see cref="Coordinator"/>.</summary>
+internal sealed class LockUser(SimulatedGroup group, HostProcess process, LeaseLedger leases, LockLedger locks)
+    : LockService(group, process, "locks")
 {
     /// <summary>The share of holders that can't renew their lease, and never release it.</summary>
     private const double CutOff = 0.25;
@@ -22,53 +19,41 @@ internal sealed class LockUser(SimulatedGroup group, HostProcess process, LeaseL
     /// <summary>One lock has most contenders.</summary>
     private static readonly string[] Names = ["job", "job", "job", "other"];
 
-    private readonly SeededRandom _random = group.Random($"locks of process {process.Number}");
-    private readonly KeyValueClient _store = new(process.ClientOf(group));
-    private readonly ProcessTime _time = new(process, group.Loop);
-    private bool _hasEnded;
-
-    public bool IsRunning => !_hasEnded && !process.IsDead;
-
-    public void Start() => process.Tasks.Post(() => _ = RunAsync());
-
-    private async Task RunAsync()
+    protected override async Task<bool> RunOnceAsync()
     {
-        while (group.World.IsLoaded)
+        try
         {
-            try
-            {
-                await PauseAsync(maxSeconds: 1).ConfigureAwait(false);
-                await ContendAsync().ConfigureAwait(false);
-            }
-            catch (Exception e) when (
-                e is LockLostException or RaftUnavailableException or OverloadedException or OutcomeUnknownException)
-            {
-                // Faults cause these, and a service tries again.
-            }
+            await PauseAsync(maxSeconds: 1).ConfigureAwait(false);
+            await ContendAsync().ConfigureAwait(false);
+        }
+        catch (Exception e) when (
+            e is LockLostException or RaftUnavailableException or OverloadedException or OutcomeUnknownException)
+        {
+            // Faults cause these, and a service tries again.
+        }
 #pragma warning disable CA1031 // Nobody awaits this task, so the run must be told.
-            catch (Exception e)
+        catch (Exception e)
 #pragma warning restore CA1031
-            {
-                group.Observer.Found(new Violation(
-                    "no uncaught exception", "docs/leases.md", "only faults fail a lock", $"{e.GetType().Name}: {e.Message}"));
-            }
+        {
+            Group.Observer.Found(new Violation(
+                "no uncaught exception", "docs/leases.md", "only faults fail a lock", $"{e.GetType().Name}: {e.Message}"));
         }
 
-        _hasEnded = true;
+        return true;
     }
 
     private async Task ContendAsync()
     {
-        var store = new ObservedCoordination(_store.AsCoordinationStore(), leases, group.Loop);
-        var options = new LockOptions { TimeToLive = TimeSpan.FromMilliseconds(600 + _random.Next(2400)) };
-        var timeout = _random.Chance(Impatient) ? TimeSpan.FromMilliseconds(_random.Next(500)) : Timeout.InfiniteTimeSpan;
-        var handle = await new Coordinator(store, _time).TryAcquireAsync(Names[_random.Next(Names.Length)], timeout, options)
+        var store = new ObservedCoordination(Client.AsCoordinationStore(), leases, Group.Loop);
+        var options = new LockOptions { TimeToLive = TimeSpan.FromMilliseconds(600 + Random.Next(2400)) };
+        var timeout = Random.Chance(Impatient) ? TimeSpan.FromMilliseconds(Random.Next(500)) : Timeout.InfiniteTimeSpan;
+        var handle = await new Coordinator(store, Time).TryAcquireAsync(Names[Random.Next(Names.Length)], timeout, options)
             .ConfigureAwait(false);
         if (handle is null) return;
-        locks.OnAcquired(process.Machines[0].Name, handle);
+        locks.OnAcquired(Process.Machines[0].Name, handle);
         try
         {
-            if (group.World.IsLoaded) await HoldAsync(handle, store).ConfigureAwait(false);
+            if (Group.World.IsLoaded) await HoldAsync(handle, store).ConfigureAwait(false);
         }
         finally
         {
@@ -85,14 +70,11 @@ internal sealed class LockUser(SimulatedGroup group, HostProcess process, LeaseL
             If = [Compare.CreateRevision(handle.Key, CompareOperator.Equal, handle.FencingToken)],
             Then = [KeyOperation.Put(LockLedger.Guarded + handle.Name, token)],
         };
-        await _store.TransactAsync(write).ConfigureAwait(false);
+        await Client.TransactAsync(write).ConfigureAwait(false);
         await handle.ProclaimAsync(token).ConfigureAwait(false);
         await PauseAsync(maxSeconds: 1).ConfigureAwait(false);
-        store.IsCutOff = _random.Chance(CutOff);
+        store.IsCutOff = Random.Chance(CutOff);
         if (store.IsCutOff) await PauseAsync(maxSeconds: 5).ConfigureAwait(false);
-        await _store.TransactAsync(write).ConfigureAwait(false);
+        await Client.TransactAsync(write).ConfigureAwait(false);
     }
-
-    private Task PauseAsync(int maxSeconds) =>
-        process.Tasks.PauseAsync(_random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(maxSeconds)));
 }

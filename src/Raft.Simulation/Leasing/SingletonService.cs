@@ -1,14 +1,12 @@
-using Raft.Actors.Clients;
 using Raft.Actors.Lease.Holding;
 using Raft.Simulation.Clusters;
-using Raft.Simulation.Engine;
 using Raft.Simulation.Workloads;
 
 namespace Raft.Simulation.Leasing;
 
 /// <summary>A service that runs singletons with the real logic of Raft.Actors.Lease, and often stops and restarts.</summary>
 internal sealed class SingletonService(SimulatedGroup group, HostProcess process, LeaseLedger leases, SingletonLedger singletons)
-    : ILockService
+    : LockService(group, process, "singletons")
 {
     /// <summary>The share of its stops during which it can't renew its lease.</summary>
     private const double CutOff = 0.4;
@@ -19,44 +17,30 @@ internal sealed class SingletonService(SimulatedGroup group, HostProcess process
     /// <summary>Two owners in the process want the same lease.</summary>
     private static readonly string[] Names = ["billing", "billing", "mail"];
 
-    private readonly SeededRandom _random = group.Random($"singletons of process {process.Number}");
-    private readonly KeyValueClient _client = new(process.ClientOf(group));
-    private readonly ProcessTime _time = new(process, group.Loop);
-    private bool _hasEnded;
-
-    public bool IsRunning => !_hasEnded && !process.IsDead;
-
-    public void Start() => process.Tasks.Post(() => _ = RunAsync());
-
-    private async Task RunAsync()
+    protected override async Task<bool> RunOnceAsync()
     {
-        while (group.World.IsLoaded)
-        {
-            var life = LiveAsync();
-            await life.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (life.Exception?.InnerException is not { } e) continue;
-            group.Observer.Found(new Violation(
-                "no uncaught exception", "docs/akka-lease.md", "only faults fail a lease", $"{e.GetType().Name}: {e.Message}"));
-            break;
-        }
-
-        _hasEnded = true;
+        var life = LiveAsync();
+        await life.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (life.Exception?.InnerException is not { } e) return true;
+        Group.Observer.Found(new Violation(
+            "no uncaught exception", "docs/akka-lease.md", "only faults fail a lease", $"{e.GetType().Name}: {e.Message}"));
+        return false;
     }
 
     private async Task LiveAsync()
     {
-        using var ended = new CancellationTokenSource(Timeout.InfiniteTimeSpan, _time);
-        var connection = new ObservedCoordination(_client.AsCoordinationStore(), leases, group.Loop);
-        var store = Task.FromResult(new LockStore(connection, LockStore.DeletionIn(_client)));
-        var locks = new ProcessLocks(new ProcessLease(store, Times, _time, warn: _ => { }));
-        SingletonManager[] managers = [.. Names.Select(name => new SingletonManager(name, process, _time, _random))];
+        using var ended = new CancellationTokenSource(Timeout.InfiniteTimeSpan, Time);
+        var connection = new ObservedCoordination(Client.AsCoordinationStore(), leases, Group.Loop);
+        var store = Task.FromResult(new LockStore(connection, LockStore.DeletionIn(Client)));
+        var locks = new ProcessLocks(new ProcessLease(store, Times, Time, warn: _ => { }));
+        SingletonManager[] managers = [.. Names.Select(name => new SingletonManager(name, Process, Time, Random))];
         var running = Task.WhenAll(
             [locks.RunAsync(ended.Token), .. managers.Select(one => one.RunAsync(locks.Get(one.Name), singletons, ended.Token))]);
         await PauseAsync(maxSeconds: 4).ConfigureAwait(false);
 
-        var stop = new ProcessStop(locks, prefix: "", _time);
+        var stop = new ProcessStop(locks, prefix: "", Time);
         stop.Begin();
-        connection.IsCutOff = _random.Chance(CutOff);
+        connection.IsCutOff = Random.Chance(CutOff);
         await PauseAsync(connection.IsCutOff ? 5 : 1).ConfigureAwait(false);
         (string Name, Singleton? Last)[] held = [.. managers.Select(one => (one.Name, one.Last))];
         if (await stop.EndAsync(Times.OperationTimeout).ConfigureAwait(false))
@@ -72,7 +56,4 @@ internal sealed class SingletonService(SimulatedGroup group, HostProcess process
         ? Task.CompletedTask
         : lease.TryAsync(async (store, token) =>
             singletons.OnStopped(name, last, await store.ReadAsync(name, last.Place.Lease.Id, token).ConfigureAwait(false)));
-
-    private Task PauseAsync(int maxSeconds) =>
-        process.Tasks.PauseAsync(_random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(maxSeconds)));
 }
