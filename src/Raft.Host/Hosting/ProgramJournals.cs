@@ -30,17 +30,11 @@ internal static class ProgramJournals
     public static void Require(INodeJournals journals) => Try(journals.Require);
 
     /// <inheritdoc cref="Try{T}"/>
-    public static void Try(Action use)
+    public static void Try(Action use) => Try(() =>
     {
-        try
-        {
-            use();
-        }
-        catch (UnusableJournalException e)
-        {
-            throw Refusal(e);
-        }
-    }
+        use();
+        return true;
+    });
 
     /// <summary>Uses a journal.</summary>
     /// <exception cref="StartupException">It can't be used.</exception>
