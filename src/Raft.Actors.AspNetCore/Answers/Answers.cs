@@ -108,7 +108,7 @@ internal sealed record StatusAnswer(
         status.NodeId.Value,
         status.ClusterId.Value,
         status.GroupId.Value,
-        Name(status.Role),
+        status.Role.Name(),
         status.Term.Value,
         status.LeaderId?.Value,
         status.CommitIndex.Value,
@@ -141,13 +141,6 @@ internal sealed record StatusAnswer(
     private static string NameOf(MemberPhase phase) => phase.ToString().ToLowerInvariant();
 
     private static long? Milliseconds(TimeSpan? time) => (long?)time?.TotalMilliseconds;
-
-    private static string Name(RaftRole role) => role switch
-    {
-        RaftRole.Follower => "follower",
-        RaftRole.Candidate => "candidate",
-        _ => "leader",
-    };
 }
 
 /// <summary>A follower, as its leader sees it.</summary>

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Raft.Actors.Monitoring;
+using Raft.Actors.Protocol;
 
 namespace Raft.Actors.AspNetCore.Answers;
 
@@ -33,7 +34,7 @@ internal sealed record TransitionAnswer(
         transition.NodeId.Value,
         transition.Kind.ToString().ToLowerInvariant(),
         transition.Term?.Value,
-        transition.Role?.ToString().ToLowerInvariant(),
+        transition.Role?.Name(),
         transition.LeaderId?.Value,
         transition.Text);
 }

@@ -226,7 +226,7 @@ public sealed partial class SimulatedCluster
         var (state, disk) = (node.View.State, node.View.Disk);
         var durable = $"disk: term {disk.Term}, vote {Show(disk.VotedFor)}, log {ScenarioLog.Draw(disk.Log)}";
         return state.IsRunning
-            ? $"{node} {state.Role.ToString().ToLowerInvariant()} of term {state.Term}, vote {Show(state.VotedFor)}, leader "
+            ? $"{node} {state.Role.Name()} of term {state.Term}, vote {Show(state.VotedFor)}, leader "
                 + $"{Show(state.Leader)}, commit {state.CommitIndex}, log {ScenarioLog.Draw(node.View.Log)}; {durable}"
             : $"{node} down; {durable}";
     }

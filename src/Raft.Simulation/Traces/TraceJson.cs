@@ -94,7 +94,7 @@ internal static class TraceJson
 
     private static void WriteNode(Utf8JsonWriter json, NodeChanged node)
     {
-        json.WriteStringValue(Name(node.Role));
+        json.WriteStringValue(node.Role.Name());
         json.WriteNumberValue(node.Term);
         WriteTexts(json, node.VotedFor, node.Leader);
         json.WriteNumberValue(node.CommitIndex);
@@ -143,13 +143,5 @@ internal static class TraceJson
         MessageFate.Cut => "cut",
         MessageFate.ReceiverDown => "receiver down",
         _ => throw new ArgumentOutOfRangeException(nameof(fate), fate, null),
-    };
-
-    private static string Name(RaftRole role) => role switch
-    {
-        RaftRole.Follower => "follower",
-        RaftRole.Candidate => "candidate",
-        RaftRole.Leader => "leader",
-        _ => throw new ArgumentOutOfRangeException(nameof(role), role, null),
     };
 }

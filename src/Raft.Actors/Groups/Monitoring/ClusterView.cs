@@ -81,7 +81,7 @@ public static class ClusterView
     {
         { Status: { Role: RaftRole.Leader } status } =>
             $"{status.NodeId} claims to lead term {status.Term}, but no majority confirms it",
-        { Status: { } status } => $"{status.NodeId} is {status.Role.ToString().ToLowerInvariant()} in term {status.Term}",
+        { Status: { } status } => $"{status.NodeId} is {status.Role.Name()} in term {status.Term}",
         { Down: { } down } => $"{down.NodeId} is unavailable: {down.Reason.TrimEnd('.')}",
         _ => $"{seen.Node.NodeId} does not answer",
     };

@@ -60,7 +60,7 @@ internal static class TransitionDetector
                 };
 
     private static string RoleChange(NodeStatus last, NodeStatus now) =>
-        $"{Name(last.Role)} → {Name(now.Role)}{(now.RoleReason is { } reason ? $" ({reason})" : "")}";
+        $"{last.Role.Name()} → {now.Role.Name()}{(now.RoleReason is { } reason ? $" ({reason})" : "")}";
 
     private static string? Asking(NodeStatus status) => status.PreVoteRounds switch
     {
@@ -70,6 +70,4 @@ internal static class TransitionDetector
     };
 
     private static IEnumerable<NodeId> Ids(NodeStatus status) => status.Members.Select(m => m.NodeId);
-
-    private static string Name(RaftRole role) => role.ToString().ToLowerInvariant();
 }
