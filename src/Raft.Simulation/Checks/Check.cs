@@ -13,13 +13,13 @@ namespace Raft.Simulation.Checks;
 /// contradiction. Each run has its own instance. It counts how often it had something to check: a check that never had proves
 /// nothing.
 /// </summary>
-internal abstract class Check
+internal abstract class Check(string name, string source)
 {
     /// <summary>The property's name, in lower case.</summary>
-    public abstract string Name { get; }
+    public string Name { get; } = name;
 
     /// <summary>Where the property comes from: a section of the Raft paper or dissertation, or a hazard.</summary>
-    public abstract string Source { get; }
+    public string Source { get; } = source;
 
     /// <summary>
     /// Receives a violation before it is thrown, because an exception that is thrown inside an actor ends at its supervisor.

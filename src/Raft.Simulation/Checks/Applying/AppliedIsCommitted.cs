@@ -5,14 +5,8 @@ namespace Raft.Simulation.Checks.Applying;
 /// <summary>
 /// A node applies only committed entries, and applies the command that its own log has at that index (Raft §5.3).
 /// </summary>
-internal sealed class AppliedIsCommitted : Check
+internal sealed class AppliedIsCommitted() : Check("applied is committed", "Raft §5.3, Figure 2")
 {
-    /// <inheritdoc/>
-    public override string Name => "applied is committed";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.3, Figure 2";
-
     /// <inheritdoc/>
     public override void OnApplied(
         ClusterView cluster, NodeView node, LogIndex index, ReadOnlyMemory<byte> command, ReadOnlyMemory<byte> result)

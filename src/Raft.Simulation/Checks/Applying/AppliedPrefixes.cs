@@ -8,16 +8,10 @@ namespace Raft.Simulation.Checks.Applying;
 /// same results, in order and without a gap, from the first command or from a snapshot on (Raft §5.3, §7; the state machine is
 /// deterministic, §2).
 /// </summary>
-internal sealed class AppliedPrefixes : Check
+internal sealed class AppliedPrefixes() : Check("applied prefixes", "Raft §2, §5.3")
 {
     private readonly List<Step> _steps = [];
     private readonly PerNode<Way> _ways = new();
-
-    /// <inheritdoc/>
-    public override string Name => "applied prefixes";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §2, §5.3";
 
     /// <inheritdoc/>
     public override void OnApplied(

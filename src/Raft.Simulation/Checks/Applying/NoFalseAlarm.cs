@@ -7,15 +7,9 @@ namespace Raft.Simulation.Checks.Applying;
 /// Replicas of a deterministic state machine report the same hashes, and no node raises the alarm that they have diverged,
 /// whatever restarts, snapshots and repetitions came before.
 /// </summary>
-internal sealed class NoFalseAlarm : Check
+internal sealed class NoFalseAlarm() : Check("no false alarm", "Raft §2, docs/design/node.md")
 {
     private readonly Dictionary<(LogIndex Index, int Version, LogIndex Origin), (NodeId Node, ulong Results)> _reported = [];
-
-    /// <inheritdoc/>
-    public override string Name => "no false alarm";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §2, docs/design/node.md";
 
     /// <inheritdoc/>
     public override void OnRpcSent(ClusterView cluster, NodeView sender, NodeId receiver, RaftRpc rpc)

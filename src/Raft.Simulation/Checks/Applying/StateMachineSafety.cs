@@ -4,14 +4,8 @@ using Raft.Actors.Protocol;
 namespace Raft.Simulation.Checks.Applying;
 
 /// <summary>No two nodes apply different commands at the same index (Raft §5.4.3, Figure 3).</summary>
-internal sealed class StateMachineSafety : Check
+internal sealed class StateMachineSafety() : Check("state machine safety", "Raft §5.4.3, Figure 3")
 {
-    /// <inheritdoc/>
-    public override string Name => "state machine safety";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.4.3, Figure 3";
-
     private readonly Dictionary<LogIndex, (NodeId Node, ulong Hash)> _applied = [];
 
     /// <inheritdoc/>

@@ -8,15 +8,9 @@ namespace Raft.Simulation.Checks.Bootstrap;
 /// because a write that was given up may still put a plan on the disk. An RPC says that the sender's cluster is bootstrapped,
 /// unless it only says that a leader is outdated, or its sender awaits readmission and knows the cluster from others.
 /// </summary>
-internal sealed class BootstrapMessagesAreDurable : Check
+internal sealed class BootstrapMessagesAreDurable() : Check("bootstrap messages are durable", "docs/design/bootstrap.md")
 {
     private readonly Dictionary<string, Journal> _journals = [];
-
-    /// <inheritdoc/>
-    public override string Name => "bootstrap messages are durable";
-
-    /// <inheritdoc/>
-    public override string Source => "docs/design/bootstrap.md";
 
     /// <inheritdoc/>
     public override void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)

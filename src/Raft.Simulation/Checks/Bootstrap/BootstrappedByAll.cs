@@ -7,17 +7,11 @@ namespace Raft.Simulation.Checks.Bootstrap;
 /// A cluster is bootstrapped only when all participants have promised to join it and the promises are on their disks. From then
 /// on no participant revokes its promise. Only the planner replaces its plan with another one.
 /// </summary>
-internal sealed class BootstrappedByAll : Check
+internal sealed class BootstrappedByAll() : Check("bootstrapped by all", "docs/design/bootstrap.md")
 {
     private readonly Dictionary<NodeId, Journal> _journals = [];
     private ClusterId? _bootstrapped;
     private bool _hasTalked;
-
-    /// <inheritdoc/>
-    public override string Name => "bootstrapped by all";
-
-    /// <inheritdoc/>
-    public override string Source => "docs/design/bootstrap.md";
 
     /// <inheritdoc/>
     public override void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)

@@ -6,15 +6,9 @@ namespace Raft.Simulation.Checks.Bootstrap;
 /// However nodes discover each other, all nodes that belong to a cluster belong to the same one, and are its voters or were added
 /// to it.
 /// </summary>
-internal sealed class OneCluster : Check
+internal sealed class OneCluster() : Check("one cluster", "docs/design/bootstrap.md")
 {
     private (NodeView Node, ClusterFormed Formed)? _first;
-
-    /// <inheritdoc/>
-    public override string Name => "one cluster";
-
-    /// <inheritdoc/>
-    public override string Source => "docs/design/bootstrap.md";
 
     /// <inheritdoc/>
     public override void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)

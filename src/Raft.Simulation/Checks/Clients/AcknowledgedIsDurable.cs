@@ -3,15 +3,9 @@ using Raft.Actors.Protocol;
 namespace Raft.Simulation.Checks.Clients;
 
 /// <summary>A command that is acknowledged to a client is committed and on the disks of a majority (Raft §5.3, §8).</summary>
-internal sealed class AcknowledgedIsDurable : Check
+internal sealed class AcknowledgedIsDurable() : Check("acknowledged is durable", "Raft §5.3, hazard 21")
 {
     private readonly CommittedEntries _committed = new();
-
-    /// <inheritdoc/>
-    public override string Name => "acknowledged is durable";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.3, hazard 21";
 
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change) => _committed.Observe(change);

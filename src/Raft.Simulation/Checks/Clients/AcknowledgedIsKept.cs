@@ -6,15 +6,9 @@ namespace Raft.Simulation.Checks.Clients;
 /// At the end of the run, every command that was acknowledged to a client is committed and in the log of every running member: no
 /// acknowledged command is lost (Raft §5.4.3, §8).
 /// </summary>
-internal sealed class AcknowledgedIsKept : Check
+internal sealed class AcknowledgedIsKept() : Check("acknowledged is kept", "Raft §5.4.3, §8")
 {
     private readonly List<Acknowledged> _acknowledged = [];
-
-    /// <inheritdoc/>
-    public override string Name => "acknowledged is kept";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.4.3, §8";
 
     /// <inheritdoc/>
     public override void OnReplySent(ClusterView cluster, NodeView node, string client, ClientReply reply)

@@ -4,15 +4,9 @@ using Raft.Actors.Protocol;
 namespace Raft.Simulation.Checks.Clients;
 
 /// <summary>The result that a client gets is the one that the state machine returned at that index (Raft §8).</summary>
-internal sealed class AnsweredResults : Check
+internal sealed class AnsweredResults() : Check("answered results", "Raft §8, hazard 20")
 {
     private readonly Dictionary<LogIndex, ulong> _results = [];
-
-    /// <inheritdoc/>
-    public override string Name => "answered results";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §8, hazard 20";
 
     /// <inheritdoc/>
     public override void OnApplied(

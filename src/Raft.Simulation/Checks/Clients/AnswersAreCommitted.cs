@@ -3,15 +3,9 @@ using Raft.Actors.Protocol;
 namespace Raft.Simulation.Checks.Clients;
 
 /// <summary>An answer to a query reflects only what is committed (Raft §8).</summary>
-internal sealed class AnswersAreCommitted : Check
+internal sealed class AnswersAreCommitted() : Check("answers are committed", "Raft §8")
 {
     private readonly CommittedEntries _committed = new();
-
-    /// <inheritdoc/>
-    public override string Name => "answers are committed";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §8";
 
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change) => _committed.Observe(change);

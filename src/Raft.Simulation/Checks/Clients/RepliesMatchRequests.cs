@@ -6,15 +6,9 @@ namespace Raft.Simulation.Checks.Clients;
 /// A node answers only requests that it received, and each of them once. "Outcome unknown" does not count as an answer: a node
 /// that stops sends it for every request that its state machine may just have answered.
 /// </summary>
-internal sealed class RepliesMatchRequests : Check
+internal sealed class RepliesMatchRequests() : Check("replies match requests", "Raft §8, hazard 20")
 {
     private readonly Dictionary<Request, Count> _counts = [];
-
-    /// <inheritdoc/>
-    public override string Name => "replies match requests";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §8, hazard 20";
 
     /// <inheritdoc/>
     public override void OnRequestsDelivered(

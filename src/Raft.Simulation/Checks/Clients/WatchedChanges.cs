@@ -6,15 +6,9 @@ namespace Raft.Simulation.Checks.Clients;
 /// Those who watch changes get each one that a committed command published, once and in the order of the log, wherever they go
 /// on watching.
 /// </summary>
-internal sealed class WatchedChanges : Check
+internal sealed class WatchedChanges() : Check("watched changes", "docs/design/reads.md")
 {
     private readonly List<Change> _all = [];
-
-    /// <inheritdoc/>
-    public override string Name => "watched changes";
-
-    /// <inheritdoc/>
-    public override string Source => "docs/design/reads.md";
 
     /// <inheritdoc/>
     public override void OnPublished(IReadOnlyList<Change> changes)

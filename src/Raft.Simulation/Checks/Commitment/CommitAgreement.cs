@@ -6,15 +6,9 @@ namespace Raft.Simulation.Checks.Commitment;
 /// If one node has committed an entry at an index, every other node commits the same entry there, and so does the same node
 /// after a restart (Raft §5.4).
 /// </summary>
-internal sealed class CommitAgreement : Check
+internal sealed class CommitAgreement() : Check("commit agreement", "Raft §5.4")
 {
     private readonly CommittedEntries _committed = new();
-
-    /// <inheritdoc/>
-    public override string Name => "commit agreement";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.4";
 
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)

@@ -6,14 +6,8 @@ namespace Raft.Simulation.Checks.Commitment;
 /// A leader commits only entries of its own term by counting replicas; earlier entries are committed along with them (Raft
 /// §5.4.2, Figure 8).
 /// </summary>
-internal sealed class CommitsInOwnTerm : Check
+internal sealed class CommitsInOwnTerm() : Check("commits in own term", "Raft §5.4.2, Figure 8, hazard 1")
 {
-    /// <inheritdoc/>
-    public override string Name => "commits in own term";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.4.2, Figure 8, hazard 1";
-
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)
     {

@@ -7,14 +7,8 @@ namespace Raft.Simulation.Checks.Commitment;
 /// An entry that a node commits is on the disks of a majority (Raft §5.3). A leader counts the voters of the newest members in
 /// its log, committed or not, and no others (§6).
 /// </summary>
-internal sealed class CommittedIsDurable : Check
+internal sealed class CommittedIsDurable() : Check("committed is durable", "Raft §5.3, hazards 11 and 21")
 {
-    /// <inheritdoc/>
-    public override string Name => "committed is durable";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.3, hazards 11 and 21";
-
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)
     {

@@ -7,16 +7,10 @@ namespace Raft.Simulation.Checks.Commitment;
 /// A committed entry stays on the disks of a majority (Raft §5.4.3). One disk may lose it: a node that has not heard of the
 /// term in which the entry was committed still follows an older leader, which may contradict it.
 /// </summary>
-internal sealed class CommittedStaysOnDisk : Check
+internal sealed class CommittedStaysOnDisk() : Check("committed stays on disk", "Raft §5.4.3")
 {
     private readonly CommittedEntries _committed = new();
     private readonly PerNode<DiskTerms> _disks = new();
-
-    /// <inheritdoc/>
-    public override string Name => "committed stays on disk";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.4.3";
 
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change) => _committed.Observe(change);

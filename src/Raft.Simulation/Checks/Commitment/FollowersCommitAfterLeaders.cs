@@ -3,16 +3,10 @@ using Raft.Actors.Protocol;
 namespace Raft.Simulation.Checks.Commitment;
 
 /// <summary>A node that is not the leader commits only what a leader has committed before (Raft §5.3).</summary>
-internal sealed class FollowersCommitAfterLeaders : Check
+internal sealed class FollowersCommitAfterLeaders() : Check("followers commit after leaders", "Raft §5.3, hazard 10")
 {
     private LogIndex _reached = LogIndex.Zero;
     private string _by = "no leader";
-
-    /// <inheritdoc/>
-    public override string Name => "followers commit after leaders";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.3, hazard 10";
 
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)

@@ -4,14 +4,8 @@ namespace Raft.Simulation.Checks.Commitment;
 /// Commit index and last applied index never decrease while a node runs. Applied entries are committed, and committed entries
 /// are in the log (Raft, Figure 2).
 /// </summary>
-internal sealed class IndexesRise : Check
+internal sealed class IndexesRise() : Check("indexes rise", "Raft §5.3, Figure 2")
 {
-    /// <inheritdoc/>
-    public override string Name => "indexes rise";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.3, Figure 2";
-
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)
     {

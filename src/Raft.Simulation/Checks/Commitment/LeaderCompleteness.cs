@@ -6,15 +6,9 @@ namespace Raft.Simulation.Checks.Commitment;
 /// An entry that is committed in a term is in the log of every leader of a later term (Raft §5.4, Figure 3), whether that
 /// leader is elected afterwards or already leads when an older leader commits the entry.
 /// </summary>
-internal sealed class LeaderCompleteness : Check
+internal sealed class LeaderCompleteness() : Check("leader completeness", "Raft §5.4, Figure 3")
 {
     private readonly CommittedEntries _committed = new();
-
-    /// <inheritdoc/>
-    public override string Name => "leader completeness";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.4, Figure 3";
 
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)

@@ -8,15 +8,9 @@ namespace Raft.Simulation.Checks.Durability;
 /// on the basis of this index). A write that was given up but is done nevertheless can overtake a new incarnation, which then
 /// fails at its next write and restarts; until then it cannot know.
 /// </summary>
-internal sealed class DurableIndexIsTrue : Check
+internal sealed class DurableIndexIsTrue() : Check("durable index is true", "Raft §5.3, hazards 18 and 21")
 {
     private readonly PerNode<Overtaking> _overtakings = new();
-
-    /// <inheritdoc/>
-    public override string Name => "durable index is true";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.3, hazards 18 and 21";
 
     /// <inheritdoc/>
     public override void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)

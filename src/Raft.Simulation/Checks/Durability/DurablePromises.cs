@@ -8,14 +8,8 @@ namespace Raft.Simulation.Checks.Durability;
 /// a later term is bound by no promise of an earlier term: it can neither vote nor accept entries in that term again, and a
 /// newer leader may have removed the entries that it had accepted.
 /// </summary>
-internal sealed class DurablePromises : Check
+internal sealed class DurablePromises() : Check("durable promises", "Raft §5.2, Figure 2, hazards 2 and 21")
 {
-    /// <inheritdoc/>
-    public override string Name => "durable promises";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.2, Figure 2, hazards 2 and 21";
-
     /// <inheritdoc/>
     public override void OnRpcSent(ClusterView cluster, NodeView sender, NodeId receiver, RaftRpc rpc)
     {

@@ -10,15 +10,9 @@ namespace Raft.Simulation.Checks.Durability;
 /// the same step; it may raise the term, grant a vote and change entries that are not durable. And a write that was given up
 /// may be done after the node has read its journal; then the node starts with the earlier contents.
 /// </summary>
-internal sealed class FaithfulRecovery : Check
+internal sealed class FaithfulRecovery() : Check("faithful recovery", "Raft §5.2, Figure 2, hazard 2")
 {
     private readonly PerNode<Journal> _journals = new();
-
-    /// <inheritdoc/>
-    public override string Name => "faithful recovery";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.2, Figure 2, hazard 2";
 
     /// <inheritdoc/>
     public override void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)

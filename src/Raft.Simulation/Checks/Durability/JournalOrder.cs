@@ -7,15 +7,9 @@ namespace Raft.Simulation.Checks.Durability;
 /// The events on a disk are consistent: terms never decrease, the vote of a term never changes, entries are consecutive and
 /// never newer than the term, and only existing entries are removed (Raft §5.1 to §5.3, Figure 2).
 /// </summary>
-internal sealed class JournalOrder : Check
+internal sealed class JournalOrder() : Check("journal order", "Raft §5.1–5.3, Figure 2")
 {
     private readonly PerNode<Journal> _journals = new();
-
-    /// <inheritdoc/>
-    public override string Name => "journal order";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.1–5.3, Figure 2";
 
     /// <inheritdoc/>
     public override void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)

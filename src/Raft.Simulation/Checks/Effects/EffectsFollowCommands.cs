@@ -8,7 +8,7 @@ namespace Raft.Simulation.Checks.Effects;
 /// An effect is delivered only after its command was applied, not after a later command withdrew it, and by a node that led
 /// shortly before.
 /// </summary>
-internal sealed class EffectsFollowCommands : Check
+internal sealed class EffectsFollowCommands() : Check("effects follow committed commands", "docs/design/actors.md")
 {
     /// <summary>How long what a leader has asked for may be on its way.</summary>
     private static readonly TimeSpan OnTheWay = TimeSpan.FromSeconds(2);
@@ -16,12 +16,6 @@ internal sealed class EffectsFollowCommands : Check
     private readonly Dictionary<Guid, Effect> _emitted = [];
     private readonly Dictionary<NodeView, TimeSpan> _led = [];
     private LogIndex _last = LogIndex.Zero;
-
-    /// <inheritdoc/>
-    public override string Name => "effects follow committed commands";
-
-    /// <inheritdoc/>
-    public override string Source => "docs/design/actors.md";
 
     /// <inheritdoc/>
     public override void OnCommandApplied(ClusterView cluster, NodeView node, CommandContext context)

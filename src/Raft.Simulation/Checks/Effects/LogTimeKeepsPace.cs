@@ -7,7 +7,7 @@ namespace Raft.Simulation.Checks.Effects;
 /// changed, or timers would be late; and no more than has passed since the entry before it was made, or they would be early.
 /// The check can't observe when a node handles an append: it did so before it answered, and after the round began.
 /// </summary>
-internal sealed class LogTimeKeepsPace : Check
+internal sealed class LogTimeKeepsPace() : Check("log time keeps pace", "docs/design/sessions.md")
 {
     private static readonly TimeSpan Tolerance = TimeSpan.FromMilliseconds(3);
 
@@ -15,12 +15,6 @@ internal sealed class LogTimeKeepsPace : Check
     private readonly PerNode<Idle> _idle = new();
     private readonly Dictionary<(LogIndex, Term), TimeSpan> _madeAt = [];
     private (double Slowest, double Fastest) _rates = (1, 1);
-
-    /// <inheritdoc/>
-    public override string Name => "log time keeps pace";
-
-    /// <inheritdoc/>
-    public override string Source => "docs/design/sessions.md";
 
     /// <inheritdoc/>
     public override void OnRpcSent(ClusterView cluster, NodeView sender, NodeId receiver, RaftRpc rpc)

@@ -12,17 +12,11 @@ namespace Raft.Simulation.Checks.Elections;
 /// must have handled the timeout before. Everything that resets the timer is answered, and before that answer.
 /// </para>
 /// </summary>
-internal sealed class CampaignsInTime : Check
+internal sealed class CampaignsInTime() : Check("campaigns in time", "Raft §5.2, hazard 7")
 {
     private static readonly TimeSpan Tolerance = TimeSpan.FromMilliseconds(1);
 
     private readonly PerNode<Waiting> _waitings = new();
-
-    /// <inheritdoc/>
-    public override string Name => "campaigns in time";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.2, hazard 7";
 
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)

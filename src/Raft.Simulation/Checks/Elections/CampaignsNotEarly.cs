@@ -8,17 +8,11 @@ namespace Raft.Simulation.Checks.Elections;
 /// (dissertation §3.10). The check can't observe when a node handles a message. An answer or a change of state shows that it
 /// has done so, after the message arrived.
 /// </summary>
-internal sealed class CampaignsNotEarly : Check
+internal sealed class CampaignsNotEarly() : Check("campaigns not early", "Raft §5.2, hazards 5 and 8")
 {
     private static readonly TimeSpan Tolerance = TimeSpan.FromMilliseconds(1);
 
     private readonly PerNode<Waiting> _waitings = new();
-
-    /// <inheritdoc/>
-    public override string Name => "campaigns not early";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.2, hazards 5 and 8";
 
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)

@@ -6,14 +6,8 @@ namespace Raft.Simulation.Checks.Elections;
 /// A candidate that requests votes sends the last entry of its own log (Raft §5.4.1, Figure 2: RequestVote RPC), and so does a
 /// node that requests pre-votes (dissertation §9.6).
 /// </summary>
-internal sealed class CandidatesTellTheirLog : Check
+internal sealed class CandidatesTellTheirLog() : Check("candidates tell their log", "Raft §5.4.1, Figure 2")
 {
-    /// <inheritdoc/>
-    public override string Name => "candidates tell their log";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.4.1, Figure 2";
-
     /// <inheritdoc/>
     public override void OnRpcSent(ClusterView cluster, NodeView sender, NodeId receiver, RaftRpc rpc)
     {

@@ -6,15 +6,9 @@ namespace Raft.Simulation.Checks.Elections;
 /// A node that becomes leader has votes of a majority on their disks (Raft §5.2). A vote that was superseded by a later term
 /// before it was written also counts if it was sent: its voter can't vote in that term again.
 /// </summary>
-internal sealed class ElectedByDurableVotes : Check
+internal sealed class ElectedByDurableVotes() : Check("elected by durable votes", "Raft §5.2, hazards 3 and 4")
 {
     private readonly PerNode<Dictionary<Term, NodeId>> _granted = new();
-
-    /// <inheritdoc/>
-    public override string Name => "elected by durable votes";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.2, hazards 3 and 4";
 
     /// <inheritdoc/>
     public override void OnRpcSent(ClusterView cluster, NodeView sender, NodeId receiver, RaftRpc rpc)

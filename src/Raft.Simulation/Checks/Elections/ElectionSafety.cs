@@ -7,15 +7,9 @@ namespace Raft.Simulation.Checks.Elections;
 /// sends what only leaders send, or is followed. A node that leads the same term again after a restart also violates this,
 /// because it may have forgotten entries of that term.
 /// </summary>
-internal sealed class ElectionSafety : Check
+internal sealed class ElectionSafety() : Check("election safety", "Raft §5.2, Figure 3")
 {
     private readonly Dictionary<Term, Leader> _leaders = [];
-
-    /// <inheritdoc/>
-    public override string Name => "election safety";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.2, Figure 3";
 
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)

@@ -6,15 +6,9 @@ namespace Raft.Simulation.Checks.Elections;
 /// A node votes for at most one candidate per term, itself included (Raft §5.2): its vote does not change while it runs, and
 /// over all restarts it sends its vote to only one candidate.
 /// </summary>
-internal sealed class OneVotePerTerm : Check
+internal sealed class OneVotePerTerm() : Check("one vote per term", "Raft §5.2, hazards 2 and 5")
 {
     private readonly PerNode<Dictionary<Term, NodeId>> _told = new();
-
-    /// <inheritdoc/>
-    public override string Name => "one vote per term";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.2, hazards 2 and 5";
 
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)

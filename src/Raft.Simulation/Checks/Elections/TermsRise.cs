@@ -7,15 +7,9 @@ namespace Raft.Simulation.Checks.Elections;
 /// the node went down, nor below a term in which the node had promised something to another (Figure 2: currentTerm is
 /// persistent).
 /// </summary>
-internal sealed class TermsRise : Check
+internal sealed class TermsRise() : Check("terms rise", "Raft §5.1, Figure 2")
 {
     private readonly PerNode<Memory> _memories = new();
-
-    /// <inheritdoc/>
-    public override string Name => "terms rise";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.1, Figure 2";
 
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)

@@ -8,17 +8,12 @@ namespace Raft.Simulation.Checks.Elections;
 /// §4.2.3). Otherwise nodes could block each other forever. The check can't observe when the voter decides, so it uses the
 /// voter's newest log between the request's arrival and the denial.
 /// </summary>
-internal sealed class VoteDenialsAreJustified : Check
+internal sealed class VoteDenialsAreJustified()
+    : Check("vote denials are justified", "Raft §5.4.1, dissertation §4.2.3, hazard 6")
 {
     private static readonly TimeSpan Tolerance = TimeSpan.FromMilliseconds(1);
 
     private readonly PerNode<Voter> _voters = new();
-
-    /// <inheritdoc/>
-    public override string Name => "vote denials are justified";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.4.1, dissertation §4.2.3, hazard 6";
 
     /// <inheritdoc/>
     public override void OnRpcDelivered(ClusterView cluster, NodeView receiver, NodeId sender, RaftRpc rpc)

@@ -6,15 +6,9 @@ namespace Raft.Simulation.Checks.Elections;
 /// A node votes only for a candidate whose log is at least as up to date as its own (Raft §5.4.1) at the time of its decision.
 /// When it sends the vote, once it is durable, its log may have grown.
 /// </summary>
-internal sealed class VotesForUpToDateLogs : Check
+internal sealed class VotesForUpToDateLogs() : Check("votes for up-to-date logs", "Raft §5.4.1, hazard 6")
 {
     private readonly PerNode<Dictionary<(NodeId From, Term Term), RequestVote>> _asked = new();
-
-    /// <inheritdoc/>
-    public override string Name => "votes for up-to-date logs";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.4.1, hazard 6";
 
     /// <inheritdoc/>
     public override void OnRpcDelivered(ClusterView cluster, NodeView receiver, NodeId sender, RaftRpc rpc)

@@ -8,18 +8,12 @@ namespace Raft.Simulation.Checks.Leadership;
 /// started can't know which leader it heard, and waits for the same time. Leases depend on this (§6.4.1). The check can't
 /// observe when a node handles an append. The answer shows that it has done so, after the round began.
 /// </summary>
-internal sealed class LeaderStickiness : Check
+internal sealed class LeaderStickiness() : Check("leader stickiness", "dissertation §4.2.3, §6.4.1, hazards 13 and 14")
 {
     private static readonly TimeSpan Tolerance = TimeSpan.FromMilliseconds(1);
 
     private readonly AppendRounds _rounds = new();
     private readonly PerNode<Memory> _memories = new();
-
-    /// <inheritdoc/>
-    public override string Name => "leader stickiness";
-
-    /// <inheritdoc/>
-    public override string Source => "dissertation §4.2.3, §6.4.1, hazards 13 and 14";
 
     /// <inheritdoc/>
     public override void OnRpcDelivered(ClusterView cluster, NodeView receiver, NodeId sender, RaftRpc rpc)

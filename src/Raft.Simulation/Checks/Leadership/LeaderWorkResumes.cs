@@ -6,18 +6,12 @@ namespace Raft.Simulation.Checks.Leadership;
 /// A leader that has sent TimeoutNow leases its leadership no more in its term. So if the transfer fails, and work asks for the
 /// leadership, the term ends: by a new election, or because no majority answers.
 /// </summary>
-internal sealed class LeaderWorkResumes : Check
+internal sealed class LeaderWorkResumes() : Check("leader work resumes", "docs/design/reads.md")
 {
     /// <summary>Work asks so often within several of the longest election timeouts.</summary>
     private const int MaxRefusals = 40;
 
     private readonly PerNode<Transfer> _transfers = new();
-
-    /// <inheritdoc/>
-    public override string Name => "leader work resumes";
-
-    /// <inheritdoc/>
-    public override string Source => "docs/design/reads.md";
 
     /// <inheritdoc/>
     public override void OnRpcSent(ClusterView cluster, NodeView sender, NodeId receiver, RaftRpc rpc)

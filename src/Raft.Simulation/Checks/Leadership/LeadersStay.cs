@@ -9,17 +9,11 @@ namespace Raft.Simulation.Checks.Leadership;
 /// pre-vote request to the campaign, because a grant from before the majority heard the leader may arrive late. A leader that
 /// transfers its leadership is exempt.
 /// </summary>
-internal sealed class LeadersStay : Check
+internal sealed class LeadersStay() : Check("leaders stay", "dissertation §4.2.3, §9.6, hazard 14")
 {
     private readonly AppendRounds _rounds = new();
     private readonly PerNode<Memory> _memories = new();
     private readonly HashSet<Term> _transferred = [];
-
-    /// <inheritdoc/>
-    public override string Name => "leaders stay";
-
-    /// <inheritdoc/>
-    public override string Source => "dissertation §4.2.3, §9.6, hazard 14";
 
     /// <inheritdoc/>
     public override void OnRpcSent(ClusterView cluster, NodeView sender, NodeId receiver, RaftRpc rpc)

@@ -7,15 +7,9 @@ namespace Raft.Simulation.Checks.Leadership;
 /// timeout after the last answer or write it no longer acts as leader. While the journal deletes, it need not write. A paused
 /// process can't know the time, so for a node that sent nothing for longer than two heartbeats, the time starts again.
 /// </summary>
-internal sealed class LeadersWithoutQuorumStepDown : Check
+internal sealed class LeadersWithoutQuorumStepDown() : Check("leaders without quorum step down", "dissertation §6.2, hazard 22")
 {
     private readonly PerNode<Office> _offices = new();
-
-    /// <inheritdoc/>
-    public override string Name => "leaders without quorum step down";
-
-    /// <inheritdoc/>
-    public override string Source => "dissertation §6.2, hazard 22";
 
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)

@@ -8,15 +8,9 @@ namespace Raft.Simulation.Checks.Leadership;
 /// in a newer term. A node may still win the election of an older term, which comes to nothing. The former leader is one of the
 /// majority on which the lease rests, so it gives no vote meanwhile.
 /// </summary>
-internal sealed class LeasedLeadershipIsExclusive : Check
+internal sealed class LeasedLeadershipIsExclusive() : Check("leased leadership is exclusive", "dissertation §6.4.1, hazard 13")
 {
     private readonly List<(NodeView Leader, Term Term, Func<bool> IsValid)> _leases = [];
-
-    /// <inheritdoc/>
-    public override string Name => "leased leadership is exclusive";
-
-    /// <inheritdoc/>
-    public override string Source => "dissertation §6.4.1, hazard 13";
 
     /// <inheritdoc/>
     public override void OnLeadershipLeased(NodeView node, LeadershipLease lease, Func<bool> isValid)

@@ -6,14 +6,8 @@ namespace Raft.Simulation.Checks.Limits;
 /// An append has no more entries and bytes than <c>raft.max-append-entries</c> and <c>raft.max-append-bytes</c> allow.
 /// Akka.Remote drops messages above its frame size, and the follower would never catch up.
 /// </summary>
-internal sealed class AppendLimits : Check
+internal sealed class AppendLimits() : Check("append limits", "hazard R1")
 {
-    /// <inheritdoc/>
-    public override string Name => "append limits";
-
-    /// <inheritdoc/>
-    public override string Source => "hazard R1";
-
     /// <inheritdoc/>
     public override void OnRpcSent(ClusterView cluster, NodeView sender, NodeId receiver, RaftRpc rpc)
     {

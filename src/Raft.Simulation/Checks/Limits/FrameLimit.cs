@@ -5,16 +5,10 @@ namespace Raft.Simulation.Checks.Limits;
 /// connection.
 /// </summary>
 /// <param name="maxFrameBytes">The value of akka.remote.dot-netty.tcp.maximum-frame-size; hocon/common.conf sets 1 MiB.</param>
-internal sealed class FrameLimit(int maxFrameBytes = 1024 * 1024) : Check
+internal sealed class FrameLimit(int maxFrameBytes = 1024 * 1024) : Check("frame limit", "hazard R1")
 {
     /// <summary>The most that Akka.Remote adds to a message: both paths, the manifest and the framing.</summary>
     private const int EnvelopeBytes = 4 * 1024;
-
-    /// <inheritdoc/>
-    public override string Name => "frame limit";
-
-    /// <inheritdoc/>
-    public override string Source => "hazard R1";
 
     /// <inheritdoc/>
     public override void OnEncoded(string sender, string receiver, object message, int bytes)

@@ -3,18 +3,12 @@ using Raft.Actors.Protocol;
 namespace Raft.Simulation.Checks.Limits;
 
 /// <summary>A leader whose state exceeds the quota accepts no command that needs space, and refuses nothing else.</summary>
-internal sealed class QuotaHolds : Check
+internal sealed class QuotaHolds() : Check("the quota holds", "docs/design/node.md")
 {
     private readonly Dictionary<(string Client, long Request), (Proposal Proposal, bool WasExceeded)> _proposals = [];
 
     /// <summary>What has arrived since a node's state last had room, if its log has decisions instead of commands.</summary>
     private readonly PerNode<List<Proposal>> _withoutRoom = new();
-
-    /// <inheritdoc/>
-    public override string Name => "the quota holds";
-
-    /// <inheritdoc/>
-    public override string Source => "docs/design/node.md";
 
     /// <summary>If no proposal waited before a step, the leader has accepted its new entries in that step.</summary>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)

@@ -7,14 +7,8 @@ namespace Raft.Simulation.Checks.Limits;
 /// An event of a snapshot has at most <c>raft.snapshot-chunk-bytes</c>, or a single entry, and the event that completes the
 /// snapshot has no entries. However long a snapshot takes, no write is larger because of it.
 /// </summary>
-internal sealed class SnapshotLimits : Check
+internal sealed class SnapshotLimits() : Check("snapshot limits", "hazard 30")
 {
-    /// <inheritdoc/>
-    public override string Name => "snapshot limits";
-
-    /// <inheritdoc/>
-    public override string Source => "hazard 30";
-
     /// <inheritdoc/>
     public override void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)
     {

@@ -7,14 +7,8 @@ namespace Raft.Simulation.Checks.Liveness;
 /// and all have the same log, completely committed and applied (Raft §5.2, §5.3: a working majority makes progress). The members
 /// are not changing any more (§6).
 /// </summary>
-internal sealed class Convergence : Check
+internal sealed class Convergence() : Check("convergence", "Raft §5.2, §5.3")
 {
-    /// <inheritdoc/>
-    public override string Name => "convergence";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.2, §5.3";
-
     /// <inheritdoc/>
     public override void OnEnd(ClusterView cluster)
     {

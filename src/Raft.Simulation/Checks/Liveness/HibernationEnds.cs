@@ -6,19 +6,13 @@ namespace Raft.Simulation.Checks.Liveness;
 /// A leader proposes hibernation only to members that have its log. A follower whose leader is down wakes up within the shortest
 /// election timeout, which is counted in the signals that its own process sends meanwhile.
 /// </summary>
-internal sealed class HibernationEnds : Check
+internal sealed class HibernationEnds() : Check("hibernation ends", "docs/design/groups.md, Raft §5.2")
 {
     /// <summary>Signals for the message to the node, and for the one that is under way.</summary>
     private const int Tolerance = 3;
 
     private readonly PerNode<Sleep> _sleeps = new();
     private ClusterView? _cluster;
-
-    /// <inheritdoc/>
-    public override string Name => "hibernation ends";
-
-    /// <inheritdoc/>
-    public override string Source => "docs/design/groups.md, Raft §5.2";
 
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)

@@ -5,7 +5,7 @@ namespace Raft.Simulation.Checks.Liveness;
 /// <summary>
 /// A leader that has applied its whole log accepts the next command, however many commands of other groups wait in its process.
 /// </summary>
-internal sealed class NoGroupStarves : Check
+internal sealed class NoGroupStarves() : Check(Property, Decision)
 {
     public const string Property = "no group starves";
     public const string Decision = "docs/design/groups.md";
@@ -17,12 +17,6 @@ internal sealed class NoGroupStarves : Check
     /// Possible repetitions that met a leader with work to do. Their refusal is sent later, when that work may be done.
     /// </summary>
     private readonly HashSet<(string Client, long Request)> _delayed = [];
-
-    /// <inheritdoc/>
-    public override string Name => Property;
-
-    /// <inheritdoc/>
-    public override string Source => Decision;
 
     /// <inheritdoc/>
     public override void OnProposalsDelivered(

@@ -12,7 +12,7 @@ namespace Raft.Simulation.Checks.Liveness;
 /// leaves out stale reads at a node that is no member, because a client sends them to no other, and what overlaps a
 /// handler of an actor that waits.
 /// </summary>
-internal sealed class PromptAnswers : Check
+internal sealed class PromptAnswers() : Check("prompt answers", "design: no client waits for a timeout unnecessarily")
 {
     private const int FewRequests = 16;
 
@@ -23,12 +23,6 @@ internal sealed class PromptAnswers : Check
     private bool _clientsKnowNonMembers;
     private int _underWay;
     private TimeSpan _calmSince;
-
-    /// <inheritdoc/>
-    public override string Name => "prompt answers";
-
-    /// <inheritdoc/>
-    public override string Source => "design: no client waits for a timeout unnecessarily";
 
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)

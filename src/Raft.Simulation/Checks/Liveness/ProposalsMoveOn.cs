@@ -5,14 +5,8 @@ namespace Raft.Simulation.Checks.Liveness;
 /// awaits the commit of an entry: these end with an event that makes the leader continue. Otherwise it would forget the proposals
 /// until the client retries.
 /// </summary>
-internal sealed class ProposalsMoveOn : Check
+internal sealed class ProposalsMoveOn() : Check("proposals move on", "Raft §5.3, hazard 29")
 {
-    /// <inheritdoc/>
-    public override string Name => "proposals move on";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.3, hazard 29";
-
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)
     {

@@ -7,19 +7,13 @@ namespace Raft.Simulation.Checks.Liveness;
 /// member might never catch up. The time is counted in the signals that the leader's process sends, because it may be paused.
 /// Each such hibernation is one examination.
 /// </summary>
-internal sealed class ReturnsEndHibernation : Check
+internal sealed class ReturnsEndHibernation() : Check("returns end hibernation", "docs/design/groups.md, Raft §5.3")
 {
     /// <summary>Heartbeat intervals for the signal to reach the monitor, and for its message to reach the leader.</summary>
     private const int Tolerance = 3;
 
     private readonly PerNode<Sleep> _sleeps = new();
     private ClusterView? _cluster;
-
-    /// <inheritdoc/>
-    public override string Name => "returns end hibernation";
-
-    /// <inheritdoc/>
-    public override string Source => "docs/design/groups.md, Raft §5.3";
 
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)

@@ -10,16 +10,10 @@ namespace Raft.Simulation.Checks.LostJournals;
 /// counting only acknowledgements from such journals (docs/design/lost-journals.md). Votes and acknowledgements of a journal that
 /// the log has replaced do not count.
 /// </summary>
-internal sealed class NamedJournalsCount : Check
+internal sealed class NamedJournalsCount() : Check("named journals count", "docs/design/lost-journals.md, hazard 23")
 {
     private readonly PerNode<Heard> _heard = new();
     private readonly Dictionary<NodeId, long> _participants = [];
-
-    /// <inheritdoc/>
-    public override string Name => "named journals count";
-
-    /// <inheritdoc/>
-    public override string Source => "docs/design/lost-journals.md, hazard 23";
 
     /// <inheritdoc/>
     public override void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)

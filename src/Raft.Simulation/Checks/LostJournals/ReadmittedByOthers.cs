@@ -9,15 +9,10 @@ namespace Raft.Simulation.Checks.LostJournals;
 /// (docs/design/lost-journals.md). Then every majority that could elect a candidate with one of the node's lost votes has a newer
 /// log than the candidate. No snapshot takes the readmission back.
 /// </summary>
-internal sealed class ReadmittedByOthers : Check
+internal sealed class ReadmittedByOthers()
+    : Check("readmitted by others", "docs/design/lost-journals.md; Michael et al., DISC 2017")
 {
     private NodeView? _rewritten;
-
-    /// <inheritdoc/>
-    public override string Name => "readmitted by others";
-
-    /// <inheritdoc/>
-    public override string Source => "docs/design/lost-journals.md; Michael et al., DISC 2017";
 
     /// <inheritdoc/>
     public override void OnDiskLost(ClusterView cluster, NodeView node) => _rewritten = node;

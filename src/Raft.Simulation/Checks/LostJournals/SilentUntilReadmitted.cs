@@ -6,14 +6,8 @@ namespace Raft.Simulation.Checks.LostJournals;
 /// A node that lost its disk, or the newest events on it, promises nothing before it is readmitted: it does not vote, not even
 /// for itself, and its acknowledgements say that they don't count (docs/design/lost-journals.md).
 /// </summary>
-internal sealed class SilentUntilReadmitted : Check
+internal sealed class SilentUntilReadmitted() : Check("silent until readmitted", "docs/design/lost-journals.md, hazard 23")
 {
-    /// <inheritdoc/>
-    public override string Name => "silent until readmitted";
-
-    /// <inheritdoc/>
-    public override string Source => "docs/design/lost-journals.md, hazard 23";
-
     /// <inheritdoc/>
     public override void OnRpcSent(ClusterView cluster, NodeView sender, NodeId receiver, RaftRpc rpc)
     {

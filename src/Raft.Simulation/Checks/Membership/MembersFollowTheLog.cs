@@ -4,14 +4,8 @@ namespace Raft.Simulation.Checks.Membership;
 /// A node uses the members of the newest entry in its log, committed or not, also after a restart, a truncation or a snapshot
 /// (Raft §6, §7). A node that was added knows them before it has the log.
 /// </summary>
-internal sealed class MembersFollowTheLog : Check
+internal sealed class MembersFollowTheLog() : Check("members follow the log", "Raft §6, §7, hazard 16")
 {
-    /// <inheritdoc/>
-    public override string Name => "members follow the log";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §6, §7, hazard 16";
-
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)
     {

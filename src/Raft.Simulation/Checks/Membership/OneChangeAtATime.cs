@@ -7,14 +7,8 @@ namespace Raft.Simulation.Checks.Membership;
 /// committed, and an entry of its own term is. Voters change in two steps: first the old and the new ones decide together, then
 /// the new ones alone.
 /// </summary>
-internal sealed class OneChangeAtATime : Check
+internal sealed class OneChangeAtATime() : Check("one change at a time", "Raft §6, dissertation §4.1, hazard 15")
 {
-    /// <inheritdoc/>
-    public override string Name => "one change at a time";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §6, dissertation §4.1, hazard 15";
-
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)
     {

@@ -5,14 +5,8 @@ namespace Raft.Simulation.Checks.Membership;
 /// was removed by an entry which it does not know to be committed may have to: the others may lack the entry (dissertation
 /// §4.2.2).
 /// </summary>
-internal sealed class OnlyVotersCampaign : Check
+internal sealed class OnlyVotersCampaign() : Check("only voters campaign", "dissertation §4.2.1, §4.2.2, §4.2.3")
 {
-    /// <inheritdoc/>
-    public override string Name => "only voters campaign";
-
-    /// <inheritdoc/>
-    public override string Source => "dissertation §4.2.1, §4.2.2, §4.2.3";
-
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)
     {

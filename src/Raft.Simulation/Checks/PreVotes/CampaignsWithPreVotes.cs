@@ -7,15 +7,9 @@ namespace Raft.Simulation.Checks.PreVotes;
 /// which it requested in its current incarnation (dissertation §9.6). The exception is a campaign that its leader asked for
 /// (§3.10); then its vote requests say so.
 /// </summary>
-internal sealed class CampaignsWithPreVotes : Check
+internal sealed class CampaignsWithPreVotes() : Check("campaigns with pre-votes", "dissertation §3.10, §9.6, hazard 14")
 {
     private readonly PerNode<Memory> _memories = new();
-
-    /// <inheritdoc/>
-    public override string Name => "campaigns with pre-votes";
-
-    /// <inheritdoc/>
-    public override string Source => "dissertation §3.10, §9.6, hazard 14";
 
     /// <inheritdoc/>
     public override void OnRpcSent(ClusterView cluster, NodeView sender, NodeId receiver, RaftRpc rpc)

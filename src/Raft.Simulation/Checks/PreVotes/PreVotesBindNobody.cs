@@ -9,15 +9,9 @@ namespace Raft.Simulation.Checks.PreVotes;
 /// its term itself or learned it from a message that is not a pre-vote; the node's vote was requested; and the node writes no
 /// term and vote twice.
 /// </summary>
-internal sealed class PreVotesBindNobody : Check
+internal sealed class PreVotesBindNobody() : Check("pre-votes bind nobody", "dissertation §9.6")
 {
     private readonly PerNode<Memory> _memories = new();
-
-    /// <inheritdoc/>
-    public override string Name => "pre-votes bind nobody";
-
-    /// <inheritdoc/>
-    public override string Source => "dissertation §9.6";
 
     /// <inheritdoc/>
     public override void OnRpcDelivered(ClusterView cluster, NodeView receiver, NodeId sender, RaftRpc rpc)

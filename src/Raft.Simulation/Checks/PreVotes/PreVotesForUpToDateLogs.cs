@@ -7,15 +7,9 @@ namespace Raft.Simulation.Checks.PreVotes;
 /// not older than its own (dissertation §9.6, Raft §5.4.1). The check can't observe when the node decides, so it uses the
 /// node's oldest log between the request's arrival and the answer.
 /// </summary>
-internal sealed class PreVotesForUpToDateLogs : Check
+internal sealed class PreVotesForUpToDateLogs() : Check("pre-votes for up-to-date logs", "dissertation §9.6, Raft §5.4.1")
 {
     private readonly PerNode<Dictionary<(NodeId From, long Attempt), Asked>> _asked = new();
-
-    /// <inheritdoc/>
-    public override string Name => "pre-votes for up-to-date logs";
-
-    /// <inheritdoc/>
-    public override string Source => "dissertation §9.6, Raft §5.4.1";
 
     /// <inheritdoc/>
     public override void OnRpcDelivered(ClusterView cluster, NodeView receiver, NodeId sender, RaftRpc rpc)

@@ -9,7 +9,7 @@ namespace Raft.Simulation.Checks.Reads;
 /// confirmed in this way, granted it. An answer without confirmation may be right by chance, so <see cref="ReadsAreFresh"/>
 /// seldom detects it.
 /// </summary>
-internal sealed class ReadsAreConfirmed : Check
+internal sealed class ReadsAreConfirmed() : Check("reads are confirmed", "Raft §8, dissertation §6.4, §6.4.1, hazards 12 and 13")
 {
     private static readonly TimeSpan Tolerance = TimeSpan.FromMilliseconds(1);
 
@@ -24,12 +24,6 @@ internal sealed class ReadsAreConfirmed : Check
     /// of the change at the end of the step.
     /// </summary>
     private readonly List<(NodeId Follower, Term Term, long ReadId)> _justGranted = [];
-
-    /// <inheritdoc/>
-    public override string Name => "reads are confirmed";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §8, dissertation §6.4, §6.4.1, hazards 12 and 13";
 
     /// <inheritdoc/>
     public override void OnQueriesDelivered(ClusterView cluster, NodeView node, string client, ClientQuery request)

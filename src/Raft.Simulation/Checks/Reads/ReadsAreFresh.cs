@@ -7,16 +7,10 @@ namespace Raft.Simulation.Checks.Reads;
 /// command that was acknowledged to a client by then, and everything that an earlier answer reflected (Raft §8, dissertation
 /// §6.4).
 /// </summary>
-internal sealed class ReadsAreFresh : Check
+internal sealed class ReadsAreFresh() : Check("reads are fresh", "Raft §8, dissertation §6.4, hazards 12 and 13")
 {
     private readonly Dictionary<Operation, (long Index, string By)> _known = [];
     private (long Index, string By) _newest = (0, "nothing was done");
-
-    /// <inheritdoc/>
-    public override string Name => "reads are fresh";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §8, dissertation §6.4, hazards 12 and 13";
 
     /// <inheritdoc/>
     public override void OnInvoked(Operation operation)

@@ -7,15 +7,9 @@ namespace Raft.Simulation.Checks.Reads;
 /// would take the answer to a forgotten query for an answer to the new one (docs/design/node.md and docs/design/reads.md), if
 /// that answer outlasts the restart.
 /// </summary>
-internal sealed class UnusedNumbers : Check
+internal sealed class UnusedNumbers() : Check("unused numbers", "dissertation §6.4, §9.6, hazards 4 and 20")
 {
     private readonly Dictionary<(NodeId Node, Type Query, long Number), int> _incarnations = [];
-
-    /// <inheritdoc/>
-    public override string Name => "unused numbers";
-
-    /// <inheritdoc/>
-    public override string Source => "dissertation §6.4, §9.6, hazards 4 and 20";
 
     /// <inheritdoc/>
     public override void OnRpcSent(ClusterView cluster, NodeView sender, NodeId receiver, RaftRpc rpc)

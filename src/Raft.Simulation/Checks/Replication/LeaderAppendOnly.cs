@@ -3,14 +3,8 @@ using Raft.Actors.Protocol;
 namespace Raft.Simulation.Checks.Replication;
 
 /// <summary>A leader never overwrites or removes entries of its log; it only appends (Raft §5.3, Figure 3).</summary>
-internal sealed class LeaderAppendOnly : Check
+internal sealed class LeaderAppendOnly() : Check("leader append-only", "Raft §5.3, Figure 3")
 {
-    /// <inheritdoc/>
-    public override string Name => "leader append-only";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.3, Figure 3";
-
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)
     {

@@ -7,14 +7,8 @@ namespace Raft.Simulation.Checks.Replication;
 /// index that the leader has reached (Raft §5.3, Figure 2: AppendEntries RPC). The leader transfers its leadership only to a
 /// node that has all its entries (dissertation §3.10).
 /// </summary>
-internal sealed class LeadersSendTheirLog : Check
+internal sealed class LeadersSendTheirLog() : Check("leaders send their log", "Raft §5.3, Figure 2, dissertation §3.10")
 {
-    /// <inheritdoc/>
-    public override string Name => "leaders send their log";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.3, Figure 2, dissertation §3.10";
-
     /// <inheritdoc/>
     public override void OnRpcSent(ClusterView cluster, NodeView sender, NodeId receiver, RaftRpc rpc)
     {

@@ -9,14 +9,8 @@ namespace Raft.Simulation.Checks.Replication;
 /// entries must have the same kind and bytes, and the same previous term; by induction, all entries before them are equal. This
 /// holds for all logs in memory and on disk, at any time of the run.
 /// </summary>
-internal sealed class LogMatching : Check
+internal sealed class LogMatching() : Check("log matching", "Raft §5.3, Figure 3")
 {
-    /// <inheritdoc/>
-    public override string Name => "log matching";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §5.3, Figure 3";
-
     private readonly Dictionary<(long Index, long Term), Seen> _seen = [];
     private readonly PerNode<DiskTerms> _disks = new();
 

@@ -6,18 +6,12 @@ namespace Raft.Simulation.Checks.Sessions;
 /// A command is applied once, however often it arrives: no state machine applies it at another index, and every client that
 /// sends it gets that index. The same holds for an idempotency key while the group remembers it.
 /// </summary>
-internal sealed class AppliedOnce : Check
+internal sealed class AppliedOnce() : Check("applied once", "Raft §8, dissertation §6.3, hazard 20")
 {
     private readonly Dictionary<object, SortedList<long, Application>> _applied = [];
     private readonly SortedSet<long> _keyed = [];
     private readonly HashSet<LogIndex> _void = [];
     private readonly CommandNames _names = new();
-
-    /// <inheritdoc/>
-    public override string Name => "applied once";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §8, dissertation §6.3, hazard 20";
 
     /// <inheritdoc/>
     public override void OnProposalsDelivered(

@@ -7,7 +7,7 @@ namespace Raft.Simulation.Checks.Sessions;
 /// A state machine decides only when it has applied what earlier leaders committed, and never a command of a session that it has
 /// applied. Its decisions are the commands of its term: in their order, without a gap, each with the origin of its command.
 /// </summary>
-internal sealed class DecisionsFollowCommands : Check
+internal sealed class DecisionsFollowCommands() : Check("decisions follow commands", "docs/design/actors.md")
 {
     private readonly Dictionary<Term, List<(object? Name, ulong Hash)>> _decided = [];
     private readonly Dictionary<Term, int> _inLog = [];
@@ -15,12 +15,6 @@ internal sealed class DecisionsFollowCommands : Check
     private readonly Dictionary<NodeView, LogIndex> _lastCommands = [];
     private readonly SortedList<long, Term> _commands = [];
     private LogIndex _void = LogIndex.Zero;
-
-    /// <inheritdoc/>
-    public override string Name => "decisions follow commands";
-
-    /// <inheritdoc/>
-    public override string Source => "docs/design/actors.md";
 
     /// <inheritdoc/>
     public override void OnDeciding(ClusterView cluster, NodeView node, Term term, Proposal proposal)

@@ -5,14 +5,8 @@ namespace Raft.Simulation.Checks.Sessions;
 /// <summary>
 /// An entry belongs to one command: no two commands are acknowledged with the same index. Two attempts of one command may be.
 /// </summary>
-internal sealed class OneRequestPerIndex : Check
+internal sealed class OneRequestPerIndex() : Check("one request per index", "Raft §8, hazard 20")
 {
-    /// <inheritdoc/>
-    public override string Name => "one request per index";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §8, hazard 20";
-
     private readonly Dictionary<LogIndex, (NodeId Node, string Client, long Id)> _answered = [];
     private readonly CommandNames _names = new();
 

@@ -8,7 +8,7 @@ namespace Raft.Simulation.Checks.Sessions;
 /// time and limits, if it was not applied before (dissertation §6.3, docs/design/sessions.md). So a session expires neither too
 /// early, when its client still relies on it, nor too late, and on all nodes at the same entry.
 /// </summary>
-internal sealed class SessionsFollowTheLog : Check
+internal sealed class SessionsFollowTheLog() : Check("sessions follow the log", "dissertation §6.3, hazard 20")
 {
     private readonly SessionModel _model = new();
     private readonly Dictionary<long, string> _refused = [];
@@ -16,12 +16,6 @@ internal sealed class SessionsFollowTheLog : Check
     private readonly HashSet<long> _applied = [];
     private readonly HashSet<LogIndex> _void = [];
     private long _last;
-
-    /// <inheritdoc/>
-    public override string Name => "sessions follow the log";
-
-    /// <inheritdoc/>
-    public override string Source => "dissertation §6.3, hazard 20";
 
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)

@@ -6,15 +6,9 @@ namespace Raft.Simulation.Checks.Snapshots;
 /// A follower that installs its leader's snapshot acknowledges nothing before its state machine is restored from it (hazard
 /// 18): its entries are deleted, and if the snapshot can't be read, nothing is left.
 /// </summary>
-internal sealed class InstalledIsRestored : Check
+internal sealed class InstalledIsRestored() : Check("installed is restored", "Raft §7, hazard 18")
 {
     private readonly PerNode<Installed> _installed = new();
-
-    /// <inheritdoc/>
-    public override string Name => "installed is restored";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §7, hazard 18";
 
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)

@@ -7,15 +7,9 @@ namespace Raft.Simulation.Checks.Snapshots;
 /// A snapshot replaces only committed entries and describes them correctly (Raft §7): where the snapshot ends and where the
 /// kept log starts, the committed entries have the same term and log time.
 /// </summary>
-internal sealed class SnapshotsAreCommitted : Check
+internal sealed class SnapshotsAreCommitted() : Check("snapshots are committed", "Raft §7, Figure 13")
 {
     private readonly List<LogEntry> _committed = [];
-
-    /// <inheritdoc/>
-    public override string Name => "snapshots are committed";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §7, Figure 13";
 
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)

@@ -8,15 +8,9 @@ namespace Raft.Simulation.Checks.Snapshots;
 /// events before its first part are deleted (Raft §7). So at any time the disk has one complete snapshot and everything after
 /// it.
 /// </summary>
-internal sealed class SnapshotsAreWhole : Check
+internal sealed class SnapshotsAreWhole() : Check("snapshots are whole", "Raft §7, hazards 16 to 18")
 {
     private readonly PerNode<Journal> _journals = new();
-
-    /// <inheritdoc/>
-    public override string Name => "snapshots are whole";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §7, hazards 16 to 18";
 
     /// <inheritdoc/>
     public override void OnWritten(ClusterView cluster, NodeView node, IReadOnlyList<RaftEvent> events)

@@ -6,14 +6,8 @@ namespace Raft.Simulation.Checks.Snapshots;
 /// A node's snapshot never moves back, and is on its disk when the node says so. The node drops only entries that are in a
 /// snapshot and that it has committed (Raft §7). After a restart its snapshot is at least the one that it reported.
 /// </summary>
-internal sealed class SnapshotsMoveForward : Check
+internal sealed class SnapshotsMoveForward() : Check("snapshots move forward", "Raft §7, hazard 17")
 {
-    /// <inheritdoc/>
-    public override string Name => "snapshots move forward";
-
-    /// <inheritdoc/>
-    public override string Source => "Raft §7, hazard 17";
-
     /// <inheritdoc/>
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)
     {
