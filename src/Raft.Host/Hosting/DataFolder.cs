@@ -61,9 +61,6 @@ internal sealed class DataFolder : IDisposable
     /// <summary>The journal of the node.</summary>
     public INodeJournal Journal { get; }
 
-    /// <summary>What the journal lost; see <see cref="INodeJournal.Loss"/>.</summary>
-    public string? JournalLoss => Journal.Loss;
-
     /// <summary>Opens a data folder for a node, creates it if it does not exist, and checks its contents.</summary>
     /// <param name="path">The path of the folder.</param>
     /// <param name="wanted">The node id; null for the id stored in the folder, or else the host name.</param>

@@ -9,8 +9,6 @@ namespace Raft.ReplicatedActors.Hosting;
 internal sealed record EffectReceiver(
     Type Effect, Func<IServiceProvider, IRaftCodec, ReadOnlyMemory<byte>, Guid, CancellationToken, Task> Deliver)
 {
-    public StoredName StoredName => StoredName.Of(Effect);
-
     public static EffectReceiver Of<TEffect>(Func<IServiceProvider, Func<TEffect, Guid, CancellationToken, Task>> deliver) =>
         new(typeof(TEffect), (services, codec, payload, id, cancellationToken) =>
             deliver(services)(codec.Read<TEffect>(new ReadOnlySequence<byte>(payload)), id, cancellationToken));

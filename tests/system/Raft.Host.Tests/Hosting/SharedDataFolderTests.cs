@@ -119,7 +119,7 @@ public sealed class SharedDataFolderTests : IDisposable
         using var claimed = Claim();
 
         Assert.Equal("n1", claimed.Node.Value);
-        Assert.NotNull(claimed.JournalLoss);
+        Assert.NotNull(claimed.Journal.Loss);
     }
 
     [Fact]
