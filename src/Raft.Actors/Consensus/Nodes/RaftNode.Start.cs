@@ -25,7 +25,7 @@ internal sealed partial class RaftNode
         ApplyRecovered();
         Log.Info(
             "{Node} term {Term}: started as {Role} in cluster {Cluster} with {Recovered}",
-            Id, Term.Value, Name(Role), Cluster, Recovered());
+            Id, Term.Value, Role.Name(), Cluster, Recovered());
         return follower;
     }
 

@@ -135,7 +135,7 @@ internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers, IRoleCha
         _state.Current.Leave(Leaving.Role);
         role = role with { Reason = why ?? _state.Current.Reason };
         if (why is not null)
-            Log.Info("{Node} term {Term}: {FromRole} → {Role} ({Reason})", Id, Term.Value, Name(Role), Name(role.Role), why);
+            Log.Info("{Node} term {Term}: {FromRole} → {Role} ({Reason})", Id, Term.Value, Role.Name(), role.Role.Name(), why);
         _state.Current = role;
         _state.Leader = leader;
         if (leader is not null) _handlers.TransferHandler.EndTransfer();
@@ -210,11 +210,4 @@ internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers, IRoleCha
 
     private void ResetElectionTimer() => Timers.StartSingleTimer(
         ElectionTimeout.Instance, ElectionTimeout.Instance, _election.Start(Now, _handlers.Transfer.Preference));
-
-    private static string Name(RaftRole role) => role switch
-    {
-        RaftRole.Follower => "follower",
-        RaftRole.Candidate => "candidate",
-        _ => "leader",
-    };
 }
