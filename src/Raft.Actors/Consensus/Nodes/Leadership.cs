@@ -128,7 +128,7 @@ internal sealed class Leadership
     {
         Snapshots.GiveUpSnapshots();
         _handlers.Compaction.DeleteReplaced();
-        State.ForgetRemoved(_state.Members.History.ChangedAt, _state.CommitIndex, _node.Now);
+        State.ForgetRemoved(_state.Members.History, _state.CommitIndex, _node.Now);
     }
 
     /// <summary>Continues what waits for time to pass, or may have been lost.</summary>

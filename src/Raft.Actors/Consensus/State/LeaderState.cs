@@ -1,5 +1,6 @@
 using Raft.Actors.Configuration;
 using Raft.Actors.Log;
+using Raft.Actors.Membership;
 using Raft.Actors.Protocol;
 using Raft.Actors.Quorums;
 using Raft.Actors.Replication;
@@ -116,19 +117,21 @@ internal sealed class LeaderState
 
     /// <summary>
     /// Stops sending to removed nodes that know that their removal is committed, and to those that have been silent for long.
+    /// After a further change their answers are refused, and heartbeats would only keep them from asking to join again.
     /// </summary>
-    /// <param name="changedAt">Index of the entry that removed them.</param>
+    /// <param name="changes">The changes of the members.</param>
     /// <param name="commitIndex">The leader's commit index.</param>
     /// <param name="now">The current time.</param>
-    public void ForgetRemoved(LogIndex changedAt, LogIndex commitIndex, TimeSpan now)
+    public void ForgetRemoved(MemberHistory changes, LogIndex commitIndex, TimeSpan now)
     {
-        if (!_hasRemoved || changedAt > commitIndex) return;
+        if (!_hasRemoved || changes.ChangedAt > commitIndex) return;
         foreach (var (id, progress) in Followers)
         {
             if (progress.Removed is not { } removed) continue;
-            if (progress.Match >= changedAt) removed.ToldIn ??= Rounds.Newest + 1;
+            if (progress.Match >= changes.ChangedAt) removed.ToldIn ??= Rounds.Newest + 1;
             progress.Removed = removed;
-            if (progress.Round >= removed.ToldIn || now - removed.At > RemovalNoticeTimeouts * _settings.ElectionTimeoutMax)
+            if (progress.Round >= removed.ToldIn || !changes.Previous.Contains(id)
+                || now - removed.At > RemovalNoticeTimeouts * _settings.ElectionTimeoutMax)
                 Followers.Remove(id);
         }
     }

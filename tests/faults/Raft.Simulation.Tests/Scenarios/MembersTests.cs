@@ -232,6 +232,24 @@ public sealed class MembersTests
         cluster.ExpectTerm("n1 n2", 1);
     }
 
+    /// <summary>The leader refuses its answers from then on, and heartbeats would keep it from asking to join again.</summary>
+    [Theory]
+    [ClassData(typeof(ScheduleSeeds))]
+    public void A_removed_node_gets_no_heartbeats_after_the_next_change(long seed)
+    {
+        using var cluster = Led(seed);
+        cluster.Drop<AppendAccepted>(from: "n3");
+        cluster.ChangeMembers("n1", MembersChange.Remove(N3)).ExpectDone();
+        cluster.FinishChange("n1");
+        cluster.ChangeMembers("n1", MembersChange.Remove(new NodeId("n2"))).ExpectDone();
+        cluster.FinishChange("n1");
+        cluster.ForgetSent();
+
+        cluster.Heartbeat("n1");
+
+        Assert.Empty(cluster.Sent<AppendEntries>(to: "n3"));
+    }
+
     [Theory]
     [ClassData(typeof(ScheduleSeeds))]
     public void A_removed_node_can_be_added_again_with_its_disk(long seed)
