@@ -62,7 +62,8 @@ internal sealed class LostMajority(PlacedGroups groups, WorkloadRule rule)
         foreach (var link in links) link.Slowness -= SlowAnswer;
     }
 
-    private static SimulatedNode? OldLeader(SimulatedNode[] lost) => lost.SelectMany(node => node.Host.Nodes.Cast<SimulatedNode>())
+    private static SimulatedNode? OldLeader(SimulatedNode[] lost) => lost
+        .SelectMany(node => node.Host.Nodes.Cast<SimulatedNode>())
         .FirstOrDefault(node => node.View is { State: { IsRunning: true, Role: RaftRole.Leader }, Disk.Cluster: { } own }
             && node.Group.Nodes.Any(other => other.View.Disk.Cluster?.Supersedes(own) == true));
 

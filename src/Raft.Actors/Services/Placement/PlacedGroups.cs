@@ -32,7 +32,10 @@ internal sealed class PlacedGroups
         Routes = new GroupRoutes(system, settings, directory, program);
         Nodes = new PlacedNodes(system, settings, directory, program, Routes);
         var process = new PlacedProcess(system, systemNode, directory, program, Nodes);
-        var reconciler = new ReplicaReconciler(process, settings, client, log, Follow) { Campaigns = IsPlanned ? campaigns : null };
+        var reconciler = new ReplicaReconciler(process, settings, client, log, Follow)
+        {
+            Campaigns = IsPlanned ? campaigns : null,
+        };
         Context = new PlannerContext(process, settings, reconciler.Follower, log);
         Administration = new GroupAdministration(this, program, directory);
         foreach (var entry in program.Groups) Nodes.Announce(entry);

@@ -6,9 +6,9 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Planning;
 
 /// <summary>
-/// Keeps the replicas of a process that was given up from electing a leader among themselves when it returns. No replica campaigns
-/// until the process has asked the others which groups were recovered, and none of a superseded cluster ever does. They follow a
-/// leader and vote meanwhile (docs/design/group-recovery.md). Thread-safe.
+/// Keeps the replicas of a process that was given up from electing a leader among themselves when it returns. No replica
+/// campaigns until the process has asked the others which groups were recovered, and none of a superseded cluster ever does. They
+/// follow a leader and vote meanwhile (docs/design/group-recovery.md). Thread-safe.
 /// </summary>
 internal sealed class CampaignGate
 {
@@ -33,9 +33,15 @@ internal sealed class CampaignGate
     public async Task OpenAsync(PlannerContext context)
     {
         var end = context.Process.Now + context.SilenceTimeout;
-        while (!await HaveMostAnsweredAsync(context).ConfigureAwait(false) && context.Process.Now < end)
-            await context.Process.PauseAsync(context.Settings.HeartbeatInterval).ConfigureAwait(false);
-        _isOpen = true;
+        try
+        {
+            while (!await HaveMostAnsweredAsync(context).ConfigureAwait(false) && context.Process.Now < end)
+                await context.Process.PauseAsync(context.Settings.HeartbeatInterval).ConfigureAwait(false);
+        }
+        finally
+        {
+            _isOpen = true;
+        }
     }
 
     private async Task<bool> HaveMostAnsweredAsync(PlannerContext context)
@@ -47,7 +53,8 @@ internal sealed class CampaignGate
                 Learn(new GroupId(group), new ClusterId(cluster));
 
             // The system group of a new, restored or recovered service begins with one voter, and the others come later.
-            return status.System.Members.Count <= 1 || 2 * status.Members.Count(status.Reports.ContainsKey) > status.Members.Count;
+            return status.System.Members.Count <= 1
+                || 2 * status.Members.Count(status.Reports.ContainsKey) > status.Members.Count;
         }
         catch (NoAnswerException)
         {

@@ -35,8 +35,10 @@ internal sealed class ProcessReporter(IPlacedProcess process, RaftSettings setti
         process.AskNodeAsync(group, settings.NodeId, GetStatus.Instance, settings.ElectionTimeoutMax);
 
     private Dictionary<string, string> RecoveredGroups(NodeStatus? system) => reconciler.Follower.Reader.Entries
-        .Select(entry => (entry.Id, Cluster: entry.Placement?.ClusterId())).Append((Id: settings.Group, Cluster: system?.ClusterId))
-        .Where(group => group.Cluster?.Generation() > 0).ToDictionary(group => group.Id.Value, group => group.Cluster!.Value.Value);
+        .Select(entry => (entry.Id, Cluster: entry.Placement?.ClusterId()))
+        .Append((Id: settings.Group, Cluster: system?.ClusterId))
+        .Where(group => group.Cluster?.Generation() > 0)
+        .ToDictionary(group => group.Id.Value, group => group.Cluster!.Value.Value);
 
     private Dictionary<GroupId, double> RatesOf(NodeStatus[] statuses)
     {

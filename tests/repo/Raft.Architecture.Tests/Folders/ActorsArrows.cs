@@ -94,7 +94,7 @@ internal static class ActorsArrows
         ("Hosting",
         [
             .. Pure, "Configuration", "Serialization", "Telemetry", "StateMachines", "Nodes", "Clients", "Monitoring", "Groups",
-            "Catalog", "Reporting", "Doctor", "Backups", "Inspection", "Placement", "KeyValue", "Formatting",
+            "Catalog", "Reporting", "Doctor", "Backups", "Inspection", "Planning", "Placement", "KeyValue", "Formatting",
         ]),
     ]) with
     {
