@@ -5,7 +5,7 @@ using System.Text;
 namespace Raft.Host.Locking;
 
 /// <summary>
-/// A shell that kills a command and its session when this process ends, even by SIGKILL, or is suspended beyond a deadline. It
+/// A shell that kills a command and its children when this process ends, even by SIGKILL, or is suspended beyond a deadline. It
 /// reads a pipe that only this process can write to, and has a session of its own, so that it outlasts a signal to our group.
 /// </summary>
 internal sealed class CommandGuard : IAsyncDisposable
@@ -16,7 +16,8 @@ internal sealed class CommandGuard : IAsyncDisposable
     /// <summary>
     /// Each line has the deadline and, once it runs, the command. Until then the guard finds its session by the variable in the
     /// first argument. The deadline is a reading of the machine's uptime in hundredths of a second, so a line that is written or
-    /// read late does not postpone it. Without that clock or timeout there is no deadline.
+    /// read late does not postpone it. Without that clock or timeout there is no deadline. The other
+    /// arguments describe a <see cref="TerminalJob"/>, whose processes are killed until a search finds no new ones.
     /// </summary>
     private const string Script = """
         trap '' HUP INT QUIT TERM
@@ -35,6 +36,14 @@ internal sealed class CommandGuard : IAsyncDisposable
         else
           while read -r line; do command=${line#*:}; done
         fi
+        session() { read -r fields <"/proc/$1/stat" && set -- ${fields##*) } && echo "$4"; }
+        killed=: before=
+        until [ -z "$2" ] || [ "$killed" = "$before" ]; do
+          before=$killed
+          for id in $(grep -l -e "$2" /proc/[0-9]*/limits | cut -d/ -f3); do
+            case $killed in *:$id:*) ;; *) [ "$(session "$id")" = "$3" ] && kill -KILL "$id" && killed=$killed$id: ;; esac
+          done
+        done
         [ -n "$command" ] || for environ in $(grep -lxzF -e "$1" /proc/[0-9]*/environ); do
           read -r fields <"${environ%/*}/stat" && set -- ${fields##*) } && [ "$environ" = "/proc/$4/environ" ] && command=$4
         done
@@ -52,11 +61,12 @@ internal sealed class CommandGuard : IAsyncDisposable
 
     /// <summary>Starts a guard, before its command.</summary>
     /// <param name="variable">A <c>NAME=VALUE</c> that only the command will have in its environment.</param>
+    /// <param name="job">Null if the command gets a session of its own.</param>
     /// <returns>Null if there is no shell, as on Windows.</returns>
-    public static CommandGuard? Start(string variable)
+    public static CommandGuard? Start(string variable, TerminalJob? job = null)
     {
         if (!File.Exists(Shell)) return null;
-        var start = Posix.InOwnSession(Shell, ["-c", Script, Shell, variable]);
+        var start = Posix.InOwnSession(Shell, ["-c", Script, Shell, variable, job?.Pattern ?? "", job?.Session ?? ""]);
         start.RedirectStandardInput = true;
         return new CommandGuard(Process.Start(start)!);
     }
@@ -74,10 +84,10 @@ internal sealed class CommandGuard : IAsyncDisposable
     /// <summary>Closes the pipe, as the end of this process does.</summary>
     public void Close() => Try(_pipe.Close);
 
-    /// <summary>Ends the guard, so that it spares the session.</summary>
+    /// <summary>Ends the guard, so that it spares the children.</summary>
     public void Dismiss() => _shell.Kill();
 
-    /// <summary>Kills what is left of the session unless the guard is dismissed, and waits for that.</summary>
+    /// <summary>Kills what is left of the command unless the guard is dismissed, and waits for that.</summary>
     public async ValueTask DisposeAsync()
     {
         Close();

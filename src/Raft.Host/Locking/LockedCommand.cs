@@ -7,7 +7,7 @@ using Raft.Host.Launching;
 
 namespace Raft.Host.Locking;
 
-/// <summary>Runs a command that must not outlast a lock, with the standard streams of this process.</summary>
+/// <summary>Runs a command that must not outlast a lock, with the standard streams and the terminal of this process.</summary>
 /// <param name="words">The program and its arguments.</param>
 /// <param name="timeToLive">The time to live of the lock.</param>
 internal sealed class LockedCommand(IReadOnlyList<string> words, TimeSpan timeToLive)
@@ -16,6 +16,9 @@ internal sealed class LockedCommand(IReadOnlyList<string> words, TimeSpan timeTo
 
     private static readonly TimeSpan LongestGrace = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(10);
+
+    /// <summary>Null if the command gets a session of its own instead.</summary>
+    private readonly TerminalJob? _job = TerminalJob.IsPossible ? new TerminalJob() : null;
 
     /// <summary>The time between SIGTERM and SIGKILL. It is taken from the end of the lease.</summary>
     private TimeSpan Grace => timeToLive / 10 < LongestGrace ? timeToLive / 10 : LongestGrace;
@@ -43,12 +46,12 @@ internal sealed class LockedCommand(IReadOnlyList<string> words, TimeSpan timeTo
     public async Task<int> RunAsync(LockHandle held, Signals signals)
     {
         if (held.Remaining <= Grace) throw Lost(held, "before the command began");
-        await using var guard = CommandGuard.Start($"{KeyVariable}={held.Key}");
+        await using var guard = CommandGuard.Start($"{KeyVariable}={held.Key}", _job);
         guard?.Extend(() => held.Remaining, command: null);
         using var command = Start(held);
         var exited = command.WaitForExitAsync();
         bool isInTime;
-        using (signals.ForwardTo(signal => Posix.Forward(command, signal)))
+        using (signals.ForwardTo(signal => Forward(command, signal)))
         {
             await SuperviseAsync(held, guard, command, exited).ConfigureAwait(false);
             isInTime = exited.IsCompleted && held.IsHeld;
@@ -72,8 +75,15 @@ internal sealed class LockedCommand(IReadOnlyList<string> words, TimeSpan timeTo
     private static CommandFailedException Lost(LockHandle held, string rest) => new(
         $"the lock '{held.Name}' was lost {rest}. Its lease was revoked, or could not be renewed in time.", ExitCode.LockLost);
 
-    /// <summary>Only the tree has children in other sessions, and only the group has orphans.</summary>
-    private static void Kill(Process command)
+    private bool Signal(Process command, int signal) => _job?.Signal(command, signal) ?? Posix.Signal(command, signal);
+
+    /// <summary>Passes a signal on. SIGUSR1 and SIGUSR2 mean something to the command, but would kill its children.</summary>
+    private bool Forward(Process command, int signal) => signal is Posix.User1 or Posix.User2
+        ? !command.HasExited && Posix.Send(command.Id, signal) == 0
+        : Signal(command, signal);
+
+    /// <summary>Only the tree has children in other sessions, and only the signal reaches orphans.</summary>
+    private void Kill(Process command)
     {
         try
         {
@@ -84,12 +94,12 @@ internal sealed class LockedCommand(IReadOnlyList<string> words, TimeSpan timeTo
             // It has ended, or one of its children belongs to another user.
         }
 
-        Posix.Signal(command, Posix.Kill);
+        Signal(command, Posix.Kill);
     }
 
     private Process Start(LockHandle held)
     {
-        var start = Posix.InOwnSession(words[0], words.Skip(1));
+        var start = _job?.Marked(words) ?? Posix.InOwnSession(words[0], words.Skip(1));
         start.Environment["RAFT_LOCK_NAME"] = held.Name;
         start.Environment[KeyVariable] = held.Key;
         start.Environment["RAFT_LOCK_LEASE"] = Readable.Number(held.Lease);
@@ -120,9 +130,9 @@ internal sealed class LockedCommand(IReadOnlyList<string> words, TimeSpan timeTo
     /// <summary>Lets the command, or what it has left behind, clean up as long as the lock is still held.</summary>
     private async Task TerminateAsync(Process command, LockHandle held)
     {
-        if (!held.IsHeld || !Posix.Signal(command, Posix.Terminate)) return;
+        if (!held.IsHeld || !Signal(command, Posix.Terminate)) return;
         var since = Stopwatch.GetTimestamp();
-        while (held.IsHeld && Stopwatch.GetElapsedTime(since) < Grace && Posix.Signal(command, Posix.Probe))
+        while (held.IsHeld && Stopwatch.GetElapsedTime(since) < Grace && Signal(command, Posix.Probe))
             await Task.Delay(LookInterval).ConfigureAwait(false);
     }
 }

@@ -9,10 +9,13 @@ internal static class Posix
 {
     public const int Probe = 0;
     public const int HangUp = 1;
+    public const int Interrupt = 2;
+    public const int Quit = 3;
     public const int Kill = 9;
     public const int User1 = 10;
     public const int User2 = 12;
     public const int Terminate = 15;
+    public const int WindowChange = 28;
 
     private const int BrokenPipe = 13;
 
@@ -49,10 +52,6 @@ internal static class Posix
     public static bool Signal(Process leader, int signal) => !OperatingSystem.IsWindows()
         && (Send(-leader.Id, signal) == 0 || (!leader.HasExited && Send(leader.Id, signal) == 0));
 
-    /// <summary>Passes a signal on. SIGUSR1 and SIGUSR2 mean something to the command, but would kill its children.</summary>
-    public static bool Forward(Process command, int signal) =>
-        signal is User1 or User2 ? !command.HasExited && Send(command.Id, signal) == 0 : Signal(command, signal);
-
     /// <summary>Returns whether an exit code is that of a process which a signal has ended.</summary>
     public static bool IsOfSignal(int exitCode) => exitCode is > 128 and < 160;
 
@@ -65,7 +64,7 @@ internal static class Posix
 
     [DllImport("libc", EntryPoint = "kill")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int Send(int process, int signal);
+    public static extern int Send(int process, int signal);
 
     [DllImport("libc", EntryPoint = "signal")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

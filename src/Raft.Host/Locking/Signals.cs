@@ -24,11 +24,11 @@ internal sealed class Signals : IDisposable
         _registrations.Add(cancellationToken.Register(() => OnStop(Posix.Terminate)));
         if (!OperatingSystem.IsLinux()) return;
 
-        // SIGUSR1, SIGUSR2 and SIGWINCH.
-        foreach (var number in (int[])[10, 12, 28])
+        foreach (var number in (int[])[Posix.User1, Posix.User2, Posix.WindowChange])
             _registrations.Add(PosixSignalRegistration.Create((PosixSignal)number, context => context.Cancel = Forward(number)));
 
-        // Ctrl-Z would stop the renewals, but not the command in its own session.
+        // Ctrl-Z would stop the renewals, but not a command in its own session.
+        if (TerminalJob.IsPossible) return;
         _registrations.Add(PosixSignalRegistration.Create(PosixSignal.SIGTSTP, context => context.Cancel = _forward is not null));
     }
 
