@@ -21,6 +21,12 @@ internal sealed class DefaultJournal(string plugin) : Setup
     public static string? OfNodes(Config config) =>
         config.GetString(Key) is { Length: > 0 } standard ? config.GetString($"{standard}.node-journal") : null;
 
+    /// <summary>Returns whether the replay filter of the nodes' plugin drops events instead of failing or passing them.</summary>
+    public static bool DiscardsEvents(Config config) => "repair-by-discard-old".Equals(
+        config.GetString($"{OfNodes(config) ?? config.GetString(Key)}.replay-filter.mode")
+            ?? config.GetString("akka.persistence.journal-plugin-fallback.replay-filter.mode"),
+        StringComparison.OrdinalIgnoreCase);
+
     /// <summary>If the builder has such a journal, makes it the default, and gives the nodes the present default.</summary>
     public static void Keep(AkkaConfigurationBuilder builder)
     {
