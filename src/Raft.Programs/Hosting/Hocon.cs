@@ -11,9 +11,8 @@ namespace Raft.Programs.Hosting;
 internal static class Hocon
 {
     /// <summary>Loads files. Earlier files override later ones.</summary>
-    /// <exception cref="StartupException">A file is missing, is empty or does not parse.</exception>
-    public static Config Load(params IEnumerable<string> files) =>
-        files.Select(Load).Aggregate(Config.Empty, (config, file) => config.WithFallback(file));
+    /// <exception cref="StartupException">A file is missing, does not parse, or is empty but needed.</exception>
+    public static Config Load(params IEnumerable<string> files) => files.Aggregate(Config.Empty, Add);
 
     /// <summary>Parses a text.</summary>
     /// <param name="source">The source of the text, for the error message.</param>
@@ -56,14 +55,22 @@ internal static class Hocon
             .Select(item => $"Ignoring '{item.Key}' in hocon/: settings belong to the sections raft and akka.");
     }
 
-    private static Config Load(string file)
+    private static Config Add(Config earlier, string file)
     {
         var path = Path.Combine(AppContext.BaseDirectory, "hocon", file);
         if (!File.Exists(path)) throw new StartupException($"{path} is missing. Install the program with its hocon folder.");
+        if (HoconFile.Read(path, new Variables(Environment.GetEnvironmentVariable)) is { Length: > 0 } text)
+            return earlier.WithFallback(Parse(path, FormerClasses.Rename(text)));
 
-        // Each file has settings without which the process would find no cluster or journal.
-        return HoconFile.Read(path, new Variables(Environment.GetEnvironmentVariable)) is { Length: > 0 } text
-            ? Parse(path, FormerClasses.Rename(text))
+        // Without these settings the process would find no cluster or journal. An earlier file may have them instead.
+        var needed = Path.GetFileName(file) switch
+        {
+            "common.conf" => "akka.actor.provider",
+            "persistence-sqlite.conf" or "persistence-postgres.conf" => "akka.persistence.journal.plugin",
+            _ => null,
+        };
+        return needed is null || earlier.HasPath(needed)
+            ? earlier
             : throw new StartupException($"{path} has no settings. Restore the file that came with the program.");
     }
 }

@@ -61,16 +61,36 @@ public sealed class HoconFileTests : IDisposable
     }
 
     [Theory]
-    [InlineData("")]
-    [InlineData("# comment\n")]
-    [InlineData("{}")]
-    public void A_file_without_settings_is_refused(string text)
+    [InlineData("common.conf", "")]
+    [InlineData("persistence-sqlite.conf", "# comment\n")]
+    [InlineData("persistence-postgres.conf", "{}")]
+    public void A_file_without_the_settings_that_a_process_needs_is_refused(string file, string text)
     {
-        File.WriteAllText(_folder.File("node.conf"), text);
+        File.WriteAllText(_folder.File(file), text);
 
-        var refusal = Assert.Throws<StartupException>(() => Hocon.Load(_folder.File("node.conf")));
+        var refusal = Assert.Throws<StartupException>(() => Hocon.Load(_folder.File(file)));
 
-        Assert.Contains("node.conf has no settings", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($"{file} has no settings", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("node.conf", "")]
+    [InlineData("gateway.conf", "# comment\n")]
+    [InlineData("lighthouse.conf", "{}")]
+    public void The_file_of_a_kind_of_process_may_be_empty(string file, string text)
+    {
+        File.WriteAllText(_folder.File(file), text);
+
+        Assert.Equal("cluster", Hocon.Load(_folder.File(file), "common.conf").GetString("akka.actor.provider"));
+    }
+
+    [Fact]
+    public void A_file_may_be_empty_if_an_earlier_one_has_its_settings()
+    {
+        File.WriteAllText(_folder.File("node.conf"), "akka.actor.provider = cluster");
+        File.WriteAllText(_folder.File("common.conf"), "# moved\n");
+
+        Assert.True(Hocon.Load(_folder.File("node.conf"), _folder.File("common.conf")).HasPath("akka.actor.provider"));
     }
 
     [Fact]
