@@ -60,6 +60,17 @@ public sealed class ProposalQueueTests
     }
 
     [Fact]
+    public void Awaited_commands_are_refused_at_the_limit_of_the_bytes()
+    {
+        var leader = Leader();
+        (leader.Decide, leader.IsAwaited) = (_ => { }, _ => true);
+
+        Assert.All([1L, 2, 3, 4, 5], id => Assert.True(leader.TryEnqueue(Proposal(id, bytes: 50), _ann)));
+
+        Assert.False(leader.TryEnqueue(Proposal(6, bytes: 1), _ann));
+    }
+
+    [Fact]
     public void The_leaders_of_a_process_share_a_limit_until_they_end()
     {
         var settings = TestSettings.With("""
