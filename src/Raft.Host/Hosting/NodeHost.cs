@@ -139,6 +139,6 @@ internal sealed class NodeHost : IAsyncDisposable
             [.. _options.Seeds.Select(seed => new Address("akka.tcp", _options.Cluster, seed.Host, seed.Port))];
         raft.FilterAkkaLog = false;
         raft.IgnoresOtherSections = true;
-        if (_options.IsDataShared) raft.WhyNoBootstrap = () => new VotersFile(_options.DataFolder).WhyNoBootstrap(_data.Node);
+        if (_options.IsDataShared) raft.WhyNoBootstrap = new VotersFile(_options.DataFolder).WhyNoBootstrap;
     }
 }

@@ -29,13 +29,14 @@ internal sealed class VotersFile(string root)
     }
 
     /// <summary>
-    /// Returns why a new replica must not bootstrap a cluster; null if it may. Members that are paused or cut off can't tell it.
+    /// Returns why a blank replica must not bootstrap a cluster; null if it may. Members that are paused or cut off can't tell
+    /// it. A voter's name is no exception: that replica has lost its journal, and the others may still have theirs.
     /// </summary>
-    public string? WhyNoBootstrap(NodeId node)
+    public string? WhyNoBootstrap()
     {
         try
         {
-            return Voters() is { Count: > 0 } voters && !voters.Contains(node.Value)
+            return Voters() is { Count: > 0 } voters
                 ? $"{_path} records a cluster of {string.Join(", ", voters.Order(StringComparer.Ordinal))}, so it waits for "
                     + "those nodes. Delete that file only if their data is gone for good"
                 : null;
@@ -62,5 +63,5 @@ internal sealed class VotersFile(string root)
 
     private HashSet<string> Voters() => [.. Content().Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)];
 
-    private string Content() => File.Exists(_path) ? File.ReadAllText(_path) : "";
+    private string Content() => Path.Exists(_path) ? File.ReadAllText(_path) : "";
 }

@@ -49,7 +49,25 @@ public sealed class VotersFileTests : IDisposable
     {
         using var unreadable = File.Open(_root.File("voters"), FileMode.Create, FileAccess.Write, FileShare.None);
 
-        Assert.Contains("can't be read", _file.WhyNoBootstrap(new NodeId("n4")), StringComparison.Ordinal);
+        Assert.Contains("can't be read", _file.WhyNoBootstrap(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_folder_in_place_of_the_record_does_not_count_as_no_record()
+    {
+        Directory.CreateDirectory(_root.File("voters"));
+
+        Assert.Contains("can't be read", _file.WhyNoBootstrap(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void No_replica_forms_a_cluster_once_voters_are_recorded()
+    {
+        Assert.Null(_file.WhyNoBootstrap());
+
+        _file.Update(Statuses.Leader("n1", "n2", "n3"));
+
+        Assert.Contains("records a cluster of n1, n2, n3", _file.WhyNoBootstrap(), StringComparison.Ordinal);
     }
 
     private string Recorded() => string.Join(' ', new VotersFile(_root.Path).Read().Order(StringComparer.Ordinal));
