@@ -201,8 +201,13 @@ public sealed class RaftPlacement
     {
         var leader = cluster.LeaderOf(entry);
         string[] voters = [.. (entry.Placement?.Voters ?? []).Order(StringComparer.Ordinal)];
+        string AdviceOn(string voter) => leader is null && !entry.IsFormed
+            && entry.Members.FirstOrDefault(member => member.StartsWith($"{voter}=", StringComparison.Ordinal)) is { } first
+                ? " A new group needs all its first replicas. Start that process; if it is lost, start one with an empty folder "
+                    + $"as {first}."
+                : "";
         string? ProblemOf(string voter) =>
-            cluster.Reports.GetValueOrDefault(voter) is not { } report ? $"{voter} does not answer."
+            cluster.Reports.GetValueOrDefault(voter) is not { } report ? $"{voter} does not answer.{AdviceOn(voter)}"
             : report.Replicas.FirstOrDefault(replica => replica.Group == entry.Id.Value)?.Problem is { } problem
                 ? $"{voter} is unavailable: {problem}."
             : leader?.Replica.Leads!.Absent.Contains(voter) == true ? $"{voter} does not follow the leader."
