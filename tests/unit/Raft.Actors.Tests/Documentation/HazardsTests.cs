@@ -20,8 +20,8 @@ public sealed partial class HazardsTests
     private static readonly (string Name, string Source)[] Checks =
     [
         .. from file in Repository.Files("src/Raft.Simulation/Checks", ".cs").Select(File.ReadAllText)
-           from name in CheckName().Matches(file)
-           select (name.Groups[1].Value, CheckSource().Match(file).Groups[1].Value),
+           from check in CheckAndSource().Matches(file)
+           select (check.Groups[1].Value, check.Groups[2].Value),
     ];
 
     /// <summary>Number and source of each mutant.</summary>
@@ -89,11 +89,8 @@ public sealed partial class HazardsTests
     [GeneratedRegex(@"\bpublic (?:async )?(?:void|Task) (\w+)\(")]
     private static partial Regex TestMethod();
 
-    [GeneratedRegex("""\bstring Name => "([^"]*)";""")]
-    private static partial Regex CheckName();
-
-    [GeneratedRegex("""\bstring Source => "([^"]*)";""")]
-    private static partial Regex CheckSource();
+    [GeneratedRegex(""": Check\("([^"]*)", "([^"]*)"\)""")]
+    private static partial Regex CheckAndSource();
 
     [GeneratedRegex(@"^\[(\d+)-.*\n(?:.+\n)*?source: (.*(?:\n .*)*)", RegexOptions.Multiline)]
     private static partial Regex MutantAndSource();

@@ -116,7 +116,7 @@ internal static partial class Samples
         new EffectsHeld(WasHeld: true) { CoversCalls = true, Obstacle = "x", WaitMilliseconds = 5 },
         new GetProcessReport(),
         new ProcessReported(Bytes("{}")),
-        new RecoverSystemGroup(new ClusterId("c")),
+        new RecoverSystemGroup(new ClusterId("c"), IndexFloor: 7, TermFloor: 8),
     ]))));
 
     public static IEnumerable<RaftEvent> Events => All.OfType<RaftEvent>();

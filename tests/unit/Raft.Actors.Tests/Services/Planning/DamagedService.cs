@@ -54,7 +54,7 @@ internal sealed class DamagedService : IPlacedProcess, IRecoveringProcess, IRaft
 
     public GroupPlacement Placement => _catalog.Entries[0].Placement!;
 
-    public bool HasEnded { get; private set; }
+    public bool HasEnded { get; set; }
 
     public TimeSpan Now { get; private set; }
 

@@ -265,6 +265,7 @@ public sealed class GroupRecoveryTests : IDisposable
 
     private async Task<List<string>> ReconcileAsync()
     {
+        _service.HasEnded = false;
         await new ReplicaReconciler(_service, Settings, _service, NoLogger.Instance, _ => { }).RunAsync();
         return _service.Steps;
     }
