@@ -105,8 +105,7 @@ internal sealed partial class AccessRoutes(AccessClient access, TokenCache token
         await tokens.OnChangedAsync().ConfigureAwait(false);
         return outcome == WriteOutcome.Done
             ? TypedResults.NoContent()
-            : throw new RequestProblemException(
-                StatusCodes.Status404NotFound,
+            : throw RequestProblemException.NotFound(
                 "No such token",
                 name == Caller.Root.Name
                     ? "The root token is not stored. Replace it with raft cert root-token, or in the options of MapRaft."

@@ -41,16 +41,12 @@ internal sealed class EffectsRoutes(Func<IRaftGroup> group, Func<RaftGroups>? gr
         {
             return await leader.DropEffectAsync(effect, ApiLimits.NodeTimeout, cancellationToken).ConfigureAwait(false)
                 ? TypedResults.StatusCode(StatusCodes.Status202Accepted)
-                : throw new RequestProblemException(
-                    StatusCodes.Status404NotFound,
-                    "No such effect",
-                    $"Group {leader.Settings.Group} has no failed effect {effect}. Nothing was changed.");
+                : throw RequestProblemException.NotFound(
+                    "No such effect", $"Group {leader.Settings.Group} has no failed effect {effect}. Nothing was changed.");
         }
         catch (NoAnswerException)
         {
-            throw new RequestProblemException(
-                StatusCodes.Status504GatewayTimeout,
-                ApiNames.OutcomeUnknown,
+            throw RequestProblemException.OutcomeUnknown(
                 "No response arrived in time. The effect may still be dropped. List the effects to find out.");
         }
     }

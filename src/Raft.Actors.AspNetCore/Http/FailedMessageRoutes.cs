@@ -83,8 +83,7 @@ internal sealed class FailedMessageRoutes(Func<ActorInspector> inspector)
             : inspector().Messages.ResendAsync(kind, name, message, cancellationToken);
         return await ReplicatedActorRoutes.OfKindAsync(ordered).ConfigureAwait(false)
             ? RaftJson.Answer(new ResolvedMessagesAnswer(Count: 1, Next: null))
-            : throw new RequestProblemException(
-                StatusCodes.Status404NotFound,
+            : throw RequestProblemException.NotFound(
                 "No such message",
                 $"{kind} '{name}' has no failed message {message}; perhaps it has just been handled. Nothing was changed.");
     }
@@ -105,9 +104,7 @@ internal sealed class FailedMessageRoutes(Func<ActorInspector> inspector)
         catch (RaftClientException e)
         {
             // The reason is about one message, and may say that nothing was done.
-            throw new RequestProblemException(
-                StatusCodes.Status504GatewayTimeout,
-                ApiNames.OutcomeUnknown,
+            throw RequestProblemException.OutcomeUnknown(
                 $"Some of the messages may be done; list them to see which are left. One request failed: {e.Message}");
         }
     }

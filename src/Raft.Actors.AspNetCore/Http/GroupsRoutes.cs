@@ -47,8 +47,8 @@ internal sealed class GroupsRoutes(Func<RaftGroups> groups, GroupChoice choice)
     private async Task<IResult> DropAsync(string name, CancellationToken cancellationToken) =>
         await groups().DropAsync(name, cancellationToken).ConfigureAwait(false)
             ? TypedResults.NoContent()
-            : throw new RequestProblemException(
-                StatusCodes.Status404NotFound, "No such group", $"There is no group {name}. Nothing was changed.");
+            : throw RequestProblemException.NotFound(
+                "No such group", $"There is no group {name}. Nothing was changed.");
 
     private sealed record WantedGroup(string Name, string Kind);
 }

@@ -28,9 +28,7 @@ internal sealed class LeadershipRoutes(GroupChoice group)
         }
         catch (NoAnswerException)
         {
-            throw new RequestProblemException(
-                StatusCodes.Status504GatewayTimeout,
-                ApiNames.OutcomeUnknown,
+            throw RequestProblemException.OutcomeUnknown(
                 "No response arrived in time. Leadership may have been transferred. Check the status of the nodes.");
         }
     }

@@ -43,8 +43,8 @@ internal sealed class LockRoutes(Func<HttpRequest, KeyValueClient> store, EventS
         return await store(request).Locks.ReleaseAsync(name, lease, IdempotencyHeader.Of(request), cancellationToken)
             .ConfigureAwait(false)
             ? RaftJson.Answer(new LockChangeAnswer(name, lease))
-            : throw new RequestProblemException(
-                StatusCodes.Status404NotFound, "No such key", $"Lease {lease} neither holds the lock '{name}' nor waits for it.");
+            : throw RequestProblemException.NotFound(
+                "No such key", $"Lease {lease} neither holds the lock '{name}' nor waits for it.");
     }
 
     private async Task<IResult> ProclaimAsync(HttpRequest request, CancellationToken cancellationToken)

@@ -62,9 +62,7 @@ internal sealed class MembersRoutes(GroupChoice group)
         }
         catch (NoAnswerException)
         {
-            throw new RequestProblemException(
-                StatusCodes.Status504GatewayTimeout,
-                ApiNames.OutcomeUnknown,
+            throw RequestProblemException.OutcomeUnknown(
                 "No response arrived in time. The members may be changing. Check them before you repeat the request.");
         }
     }

@@ -27,8 +27,7 @@ internal sealed class OperatorRoutes(GroupChoice group, SettingNames names, Func
     /// <exception cref="RequestProblemException">There is no such actor.</exception>
     internal static ActorTree Found(ActorTree tree, string under) => tree.Actors.Count > 0
         ? tree
-        : throw new RequestProblemException(
-            StatusCodes.Status404NotFound,
+        : throw RequestProblemException.NotFound(
             "No such actor",
             $"There is no actor at {under} in {tree.System}. Request / with a small depth to see the existing actors.");
 

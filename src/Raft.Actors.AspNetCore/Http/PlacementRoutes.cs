@@ -14,8 +14,8 @@ internal sealed class PlacementRoutes(Func<RaftGroups> groups)
 {
     private const string Drained = "/placement/drained/{node}";
 
-    private RaftPlacement Placement => groups().Placement ?? throw new RequestProblemException(
-        StatusCodes.Status404NotFound, PlacementDocument.NoPlacement.Title, PlacementDocument.NoPlacement.Detail);
+    private RaftPlacement Placement => groups().Placement ?? throw RequestProblemException.NotFound(
+        PlacementDocument.NoPlacement.Title, PlacementDocument.NoPlacement.Detail);
 
     /// <param name="routes">The route group at the prefix of the API.</param>
     /// <param name="allowChanges">Whether processes can be drained, and groups recovered.</param>

@@ -61,10 +61,8 @@ internal sealed class ReceiptRoutes(GroupChoice group, Func<IRaftGroup, INodeKey
         var leader = await meant.GetMembersAsync(ApiLimits.NodeTimeout, cancellationToken).ConfigureAwait(false);
         var page = await meant.GetLogAsync(index, 1, Timeout, leader.NodeId, cancellationToken).ConfigureAwait(false);
         if (page.Entries is not [var entry] || entry.Index != index || index > page.CommitIndex)
-            throw new RequestProblemException(
-                StatusCodes.Status404NotFound,
-                "No such entry",
-                $"The leader has the committed entries {page.FirstIndex} to {page.CommitIndex}.");
+            throw RequestProblemException.NotFound(
+                "No such entry", $"The leader has the committed entries {page.FirstIndex} to {page.CommitIndex}.");
         Authorize(request.HttpContext, entry);
         if (page.Receipt is not { Head: var head } || keysOf(meant) is not { } keys)
             throw new RequestProblemException(StatusCodes.Status409Conflict, Unsigned.Title, Unsigned.Detail);

@@ -49,8 +49,9 @@ internal sealed class ReplicatedActorRoutes(Func<ActorInspector> inspector)
         var actor = await OfKindAsync(inspector().FindAsync(kind, name, consistency, cancellationToken)).ConfigureAwait(false);
         ReadHeaders.Write(request.HttpContext.Response, consistency, actor.Index.Value);
         return actor is { State: null, Commands.Count: 0, InboxMessages: 0 }
-            ? throw new RequestProblemException(
-                StatusCodes.Status404NotFound, "No such actor", $"There is no {kind} '{name}'. Names are case-sensitive.")
+            ? throw RequestProblemException.NotFound(
+                "No such actor",
+                $"There is no {kind} '{name}'. Names are case-sensitive.")
             : RaftJson.Answer(ReplicatedActorAnswer.Of(actor));
     }
 
@@ -66,7 +67,7 @@ internal sealed class ReplicatedActorRoutes(Func<ActorInspector> inspector)
         }
         catch (ActorDefinitionException e)
         {
-            throw new RequestProblemException(StatusCodes.Status404NotFound, "No such kind", e.Message);
+            throw RequestProblemException.NotFound("No such kind", e.Message);
         }
     }
 }

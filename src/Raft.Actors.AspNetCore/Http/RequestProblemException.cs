@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
+using Raft.Actors.AspNetCore.Api;
 
 namespace Raft.Actors.AspNetCore.Http;
 
@@ -15,7 +16,15 @@ internal sealed class RequestProblemException(int status, string title, string d
     public static RequestProblemException BadRequest(string title, string detail) =>
         new(StatusCodes.Status400BadRequest, title, detail);
 
+    /// <summary>Creates a problem with status 404.</summary>
+    public static RequestProblemException NotFound(string title, string detail) =>
+        new(StatusCodes.Status404NotFound, title, detail);
+
     /// <summary>Creates a problem with status 413.</summary>
     public static RequestProblemException TooLarge(string title, string detail) =>
         new(StatusCodes.Status413PayloadTooLarge, title, detail);
+
+    /// <summary>Creates a problem with status 504, for a change that may have been made.</summary>
+    public static RequestProblemException OutcomeUnknown(string detail) =>
+        new(StatusCodes.Status504GatewayTimeout, ApiNames.OutcomeUnknown, detail);
 }
