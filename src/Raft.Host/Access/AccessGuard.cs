@@ -37,8 +37,7 @@ internal sealed class AccessGuard(ApiOptions options, TokenGuard? tokens, Client
     {
         var (method, isHealth) = (context.Request.Method, route is "/health/live" or "/health/ready");
         if (Listeners.IsMonitoring(context))
-            return isHealth || route == "/metrics" ? Role.None : throw new RequestProblemException(
-                StatusCodes.Status404NotFound,
+            return isHealth || route == "/metrics" ? Role.None : throw RequestProblemException.NotFound(
                 ApiNames.UnknownPath,
                 "This listener serves only /metrics, /health/live and /health/ready. The API is at the address in RAFT_HTTP.");
         if (tokens is null || route is null) return Role.None;

@@ -50,8 +50,6 @@ internal sealed class FaultRoutes(DevCluster cluster)
     }
 
     private DevNode Find(string id) => cluster.Nodes.FirstOrDefault(n => n.Id.Value == id)
-        ?? throw new RequestProblemException(
-            StatusCodes.Status404NotFound,
-            "No such node",
-            $"There is no node {id}. The nodes are {string.Join(", ", cluster.Nodes.Select(n => n.Id))}.");
+        ?? throw RequestProblemException.NotFound(
+            "No such node", $"There is no node {id}. The nodes are {string.Join(", ", cluster.Nodes.Select(n => n.Id))}.");
 }

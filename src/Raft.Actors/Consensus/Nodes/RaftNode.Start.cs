@@ -58,7 +58,10 @@ internal sealed partial class RaftNode
         _replay.Release();
         if (!_members.IsFormed)
         {
-            BeginNegotiation();
+            _handlers.Bootstrap.BeginNegotiation();
+            if (_state.DueRecovery is { BeginsEmpty: true }) BeginNewCluster();
+            else Negotiate();
+            _journal.Flush();
             return;
         }
 
@@ -114,12 +117,10 @@ internal sealed partial class RaftNode
         return _handlers.Snapshots.Newest is { } snapshot ? $"a snapshot up to entry {snapshot.Last.Index} and {log}" : log;
     }
 
-    private void BeginNegotiation()
+    private void Negotiate()
     {
-        _handlers.Bootstrap.BeginNegotiation();
         Become(Negotiating);
         _handlers.Bootstrap.Receive(BootstrapTick.Instance);
-        _journal.Flush();
     }
 
     private void Negotiating(object message)

@@ -41,7 +41,8 @@ internal sealed class RaftState(NodeContext node, DurableJournal journal) : IRaf
     public ClusterId Cluster => Members.Cluster;
 
     public ClusterRecovery? DueRecovery =>
-        node.Settings.Recovery is { Refusal: null } recovery && recovery.IsDue(node.Id, Cluster)
+        node.Settings.Recovery is { Refusal: null } recovery
+        && (recovery.IsDue(node.Id, Cluster) || (recovery.BeginsEmpty && !Members.IsFormed))
             ? recovery.Keeping(node.Settings.ConfiguredClusterId, Cluster)
             : null;
 

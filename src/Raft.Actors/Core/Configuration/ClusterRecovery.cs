@@ -55,6 +55,9 @@ public sealed record ClusterRecovery(ClusterId Cluster, IReadOnlyList<NodeId> Ot
     /// <summary>Why the node must not begin the recovery at this start, as a clause; null if it may.</summary>
     internal string? Refusal { get; init; }
 
+    /// <summary>Whether a node without a cluster begins it too, with an empty state, because its group was abandoned.</summary>
+    internal bool BeginsEmpty { get; init; }
+
     /// <summary>Returns the recovery of one placed group, whose planner adds the other nodes.</summary>
     internal static ClusterRecovery Online(ClusterId cluster, ClusterId former, HistoryFloor floor) =>
         new(cluster, []) { Former = [former], IndexFloor = floor.Index, TermFloor = floor.Term };
@@ -71,7 +74,7 @@ public sealed record ClusterRecovery(ClusterId Cluster, IReadOnlyList<NodeId> Ot
 
     /// <summary>Returns the recovery for a node of a cluster, named so that its <c>raft.cluster-id</c> stays valid.</summary>
     internal ClusterRecovery Keeping(ClusterId? configured, ClusterId cluster) =>
-        DecidedAt is not null && Former is not null && configured is { } name && name.Covers(cluster)
+        DecidedAt is not null && Former is not null && configured is { } name && (name.Covers(cluster) || BeginsEmpty)
             ? this with { Cluster = Cluster.Inheriting([name]) }
             : this;
 

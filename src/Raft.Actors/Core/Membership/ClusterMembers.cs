@@ -86,7 +86,7 @@ internal sealed class ClusterMembers(
 
     /// <summary>The node's log continues as that of a new cluster, whatever the node has lost.</summary>
     public void Recover(ClusterId cluster, long recoveryNumber) =>
-        (Cluster, RecoveryNumber, AwaitsReadmission) = (cluster, recoveryNumber, false);
+        (Cluster, RecoveryNumber, IsFormed, AwaitsReadmission) = (cluster, recoveryNumber, true, false);
 
     /// <summary>Whether a cluster is another execution of the recovery with which this one began.</summary>
     public bool IsOfOtherRecovery(ClusterId cluster, long recoveryNumber) =>

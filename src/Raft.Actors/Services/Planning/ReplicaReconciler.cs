@@ -122,7 +122,24 @@ internal sealed class ReplicaReconciler
             await StartAsync(replica, entry).ConfigureAwait(false);
         if (replica.IsPresumed) Interlocked.Decrement(ref _unlooked);
         replica.IsPresumed = false;
+        if (entry is { Placement: null, Created: > 0 } && _settings.Recovery is { } recovery && recovery.Node == Self
+            && recovery.Abandoned.Contains(entry.Id))
+            await BeginAbandonedAsync(replica, entry, recovery).ConfigureAwait(false);
     }
+
+    /// <summary>A recovery stays in the settings, so it counts only in its own cluster, and until the group is placed.</summary>
+    private async Task BeginAbandonedAsync(Replica replica, CatalogEntry entry, ClusterRecovery recovery)
+    {
+        if (await Follower.Formation.AskLeaderAsync(entry).ConfigureAwait(false) is not { Placement: null }) return;
+        if (!recovery.HasBegun(await OwnClusterAsync(_settings.Group).ConfigureAwait(false))) return;
+        await StopAsync(replica, entry).ConfigureAwait(false);
+        await StartAsync(replica, entry, recovery with { BeginsEmpty = true }).ConfigureAwait(false);
+    }
+
+    private async Task<ClusterId> OwnClusterAsync(GroupId group) =>
+        await _inquiries.AskAllAsync(group, [Self]).ConfigureAwait(false) is [var own]
+            ? own.ClusterId
+            : throw new NoAnswerException($"{Self} has yet to tell its cluster of group {group}.");
 
     private async Task KeepAsync(Replica replica, CatalogEntry entry)
     {
@@ -144,13 +161,12 @@ internal sealed class ReplicaReconciler
     /// </summary>
     private async Task EnterAsync(Replica replica, CatalogEntry entry, ClusterId cluster)
     {
-        if (await _inquiries.AskAllAsync(entry.Id, [Self]).ConfigureAwait(false) is not [var own])
-            throw new NoAnswerException($"{Self} has yet to tell its cluster of group {entry.Name}.");
-        if (!cluster.Supersedes(own.ClusterId)) return;
+        var own = await OwnClusterAsync(entry.Id).ConfigureAwait(false);
+        if (!cluster.Supersedes(own)) return;
         var placement = (await Follower.Formation.AskLeaderAsync(entry).ConfigureAwait(false))?.Placement;
         if (placement?.ClusterId() != cluster) return;
         NodeId[] others = [.. placement.Voters.Select(voter => new NodeId(voter)).Except([Self])];
-        var recovery = others is [] ? ClusterRecovery.Online(cluster, own.ClusterId, placement.Floor ?? default) : null;
+        var recovery = others is [] ? ClusterRecovery.Online(cluster, own, placement.Floor ?? default) : null;
         if (recovery is null
             && (await _inquiries.ConfirmLeaderAsync(entry.Id, others).ConfigureAwait(false))?.ClusterId != cluster)
             throw new NoAnswerException($"Group {entry.Name} may still need {Self}.");

@@ -64,6 +64,7 @@ public sealed class PlacedRecoveryTests
         await fleet.StartAsync(1, 2, 3);
         var placed = await fleet.SettlesAsync(status => status.Processes.Count(process => process.Replicas == 1) == 3);
         await PayAsync();
+        await Eventually.TrueAsync(() => fleet[1].Cataloged!.Routes.Entries.All(entry => entry.IsFormed));
         await fleet.StopAsync();
         foreach (var other in new[] { 2, 3 }) Directory.Delete(fleet.FolderOf(other), recursive: true);
         string[] lost = [.. placed.Groups.Where(group => group.Leader != new NodeId("n1")).Select(group => group.Name)];

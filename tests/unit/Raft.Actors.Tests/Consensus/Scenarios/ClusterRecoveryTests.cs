@@ -41,6 +41,20 @@ public sealed class ClusterRecoveryTests : RaftScenario
     }
 
     [Fact]
+    public void An_abandoned_group_begins_empty_above_all_old_indexes_and_only_once()
+    {
+        Start(recovery: Dated with { Node = N1, Former = [new("other")], BeginsEmpty = true });
+        Advance(ElectionTimeout);
+        var before = Status();
+        CrashAndRestart();
+
+        Assert.Equal(RaftRole.Leader, before.Role);
+        Assert.InRange(before.SnapshotIndex.Value, 100_000_000_000_000, 1L << 53);
+        Assert.Equal((before.ClusterId, before.LastLogIndex), (Status().ClusterId, Status().LastLogIndex));
+        Assert.Empty(Applied);
+    }
+
+    [Fact]
     public void A_recovery_whose_snapshot_fails_halts_instead_of_using_indexes_again()
     {
         Store([Entry(1, 1, TextMachine.Unwritable)], term: 1, votedFor: null, members: 3);

@@ -52,6 +52,9 @@ internal sealed class DamagedService : IPlacedProcess, IRecoveringProcess, IRaft
     /// <summary>What the process's own copy of the catalogue says; null if that is current.</summary>
     public GroupPlacement? Outdated { get; set; }
 
+    /// <summary>Whether that copy still lacks the placement.</summary>
+    public bool IsOutdatedWithoutPlacement { get; set; }
+
     public GroupPlacement Placement => _catalog.Entries[0].Placement!;
 
     public bool HasEnded { get; set; }
@@ -85,6 +88,9 @@ internal sealed class DamagedService : IPlacedProcess, IRecoveringProcess, IRaft
         Apply(new() { Placement = new() { Place = new Placing(entry.Created, placement) } });
     }
 
+    /// <summary>What the planner does after a restore or an offline recovery.</summary>
+    public void VoidPlacements() => Apply(new() { Placement = new() { Begin = "next" } });
+
     /// <summary>Starts the process anew.</summary>
     public async Task<PlannerContext> ReadCatalogAsync()
     {
@@ -98,7 +104,7 @@ internal sealed class DamagedService : IPlacedProcess, IRecoveringProcess, IRaft
         ReadOnlyMemory<byte> query, ReadConsistency consistency, CancellationToken cancellationToken)
     {
         var page = CatalogCodec.Read(((IStateMachine)_catalog).Query(query));
-        if (Outdated is not null && consistency == ReadConsistency.Stale)
+        if ((Outdated is not null || IsOutdatedWithoutPlacement) && consistency == ReadConsistency.Stale)
             page = page with { Entries = [.. page.Entries.Select(entry => entry with { Placement = Outdated })] };
         return Task.FromResult(new Answered<ReadOnlyMemory<byte>>(new(_index), CatalogCodec.Json.Write(page)));
     }

@@ -1,6 +1,7 @@
 using Akka.Event;
 using Raft.Actors.Catalog;
 using Raft.Actors.Clients;
+using Raft.Actors.Configuration;
 using Raft.Actors.Groups;
 using Raft.Actors.Placement;
 using Raft.Actors.Planning;
@@ -182,6 +183,31 @@ public sealed class GroupRecoveryTests : IDisposable
         Assert.Equal((7, 8), (_service.Recovery!.IndexFloor, _service.Recovery.TermFloor));
     }
 
+    [Theory]
+    [InlineData("old", "n1", "g", true)]
+    [InlineData("earlier", "n1", "g", false)]
+    [InlineData("old", "n2", "g", false)]
+    [InlineData("old", "n1", "other", false)]
+    public async Task An_abandoned_group_begins_empty_on_the_node_and_in_the_cluster_of_its_recovery(
+        string cluster, string node, string abandoned, bool begins)
+    {
+        _service.VoidPlacements();
+
+        await ReconcileAsync(new ClusterRecovery(new(cluster), []) { Node = new(node), Abandoned = [new(abandoned)] });
+
+        Assert.Equal(begins, _service.Recovery is { BeginsEmpty: true });
+    }
+
+    [Fact]
+    public async Task An_abandoned_group_that_was_placed_again_does_not_begin_a_second_time()
+    {
+        _service.IsOutdatedWithoutPlacement = true;
+
+        var steps = await ReconcileAsync(new ClusterRecovery(Old, []) { Node = N1, Abandoned = [Group] });
+
+        Assert.Equal(["start"], steps);
+    }
+
     [Fact]
     public async Task A_floor_out_of_range_changes_nothing()
     {
@@ -263,10 +289,10 @@ public sealed class GroupRecoveryTests : IDisposable
     private async Task IsRefusedAsync(string why, string lost = "n3,n4,n5") => Assert.Contains(
         why, (await Assert.ThrowsAsync<GroupRefusedException>(() => PlanAsync(lost))).Message, StringComparison.Ordinal);
 
-    private async Task<List<string>> ReconcileAsync()
+    private async Task<List<string>> ReconcileAsync(ClusterRecovery? recovery = null)
     {
         _service.HasEnded = false;
-        await new ReplicaReconciler(_service, Settings, _service, NoLogger.Instance, _ => { }).RunAsync();
+        await new ReplicaReconciler(_service, Settings.WithRecovery(recovery), _service, NoLogger.Instance, _ => { }).RunAsync();
         return _service.Steps;
     }
 
