@@ -194,8 +194,9 @@ internal sealed class MailAudit
         if (kept.Equals(former)) return;
         fate.Kept = kept;
         if (former is { Status: InboxStatus.Parked }) LeaveParking(fate);
-        var isParked = kept.Status == InboxStatus.Parked;
-        if (!_policy.Holds(kept.Failures <= fate.Runs && isParked == (kept.Failures >= policy.MaxAttempts)))
+        var waitsInstead = fate.Mail.Kind == MailKind.Periodic && kept.Status == InboxStatus.Waiting;
+        var mustBeParked = kept.Failures >= policy.MaxAttempts && !waitsInstead;
+        if (!_policy.Holds(kept.Failures <= fate.Runs && mustBeParked == (kept.Status == InboxStatus.Parked)))
             _policy.Violated(
                 $"the handler of {fate.Mail} has run {fate.Runs} times, and may fail {policy.MaxAttempts} times",
                 $"it is {kept.Status} after {kept.Failures} failures");
