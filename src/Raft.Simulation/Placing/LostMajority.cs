@@ -18,9 +18,6 @@ internal sealed class LostMajority(PlacedGroups groups, WorkloadRule rule)
 {
     private static readonly TimeSpan LatestReturn = TimeSpan.FromSeconds(3);
 
-    /// <summary>Longer than an election, and shorter than the time for which a process waits for another one.</summary>
-    private static readonly TimeSpan SlowAnswer = TimeSpan.FromMilliseconds(1200);
-
     private SimulatedWorld World => groups.World;
 
     public void Run()
@@ -47,8 +44,10 @@ internal sealed class LostMajority(PlacedGroups groups, WorkloadRule rule)
     /// <summary>The lost processes hear each other sooner than they hear the others.</summary>
     private void Return(SimulatedNode[] lost, IEnumerable<SimulatedNode> others)
     {
+        // Longer than an election, and shorter than the time for which a process waits for another one.
+        var slowAnswer = 1.2 * lost.Min(node => node.Settings.ElectionTimeoutMax);
         Link[] links = [.. others.SelectMany(_ => lost, (from, to) => World.Network[from, to])];
-        foreach (var link in links) link.Slowness += SlowAnswer;
+        foreach (var link in links) link.Slowness += slowAnswer;
         foreach (var host in lost.Select(node => node.Host))
         {
             World.RunUntil(World.Loop.Now + (groups.Random.Next(2) * groups.Random.Between(TimeSpan.Zero, LatestReturn)));
@@ -59,7 +58,7 @@ internal sealed class LostMajority(PlacedGroups groups, WorkloadRule rule)
 
         if (!rule.Holds(!World.RunUntil(World.Loop.Now + LatestReturn, () => OldLeader(lost) is not null)))
             rule.Violated("a recovery has replaced a cluster", $"{OldLeader(lost)} returns and is elected in it");
-        foreach (var link in links) link.Slowness -= SlowAnswer;
+        foreach (var link in links) link.Slowness -= slowAnswer;
     }
 
     private static SimulatedNode? OldLeader(SimulatedNode[] lost) => lost
