@@ -3,9 +3,7 @@ using Raft.Simulation.Faults;
 
 namespace Raft.Simulation;
 
-/// <summary>
-/// The plan of a run. It is drawn from a seed; for a failing seed, it is then reduced step by step.
-/// </summary>
+/// <summary>The plan of a run. It is drawn from a seed; for a failing seed, it is then reduced step by step.</summary>
 /// <param name="Options">The options of the simulation.</param>
 /// <param name="Seed">The original seed.</param>
 /// <param name="ScheduleSeed">

@@ -48,6 +48,9 @@ internal sealed class SimulatedDisk(EventLoop loop, Serialization serialization,
 
     public int Rows => _rows.Count;
 
+    /// <summary>Whether it has more than the starts of incarnations. A repeated deletion that is cut off leaves two.</summary>
+    public bool HasData => EventsOf(_rows).Any(e => e is not JournalBegun);
+
     /// <summary>Whether nothing was ever written to it.</summary>
     public bool IsNew { get; private set; } = true;
 

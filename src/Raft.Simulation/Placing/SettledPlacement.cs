@@ -42,7 +42,7 @@ internal sealed class SettledPlacement(CatalogPage catalog, IReadOnlyList<Simula
             var isVoter = placement.Includes(node.Name);
             if (isVoter && node.View is not { HasLostData: false, State: { IsRunning: true, Leader: not null } })
                 return $"{where}, but {node} does not serve it: {Recovery.StatesOf(group)}";
-            if (!isVoter && (node.IsOccupied || node.Disk.Rows > 1 || listed.IsHostedBy(node.View.Id)))
+            if (!isVoter && (node.IsOccupied || node.Disk.HasData || listed.IsHostedBy(node.View.Id)))
                 return $"{where}, but {node} {(node.IsOccupied ? "runs it" : $"is listed or has {node.Disk.Rows} rows of it")}";
         }
 

@@ -30,9 +30,7 @@ public sealed partial class SimulatedCluster
         Settle();
     }
 
-    /// <summary>
-    /// Adds a node and lets it catch up and get its vote, with as many heartbeats as that takes.
-    /// </summary>
+    /// <summary>Adds a node and lets it catch up and get its vote, with as many heartbeats as that takes.</summary>
     /// <param name="leader">The leader, such as <c>n1</c>.</param>
     /// <param name="node">A node without a cluster, such as <c>n4</c>.</param>
     /// <exception cref="ScenarioException">The node gets no vote.</exception>
