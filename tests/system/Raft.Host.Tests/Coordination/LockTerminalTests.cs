@@ -87,7 +87,9 @@ public sealed class LockTerminalTests(SharedNode shared) : IClassFixture<SharedN
             trap : INT; dotnet "$PROGRAM" lock {name} --ttl 1h --node {shared.Node.Url} -- sh -c "$CODE" {pipeline}
             echo $? >"$NOTE.exit"; sleep 600
             """;
-        _terminal = Process.Start(new ProcessStartInfo("script", ["-qec", line, "/dev/null"])
+
+        // Tests in a background job inherit an ignored SIGINT, which no shell can trap.
+        _terminal = Process.Start(new ProcessStartInfo("env", ["--default-signal=INT", "script", "-qec", line, "/dev/null"])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
