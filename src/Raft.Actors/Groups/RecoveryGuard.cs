@@ -31,7 +31,9 @@ internal sealed class RecoveryGuard(ITimeProvider clock, Func<TimeSpan, Task<IRe
                 ? $"that id has more than {RecoveryIds.MaxNameLength} characters"
             : recovery.WhyIncomplete is { } check && await check().ConfigureAwait(false) is { } loss ? loss
             : await AskOthersAsync(settings, recovery).ConfigureAwait(false);
-        return refusal is null ? settings : settings.WithRecovery(recovery with { Refusal = refusal });
+        // Bootstrapping an abandoned group would use its indexes again. With placement, the catalogue says when it begins.
+        var beginsEmpty = settings.IsPlacementOn ? recovery.BeginsEmpty : recovery.Abandoned.Contains(settings.Group);
+        return settings.WithRecovery(recovery with { Refusal = refusal, BeginsEmpty = beginsEmpty });
     }
 
     /// <summary>A query can get lost while processes connect, so the node asks for as long as a blank one listens.</summary>

@@ -45,6 +45,51 @@ public sealed class LeftRecoveryTests : IDisposable
     }
 
     [Fact]
+    public async Task An_abandoned_group_begins_above_the_indexes_that_it_may_have_used()
+    {
+        var former = await ClusterWithAsync(recovery: null);
+        var recovery = JournalService.Recovery("rescue", [former]) with { Abandoned = [new("elsewhere")] };
+
+        await using var service = await JournalService.StartAsync(akka => JournalService.AddGroups(
+            akka.WithSqliteJournal(_root.File("n1")),
+            raft => (raft.NodeId, raft.Members, raft.Recovery) = ("n1", [.. _members], recovery),
+            ["a", "elsewhere"]));
+
+        Assert.True(await service.HasAsync("a", "key"));
+        await RequireNewHistoryAsync(service, "elsewhere");
+    }
+
+    [Fact, Trait(Lane.Name, Lane.Soak)]
+    public async Task An_abandoned_group_that_was_created_at_run_time_begins_again_and_gets_its_other_members()
+    {
+        Task<JournalService> StartAsync(string node, string[] members, string kind) => JournalService.StartAsync(akka => akka
+            .AddHocon("raft.join = on", HoconAddMode.Prepend)
+            .WithSqliteJournal(_root.File(node))
+            .WithRaftGroups(groups => groups.AddKind<KeyValueStore>(kind).Raft =
+                raft => (raft.NodeId, raft.Members) = (node, [.. members])));
+        var members = JournalService.Members(2);
+        GroupId tenant;
+        await using (var n1 = await StartAsync("n1", members[..1], JournalService.Kind))
+        {
+            tenant = await n1.Groups.EnsureAsync("tenant", JournalService.Kind);
+            await n1.PutAsync("tenant", "key");
+            await using var unable = await StartAsync("n2", members, kind: "other");
+            await unable.UntilAsync(RaftGroups.SystemGroup, status => status.Members.Count == 2 && !status.IsChangingMembers);
+        }
+
+        Directory.Delete(_root.File("n1"), recursive: true);
+        string[] recover = ["recover", "--data", _root.File("n2"), "--members", "n1,n2", "--yes"];
+        await CommandLine.ExpectAsync(ExitCode.Failed, recover);
+        await CommandLine.ExpectAsync(ExitCode.Done, [.. recover, "--abandon", tenant.Value]);
+        await using var n2 = await StartAsync("n2", members, JournalService.Kind);
+        await RequireNewHistoryAsync(n2, "tenant");
+        await using var blank = await StartAsync("n1", members, JournalService.Kind);
+
+        await blank.UntilAsync("tenant", status => status.Members.Count == 2);
+        Assert.False(await blank.HasAsync("tenant", "key"));
+    }
+
+    [Fact]
     public async Task A_recovery_without_a_date_or_with_the_time_of_each_start_is_refused()
     {
         var recovery = JournalService.Recovery("new", [new("former")]);
@@ -111,6 +156,13 @@ public sealed class LeftRecoveryTests : IDisposable
         Assert.Null((await StatusAsync(n2)).LeaderId);
         var down = await Assert.ThrowsAsync<NodeDownException>(() => StatusAsync(older));
         Assert.Contains("carried out twice", down.Message, StringComparison.Ordinal);
+    }
+
+    private static async Task RequireNewHistoryAsync(JournalService service, string group)
+    {
+        await service.PutAsync(group, "new");
+        var status = await service.Groups.GetGroup(group).GetStatusAsync(JournalService.Patience);
+        Assert.InRange(status.CommitIndex.Value, 100_000_000_000_000, 1L << 53);
     }
 
     /// <summary>Recovers n1, lets n2 join, stops both, and puts back the folder that n1 had before.</summary>
