@@ -18,7 +18,7 @@ public sealed class NodeDataTests
 
     public static TheoryData<string> Releases => [.. Records.Complete];
 
-    [Theory]
+    [Theory, Trait(Lane.Name, Lane.CI)]
     [MemberData(nameof(Folders))]
     public async Task A_node_continues_with_the_folder_of_a_release(string release, string kind)
     {
@@ -35,7 +35,7 @@ public sealed class NodeDataTests
         await fixture.AssertStoreAsync(again.Url);
     }
 
-    [Theory]
+    [Theory, Trait(Lane.Name, Lane.CI)]
     [MemberData(nameof(Releases))]
     public async Task A_backup_of_a_release_starts_a_cluster(string release)
     {

@@ -11,7 +11,7 @@ namespace Raft.Simulation.Tests.Runs;
 public sealed class ActorSimulationTests
 {
     /// <summary>The seed begins with the earlier release. tests/faults/simulation-ranges.txt has many more.</summary>
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public void The_bank_keeps_all_rules_of_actors_through_an_upgrade_and_its_run_repeats()
     {
         var simulator = new Simulator(Accounts.Simulation.ToOptions() with { Nodes = 3, Groups = 1 });

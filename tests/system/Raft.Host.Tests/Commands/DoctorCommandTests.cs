@@ -8,7 +8,7 @@ namespace Raft.Host.Tests.Commands;
 public sealed class DoctorCommandTests
 {
     /// <summary>The node's journal is in memory, which causes a warning; the member n2 does not run.</summary>
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task Without_a_majority_it_says_why_nobody_leads_and_ends_with_7()
     {
         await using var node = await TestNode.StartWithLostMemberAsync();
@@ -23,7 +23,7 @@ public sealed class DoctorCommandTests
         Assert.Contains("raft.allow-in-memory-journal = on", run.Output, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task Where_there_are_only_warnings_it_ends_with_6_also_for_programs()
     {
         // The doctor judges a real round trip by the election timeout, which a busy machine must not come near.

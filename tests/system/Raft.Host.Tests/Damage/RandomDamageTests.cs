@@ -18,7 +18,7 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
     private const string UsualSeeds = "1..180";
     private const string Remedy = "raft members replace n1 NEW";
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public Task Any_single_damage_is_harmless_or_noticed() => DamageAsync($"1..{DamageKinds.All(older: "").Count}");
 
     [Fact]

@@ -25,7 +25,7 @@ public sealed class FaultTests(DevNodes nodes) : IClassFixture<DevNodes>
         await _nodes.SeesAsync(leader, "after", "crash");
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task The_page_of_a_crashed_node_says_so_and_goes_on_showing_the_others()
     {
         var leader = await _nodes.HealedAsync();
@@ -67,7 +67,7 @@ public sealed class FaultTests(DevNodes nodes) : IClassFixture<DevNodes>
         Assert.Equal("follower", await _nodes.RoleOfAsync(leader));
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task A_minority_that_is_cut_off_writes_nothing_and_catches_up_when_it_is_healed()
     {
         var leader = await _nodes.HealedAsync();

@@ -10,7 +10,7 @@ public class BackupTests
 {
     private protected virtual IRunner Runner => InProcessRunner.Instance;
 
-    [Theory]
+    [Theory, Trait(Lane.Name, Lane.CI)]
     [OnSqlite]
     public async Task A_new_cluster_starts_from_the_backup_of_one_that_serves(JournalKind kind)
     {

@@ -10,7 +10,7 @@ public class RecoverTests
 {
     private protected virtual IRunner Runner => InProcessRunner.Instance;
 
-    [Theory]
+    [Theory, Trait(Lane.Name, Lane.CI)]
     [OnSqlite]
     public async Task The_node_that_is_left_continues_the_cluster_and_new_nodes_join_it(JournalKind kind)
     {

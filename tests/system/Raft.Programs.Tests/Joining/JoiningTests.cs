@@ -23,7 +23,7 @@ public sealed class JoiningTests : IAsyncLifetime
 
     public Task DisposeAsync() => Task.WhenAll(_systems.Select(s => s.Terminate()));
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task A_cluster_that_was_formed_apart_comes_over_to_the_larger_one()
     {
         var (a, b, c) = (Free(), Free(), Free());
@@ -106,7 +106,7 @@ public sealed class JoiningTests : IAsyncLifetime
     }
 
     /// <summary>The process has the other cluster's lighthouse, or one of its nodes, among its seed nodes.</summary>
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task A_process_of_another_Raft_cluster_is_not_joined_and_nobody_yields_to_it()
     {
         var (own, foreign) = (Free(), Free());
@@ -123,7 +123,7 @@ public sealed class JoiningTests : IAsyncLifetime
         Assert.Single(Cluster.Get(system).State.Members);
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task A_process_that_got_into_another_Raft_clusters_Akka_cluster_leaves_it()
     {
         var (a, b) = (Free(), Free());
@@ -140,7 +140,7 @@ public sealed class JoiningTests : IAsyncLifetime
         Assert.False(stays.IsCompleted);
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task A_process_joins_nobody_before_its_node_knows_its_cluster()
     {
         var (a, b) = (Free(), Free());

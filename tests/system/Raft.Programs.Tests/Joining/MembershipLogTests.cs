@@ -50,7 +50,7 @@ public sealed class MembershipLogTests : IAsyncLifetime, IDisposable
         await ExpectWithoutAkkaAsync("Waiting to join the Akka cluster through 127.0.0.1:2", seeds[0]);
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task A_process_that_ends_without_leaving_is_reported_in_a_sentence()
     {
         var (stays, ends) = (Start(), Start());

@@ -13,7 +13,7 @@ namespace Raft.Programs.Tests.Services;
 /// <summary>What <c>WithRaftDiscovery</c> configures, and what it refuses.</summary>
 public sealed class DiscoverySetupTests
 {
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task By_default_a_process_finds_itself_in_DNS_and_downs_nobody()
     {
         await using var services = new TestServices();

@@ -31,7 +31,7 @@ public sealed class ClusterDirectoryTests
     }
 
     /// <summary>A process that joins with a configured member's role must not get its messages and answer for it.</summary>
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task A_configured_address_stays_whoever_joins_with_the_nodes_role()
     {
         using var system = Start("n7");
@@ -69,7 +69,7 @@ public sealed class ClusterDirectoryTests
         await Task.WhenAll(system.Terminate(), first.Terminate(), second.Terminate(), third.Terminate());
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task With_TLS_a_role_counts_only_once_its_process_has_proven_the_name()
     {
         using var system = Start("n7");

@@ -37,7 +37,7 @@ public sealed class PushTests : IAsyncLifetime
 
     public async Task DisposeAsync() => await Task.WhenAll(_systems.Select(s => s.Terminate()));
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task A_new_leader_is_pushed_to_a_process_that_gets_no_answer_from_anybody()
     {
         using var timeout = new CancellationTokenSource(Patience);

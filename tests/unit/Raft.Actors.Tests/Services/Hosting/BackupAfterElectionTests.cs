@@ -10,13 +10,13 @@ namespace Raft.Actors.Tests.Hosting;
 /// <summary>A backup of all groups, of which one may have had a leader whose handlers called others.</summary>
 public sealed class BackupAfterElectionTests
 {
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task Without_check_quorum_it_is_refused() => Assert.Equal(
         "Group carts: raft.check-quorum is off, and a former leader may still run handlers, so a backup could have only a part "
         + "of a call between actors.",
         await RefusalAsync(checksQuorum: false));
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task If_it_would_have_to_wait_for_long_it_says_when_to_try_again() => Assert.Matches(
         @"^Group carts: its leader is new, .* Try again in [4-7]\d\d s\.$", await RefusalAsync(checksQuorum: true));
 

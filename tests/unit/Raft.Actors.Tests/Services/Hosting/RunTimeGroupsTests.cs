@@ -37,7 +37,7 @@ public sealed class RunTimeGroupsTests : IAsyncLifetime
         Assert.Empty(listed.Problems);
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task After_a_restart_all_groups_run_that_exist_and_no_dropped_one()
     {
         await _service.StartAsync();
@@ -92,7 +92,7 @@ public sealed class RunTimeGroupsTests : IAsyncLifetime
         Assert.All([1, 2, 3], number => Assert.Equal(0, _service.EventsOf(id, number)));
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task A_process_without_the_kind_of_a_group_runs_and_the_groups_status_says_why_it_has_no_node()
     {
         _service.Hasty = 1;
@@ -112,7 +112,7 @@ public sealed class RunTimeGroupsTests : IAsyncLifetime
             "n3 is unavailable: this program knows no kind of group named texts, only others.", listed.Problems);
     }
 
-    [Fact]
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task A_process_that_comes_back_gets_its_part_of_the_leaderships()
     {
         _service.BalanceInterval = TimeSpan.FromMilliseconds(200);
