@@ -111,7 +111,13 @@ internal sealed class Bootstrapper(
 
     private string WaitsForCluster() => $"it has no cluster yet: {WhyNoPlan() ?? _negotiation!.WaitsFor(node.Now)}";
 
-    private string? WhyNoPlan() => _negotiation is { Plan: null, Existing: null } ? node.Settings.WhyNoBootstrap() : null;
+    private string? WhyNoPlan() =>
+        _negotiation is { Plan: null, Existing: null } ? WhyAbandoned() ?? node.Settings.WhyNoBootstrap() : null;
+
+    /// <summary>Only its recovery begins an abandoned group again. A bootstrap would lower its fencing tokens.</summary>
+    private string? WhyAbandoned() => node.Settings.Recovery is { BeginsEmpty: true, Refusal: { } why }
+        ? $"the group was abandoned, and its recovery does not begin because {why}; recover the service again"
+        : null;
 
     private void OnBootstrapTick()
     {
@@ -122,7 +128,8 @@ internal sealed class Bootstrapper(
         negotiation.Listen(node.Peers.Discovery, BootstrapDelay, isHeldBack: journal.IsWriting, node.Now);
         if (negotiation.IsPlanHopeless(node.Now)) Withdraw($"{negotiation.WaitsFor(node.Now)}, without success");
         if (negotiation.IsPlanLost) Withdraw("its planner lost its journal before the cluster was bootstrapped");
-        if (node.Settings.WhyNoBootstrap() is null && negotiation.Participants(node.Now) is { } participants)
+        if (node.Settings.WhyNoBootstrap() is null && WhyAbandoned() is null
+            && negotiation.Participants(node.Now) is { } participants)
             PromiseTo(new BootstrapPlan(node.Settings.ConfiguredClusterId ?? node.Numbers.NextClusterId(), participants));
         if (negotiation.IsComplete) CompletePlan();
         else Announce(negotiation);
@@ -168,7 +175,7 @@ internal sealed class Bootstrapper(
         }
 
         var negotiation = _negotiation!;
-        if (!negotiation.MayPromise(plan)) return;
+        if (WhyAbandoned() is not null || !negotiation.MayPromise(plan)) return;
         if (negotiation.Plan != plan) PromiseTo(plan);
         var promise = new BootstrapPromise(plan, negotiation.Self);
         var planner = node.Sender;

@@ -1,3 +1,4 @@
+using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 
 namespace Raft.Actors.Tests.Fixtures;
@@ -12,8 +13,9 @@ public abstract class BootstrapScenario : RaftScenario
     private protected static readonly Incarnation Self = new(N1, (1L << 52) + 1);
     private protected static readonly Incarnation Self4 = Self with { Node = Id4 };
 
-    private protected void StartBootstrapping(string settings = "") =>
-        Start(settings: $"raft {{ members = [], bootstrap-expect = 3, bootstrap-delay = 0s, cluster-id = \"\" }}\n{settings}");
+    private protected void StartBootstrapping(string settings = "", ClusterRecovery? recovery = null) => Start(
+        settings: $"raft {{ members = [], bootstrap-expect = 3, bootstrap-delay = 0s, cluster-id = \"\" }}\n{settings}",
+        recovery: recovery);
 
     private protected void StartFourth(string settings = "") => StartBootstrapping($"raft.node-id = n4\n{settings}");
 

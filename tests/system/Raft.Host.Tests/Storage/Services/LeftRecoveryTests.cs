@@ -59,6 +59,28 @@ public sealed class LeftRecoveryTests : IDisposable
         await RequireNewHistoryAsync(service, "elsewhere");
     }
 
+    [Fact]
+    public async Task An_abandoned_group_whose_recovery_has_expired_waits_for_another_one()
+    {
+        var former = await ClusterWithAsync(recovery: null);
+        Task<JournalService> StartAsync(int minutesAgo) => JournalService.StartAsync(akka => JournalService.AddGroups(
+            akka.WithSqliteJournal(_root.File("n1")),
+            raft => (raft.NodeId, raft.Members, raft.Recovery) =
+                ("n1", [.. _members], JournalService.Recovery("rescue", [former], minutesAgo) with { Abandoned = [new("gone")] }),
+            ["a", "gone"]));
+
+        await using (var late = await StartAsync(minutesAgo: 61))
+        {
+            var group = await late.GroupAsync("gone");
+            await Eventually.TrueAsync(async () =>
+                await Record.ExceptionAsync(() => group.GetStatusAsync(JournalService.Patience)) is NodeDownException down
+                && down.Message.Contains("recover the service again", StringComparison.Ordinal));
+        }
+
+        await using var service = await StartAsync(minutesAgo: 0);
+        await RequireNewHistoryAsync(service, "gone");
+    }
+
     [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task An_abandoned_group_that_was_created_at_run_time_begins_again_and_gets_its_other_members()
     {
