@@ -102,14 +102,15 @@ public sealed class RunTimeGroupsTests : IAsyncLifetime
 
         var missing = await Assert.ThrowsAsync<NoAnswerException>(() => _service[1].CreateAsync("orders", "texts"));
         Assert.StartsWith("The group orders was created but has no leader yet", missing.Message, StringComparison.Ordinal);
-        Assert.Contains(
-            "n3 is unavailable: this program knows no kind of group named texts",
-            missing.Message,
-            StringComparison.Ordinal);
+        Assert.Contains("No node leads: n1 ", missing.Message, StringComparison.Ordinal);
 
-        var listed = (await _service[3].ListAsync()).Single(group => group.Name == "orders");
-        Assert.Contains(
-            "n3 is unavailable: this program knows no kind of group named texts, only others.", listed.Problems);
+        // The message names only what n3 answered within an election timeout, and n3 may have yet to hear of the group.
+        const string Why = "n3 is unavailable: this program knows no kind of group named texts, only others.";
+        foreach (var number in new[] { 1, 3 })
+        {
+            await Eventually.TrueAsync(async () =>
+                (await _service[number].ListAsync()).Any(group => group.Name == "orders" && group.Problems.Contains(Why)));
+        }
     }
 
     [Fact, Trait(Lane.Name, Lane.CI)]
