@@ -48,8 +48,9 @@ public sealed class RaftProcess : ChildProcess
         }
     }
 
-    /// <summary>Starts the program, and waits for nothing.</summary>
-    public static RaftProcess Launch(string[] args) => new(args, environment: null, launcher: [], Program);
+    /// <summary>Starts the program, and waits for nothing. It gets SIGHUP, which tests under <c>nohup</c> ignore.</summary>
+    public static RaftProcess Launch(string[] args) =>
+        new(args, environment: null, OperatingSystem.IsLinux() ? ["env", "--default-signal=HUP"] : [], Program);
 
     /// <summary>Runs the program to its end.</summary>
     public static async Task<(int ExitCode, string Output)> RunAsync(
