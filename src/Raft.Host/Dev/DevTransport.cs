@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Remote.Transport;
 using Google.Protobuf;
+using Raft.Actors.Links;
 
 namespace Raft.Host.Dev;
 
@@ -16,36 +17,23 @@ public sealed class DevTransportProvider : ITransportAdapterProvider
 /// The real transport of a <c>raft dev</c> node. Over a cut link it opens no connections and drops what is written. Akka's own
 /// ThrottleTransportAdapter works through actors of the node, which do not run while it is paused.
 /// </summary>
-internal sealed class DevTransport : Transport
+internal sealed class DevTransport : DelegatingTransport
 {
-    private readonly Transport _real;
     private readonly DevProcess _process;
 
     public DevTransport(Transport real, DevProcess process)
+        : base(real)
     {
-        _real = real;
         _process = process;
-        Config = real.Config;
-        System = real.System;
-        SchemeIdentifier = real.SchemeIdentifier;
-        MaximumPayloadBytes = real.MaximumPayloadBytes;
         process.Connect(real);
     }
-
-    public override Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen() => _real.Listen();
-
-    public override bool IsResponsibleFor(Address remote) => _real.IsResponsibleFor(remote);
 
     public override async Task<AssociationHandle> Associate(Address remoteAddress)
     {
         if (_process.Links.IsCut(_process.Node, remoteAddress.Port))
             throw new InvalidAssociationException($"The link from {_process.Node} to {remoteAddress} is cut.");
-        return new Handle(await _real.Associate(remoteAddress).ConfigureAwait(false), _process);
+        return new Handle(await Real.Associate(remoteAddress).ConfigureAwait(false), _process);
     }
-
-    public override Task<bool> Shutdown() => _real.Shutdown();
-
-    public override Task<bool> ManagementCommand(object message) => _real.ManagementCommand(message);
 
     private sealed class Handle : AssociationHandle
     {

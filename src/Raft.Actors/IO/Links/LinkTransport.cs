@@ -16,34 +16,21 @@ internal sealed class LinkTransportProvider : ITransportAdapterProvider
 /// Wraps the real transport and records each connection that it opens in <see cref="OpenLinks"/>. It changes neither addresses
 /// nor bytes, so processes with and without it can communicate.
 /// </summary>
-internal sealed class LinkTransport : Transport
+internal sealed class LinkTransport : DelegatingTransport
 {
-    private readonly Transport _real;
     private readonly OpenLinks _links;
 
     public LinkTransport(Transport real, OpenLinks links)
+        : base(real)
     {
-        _real = real;
         _links = links;
-        Config = real.Config;
-        System = real.System;
-        SchemeIdentifier = real.SchemeIdentifier;
-        MaximumPayloadBytes = real.MaximumPayloadBytes;
         links.Know();
     }
 
-    public override Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen() => _real.Listen();
-
-    public override bool IsResponsibleFor(Address remote) => _real.IsResponsibleFor(remote);
-
     public override async Task<AssociationHandle> Associate(Address remoteAddress)
     {
-        var link = new Link(await _real.Associate(remoteAddress).ConfigureAwait(false), _links);
+        var link = new Link(await Real.Associate(remoteAddress).ConfigureAwait(false), _links);
         _links.Opened(link);
         return link;
     }
-
-    public override Task<bool> Shutdown() => _real.Shutdown();
-
-    public override Task<bool> ManagementCommand(object message) => _real.ManagementCommand(message);
 }
