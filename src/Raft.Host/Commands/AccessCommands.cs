@@ -47,7 +47,7 @@ internal static class AccessCommands
 
     private static void AddCreate(ClientCommand tokens)
     {
-        var name = new Argument<string?>("NAME") { Description = "Who uses the token.", Arity = ArgumentArity.ZeroOrOne };
+        var name = TextOption.Argument("NAME", "Who uses the token.");
         var role = ChoiceOption.Create("--role", "What the token allows.", [.. Roles.ByName.Keys]);
         var expires = new Option<string?>("--expires") { Description = $"How long the token is valid: {TokenLifetime.Rule}" };
         expires.Refusing(text => TokenLifetime.Parse(text) is null ? $"--expires must be {TokenLifetime.Rule}" : null);

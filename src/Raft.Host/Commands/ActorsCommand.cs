@@ -13,19 +13,10 @@ internal static class ActorsCommand
     /// <summary>Creates the command.</summary>
     public static Command Create()
     {
-        var of = new Option<string>("--of")
-        {
-            Description = "Show the actors of this node, such as n2. Default: the node that --node names.",
-            HelpName = "NODE",
-            DefaultValueFactory = _ => "",
-        };
+        var of = TextOption.Create(
+            "--of", "Show the actors of this node, such as n2. Default: the node that --node names.", "NODE");
         of.CompletionSources.Add(NodeNames.Complete);
-        var under = new Option<string>("--under")
-        {
-            Description = "Path of the actor at the root of the tree.",
-            HelpName = "PATH",
-            DefaultValueFactory = _ => "/user",
-        };
+        var under = TextOption.Create("--under", "Path of the actor at the root of the tree.", "PATH", fallback: "/user");
         under.CompletionSources.Add("/", "/user", "/system", "/temp");
         var depth = NumberOption.Create(
             "--depth", "Maximum number of levels below that actor.", ActorTreeReader.MaxDepth, min: 0, ActorTreeReader.MaxDepth);

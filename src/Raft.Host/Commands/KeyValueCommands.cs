@@ -46,18 +46,10 @@ internal static class KeyValueCommands
 
     private static ClientCommand CreateList()
     {
-        var prefix = new Option<string>("--prefix")
-        {
-            Description = "List only keys that start with this text.",
-            DefaultValueFactory = _ => "",
-        };
+        var prefix = TextOption.Create("--prefix", "List only keys that start with this text.");
         var limit = NumberOption.Create(
             "--limit", "Maximum number of keys to show.", ApiLimits.DefaultPage, min: 1, ApiLimits.MaxKeyPage);
-        var cursor = new Option<string>("--cursor")
-        {
-            Description = "Continue a listing: the cursor that the previous page printed.",
-            DefaultValueFactory = _ => "",
-        };
+        var cursor = TextOption.Create("--cursor", "Continue a listing: the cursor that the previous page printed.");
         var consistency = Consistency();
         var command = new ClientCommand("list", "List keys in order, a page at a time.", "the response of /api/kv")
         {

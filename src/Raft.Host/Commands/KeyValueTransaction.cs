@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Net.Http.Headers;
 using System.Text;
 using Raft.Actors.AspNetCore.Answers;
@@ -28,11 +27,8 @@ internal static class KeyValueTransaction
     /// <param name="openInput">Opens standard input.</param>
     public static ClientCommand Create(Func<Stream> openInput)
     {
-        var json = new Argument<string?>("JSON")
-        {
-            Description = "The transaction. - reads it from standard input, as does giving neither JSON nor --file.",
-            Arity = ArgumentArity.ZeroOrOne,
-        };
+        var json = TextOption.Argument(
+            "JSON", "The transaction. - reads it from standard input, as does giving neither JSON nor --file.");
         var file = FileOption.Create("--file", "Read the transaction from a file.");
         var idempotencyKey = KeyValueWrite.IdempotencyKey();
         var command = new ClientCommand("txn", Description, "the response of /api/txn") { json, file, idempotencyKey };

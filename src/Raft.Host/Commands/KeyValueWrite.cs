@@ -19,11 +19,8 @@ internal static class KeyValueWrite
     public static ClientCommand CreatePut(Func<Stream> openInput)
     {
         var key = KeyValueCommands.Key();
-        var value = new Argument<string?>("VALUE")
-        {
-            Description = "The value. - reads it from standard input. Write -- before a value such as -1.",
-            Arity = ArgumentArity.ZeroOrOne,
-        };
+        var value = TextOption.Argument(
+            "VALUE", "The value. - reads it from standard input. Write -- before a value such as -1.");
         var file = FileOption.Create("--file", "Read the value from a file.");
         var (ifRevision, idempotencyKey) = (IfRevision(), IdempotencyKey());
         var ifAbsent = new Option<bool>("--if-absent") { Description = "Write only if the key does not exist." };

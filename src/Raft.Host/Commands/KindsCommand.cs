@@ -16,10 +16,11 @@ internal static class KindsCommand
     /// <summary>Creates the command.</summary>
     public static Command Create()
     {
-        var kind = Optional("KIND", "List the actors of this kind, such as Account.");
-        var name = Optional("NAME", "Show this actor: its state, its reminders and its last commands.");
-        var prefix = Text("--prefix", "With KIND: list only actors whose names start with this text.");
-        var after = Text("--after", "With KIND: continue a listing after this name, which the previous page printed.");
+        var kind = TextOption.Argument("KIND", "List the actors of this kind, such as Account.");
+        var name = TextOption.Argument("NAME", "Show this actor: its state, its reminders and its last commands.");
+        var prefix = TextOption.Create("--prefix", "With KIND: list only actors whose names start with this text.");
+        var after = TextOption.Create(
+            "--after", "With KIND: continue a listing after this name, which the previous page printed.");
         var limit = NumberOption.Create(
             "--limit", "With KIND: maximum number of actors to show.", ApiLimits.DefaultPage, min: 1, ActorInspector.MaxPage);
         var consistency = KeyValueCommands.Consistency();
@@ -76,16 +77,4 @@ internal static class KindsCommand
     }
 
     private static string PathOf(string kind) => $"{Path}/{Uri.EscapeDataString(kind)}";
-
-    private static Argument<string?> Optional(string name, string description) => new(name)
-    {
-        Description = description,
-        Arity = ArgumentArity.ZeroOrOne,
-    };
-
-    private static Option<string> Text(string name, string description) => new(name)
-    {
-        Description = description,
-        DefaultValueFactory = _ => "",
-    };
 }

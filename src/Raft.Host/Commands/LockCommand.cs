@@ -74,11 +74,7 @@ internal sealed class LockCommand : Command
     /// <summary>Creates <c>raft elect</c>.</summary>
     public static Command CreateElect()
     {
-        var value = new Argument<string?>("VALUE")
-        {
-            Description = "What observers see while this process leads, such as its address.",
-            Arity = ArgumentArity.ZeroOrOne,
-        };
+        var value = TextOption.Argument("VALUE", "What observers see while this process leads, such as its address.");
         var observe = new Option<bool>("--observe", "--listen")
         {
             Description = "Don't campaign; print the leader, and again after each change.",

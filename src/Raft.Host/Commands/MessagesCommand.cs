@@ -74,11 +74,7 @@ internal static class MessagesCommand
 
     private static void AddOrder(ClientCommand messages, string verb, string description)
     {
-        var id = new Argument<string?>("ID")
-        {
-            Description = "One message, as raft messages lists it. It needs --kind and --name.",
-            Arity = ArgumentArity.ZeroOrOne,
-        };
+        var id = TextOption.Argument("ID", "One message, as raft messages lists it. It needs --kind and --name.");
         var all = new Option<bool>("--all") { Description = "All messages with the status, instead of one." };
         var status = ChoiceOption.Create("--status", "With --all: the status of the messages.", Statuses);
         var (kind, name) = (KindOption(), NameOption());

@@ -10,11 +10,7 @@ internal static class TransferCommand
     /// <summary>Creates the command.</summary>
     public static Command Create()
     {
-        var target = new Argument<string?>("NODE")
-        {
-            Description = "The new leader. Default: the most up-to-date follower.",
-            Arity = ArgumentArity.ZeroOrOne,
-        };
+        var target = TextOption.Argument("NODE", "The new leader. Default: the most up-to-date follower.");
         target.CompletionSources.Add(NodeNames.Complete);
         var command = new ClientCommand(
             "transfer",
