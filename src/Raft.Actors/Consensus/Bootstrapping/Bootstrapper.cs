@@ -226,6 +226,11 @@ internal sealed class Bootstrapper(
             case Standing.NonMember when _negotiation.Expect == 1 && cluster.Members?.Contains(node.Id) == true:
                 node.LearnAddresses(cluster.Members);
                 break;
+
+            // Only the leader can add it, and that may be a member which its settings don't name.
+            case Standing.NonMember when node.Settings.IsJoinOn && cluster.Members?.Contains(node.Id) == false:
+                node.LearnAddresses(cluster.Members);
+                break;
             default: break;
         }
     }

@@ -37,12 +37,13 @@ internal sealed class OwnMembership(NodeContext node, IRaftState state, DurableS
         }
     }
 
-    /// <summary>A leader whose members lack this node has removed it.</summary>
+    /// <summary>A leader whose members lack this node has removed it. That leader may have been added since.</summary>
     public void OnClusterExists(ClusterExists exists)
     {
-        if (exists is { IsFromLeader: true, Members: { } members } && exists.Cluster == state.Cluster
-            && state.Leader is null && !members.Contains(node.Id))
-            OnToldRemoved();
+        if (exists.Members is not { } members || exists.Cluster != state.Cluster) return;
+        if (state.Leader is not null || members.Contains(node.Id)) return;
+        node.LearnAddresses(members);
+        if (exists.IsFromLeader) OnToldRemoved();
     }
 
     /// <summary>A recovery has replaced this node's cluster, so it stops leading and campaigning.</summary>
