@@ -23,8 +23,9 @@ public sealed class ActorTests(Dashboard dashboard, ActorService service) : ICla
 
         await Expect(page.Page.Locator("#kinds th")).ToHaveTextAsync("Account");
         await Expect(page.Page.Locator("#busiest")).ToContainTextAsync("Account bob3 commands");
+        await page.Page.ClickAsync("#kinds a");
         await page.Page.FillAsync("#actor-prefix", "bo");
-        await page.Page.Locator("#actor-list button", new() { HasText = "bob" }).ClickAsync();
+        await page.Page.Locator("#actor-list a", new() { HasText = "bob" }).ClickAsync();
         await Expect(page.Page.Locator("#actor h3")).ToHaveTextAsync("Account bob");
         await Expect(page.Page.Locator("#actor pre")).ToContainTextAsync("\"Balance\": 15");
         await Expect(page.Page.Locator("#actor pre")).ToContainTextAsync("\"Number\": 9007199254740993");
@@ -37,10 +38,12 @@ public sealed class ActorTests(Dashboard dashboard, ActorService service) : ICla
     public async Task The_page_says_which_group_it_shows_and_opens_the_others()
     {
         await using var page = await dashboard.OpenAsync(Page);
+        await page.GoToAsync("Nodes");
         await Expect(page.Page.Locator("#shown-group")).ToHaveTextAsync("Group bank-0");
         await Expect(page.Page.Locator("#seen-from")).ToContainTextAsync("cluster");
         var first = await page.Page.Locator("#seen-from").TextContentAsync();
 
+        await page.GoToAsync("Overview");
         await page.Page.Locator("#group-rows a", new() { HasText = "bank-1" }).ClickAsync();
 
         await Expect(page.Page.Locator("#shown-group")).ToHaveTextAsync("Group bank-1");
@@ -53,12 +56,13 @@ public sealed class ActorTests(Dashboard dashboard, ActorService service) : ICla
     {
         await service.Actors.Get<Account>(Hostile).AskAsync(new Deposit(5));
         await using var page = await dashboard.OpenAsync(Page);
+        await page.GoToAsync("Actors");
 
         await page.Page.FillAsync("#actor-prefix", "<");
-        await page.Page.Locator("#actor-list button", new() { HasText = Hostile }).ClickAsync();
+        await page.Page.Locator("#actor-list a", new() { HasText = Hostile }).ClickAsync();
 
         await Expect(page.Page.Locator("#actor h3")).ToHaveTextAsync($"Account {Hostile}");
-        Assert.Equal(0, await page.Page.Locator("#actors img").CountAsync());
+        Assert.Equal(0, await page.Page.Locator("main img").CountAsync());
     }
 
     [BrowserFact]
@@ -76,10 +80,15 @@ public sealed class ActorTests(Dashboard dashboard, ActorService service) : ICla
         await service.Actors.Get<Account>(new string('x', 255)).AskAsync(new Deposit(5));
         await using var page = await dashboard.OpenAsync(
             Page, new() { ColorScheme = colours, ViewportSize = new() { Width = width, Height = height } });
-        await page.Page.Locator("#actor-list button").First.ClickAsync();
+        await page.GoToAsync("Actors");
+        await page.Page.Locator("#actor-list a", new() { HasText = "xxx" }).ClickAsync();
         await Expect(page.Page.Locator("#actor tbody tr").First).ToBeVisibleAsync();
 
-        await LookTests.HasNoViolationAsync(page.Page);
-        Assert.True(await page.OverflowAsync() <= 0, $"The page is too wide: {name}.");
+        foreach (var view in (string[])["Actors", "Overview", "Nodes", "Log"])
+        {
+            await page.GoToAsync(view);
+            await LookTests.HasNoViolationAsync(page.Page);
+            Assert.True(await page.OverflowAsync() <= 0, $"{view} is too wide: {name}.");
+        }
     }
 }

@@ -57,6 +57,7 @@ public sealed class ContainerTests
         await page.Button("Create").ClickAsync();
         var second = await Visitor.NewTabAsync(page);
         await Expect(second.Locator("#keys")).ToContainTextAsync("colour");
+        await second.ClickAsync("#navigation [href='#/log']");
         await Expect(second.Locator("#log-grid")).ToContainTextAsync("colour");
         await Pictures.TakeAsync(second, "page-login");
     }

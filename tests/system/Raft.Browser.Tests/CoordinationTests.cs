@@ -24,7 +24,7 @@ public sealed class CoordinationTests(Dashboard dashboard) : IAsyncLifetime
         var token = await cluster.EnqueueAsync("jobs/nightly", holder, "worker-3");
         await cluster.EnqueueAsync("jobs/nightly", next, "worker-1");
         await cluster.EnqueueAsync("jobs/nightly", last, "worker-2");
-        await using var page = await dashboard.OpenAsync();
+        await using var page = await dashboard.OpenViewAsync("Locks");
         page.Expected = "404";
         var (rows, keyboard) = (page.Page.Locator("#contenders tr"), page.Page.Keyboard);
 
@@ -34,7 +34,7 @@ public sealed class CoordinationTests(Dashboard dashboard) : IAsyncLifetime
         await keyboard.PressAsync("Enter");
         await Expect(page.Page.Locator("#lease-keys")).ToHaveTextAsync($"jobs/nightly/lock-{holder:x}");
         await LookTests.HasNoViolationAsync(page.Page, "#leases", "#locks");
-        await Pictures.TakeAsync(page.Page, "dashboard-locks", "#leases", "#locks");
+        await Pictures.TakeAsync(page.Page, "dashboard-locks", "#locks", "#leases");
         await page.TabToAsync("#leases .danger");
         await keyboard.PressAsync("Enter");
         await page.Button("Revoke lease").PressAsync("Enter");
@@ -48,7 +48,7 @@ public sealed class CoordinationTests(Dashboard dashboard) : IAsyncLifetime
     public async Task A_transaction_runs_one_of_its_branches_and_a_prefix_is_deleted_after_a_confirmation()
     {
         await dashboard.Cluster.PutAsync("swap/a", "1"u8.ToArray());
-        await using var page = await dashboard.OpenAsync();
+        await using var page = await dashboard.OpenViewAsync("Keys");
         ILocator Field(string label) => page.Page.GetByLabel(label, new() { Exact = true });
         await page.Page.ClickAsync("#transaction summary");
         await page.Button("Add comparison").ClickAsync();
@@ -83,7 +83,7 @@ public sealed class CoordinationTests(Dashboard dashboard) : IAsyncLifetime
     [Trait(Lane.Name, Lane.Soak)]
     public async Task A_key_keeps_its_time_to_live_or_its_lease_when_it_is_edited_and_ends_with_it()
     {
-        await using var page = await dashboard.OpenAsync();
+        await using var page = await dashboard.OpenViewAsync("Keys");
         page.Expected = "404";
         var answer = page.Page.Locator("#store-answer");
         async Task CreateAsync(string time)
@@ -117,6 +117,8 @@ public sealed class CoordinationTests(Dashboard dashboard) : IAsyncLifetime
         await Expect(answer).ToHaveTextAsync(new Regex($"was written .* It ends with lease {lease}\\.$"));
         await page.Button("Show lease").ClickAsync();
         await Expect(page.Page.Locator("#lease-about")).ToContainTextAsync("of 1 h 30 min left, 1 key.");
+        await page.Page.ClickAsync("#lease-keys button");
+        await Expect(page.CurrentView).ToHaveTextAsync("Keys");
 
         await dashboard.Cluster.RevokeLeasesAsync();
 
@@ -131,7 +133,7 @@ public sealed class CoordinationTests(Dashboard dashboard) : IAsyncLifetime
         var leases = await Task.WhenAll(Enumerable.Range(0, 55).Select(_ => dashboard.Cluster.GrantAsync()));
         var name = $"<b>{new string('x', 300)}";
         await Task.WhenAll(leases.Select(lease => dashboard.Cluster.EnqueueAsync($"{name}{lease}", lease, name)));
-        await using var page = await dashboard.OpenAsync();
+        await using var page = await dashboard.OpenViewAsync("Locks");
 
         foreach (var things in (string[])["lease", "lock"])
         {
@@ -148,6 +150,10 @@ public sealed class CoordinationTests(Dashboard dashboard) : IAsyncLifetime
         await page.Button("Keep alive").ClickAsync();
         await Expect(page.Page.Locator("#lease-answer")).ToContainTextAsync("has its whole time to live again");
         await page.ResizeAsync(360);
-        await LookTests.HasNoViolationAsync(page.Page, "#store", "#leases", "#locks");
+        await LookTests.HasNoViolationAsync(page.Page, "#leases", "#locks");
+        await page.GoToAsync("Keys");
+        await Expect(page.Page.Locator("#keys")).ToContainTextAsync(name);
+        await page.ResizeAsync(360);
+        await LookTests.HasNoViolationAsync(page.Page, "#store");
     }
 }

@@ -22,8 +22,9 @@ public sealed class FailedMessageTests(Dashboard dashboard, PrinterService servi
         await using var page = await dashboard.OpenAsync(new Uri(service.Url, "ops/"));
         ILocator RowOf(string name) => page.Page.Locator("#failed-rows tr", new() { HasText = $"Printer {name}" });
 
+        await page.Button("Show them").ClickAsync();
         await Expect(RowOf(Hostile)).ToContainTextAsync($"No paper for {Hostile}.");
-        Assert.Equal(0, await page.Page.Locator("#actors img").CountAsync());
+        Assert.Equal(0, await page.Page.Locator("main img").CountAsync());
         await RowOf(Hostile).GetByText("Resend").ClickAsync();
         await service.PrintedAsync(Hostile, $"{Hostile} two");
         await Expect(page.Page.Locator("#failed-answer")).ToContainTextAsync("is resent.");
@@ -52,9 +53,12 @@ public sealed class FailedMessageTests(Dashboard dashboard, PrinterService servi
         });
 
         await Expect(page.Page.Locator("#misread")).ToHaveTextAsync(Hostile);
-        await Expect(page.Page.Locator("#failed-rows")).ToContainTextAsync("Printer cellar");
+        await page.Button("Show them").ClickAsync();
+        await Expect(page.Page.Locator("#failed-rows a", new() { HasText = "Printer cellar" })).ToBeInViewportAsync();
+        await Expect(page.Page.Locator("#misread")).ToBeVisibleAsync();
         await Expect(page.Page.Locator("#failed-messages button:visible")).ToHaveCountAsync(0);
         await LookTests.HasNoViolationAsync(page.Page);
+        await page.ResizeAsync(390);
         await page.Page.UnrouteAllAsync(new() { Behavior = UnrouteBehavior.Wait });
     }
 }

@@ -17,7 +17,7 @@ public sealed class FaultTests(Dashboard dashboard) : IAsyncLifetime
     public async Task After_the_leader_crashes_another_node_leads_and_the_crashed_one_can_return()
     {
         var leader = await dashboard.Cluster.LeaderAsync();
-        await using var page = await dashboard.OpenAsync();
+        await using var page = await dashboard.OpenViewAsync("Faults");
 
         // Requests of the page that the leader was just processing get no answer.
         page.Expected = "50";
@@ -39,7 +39,7 @@ public sealed class FaultTests(Dashboard dashboard) : IAsyncLifetime
     [Trait(Lane.Name, Lane.Soak)]
     public async Task Without_a_majority_the_page_says_why_writes_wait()
     {
-        await using var page = await dashboard.OpenAsync();
+        await using var page = await dashboard.OpenViewAsync("Faults");
         page.Expected = "503";
 
         await page.Button("Pause n1").ClickAsync();
@@ -57,7 +57,7 @@ public sealed class FaultTests(Dashboard dashboard) : IAsyncLifetime
     [Trait(Lane.Name, Lane.Soak)]
     public async Task An_entry_that_only_an_isolated_leader_has_differs_from_the_others_until_it_is_replaced()
     {
-        await using var page = await dashboard.OpenAsync();
+        await using var page = await dashboard.OpenViewAsync("Faults");
         page.Expected = "50";
         await page.Entries.First.WaitForAsync();
 
@@ -74,7 +74,7 @@ public sealed class FaultTests(Dashboard dashboard) : IAsyncLifetime
     {
         var leader = await dashboard.Cluster.LeaderAsync();
         var follower = await dashboard.Cluster.FollowerAsync();
-        await using var page = await dashboard.OpenAsync();
+        await using var page = await dashboard.OpenViewAsync("Faults");
 
         await dashboard.Cluster.CutAsync(leader, follower);
 
@@ -87,7 +87,7 @@ public sealed class FaultTests(Dashboard dashboard) : IAsyncLifetime
     [BrowserFact]
     public async Task A_link_is_cut_and_healed()
     {
-        await using var page = await dashboard.OpenAsync();
+        await using var page = await dashboard.OpenViewAsync("Faults");
 
         await page.Button("linked: n1 and n2").ClickAsync();
         await page.Button("cut: n1 and n2").ClickAsync();

@@ -30,8 +30,10 @@ public sealed class GatewayPageTests : IDisposable
         page.Expected = "Failed to load resource";
         await page.Page.FillAsync("#key", "colour");
         await page.Button("Create").ClickAsync();
-        await Expect(page.Page.Locator("#log-grid")).ToContainTextAsync("colour");
         Assert.Equal($"https://localhost:{_port}/", page.Page.Url);
+        await page.GoToAsync("Log");
+        await Expect(page.Page.Locator("#log-grid")).ToContainTextAsync("colour");
+        await page.GoToAsync("Overview");
 
         await ShowsNoKeyAsync(view);
         await LogsOutAllTabsAsync(page);
@@ -53,6 +55,7 @@ public sealed class GatewayPageTests : IDisposable
 
     private async Task ShowsNoKeyAsync(DashboardPage view)
     {
+        await Expect(view.Views).ToHaveTextAsync(["Overview", "Log"]);
         await view.Entries.Filter(new() { HasText = "command" }).Last.ClickAsync();
         await Expect(view.Page.Locator("#entry")).ToContainTextAsync("a command of the state machine");
         Assert.DoesNotContain("colour", await view.Page.InnerHTMLAsync("#log-grid, #entry"), StringComparison.Ordinal);

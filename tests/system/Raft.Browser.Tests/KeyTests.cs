@@ -12,7 +12,7 @@ public sealed class KeyTests(Dashboard dashboard)
     [BrowserFact]
     public async Task A_key_is_created_listed_changed_and_deleted()
     {
-        await using var page = await dashboard.OpenAsync();
+        await using var page = await dashboard.OpenViewAsync("Keys");
 
         await page.Page.FillAsync("#key", "page/colour");
         await page.Page.FillAsync("#value", "red");
@@ -40,7 +40,7 @@ public sealed class KeyTests(Dashboard dashboard)
     public async Task A_change_by_another_user_is_not_overwritten_unnoticed()
     {
         await dashboard.Cluster.PutAsync("page/shared", "first"u8.ToArray());
-        await using var page = await dashboard.OpenAsync();
+        await using var page = await dashboard.OpenViewAsync("Keys");
         page.Expected = "412";
         await page.Page.FillAsync("#prefix", "page/shared");
         await page.Page.Locator("#keys button", new() { HasText = "page/shared" }).ClickAsync();
@@ -67,7 +67,7 @@ public sealed class KeyTests(Dashboard dashboard)
     public async Task Bytes_that_are_not_text_are_shown_in_hexadecimal_and_stay_unchanged()
     {
         await dashboard.Cluster.PutAsync("page/bytes", [0x00, 0xff, 0x10]);
-        await using var page = await dashboard.OpenAsync();
+        await using var page = await dashboard.OpenViewAsync("Keys");
         await page.Page.FillAsync("#prefix", "page/bytes");
         await page.Page.Locator("#keys button", new() { HasText = "page/bytes" }).ClickAsync();
 
@@ -84,7 +84,7 @@ public sealed class KeyTests(Dashboard dashboard)
     {
         const string Key = "odd/ x\ny\r\t ";
         await dashboard.Cluster.PutAsync(Key, "\ufeff a\tb\n"u8.ToArray());
-        await using var page = await dashboard.OpenAsync();
+        await using var page = await dashboard.OpenViewAsync("Keys");
         var answer = page.Page.Locator("#store-answer");
         Task PasteAsync(string field, string text) => page.Page.Locator(field).EvaluateAsync(
             """
@@ -121,7 +121,7 @@ public sealed class KeyTests(Dashboard dashboard)
     [Trait(Lane.Name, Lane.Soak)]
     public async Task A_write_by_another_client_appears_without_a_reload()
     {
-        await using var page = await dashboard.OpenAsync();
+        await using var page = await dashboard.OpenViewAsync("Keys");
         await page.Page.FillAsync("#prefix", "page/by-itself");
         await Expect(page.Page.Locator("#no-keys")).ToHaveTextAsync("No key starts with “page/by-itself”.");
 
@@ -135,7 +135,7 @@ public sealed class KeyTests(Dashboard dashboard)
     public async Task The_count_includes_keys_that_are_not_shown_and_follows_each_typed_letter()
     {
         await Task.WhenAll(Enumerable.Range(10, 60).Select(i => dashboard.Cluster.PutAsync($"tally/{i}", [1])));
-        await using var page = await dashboard.OpenAsync();
+        await using var page = await dashboard.OpenViewAsync("Keys");
 
         await page.Page.FillAsync("#prefix", "tally/");
         await Expect(page.Page.Locator("#key-count")).ToHaveTextAsync("60 keys");

@@ -31,7 +31,7 @@ public sealed class KeyboardTests(Dashboard dashboard)
     public async Task Arrow_keys_move_through_the_log_and_Enter_opens_an_entry()
     {
         for (var i = 0; i < 3; i++) await dashboard.Cluster.PutAsync("page/walked", [1]);
-        await using var page = await dashboard.OpenAsync();
+        await using var page = await dashboard.OpenViewAsync("Log");
         await page.Entries.First.WaitForAsync();
         var keyboard = page.Page.Keyboard;
 

@@ -11,7 +11,7 @@ public sealed class LogTests(Dashboard dashboard)
     [BrowserFact]
     public async Task An_entry_shows_its_key_its_value_and_which_nodes_have_applied_it()
     {
-        await using var page = await dashboard.OpenAsync();
+        await using var page = await dashboard.OpenViewAsync("Log");
         await dashboard.Cluster.PutAsync("page/entry", "12345"u8.ToArray());
 
         var cell = page.Page.Locator("#log-grid td.applied[title*=\"put page/entry (5 bytes)\"]");
@@ -32,7 +32,7 @@ public sealed class LogTests(Dashboard dashboard)
     public async Task The_log_follows_its_end_and_can_be_read_from_the_beginning()
     {
         for (var i = 0; i < 50; i++) await dashboard.Cluster.PutAsync("page/many", [1]);
-        await using var page = await dashboard.OpenAsync();
+        await using var page = await dashboard.OpenViewAsync("Log");
         var position = page.Page.Locator("#log-position");
         await Expect(page.Page.Locator("#log-follow")).ToHaveAttributeAsync("aria-pressed", "true");
 

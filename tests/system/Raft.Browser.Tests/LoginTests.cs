@@ -31,19 +31,25 @@ public sealed class LoginTests(Dashboard dashboard)
         await LooksRightAsync(page, "login");
 
         await LogInAsync(page, await File.ReadAllTextAsync(data.File("certs/root-token")));
-        await Expect(page.Page.Locator("#audit-rows")).ToContainTextAsync("POST /api/tokens");
         await Expect(page.Page.Locator("#alarms p")).ToContainTextAsync("The state exceeds its quota");
         await LooksRightAsync(page, "alarm");
-        await Pictures.TakeAsync(page.Page, "dashboard-audit", "#audit");
+        await page.GoToAsync("Audit");
+        await Expect(page.Page.Locator("#audit-rows")).ToContainTextAsync("POST /api/tokens");
+        await Expect(page.Page.Locator("#alarms p")).ToBeVisibleAsync();
+        await LooksRightAsync(page, "audit", "#audit");
 
         await page.Button("Log out root (admin)").ClickAsync();
         await LogInAsync(page, ann);
+        await Expect(page.CurrentView).ToHaveTextAsync("Overview");
+        await Expect(page.Views).ToHaveTextAsync(["Overview", "Keys", "Locks", "Log", "Faults"]);
+        await page.GoToAsync("Keys");
         await page.Page.Locator("#store button", new() { HasText = "colour" }).ClickAsync();
         var download = await page.Page.RunAndWaitForDownloadAsync(() => page.Button("Download").ClickAsync());
         Assert.Equal("red", await File.ReadAllTextAsync(await download.PathAsync()));
         await Expect(page.Page.Locator("#audit")).ToBeHiddenAsync();
-        await Expect(page.Page.Locator("#delete:visible, #new-key:visible, #lease-ttl:visible, #transaction:visible"))
-            .ToHaveCountAsync(0);
+        await Expect(page.Page.Locator("#delete:visible, #new-key:visible, #transaction:visible")).ToHaveCountAsync(0);
+        await page.GoToAsync("Locks");
+        await Expect(page.Page.Locator("#lease-ttl")).ToBeHiddenAsync();
 
         await RaftProcess.RunAsync(["token", "revoke", "ann"], root);
         await page.Page.Locator("#login").WaitForAsync();
@@ -68,14 +74,18 @@ public sealed class LoginTests(Dashboard dashboard)
         await LogInAsync(page, created.Output.Split('\n').Single(line => line.StartsWith("raft_", StringComparison.Ordinal)));
         await Expect(page.Page.Locator("#limits")).ToContainTextAsync("only the keys that start with “shop/”");
         await RaftProcess.RunAsync(["kv", "put", "shop/colour", "red"], root);
-        await page.Button("Grant").ClickAsync();
 
         await Expect(page.Page.Locator("#keys")).ToContainTextAsync("shop/colour");
-        await Expect(page.Page.Locator("#lease-list li")).ToHaveCountAsync(1);
         await Expect(page.Page.Locator("#connection")).ToHaveTextAsync("Live");
-        await Expect(page.Page.Locator("section:visible h2"))
-            .ToHaveTextAsync(["Keys and values", "Transaction", "Leases", "Locks and elections"]);
+        await Expect(page.Views).ToHaveTextAsync(["Keys", "Locks"]);
+        await Expect(page.Page.Locator("section:visible h2")).ToHaveTextAsync(["Keys and values", "Transaction"]);
         await LookTests.HasNoViolationAsync(page.Page);
+        await page.GoToAsync("Locks");
+        await page.Button("Grant").ClickAsync();
+        await Expect(page.Page.Locator("#lease-list li")).ToHaveCountAsync(1);
+        await Expect(page.Page.Locator("section:visible h2")).ToHaveTextAsync(["Locks and elections", "Leases"]);
+        await LookTests.HasNoViolationAsync(page.Page);
+        await page.GoToAsync("Keys");
         page.Expected = "403";
         await page.Page.FillAsync("#prefix", "bank/");
         await Expect(page.Page.Locator("#no-keys")).ToContainTextAsync("is outside the token's prefix 'shop/'");
@@ -88,16 +98,16 @@ public sealed class LoginTests(Dashboard dashboard)
         await page.Button("Log in").ClickAsync();
     }
 
-    private static async Task LooksRightAsync(DashboardPage page, string picture)
+    private static async Task LooksRightAsync(DashboardPage page, string picture, string? part = null)
     {
         foreach (var (width, colours) in new[] { (360, ColorScheme.Dark), (1440, ColorScheme.Light) })
         {
             await page.Page.SetViewportSizeAsync(width, 700);
             await page.Page.EmulateMediaAsync(new() { ColorScheme = colours, ReducedMotion = ReducedMotion.Reduce });
             await page.Page.WaitForFunctionAsync("() => document.documentElement.scrollWidth <= innerWidth");
-            await LookTests.HasNoViolationAsync(page.Page);
+            await LookTests.HasNoViolationAsync(page.Page, part is null ? [] : [part]);
         }
 
-        await Pictures.TakeAsync(page.Page, $"dashboard-{picture}");
+        await Pictures.TakeAsync(page.Page, $"dashboard-{picture}", part);
     }
 }

@@ -35,20 +35,31 @@ public sealed class LookTests(Dashboard dashboard)
             ViewportSize = new() { Width = width, Height = height },
             ReducedMotion = ReducedMotion.Reduce,
         });
-        await page.Entries.Last.WaitForAsync();
-        await page.Entries.Last.ClickAsync();
-        await Expect(page.Page.Locator("#entry h3")).ToBeVisibleAsync();
         await Expect(page.Page.Locator("#keys button").First).ToBeVisibleAsync();
         await page.Page.Locator("#samples summary").ClickAsync();
+        await FitsAsync();
 
-        await HasNoViolationAsync(page.Page);
-        Assert.True(await page.OverflowAsync() <= 0, $"The page is too wide: {name}.");
+        // The overview has shown the other panels of these views, and axe is slow.
+        await page.GoToAsync("Keys");
+        await FitsAsync("#story", "#transaction");
+        await page.GoToAsync("Locks");
+        await FitsAsync("#locks", "#leases");
+        await page.GoToAsync("Faults");
+        await page.Entries.Last.ClickAsync();
+        await Expect(page.Page.Locator("#entry h3")).ToBeVisibleAsync();
+        await FitsAsync("#faults", "#network", "#log");
 
         await page.Button("What am I looking at?").ClickAsync();
         await HasNoViolationAsync(page.Page);
         await page.Page.Keyboard.PressAsync("Escape");
         await page.Page.Locator(".node:not(.is-leader) button").First.ClickAsync();
         await HasNoViolationAsync(page.Page);
+
+        async Task FitsAsync(params string[] parts)
+        {
+            await HasNoViolationAsync(page.Page, parts);
+            Assert.True(await page.OverflowAsync() <= 0, $"{page.Page.Url} is too wide: {name}.");
+        }
     }
 
     [BrowserFact]
@@ -63,6 +74,7 @@ public sealed class LookTests(Dashboard dashboard)
         }));
 
         await page.Page.GotoAsync($"{home}below/");
+        await page.GoToAsync("Faults");
 
         await Expect(page.Leader).ToBeVisibleAsync();
         await Expect(page.Page.Locator("#faults")).ToBeVisibleAsync();

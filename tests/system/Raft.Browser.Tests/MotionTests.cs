@@ -20,7 +20,7 @@ public sealed class MotionTests(Dashboard dashboard) : IAsyncLifetime
     [BrowserFact]
     public async Task An_entry_reaches_a_follower_only_with_its_message_and_a_dropped_one_is_sent_again()
     {
-        await using var page = await dashboard.OpenAsync(Animated);
+        await using var page = await dashboard.OpenViewAsync("Faults", Animated);
         var cells = page.Page.Locator("#log-grid td[title*=\"put door (\"]");
         var appends = page.Flying("Append entry");
 
@@ -47,7 +47,7 @@ public sealed class MotionTests(Dashboard dashboard) : IAsyncLifetime
     [Trait(Lane.Name, Lane.Soak)]
     public async Task The_page_links_the_tour_which_it_serves_itself()
     {
-        await using var page = await dashboard.OpenAsync(Animated);
+        await using var page = await dashboard.OpenViewAsync("Faults", Animated);
 
         var tour = await page.Page.RunAndWaitForPopupAsync(() => page.Page.Locator("#faults a").ClickAsync());
 
@@ -61,13 +61,14 @@ public sealed class MotionTests(Dashboard dashboard) : IAsyncLifetime
     public async Task Keys_can_be_read_while_time_stands_still_and_waiting_writes_do_not_block_the_page()
     {
         await dashboard.Cluster.PutAsync("motion/still", "first"u8.ToArray());
-        await using var page = await dashboard.OpenAsync(Animated);
+        await using var page = await dashboard.OpenViewAsync("Faults", Animated);
         page.Expected = "412";
         var key = page.Page.Locator("#keys button", new() { HasText = "motion/still" });
         var answer = page.Page.Locator("#store-answer");
-        await page.Page.FillAsync("#prefix", "motion/still");
         await Expect(page.Page.Locator("#log-grid td[title*=\"put motion/still (\"]").And(page.Entries)).ToHaveCountAsync(3);
         await page.StepUntilAsync("I still lead");
+        await page.GoToAsync("Keys");
+        await page.Page.FillAsync("#prefix", "motion/still");
 
         for (var write = 0; write < 4; write++)
         {
@@ -77,7 +78,11 @@ public sealed class MotionTests(Dashboard dashboard) : IAsyncLifetime
         }
 
         await Expect(answer).ToContainTextAsync("3 requests are already waiting");
+        await Expect(page.Page.Locator("#slow-motion")).ToContainTextAsync("Time stands still.");
+        await LookTests.HasNoViolationAsync(page.Page, "#slow-motion");
         await page.Button("Real time").ClickAsync();
+        await Expect(page.Page.Locator("#slow-motion")).ToBeHiddenAsync();
+        await page.GoToAsync("Faults");
         await Expect(page.Page.Locator("#pace")).ToContainTextAsync("Real time");
     }
 
@@ -85,7 +90,7 @@ public sealed class MotionTests(Dashboard dashboard) : IAsyncLifetime
     [Trait(Lane.Name, Lane.Soak)]
     public async Task No_countdown_ends_while_time_stands_still()
     {
-        await using var page = await dashboard.OpenAsync(Animated);
+        await using var page = await dashboard.OpenViewAsync("Faults", Animated);
         page.Expected = "50";
         await page.StepUntilAsync("I still lead");
         var leader = await dashboard.Cluster.LeaderAsync();

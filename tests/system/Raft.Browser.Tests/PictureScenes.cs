@@ -51,7 +51,7 @@ public sealed class PictureScenes(Dashboard dashboard)
     public async Task Five_nodes()
     {
         await using var cluster = new DevCluster(nodes: 5);
-        await using var page = await OpenAsync(cluster, ColorScheme.Dark, height: 1170);
+        await using var page = await OpenAsync(cluster, ColorScheme.Dark, height: 1215);
         await page.StartAsync("Cut a follower off");
         await Expect(page.Page.Locator("#nodes")).ToContainTextAsync("keeps asking for votes");
         await cluster.PutAsync("door", "open"u8.ToArray());
@@ -73,11 +73,15 @@ public sealed class PictureScenes(Dashboard dashboard)
                 (await http.PostAsJsonAsync($"{name}/deposits", new { amount = 25 * (n + 1) })).EnsureSuccessStatusCode();
         }
 
-        await using var actors = await dashboard.OpenAsync(new Uri($"{bank.Urls[0]}/raft/"));
+        await using var actors = await dashboard.OpenAsync(
+            new Uri($"{bank.Urls[0]}/raft/"), new() { ViewportSize = new() { Width = 1280, Height = 780 } });
         actors.Expected = "Failed to load resource";
-        await actors.Page.Locator("#actor-list button", new() { HasText = "carl" }).ClickAsync();
+        await actors.Page.Locator("#busiest a").First.WaitForAsync();
+        await Pictures.TakeAsync(actors.Page, "dashboard-overview");
+        await actors.GoToAsync("Actors");
+        await actors.Page.Locator("#actor-list a", new() { HasText = "carl" }).ClickAsync();
         await actors.Page.Locator("#actor tbody tr").First.WaitForAsync();
-        await Pictures.TakeAsync(actors.Page, "actors", "#actors");
+        await Pictures.TakeAsync(actors.Page, "actors", "#actors", "#actor-kinds");
 
         // The bank's page asks all nodes, which a DashboardPage would report.
         var page = await actors.Page.Context.NewPageAsync();
@@ -103,6 +107,7 @@ public sealed class PictureScenes(Dashboard dashboard)
         var page = await dashboard.OpenAsync(
             cluster, new() { ColorScheme = colours, ViewportSize = new() { Width = 1440, Height = height } });
         page.Expected = "50";
+        await page.GoToAsync("Faults");
         return page;
     }
 

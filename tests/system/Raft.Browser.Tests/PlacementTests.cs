@@ -29,7 +29,11 @@ public sealed class PlacementTests(Dashboard dashboard)
         await Expect(page.Page.Locator("#processes [data-process=n4]")).ToContainTextAsync(Zone);
         await Expect(page.Page.Locator("#placed-groups th")).ToHaveCountAsync(2);
         await Expect(page.Page.Locator("#group-rows th")).ToHaveTextAsync(["system"]);
+        await Expect(page.Page.Locator("#summary")).ToHaveTextAsync("3 of 3 groups have a leader; 4 of 4 processes are up.");
+        await page.GoToAsync("Nodes");
+        await page.Leader.WaitForAsync();
         await Expect(page.Page.Locator("#nodes [data-action=remove]:visible")).ToHaveCountAsync(0);
+        await page.GoToAsync("Overview");
 
         await page.Button("Drain n1 …").ClickAsync();
         await page.Button("Drain n1").ClickAsync();
@@ -37,11 +41,7 @@ public sealed class PlacementTests(Dashboard dashboard)
         await Expect(page.Page.Locator("#placed-groups .voters")).ToHaveTextAsync(["n2, n3, n4", "n2, n3, n4"]);
         await page.Page.ClickAsync("#placement summary");
         await Expect(page.Page.Locator("#plan-notes")).ToContainTextAsync("No move is planned");
-        await Expect(page.Page.Locator("#nodes .node h3")).ToHaveTextAsync(["n2", "n3", "n4"]);
-        await Expect(page.Page.Locator("#headline")).ToContainTextAsync("3 of 3 nodes take part");
-        await Expect(page.Entries.First).ToBeVisibleAsync();
-        await page.Page.Locator("#actor-list button", new() { HasText = "ann" }).ClickAsync();
-        await Expect(page.Page.Locator("#actor pre")).ToContainTextAsync("\"Balance\": 5");
+        await ShowsTheOtherViewsAsync(page);
         await LookTests.HasNoViolationAsync(page.Page);
         await page.Page.SelectOptionAsync("#placed-on", "n1");
         await Expect(page.Page.Locator("#placed-count")).ToHaveTextAsync("0 of 2 groups");
@@ -51,5 +51,18 @@ public sealed class PlacementTests(Dashboard dashboard)
         await Expect(own.Locator(".role")).ToHaveTextAsync("up");
         await Expect(page.Page.Locator("#placed-count")).ToHaveTextAsync("1 of 2 groups");
         await page.ResizeAsync(360);
+    }
+
+    private static async Task ShowsTheOtherViewsAsync(DashboardPage page)
+    {
+        await page.GoToAsync("Nodes");
+        await Expect(page.Page.Locator("#nodes .node h3")).ToHaveTextAsync(["n2", "n3", "n4"]);
+        await Expect(page.Page.Locator("#headline")).ToContainTextAsync("3 of 3 nodes take part");
+        await page.GoToAsync("Log");
+        await Expect(page.Entries.First).ToBeVisibleAsync();
+        await page.GoToAsync("Actors");
+        await page.Page.Locator("#actor-list a", new() { HasText = "ann" }).ClickAsync();
+        await Expect(page.Page.Locator("#actor pre")).ToContainTextAsync("\"Balance\": 5");
+        await page.GoToAsync("Overview");
     }
 }

@@ -55,6 +55,7 @@ public sealed class SizeTests(Dashboard dashboard)
         await cluster.RunAsync(slowdown: 5);
         await using var page = await dashboard.OpenAsync(cluster, new() { ReducedMotion = ReducedMotion.Reduce });
         page.Expected = "50";
+        await page.GoToAsync("Faults");
         await Expect(page.Page.Locator(node)).ToHaveCountAsync(cluster.Urls.Count);
         await BreakAsync(cluster, page);
 

@@ -9,11 +9,18 @@ export class ActorPanel {
   #panel = byId("actor");
   #shown = null;
 
-  /** Shows an actor, and scrolls to it where it is below the lists. */
+  close() {
+    this.#shown = null;
+    const textContent = "Select an actor to see its state, its reminders and its last commands.";
+    this.#panel.replaceChildren(make("p", { className: "empty", textContent }));
+  }
+
+  /** Shows an actor, and scrolls to it unless it begins in the upper half of the window. */
   async open(kind, name) {
     this.#shown = { kind, name };
     await this.refresh();
-    this.#panel.scrollIntoView({ block: "nearest" });
+    const { top } = this.#panel.getBoundingClientRect();
+    if (top < 0 || top > innerHeight / 2) this.#panel.scrollIntoView({ block: "nearest" });
   }
 
   shows(kind, name) {
@@ -51,22 +58,25 @@ function partsOf(actor, state) {
       className: "aside",
       textContent: `${size}, group ${group} at index ${index.toLocaleString("en")}, version ${version}`,
     }),
-    ...(exists ? [scrolled("State", make("pre", { textContent: stateBytes === null ? state : `Base64: ${stateBytes}` }))] : []),
+    ...(exists ? titled("State", make("pre", { textContent: stateBytes === null ? state : `Base64: ${stateBytes}` })) : []),
     ...(inboxMessages > 0
       ? [make("p", { className: "problem", textContent: `Messages in its inbox: ${inboxMessages.toLocaleString("en")}` })]
       : []),
+    ...(reminders.length > 0 ? [make("h4", { textContent: "Reminders" })] : []),
     ...reminders.map(({ name, dueInSeconds, dueAt, periodSeconds }) => make("p", {
-      textContent: `Reminder ${name}${dueInSeconds === null ? "" : ` in ${timeOf(dueInSeconds)}`}`
+      textContent: `${name}${dueInSeconds === null ? "" : ` in ${timeOf(dueInSeconds)}`}`
         + (dueAt ? `, at ${new Date(dueAt).toLocaleString()}` : "")
         + (periodSeconds ? `, every ${timeOf(periodSeconds)}` : ""),
     })),
-    ...(commands.length > 0 ? [scrolled("Last commands", tableOf(commands))] : []),
+    ...(commands.length > 0 ? titled("Last commands", tableOf(commands)) : []),
     make("p", { className: "aside", textContent: known }),
   ];
 }
 
-const scrolled = (name, child) =>
-  make("div", { className: "scroll", role: "region", "aria-label": name, tabIndex: 0 }, child);
+const titled = (name, child) => [
+  make("h4", { textContent: name }),
+  make("div", { className: "scroll", role: "region", "aria-label": name, tabIndex: 0 }, child),
+];
 
 function tableOf(commands) {
   const head = ["Command", "From", "Outcome", "Ago"].map(textContent => make("th", { scope: "col", textContent }));

@@ -1,55 +1,63 @@
-// The replicated actors of a service: their kinds, the busiest ones, and a search. The answers come from all processes.
+// The search for replicated actors by kind and name. The address says which kind and which actor are open.
+import { showActors } from "./actor-links.js";
 import { ActorPanel } from "./actor-panel.js";
 import { get } from "./api.js";
 import { sizeOf } from "./bytes.js";
-import { byId, make, mark, refill, say } from "./dom.js";
-import { FailedMessages } from "./failed-messages.js";
+import { byId, make, refill, say } from "./dom.js";
+import { poll } from "./poll.js";
+import { views } from "./views.js";
 
 const pause = 3000;
 const page = 50;
 
 export class Actors {
   #panel = new ActorPanel();
-  #failed = new FailedMessages();
+  #kinds = [];
+  /** The kind in the address, which may come before the kinds do; and the one that is listed. */
+  #wanted = null;
+  #kind = null;
   #found = [];
   #next = null;
   #asked = 0;
 
-  /** Shows the actors from now on, while the page is visible. */
-  async start() {
+  start() {
     byId("find-actor").addEventListener("submit", event => event.preventDefault());
-    byId("actor-kind").addEventListener("change", () => this.#find());
+    byId("actor-kind").addEventListener("change", ({ target }) => {
+      views.select("actors", target.value);
+      this.#open(target.value, "");
+    });
     byId("actor-prefix").addEventListener("input", () => this.#find());
     byId("more-actors").addEventListener("click", () => this.#more());
-    byId("kinds-about").after(this.#failed.element);
     byId("actors").hidden = false;
-    while (true) {
-      if (!document.hidden) await this.#refresh();
-      await new Promise(resolve => { setTimeout(resolve, pause); });
-    }
+    views.onAddress("actors", ([kind, ...name]) => this.#open(kind, name.join("/")));
+    poll(() => views.shows("actors"), () => this.#refresh(), pause);
+  }
+
+  takeKinds(kinds) {
+    this.#kinds = kinds.map(({ kind }) => kind);
+    refill(byId("actor-kind"), this.#kinds.map(kind => make("option", { value: kind, textContent: kind })));
+    this.#chooseKind();
   }
 
   async #refresh() {
-    let overview;
-    try {
-      overview = await get("kinds");
-      this.#draw(overview);
-    } catch (e) {
-      say(byId("kinds-about"), e.message);
-      return;
-    }
-    await Promise.all([this.#find(), this.#panel.refresh(), this.#failed.take(overview)]);
+    await Promise.all([this.#find(), this.#panel.refresh()]);
   }
 
-  #draw({ kinds, busiest, processes, silentGroups }) {
-    refill(byId("kinds"), kinds.map(rowOf));
-    const missing = silentGroups ? `Not counted, because no replica responds: ${silentGroups.join(", ")}. ` : "";
-    say(byId("kinds-about"),
-      `${missing}Latencies are median and 99th percentile. Calls since the start of ${processes.join(", ")}.`);
-    refill(byId("actor-kind"), kinds.map(({ kind }) => make("option", { textContent: kind })));
-    byId("no-busiest").hidden = busiest.length > 0;
-    this.#list(byId("busiest"), busiest.map(({ kind, name, group, commandsPerMinute }) =>
-      ({ kind, name, about: `${commandsPerMinute.toLocaleString("en")} commands, ${group}` })));
+  #open(kind, name) {
+    this.#wanted = kind;
+    if (name) this.#panel.open(kind, name);
+    else this.#panel.close();
+    this.#chooseKind();
+    this.#draw();
+  }
+
+  #chooseKind() {
+    const kind = this.#kinds.includes(this.#wanted) ? this.#wanted : this.#kinds[0] ?? null;
+    byId("actor-kind").value = kind ?? "";
+    if (kind === this.#kind) return;
+    [this.#kind, this.#found, this.#next] = [kind, [], null];
+    this.#draw();
+    if (views.shows("actors")) this.#find();
   }
 
   /** Reads as many actors as are shown. Of several concurrent requests only the newest counts. */
@@ -63,7 +71,7 @@ export class Actors {
 
   async #ask(before, limit, from = {}) {
     const asked = ++this.#asked;
-    const kind = byId("actor-kind").value;
+    const kind = this.#kind;
     const prefix = byId("actor-prefix").value;
     if (!kind) return;
     let silent;
@@ -80,43 +88,13 @@ export class Actors {
       say(byId("no-actors"), e.message);
     }
     byId("no-actors").hidden = this.#found.length > 0 && !silent;
+    this.#draw();
+  }
+
+  #draw() {
+    const kind = this.#kind;
     byId("more-actors").hidden = this.#next === null;
-    this.#list(byId("actor-list"), this.#found.map(({ name, group, bytes }) =>
-      ({ kind, name, about: `${sizeOf(bytes)}, ${group}` })));
-  }
-
-  #open({ kind, name }) {
-    this.#panel.open(kind, name);
-    for (const button of document.querySelectorAll("#actors .keys button"))
-      mark(button, "aria-pressed", this.#panel.shows(button.dataset.kind, button.dataset.name));
-  }
-
-  #list(list, actors) {
-    const focused = list.contains(document.activeElement) ? document.activeElement.dataset.name : null;
-    refill(list, actors.map(({ kind, name, about }) => make("li", {},
-      make("button", { type: "button", "data-kind": kind, "data-name": name, "aria-pressed": this.#panel.shows(kind, name) },
-        make("span", { className: "key-name", textContent: list.id === "busiest" ? `${kind} ${name}` : name }),
-        make("span", { className: "aside", textContent: about })))));
-    for (const button of list.querySelectorAll("button")) {
-      button.onclick = () => this.#open(button.dataset);
-      if (button.dataset.name === focused) button.focus({ preventScroll: true });
-    }
+    showActors(byId("actor-list"), this.#found.map(({ name, group, bytes }) =>
+      ({ kind, name, label: name, about: `${sizeOf(bytes)}, ${group}`, isOpen: this.#panel.shows(kind, name) })));
   }
 }
-
-function rowOf({ kind, actors, bytes, commandsPerMinute, commands, queries }) {
-  const number = text => make("td", { className: "number", textContent: text.toLocaleString("en") });
-  return make("tr", {},
-    make("th", { scope: "row", textContent: kind }),
-    number(actors),
-    number(sizeOf(bytes)),
-    number(commandsPerMinute),
-    number(latencyOf(commands)),
-    number(latencyOf(queries)),
-    number(commands.refused + queries.refused),
-    number(commands.failed + queries.failed),
-    number(commands.unanswered + queries.unanswered));
-}
-
-const latencyOf = ({ medianMs, percentile99Ms }) =>
-  (medianMs === null ? "–" : `${medianMs.toLocaleString("en")} / ${percentile99Ms.toLocaleString("en")} ms`);

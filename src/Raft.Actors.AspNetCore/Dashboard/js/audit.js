@@ -1,19 +1,26 @@
 // The newest records of the audit trail, for administrators.
 import { get } from "./api.js";
-import { byId, make, refill } from "./dom.js";
+import { byId, make, refill, say, tableOf } from "./dom.js";
+import { poll } from "./poll.js";
+import { views } from "./views.js";
 
-const interval = 3_000;
+const pause = 3_000;
 
-export async function watchAudit() {
+export function watchAudit() {
+  const table = tableOf("audit-rows", "The newest records", ["When (UTC)", "Who", "From", "What"]);
+  byId("no-audit").before(table.element);
+  byId("audit").hidden = false;
+  poll(() => views.shows("audit"), () => refresh(table.rows), pause);
+}
+
+async function refresh(rows) {
   try {
     const { records } = await get("audit?limit=20");
-    byId("audit").hidden = false;
-    byId("no-audit").hidden = records.length > 0;
-    refill(byId("audit-rows"), records.map(rowOf));
-  } catch {
-    // The page says elsewhere that the connection or the leader is lost.
+    refill(rows, records.map(rowOf));
+    say(byId("no-audit"), records.length > 0 ? "" : "No administrator has changed anything yet.");
+  } catch (e) {
+    say(byId("no-audit"), `This may be out of date: ${e.message}`);
   }
-  setTimeout(watchAudit, interval);
 }
 
 const rowOf = record => make("tr", {},

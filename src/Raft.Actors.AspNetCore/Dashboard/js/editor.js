@@ -59,6 +59,16 @@ export class Editor {
     return this.#try(() => this.#read(key));
   }
 
+  /** Shows the key of an address, or null for none. What was typed stays if that key is already open. */
+  follow(key) {
+    if (key === this.#key) return;
+
+    // The address may name a key that does not exist, and must not stand above the former one.
+    this.#empty(key ?? "");
+    if (key !== null) this.open(key);
+    else this.#onChange(null);
+  }
+
   /** Warns if the open key has another revision than the one that was read. */
   compare(keys) {
     const listed = keys.find(({ key }) => key === this.#key);
@@ -111,14 +121,24 @@ export class Editor {
   }
 
   #clear() {
-    this.#value.bytes = new Uint8Array();
-    this.#enter("");
-    this.#show(null, null);
-    this.#say("");
+    this.#empty("");
+    this.#onChange(null);
     byId("key").focus();
   }
 
-  #show(key, revision, end = {}) {
+  #empty(name) {
+    this.#value.bytes = new Uint8Array();
+    this.#enter(name);
+    this.#draw(null, null);
+    this.#say("");
+  }
+
+  #show(key, revision, end) {
+    this.#draw(key, revision, end);
+    this.#onChange(key);
+  }
+
+  #draw(key, revision, end = {}) {
     this.#expiry.end = end;
     this.#key = key;
     this.#revision = revision;
@@ -129,7 +149,6 @@ export class Editor {
     say(byId("editor-title"), !isNew ? `Revision ${revision}` : this.#mayWrite ? "New key" : "Select a key, or type one");
     say(byId("save"), !this.#mayWrite ? "Read" : isNew ? "Create" : "Save");
     for (const id of ["reload", "delete", "download"]) byId(id).hidden = isNew;
-    this.#onChange(key);
   }
 
   /** Handles a concurrent change: its revision, 0 if the key was deleted, null if there was none. */

@@ -1,8 +1,10 @@
 // What replicated actors could not handle: failed messages, and stored types that the build would misread.
+import { addressOf } from "./address.js";
 import { AnswerLine } from "./answer-line.js";
 import { get, operations, post } from "./api.js";
 import { confirmed } from "./confirm.js";
-import { button, labelled, make, renew, say, tableOf } from "./dom.js";
+import { button, byId, labelled, make, renew, say, tableOf } from "./dom.js";
+import { views } from "./views.js";
 
 const maxRows = 50;
 const maxContent = 300;
@@ -10,10 +12,12 @@ const statuses = ["parked", "waiting", "retrying"];
 const mayChange = operations.has("POST messages/resend");
 
 export class FailedMessages {
-  element;
   #asked = 0;
   #misread = make("ul", { id: "misread", className: "problem", "aria-label": "Stored types that this build would misread" });
   #counts = make("p", { id: "failed-counts" });
+  #notice = make("div", { className: "notice", hidden: true }, this.#counts, button("Show them", () => this.#reveal()));
+  #title = make("h2", { id: "failed-title", textContent: "Failed messages", tabIndex: -1 });
+  #none = make("p", { className: "empty", textContent: "No failed message is left." });
   #status = make("select", { id: "failed-status", onchange: () => this.#list() },
     new Option("any", ""), ...statuses.map(status => new Option(status)));
   #resendAll = button("Resend all parked", () => this.#order(resendParked), { id: "resend-parked" });
@@ -22,14 +26,15 @@ export class FailedMessages {
   #rest = make("p", { id: "failed-rest", className: "aside" });
   #answer = new AnswerLine("failed-answer");
   #panel = make("div", { id: "failed-messages", hidden: true },
-    make("h3", { textContent: "Failed messages" }),
-    this.#counts,
     make("div", { className: "buttons" }, ...labelled("Status", this.#status), this.#resendAll),
     this.#table.element,
     this.#rest);
 
   constructor() {
-    this.element = make("div", { className: "failed" }, this.#misread, this.#panel, this.#answer.element);
+    this.#misread.hidden = true;
+    byId("actor-trouble").append(this.#misread, this.#notice);
+    byId("failed").append(this.#title, this.#panel, this.#none, this.#answer.element);
+    views.addEventListener("change", () => this.#refresh());
   }
 
   /** Takes the answer about the kinds, and reads the messages only if there are some. */
@@ -38,10 +43,27 @@ export class FailedMessages {
     this.#misread.hidden = misread.length === 0;
     const countOf = status => kinds.reduce((sum, kind) => sum + (kind.failedMessages?.[status] ?? 0), 0);
     const counted = [...statuses, "behind"].filter(status => countOf(status) > 0);
-    say(this.#counts, counted.map(status => `${countOf(status).toLocaleString("en")} ${status}`).join(", "));
+    const counts = counted.map(status => `${countOf(status).toLocaleString("en")} ${status}`).join(", ");
+    say(this.#counts, `Failed messages: ${counts}`);
     this.#resendAll.hidden = !mayChange || countOf("parked") === 0;
-    this.#panel.hidden = counted.length === 0;
-    if (counted.length > 0) await this.#list();
+    this.#panel.hidden = this.#notice.hidden = counted.length === 0;
+    this.#none.hidden = counted.length > 0;
+
+    // The panel outlasts its last message, so that the answer to an order stays in sight.
+    if (counted.length > 0) byId("failed").hidden = false;
+    await this.#refresh();
+  }
+
+  async #refresh() {
+    if (!this.#panel.hidden && views.shows("failed")) await this.#list();
+  }
+
+  /** The rows come first, because the page can't scroll to a panel that is still empty. */
+  async #reveal() {
+    views.open("actors");
+    await this.#refresh();
+    this.#title.focus();
+    byId("failed").scrollIntoView();
   }
 
   /** Reads what this process has: also without a leader, and without waking idle groups. Only the newest request counts. */
@@ -66,7 +88,9 @@ export class FailedMessages {
     const cell = (textContent, ...more) => make("td", {}, make("div", { textContent }), ...more);
     const text = content ?? `Base64: ${contentBytes}`;
     return make("tr", { "data-id": id, "data-kind": kind, "data-name": name },
-      cell(`${kind} ${name}`, aside(reminder !== null ? `reminder ${reminder}` : `from ${sender ?? "an actor"}`)),
+      make("td", {},
+        make("a", { href: addressOf("actors", kind, name), textContent: `${kind} ${name}` }),
+        aside(reminder !== null ? `reminder ${reminder}` : `from ${sender ?? "an actor"}`)),
       cell(message, make("code", { textContent: text.length > maxContent ? `${text.slice(0, maxContent)}…` : text })),
       cell(status, aside(historyOf(failed))),
       cell(error),

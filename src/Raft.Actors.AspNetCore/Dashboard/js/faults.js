@@ -5,8 +5,14 @@ import { writeColour } from "./experiment-list.js";
 import { Experiments } from "./experiments.js";
 import { Links } from "./links.js";
 import { Motion } from "./motion.js";
+import { poll } from "./poll.js";
+import { views } from "./views.js";
 
 const rhythm = 2000;
+
+/** As in faults.css: the panel is beside the page, and covers none of it. */
+const beside = "(width >= 64rem)";
+
 const verbs = {
   running: [["pause", "Pause"], ["crash", "Crash"]],
   paused: [["resume", "Resume"], ["crash", "Crash"]],
@@ -34,15 +40,11 @@ export class Faults {
       this.#experiments.reset();
       return this.#do(() => this.heal(), "All nodes run and all links are healed.");
     };
-    byId("faults").hidden = false;
-    byId("network").hidden = false;
+    byId("faults").hidden = byId("network").hidden = byId("to-faults").hidden = false;
+    byId("fault-tools").open = matchMedia(beside).matches;
 
-    // The picture shows the roles, so the log is what must fit into the window with it.
-    byId("network").after(byId("log"));
-    document.body.classList.add("is-dev");
-    byId("fault-tools").open = getComputedStyle(byId("faults")).position === "sticky";
-    this.refresh();
-    setInterval(() => document.hidden || this.refresh(), rhythm);
+    // The headline needs the faults, too: they tell a crashed node from one that does not respond.
+    poll(() => views.shows("story"), () => this.refresh(), rhythm);
   }
 
   node(nodeId, verb) {

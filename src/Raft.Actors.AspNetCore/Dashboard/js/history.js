@@ -2,6 +2,7 @@
 import { byId, make, onNextFrame, refill } from "./dom.js";
 import { Plot, shown } from "./plot.js";
 import { timeOfDay } from "./time.js";
+import { views } from "./views.js";
 
 const span = 300_000;
 const step = 10_000;
@@ -16,6 +17,7 @@ export class History {
 
   constructor() {
     byId("samples").addEventListener("toggle", () => this.#tabulate());
+    views.addEventListener("change", this.#draw);
   }
 
   takeAll(samples, events) {
@@ -35,6 +37,7 @@ export class History {
   }
 
   #redraw() {
+    if (!views.shows("activity")) return;
     const now = this.#samples.at(-1)?.time ?? Date.now();
     this.#writes.draw(this.#samples, this.#changes, now, span);
     this.#latency.draw(this.#samples, this.#changes, now, span);

@@ -103,7 +103,7 @@ export class KeyList {
     this.#empty(
       !this.#isRead ? "Keys can be read once there is a leader."
         : prefix ? `No key starts with “${prefix}”.`
-          : "There are no keys yet. Write one, and watch it appear in the log.");
+          : "There are no keys yet. Write one, and then find it in the log.");
     byId("more-keys").hidden = this.#cursor === null && this.#shown >= this.#keys.length;
     byId("delete-prefix").hidden = prefix === "" || this.#keys.length === 0;
     say(byId("key-count"), this.#keys.length > 0 ? countOf(this.#keys.length, this.#cursor !== null) : "");

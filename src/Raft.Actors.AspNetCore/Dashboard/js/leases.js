@@ -6,6 +6,7 @@ import { confirmed } from "./confirm.js";
 import { button, byId, labelled, make, say, textField } from "./dom.js";
 import { getLease, grantLease, keepAlive, listLeases, revokeLease } from "./store-api.js";
 import { durationOf, nodeClock } from "./time.js";
+import { views } from "./views.js";
 
 const page = 50;
 const maxShown = 1000;
@@ -56,7 +57,6 @@ export class Leases {
       this.#answer.element);
     byId("leases").hidden = false;
     this.#list.show([], "Leases can be read once there is a leader.");
-    document.addEventListener("visibilitychange", () => this.read());
   }
 
   /** Opens a lease that another panel names. */
@@ -69,7 +69,7 @@ export class Leases {
   async read() {
     const asked = ++this.#asked;
     clearTimeout(this.#timer);
-    if (document.hidden) return;
+    if (!views.shows("leases")) return;
     const isOver = await this.#show(() => asked === this.#asked);
     if (asked === this.#asked && !isOver) this.#timer = setTimeout(() => this.read(), pause);
   }

@@ -3,10 +3,12 @@ import { briefOf, shownKey } from "./bytes.js";
 import { ChoiceList } from "./choice-list.js";
 import { button, byId, labelled, make, renew, say, tableOf, textField } from "./dom.js";
 import { getContenders, listLocks } from "./store-api.js";
+import { views } from "./views.js";
 
 const page = 50;
 const maxShown = 1000;
 const maxContenders = 100;
+const invitation = "Select a lock to see who holds it and who waits.";
 
 export class Locks {
   #openLease;
@@ -19,7 +21,7 @@ export class Locks {
   #more = button("More locks", () => this.#ask(this.#shown + page), { hidden: true });
   #list = new ChoiceList("lock-list", "List of locks", name => this.#choose(name), this.#more);
   #title = make("h3", { id: "lock-title", className: "key-name", tabIndex: -1, hidden: true });
-  #about = make("p", { id: "lock-about", className: "empty", textContent: "Select a lock to see who holds it and who waits." });
+  #about = make("p", { id: "lock-about", className: "empty", textContent: invitation });
   #table = tableOf("contenders", "Holder and waiters, in order", ["Place", "Lease", "#Fencing token", "Value"]);
 
   /** Calls `openLease` with the id of a chosen lease. */
@@ -37,6 +39,11 @@ export class Locks {
         make("div", { className: "details" }, this.#title, this.#about, this.#table.element)));
     byId("locks").hidden = false;
     this.#list.show([], "Locks can be read once there is a leader.");
+  }
+
+  /** Shows the lock of an address, or null for none. */
+  follow(name) {
+    if (name !== this.#name) this.#open(name);
   }
 
   /** Of several concurrent requests only the newest counts. */
@@ -63,10 +70,15 @@ export class Locks {
   }
 
   #choose(name) {
+    views.select("locks", name);
+    this.#open(name);
+  }
+
+  #open(name) {
     this.#name = name;
-    say(this.#title, shownKey(name));
-    say(this.#about, "…");
-    this.#title.hidden = false;
+    say(this.#title, shownKey(name ?? ""));
+    say(this.#about, name === null ? invitation : "…");
+    this.#title.hidden = name === null;
     this.#table.element.hidden = true;
     this.read();
   }

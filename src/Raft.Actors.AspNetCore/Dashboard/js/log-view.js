@@ -5,6 +5,7 @@ import { LogPages } from "./log-pages.js";
 import { LogWindow } from "./log-window.js";
 import { moveByKeys, moveByPointer } from "./log-moves.js";
 import { EntryPanel } from "./entry-panel.js";
+import { views } from "./views.js";
 
 const nameWidth = 72;
 const labelWidth = 9;
@@ -64,6 +65,7 @@ export class LogView {
   }
 
   #redraw() {
+    if (!views.shows("log")) return;
     const { nodes, lastIndex } = this.#cluster;
     const { window } = this;
     this.#grid.hidden = lastIndex === 0;

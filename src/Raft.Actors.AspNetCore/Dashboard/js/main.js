@@ -1,15 +1,17 @@
 // Connects the parts of the page.
 import { actions } from "./actions.js";
 import { Actors } from "./actors.js";
-import { isStatusView, operations, selectedGroup } from "./api.js";
+import { isStatusView, operations } from "./api.js";
 import { watchAudit } from "./audit.js";
 import { Cluster } from "./cluster.js";
 import { byId, mark, onNextFrame, refill, make, say } from "./dom.js";
 import { EventStream } from "./event-stream.js";
 import { Events } from "./events.js";
+import { FailedMessages } from "./failed-messages.js";
 import { Faults } from "./faults.js";
-import { watchGroups } from "./groups.js";
+import { Groups } from "./groups.js";
 import { History } from "./history.js";
+import { Kinds } from "./kinds.js";
 import { LogView } from "./log-view.js";
 import { logIn, offerSecurePage } from "./login.js";
 import { memberActions } from "./member-actions.js";
@@ -17,35 +19,45 @@ import { Nodes } from "./nodes.js";
 import { Placement } from "./placement.js";
 import { Store } from "./store.js";
 import { alarmsOf, storyOf, storyWithout } from "./story.js";
+import { showStory } from "./story-panel.js";
+import { Summary } from "./summary.js";
 import { offerThemes } from "./themes.js";
 import { nodeClock } from "./time.js";
+import { offersFor, viewsOf } from "./view-list.js";
+import { views } from "./views.js";
 
 offerThemes(byId("theme"));
 byId("help-open").onclick = () => byId("help").showModal();
 
 if (isStatusView) offerSecurePage();
 const caller = isStatusView ? { role: "none" } : operations.has("GET whoami") ? await logIn() : { role: "admin" };
-const { role } = caller;
-
-/** A token with prefixes may see only the store. */
-const isLimited = Boolean(caller.prefixes);
+const offers = offersFor(caller);
 byId("login").remove();
-if (role === "admin" && operations.has("GET audit")) watchAudit();
 
 const cluster = new Cluster();
-const nodes = new Nodes(cluster, role === "admin" ? [...actions, ...memberActions] : []);
+const nodes = new Nodes(cluster, caller.role === "admin" ? [...actions, ...memberActions] : []);
 const log = new LogView(cluster);
 const history = new History();
 const events = new Events();
-const store = operations.has("GET kv") && !selectedGroup ? new Store(caller) : null;
-const faults = !isLimited && operations.has("GET dev/faults") ? new Faults(cluster, () => draw()) : null;
+const summary = new Summary();
+const store = offers.store ? new Store(caller) : null;
+const faults = offers.faults ? new Faults(cluster, () => draw()) : null;
 const stream = new EventStream("events");
-if (operations.has("GET kinds")) new Actors().start();
+
+function startActors() {
+  const actors = new Actors();
+  const failed = new FailedMessages();
+  actors.start();
+  new Kinds(answer => {
+    actors.takeKinds(answer.kinds);
+    return failed.take(answer);
+  }).start();
+}
 
 function startPlacement(linkTo) {
   cluster.isPlaced = true;
   draw();
-  if (operations.has("GET placement")) new Placement(linkTo).start();
+  if (offers.allGroups) new Placement(summary, linkTo).start();
 }
 
 /** When the connection was lost, or null; and when the last event arrived. */
@@ -53,7 +65,8 @@ let lostSince = null;
 let heardAt = new Date();
 
 const draw = onNextFrame(() => {
-  if (isLimited) return;
+  document.title = titleOf(views.current);
+  if (!offers.cluster) return;
   tell();
   nodes.draw();
   faults?.draw();
@@ -65,18 +78,21 @@ const draw = onNextFrame(() => {
 const readableIndex = () => (nodeClock.isSlow ? cluster.lastStatus(cluster.seenFrom)?.lastApplied : cluster.leader.commitIndex);
 
 function tell() {
-  const { look, headline, remarks } = lostSince ? storyWithout(lostSince) : storyOf(cluster);
-  mark(byId("story"), "data-look", look);
-  say(byId("headline"), headline);
-  refill(byId("remarks"), remarks.map(textContent => make("li", { textContent })));
+  showStory(byId("story"), lostSince ? storyWithout(lostSince) : storyOf(cluster));
   const alarms = alarmsOf(cluster);
   byId("alarms").hidden = alarms.length === 0;
   refill(byId("alarms"), alarms.map(textContent => make("p", { className: "server-warning", textContent })));
   const id = cluster.nodes.map(node => node.status?.clusterId).find(Boolean);
   const seenFrom = cluster.seenFrom ?? (cluster.isPlaced ? "this process" : "the gateway");
-  say(byId("seen-from"), `Seen from ${seenFrom}${id ? `, cluster ${id}` : ""}`);
+  say(byId("seen-from"), `Seen from ${seenFrom}${id && isAboutOneGroup(views.current) ? `, cluster ${id}` : ""}`);
+}
+
+const isAboutOneGroup = view => offers.cluster && (!offers.allGroups || view.panels.includes("story"));
+
+function titleOf(view) {
+  if (lostSince) return "No connection · Raft.Akka";
   const leadership = cluster.leader ? `${cluster.leader.nodeId} leads` : "No leader";
-  document.title = `${lostSince ? "No connection" : leadership} · Raft.Akka`;
+  return [view.title, ...(isAboutOneGroup(view) ? [leadership] : []), "Raft.Akka"].join(" · ");
 }
 
 const connections = {
@@ -88,6 +104,7 @@ function showConnection(state) {
   mark(byId("connection"), "data-state", state);
   say(byId("connection"), connections[state]);
   lostSince = state === "lost" ? lostSince ?? heardAt : null;
+  summary.takeLost(lostSince && storyWithout(lostSince));
   document.body.classList.toggle("is-stale", lostSince !== null);
   byId("controls").disabled = lostSince !== null;
   byId("confirm-yes").disabled = lostSince !== null;
@@ -112,7 +129,13 @@ stream.addEventListener("transition", ({ detail }) => {
 });
 stream.addEventListener("sample", ({ detail }) => history.takeSample(detail));
 stream.addEventListener("heard", () => { heardAt = new Date(); });
-if (isLimited) store.poll(showConnection);
-else stream.start();
-if (operations.has("GET groups")) watchGroups(startPlacement);
-draw();
+views.addEventListener("change", draw);
+
+if (offers.actors) startActors();
+if (offers.audit) watchAudit();
+views.start(viewsOf(offers));
+if (offers.groups) new Groups(summary, startPlacement).start();
+
+// The stream runs in every view, for the alarms.
+if (offers.cluster) stream.start();
+else store.poll(showConnection);

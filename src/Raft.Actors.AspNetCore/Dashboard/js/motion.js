@@ -5,6 +5,7 @@ import { EventStream } from "./event-stream.js";
 import { MessageList } from "./message-list.js";
 import { Stage } from "./stage.js";
 import { nodeClock } from "./time.js";
+import { views } from "./views.js";
 
 export class Motion {
   #stage;
@@ -21,6 +22,7 @@ export class Motion {
     this.#stage = new Stage(cluster);
     this.#list = new MessageList(cluster, id => attempt(() => send("DELETE", `dev/motion/messages/${id}`)));
     for (const button of this.#buttons) button.onclick = () => attempt(() => post(`dev/motion/${button.value}`));
+    byId("end-slow-motion").onclick = () => attempt(() => post("dev/motion/run?slowdown=1"));
     const stream = new EventStream("dev/motion");
     stream.addEventListener("connection", () => {
       this.#offset = null;
@@ -52,6 +54,11 @@ export class Motion {
     for (const button of this.#buttons) mark(button, "aria-pressed", button.value === speed);
     say(byId("pace"), paceOf(speed));
     byId("pace").classList.toggle("is-slow", nodeClock.isSlow);
+
+    // The other views have no buttons for the speed, and must still say why everything waits.
+    byId("slow-motion").hidden = !nodeClock.isSlow;
+    say(byId("slow-motion-text"), paceOf(speed));
+    if (!views.shows("network")) return;
     this.#stage.drawMessages(this.#messages);
     this.#list.draw();
 

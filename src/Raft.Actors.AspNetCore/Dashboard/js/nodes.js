@@ -2,6 +2,7 @@
 import { conditionOf } from "./cluster.js";
 import { animate, Countdown } from "./countdown.js";
 import { byId, make, say } from "./dom.js";
+import { views } from "./views.js";
 
 /** From this many nodes on, cards would push the log out of the window. */
 const many = 5;
@@ -96,7 +97,7 @@ export class Nodes {
     this.#actions = actions;
     byId("node-host-column").after(...numbers.map(([textContent, , title]) =>
       make("th", { scope: "col", className: "number", textContent, title })));
-    animate(() => [...this.#views.values()].map(view => view.countdown));
+    animate(() => (views.shows("nodes") ? [...this.#views.values()].map(view => view.countdown) : []));
   }
 
   draw() {

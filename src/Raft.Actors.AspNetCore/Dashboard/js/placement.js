@@ -4,6 +4,8 @@ import { confirmed } from "./confirm.js";
 import { byId, make, refill, renew, say, tableOf } from "./dom.js";
 import { PlacedGroups } from "./placed-groups.js";
 import { counted, moveRow, processRow } from "./placement-rows.js";
+import { poll } from "./poll.js";
+import { views } from "./views.js";
 
 const pause = 2000;
 const maxPlanned = 100;
@@ -11,6 +13,7 @@ const maxPlanned = 100;
 export class Placement {
   #mayDrain = operations.has("PUT placement/drained/{node}");
   #asked = 0;
+  #summary;
   #groups;
   #about = make("p", { className: "aside", role: "status" });
   #answer = make("p", { id: "drain-answer", className: "answer", role: "status" });
@@ -23,22 +26,19 @@ export class Placement {
   #plan = make("details", {}, make("summary", { textContent: "Plan" }), this.#planNotes, this.#planned.element);
 
   /** `linkTo` returns the link to the page of a group. */
-  constructor(linkTo) {
+  constructor(summary, linkTo) {
+    this.#summary = summary;
     this.#groups = new PlacedGroups(linkTo);
   }
 
-  /** Shows the placement from now on, while the page is visible. */
-  async start() {
+  start() {
     this.#moves.element.hidden = this.#planned.element.hidden = true;
     this.#processes.rows.addEventListener("click", ({ target }) => this.#act(target.dataset));
     this.#plan.addEventListener("toggle", () => this.#refresh());
     byId("placement").append(
       this.#about, this.#processes.element, this.#answer, this.#moves.element, this.#plan, this.#groups.element);
     byId("placement").hidden = false;
-    while (true) {
-      if (!document.hidden) await this.#refresh();
-      await new Promise(resolve => { setTimeout(resolve, pause); });
-    }
+    poll(() => views.shows("placement"), () => this.#refresh(), pause);
   }
 
   /** A plan costs more than a look, so it is made only while it is open. Of concurrent requests only the newest counts. */
@@ -48,9 +48,11 @@ export class Placement {
       const [placement, plan] = await Promise.all([get("placement"), this.#plan.open ? get("placement/plan") : null]);
       if (asked !== this.#asked) return;
       this.#draw(placement);
+      this.#summary.takePlacement(placement);
       if (plan) this.#drawPlan(plan);
     } catch (e) {
       this.#tell(this.#about, `This may be out of date: ${e.message}`, true);
+      this.#summary.fail("placement", e.message);
     }
   }
 

@@ -4,6 +4,7 @@ import { animate, Countdown, stillness } from "./countdown.js";
 import { byId, makeSvg, mark, refill, say } from "./dom.js";
 import { isLost, signs } from "./message-list.js";
 import { nodeClock } from "./time.js";
+import { views } from "./views.js";
 
 /** As in the viewBox of the picture. */
 const width = 400;
@@ -49,7 +50,7 @@ export class Stage {
 
   constructor(cluster) {
     this.#cluster = cluster;
-    animate(() => [...this.#figures.values()].map(figure => figure.countdown));
+    animate(() => (views.shows("network") ? [...this.#figures.values()].map(figure => figure.countdown) : []));
   }
 
   drawNodes() {

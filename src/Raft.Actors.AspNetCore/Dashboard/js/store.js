@@ -6,7 +6,9 @@ import { Editor } from "./editor.js";
 import { KeyList } from "./key-list.js";
 import { Leases } from "./leases.js";
 import { Locks } from "./locks.js";
+import { poll } from "./poll.js";
 import { TransactionForm } from "./transaction-form.js";
+import { views } from "./views.js";
 
 const pause = 2000;
 
@@ -17,15 +19,21 @@ export class Store {
   #commitIndex = 0;
   #shownAt = -1;
   #isWaiting = false;
+  /** Before there is a leader, a read would only fail. */
+  #isReadable = false;
 
   /** `prefixes` are those to which the token is limited; null for none. */
   constructor({ role, prefixes }) {
     const mayWrite = role !== "read" && operations.has("PUT kv/{**key}");
     document.body.classList.toggle("is-read-only", !mayWrite);
     const onChange = () => this.#read();
-    const openLease = id => this.#leases.open(id);
-    const editor = new Editor({ mayWrite, onChange: key => this.#keys?.select(key), openLease });
+    const openLease = id => {
+      views.open("locks");
+      this.#leases.open(id);
+    };
+    const editor = new Editor({ mayWrite, onChange: key => this.#select(key), openLease });
     const openKey = key => {
+      views.open("keys");
       byId("editor-title").focus();
       editor.open(key);
     };
@@ -36,6 +44,9 @@ export class Store {
     if (mayWrite) new TransactionForm(onChange).show();
     if (prefixes) showLimits(prefixes);
     byId("store").hidden = false;
+    views.onAddress("keys", parts => editor.follow(parts.join("/") || null));
+    views.onAddress("locks", parts => this.#locks.follow(parts.join("/") || null));
+    views.addEventListener("change", () => this.#isReadable && this.#read());
   }
 
   /** Reloads at most every two seconds, if something was committed since. */
@@ -51,26 +62,29 @@ export class Store {
   }
 
   /** Reloads every two seconds, because a limited token gets no events. Calls `onConnection` with "live" or "lost". */
-  async poll(onConnection) {
-    while (true) {
-      if (!document.hidden) {
-        const isLive = await get("whoami").then(() => true, problem => problem.status !== 0);
-        onConnection(isLive ? "live" : "lost");
-        if (isLive) await this.#read();
-      }
-      await new Promise(resolve => { setTimeout(resolve, pause); });
-    }
+  poll(onConnection) {
+    poll(() => !document.hidden, async () => {
+      const isLive = await get("whoami").then(() => true, problem => problem.status !== 0);
+      onConnection(isLive ? "live" : "lost");
+      if (isLive) await this.#read();
+    }, pause);
+  }
+
+  #select(key) {
+    this.#keys?.select(key);
+    views.select("keys", ...(key === null ? [] : [key]));
   }
 
   #read() {
-    return Promise.all([this.#keys.read(), this.#leases.read(), this.#locks.read()]);
+    this.#isReadable = true;
+    const panels = [["store", this.#keys], ["leases", this.#leases], ["locks", this.#locks]];
+    return Promise.all(panels.filter(([id]) => views.shows(id)).map(([, panel]) => panel.read()));
   }
 }
 
 /** The server refuses such a token everything about the cluster. */
 function showLimits(prefixes) {
   document.body.classList.add("is-limited");
-  document.querySelector(".skip").hidden = true;
   const names = new Intl.ListFormat("en", { type: "disjunction" }).format(prefixes.map(prefix => `“${shownKey(prefix)}”`));
   say(byId("limits"), `This token reaches only the keys that start with ${names}, and their leases and locks.`);
   byId("limits").hidden = false;

@@ -44,12 +44,20 @@ public sealed class Dashboard : IAsyncLifetime
     /// <summary>Opens the page of the shared cluster and waits until it shows a leader.</summary>
     internal Task<DashboardPage> OpenAsync(BrowserNewContextOptions? options = null) => OpenAsync(Cluster, options);
 
+    /// <summary>Opens the page of the shared cluster, and goes to a view once it shows a leader.</summary>
+    internal async Task<DashboardPage> OpenViewAsync(string view, BrowserNewContextOptions? options = null)
+    {
+        var page = await OpenAsync(options);
+        await page.GoToAsync(view);
+        return page;
+    }
+
     /// <summary>Opens the page of a cluster and waits until it shows a leader.</summary>
     internal Task<DashboardPage> OpenAsync(
         DevCluster cluster, BrowserNewContextOptions? options = null, Func<IBrowserContext, Task>? before = null) =>
         OpenAsync(cluster.Url, options, before);
 
-    /// <summary>Opens a dashboard and waits until it shows a leader.</summary>
+    /// <summary>Opens a dashboard and waits until it shows a leader, or that all groups of a service have one.</summary>
     /// <param name="url">The URL of the page.</param>
     /// <param name="options">The options of the browser; null for the defaults.</param>
     /// <param name="before">Prepares the browser; null for nothing.</param>
@@ -59,7 +67,7 @@ public sealed class Dashboard : IAsyncLifetime
         var page = await LoadAsync(url, options, before);
         try
         {
-            await page.Leader.WaitForAsync();
+            await page.Page.Locator(".node.is-leader:visible, #summary[data-look=well]:visible").WaitForAsync();
             return page;
         }
         catch (TimeoutException)

@@ -32,12 +32,24 @@ internal sealed class DashboardPage : IAsyncDisposable
     /// <summary>The cells of the log that show an entry.</summary>
     public ILocator Entries => Page.Locator("#log-grid td.applied");
 
+    /// <summary>The links of the navigation.</summary>
+    public ILocator Views => Page.Locator("#navigation a");
+
+    public ILocator CurrentView => Page.Locator("#navigation [aria-current=page]");
+
     public ILocator Card(string node) => Page.Locator($".node[data-node=\"{node}\"]");
 
     public ILocator Button(string name) => Page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true });
 
     /// <summary>The messages on their way that contain a text.</summary>
     public ILocator Flying(string text) => Page.Locator(".message.is-flying", new() { HasText = text });
+
+    /// <summary>Follows a link of the navigation, and waits for its view.</summary>
+    public async Task GoToAsync(string view)
+    {
+        await Views.Filter(new() { HasText = view }).ClickAsync();
+        await Assertions.Expect(CurrentView).ToHaveTextAsync(view);
+    }
 
     /// <summary>Chooses an experiment and runs its first part.</summary>
     public async Task StartAsync(string experiment)

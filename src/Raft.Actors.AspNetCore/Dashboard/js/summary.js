@@ -1,0 +1,54 @@
+// The headline about all groups and processes. It asks nothing itself: the panels below it pass on their answers.
+import { byId } from "./dom.js";
+import { processesOf, storyOfService } from "./service-story.js";
+import { showStory } from "./story-panel.js";
+
+export class Summary {
+  #groups = null;
+  #isPlaced = false;
+  #placement = null;
+  #lost = null;
+  /** Why the last request of a panel has failed, by the name of the panel. */
+  #problems = new Map();
+
+  /** Takes the groups that are not placed. */
+  takeGroups(groups, isPlaced) {
+    this.#groups = groups;
+    this.#isPlaced = isPlaced;
+    this.#problems.delete("groups");
+    this.#draw();
+  }
+
+  takePlacement(placement) {
+    this.#placement = placement;
+    this.#problems.delete("placement");
+    this.#draw();
+  }
+
+  /** Takes the story of a lost connection, or null. */
+  takeLost(story) {
+    this.#lost = story;
+    this.#draw();
+  }
+
+  fail(panel, problem) {
+    this.#problems.set(panel, problem);
+    this.#draw();
+  }
+
+  #draw() {
+    showStory(byId("summary"), this.#lost ?? this.#story());
+  }
+
+  #story() {
+    if (this.#problems.size > 0)
+      return { look: "waiting", headline: "The state of the groups is unknown.", remarks: [...new Set(this.#problems.values())] };
+    if (!this.#groups || (this.#isPlaced && !this.#placement))
+      return { look: "loading", headline: "Loading the groups …", remarks: [] };
+    if (!this.#isPlaced) return storyOfService(this.#groups, processesOf(this.#groups));
+    const { groups, processes } = this.#placement;
+    return storyOfService(
+      [...this.#groups, ...groups],
+      processes.map(({ nodeId, state }) => ({ nodeId, isUp: !["silent", "dead"].includes(state) })));
+  }
+}
