@@ -21,7 +21,7 @@ export class FailedMessages {
   #status = make("select", { id: "failed-status", onchange: () => this.#list() },
     new Option("any", ""), ...statuses.map(status => new Option(status)));
   #resendAll = button("Resend all parked", () => this.#order(resendParked), { id: "resend-parked" });
-  #table = tableOf("failed-rows", "Failed messages",
+  #table = tableOf("failed-rows", "List of failed messages",
     ["Receiver", "Message", "Status", "Last error", ...(mayChange ? ["Actions"] : [])]);
   #rest = make("p", { id: "failed-rest", className: "aside" });
   #answer = new AnswerLine("failed-answer");
