@@ -58,11 +58,13 @@ public sealed class PlacementTests(Dashboard dashboard)
         await page.GoToAsync("Nodes");
         await Expect(page.Page.Locator("#nodes .node h3")).ToHaveTextAsync(["n2", "n3", "n4"]);
         await Expect(page.Page.Locator("#headline")).ToContainTextAsync("3 of 3 nodes take part");
+        await LookTests.HasNoViolationAsync(page.Page);
         await page.GoToAsync("Log");
         await Expect(page.Entries.First).ToBeVisibleAsync();
         await page.GoToAsync("Actors");
         await page.Page.Locator("#actor-list a", new() { HasText = "ann" }).ClickAsync();
         await Expect(page.Page.Locator("#actor pre")).ToContainTextAsync("\"Balance\": 5");
+        await LookTests.HasNoViolationAsync(page.Page);
         await page.GoToAsync("Overview");
     }
 }
