@@ -1,30 +1,39 @@
 using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
+using Raft.Analyzers.Generators;
 
 namespace Raft.Analyzers;
 
-/// <summary>Withdraws the advice to make a handler of an actor static, because the start would refuse it.</summary>
+/// <summary>
+/// Withdraws the advice to make a handler of an actor static, because the start would refuse it; and the warning that a member of
+/// an actor hides one which its base class lacked in earlier releases.
+/// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class HandlerSuppressor : DiagnosticSuppressor
 {
     private static readonly SuppressionDescriptor Static = new("RAFTS001", "CA1822", "A handler of an actor can't be static.");
 
+    private static readonly SuppressionDescriptor Hides =
+        new("RAFTS002", "CS0108", "The member is older than the inherited one.");
+
     /// <inheritdoc/>
-    public override ImmutableArray<SuppressionDescriptor> SupportedSuppressions { get; } = [Static];
+    public override ImmutableArray<SuppressionDescriptor> SupportedSuppressions { get; } = [Static, Hides];
 
     /// <inheritdoc/>
     public override void ReportSuppressions(SuppressionAnalysisContext context)
     {
-        if (context.Compilation.GetTypeByMetadataName(ReplicatedActorAnalyzer.Actor) is not { } actor) return;
         foreach (var advice in context.ReportedDiagnostics)
         {
             if (advice.Location.SourceTree is not { } tree) continue;
             var declaration = tree.GetRoot(context.CancellationToken).FindNode(advice.Location.SourceSpan);
-            if (context.GetSemanticModel(tree).GetDeclaredSymbol(declaration, context.CancellationToken)
-                    is IMethodSymbol { Name: "Handle", DeclaredAccessibility: Accessibility.Public } handler
-                && handler.ContainingType.AndBases().Any(type => type.OriginalDefinition.Is(actor)))
+            var member = context.GetSemanticModel(tree).GetDeclaredSymbol(declaration, context.CancellationToken);
+            if (member?.ContainingType?.IsActorClass() != true) continue;
+            if (advice.Id == Static.SuppressedDiagnosticId
+                && member is { Name: "Handle", DeclaredAccessibility: Accessibility.Public })
                 context.ReportSuppression(Suppression.Create(Static, advice));
+            else if (advice.Id == Hides.SuppressedDiagnosticId && member.Name == "Context")
+                context.ReportSuppression(Suppression.Create(Hides, advice));
         }
     }
 }

@@ -88,7 +88,7 @@ internal sealed class ProgramFacts
             or IPropertyReferenceOperation { Property.Name: "Default" or "Comparer" or "KeyComparer" })
         && comparer.Type?.Name != "StringComparer";
 
-    private static bool IsChange(IMemberReferenceOperation reference) => reference.Parent switch
+    public static bool IsChange(IMemberReferenceOperation reference) => reference.Parent switch
     {
         IInvocationOperation call => Changes.Any(change => call.TargetMethod.Name.StartsWith(change, StringComparison.Ordinal))
             && call.TargetMethod.ContainingNamespace.Name != "Immutable",

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
+using Raft.Analyzers.Generators;
 
 namespace Raft.Analyzers;
 
@@ -66,6 +67,12 @@ public sealed class ReplicatedActorAnalyzer : DiagnosticAnalyzer
             if (handler is not { DeclaredAccessibility: Accessibility.Public, Parameters.Length: > 0 }) continue;
             stored.Examine(handler.Parameters[0].Type, isState: false);
             stored.Examine(handler.ReturnType, isState: false);
+        }
+
+        foreach (var call in actors.SelectMany(actor => actor.Class.AllCalls()))
+        {
+            foreach (var type in call.Parameters.Select(one => one.Type).Append(call.ReturnType))
+                stored.Examine(type, isState: false);
         }
     }
 

@@ -14,7 +14,7 @@ public abstract record ActorAction
 }
 
 /// <summary>A command to another actor, from <see cref="ActorContext.Tell"/>.</summary>
-/// <param name="Actor">The class of the other actor.</param>
+/// <param name="Actor">The class of the other actor, or the interface by which it was called.</param>
 /// <param name="Name">The name of the other actor.</param>
 /// <param name="Message">The command.</param>
 /// <param name="IfRefused">The command that comes back if the other actor refuses or fails; null for none.</param>
@@ -73,6 +73,10 @@ public sealed record DeleteActor : ActorAction;
 /// <summary>An event for subscribers, from <see cref="ActorContext.Publish"/>.</summary>
 /// <param name="Event">The event.</param>
 public sealed record PublishEvent(object Event) : ActorAction;
+
+/// <summary>Changes who subscribes to the actor. Only the library's own handler does that.</summary>
+/// <param name="Change">The command that asks for it.</param>
+internal sealed record ChangeSubscribers(ICommand Change) : ActorAction;
 
 /// <summary>An effect of any type.</summary>
 internal interface IEmitEffect

@@ -25,6 +25,13 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     /// <summary>The actor's name.</summary>
     public string Name => name;
 
+    /// <summary>The kind and the name of the actor that has sent or awaits the message; null for any other sender.</summary>
+    public ActorAddress? Sender
+    {
+        get => field ?? Scope?.Sender;
+        init;
+    }
+
     /// <summary>
     /// The version of the group. Behaviour that differs from version to version depends on it, so that all nodes change at the
     /// same command: <see cref="IActorClient.RaiseVersionAsync"/>.
@@ -64,10 +71,13 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
         init => _actors = value;
     }
 
-    /// <summary>Random numbers that repeat in a simulation. They are predictable, so never use them for secrets.</summary>
+    /// <summary>Random numbers that repeat as <see cref="NewGuid"/> does. Never use them for secrets.</summary>
     public Random Random => Command.Random;
 
-    /// <summary>Returns a new id that repeats in a simulation (RFC 9562, version 8). It is not secret.</summary>
+    /// <summary>
+    /// Returns a new id (RFC 9562, version 8), which is not secret. It repeats in a simulation, and when a handler that awaits
+    /// runs again for the same command.
+    /// </summary>
     public Guid NewGuid()
     {
         var source = Command;
@@ -221,6 +231,7 @@ public sealed class ActorContext(string name, CommandContext? command = null, in
     /// <exception cref="InvalidOperationException">The handler has ended.</exception>
     internal void Add(ActorAction action)
     {
+        if (Scope is { IsQuery: true, IsActivating: true }) return;
         if (Scope is { IsQuery: true })
             throw new ActorDefinitionException("The context of a query only reads: use a command to make something happen.");
         if (_actions.IsClosed || Scope is { IsEnded: true }) throw Ended();
@@ -237,6 +248,16 @@ internal interface IHandlerScope
 {
     bool IsQuery { get; }
 
+    /// <summary>Whether <c>OnActivateAsync</c> is running.</summary>
+    bool IsActivating { get; }
+
+    Type ActorClass { get; }
+
+    ActorAddress? Sender { get; }
+
+    /// <summary>The handler's context, which is created at its first use.</summary>
+    ActorContext Context { get; }
+
     /// <summary>Whether the handler has returned, has failed, or is abandoned.</summary>
     bool IsEnded { get; }
 
@@ -246,6 +267,9 @@ internal interface IHandlerScope
 
     /// <exception cref="ActorDefinitionException">The handler is not asynchronous.</exception>
     IActorClient Actors { get; }
+
+    /// <summary>Whether a client is one of this handler's actors, so that its calls are the handler's.</summary>
+    bool Owns(IActorClient client);
 
     /// <summary>Returns the log time, and sources of ids and random numbers that no other handler has.</summary>
     CommandContext NewCommandContext();

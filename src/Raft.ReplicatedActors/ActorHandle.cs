@@ -39,7 +39,7 @@ public readonly struct ActorHandle<TActor>(IActorClient client, string name)
     {
         var (actors, actor) = (client, name);
         return new ActorSubscription<TEvent>(
-            typeof(TActor),
+            Callee<TActor>.Type,
             position => actors.WatchAsync<TActor, TEvent>(actor, position, cancellationToken),
             (position, stop) => actors.GetPositionAsync<TActor>(actor, position, stop),
             after);

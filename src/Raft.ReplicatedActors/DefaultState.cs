@@ -2,10 +2,9 @@ using System.Reflection;
 
 namespace Raft.ReplicatedActors;
 
-/// <summary>Creates states with the constructor whose parameters are all optional.</summary>
+/// <summary>Creates states with the constructor whose parameters are all optional; without one, as zero or empty.</summary>
 /// <typeparam name="TState">The type of the states.</typeparam>
 internal static class DefaultState<TState>
-    where TState : class
 {
     private static readonly ConstructorInfo? Constructor = typeof(TState).GetConstructors()
         .Where(constructor => constructor.GetParameters().All(parameter => parameter.IsOptional))
@@ -15,9 +14,12 @@ internal static class DefaultState<TState>
         Constructor is null ? [] : [.. Constructor.GetParameters().Select(_ => Type.Missing)];
 
     /// <exception cref="ActorDefinitionException">There is no such constructor.</exception>
-    public static TState Create() => Constructor is null
-        ? throw new ActorDefinitionException(
+    public static TState Create() =>
+        Constructor is not null ? (TState)Constructor.Invoke(BindingFlags.OptionalParamBinding, null, Defaults, culture: null)
+        : typeof(TState).IsValueType ? default!
+        : typeof(TState) == typeof(string) ? (TState)(object)""
+        : typeof(TState).IsSZArray ? (TState)(object)Array.CreateInstanceFromArrayType(typeof(TState), length: 0)
+        : throw new ActorDefinitionException(
             $"{typeof(TState).Name} needs a public constructor without parameters, or with defaults for all of them; or override "
-            + "NewState in the actor.")
-        : (TState)Constructor.Invoke(BindingFlags.OptionalParamBinding, binder: null, Defaults, culture: null);
+            + "NewState in the actor.");
 }

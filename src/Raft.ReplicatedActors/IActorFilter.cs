@@ -1,3 +1,5 @@
+using System.Reflection;
+
 namespace Raft.ReplicatedActors;
 
 /// <summary>
@@ -26,7 +28,16 @@ public interface IActorFilter
 }
 
 /// <summary>A command or query on its way to an actor.</summary>
-/// <param name="Actor">The class of the actor.</param>
+/// <param name="Actor">The class of the actor; in a client that knows only its interface, that interface.</param>
 /// <param name="Name">The name of the actor.</param>
 /// <param name="Body">The command or query.</param>
-public sealed record ActorMessage(Type Actor, string Name, object Body);
+public sealed record ActorMessage(Type Actor, string Name, object Body)
+{
+    /// <summary>The method of the actor's interface, whose arguments are the properties of the body; null for a record.</summary>
+    public MethodInfo? Method { get; init; }
+
+    /// <summary>
+    /// For an incoming message of an actor: that actor. <c>RequestContext.User</c> says on whose behalf it acts.
+    /// </summary>
+    public ActorAddress? Sender { get; init; }
+}

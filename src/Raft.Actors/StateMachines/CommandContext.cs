@@ -140,6 +140,9 @@ public sealed class CommandContext(LogIndex index, Term term = default, TimeSpan
     /// </summary>
     internal bool IsVoid { get; set; }
 
+    /// <summary>What the ids and random numbers derive from instead of the entry, if they must repeat in another entry.</summary>
+    internal string? Seed { get; init; }
+
     /// <summary>The context of the same command, for another state machine.</summary>
     /// <param name="outbox">A copy of <see cref="Outbox"/>, if that one applies the command later.</param>
     internal CommandContext Again(Outbox? outbox = null) => new(index, term, time, group) { Outbox = outbox ?? Outbox };
@@ -147,11 +150,15 @@ public sealed class CommandContext(LogIndex index, Term term = default, TimeSpan
     private byte[] Hash(ulong number)
     {
         const int Numbers = 4 * sizeof(long);
-        var name = group.Value ?? "";
+        var name = Seed ?? group.Value ?? "";
         var source = new byte[Numbers + Encoding.UTF8.GetByteCount(name)];
-        BinaryPrimitives.WriteInt64LittleEndian(source, index.Value);
-        BinaryPrimitives.WriteInt64LittleEndian(source.AsSpan(sizeof(long)), term.Value);
-        BinaryPrimitives.WriteInt64LittleEndian(source.AsSpan(2 * sizeof(long)), time.Ticks);
+        if (Seed is null)
+        {
+            BinaryPrimitives.WriteInt64LittleEndian(source, index.Value);
+            BinaryPrimitives.WriteInt64LittleEndian(source.AsSpan(sizeof(long)), term.Value);
+            BinaryPrimitives.WriteInt64LittleEndian(source.AsSpan(2 * sizeof(long)), time.Ticks);
+        }
+
         BinaryPrimitives.WriteUInt64LittleEndian(source.AsSpan(3 * sizeof(long)), number);
         Encoding.UTF8.GetBytes(name, source.AsSpan(Numbers));
         var hash = new byte[GuidBytes];

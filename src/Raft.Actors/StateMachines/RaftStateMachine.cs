@@ -32,10 +32,12 @@ namespace Raft.Actors.StateMachines;
 /// <typeparam name="TQuery">The type of all queries.</typeparam>
 /// <typeparam name="TAnswer">The type of their answers.</typeparam>
 /// <param name="codec">Writes and reads the values.</param>
-public abstract class RaftStateMachine<TCommand, TResult, TQuery, TAnswer>(IRaftCodec codec) : IStateMachine
+public abstract class RaftStateMachine<TCommand, TResult, TQuery, TAnswer>(IRaftCodec codec) : IStateMachine, IHasCodec
 {
     /// <summary>Writes and reads the values.</summary>
     protected IRaftCodec Codec => codec;
+
+    IRaftCodec IHasCodec.Codec => codec;
 
     /// <inheritdoc cref="IStateMachine.Apply"/>
     /// <returns>The result for the client.</returns>
@@ -68,14 +70,22 @@ public abstract class RaftStateMachine<TCommand, TResult, TQuery, TAnswer>(IRaft
         catch (FormatException)
         {
             // An exception would stop this node and all others, for good.
-            return codec.Write(Unreadable);
+            return WriteUnreadable();
         }
 
         context.CommandType = typed?.GetType();
-        return codec.Write(typed is null ? Unreadable : Apply(context, typed));
+        return typed is null ? WriteUnreadable() : codec.Write(Apply(context, typed));
     }
 
     /// <inheritdoc/>
     ReadOnlyMemory<byte> IStateMachine.Query(ReadOnlyMemory<byte> query) =>
         codec.Write(Query(codec.Read<TQuery>(new ReadOnlySequence<byte>(query))));
+
+    internal virtual ReadOnlyMemory<byte> WriteUnreadable() => codec.Write(Unreadable);
+}
+
+/// <summary>A state machine whose clients can use its codec.</summary>
+internal interface IHasCodec
+{
+    IRaftCodec Codec { get; }
 }

@@ -130,8 +130,12 @@ internal sealed class ActorJob(Decider decider, Activation activation, Call call
 
     protected override TraceParent? Trace => Command?.Trace ?? base.Trace;
 
+    /// <summary>Receivers keep what the first run of an awaiting handler has sent, so every run gets the same ids.</summary>
     public override CommandContext NewCommandContext() =>
-        new(new LogIndex(Number), decider.Term, Time, new GroupId(decider.Source));
+        new(new LogIndex(Number), decider.Term, Time, new GroupId(decider.Source))
+        {
+            Seed = Identity is { } identity ? $"{identity} {Key}" : null,
+        };
 
     /// <summary>
     /// All attempts of an awaited command have one identity. A run that a failover has interrupted leaves no journal, so only

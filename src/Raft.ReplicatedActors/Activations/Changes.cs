@@ -83,11 +83,7 @@ internal static class Changes
     private static void Add(ActorJob job, ActorChange change, WrittenAction written)
     {
         var (action, sent, own) = (written.Action, written.Effect, written.Command);
-
-        // A reminder that sets itself again would make a trace without an end.
-        if (job.Span is { } span && sent is { Call: null or { Reminder: "" } }) sent.Trace = Spans.ParentOf(span).Value;
-        if (action is TellActor) (sent!.Call!.Origin, sent.Call.Sender) = (job.Decider.Source, job.Key);
-        var effect = sent?.ToByteString();
+        var effect = sent is null ? null : Sign(job, sent, isToActor: action is TellActor);
         switch (action)
         {
             case SetReminder set:
@@ -104,10 +100,21 @@ internal static class Changes
             case StartTimer start: (job.TimerChanges ??= []).Add(new TimerChange(start.Timer, start.Period, own)); break;
             case StopTimer stop: (job.TimerChanges ??= []).Add(new TimerChange(stop.Timer, default, Call: null)); break;
             case CancelReminder cancel: change.Steps.Add(new ActorStep { CancelReminder = cancel.Reminder }); break;
-            case PublishEvent: break;
+            case PublishEvent:
+                foreach (var message in written.ToSubscribers ?? [])
+                    change.Steps.Add(new ActorStep { Emit = Sign(job, message, isToActor: true) });
+                break;
+            case ChangeSubscribers: change.Steps.Add(written.Subscription); break;
             case DeleteActor: change.IsDeleted = true; break;
             default: change.Steps.Add(new ActorStep { Emit = effect }); break;
         }
+    }
+
+    private static ByteString Sign(ActorJob job, ActorEffect sent, bool isToActor)
+    {
+        if (job.Span is { } span && sent is { Call: null or { Reminder: "" } }) sent.Trace = Spans.ParentOf(span).Value;
+        if (isToActor) (sent.Call!.Origin, sent.Call.Sender) = (job.Decider.Source, job.Key);
+        return sent.ToByteString();
     }
 
     /// <exception cref="ActorFailedException">Members of the group would lose the version of the state.</exception>

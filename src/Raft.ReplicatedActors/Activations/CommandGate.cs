@@ -57,8 +57,8 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
             return;
         }
 
-        if (parsed.Call is not null && Entries.ParseShape(command.Metadata) is { } shape)
-            (parsed.Call.ShapeId, parsed.Call.Shape) = (shape.Id, shape.Text);
+        if (parsed.Call is not null && Entries.ParseMetadata(command.Metadata) is { } beside)
+            (parsed.Call.ShapeId, parsed.Call.Shape, parsed.Call.Request) = (beside.ShapeId, beside.Shape, beside.Request);
         Review(parsed);
         if (_awaited is not null || AwaitsComparison) _held.Enqueue(command);
         else if (!store.LogsDecisions) AdmitBeforeUpgrade(command, parsed);
@@ -227,7 +227,8 @@ internal sealed class CommandGate(ActorStore store, IDecidingLeader leader, Deci
     {
         var call = parsed.Call;
         var isAsynchronous = call is not null
-            && decider.Scheduler.Catalog.FindHandler(call, isCommand: true, int.MaxValue) is { Handler.IsAsynchronous: true };
+            && decider.Scheduler.Catalog.FindHandler(call, isCommand: true, int.MaxValue)
+                is { Handler.IsAsynchronous: true } or { Kind.Factory.Hooks.HasActivation: true };
         if (parsed.Move is { } step) moves.OnStep(command, step);
         else if (AwaitsFormat(call) || call?.Caller is not null) command.Overload();
         else if ((isAsynchronous || HasVersions(call)) && call!.Source.Length > 0) command.Overload();

@@ -26,6 +26,8 @@ internal static class DatedReminders
                 FullType = call.FullType,
                 Message = call.Message,
                 Shape = call.ShapeId,
+                Request = call.Request,
+                Link = call.Link,
             },
         };
     }
@@ -52,8 +54,8 @@ internal static class DatedReminders
     {
         if (change.Steps.Any(step => step.RemindAt is not null) && After(job, change)!.Count > MaxPerActor)
             throw new ActorDefinitionException(
-                $"{job.Call.Type} would give {job.Call.Kind} more than {MaxPerActor} reminders with a date or a period; its "
-                + "state is unchanged. Keep the dates in the state, with one reminder for the next.");
+                $"{job.Call.Type} would give {job.Call.Kind} more than {MaxPerActor} reminders with a date or a period, and "
+                + "subscribers; its state is unchanged. Keep the dates in the state, with one reminder for the next.");
     }
 
     /// <summary>

@@ -53,7 +53,7 @@ internal sealed class DecisionWriter(ActorStore store, IDecidingLeader leader)
         decision.Changes.Add(job.Change);
         var call = job.Call;
         if (job.IsMarked) decision.Attempt = ActorKey.Bytes(job.AttemptId);
-        if (job.HasHandler && (job.Handler.NeedsContext || job.Transaction is not null)) decision.Date = job.Decider.Date;
+        if (job.HasHandler && (job.HadContext || job.Transaction is not null)) decision.Date = job.Decider.Date;
         if (job.IsDurable || call.Caller is not null) decision.Envelope = EnvelopeOf(job).ToByteString();
         if (!isKept && !job.Outcome.HasResult && Lanes.RefusalOf(call, job.Decider.Source) is { } back)
             decision.Effects.Add(back);

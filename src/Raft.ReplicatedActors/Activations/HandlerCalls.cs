@@ -6,6 +6,7 @@ using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
 using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
 
@@ -32,6 +33,8 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
 
     /// <summary>The keys of the actors whose answer it waits for, once for each call that holds up an actor.</summary>
     private List<string>? _awaiting;
+
+    public ActorCatalog Catalog => job.Scheduler.Catalog;
 
     /// <summary>Why a call last had to be sent again, as a sentence; null if none had to.</summary>
     public string? Obstacle => _obstacle;
@@ -152,11 +155,12 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
     private Task<ReadOnlyMemory<byte>> SendAsync<TActor>(
         string name, object message, IdempotencyKey? key, ReadConsistency? consistency, CancellationToken stop)
     {
-        var call = job.Scheduler.Catalog.KindOf(typeof(TActor)).CallOf(job.Scheduler.Catalog.Codec, name, message);
+        var kind = job.Scheduler.Catalog.KindOf(Callee<TActor>.Type);
+        var call = kind.CallOf(job.Scheduler.Catalog.Codec, name, message);
         job.Scheduler.Catalog.Shapes.AddText(job.Scheduler.Catalog.Shapes.AddId(call));
         return job.Scheduler.Host.Filters is { IsEmpty: false } filters
-            ? this.CallThroughAsync(filters, new ActorMessage(typeof(TActor), name, message), call, key, consistency, stop)
-            : CallAsync(call, key, consistency, stop);
+            ? this.CallThroughAsync(filters, kind.Describe(name, message), call, key, consistency, stop)
+            : CallAsync(call.InRequest(), key, consistency, stop);
     }
 
     private async Task<T> ReadAsync<T>(Task<ReadOnlyMemory<byte>> sent)
@@ -169,8 +173,13 @@ internal sealed class HandlerCalls(HandlerJob job) : IActorClient, IActorCalls
     private void Admit(Call call, bool isCommand)
     {
         RequireOpen();
+
+        // The ids of a handler's calls count them, and the run on a new leader may have an activation that the first one lacked.
+        if (isCommand && job.IsActivating)
+            throw new ActorDefinitionException(
+                $"{job.Call.Kind}.OnActivateAsync can't await the command {call.Type}: make it [ReadOnly] or [OneWay].");
         if (isCommand && job.IsQuery)
-            throw new ActorDefinitionException($"{job.Call.Kind}.Handle({job.Call.Type}) is a query and can't send commands.");
+            throw new ActorDefinitionException($"{job.Call.Kind}.{job.Handler.Signature} is a query and can't send commands.");
         call.Chain.Add(job.Call.Chain);
         call.Chain.Add(job.Key);
         if (isCommand) call.Version = job.Version;

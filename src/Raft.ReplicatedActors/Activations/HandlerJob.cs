@@ -6,6 +6,7 @@ using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Requests;
 
 namespace Raft.ReplicatedActors.Activations;
 
@@ -28,11 +29,16 @@ internal abstract class HandlerJob(
     private const int Returned = 1;
     private const int Abandoned = 2;
 
+    /// <summary>Takes the place of a context that the handler has not used, so that none is created too late.</summary>
+    private static readonly ActorContext Unused = new("");
+
     private int _state;
     private volatile bool _hasBegun;
     private CancellationTokenSource? _cancellation;
     private HandlerCalls? _calls;
     private ActorInstance? _given;
+    private ActorContext? _context;
+    private volatile bool _isActivating;
 
     public ActivationScheduler Scheduler => scheduler;
 
@@ -71,6 +77,28 @@ internal abstract class HandlerJob(
 
     public bool IsQuery => !Handler.IsCommand;
 
+    public bool IsActivating => _isActivating;
+
+    public Type ActorClass => Kind.Actor;
+
+    public ActorAddress? Sender => (call.Chain.Count > 0 ? call.Chain[^1] : call.Sender) is { Length: > 0 } sender
+        && ActorKey.Parse(sender) is var (kind, name)
+            ? new ActorAddress(kind, name)
+            : null;
+
+    public ActorContext Context
+    {
+        get
+        {
+            var context = Volatile.Read(ref _context) ?? LazyInitializer.EnsureInitialized(ref _context, NewContext);
+            return context != Unused ? context : throw new InvalidOperationException(
+                $"The handler of the actor '{call.Name}' has ended, so its context can't be used: await the task in it.");
+        }
+    }
+
+    /// <summary>Once the job has ended: whether the handler may have seen the date.</summary>
+    public bool HadContext => Handler.NeedsContext || (_context is not null && _context != Unused);
+
     public DateTimeOffset UtcNow { get; set; }
 
     /// <summary>The actor that the handler sees; null if it does not exist.</summary>
@@ -94,7 +122,7 @@ internal abstract class HandlerJob(
     public HandlerCalls? Calls => Volatile.Read(ref _calls);
 
     public IActorClient Actors => Calls ?? throw new ActorDefinitionException(
-        $"{Kind.Name}.Handle({Handler.Name}) calls another actor, so it must return a task and await the call; or use Tell.");
+        $"{Kind.Name}.{Handler.Signature} calls another actor, so it must return a task and await the call; or use Tell.");
 
     public CancellationToken CancellationToken
     {
@@ -134,12 +162,15 @@ internal abstract class HandlerJob(
             return null;
         }
 
-        if (MayAwait || Trace is not null) return RunAsync(instance) is { IsCompleted: false } waiting ? waiting : null;
+        if (MayAwait || Trace is not null || HandlerAmbience.IsNeededBy(this))
+            return RunAsync(instance) is { IsCompleted: false } waiting ? waiting : null;
         Handled handled;
+        var outer = RequestContext.Exchange(null);
         try
         {
-            var (actor, context) = (Activate(ref instance), NewContext());
-            handled = Succeed(actor, context, Handler.Handle(scheduler.Catalog.Codec, actor, call.Message.Memory, context));
+            var actor = Activate(ref instance);
+            var result = Handler.Handle(scheduler.Catalog.Codec, actor, call.Message.Memory, ContextIfNeeded());
+            handled = Succeed(actor, TakeContext(), result);
         }
 #pragma warning disable CA1031 // The user's code may throw anything.
         catch (Exception e)
@@ -148,6 +179,8 @@ internal abstract class HandlerJob(
             handled = Failure(e);
         }
 
+        // What the handler has set must not reach the next one on this thread.
+        RequestContext.Exchange(outer);
         Return(handled, instance);
         return null;
     }
@@ -169,6 +202,9 @@ internal abstract class HandlerJob(
         End(new Handled(Outcomes.Failed(why)), instance: null);
         return true;
     }
+
+    public bool Owns(IActorClient client) =>
+        scheduler.Catalog == ((client as ActorClient)?.Catalog ?? (client as HandlerCalls)?.Catalog) && (!IsEnded || IsAbandoned);
 
     public abstract CommandContext NewCommandContext();
 
@@ -192,8 +228,7 @@ internal abstract class HandlerJob(
         Handled handled;
         try
         {
-            Activity.Current = Span = Spans.Start("raft.actor.handle", ActivityKind.Server, Spans.Context(Trace));
-            Span?.SetTag("raft.actor.kind", call.Kind).SetTag("raft.actor.message", call.Type);
+            Span = HandlerAmbience.Enter(this, Trace);
             if (Handler.IsAsynchronous)
             {
                 var calls = new HandlerCalls(this);
@@ -201,9 +236,12 @@ internal abstract class HandlerJob(
                 AmbientCalls.Enter(scheduler.Catalog, () => IsEnded && !IsAbandoned ? null : calls);
             }
 
-            var (actor, context) = (Activate(ref instance), NewContext());
-            var result = await HandleAsync(actor, context).ConfigureAwait(true);
-            handled = Succeed(actor, context, result);
+            var actor = Activate(ref instance);
+            var result = scheduler.Host.Filters.IsEmpty
+                ? await HandleAsync(instance!).ConfigureAwait(true)
+                : await FilterAsync(instance!).ConfigureAwait(true);
+            handled = Succeed(actor, TakeContext(), result);
+            instance!.IsActivated = true;
         }
 #pragma warning disable CA1031 // The user's code may throw anything.
         catch (Exception e)
@@ -213,26 +251,43 @@ internal abstract class HandlerJob(
         }
 
         // The actor's next handler may start from here.
-        Activity.Current = null;
+        HandlerAmbience.Leave();
         var isDone = handled.Outcome.OutcomeCase == Outcome.OutcomeOneofCase.Result;
         Spans.End(Span, isDone ? null : handled.Outcome.Refused + handled.Outcome.Failed);
         Return(handled, instance);
     }
 
-    private ValueTask<ReadOnlyMemory<byte>> HandleAsync(ReplicatedActor actor, ActorContext? context) =>
-        scheduler.Host.Filters.IsEmpty
-            ? Handler.HandleAsync(scheduler.Catalog.Codec, actor, call.Message.Memory, context)
-            : new(FilterAsync(actor, context));
+    private Task<ReadOnlyMemory<byte>> FilterAsync(ActorInstance instance) => scheduler.Host.Filters.IncomingAsync(
+        Kind.Describe(call.Name, Handler.Decode(scheduler.Catalog.Codec, call.Message.Memory)) with { Sender = Sender },
+        () => HandleAsync(instance).AsTask());
 
-    private Task<ReadOnlyMemory<byte>> FilterAsync(ReplicatedActor actor, ActorContext? context) =>
-        scheduler.Host.Filters.IncomingAsync(
-            new ActorMessage(Kind.Actor, call.Name, Handler.Decode(scheduler.Catalog.Codec, call.Message.Memory)),
-            () => Handler.HandleAsync(scheduler.Catalog.Codec, actor, call.Message.Memory, context).AsTask());
+    private async ValueTask<ReadOnlyMemory<byte>> HandleAsync(ActorInstance instance)
+    {
+        if (!instance.IsActivated && Kind.Factory.Hooks.HasActivation) await RunActivationAsync(instance).ConfigureAwait(true);
+        instance.NeedsDeactivation = Kind.Factory.Hooks.HasDeactivation;
+        return await Handler.HandleAsync(scheduler.Catalog.Codec, instance.Actor, call.Message.Memory, ContextIfNeeded())
+            .ConfigureAwait(true);
+    }
+
+    private async Task RunActivationAsync(ActorInstance instance)
+    {
+        // Its timers must not act for whoever happens to call first.
+        RequestContext.Clear();
+        _isActivating = true;
+        await instance.Actor.ActivateAsync(CancellationToken).ConfigureAwait(true);
+        _isActivating = false;
+
+        // A query sees only what is committed, whether its object is new or not.
+        instance.Loaded = null;
+        if (IsQuery && Before is { } before) Load(instance, before);
+    }
 
     /// <summary>A new actor gets a new object, because its constructor may set the state.</summary>
     private ReplicatedActor Activate(ref ActorInstance? instance)
     {
         RequireShapeOfMessage();
+        if (Before is null && scheduler.Catalog.Shapes.WhyItSeemsRenamed(Kind, scheduler.Shapes.History) is { } renamed)
+            throw Outcomes.Unreadable(renamed).ToException();
         if (Before is null && instance is not null)
         {
             scheduler.End(instance);
@@ -240,6 +295,7 @@ internal abstract class HandlerJob(
         }
 
         instance ??= Kind.Factory.Create(scheduler.Host.Services);
+        instance.Actor.Enter(this);
         try
         {
             if (Before is { } before) Load(instance, before);
@@ -261,8 +317,12 @@ internal abstract class HandlerJob(
             throw Outcomes.Unreadable(why).ToException();
     }
 
-    private ActorContext? NewContext() =>
-        Handler.NeedsContext ? new ActorContext(call.Name, command: null, Version) { Scope = this } : null;
+    private ActorContext? ContextIfNeeded() => Handler.NeedsContext ? Context : null;
+
+    private ActorContext NewContext() => new(call.Name, command: null, Version) { Scope = this };
+
+    /// <summary>Returns the context of a handler that has returned; null if it has used none.</summary>
+    private ActorContext? TakeContext() => Interlocked.CompareExchange(ref _context, Unused, null);
 
     /// <summary>An answer that the handler got from another actor, and did not catch, keeps its reason.</summary>
     private Handled Failure(Exception failure)
@@ -299,7 +359,9 @@ internal abstract class HandlerJob(
     {
         var isInTime = Interlocked.CompareExchange(ref _state, Returned, Open) == Open;
         var isSound = isInTime && handled.Outcome.OutcomeCase != Outcome.OutcomeOneofCase.Failed;
-        isSound &= instance?.Actor.Unreadable is null;
+        isSound &= instance?.Actor.Unreadable is null
+            && !(instance is { IsActivated: false } && Kind.Factory.Hooks.HasActivation);
+        if (isSound) instance?.Actor.Enter(null);
         if (!isSound) scheduler.End(instance);
         if (isInTime) End(handled, isSound ? instance : null);
         else OnLateReturn?.Invoke();

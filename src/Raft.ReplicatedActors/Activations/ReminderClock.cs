@@ -72,6 +72,8 @@ internal sealed class ReminderClock(Decider decider, StoredActors actors, Inboxe
         FullType = reminder.Dated.FullType,
         Message = reminder.Dated.Message,
         ShapeId = reminder.Dated.Shape,
+        Request = reminder.Dated.Request,
+        Link = reminder.Dated.Link,
         Reminder = reminder.Name,
         Effect = ActorKey.Bytes(reminder.Effect),
     };

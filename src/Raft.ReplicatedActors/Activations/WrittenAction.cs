@@ -1,6 +1,9 @@
+using Raft.Actors.Telemetry;
+using Raft.ReplicatedActors.Clients;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Typed;
 
 namespace Raft.ReplicatedActors.Activations;
 
@@ -22,12 +25,16 @@ internal sealed class WrittenAction : RecordedAction
             case StartTimer start: Command = Own(start.Message); break;
             case PublishEvent { Event: var value }:
                 Event = EventLimits.RequireSize(EventType.Of(value.GetType()).Write(catalog.Codec, value, job.Kind.Actor));
+                ToSubscribers = Subscribers.MessagesOf(job, value);
                 break;
+            case ChangeSubscribers { Change: ChangeSubscription change }: Subscription = Subscribers.StepOf(job, change); break;
             default: Effect = new ActionEffects(catalog, catalog.Codec, job.Call, job.Version).Of(action); break;
         }
 
         if (job.RecordsShapes) ShapeId = AddShape(catalog.Shapes);
-        if (Effect is not null) ((ActorJob)job).Decider.Outbox.Require(job.Key, Effect.Call);
+        if (Command is not null && job.RecordsShapes) AddRequest(job, Command, isLater: true);
+        if (Effect is not null) Admit(job, Effect);
+        foreach (var message in ToSubscribers ?? []) Admit(job, message);
     }
 
     /// <summary>What goes into the outbox: a message to an actor, a reminder with a delay, or an emitted effect.</summary>
@@ -38,14 +45,34 @@ internal sealed class WrittenAction : RecordedAction
 
     public PublishedEvent? Event { get; }
 
+    /// <summary>The messages that bring the event to other actors; null for none.</summary>
+    public List<ActorEffect>? ToSubscribers { get; }
+
+    /// <summary>The beginning or the end of another actor's subscription.</summary>
+    public ActorStep? Subscription { get; }
+
     /// <summary>The id of the shape of its message, event or effect; 0 if it has none.</summary>
     public ulong ShapeId { get; }
+
+    private static void Admit(HandlerJob job, ActorEffect effect)
+    {
+        if (effect.Call is { } call) AddRequest(job, call, isLater: call.Reminder.Length > 0);
+        ((ActorJob)job).Decider.Outbox.Require(job.Key, effect.Call);
+    }
+
+    /// <summary>A reminder only links to its origin: one that sets itself again would make a trace without an end.</summary>
+    private static void AddRequest(HandlerJob job, Call call, bool isLater)
+    {
+        call.InRequest().IfRefused?.InRequest();
+        if (isLater && job.Span is { } span) call.Link = Spans.ParentOf(span).Value;
+    }
 
     private ulong AddShape(ProgramShapes shapes) => Action switch
     {
         PublishEvent { Event: var value } => Event!.Shape = shapes.Of(ShapeRole.Event, "", value.GetType()).Id,
         IEmitEffect emit => Effect!.Shape = shapes.Of(ShapeRole.Effect, "", emit.Type).Id,
         StartTimer => 0,
+        ChangeSubscribers => Subscription!.RemindAt?.Shape ?? 0,
         _ => (Command ?? Effect?.Call) is { } call ? shapes.AddId(call).ShapeId : 0,
     };
 }

@@ -6,6 +6,7 @@ using Raft.Actors.Telemetry;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Typed;
 
 namespace Raft.ReplicatedActors.Clients;
 
@@ -20,12 +21,22 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
     /// <summary>A smaller message is not near any sensible limit.</summary>
     private const int LargeBytes = 512;
 
+    private volatile bool _hasReachedLeader;
+
     public ActorWatches Watches { get; init; } = new(int.MaxValue, () => TimeSpan.Zero);
 
     public ActorFilters Filters { get; init; } = ActorFilters.None;
 
     /// <summary>The slot of all actors that this client is used for; null if the catalog knows their slots.</summary>
     public int? Located { get; init; }
+
+    /// <summary>The client for all kinds, which references in results get; null if it is this one.</summary>
+    public IActorClient? Whole { get; init; }
+
+    public ActorCatalog Catalog => catalog;
+
+    /// <summary>Whether the process has just started, so that a call goes on waiting for the other nodes.</summary>
+    public Func<bool> IsStarting { get; init; } = static () => false;
 
     /// <summary>A handler's calls continue in the synchronization context of its runner.</summary>
     private bool InHandler => AmbientCalls.Of(catalog) is not null;
@@ -50,11 +61,13 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         string name, IQuery<TAnswer> query, CancellationToken cancellationToken)
         where TActor : ReplicatedActor
     {
-        var call = catalog.KindOf(typeof(TActor)).CallOf(catalog.Codec, name, query, query.GetType().IsGenericType);
+        var kind = catalog.KindOf(Callee<TActor>.Type);
+        var call = kind.CallOf(catalog.Codec, name, query, query.GetType().IsGenericType);
         catalog.Shapes.AddText(catalog.Shapes.AddId(call));
         var outcome = await Filters.OutgoingAsync(
-            new ActorMessage(typeof(TActor), name, query),
-            () => MeasureAsync(call, key: null, ReadConsistency.Linearizable, static (done, _) => done, cancellationToken),
+            kind.Describe(name, query),
+            () => MeasureAsync(
+                call.InRequest(), key: null, ReadConsistency.Linearizable, static (done, _) => done, cancellationToken),
             isInHandler: false).ConfigureAwait(false);
         return new(Read<TAnswer>(outcome.Result.Memory), outcome.Position?.ToPosition() ?? default);
     }
@@ -72,7 +85,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         where TActor : ReplicatedActor => ActorListing.ListAsync(
             router,
             Asking,
-            new ListActors { Kind = catalog.KindOf(typeof(TActor)).Name, Prefix = prefix, After = after },
+            new ListActors { Kind = catalog.KindOf(Callee<TActor>.Type).Name, Prefix = prefix, After = after },
             cancellationToken);
 
     public async Task RaiseVersionAsync(CancellationToken cancellationToken)
@@ -195,12 +208,13 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
     {
         // A key belongs to the bytes of its command, which must be those that an earlier release or build has sent.
         var isQualified = key is null && message.GetType().IsGenericType;
-        var call = catalog.KindOf(typeof(TActor)).CallOf(catalog.Codec, name, message, isQualified);
+        var kind = catalog.KindOf(Callee<TActor>.Type);
+        var call = kind.CallOf(catalog.Codec, name, message, isQualified);
         catalog.Shapes.AddText(catalog.Shapes.AddId(call));
         var calls = AmbientCalls.Of(catalog) ?? this;
         return Filters.IsEmpty
-            ? calls.CallAsync(call, key, consistency, cancellationToken)
-            : calls.CallThroughAsync(Filters, new(typeof(TActor), name, message), call, key, consistency, cancellationToken);
+            ? calls.CallAsync(call.InRequest(), key, consistency, cancellationToken)
+            : calls.CallThroughAsync(Filters, kind.Describe(name, message), call, key, consistency, cancellationToken);
     }
 
     /// <summary>Sends a command, or a query if there is a consistency, and measures it.</summary>
@@ -222,6 +236,8 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         T result;
         try
         {
+            if (!_hasReachedLeader && consistency != ReadConsistency.Stale && IsStarting())
+                await AwaitLeaderAsync(slot, cancellationToken).ConfigureAwait(false);
             await ConfirmAsync(Slot.FirstOwnerOf(slot), cancellationToken).ConfigureAwait(false);
             var answer = consistency is { } recent
                 ? (await QueryAsync(slot, call, recent, cancellationToken).ConfigureAwait(false)).Answer
@@ -237,6 +253,25 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
 
         meter.End(started, failure: null);
         return result;
+    }
+
+    /// <summary>Once a group has had a leader, the other nodes are there, and elections take their usual time.</summary>
+    private async Task AwaitLeaderAsync(int slot, CancellationToken cancellationToken)
+    {
+        var query = new ActorQuery { Slots = new Empty() }.ToByteArray();
+        while (!_hasReachedLeader && IsStarting())
+        {
+            try
+            {
+                await router.ClientOf(Slot.FirstOwnerOf(slot)).QueryAsync(query, ReadConsistency.Linearizable, cancellationToken)
+                    .ConfigureAwait(false);
+                _hasReachedLeader = true;
+            }
+            catch (RaftUnavailableException)
+            {
+                // The client has waited for a leader.
+            }
+        }
     }
 
     /// <summary>A message that fits the limit of size by itself must not be refused because of its shape.</summary>
@@ -280,11 +315,11 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
             : router.ProposeAsync(slot, command, key, cancellationToken);
 
     private EventCursor CursorOf<TActor>(string name, EventPosition? after) =>
-        new(catalog.KindOf(typeof(TActor)).Name, name, after);
+        new(catalog.KindOf(Callee<TActor>.Type).Name, name, after);
 
     private AskGroup AskingFor<TActor>(string name)
     {
-        var slot = SlotOf(new Call { Kind = catalog.KindOf(typeof(TActor)).Name, Name = name });
+        var slot = SlotOf(new Call { Kind = catalog.KindOf(Callee<TActor>.Type).Name, Name = name });
         return async (query, stop) =>
         {
             await ConfirmAsync(Slot.FirstOwnerOf(slot), stop).ConfigureAwait(false);
@@ -304,5 +339,16 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         ? throw new ActorDefinitionException(problem)
         : Located ?? (catalog.SlotOf(call.Kind, call.Name) % SlotRange.All(router.Groups).End);
 
-    private T Read<T>(ReadOnlyMemory<byte> bytes) => catalog.Codec.Read<T>(new ReadOnlySequence<byte>(bytes));
+    private T Read<T>(ReadOnlyMemory<byte> bytes)
+    {
+        var outer = ReferenceConverter.Exchange(Whole ?? this);
+        try
+        {
+            return catalog.Codec.Read<T>(new ReadOnlySequence<byte>(bytes));
+        }
+        finally
+        {
+            ReferenceConverter.Exchange(outer);
+        }
+    }
 }

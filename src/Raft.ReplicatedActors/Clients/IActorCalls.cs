@@ -2,6 +2,7 @@ using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Requests;
 
 namespace Raft.ReplicatedActors.Clients;
 
@@ -24,7 +25,7 @@ internal interface IActorCalls
     Task<ActorWaits> GetWaitsAsync(string key);
 }
 
-/// <summary>Calls with the application's filters around them.</summary>
+/// <summary>Calls with the application's filters around them, and with the caller's context.</summary>
 internal static class FilteredCalls
 {
     /// <summary>Apart from its callers, so that a call without filters allocates no closure.</summary>
@@ -36,5 +37,14 @@ internal static class FilteredCalls
         IdempotencyKey? key,
         ReadConsistency? consistency,
         CancellationToken cancellationToken) => filters.OutgoingAsync(
-            message, () => calls.CallAsync(call, key, consistency, cancellationToken), isInHandler: calls is not ActorClient);
+            message,
+            () => calls.CallAsync(call.InRequest(), key, consistency, cancellationToken),
+            isInHandler: calls is not ActorClient);
+
+    /// <summary>Gives a call the request context, which an outgoing filter may have changed.</summary>
+    public static Call InRequest(this Call call)
+    {
+        call.Request = RequestContext.Capture();
+        return call;
+    }
 }

@@ -127,7 +127,7 @@ internal sealed class RemoteActorClient : IActorClient, IDisposable
     private async ValueTask<ActorClient> ClientOfAsync<TActor>(string name, CancellationToken cancellationToken)
     {
         var layout = await _locator.LayoutOfAsync(Kind<TActor>.Name, cancellationToken).ConfigureAwait(false);
-        var kind = _kinds.GetOrAdd(typeof(TActor), (actor, known) => new(() => Open(actor, known)), layout).Value;
+        var kind = _kinds.GetOrAdd(Callee<TActor>.Type, (actor, known) => new(() => Open(actor, known)), layout).Value;
         return layout.IsPlaced
             ? kind.OfSlot(await _locator.SlotOfAsync(Kind<TActor>.Name, name, cancellationToken).ConfigureAwait(false))
             : kind.OfAll;
@@ -141,7 +141,8 @@ internal sealed class RemoteActorClient : IActorClient, IDisposable
         var count = new GroupCount(layout.Groups);
         foreach (var group in numbers) count.OnStored(group, layout.Groups);
         var meter = new CallMeter(catalog, [.. numbers.Select(NameOf)], node: "", _clock);
-        ActorClient ClientOf(int? slot) => new(catalog, router, meter, count) { Located = slot, Filters = Filters };
+        ActorClient ClientOf(int? slot) =>
+            new(catalog, router, meter, count) { Located = slot, Filters = Filters, Whole = this };
         return new KindClients(ClientOf(slot: null), ClientOf, meter);
     }
 
@@ -155,6 +156,6 @@ internal sealed class RemoteActorClient : IActorClient, IDisposable
 
     private static class Kind<TActor>
     {
-        public static readonly StoredName Name = StoredName.Of(typeof(TActor));
+        public static readonly StoredName Name = StoredName.Of(Callee<TActor>.Type);
     }
 }

@@ -87,14 +87,15 @@ internal sealed class Route(Router router, SlotRetryOptions retry, int slot)
         }
     }
 
-    /// <summary>A key belongs to the bytes of its command, which no build may change. So the shape goes beside them.</summary>
+    /// <summary>A key belongs to the bytes of its command, which no build may change. So the rest goes beside them.</summary>
     private static Task<Applied<ReadOnlyMemory<byte>>> ProposeWithKeyAsync(
         IRaftClient group, ActorCommand command, IdempotencyKey key, CancellationToken cancellationToken)
     {
-        var (shape, plain) = (new StoredShape { Id = command.Call.ShapeId, Text = command.Call.Shape }, command.Clone());
-        (plain.Call.ShapeId, plain.Call.Shape) = (0, ByteString.Empty);
+        var (call, plain) = (command.Call, command.Clone());
+        var beside = new CommandMetadata { ShapeId = call.ShapeId, Shape = call.Shape, Request = call.Request };
+        (plain.Call.ShapeId, plain.Call.Shape, plain.Call.Request) = (0, ByteString.Empty, ByteString.Empty);
         return group is IMetadataClient client
-            ? client.ProposeAsync(plain.ToByteArray(), key, shape.ToByteArray(), cancellationToken)
+            ? client.ProposeAsync(plain.ToByteArray(), key, new(beside.ToByteArray(), !call.Request.IsEmpty), cancellationToken)
             : group.ProposeAsync(plain.ToByteArray(), key, cancellationToken);
     }
 

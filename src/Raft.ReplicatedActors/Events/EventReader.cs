@@ -10,8 +10,9 @@ namespace Raft.ReplicatedActors.Events;
 /// <typeparam name="TEvent">A class of events, a base class or an interface.</typeparam>
 internal static class EventReader<TActor, TEvent>
 {
+    private static readonly Type Actor = Callee<TActor>.Type;
     private static readonly StoredName Wanted = StoredName.Of(typeof(TEvent));
-    private static readonly Assembly[] Assemblies = [typeof(TActor).Assembly, typeof(TEvent).Assembly];
+    private static readonly Assembly[] Assemblies = [Actor.Assembly, typeof(TEvent).Assembly];
     private static readonly Type[] Unlisted = typeof(TEvent).IsAbstract ? [typeof(string)] : [typeof(TEvent), typeof(string)];
 
     /// <summary>Reads an event, unless it is of another type.</summary>
@@ -37,7 +38,7 @@ internal static class EventReader<TActor, TEvent>
         {
             [] when typeof(TEvent) != typeof(object) && !Derives(published, isKnown: types.Length > 0) => null,
             [] => throw new ActorDefinitionException(
-                $"{typeof(TActor).Name} has published a {stored.FullName}, but the assemblies of {typeof(TActor).Name} and "
+                $"{Actor.Name} has published a {stored.FullName}, but the assemblies of {Actor.Name} and "
                 + $"{typeof(TEvent).Name} have no such class. Update this program, or watch a narrower type."),
             _ when !isCertain => throw stored.Doubt("event", types),
             [var only] => only,

@@ -154,6 +154,7 @@ internal sealed class HostedActors : IExtension
             new ActorClient(actors.Catalog, router, meter, actors.Count)
             {
                 Watches = watches,
+                IsStarting = () => _system.Uptime < actors.StartTime,
                 Filters = new ActorFilters(() => Services.GetServices<IActorFilter>()),
             },
             new ActorInspector(actors.Catalog, names, router, calls.GetAsync),

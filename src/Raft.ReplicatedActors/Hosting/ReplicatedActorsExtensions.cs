@@ -49,10 +49,18 @@ public static class ReplicatedActorsExtensions
     {
         var options = new ReplicatedActorsOptions();
         configure(options);
+        return builder.WithReplicatedActors(name, options);
+    }
+
+    /// <summary>The same, with options that are complete.</summary>
+    internal static AkkaConfigurationBuilder WithReplicatedActors(
+        this AkkaConfigurationBuilder builder, string name, ReplicatedActorsOptions options)
+    {
         var actors = new NamedActors(name, options.ToCatalog(), options.Receivers)
         {
             Runner = new WorkerRunner(options.MaxHandlerThreads, Environment.FailFast),
             MaxGroups = options.MaxGroups,
+            StartTime = options.StartTimeout,
         };
         if (!builder.SetupOfActors().Add(actors))
             throw new ActorDefinitionException($"WithReplicatedActors uses the name {name} twice.");

@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Text.Json;
 using Raft.Actors.Configuration;
 using Raft.Actors.StateMachines;
@@ -49,6 +50,12 @@ public sealed class ReplicatedActorsOptions
     /// actor goes on with a new object. Default 30 seconds.
     /// </summary>
     public TimeSpan HandlerTimeout { get; set; } = ActorHost.DefaultHandlerTimeout;
+
+    /// <summary>
+    /// For how long after the start of the process its first calls wait for the other nodes, instead of failing after
+    /// <c>raft.client.request-timeout</c>. Default zero; with <c>UseRaft</c>, one minute.
+    /// </summary>
+    public TimeSpan StartTimeout { get; set; }
 
     /// <summary>
     /// Maximum number of threads that run handlers in this process. A handler needs one while it computes or blocks, not while it
@@ -119,6 +126,24 @@ public sealed class ReplicatedActorsOptions
     }
 
     /// <summary>
+    /// Adds the public and internal classes of actors in an assembly and in those that it references, unless they are generic or
+    /// were added before. A later <c>Add</c> replaces one of them.
+    /// </summary>
+    /// <param name="assembly">An assembly that was compiled with the package's source generator.</param>
+    /// <exception cref="ActorDefinitionException">A class can't be used; the message says why.</exception>
+    public ReplicatedActorsOptions AddFrom(Assembly assembly)
+    {
+        foreach (var actor in DeclaredActors.In(assembly).Where(actor => !_kinds.Exists(kind => kind.Actor == actor)))
+        {
+            var kind = ActorKind.Of(actor);
+            KindNames.Add(_kinds, kind);
+            kind.IsDiscovered = true;
+        }
+
+        return this;
+    }
+
+    /// <summary>
     /// Keeps actors with the same key in one group, whatever their classes, so that a <see cref="TransactionAttribute"/> can span
     /// them. This can't be added, changed or removed once the class has actors: such a process does not start.
     /// </summary>
@@ -179,7 +204,7 @@ public sealed class ReplicatedActorsOptions
     /// </param>
     /// <exception cref="ActorDefinitionException">The version does not increase, or the new type has a migration.</exception>
     public ReplicatedActorsOptions Migrate<TOld, TNew>(Func<TOld, TNew> forward, Func<TNew, TOld>? back = null)
-        where TOld : class
+        where TOld : notnull
         where TNew : class
     {
         ArgumentNullException.ThrowIfNull(forward);
@@ -215,6 +240,8 @@ public sealed class ReplicatedActorsOptions
             : throw new ActorDefinitionException($"The effect {name.Local} has two receivers: remove one of them.");
     }
 
+    internal bool HasActors => _kinds.Count > 0;
+
     internal IReadOnlyDictionary<string, EffectReceiver> Receivers => _receivers;
 
     /// <exception cref="ActorDefinitionException">
@@ -222,6 +249,7 @@ public sealed class ReplicatedActorsOptions
     /// </exception>
     internal ActorCatalog ToCatalog()
     {
+        if (_kinds.Exists(kind => kind.IsSubscriber)) _kinds.ForEach(kind => kind.TakeSubscribers());
         var types = _kinds.SelectMany(kind => kind.StoredTypes).Concat(_receivers.Values.Select(r => r.Effect));
         if (Codec is JsonRaftCodec json) StoredJson.Require(json, types.Concat(_migrations.Select(one => one.From)));
         var states = _kinds.Select(kind => kind.Factory.StateType).Concat(_migrations.Select(one => one.From)).ToHashSet();
@@ -238,8 +266,14 @@ public sealed class ReplicatedActorsOptions
         return catalog;
     }
 
-    private ActorKind AddedBefore(string method, Type actor) => _kinds.Find(kind => kind.Actor == actor)
-        ?? throw new ActorDefinitionException($"Call Add<{actor.Name}>() before {method}<{actor.Name}>(…).");
+    /// <summary>A later <c>Add</c> must not replace a kind that has options of its own.</summary>
+    private ActorKind AddedBefore(string method, Type actor)
+    {
+        var kind = _kinds.Find(kind => kind.Actor == actor)
+            ?? throw new ActorDefinitionException($"Call Add<{actor.Name}>() before {method}<{actor.Name}>(…).");
+        kind.IsDiscovered = false;
+        return kind;
+    }
 
     private ActorCatalog NewCatalog() =>
         _kinds.Count == 0 ? throw new ActorDefinitionException("There are no actors: call Add<TActor>() in WithReplicatedActors.")

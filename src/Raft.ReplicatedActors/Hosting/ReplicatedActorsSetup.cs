@@ -36,6 +36,9 @@ internal sealed record NamedActors(
     /// <inheritdoc cref="ReplicatedActorsOptions.MaxGroups"/>
     public required int MaxGroups { get; init; }
 
+    /// <inheritdoc cref="ReplicatedActorsOptions.StartTimeout"/>
+    public TimeSpan StartTime { get; init; }
+
     public InboxMeter Inboxes { get; } = new();
 
     /// <summary>What this process has heard of the owners of slots.</summary>

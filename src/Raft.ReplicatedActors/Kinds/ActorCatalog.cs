@@ -4,6 +4,7 @@ using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Shapes;
 using Raft.ReplicatedActors.States;
+using Raft.ReplicatedActors.Typed;
 
 namespace Raft.ReplicatedActors.Kinds;
 
@@ -16,10 +17,18 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
 {
     private readonly StateCodec _codec = StateCodec.Of(codec);
     private readonly Dictionary<Type, ActorKind> _byType = kinds.ToDictionary(kind => kind.Actor);
+    private readonly Dictionary<Type, ActorKind[]> _byInterface = kinds
+        .SelectMany(kind => ActorInterface.AllOf(kind.Actor), (kind, one) => (one.Type, Kind: kind))
+        .GroupBy(pair => pair.Type, pair => pair.Kind)
+        .ToDictionary(all => all.Key, all => all.ToArray());
+
     private readonly Dictionary<string, ActorKind> _byName = kinds.ToDictionary(kind => kind.Name, StringComparer.Ordinal);
     private ProgramShapes? _shapes;
 
     public IReadOnlyCollection<ActorKind> Kinds => kinds;
+
+    /// <summary>Whether references to actors may be in use, which must find the handler that calls them.</summary>
+    public bool HasInterfaces => _byInterface.Count > 0;
 
     public IRaftCodec Codec => _codec;
 
@@ -63,10 +72,23 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
         return command;
     }
 
-    /// <exception cref="ActorDefinitionException">The program did not add the actor.</exception>
-    public ActorKind KindOf(Type actor) => _byType.TryGetValue(actor, out var kind)
-        ? kind
-        : throw new ActorDefinitionException($"{actor.Name} is not known: call Add<{actor.Name}>() in WithReplicatedActors.");
+    /// <summary>Returns the kind of a class, or the only one that implements an interface.</summary>
+    /// <exception cref="ActorDefinitionException">The program did not add the actor, or added several.</exception>
+    public ActorKind KindOf(Type actor) => _byType.GetValueOrDefault(actor) ?? _byInterface.GetValueOrDefault(actor) switch
+    {
+        [var only] => only,
+        { } several => throw new ActorDefinitionException(
+            $"{string.Join(" and ", several.Select(kind => kind.Actor.Name))} implement {actor.Name}: get the actor by an "
+            + "interface that only its class implements."),
+        null when actor.IsInterface => throw new ActorDefinitionException(
+            $"No actor implements {actor.Name}: derive its class from ReplicatedActor<TState>, and reference its project or add "
+            + "it with Add<…>()."),
+        null =>
+            throw new ActorDefinitionException($"{actor.Name} is not known: call Add<{actor.Name}>() in WithReplicatedActors."),
+    };
+
+    /// <summary>The interfaces that only one kind implements.</summary>
+    public IEnumerable<Type> Interfaces => _byInterface.Where(one => one.Value.Length == 1).Select(one => one.Key);
 
     /// <summary>Returns a kind by its name in the log; null if this program does not have it.</summary>
     public ActorKind? Find(string name) => _byName.GetValueOrDefault(name);

@@ -13,7 +13,7 @@ internal sealed class ActorFactory
     /// <exception cref="ActorDefinitionException">The class has no suitable constructor.</exception>
     public ActorFactory(Type actor)
     {
-        _actor = actor;
+        (_actor, Hooks) = (actor, new ActorHooks(actor));
         var constructors = actor.IsAbstract ? [] : actor.GetConstructors();
         var isMarked = constructors.Any(one => one.IsDefined(typeof(ActivatorUtilitiesConstructorAttribute)));
         if (!isMarked && constructors.FirstOrDefault(one => one.GetParameters().Length == 0) is { } plain)
@@ -24,6 +24,8 @@ internal sealed class ActorFactory
                 $"{actor.Name} can't be created: it must not be abstract, and needs one public constructor, or one that is "
                 + "marked with [ActivatorUtilitiesConstructor].");
     }
+
+    public ActorHooks Hooks { get; }
 
     public bool NeedsServices => _injecting is not null;
 
@@ -85,8 +87,14 @@ internal sealed class ActorInstance(ReplicatedActor actor, AsyncServiceScope? sc
     /// <summary>The state that was read last for a query, and its bytes; null unless that state is immutable.</summary>
     public (ReadOnlyMemory<byte> Bytes, object State)? Loaded { get; set; }
 
+    /// <summary>Whether a handler has succeeded with it, so that its activation counts.</summary>
+    public bool IsActivated { get; set; }
+
+    /// <summary>Whether it has passed its activation, and has a hook for its end.</summary>
+    public bool NeedsDeactivation { get; set; }
+
     /// <summary>Whether <see cref="EndAsync"/> has anything to do.</summary>
-    public bool IsDisposable => scope is not null || Actor is IDisposable or IAsyncDisposable;
+    public bool IsDisposable => NeedsDeactivation || scope is not null || Actor is IDisposable or IAsyncDisposable;
 
     /// <summary>Disposes of the object, and then of its services. The task does not fail.</summary>
     /// <param name="onFailure">Gets what they throw, and the name of the class.</param>
@@ -96,12 +104,11 @@ internal sealed class ActorInstance(ReplicatedActor actor, AsyncServiceScope? sc
         {
             try
             {
-                if (Actor is IAsyncDisposable asynchronous) await asynchronous.DisposeAsync().ConfigureAwait(true);
-                else (Actor as IDisposable)?.Dispose();
+                if (NeedsDeactivation) await Actor.DeactivateAsync().ConfigureAwait(true);
             }
             finally
             {
-                if (scope is { } own) await own.DisposeAsync().ConfigureAwait(true);
+                await DisposeAsync().ConfigureAwait(true);
             }
         }
 #pragma warning disable CA1031 // The user's code may throw anything, and nobody waits for it.
@@ -109,6 +116,19 @@ internal sealed class ActorInstance(ReplicatedActor actor, AsyncServiceScope? sc
 #pragma warning restore CA1031
         {
             onFailure(e, Actor.GetType().Name);
+        }
+    }
+
+    private async Task DisposeAsync()
+    {
+        try
+        {
+            if (Actor is IAsyncDisposable asynchronous) await asynchronous.DisposeAsync().ConfigureAwait(true);
+            else (Actor as IDisposable)?.Dispose();
+        }
+        finally
+        {
+            if (scope is { } own) await own.DisposeAsync().ConfigureAwait(true);
         }
     }
 }

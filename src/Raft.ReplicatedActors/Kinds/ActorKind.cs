@@ -1,32 +1,43 @@
 using Google.Protobuf;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Protocol;
+using Raft.ReplicatedActors.Typed;
 
 namespace Raft.ReplicatedActors.Kinds;
 
 /// <summary>A class of actors: its name in the log, and its handlers.</summary>
 internal sealed class ActorKind
 {
-    private readonly IReadOnlyDictionary<Type, MessageHandler> _byType;
-    private readonly HandlerNames _byName;
+    private readonly ActorFactory? _factory;
+    private readonly bool _isHidden;
+    private IReadOnlyDictionary<Type, MessageHandler> _byType;
+    private HandlerNames _byName;
     private volatile string? _misplaced;
     private int _unchecked;
 
     private ActorKind(Type actor)
     {
-        Factory = new ActorFactory(actor);
+        _factory = actor.IsInterface ? null : new ActorFactory(actor);
         _byType = HandlerFinder.Find(actor);
         _byName = new HandlerNames(_byType.Values);
         (Actor, Name, Since) = (actor, StoredNameAttribute.Of(actor), SinceAttribute.Of(actor));
+        _isHidden = typeof(IActor).IsAssignableFrom(actor) && !actor.IsDefined(typeof(StoredNameAttribute), inherit: false);
     }
 
+    /// <summary>The class; in a client, it may be an interface.</summary>
     public Type Actor { get; }
+
+    /// <summary>Whether the source generator has found the class, and the program has not added it itself.</summary>
+    public bool IsDiscovered { get; set; }
 
     /// <summary>The name in the keys of its actors. <see cref="KindNames"/> sets it, before there is a catalog.</summary>
     public string Name { get; set; }
 
     /// <summary>The name with which the class was added; null if it has the default.</summary>
     public string? GivenName { get; set; }
+
+    /// <summary>Whether its name is that of a class which callers don't name.</summary>
+    public bool MayBeRenamedUnnoticed => _isHidden && GivenName is null;
 
     public StoredName StoredName => StoredName.Of(Actor);
 
@@ -36,9 +47,13 @@ internal sealed class ActorKind
     /// <summary>The types of what the log and the snapshots have of such actors.</summary>
     public IEnumerable<Type> StoredTypes => _byType.Values.SelectMany(handler => handler.Types).Append(Factory.StateType);
 
-    public ActorFactory Factory { get; }
+    public ActorFactory Factory => _factory ?? throw new InvalidOperationException($"A client can't create a {Name}.");
 
     public IEnumerable<MessageHandler> Handlers => _byType.Values;
+
+    /// <summary>Whether it can subscribe to other actors.</summary>
+    public bool IsSubscriber => Array.Exists(
+        Actor.GetInterfaces(), one => one.IsGenericType && one.GetGenericTypeDefinition() == typeof(IActorSubscriber<>));
 
     /// <summary>Returns the placement key of a name; null if each actor has a place of its own.</summary>
     public Func<string, string>? Placement { get; set; }
@@ -57,9 +72,12 @@ internal sealed class ActorKind
 
     /// <exception cref="ActorDefinitionException">The class can't be used.</exception>
     public static ActorKind Of<TActor>()
-        where TActor : ReplicatedActor
+        where TActor : ReplicatedActor => Of(typeof(TActor));
+
+    /// <inheritdoc cref="Of{TActor}"/>
+    public static ActorKind Of(Type actor)
     {
-        var kind = new ActorKind(typeof(TActor));
+        var kind = new ActorKind(actor);
 
         // A state that can't be created must be noticed now, not when the first command is in the log.
         if (!kind.Factory.NeedsServices) kind.Factory.Try(services: null);
@@ -88,6 +106,18 @@ internal sealed class ActorKind
             Message = UnsafeByteOperations.UnsafeWrap(handler.Encode(codec, message)),
         };
     }
+
+    /// <summary>Adds the handler by which other actors subscribe, before there is a catalog.</summary>
+    public void TakeSubscribers()
+    {
+        if (_byType.ContainsKey(typeof(ChangeSubscription))) return;
+        _byType = HandlerFinder.Find(Actor, takesSubscribers: true);
+        _byName = new HandlerNames(_byType.Values);
+    }
+
+    /// <summary>Returns a message as filters see it.</summary>
+    public ActorMessage Describe(string name, object message) =>
+        new(Actor, name, message) { Method = HandlerOf(message.GetType()).Declared };
 
     public void CountUnchecked(int change) => Interlocked.Add(ref _unchecked, change);
 

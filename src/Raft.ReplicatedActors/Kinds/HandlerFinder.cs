@@ -1,4 +1,5 @@
 using System.Reflection;
+using Raft.ReplicatedActors.Typed;
 
 namespace Raft.ReplicatedActors.Kinds;
 
@@ -11,31 +12,75 @@ internal static class HandlerFinder
         .GetMethods(BindingFlags.Static | BindingFlags.NonPublic)
         .Single(method => method is { Name: nameof(Create), IsGenericMethodDefinition: true });
 
+    private static readonly MethodInfo Subscription =
+        typeof(HandlerFinder).GetMethod(nameof(Handle), BindingFlags.Static | BindingFlags.NonPublic)!;
+
     /// <summary>Returns the handlers by the type of their message.</summary>
+    /// <param name="actor">A class; or for a client an interface, whose handlers are never run.</param>
+    /// <param name="takesSubscribers">Whether other actors may subscribe to it.</param>
     /// <exception cref="ActorDefinitionException">A method can't be used, or there is none.</exception>
-    public static IReadOnlyDictionary<Type, MessageHandler> Find(Type actor)
+    public static IReadOnlyDictionary<Type, MessageHandler> Find(Type actor, bool takesSubscribers = false)
     {
-        ActorFields.RequireNoState(actor);
-        var handlers = new Dictionary<Type, MessageHandler>();
-        var names = new HashSet<string>(StringComparer.Ordinal);
-        var methods = Array.FindAll(actor.GetMethods(), method => method.Name == MethodName);
-        StoredName[] all =
-            [.. methods.SelectMany(one => one.GetParameters().Take(1)).Select(p => StoredName.Of(p.ParameterType))];
-        foreach (var method in methods)
+        if (!actor.IsInterface) ActorFields.RequireNoState(actor);
+        var hooks = new ActorHooks(actor);
+        var found = OfInterfaces(actor, hooks).Concat(OfRecords(actor, hooks)).ToList();
+        if (found.Count == 0)
+            throw new ActorDefinitionException(
+                $"{actor.Name} handles nothing: implement an interface that derives from IActor, or add a public method Handle "
+                + "with a command (ICommand<T>) or query (IQuery<T>).");
+        if (takesSubscribers)
+            found.Add((new(Subscription) { FollowsWait = hooks.MayWaitInActivation }, typeof(ChangeSubscription)));
+        var (handlers, names) = (new Dictionary<Type, MessageHandler>(), new HashSet<string>(StringComparer.Ordinal));
+        StoredName[] all = [.. found.Select(one => StoredName.Of(one.Message))];
+        foreach (var (method, message) in found)
         {
-            var message = method.GetParameters() is [var first, ..] ? first.ParameterType : null;
-            if (message is null || Problem(method, message) is { } problem)
-                throw new ActorDefinitionException($"{actor.Name}.{MethodName}({message?.Name}) {Problem(method, message)}.");
-            var handler = Create(actor, method, message, StoredName.Of(message).Among(all));
+            var name = StoredName.Of(message).Among(all);
+            var handler = Create(actor.IsInterface ? typeof(ReplicatedActor) : actor, method, message, name);
             if (!names.Add(handler.StoredName.Full))
                 throw new ActorDefinitionException(
                     $"{actor.Name} handles two messages named {handler.Name}: give one of them another [StoredName].");
             handlers.Add(message, handler);
         }
 
-        return handlers.Count > 0 ? handlers : throw new ActorDefinitionException(
-            $"{actor.Name} handles nothing: add a public method Handle with a command (ICommand<T>) or query (IQuery<T>).");
+        return handlers;
     }
+
+    private static IEnumerable<(HandlerMethod Method, Type Message)> OfInterfaces(Type actor, ActorHooks hooks)
+    {
+        foreach (var (declared, message) in ActorInterface.AllOf(actor).SelectMany(one => one.Methods))
+        {
+            var method = new HandlerMethod(ImplementationOf(actor, declared), declared)
+            {
+                NeverWaits = hooks.NeverWaits(declared.Name),
+                FollowsWait = hooks.MayWaitInActivation,
+            };
+            yield return method.ProblemFor(method.Result, IsCommand(message)) is { } problem
+                ? throw new ActorDefinitionException($"{actor.Name}.{declared.Name} {problem}.")
+                : (method, message);
+        }
+    }
+
+    private static IEnumerable<(HandlerMethod Method, Type Message)> OfRecords(Type actor, ActorHooks hooks)
+    {
+        var implementations = ActorInterface.AllOf(actor).SelectMany(one => one.Methods)
+            .Select(one => ImplementationOf(actor, one.Method));
+        foreach (var method in actor.GetMethods().Where(method => method.Name == MethodName).Except(implementations))
+        {
+            var message = method.GetParameters() is [var first, ..] ? first.ParameterType : null;
+            yield return message is null || Problem(method, message) is not null
+                ? throw new ActorDefinitionException($"{actor.Name}.{MethodName}({message?.Name}) {Problem(method, message)}.")
+                : (new HandlerMethod(method) { FollowsWait = hooks.MayWaitInActivation }, message);
+        }
+    }
+
+    private static MethodInfo ImplementationOf(Type actor, MethodInfo declared)
+    {
+        if (actor.IsInterface) return declared;
+        var map = actor.GetInterfaceMap(declared.DeclaringType!);
+        return map.TargetMethods[Array.IndexOf(map.InterfaceMethods, declared)];
+    }
+
+    private static void Handle(ChangeSubscription change, ActorContext context) => context.Add(new ChangeSubscribers(change));
 
     /// <summary>The type of a message's result; null if the type is no message, or has several.</summary>
     private static Type? ResultOf(Type message)
@@ -59,11 +104,10 @@ internal static class HandlerFinder
         return new HandlerMethod(method).ProblemFor(result, IsCommand(message));
     }
 
-    private static MessageHandler Create(Type actor, MethodInfo method, Type message, string name)
+    private static MessageHandler Create(Type actor, HandlerMethod form, Type message, string name)
     {
-        var form = new HandlerMethod(method);
         var result = form.Result == typeof(void) ? typeof(NoResult) : form.Result;
-        var since = method.GetCustomAttribute<SinceAttribute>()?.Version ?? SinceAttribute.Of(message);
+        var since = form.Since ?? SinceAttribute.Of(message);
         return (MessageHandler)Generic.MakeGenericMethod(actor, message, result).Invoke(null, [form, name, since])!;
     }
 

@@ -5,33 +5,49 @@ using System.Runtime.CompilerServices;
 namespace Raft.ReplicatedActors.Kinds;
 
 /// <summary>The forms that the method of a handler may have, and how all of them are called in the same way.</summary>
-/// <param name="method">The method.</param>
-internal sealed class HandlerMethod(MethodInfo method)
+/// <param name="method">The method of the actor's class; for a client, that of the interface.</param>
+/// <param name="declared">The method of an interface that it implements; null for a method <c>Handle</c>.</param>
+internal sealed class HandlerMethod(MethodInfo method, MethodInfo? declared = null)
 {
-    private readonly Type[] _others = [.. method.GetParameters().Skip(1).Select(parameter => parameter.ParameterType)];
+    private readonly Type[] _others =
+        declared is null ? [.. method.GetParameters().Skip(1).Select(parameter => parameter.ParameterType)] : [];
 
-    public bool IsAsynchronous => Result != method.ReturnType;
+    /// <inheritdoc cref="HandlerMethod" path="/param[@name='declared']/node()"/>
+    public MethodInfo? Declared => declared;
 
-    public bool IsTransaction { get; } = method.IsDefined(typeof(TransactionAttribute));
+    /// <summary>Whether it returns a task that has always ended.</summary>
+    public bool NeverWaits { get; init; }
 
-    public bool FreesSpace => method.IsDefined(typeof(FreesSpaceAttribute))
-        || method.GetParameters()[0].ParameterType.IsDefined(typeof(FreesSpaceAttribute));
+    /// <summary>Whether the activation of its actor may wait, and so the handler with it.</summary>
+    public bool FollowsWait { get; init; }
 
-    public bool NeedsContext => _others.Length > 0;
+    public bool IsAsynchronous => FollowsWait || IsTransaction || (ReturnsTask && !NeverWaits);
+
+    public bool IsTransaction => Find<TransactionAttribute>() is not null;
+
+    public bool FreesSpace => Find<FreesSpaceAttribute>() is not null
+        || (declared is null && method.GetParameters()[0].ParameterType.IsDefined(typeof(FreesSpaceAttribute)));
+
+    /// <summary>The version that introduced the method; null if it does not say.</summary>
+    public int? Since => Find<SinceAttribute>()?.Version;
+
+    public bool NeedsContext => declared is not null || _others.Length > 0;
 
     /// <summary>What the method returns, or what its task has; <c>void</c> for nothing.</summary>
     public Type Result { get; } = ResultOf(method.ReturnType);
+
+    private bool ReturnsTask => Result != method.ReturnType;
 
     /// <summary>Says what is wrong with the method, as the rest of a sentence about it; null if nothing is.</summary>
     /// <param name="result">The result of its message.</param>
     /// <param name="isCommand">Whether that is a command.</param>
     public string? ProblemFor(Type result, bool isCommand) =>
         Result != result ? $"returns {Result.Name}, but the message says {result.Name}"
-        : !IsAsynchronous && method.IsDefined(typeof(AsyncStateMachineAttribute))
+        : !ReturnsTask && method.IsDefined(typeof(AsyncStateMachineAttribute))
             ? "is async void, so nobody can wait for it: return Task"
         : _others.Distinct().Count(type => type == typeof(ActorContext) || type == typeof(CancellationToken)) != _others.Length
             ? "may have only the message, an ActorContext and a CancellationToken as parameters"
-        : IsTransaction && !(isCommand && IsAsynchronous) ? "is a [Transaction], which must handle a command and return a task"
+        : IsTransaction && !(isCommand && ReturnsTask) ? "is a [Transaction], which must handle a command and return a task"
         : null;
 
     /// <summary>Returns the method as a function, whose context may be null unless <see cref="NeedsContext"/>.</summary>
@@ -42,10 +58,11 @@ internal sealed class HandlerMethod(MethodInfo method)
     {
         var (actor, message) = (Expression.Parameter(typeof(TActor)), Expression.Parameter(typeof(TMessage)));
         var context = Expression.Parameter(typeof(ActorContext));
-        var others = _others.Select(type => type == typeof(ActorContext)
-            ? (Expression)context
-            : Expression.Property(context, nameof(ActorContext.CancellationToken)));
-        var call = Expression.Call(actor, method, others.Prepend(message));
+        var token = Expression.Property(context, nameof(ActorContext.CancellationToken));
+        var arguments = _others.Select(type => type == typeof(ActorContext) ? (Expression)context : token).Prepend(message);
+        var call = declared is not null
+            ? Expression.Call(Expression.Convert(actor, declared.DeclaringType!), declared, ArgumentsIn(message, token))
+            : Expression.Call(method.IsStatic ? null : actor, method, arguments);
         var task = typeof(ValueTask<TResult>);
         Expression body = call.Type == task ? call
             : call.Type == typeof(void) ? Expression.Block(call, Expression.Default(task))
@@ -73,4 +90,16 @@ internal sealed class HandlerMethod(MethodInfo method)
             && (task == typeof(Task<>) || task == typeof(ValueTask<>))
             ? returned.GetGenericArguments()[0]
         : returned;
+
+    private T? Find<T>()
+        where T : Attribute => method.GetCustomAttribute<T>() ?? declared?.GetCustomAttribute<T>();
+
+    /// <summary>The generated record has the method's parameters in their order, without the token.</summary>
+    private Expression[] ArgumentsIn(ParameterExpression message, Expression token)
+    {
+        var values = new Queue<ParameterInfo>(message.Type.GetConstructors().Single().GetParameters());
+        return Array.ConvertAll(declared!.GetParameters(), parameter => parameter.ParameterType == typeof(CancellationToken)
+            ? token
+            : Expression.Property(message, message.Type.GetProperty(values.Dequeue().Name!)!));
+    }
 }

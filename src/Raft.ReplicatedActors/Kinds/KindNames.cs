@@ -9,6 +9,7 @@ internal static class KindNames
     /// <exception cref="ActorDefinitionException">Two kinds would have one name. Nothing is changed.</exception>
     public static void Add(List<ActorKind> kinds, ActorKind added)
     {
+        kinds.RemoveAll(kind => kind.IsDiscovered && kind.Actor == added.Actor);
         ActorKind[] all = [.. kinds, added];
         var names = Array.ConvertAll(all, kind => kind.GivenName ?? DefaultOf(kind, all));
         if (kinds.Exists(kind => kind.Actor == added.Actor))
@@ -39,14 +40,20 @@ internal static class KindNames
 
     /// <summary>Returns the kind that a client outside the nodes means; null if there is none.</summary>
     /// <param name="catalog">The node's actors.</param>
-    /// <param name="name">The short name of the client's class.</param>
+    /// <param name="name">The short name of the client's class or interface.</param>
     /// <param name="full">Its full name; empty if it says no more, or if the client is of an earlier release.</param>
     public static ActorKind? Find(ActorCatalog catalog, string name, string full)
     {
-        if (full.Length == 0) return catalog.Find(name) ?? Only(catalog, kind => kind.StoredName.Full == name);
+        ActorKind? ByInterface(Func<StoredName, bool> fits) =>
+            catalog.Interfaces.Where(type => fits(StoredName.Of(type))).ToArray() is [var only] ? catalog.KindOf(only) : null;
+        if (full.Length == 0)
+            return catalog.Find(name) ?? Only(catalog, kind => kind.StoredName.Full == name)
+                ?? ByInterface(one => one.Full == name);
         var local = StoredName.LocalOf(full);
         return Only(catalog, kind => kind.StoredName.Full == full)
+            ?? ByInterface(one => one.Full == full)
             ?? Only(catalog, kind => kind.StoredName.Local == local)
+            ?? ByInterface(one => one.Local == local)
             ?? Only(catalog, kind => kind.Name == name && kind.StoredName.Local != local && !kind.Actor.IsGenericType);
     }
 

@@ -1,5 +1,8 @@
 using System.Buffers;
+using System.Collections;
+using System.Reflection;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.States;
 
 namespace Raft.ReplicatedActors.Kinds;
 
@@ -20,7 +23,13 @@ internal abstract class MessageHandler(string name, int since, HandlerMethod met
 
     public int Since => since;
 
-    /// <summary>Whether it returns a task.</summary>
+    /// <summary>The method of an interface; null for a method <c>Handle</c>.</summary>
+    public MethodInfo? Declared { get; } = method.Declared;
+
+    /// <summary>The handler as the program has it, for errors.</summary>
+    public string Signature => Declared?.Name ?? $"Handle({name})";
+
+    /// <summary>Whether it may wait.</summary>
     public bool IsAsynchronous { get; } = method.IsAsynchronous;
 
     public bool IsTransaction { get; } = method.IsTransaction;
@@ -91,8 +100,8 @@ internal sealed class MessageHandler<TActor, TMessage, TResult>(string name, int
         IRaftCodec codec, ReplicatedActor actor, ReadOnlyMemory<byte> message, ActorContext? context)
     {
         var handled = _handle((TActor)actor, Read(codec, message), context);
-        return handled.IsCompletedSuccessfully
-            ? Write(codec, handled.Result)
+        return handled.IsCompleted
+            ? Write(codec, handled.GetAwaiter().GetResult())
             : throw new InvalidOperationException($"The handler of {Name} is asynchronous.");
     }
 
@@ -100,11 +109,22 @@ internal sealed class MessageHandler<TActor, TMessage, TResult>(string name, int
         IRaftCodec codec, ReplicatedActor actor, ReadOnlyMemory<byte> message, ActorContext? context) =>
         Write(codec, await _handle((TActor)actor, Read(codec, message), context).ConfigureAwait(true));
 
-    private static ReadOnlyMemory<byte> Write(IRaftCodec codec, TResult result) =>
-        typeof(TResult) == typeof(NoResult) ? default : codec.Write(result);
+    private ReadOnlyMemory<byte> Write(IRaftCodec codec, TResult result)
+    {
+        if (typeof(TResult) == typeof(NoResult)) return default;
+
+        // The codec looks for a derived type only in members. Callers of Handle may rely on getting the base type.
+        if (Declared is not null && !typeof(TResult).IsValueType && result is not (null or IEnumerable)
+            && result.GetType() != typeof(TResult) && codec is StateCodec { Plain: JsonRaftCodec })
+            codec.Write(new Method(result));
+        return codec.Write(result);
+    }
 
     private TMessage Read(IRaftCodec codec, ReadOnlyMemory<byte> message) =>
         codec.Read<TMessage>(new ReadOnlySequence<byte>(message)) ?? throw new FormatException($"A {Name} is null.");
+
+    /// <summary>Errors call the value <c>Method.Result</c>.</summary>
+    private sealed record Method(TResult Result);
 }
 
 /// <summary>Stands for the result of a command that has none.</summary>

@@ -75,6 +75,23 @@ internal sealed class ProgramShapes(ActorCatalog catalog, StateCodec codec)
             : [$"{shape.Subject} has no handler in this build. If it was renamed, give it [StoredName(\"{stored.Type}\")]."];
     }
 
+    /// <summary>
+    /// Returns a sentence if a group has never stored a kind, but has stored the same state for a class that is gone; otherwise
+    /// null. Callers name only the interface, so they would not notice that the actors of a renamed class begin empty.
+    /// </summary>
+    public string? WhyItSeemsRenamed(ActorKind kind, ShapeHistory history)
+    {
+        if (!kind.MayBeRenamedUnnoticed || StatesOf(kind).Shapes.Any(own => history.Find(own.Id) is not null)) return null;
+        var states = history.All.Select(shape => shape.Stored).Where(stored => stored.Role == ShapeRole.State).ToArray();
+        if (states.Any(stored => stored.Kind == kind.Name)) return null;
+        var former = states.FirstOrDefault(stored =>
+            catalog.Find(stored.Kind) is null && StatesOf(kind).Shapes.Any(own => own.Stored.Text == stored.Text));
+        return former is null
+            ? null
+            : $"{former.Kind} has no class in this build, and {kind.Name} is new with the same state. If {kind.Name} was "
+                + $"{former.Kind}, give it [StoredName(\"{former.Kind}\")]; if not, [StoredName(\"{kind.Name}\")].";
+    }
+
     private StateCodec Codec => codec;
 
     private static string NoClass(NamedShape state) =>

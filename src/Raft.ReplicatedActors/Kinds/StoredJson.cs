@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.States;
+using Raft.ReplicatedActors.Typed;
 
 namespace Raft.ReplicatedActors.Kinds;
 
@@ -21,12 +22,18 @@ internal sealed class StoredJson(JsonContracts contracts)
         var check = new StoredJson(JsonContracts.Of(codec));
         foreach (var type in types)
         {
-            if (codec.Find(type) is null)
+            if (!IsGenerated(type) && codec.Find(type) is null)
                 throw new ActorDefinitionException(
                     $"The codec does not know {type.Name}: add [JsonSerializable(typeof({type.Name}))].");
             check.Require(type, type.Name);
         }
     }
+
+    /// <summary>
+    /// No JSON context can list the output of another source generator, so such messages are stored by reflection.
+    /// </summary>
+    private static bool IsGenerated(Type type) =>
+        type == typeof(ChangeSubscription) || type.DeclaringType?.IsAssignableTo(typeof(ActorProxy)) == true;
 
     /// <param name="type">The type.</param>
     /// <param name="member">The member that holds it, or its own name.</param>

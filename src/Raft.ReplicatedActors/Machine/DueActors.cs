@@ -42,7 +42,8 @@ internal sealed class DueActors
     private static long BytesOf(IReadOnlyList<Reminder>? reminders) =>
         reminders?.Sum(reminder => (long)(reminder.Dated?.CalculateSize() ?? 0)) ?? 0;
 
-    private static long? FirstOf(IReadOnlyList<Reminder>? reminders) => reminders?.Min(reminder => reminder.Dated?.Due);
+    private static long? FirstOf(IReadOnlyList<Reminder>? reminders) =>
+        reminders?.Min(reminder => reminder.Dated is { Subscriber.Length: 0 } dated ? dated.Due : (long?)null);
 }
 
 /// <summary>An actor that has work at a date.</summary>

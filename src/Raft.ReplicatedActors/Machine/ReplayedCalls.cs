@@ -53,6 +53,7 @@ internal sealed class ReplayedCalls(
             : Run(kind, key, exists ? record : null, keeps: true, actor =>
             {
                 var work = new ActorWork(catalog, call, context, record, store.Version);
+                actor.EnterReplayed(work.Context);
                 var result = handler.Handle(catalog.LegacyCodec, actor, call.Message.Memory, work.Context);
                 if (work.End(actor.Save(catalog.LegacyCodec)) is { } kept) store.Actors.Set(kind.Name, key, kept);
                 else store.Actors.Remove(kind.Name, key);

@@ -20,8 +20,9 @@ internal static class Entries
     /// <summary>Returns an effect; null if the bytes are none.</summary>
     public static ActorEffect? ParseEffect(ReadOnlyMemory<byte> bytes) => Parse(ActorEffect.Parser, bytes);
 
-    /// <summary>Returns the shape that came beside a command; null if none did.</summary>
-    public static StoredShape? ParseShape(ReadOnlyMemory<byte> bytes) => bytes.IsEmpty ? null : Parse(StoredShape.Parser, bytes);
+    /// <summary>Returns what came beside a command; null if nothing did.</summary>
+    public static CommandMetadata? ParseMetadata(ReadOnlyMemory<byte> bytes) =>
+        bytes.IsEmpty ? null : Parse(CommandMetadata.Parser, bytes);
 
     /// <summary>Sends a query to a group, and reads the answer.</summary>
     public static async Task<T> AskAsync<T>(

@@ -23,15 +23,15 @@ internal abstract record Migration(Type From, Type To)
 
 /// <inheritdoc/>
 internal sealed record Migration<TFrom, TTo>(Func<TFrom, TTo> Up, Func<TTo, TFrom>? Down) : Migration(typeof(TFrom), typeof(TTo))
-    where TFrom : class
-    where TTo : class
+    where TFrom : notnull
+    where TTo : notnull
 {
     public override bool HasWayBack => Down is not null;
 
     public override (object State, IEnumerable<string> Unknown) Read(StateCodec codec, ReadOnlyMemory<byte> earlier) =>
         (codec.ReadState<TFrom>(earlier, out var unknown), (unknown as UnknownMembers)?.Names ?? []);
 
-    public override object Forward(object earlier) => Up((TFrom)earlier)
+    public override object Forward(object earlier) => (object?)Up((TFrom)earlier)
         ?? throw new ActorDefinitionException($"The migration from {From.Name} to {To.Name} returned null.");
 
     public override ReadOnlyMemory<byte>? Back(StateCodec codec, ReadOnlyMemory<byte> later)

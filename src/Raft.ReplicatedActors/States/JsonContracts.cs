@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Raft.Actors.StateMachines;
+using Raft.ReplicatedActors.Typed;
 
 namespace Raft.ReplicatedActors.States;
 
@@ -72,6 +73,7 @@ internal sealed class JsonContracts
             // The policy changes keys as they are written, and nothing changes them back.
             DictionaryKeyPolicy = null,
         };
+        options.Converters.Add(ReferenceConverter.Instance);
         options.MakeReadOnly();
         return options;
     }

@@ -16,16 +16,24 @@ public sealed class SurfaceTests(SurfaceTests.Today today) : IClassFixture<Surfa
     {
         var facts = await today.Product.ReadAsync(surface);
 
-        AssertKept(surface, recorded => Records.Breaks(recorded, facts));
+        AssertKept(surface, recorded => Records.Breaks(Unmarked(recorded), Unmarked(facts)));
     }
 
     [Fact]
-    public void Each_member_of_a_release_is_shipped_so_that_the_build_requires_it() =>
-        AssertKept("api", recorded => Records.Breaks(recorded, [.. PackageFacts.Api(Today.Root, "PublicAPI.Shipped.txt")]));
+    public void Each_member_of_a_release_is_shipped_so_that_the_build_requires_it()
+    {
+        string[] shipped = [.. PackageFacts.Api(Today.Root, "PublicAPI.Shipped.txt")];
+
+        AssertKept("api", recorded => Records.Breaks(Unmarked(recorded), Unmarked(shipped)));
+    }
 
     [Fact]
     public void The_classes_in_the_hocon_files_of_each_release_resolve() =>
         AssertKept(Classes, recorded => recorded.Where(name => Type.GetType(name) is null).Select(name => $"lost: {name}"));
+
+    /// <summary>An actor's state may be a struct. It is still not nullable, but the files mark that only for classes.</summary>
+    private static string[] Unmarked(IEnumerable<string> facts) =>
+        [.. facts.Select(fact => fact.Replace("TState!", "TState", StringComparison.Ordinal))];
 
     private static void AssertKept(string surface, Func<string[], IEnumerable<string>> breaks)
     {

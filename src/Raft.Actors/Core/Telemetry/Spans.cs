@@ -26,6 +26,16 @@ internal static class Spans
         return Recorded(span);
     }
 
+    /// <summary>Begins a trace that links to a span; null if there is no such span, or the new one is not recorded.</summary>
+    public static Activity? StartLinked(string name, ActivityContext cause)
+    {
+        if (cause == default) return null;
+        (var ambient, Activity.Current) = (Activity.Current, null);
+        var span = Source.StartActivity(name, ActivityKind.Consumer, parentContext: default, links: [new ActivityLink(cause)]);
+        Activity.Current = ambient;
+        return Recorded(span);
+    }
+
     /// <summary>Ends a span.</summary>
     /// <param name="span">The span; may be null.</param>
     /// <param name="failure">What went wrong; null if nothing did.</param>

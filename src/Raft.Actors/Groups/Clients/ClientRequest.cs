@@ -43,7 +43,7 @@ internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> paylo
     public IdempotencyKey? Key { get; init; }
 
     /// <inheritdoc cref="Proposal.Metadata"/>
-    public ReadOnlyMemory<byte> Metadata { get; set; }
+    public Metadata Metadata { get; set; }
 
     /// <summary>The request's span; null if it is not traced.</summary>
     public TraceParent? Trace { get; private set; }
@@ -85,7 +85,7 @@ internal sealed class ClientRequest(RequestKind kind, ReadOnlyMemory<byte> paylo
 
     public int EncodedBytes => Payload.Length + ClientSettings.RequestOverhead + (Origin()?.EncodedBytes ?? 0)
         + (Trace is null ? 0 : TraceParent.EncodedBytes) + (WasSent ? AgeBytes : 0)
-        + (Metadata.IsEmpty ? 0 : Metadata.Length + LengthBytes);
+        + (Metadata.Bytes.IsEmpty ? 0 : Metadata.Bytes.Length + LengthBytes);
 
     /// <summary>Whether a node may have accepted an attempt, or may accept it later.</summary>
     public bool MayBeDone => _open > 0;

@@ -82,7 +82,7 @@ public sealed class RaftClient : IRaftClient, IMetadataClient
 
     /// <inheritdoc/>
     Task<Applied<ReadOnlyMemory<byte>>> IMetadataClient.ProposeAsync(
-        ReadOnlyMemory<byte> command, IdempotencyKey key, ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken) =>
+        ReadOnlyMemory<byte> command, IdempotencyKey key, Metadata metadata, CancellationToken cancellationToken) =>
         SubmitAsync(new(RequestKind.Command, command) { Key = key, Metadata = metadata }, AppliedOf, cancellationToken);
 
     /// <inheritdoc/>

@@ -97,7 +97,18 @@ internal sealed partial class RaftClientActor : UntypedActor, IWithTimers
             return;
         }
 
-        if (!request.Metadata.IsEmpty && request.EncodedBytes > _settings.MaxBatchBytes) request.Metadata = default;
+        if (!request.Metadata.Bytes.IsEmpty && request.EncodedBytes > _settings.MaxBatchBytes)
+        {
+            if (request.Metadata.IsRequired)
+            {
+                request.Fail(new RequestRefusedException(
+                    $"With its context, the request has {request.EncodedBytes} bytes; the limit is {_settings.MaxBatchBytes}."));
+                return;
+            }
+
+            request.Metadata = default;
+        }
+
         if (UnderWay >= _settings.MaxPendingRequests)
         {
             request.Fail(new OverloadedException(

@@ -220,8 +220,8 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
         ProposeAsync(command, cancellationToken);
 
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
-        ReadOnlyMemory<byte> command, IdempotencyKey key, ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken) =>
-        Propose(LastKeyed = command, metadata);
+        ReadOnlyMemory<byte> command, IdempotencyKey key, Metadata metadata, CancellationToken cancellationToken) =>
+        Propose(LastKeyed = command, metadata.Bytes);
 
     public Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(
         ReadOnlyMemory<byte> query, ReadConsistency consistency, CancellationToken cancellationToken) =>

@@ -1,0 +1,32 @@
+using Microsoft.CodeAnalysis;
+
+namespace Raft.Analyzers.Generators;
+
+/// <summary>What is wrong with an actor's interface or its use.</summary>
+internal static class InterfaceRules
+{
+    public static readonly DiagnosticDescriptor Interface =
+        New("RAFT012", "An interface can't be that of an actor", DiagnosticSeverity.Error);
+
+    public static readonly DiagnosticDescriptor Method =
+        New("RAFT013", "A member can't be called on an actor", DiagnosticSeverity.Error);
+
+    public static readonly DiagnosticDescriptor Name =
+        New("RAFT014", "A method or a parameter has no stored name of its own", DiagnosticSeverity.Error);
+
+    public static readonly DiagnosticDescriptor Attribute =
+        New("RAFT015", "An attribute has no effect where it stands", DiagnosticSeverity.Error);
+
+    public static readonly DiagnosticDescriptor Change =
+        New("RAFT016", "A read-only method changes the state", DiagnosticSeverity.Warning);
+
+    public static readonly DiagnosticDescriptor Unhandled =
+        New("RAFT017", "An actor does not handle a message", DiagnosticSeverity.Warning);
+
+    public static readonly DiagnosticDescriptor Unrepeatable =
+        New("RAFT018", "A method that awaits a command uses a random value", DiagnosticSeverity.Warning);
+
+    private static DiagnosticDescriptor New(string id, string title, DiagnosticSeverity severity) =>
+        new(id, title, "{0}", "Usage", severity, isEnabledByDefault: true,
+            helpLinkUri: "docs/actors/interfaces.md#diagnostics");
+}

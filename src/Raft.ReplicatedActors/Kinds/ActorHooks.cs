@@ -1,0 +1,28 @@
+using System.Reflection;
+using Raft.ReplicatedActors.Typed;
+
+namespace Raft.ReplicatedActors.Kinds;
+
+/// <summary>Which hooks a class of actors overrides, and which of its methods never wait.</summary>
+/// <param name="actor">The class; or an interface, which has neither.</param>
+internal sealed class ActorHooks(Type actor)
+{
+    private const string Activate = "OnActivateAsync";
+
+    private readonly IReadOnlyList<string> _synchronous = actor.Assembly.GetCustomAttributes<ActorClassAttribute>()
+        .FirstOrDefault(one => one.Actor == (actor.IsGenericType ? actor.GetGenericTypeDefinition() : actor))?.Synchronous ?? [];
+
+    public bool HasActivation { get; } = Overrides(actor, Activate, typeof(CancellationToken));
+
+    public bool HasDeactivation { get; } = Overrides(actor, "OnDeactivateAsync");
+
+    public bool MayWaitInActivation => HasActivation && !NeverWaits(Activate);
+
+    /// <summary>Whether the source generator has seen that the task of a method has always ended when it returns.</summary>
+    public bool NeverWaits(string method) => _synchronous.Contains(method);
+
+    /// <summary>A class from before the hooks may have a method of its own with such a name.</summary>
+    private static bool Overrides(Type actor, string hook, params Type[] parameters) =>
+        actor.GetMethod(hook, BindingFlags.Instance | BindingFlags.NonPublic, parameters) is { } method
+        && method.DeclaringType != typeof(ReplicatedActor) && method.GetBaseDefinition().DeclaringType == typeof(ReplicatedActor);
+}

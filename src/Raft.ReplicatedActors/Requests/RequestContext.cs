@@ -1,0 +1,77 @@
+using System.Collections.Immutable;
+using System.Security.Claims;
+using Google.Protobuf;
+
+namespace Raft.ReplicatedActors.Requests;
+
+/// <summary>
+/// Values that travel with the calls of actors without being arguments, such as a tenant, and the user on whose behalf they are
+/// made. Filters and handlers see those of their caller, and pass them on to their own calls, messages, reminders and timers.
+/// Nothing travels back.
+/// </summary>
+/// <remarks>
+/// Like an <see cref="AsyncLocal{T}"/>, a change lasts until the asynchronous method that has made it ends. The context is stored
+/// with durable messages and reminders, so keep secrets out of it. Any process that may call actors can claim any user.
+/// </remarks>
+/// <example>
+/// <code>
+/// RequestContext.Set("tenant", "north");
+/// await actors.Get&lt;ICart&gt;("ann").Add("apples");
+/// </code>
+/// </example>
+public static class RequestContext
+{
+    /// <summary>The size of all keys and values and of the user, as they are sent: 4,096 bytes.</summary>
+    public const int MaxBytes = 4096;
+
+    private static readonly AsyncLocal<RequestValues?> Flowing = new();
+
+    /// <summary>All values, by their keys, which are case-sensitive.</summary>
+    public static IReadOnlyDictionary<string, string> Values => Own.Values;
+
+    /// <summary>
+    /// The authenticated user; null if there is none. Only the name, the identifier and the roles travel. In a web service with
+    /// <c>UseRaft</c>, it begins as the user of the HTTP request.
+    /// </summary>
+    /// <exception cref="ArgumentException">The context would exceed <see cref="MaxBytes"/>.</exception>
+    public static ClaimsPrincipal? User
+    {
+        get => Own.User;
+        set => Flowing.Value = Own.WithUser(value);
+    }
+
+    private static RequestValues Own => Flowing.Value ?? RequestValues.Empty;
+
+    /// <summary>Returns a value; null if there is none.</summary>
+    /// <param name="key">Its key.</param>
+    public static string? Get(string key) => Own.Values.GetValueOrDefault(key);
+
+    /// <summary>Sets or removes a value.</summary>
+    /// <param name="key">Its key.</param>
+    /// <param name="value">The value; null to remove it.</param>
+    /// <exception cref="ArgumentException">The key is empty, or the context would exceed <see cref="MaxBytes"/>.</exception>
+    public static void Set(string key, string? value)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(key);
+        ImmutableSortedDictionary<string, string> values = Own.Values;
+        Flowing.Value = Own.WithValues(value is null ? values.Remove(key) : values.SetItem(key, value));
+    }
+
+    /// <summary>Removes all values and the user, for example before a reminder that is not on the caller's behalf.</summary>
+    public static void Clear() => Flowing.Value = null;
+
+    /// <summary>Returns the context as a message carries it; empty if it has nothing.</summary>
+    /// <exception cref="ArgumentException">With a user that was found late, it is too large.</exception>
+    internal static ByteString Capture() => Flowing.Value?.ToBytes() ?? ByteString.Empty;
+
+    /// <summary>Replaces the context, and returns the one before.</summary>
+    internal static RequestValues? Exchange(RequestValues? values)
+    {
+        var former = Flowing.Value;
+        if (former != values) Flowing.Value = values;
+        return former;
+    }
+
+    /// <summary>The user is looked up at each call, because a web request is authenticated only after it has begun.</summary>
+    internal static void FindUserWith(Func<ClaimsPrincipal?> find) => Flowing.Value = Own.WithLateUser(find);
+}

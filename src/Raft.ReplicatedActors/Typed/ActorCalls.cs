@@ -1,0 +1,105 @@
+namespace Raft.ReplicatedActors.Typed;
+
+/// <summary>
+/// Lets a handler have a method called later. Each function calls one method that is not read-only, as in
+/// <c>cart =&gt; cart.Expire()</c>. The function runs at once, and only the method's name and the arguments are stored.
+/// </summary>
+public static class ActorCalls
+{
+    /// <summary>Calls a method of this actor after some time, like <see cref="ActorContext.Remind"/>.</summary>
+    /// <typeparam name="TActor">An interface of this actor.</typeparam>
+    /// <param name="context">The handler's context.</param>
+    /// <param name="reminder">The reminder's name.</param>
+    /// <param name="delay">How long to wait.</param>
+    /// <param name="call">Calls the method.</param>
+    public static void Remind<TActor>(this ActorContext context, string reminder, TimeSpan delay, Action<TActor> call)
+        where TActor : IActor => context.Remind(reminder, delay, CommandOf(call));
+
+    /// <summary>Calls a method of this actor at a date, like <see cref="ActorContext.RemindAt"/>.</summary>
+    /// <typeparam name="TActor">An interface of this actor.</typeparam>
+    /// <param name="context">The handler's context.</param>
+    /// <param name="reminder">The reminder's name.</param>
+    /// <param name="date">When it is due.</param>
+    /// <param name="call">Calls the method.</param>
+    public static void RemindAt<TActor>(this ActorContext context, string reminder, DateTimeOffset date, Action<TActor> call)
+        where TActor : IActor => context.RemindAt(reminder, date, CommandOf(call));
+
+    /// <summary>Calls a method of this actor after each period, like <see cref="ActorContext.RemindEvery"/>.</summary>
+    /// <typeparam name="TActor">An interface of this actor.</typeparam>
+    /// <param name="context">The handler's context.</param>
+    /// <param name="reminder">The reminder's name.</param>
+    /// <param name="period">The time between its dates.</param>
+    /// <param name="call">Calls the method.</param>
+    public static void RemindEvery<TActor>(this ActorContext context, string reminder, TimeSpan period, Action<TActor> call)
+        where TActor : IActor => context.RemindEvery(reminder, period, CommandOf(call));
+
+    /// <summary>Calls a method of this actor again and again, like <see cref="ActorContext.StartTimer"/>.</summary>
+    /// <typeparam name="TActor">An interface of this actor.</typeparam>
+    /// <param name="context">The handler's context.</param>
+    /// <param name="timer">The timer's name.</param>
+    /// <param name="period">The pause before each tick.</param>
+    /// <param name="call">Calls the method.</param>
+    public static void StartTimer<TActor>(this ActorContext context, string timer, TimeSpan period, Action<TActor> call)
+        where TActor : IActor => context.StartTimer(timer, period, CommandOf(call));
+
+    /// <summary>Calls any method of another actor by a durable message, like <see cref="ActorContext.Tell"/>.</summary>
+    /// <typeparam name="TActor">The interface of the other actor.</typeparam>
+    /// <param name="context">The handler's context.</param>
+    /// <param name="to">A reference to the other actor.</param>
+    /// <param name="call">Calls the method. Its result is dropped.</param>
+    /// <param name="ifRefused">What this actor gets if the other one refuses, from <see cref="CommandOf"/>.</param>
+    public static void Tell<TActor>(this ActorContext context, TActor to, Action<TActor> call, ICommand? ifRefused = null)
+        where TActor : IActor
+    {
+        var receiver = ActorReferences.ProxyOf(to);
+        context.Add(new TellActor(receiver.Interface.Type, receiver.Name, CommandOf(call), ifRefused));
+    }
+
+    /// <summary>Returns a call as a command: for <c>ifRefused</c>, a simulation, or a test of a handler's actions.</summary>
+    /// <typeparam name="TActor">The interface of the actor.</typeparam>
+    /// <param name="call">Calls the method.</param>
+    /// <exception cref="ActorDefinitionException">The function calls no method, several, or a read-only one.</exception>
+    public static ICommand CommandOf<TActor>(Action<TActor> call)
+        where TActor : IActor => MessageOf(call) as ICommand
+        ?? throw new ActorDefinitionException("A [ReadOnly] method changes nothing, so it can't be called later.");
+
+    /// <summary>
+    /// Subscribes this actor, which implements <see cref="IActorSubscriber{TEvent}"/>, to another one. It gets each such event
+    /// that the other one publishes from then on, through any restart, until it unsubscribes or the publisher is deleted.
+    /// Subscribing again changes nothing.
+    /// </summary>
+    /// <remarks>This is an awaited command: it stays in effect if the handler throws afterwards.</remarks>
+    /// <typeparam name="TEvent">The class of the events.</typeparam>
+    /// <param name="context">The handler's context.</param>
+    /// <param name="publisher">A reference to the other actor, which need not exist yet.</param>
+    /// <exception cref="ActorDefinitionException">This actor does not implement the interface.</exception>
+    public static Task SubscribeAsync<TEvent>(this ActorContext context, IActor publisher) =>
+        ChangeAsync<TEvent>(context, publisher, isOn: true);
+
+    /// <summary>
+    /// Ends a subscription. Events that were published before still arrive. It is not an error if there is none.
+    /// </summary>
+    /// <inheritdoc cref="SubscribeAsync" path="/*[not(self::summary or self::exception)]"/>
+    public static Task UnsubscribeAsync<TEvent>(this ActorContext context, IActor publisher) =>
+        ChangeAsync<TEvent>(context, publisher, isOn: false);
+
+    internal static object MessageOf<TActor>(Action<TActor> call) => ActorInterface.Of(typeof(TActor)).Refer().MessageOf(call);
+
+    private static Task ChangeAsync<TEvent>(ActorContext context, IActor publisher, bool isOn)
+    {
+        var proxy = ActorReferences.ProxyOf(publisher);
+        var change = new ChangeSubscription(StoredName.Of(typeof(TEvent)).Full, isOn);
+        if (isOn && context.Scope?.ActorClass is { } own && !own.IsAssignableTo(typeof(IActorSubscriber<TEvent>)))
+            throw new ActorDefinitionException(
+                $"{own.Name} must implement IActorSubscriber<{typeof(TEvent).Name}> to subscribe.");
+        return proxy.With(new CallOptions { Context = context }).SendAsync(change, CancellationToken.None);
+    }
+}
+
+/// <summary>
+/// The command by which an actor subscribes to another one. In a program with subscribers, all kinds handle it.
+/// </summary>
+/// <param name="Event">The full name of the events' type.</param>
+/// <param name="IsOn">False to unsubscribe.</param>
+[StoredName("$Subscribe")]
+internal sealed record ChangeSubscription(string Event, bool IsOn) : ICommand;

@@ -1,0 +1,155 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.Diagnostics;
+using Raft.Analyzers.Generators;
+using Xunit;
+
+namespace Raft.Analyzers.Tests;
+
+public sealed class ActorGeneratorTests
+{
+    private const string Usings = """
+        #nullable enable
+        using System;
+        using System.Collections.Generic;
+        using System.Threading;
+        using System.Threading.Tasks;
+        using Raft.ReplicatedActors;
+        using Raft.ReplicatedActors.Typed;
+
+        """;
+
+    private const string Cart =
+        "interface ICart : IActor { [ReadOnly] Task<int> Sum(); Task Add(); } class Cart : ReplicatedActor<List<int>>, ICart";
+
+    private static readonly ImmutableArray<MetadataReference> References =
+    [
+        .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
+            .Select(file => MetadataReference.CreateFromFile(file)),
+    ];
+
+    [Theory]
+    [InlineData(
+        "interface I : IActor { int Add(); }",
+        "RAFT013: I.Add must return a task, because the actor may be in another process; return Task<int>")]
+    [InlineData("interface I : IActor { int Count { get; } }", "RAFT013: I.Count can't be sent to an actor; make it a method")]
+    [InlineData("interface I : IActor { Task Put<T>(T one); }", "RAFT013: I.Put can't be generic")]
+    [InlineData("interface I : IActor { Task Take(out int one); }", "RAFT013: I.Take can't pass one by reference")]
+    [InlineData("interface I : IActor { Task Run(Action work); }", "RAFT013: I.Run can't send work, whose type is Action")]
+    [InlineData("interface I : IActor { [OneWay] Task<int> Add(); }", "RAFT013: I.Add is [OneWay], so nobody gets its result")]
+    [InlineData("interface I : IActor { [ReadOnly] Task Look(); }", "RAFT013: I.Look is [ReadOnly] and has no result")]
+    [InlineData(
+        "interface I : IActor { Task Add(); Task Add(int by); }", "RAFT014: I has two methods that the log would know as Add")]
+    [InlineData(
+        "interface I : IActor { Task Add(int by, int By); }", "RAFT014: I.Add has two parameters that the log would know as By")]
+    [InlineData("interface I : IActor { [StoredName(\"a b\")] Task Add(); }", "RAFT014: I.Add needs an identifier")]
+    [InlineData("interface I : IActor<int> { }", "RAFT012: I can't have a key of the type int; use string, Guid or long")]
+    [InlineData("interface I : IActor, IDisposable { }", "RAFT012: I inherits members of IDisposable")]
+    [InlineData("class Outer { private interface I : IActor { } }", "RAFT012: I must be public or internal")]
+    [InlineData(
+        "interface IA : IActor { Task Go(); } interface IB : IActor { Task Go(); } "
+        + "class C : ReplicatedActor<int>, IA, IB { public async Task Go() { } }",
+        "RAFT014: C has two methods that the log would know as Go")]
+    [InlineData(
+        $"{Cart} {{ public async Task<int> Sum() => 0; [OneWay] public async Task Add() {{ }} }}",
+        "RAFT015: [OneWay] has no effect on Cart.Add")]
+    [InlineData(
+        $"{Cart} {{ public async Task<int> Sum() {{ State.Add(1); return 0; }} public async Task Add() {{ }} }}",
+        "RAFT016: Cart.Sum is [ReadOnly]")]
+    [InlineData(
+        "record A : ICommand; record B : ICommand; "
+        + "class C : ReplicatedActor<int> { public void Handle(A a) => Context.Tell<C>(\"c\", new B()); }",
+        "RAFT017: C does not handle B")]
+    [InlineData(
+        "record B : IQuery<int>; "
+        + "class C : ReplicatedActor<int> { Task Go(IActorClient actors) => actors.Get<C>(\"c\").AskAsync(new B()); }",
+        "RAFT017: C does not handle B")]
+    [InlineData(
+        $"{Cart} {{ public async Task<int> Sum() => 0; "
+        + "public async Task Add() => await Context.Get<ICart>(Guid.NewGuid().ToString()).Add(); }",
+        "RAFT018: Guid.NewGuid differs if Cart.Add runs again on a new leader")]
+    public async Task A_mistake_gets_one_diagnostic_that_says_what_to_do(string source, string expected) =>
+        Assert.StartsWith(expected, Assert.Single(await ProblemsAsync(Generate(source))), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData(
+        "interface I : IActor { Task<string?> Go(string? @class, int equals = 1, params int[] goCall); "
+        + "ValueTask Command(CancellationToken c); }")]
+    [InlineData(
+        "interface I : IActor { Task Go(DayOfWeek? day = DayOfWeek.Friday, decimal sum = -1.5m, float rate = 0.1f, "
+        + "double most = double.NaN, string? text = \"a\\n\", char c = 'c', Guid id = default, ulong n = ulong.MaxValue); }")]
+    [InlineData(
+        "namespace A.@event { public class Outer { public interface I : IActor<Guid> { Task Go((int A, string B) pair); } } }")]
+    [InlineData(
+        "interface I<T, U> : IActor where T : class, new() where U : struct { Task<T?> Go(U? one); } "
+        + "interface J : I<object, int> { }")]
+    [InlineData(
+        "interface I : IActor { Task Add(); [StoredName(\"AddBy\")] Task Add(int by); Task Twice() => Add(2); "
+        + "static int Max => 1; }")]
+    [InlineData(
+        "partial interface I : IActor { Task A(); } partial interface I : IActor { Task B(); } "
+        + "namespace N { interface i : IActor { } }")]
+    [InlineData("interface I : IActorSubscriber<int>, IActorSubscriber<string> { }")]
+    [InlineData($"{Cart} {{ [ReadOnly] public async Task<int> Sum() => State.Count; public async Task Add() => State.Add(1); }}")]
+    [InlineData(
+        $"record A : ICommand; {Cart} {{ public void Handle(A a) {{ }} public async Task<int> Sum() => 0; "
+        + $"public Task Add() => Context.Actors.Get<Cart>(\"c\").TellAsync(new A()); }}")]
+    [InlineData("class C : ReplicatedActor<int> { int Context => 1; public int Go() => Context; }")]
+    public async Task Ordinary_code_compiles_without_a_warning(string source) =>
+        Assert.Empty(await ProblemsAsync(Generate(source)));
+
+    [Theory]
+    [InlineData("async Task<int> Go() => 1;", true)]
+    [InlineData("async Task<int> Go() { Func<Task> later = async () => await Task.Yield(); return 1; }", true)]
+    [InlineData("Task<int> Go() { if (State > 0) return Task.FromResult(1); throw new Exception(); }", true)]
+    [InlineData("async Task<int> Go() => await Task.FromResult(1);", false)]
+    [InlineData("async Task<int> Go() { await using var all = new System.IO.MemoryStream(); return 1; }", false)]
+    [InlineData("Task<int> Go() => State > 0 ? Task.FromResult(1) : Task.Run(() => 2);", false)]
+    public void A_method_counts_as_synchronous_only_if_its_source_proves_it(string method, bool isSynchronous) => Assert.Equal(
+        isSynchronous,
+        Generate($"interface I : IActor {{ Task<int> Go(); }} class C : ReplicatedActor<int>, I {{ public {method} }}")
+            .SyntaxTrees.Any(
+                tree => tree.ToString().Contains("ActorClass(typeof(global::C), \"Go\")", StringComparison.Ordinal)));
+
+    [Fact]
+    public void An_override_that_waits_counts_instead_of_its_base() => Assert.Contains(
+        Generate("""
+            interface I : IActor { Task Go(); }
+            abstract class B : ReplicatedActor<int>, I { public virtual async Task Go() { } }
+            class C : B { public override Task Go() => Task.Delay(1); }
+            """).SyntaxTrees,
+        tree => tree.ToString().Contains("ActorClass(typeof(global::C))", StringComparison.Ordinal));
+
+    [Fact]
+    public void An_application_names_the_assemblies_with_actors_that_it_never_mentions()
+    {
+        using var library = new MemoryStream();
+        Assert.True(Generate("class C : ReplicatedActor<int> { }", "Shop.Actors").Emit(library).Success);
+
+        var application = Generate("", "Shop", MetadataReference.CreateFromImage(library.ToArray()));
+
+        Assert.Contains(application.SyntaxTrees, tree =>
+            tree.ToString().Contains("ActorAssembly(\"Shop.Actors\")", StringComparison.Ordinal));
+    }
+
+    private static Compilation Generate(string source, string name = "shop", params MetadataReference[] more)
+    {
+        var compilation = CSharpCompilation.Create(
+            name, [CSharpSyntaxTree.ParseText(Usings + source)], [.. References, .. more],
+            new(OutputKind.DynamicallyLinkedLibrary));
+        CSharpGeneratorDriver.Create(new ActorGenerator())
+            .RunGeneratorsAndUpdateCompilation(compilation, out var whole, out var failures);
+        Assert.Empty(failures);
+        return whole;
+    }
+
+    private static async Task<IEnumerable<string>> ProblemsAsync(Compilation compilation) =>
+        (await compilation.WithAnalyzers(
+            ImmutableArray.Create<DiagnosticAnalyzer>(new ActorInterfaceAnalyzer(), new HandlerSuppressor()))
+            .GetAllDiagnosticsAsync())
+        .Where(one =>
+            one is { Severity: >= DiagnosticSeverity.Warning, IsSuppressed: false, Id: not ("CS8981" or "CS1701" or "CS1702") })
+        .Select(one => $"{one.Id}: {one.GetMessage(CultureInfo.InvariantCulture)}");
+}
