@@ -2,6 +2,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Raft.ReplicatedActors.Hosting;
 using Raft.Simulation.Faults;
 using Raft.Simulation.Handlers;
+using Raft.Simulation.Scenarios;
+using Raft.Simulation.Testing;
 using Raft.Simulation.Workloads;
 
 namespace Raft.Simulation;
@@ -16,6 +18,7 @@ public sealed class ActorSimulation
     private Func<ActorStates, string?> _atTheEnd = _ => null;
     private Action<IServiceCollection> _services = _ => { };
     private SimulationOptions _options;
+    private SeedRange? _failovers;
 
     internal ActorSimulation(ReplicatedActorsOptions actors, Func<ActorProgram, ActorWorkload> workload)
     {
@@ -72,6 +75,46 @@ public sealed class ActorSimulation
     {
         _options = change(_options);
         return this;
+    }
+
+    /// <summary>
+    /// Makes <see cref="Test"/> run again for each seed, on three nodes whose leaders are killed in the middle of its calls. All
+    /// calls still succeed, but take longer, and handlers run again. Timers and <c>[NotStored]</c> fields end with their leader,
+    /// and a reminder with a delay comes later by the length of each outage.
+    /// </summary>
+    /// <param name="seeds">The seeds.</param>
+    public ActorSimulation WithFailovers(SeedRange seeds)
+    {
+        _failovers = seeds;
+        return this;
+    }
+
+    /// <summary>
+    /// Runs a test on a simulated node, in virtual time and on the calling thread. Messages and states are serialized and stored
+    /// as in a service. It throws what the test throws.
+    /// </summary>
+    /// <example>
+    /// <code>
+    /// Simulate.Actors(actors =&gt; actors.Add&lt;Cart&gt;()).Test(async test =&gt;
+    /// {
+    ///     var cart = test.Actors.Get&lt;ICart&gt;("ann");
+    ///     await cart.Add("apples");
+    ///     await test.AdvanceAsync(TimeSpan.FromDays(1));
+    ///     Assert.Empty(await cart.Items());
+    /// });
+    /// </code>
+    /// </example>
+    /// <param name="test">The test.</param>
+    /// <exception cref="ScenarioException">
+    /// It has failed only under failovers, or after an exception of a handler; or a check of the simulation has failed.
+    /// </exception>
+    public void Test(Func<ActorTest, Task> test)
+    {
+        ArgumentNullException.ThrowIfNull(test);
+        var program = new ActorProgram(_catalogs, _services, Next: null!, _always, _atTheEnd);
+        TestRunner.Run(program, test, seed: null, groups: 1);
+        for (var seed = _failovers?.First ?? 1; seed <= _failovers?.Last; seed++)
+            TestRunner.Run(program, test, seed, _options.Groups);
     }
 
     /// <summary>Runs the seeds, on all cores.</summary>

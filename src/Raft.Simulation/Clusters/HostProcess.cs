@@ -36,7 +36,7 @@ internal sealed class HostProcess(SimulatedHost host, SimulatedWorld world)
 
     /// <summary>Returns the client by which that code reaches a group. Its actor starts with the first request.</summary>
     public ProcessClient ClientOf(SimulatedGroup group) => new(
-        () => (_clients.GetValueOrDefault(group) ?? (_clients[group] = new NodeClient(group, this))).Client, Tasks);
+        () => (_clients.GetValueOrDefault(group) ?? (_clients[group] = new NodeClient(group, this))).Client, Tasks.WhenAsync);
 
     /// <summary>The process has made a step.</summary>
     public void Observe()

@@ -5,7 +5,7 @@ using Raft.Actors.Protocol;
 namespace Raft.Simulation.Clusters;
 
 /// <summary>Uses the real actor in place of <see cref="RaftClient"/>, whose tasks continue in the thread pool.</summary>
-internal sealed class ProcessClient(Func<IActorRef> actor, ProcessTasks tasks) : IRaftClient, IMetadataClient
+internal sealed class ProcessClient(Func<IActorRef> actor, Func<Func<bool>, Task> when) : IRaftClient, IMetadataClient
 {
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
         ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default) =>
@@ -16,7 +16,7 @@ internal sealed class ProcessClient(Func<IActorRef> actor, ProcessTasks tasks) :
         ProposeAsync(command, key, metadata: default, cancellationToken);
 
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(
-        ReadOnlyMemory<byte> command, IdempotencyKey key, ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken) =>
+        ReadOnlyMemory<byte> command, IdempotencyKey key, Metadata metadata, CancellationToken cancellationToken) =>
         ProposeAsync(new ClientRequest(RequestKind.Command, command) { Key = key, Metadata = metadata }, cancellationToken);
 
     public async Task<Answered<ReadOnlyMemory<byte>>> QueryAsync(
@@ -45,7 +45,7 @@ internal sealed class ProcessClient(Func<IActorRef> actor, ProcessTasks tasks) :
     private async Task<ClientReply> SubmitAsync(ClientRequest request, CancellationToken cancellationToken)
     {
         actor().Tell(request, ActorRefs.NoSender);
-        await tasks.WhenAsync(() => request.IsDone || cancellationToken.IsCancellationRequested).ConfigureAwait(false);
+        await when(() => request.IsDone || cancellationToken.IsCancellationRequested).ConfigureAwait(false);
         if (!request.IsDone) throw new OperationCanceledException(cancellationToken);
         return await request.Reply.ConfigureAwait(false);
     }

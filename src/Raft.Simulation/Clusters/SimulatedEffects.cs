@@ -59,7 +59,7 @@ internal sealed class SimulatedEffects : ClientMachine
             operation.Outcome = request.Reply.IsCompletedSuccessfully ? OperationOutcome.Done : OperationOutcome.Unknown;
             (operation.Returned, operation.ReturnedAt) = (Group.Loop.Steps, Group.Loop.Now);
             Group.Observer.OnReturned(operation);
-            if (request.Reply.IsCompletedSuccessfully && !_random.Chance(FailureAfter)) source.End(effect, delivered);
+            if (request.Reply.IsCompletedSuccessfully && !Happens(FailureAfter)) source.End(effect, delivered);
             else delivered.SetException(new IOException("The delivery failed."));
         }
     }
@@ -67,9 +67,9 @@ internal sealed class SimulatedEffects : ClientMachine
     private Task DeliverAsync(SimulatedNode node, Effect effect)
     {
         Group.Observer.OnEffectDelivered(node.View, effect);
-        if (_random.Chance(FailureBefore)) return Task.FromException(new IOException("The delivery failed."));
+        if (Happens(FailureBefore)) return Task.FromException(new IOException("The delivery failed."));
         var delivered = new TaskCompletionSource();
-        if (_tried.Add(effect.Id) && _random.Chance(Hanging)) return delivered.Task;
+        if (_tried.Add(effect.Id) && Happens(Hanging)) return delivered.Task;
         if ((Group.Workload as IDecidingWorkload)?.DeliverAsync(node, effect) is { } sent) return EndAsync(sent, effect);
         if (Group.Workload.RequestOf(effect) is not { } request) End(effect, delivered);
         else Group.World.Groups[request.Group ?? Group.Number].Effects!.Send(this, effect, request, delivered);
@@ -88,9 +88,11 @@ internal sealed class SimulatedEffects : ClientMachine
     private async Task EndAsync(Task sent, Effect effect)
     {
         await sent.ConfigureAwait(false);
-        if (_random.Chance(FailureAfter)) throw new IOException("The delivery failed.");
+        if (Happens(FailureAfter)) throw new IOException("The delivery failed.");
         _awaited.Remove(effect.Id);
     }
+
+    private bool Happens(double chance) => !Group.World.Options.DeliversAtOnce && _random.Chance(chance);
 
     private void End(Effect effect, TaskCompletionSource delivered)
     {

@@ -22,6 +22,7 @@ namespace Raft.Simulation.Clusters;
 /// <param name="HasClone">Whether members' machines are cloned in this run.</param>
 /// <param name="SignsLog">Whether the nodes sign their logs.</param>
 /// <param name="PlacesGroups">Whether a planner decides where these groups have nodes.</param>
+/// <param name="DeliversAtOnce">Whether no delivery of an effect fails or hangs.</param>
 internal sealed record WorldOptions(
     IReadOnlyList<IReadOnlyList<RaftSettings>> Settings,
     int Clients,
@@ -38,4 +39,5 @@ internal sealed record WorldOptions(
     bool HasOldJournals = false,
     bool HasClone = false,
     bool SignsLog = false,
-    bool PlacesGroups = false);
+    bool PlacesGroups = false,
+    bool DeliversAtOnce = false);

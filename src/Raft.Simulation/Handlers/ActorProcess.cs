@@ -19,7 +19,6 @@ internal sealed class ActorProcess : IActorCalls, IDisposable
     private readonly HostProcess _process;
     private readonly ActorCatalog _catalog;
     private readonly SimulatedRunner _runner;
-    private readonly IServiceProvider _services;
     private readonly ActorFilters _filters;
     private CallMeter? _meter;
 
@@ -28,13 +27,15 @@ internal sealed class ActorProcess : IActorCalls, IDisposable
     {
         (_world, _process, _catalog, Count) = (world, process, catalog, new GroupCount(catalog.Groups));
         _runner = new SimulatedRunner(process, world.Random($"handlers of process {process.Number}"), waits);
-        _services = ServicesOf(services => add(services
+        Services = ServicesOf(services => add(services
             .AddSingleton<TimeProvider>(new VirtualTime(_runner, world.System.Scheduler))
             .AddSingleton<IActorClient>(_ => Client)));
-        _filters = new ActorFilters(_services.GetServices<IActorFilter>);
+        _filters = new ActorFilters(Services.GetServices<IActorFilter>);
     }
 
     public GroupCount Count { get; }
+
+    public IServiceProvider Services { get; }
 
     public ActorClient Client => field ??= NewClient();
 
@@ -60,7 +61,7 @@ internal sealed class ActorProcess : IActorCalls, IDisposable
     {
         Runner = _runner,
         Calls = () => this,
-        Services = _services,
+        Services = Services,
         Filters = _filters,
         NotesAttempts = true,
         Report = report => Run(() => _ = Client.ReportAsync(host.Group!.Value, report)),

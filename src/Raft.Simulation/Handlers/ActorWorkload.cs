@@ -46,6 +46,9 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
 
     protected ActorCatalog Catalog { get; private set; } = program.Catalogs.For(groups: 1);
 
+    /// <summary>The option of the next state machine.</summary>
+    protected virtual int MaxActiveActors => MaxActive[_machines.Count % MaxActive.Length];
+
     /// <inheritdoc/>
     public virtual void Begin(SimulatedGroup group)
     {
@@ -180,7 +183,7 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
         or ActorFailedException or TimeoutException { StackTrace: null };
 
     private ActorStateMachine NewMachine(ActorCatalog catalog, ActorHost host, Action<int> onGroups) => new(
-        catalog, MaxActive[_machines.Count % MaxActive.Length], new RecentCommands(max: 0, () => TimeSpan.Zero), OnFailure, host)
+        catalog, MaxActiveActors, new RecentCommands(max: 0, () => TimeSpan.Zero), OnFailure, host)
     {
         OnGroups = onGroups,
     };

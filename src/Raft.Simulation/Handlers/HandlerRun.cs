@@ -15,7 +15,7 @@ internal sealed class HandlerRun(SimulatedRunner runner, HandlerJob job) : Synch
     /// <summary>The run to which the calling code belongs; null if there is none.</summary>
     public static HandlerRun? Running => Flowing.Value;
 
-    public string Name => $"{job.Call.Kind}.Handle({job.Call.Type})";
+    public string Name => $"{job.Call.Kind}.{job.Handler.Signature}";
 
     /// <summary>The calls within a transaction are not seen here.</summary>
     private bool IsStuck => _waits == 0 && !job.IsEnded && job is not ActorJob { Transaction: not null };

@@ -1,4 +1,5 @@
 using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Typed;
 
 namespace Raft.Simulation.Workloads;
 
@@ -19,6 +20,14 @@ public sealed class ActorCall
     /// <param name="command">The command.</param>
     public static ActorCall To<TActor>(string name, ICommand command)
         where TActor : ReplicatedActor => new(typeof(TActor), name, command);
+
+    /// <summary>A call of a method of an actor's interface.</summary>
+    /// <typeparam name="TActor">The interface.</typeparam>
+    /// <param name="key">The actor's key, as text.</param>
+    /// <param name="call">Calls one method, as in <c>counter =&gt; counter.Add(1)</c>.</param>
+    public static ActorCall To<TActor>(string key, Action<TActor> call)
+        where TActor : IActor =>
+            new(typeof(TActor), ActorInterface.Of(typeof(TActor)).Refer(key).Name, ActorCalls.MessageOf(call));
 
     /// <summary>A query for an actor.</summary>
     /// <typeparam name="TActor">The class of the actor.</typeparam>

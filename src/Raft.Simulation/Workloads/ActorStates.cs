@@ -19,7 +19,6 @@ public sealed class ActorStates
     /// <typeparam name="TState">The type of their states.</typeparam>
     public IReadOnlyDictionary<string, TState> Of<TActor, TState>()
         where TActor : ReplicatedActor<TState>
-        where TState : class
     {
         var kind = _catalog.KindOf(typeof(TActor)).Name;
         return _machines

@@ -1,0 +1,35 @@
+using Raft.ReplicatedActors;
+
+namespace Raft.Simulation.Testing;
+
+/// <summary>What a test of <see cref="ActorSimulation.Test"/> works with. Await only its tasks and the calls of actors.</summary>
+public sealed class ActorTest
+{
+    private readonly TestRun _run;
+
+    internal ActorTest(TestRun run) => _run = run;
+
+    /// <summary>Calls the actors, as in a service.</summary>
+    public IActorClient Actors => _run.Client;
+
+    /// <summary>The virtual date. It begins on 1 January 2026, and each call takes a few milliseconds.</summary>
+    public DateTimeOffset UtcNow => _run.UtcNow;
+
+    /// <summary>The exceptions of the handlers so far, without refusals. A caller sees only that its call has failed.</summary>
+    public IReadOnlyList<Exception> Failures => _run.Failures;
+
+    /// <summary>
+    /// Lets virtual time pass, so that reminders and timers fire, and then waits like <see cref="SettleAsync"/>.
+    /// </summary>
+    /// <param name="time">The time, up to ten years. Under faults, a simulated hour takes about a second.</param>
+    /// <exception cref="ArgumentOutOfRangeException">It is negative or too long.</exception>
+    public Task AdvanceAsync(TimeSpan time)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(time, TimeSpan.FromDays(3653));
+        return _run.AdvanceAsync(time);
+    }
+
+    /// <summary>Waits until all messages between actors, events for subscribers and effects have been delivered.</summary>
+    public Task SettleAsync() => _run.AdvanceAsync(TimeSpan.Zero);
+}

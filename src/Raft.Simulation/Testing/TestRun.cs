@@ -1,0 +1,155 @@
+using System.Runtime.ExceptionServices;
+using Akka.Actor;
+using Microsoft.Extensions.DependencyInjection;
+using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Clients;
+using Raft.ReplicatedActors.Kinds;
+using Raft.Simulation.Clusters;
+using Raft.Simulation.Engine;
+using Raft.Simulation.Handlers;
+using Raft.Simulation.Scenarios;
+using Raft.Simulation.Workloads;
+
+namespace Raft.Simulation.Testing;
+
+/// <summary>One run of a test. The test's code continues between two steps of the simulation, on its thread.</summary>
+internal sealed class TestRun : IDisposable
+{
+    /// <summary>A node alone needs no heartbeats, which would be nearly all the work of a simulated day.</summary>
+    private const string Alone = "raft { heartbeat-interval = 10m, election-timeout-min = 1h, election-timeout-max = 2h }\n"
+        + "raft { state-check-interval = 0s, timer-checkpoint-interval = 1h, client.retry-interval = 1m }\n"
+        + "raft.effect-timeout = 1m";
+
+    /// <summary>Frequent snapshots make a node that restarts read the states from one.</summary>
+    private const string Together = "raft { snapshot-after-bytes = 2KiB, snapshot-keep-entries = 2, heartbeat-interval = 200ms }";
+
+    /// <summary>With failovers some deliveries hang, and must be repeated within the time that a run has to recover.</summary>
+    private const string Patient = "raft { client.request-timeout = 10m, effect-timeout = 10s }";
+
+    /// <summary>The virtual time for which the test may wait for one thing.</summary>
+    private static readonly TimeSpan MaxWait = TimeSpan.FromHours(3);
+
+    /// <summary>Long enough for what is due to begin, with the slowest disk and handler of a simulation.</summary>
+    private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(100);
+
+    private readonly List<(Func<bool> IsMet, TaskCompletionSource Met)> _waits = [];
+    private readonly SimulatedWorld _world;
+    private readonly Failovers? _failovers;
+    private readonly CallMeter _meter;
+    private TimeSpan _deadline;
+
+    /// <param name="program">The actors.</param>
+    /// <param name="seed">The seed of a run with failovers; null for one node without faults.</param>
+    /// <param name="groups">The number of groups in a run with failovers.</param>
+    public TestRun(ActorProgram program, long? seed, int groups)
+    {
+        var (nodes, count) = seed is null ? (1, 1) : (3, groups);
+        var hocon = $"{Patient}\n{(seed is null ? Alone : Together)}";
+        _world = new SimulatedWorld(seed ?? 1, new WorldOptions(
+            [.. Enumerable.Range(1, count).Select(group => SimulatedSettings.Of(nodes, $"{hocon}\nraft.group = g{group}"))],
+            Clients: 1,
+            () => new TestWorkload(program, Failures),
+            ThinkTime: TimeSpan.FromMilliseconds(1),
+            int.MaxValue,
+            new Latency(TimeSpan.FromMicroseconds(100), TimeSpan.FromMicroseconds(400)),
+            Recorder: null,
+            IsWithoutFaults: seed is null,
+            DeliversAtOnce: seed is null));
+        _failovers = seed is null ? null : new Failovers(_world);
+        var catalog = program.Catalogs.For(count);
+        var router = Router.Of([.. _world.Groups.Select(group => new ProcessClient(() => ActorFor(group), WhenAsync))]);
+        var services = ActorProcess.ServicesOf(own => program.Services(own.AddSingleton(_ => Client!)));
+        _meter = new CallMeter(catalog, [.. _world.Groups.Select(group => group.Settings.Group.Value)], "test", () => Now);
+        Client = new ActorClient(catalog, router, _meter, new GroupCount(count))
+        {
+            Filters = new ActorFilters(services.GetServices<IActorFilter>),
+            Watches = new(int.MaxValue, () => Now) { PauseAsync = (time, _) => PauseAsync(time) },
+        };
+    }
+
+    public IActorClient Client { get; }
+
+    public List<Exception> Failures { get; } = [];
+
+    public DateTimeOffset UtcNow => _world.System.Scheduler.Now;
+
+    private TimeSpan Now => _world.Loop.Now;
+
+    /// <summary>Runs a test, and throws what it throws.</summary>
+    /// <exception cref="ViolationException">A check of the simulation has failed.</exception>
+    /// <exception cref="ScenarioException">The test waits for something that does not come.</exception>
+    public void Run(Func<ActorTest, Task> test)
+    {
+        _world.IsLoaded = false;
+        foreach (var host in _world.Hosts) host.Start("start");
+        foreach (var group in _world.Groups) group.Clients[0].Start();
+        foreach (var group in _world.Groups) group.Effects!.Start();
+        _world.RunUntil(MaxWait, () => _world.Groups.All(Recovery.HasConverged));
+
+        // A new leader looks for effects again only after a heartbeat.
+        _world.RunUntil(Now + _world.Groups[0].Settings.HeartbeatInterval);
+        var running = test(new ActorTest(this));
+        while (!running.IsCompleted) ResumeNext();
+        if (running.Exception is { InnerException: { } failure }) ExceptionDispatchInfo.Throw(failure);
+        running.GetAwaiter().GetResult();
+        _failovers?.IsOver = true;
+        _world.IsLoaded = true;
+        new Recovery(_world).Run(settle: null);
+        foreach (var group in _world.Groups) group.Observer.End();
+    }
+
+    public async Task AdvanceAsync(TimeSpan time)
+    {
+        await PauseAsync(time).ConfigureAwait(false);
+        await WhenAsync(() => _world.Groups.All(HasLeader)).ConfigureAwait(false);
+        await PauseAsync(Moment).ConfigureAwait(false);
+        await WhenAsync(() => _world.Groups.All(group => group.Effects!.AreDelivered)).ConfigureAwait(false);
+    }
+
+    public void Dispose()
+    {
+        _meter.Dispose();
+        _world.Dispose();
+    }
+
+    private static bool HasLeader(SimulatedGroup group) => group.Nodes.Any(node =>
+        node.View.State is { IsRunning: true, Role: Actors.Protocol.RaftRole.Leader } state
+            && state.LastApplied == state.LastIndex);
+
+    private IActorRef ActorFor(SimulatedGroup group)
+    {
+        _failovers?.OnRequest(group);
+        return group.Clients[0].Process!.Root;
+    }
+
+    private Task PauseAsync(TimeSpan time)
+    {
+        var end = Now + time;
+        _world.Loop.Schedule(time, () => { });
+        _deadline = end > _deadline ? end : _deadline;
+        return WhenAsync(() => Now >= end);
+    }
+
+    private Task WhenAsync(Func<bool> isMet)
+    {
+        _waits.Add((isMet, new TaskCompletionSource()));
+        return _waits[^1].Met.Task;
+    }
+
+    private void ResumeNext()
+    {
+        if (_waits.Count == 0)
+            throw new ScenarioException(
+                "The test awaits something that the simulation does not control. Await only calls of actors, SettleAsync, and "
+                + "AdvanceAsync instead of Task.Delay.");
+        var next = -1;
+        var limit = (_deadline > Now ? _deadline : Now) + MaxWait;
+        if (!_world.RunUntil(limit, () => (next = _waits.FindIndex(static wait => wait.IsMet())) >= 0))
+            throw new ScenarioException(
+                $"The test has waited {MaxWait.TotalHours} virtual hours: for an event that is not published, or for messages or "
+                + "effects that are never delivered.");
+        var met = _waits[next].Met;
+        _waits.RemoveAt(next);
+        met.SetResult();
+    }
+}
