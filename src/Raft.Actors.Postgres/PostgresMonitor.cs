@@ -63,6 +63,8 @@ internal sealed class PostgresMonitor : INodeJournal
     public IDiskProbe Disk { get; }
 
     /// <summary>The server checks its own pages and its own disk, and fails a write that it can't store.</summary>
+    IEnumerable<string> IReportingJournal.Names => _marks?.Groups ?? Enumerable.Empty<string>();
+
     string? IReportingJournal.Damage => null;
 
     string? IReportingJournal.WhyReadOnly => null;

@@ -60,6 +60,8 @@ internal sealed class SqliteMonitor : INodeJournal
     /// <summary>What the journal lost, as a clause; null if nothing is known to be missing, or all groups know.</summary>
     public string? Loss => _marks.Loss;
 
+    public IEnumerable<string> Names => _marks.Groups;
+
     /// <summary>What the journal says about its disk.</summary>
     public JournalHealth Health { get; }
 

@@ -24,7 +24,7 @@ internal static class OperatorAccess
             StatusCodes.Status403Forbidden,
             "Forbidden",
             "This API answers only on the loopback address, and no proxy. For other callers, the service must require a token "
-            + "instead (RaftEndpointOptions.Token).");
+            + "instead (Raft:Api:Token with UseRaft, otherwise RaftEndpointOptions.Token).");
     });
 
     /// <summary>Refuses all requests without the token, and maps the route by which the dashboard logs in.</summary>

@@ -46,6 +46,10 @@ public sealed class ArchitectureTests
     [InlineData("Raft.Lighthouse", "Raft.Programs")]
     [InlineData("Raft.Actors.AspNetCore", "Raft.Actors Raft.ReplicatedActors")]
     [InlineData(
+        "Raft.Akka.Hosting",
+        "Raft.Actors.AspNetCore Raft.Actors.Lease Raft.Actors.Persistence Raft.Actors.Postgres Raft.Actors.Remote "
+        + "Raft.Actors.Sqlite Raft.ReplicatedActors")]
+    [InlineData(
         "Raft.Host",
         "Raft.Actors Raft.Actors.AspNetCore Raft.Actors.Postgres Raft.Actors.Sqlite Raft.Client Raft.Programs Raft.Simulation")]
     public void An_assembly_references_at_most(string assembly, string allowed)

@@ -16,7 +16,7 @@ using Xunit;
 
 namespace Raft.Architecture.Tests;
 
-/// <summary>What the packages change in the configuration of a service. docs/embed.md has the same list.</summary>
+/// <summary>What the packages change in the configuration of a service. docs/akka-hosting.md has the same list.</summary>
 public sealed class HostSettingsTests
 {
     private const string Tcp = "akka.remote.dot-netty.tcp";

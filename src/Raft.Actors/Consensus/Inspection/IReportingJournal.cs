@@ -17,6 +17,9 @@ internal interface IReportingJournal
     /// <summary>Why only a new process can use the journal again, as a sentence; null if this one can.</summary>
     string? Failure { get; }
 
+    /// <summary>The persistence ids of the nodes that have used the journal's folder. Ask before a node starts.</summary>
+    IEnumerable<string> Names { get; }
+
     /// <summary>Measures the disk for diagnostics.</summary>
     IDiskProbe Disk { get; }
 

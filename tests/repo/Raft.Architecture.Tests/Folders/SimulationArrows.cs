@@ -20,6 +20,7 @@ internal static class SimulationArrows
         ("Leasing", ["Engine", "Network", "Histories", "Workloads", "Checks", "Clusters"]),
         ("Placing", ["Engine", "Network", "Disks", "Faults", "Workloads", "Checks", "Clusters", "Catalog"]),
         ("Handlers", ["Engine", "Network", "Workloads", "Checks", "Clusters"]),
+        ("Testing", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Scenarios", "Handlers"]),
         ("Banking", ["Engine", "Network", "Faults", "Workloads", "Checks", "Clusters", "Handlers"]),
         ("Moving", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers", "Banking"]),
         ("Backups", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers"]),
@@ -27,7 +28,7 @@ internal static class SimulationArrows
         (Arrows.Root,
         [
             "Engine", "Traces", "Faults", "Workloads", "Checks", "Clusters", "Attacks", "Catalog", "Handlers", "Banking",
-            "Backups", "Moving", "Placing", "Leasing", "Everything",
+            "Backups", "Moving", "Placing", "Leasing", "Everything", "Scenarios", "Testing",
         ]),
     ]);
 

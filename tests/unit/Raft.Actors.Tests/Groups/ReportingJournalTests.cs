@@ -61,6 +61,8 @@ public sealed class ReportingJournalTests
 
         public string? Failure => null;
 
+        public IEnumerable<string> Names => [];
+
         public IDiskProbe Disk => null!;
 
         public string? Join(string persistenceId) => persistenceId == "raft-old-n1" ? "its end is missing" : null;

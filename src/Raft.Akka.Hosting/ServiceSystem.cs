@@ -1,0 +1,119 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Raft.Actors.Configuration;
+using Raft.Actors.Inspection;
+using Raft.Actors.Postgres;
+using Raft.Actors.Remote;
+using Raft.Actors.Remote.Tcp;
+using Raft.Actors.Sqlite;
+using Raft.Hosting.Settings;
+
+namespace Raft.Hosting;
+
+/// <summary>Gives an ActorSystem its node, journal and transport: a new one, or that of the application.</summary>
+/// <param name="settings">The service's settings.</param>
+/// <param name="isOwn">Whether the ActorSystem exists only for Raft.</param>
+internal sealed class ServiceSystem(ServiceSettings settings, bool isOwn)
+{
+    private const string Tcp = "akka.remote.dot-netty.tcp";
+
+    private bool _isConfigured;
+
+    /// <param name="services">The application's services.</param>
+    /// <param name="settings">The service's settings.</param>
+    /// <param name="raft">What it replicates.</param>
+    public static void AddTo(IServiceCollection services, ServiceSettings settings, RaftBuilder raft)
+    {
+        var present = AkkaOf(services);
+        var system = new ServiceSystem(settings, isOwn: present is null);
+        if (present is null)
+        {
+            services.AddAkka(settings.Name, akka =>
+                system.Configure(akka.ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory()), raft));
+        }
+        else
+        {
+            services[services.IndexOf(present)] = ServiceDescriptor.Singleton(provider =>
+                system.Configure((AkkaConfigurationBuilder)present.ImplementationFactory!(provider), raft));
+        }
+
+        services.AddHostedService(provider => new EarlyStart(provider, system, raft.ActorsName));
+    }
+
+    /// <summary>Returns what <c>AddAkka</c> has registered; null if the application has no ActorSystem.</summary>
+    public static ServiceDescriptor? AkkaOf(IServiceCollection services) =>
+        services.LastOrDefault(service => service.ServiceType == typeof(AkkaConfigurationBuilder));
+
+    private AkkaConfigurationBuilder Configure(AkkaConfigurationBuilder akka, RaftBuilder raft)
+    {
+        _isConfigured = true;
+        var given = akka.Configuration.GetOrElse(Config.Empty);
+        var node = settings.NodeIn(given);
+        akka.AddHocon(node.Hocon, HoconAddMode.Prepend);
+        if (settings.Discovery is { } name) akka.WithRaftDiscovery(name);
+        if (!settings.IsClient) AddJournal(akka, given, node.Id);
+        raft.AddTo(akka);
+
+        // Once its loggers have stopped, Akka writes to the standard output, which in a console client belongs to the user.
+        if (isOwn && settings.IsClient) akka.AddHocon("akka.stdout-loglevel = off", HoconAddMode.Prepend);
+        AddTransport(akka);
+        return akka;
+    }
+
+    /// <summary>A node that changed its journal without a word would begin empty.</summary>
+    private void AddJournal(AkkaConfigurationBuilder akka, Config given, string? node)
+    {
+        var hasOwn = given.GetString("akka.persistence.journal.plugin") is { Length: > 0 };
+        var folder = node is null ? null : Path.Combine(settings.Data, node);
+        if (hasOwn && settings.Postgres is not null)
+            throw new RaftConfigurationException("AddAkka sets a journal, which Raft uses too. Remove it, or Raft:Postgres.");
+        if ((hasOwn || settings.Postgres is not null) && folder is not null && ForgottenData.HasSqliteJournal(folder))
+            throw new RaftConfigurationException(
+                $"{folder} has this node's journal, but {(hasOwn ? "AddAkka" : "Raft:Postgres")} names another one. Remove "
+                + "that, or move the data with a backup and a restore, and delete the folder.");
+        if (hasOwn) return;
+        if (node is not null) ForgottenData.CheckFolder(settings.Data, node, settings.IsSoleIn(given));
+        if (settings.Postgres is { } database) akka.WithPostgresJournal(database, journal => journal.Folder = folder);
+        else if (folder is null) akka.WithSqliteJournalOfReplica(settings.Data);
+        else akka.WithSqliteJournal(folder);
+    }
+
+    /// <summary>This comes last, because the groups and the application decide where Akka.Remote listens.</summary>
+    private void AddTransport(AkkaConfigurationBuilder akka)
+    {
+        if (!settings.UsesTls || akka.Setups.OfType<TransportSetup>().Any()) return;
+        var host = akka.Configuration.GetOrElse(Config.Empty).GetString($"{Tcp}.hostname") ?? "";
+        if (settings.Certificates is null && !Loopback.Is(host)) throw ServiceSettings.NeedsCertificates($"'{host}'");
+        akka.WithRaftTls(settings.Certificates ?? settings.OwnCertificates, tls =>
+        {
+            (tls.CreateCertificates, tls.SignLog, tls.AcceptOtherMessages) =
+                (settings.Certificates is null, settings.SignLog, !isOwn);
+            tls.ClientName = settings.IsClient ? settings.ClientName : null;
+        });
+    }
+
+    /// <summary>Akka.Hosting would log a folder that can't be used several times, so it is opened before that starts.</summary>
+    private sealed class EarlyStart : IHostedService
+    {
+        public EarlyStart(IServiceProvider provider, ServiceSystem system, string? actors)
+        {
+            _ = provider.GetRequiredService<AkkaConfigurationBuilder>();
+            if (!system._isConfigured)
+                throw new RaftConfigurationException("AddAkka has replaced the ActorSystem of UseRaft. Call AddAkka first.");
+            var started = provider.GetRequiredService<ActorSystem>();
+            if (JournalSetup.JournalOf(started) is not { } journal || actors is null) return;
+            if (ForgottenData.WhyActorsAreOverlooked(started, journal, actors) is not { } why) return;
+
+            // The journal is closed in order, and its folder is free for the next start.
+            started.Terminate().GetAwaiter().GetResult();
+            throw new RaftConfigurationException(why);
+        }
+
+        public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+}

@@ -1,0 +1,68 @@
+using System.Security.Claims;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using Raft.Actors.AspNetCore;
+using Raft.Hosting.Settings;
+using Raft.ReplicatedActors.Requests;
+
+namespace Raft.Hosting.Web;
+
+/// <summary>
+/// Adds the operators' endpoints to a web application, ahead of its own middleware and routes: a route such as <c>/{name}</c>
+/// must not hide them, and the application's authentication must not fail a health check. Any other host ignores it.
+/// </summary>
+/// <param name="settings">The service's settings.</param>
+/// <param name="actors">The name of the actors that this process hosts; null for none.</param>
+internal sealed class WebSetup(ServiceSettings settings, string? actors) : IStartupFilter
+{
+    public static void AddTo(IServiceCollection services, ServiceSettings settings, string? actors)
+    {
+        // The setter checks the token, which would otherwise fail only when the server starts.
+        _ = new RaftEndpointOptions { Token = settings.Api.Token };
+        services.AddHealthChecks();
+        services.AddSingleton<IStartupFilter>(new WebSetup(settings, actors));
+        FailedCalls.AddTo(services);
+    }
+
+    public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app =>
+    {
+        if (!settings.IsClient && settings.Api.Path is { } api)
+            Branch(app, path => path.StartsWithSegments(api), routes => routes.MapRaft(api, Configure));
+        if (settings.Api.HealthPath is { } health)
+            Branch(
+                app, path => path == $"{health}/live" || path == $"{health}/ready", routes => routes.MapRaftHealthChecks(health));
+        app.Use(FailedCalls.AnswerAsync).Use(PassUserAsync);
+        next(app);
+    };
+
+    private static void Branch(IApplicationBuilder app, Func<PathString, bool> has, Action<IEndpointRouteBuilder> map) =>
+        app.MapWhen(http => has(http.Request.Path), branch => branch.UseRouting().UseEndpoints(map));
+
+    /// <summary>The server reuses its contexts, so work that outlives a request keeps the user with whom that ended.</summary>
+    private static async Task PassUserAsync(HttpContext http, RequestDelegate next)
+    {
+        Func<ClaimsPrincipal?> find = () => http.User;
+        RequestContext.FindUserWith(() => Volatile.Read(ref find)());
+        try
+        {
+            await next(http).ConfigureAwait(false);
+        }
+        finally
+        {
+            var user = http.User;
+            Volatile.Write(ref find, () => user);
+        }
+    }
+
+    private void Configure(RaftEndpointOptions options)
+    {
+        var api = settings.Api;
+        (options.AllGroups, options.Diagnostics, options.Actors) = (true, true, actors);
+        (options.Token, options.LoopbackOnly, options.AllowChanges) = (api.Token, api.Token is null, api.AllowChanges);
+        (options.Group, options.IsKeyValueStore) = (api.Store, api.Store is not null);
+        foreach (var host in api.Hosts) options.Hosts.Add(host);
+    }
+}

@@ -1,0 +1,137 @@
+using System.Text.Json;
+using Raft.Actors.Configuration;
+using Raft.ReplicatedActors.Hosting;
+using Raft.ReplicatedActors.Inspection;
+
+namespace Raft.Hosting.Tests.Hosts;
+
+/// <summary>A reminder that one build has stored, and later builds of the same actor.</summary>
+public sealed class DeployTests : IDisposable
+{
+    private readonly TempFolder _root = new();
+
+    public interface IFirst : IActor
+    {
+        Task Pay(int amount);
+    }
+
+    public interface IRenamed : IActor
+    {
+        [StoredName("Pay")]
+        Task Charge([StoredName("amount")] int cents);
+    }
+
+    public interface IMisread : IActor
+    {
+        Task Pay(int cents);
+    }
+
+    public interface IGone : IActor
+    {
+        Task Charge(int amount);
+    }
+
+    public interface IWider : IActor
+    {
+        Task Pay(int amount, string currency = "EUR", DayOfWeek? day = DayOfWeek.Friday);
+    }
+
+    public void Dispose() => _root.Dispose();
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_method_takes_over_from_a_record_and_keeps_its_stored_names_when_it_is_renamed()
+    {
+        await using (var first = await StartAsync<WithRecord>())
+            await first.Actors.Get<WithRecord>("a").TellAsync(new Pay(1));
+
+        Assert.Empty(await MisreadAsync<First>());
+        Assert.Empty(await MisreadAsync<Renamed>());
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_build_that_would_misread_a_stored_call_says_so()
+    {
+        await using (var first = await StartAsync<First>()) await first.Actors.Get<IFirst>("a").Pay(1);
+
+        Assert.Contains(
+            "Amount is gone and Cents is new", Assert.Single(await MisreadAsync<Misread>()), StringComparison.Ordinal);
+        Assert.Contains("give it [StoredName(\"Pay\")]", Assert.Single(await MisreadAsync<Gone>()), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_call_that_was_stored_without_a_parameter_gets_its_default_value() => Assert.Equal(
+        new DeployTests_IWiderProxy.PayCall(1, "EUR", DayOfWeek.Friday),
+        JsonSerializer.Deserialize<DeployTests_IWiderProxy.PayCall>("""{"Amount":1}"""));
+
+    [Theory, Trait(Lane.Name, Lane.CI)]
+    [InlineData("Actors:Name=tills", "has the groups of 'actors', and none of 'tills'. Set Raft:Actors:Name to actors;")]
+    [InlineData("NodeId=web", "has the journal of n1, and none of web. Set Raft:NodeId to n1;")]
+    [InlineData("Data=data/n1", "has a journal, but Raft:Data must have a folder for each node.")]
+    public async Task A_setting_with_which_the_node_would_overlook_its_data_is_refused(string setting, string why)
+    {
+        await using (var first = await StartAsync<First>()) await first.Actors.Get<IFirst>("a").Pay(1);
+
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync<First>(setting));
+
+        Assert.Contains(why, refused.Message, StringComparison.Ordinal);
+        await using var again = await StartAsync<First>();
+        Assert.Single(await again.Actors.ListAsync<First>().ToListAsync());
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_class_that_seems_renamed_does_not_begin_empty()
+    {
+        await using (var first = await Service.StartAsync(_root, raft => raft.AddActors(actors => actors.Add<Misread>())))
+            await first.Actors.Get<IMisread>("a").Pay(1);
+
+        await using (var second = await Service.StartAsync(_root, raft => raft.AddActors(actors => actors.Add<Gone>())))
+        {
+            var failed = await Assert.ThrowsAsync<ActorFailedException>(() => second.Actors.Get<IGone>("a").Charge(1));
+            Assert.Contains("If Gone was Misread, give it [StoredName(\"Misread\")]", failed.Message, StringComparison.Ordinal);
+        }
+
+        await using var named = await StartAsync<Gone>();
+        await named.Actors.Get<IGone>("a").Charge(1);
+    }
+
+    private Task<Service> StartAsync<TActor>(params string[] settings)
+        where TActor : ReplicatedActor =>
+        Service.StartAsync(
+            _root, raft => raft.AddActors((ReplicatedActorsOptions actors) => actors.Add<TActor>("Till")), settings);
+
+    private async Task<IReadOnlyList<string>> MisreadAsync<TActor>()
+        where TActor : ReplicatedActor
+    {
+        await using var service = await StartAsync<TActor>();
+        await service.Actors.ListAsync<TActor>().ToListAsync();
+        return (await service.Get<ActorInspector>().GetOverviewAsync()).Misread;
+    }
+
+    public sealed record Pay(int Amount) : ICommand;
+
+    public sealed class WithRecord : ReplicatedActor<int>
+    {
+        public void Handle(Pay pay) => Context.RemindAt("again", Context.UtcNow.AddYears(1), pay);
+    }
+
+    public sealed class First : ReplicatedActor<int>, IFirst
+    {
+        public async Task Pay(int amount) =>
+            Context.RemindAt<IFirst>("again", Context.UtcNow.AddYears(1), self => self.Pay(amount));
+    }
+
+    public sealed class Renamed : ReplicatedActor<int>, IRenamed
+    {
+        public async Task Charge(int cents) => State += cents;
+    }
+
+    public sealed class Misread : ReplicatedActor<int>, IMisread
+    {
+        public async Task Pay(int cents) => State += cents;
+    }
+
+    public sealed class Gone : ReplicatedActor<int>, IGone
+    {
+        public async Task Charge(int amount) => State += amount;
+    }
+}

@@ -1,0 +1,77 @@
+using Akka.Configuration;
+using Akka.Hosting;
+using Microsoft.Extensions.Configuration;
+using Raft.Actors.Configuration;
+using Raft.Hosting.Settings;
+using Raft.Hosting.Tests.Typed;
+using Raft.ReplicatedActors.Hosting;
+
+namespace Raft.Hosting.Tests.Hosts;
+
+public sealed class SettingsTests
+{
+    [Theory]
+    [InlineData("Member=n1=127.0.0.1:1", "Raft:Member is not a setting. Did you mean Raft:Members?")]
+    [InlineData("Token=x", "Raft:Token is not a setting. Did you mean Raft:Api:Token?")]
+    [InlineData("Members=n1=127.0.0.1:1,n2=127.0.0.1:2", "Raft:NodeId must name this node among the members: n1 or n2.")]
+    [InlineData("Members=n1", "Raft:Members is wrong: ")]
+    [InlineData("NodeId=n1 Members=n1=127.0.0.1:1,n2=10.0.0.2:2", "Without Raft:Certificates a process listens only on loopback")]
+    [InlineData("Discovery=node", "Without Raft:Certificates a process listens only on loopback")]
+    [InlineData("Discovery=node Contacts=n1=127.0.0.1:1", "Raft:Discovery and Raft:Contacts are both set; remove one.")]
+    [InlineData("NodeId=../n1", "Raft:NodeId is '../n1'; use a name such as n1.")]
+    [InlineData("NodeId=n1 node-id=n2", "Raft:NodeId has 2 values")]
+    [InlineData("ElectionTimeoutMin=abc", "Raft:ElectionTimeoutMin is 'abc'; it must be a duration")]
+    [InlineData("Tls=maybe", "Raft:Tls is 'maybe'; it must be true or false.")]
+    [InlineData("Tls=false Certificates=certs", "Raft:Tls is off, but Raft:Certificates is set; remove one.")]
+    [InlineData("Actors:HandlerTimeout=30", "Raft:Actors:HandlerTimeout is '30'; it must be a duration with its unit")]
+    [InlineData("Api:Path=/", "Raft:Api:Path is '/'; it must be a path such as /raft, or off.")]
+    [InlineData("Name=my.shop", "Raft:Name is 'my.shop'; use 1 to 64 letters, digits and dashes.")]
+    public void A_wrong_setting_gets_one_sentence(string settings, string why) =>
+        Assert.StartsWith(why, Assert.Throws<RaftConfigurationException>(() => Read(settings)).Message, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("NodeId=n2 Members=n1=localhost:1,n2=localhost:2")]
+    [InlineData("node_id=n2 MEMBERS:0=n1=localhost:1 MEMBERS:1=n2=localhost:2 Discovery=")]
+    [InlineData("NodeId=n2 Members:0=n9=localhost:9 Members=n1=localhost:1,n2=localhost:2,")]
+    public void Members_can_be_written_in_several_ways(string settings) =>
+        Assert.Equal(["n1", "n2"], Read(settings).Members.Select(member => member.Id.Value));
+
+    [Fact]
+    public void Every_key_of_the_groups_and_of_the_actors_can_be_set()
+    {
+        var settings = Read("Placement=true Client:RequestTimeout=00:00:09 Actors:MaxStateBytes=1KiB Actors:KeepEventsFor=2h");
+        var (keys, actors) =
+            (ConfigurationFactory.ParseString(settings.NodeIn(Config.Empty).Hocon), new ReplicatedActorsOptions());
+        settings.ApplyTo(actors);
+
+        Assert.Equal(("true", "00:00:09"), (keys.GetString("raft.placement"), keys.GetString("raft.client.request-timeout")));
+        Assert.Equal((1024, TimeSpan.FromHours(2)), (actors.MaxStateBytes, actors.KeepEventsFor));
+    }
+
+    [Fact]
+    public void An_application_without_anything_to_host_is_refused()
+    {
+        using var root = new TempFolder();
+
+        var refused = Assert.Throws<RaftConfigurationException>(() => Service.Builder(root, "Production").UseRaft());
+
+        Assert.StartsWith("UseRaft finds nothing to host", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_actor_system_that_replaces_that_of_raft_is_refused()
+    {
+        using var root = new TempFolder();
+        var builder = Service.Builder(root, "Production").UseRaft(raft => raft.AddActors(actors => actors.Add<Counter>()));
+        builder.Services.AddAkka("late", _ => { });
+        await using var app = builder.Build();
+
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => app.StartAsync());
+
+        Assert.EndsWith("Call AddAkka first.", refused.Message, StringComparison.Ordinal);
+    }
+
+    private static ServiceSettings Read(string settings) => ServiceSettings.Read(
+        new ConfigurationBuilder().AddCommandLine([.. settings.Split(' ').Select(one => $"--Raft:{one}")]).Build(),
+        Path.GetTempPath());
+}
