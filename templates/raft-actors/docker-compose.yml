@@ -3,19 +3,23 @@ services:
   # Only this container has the key of the CA. Each "up" renews the certificates of n1 to n64, which are valid for a year.
   ca:
     build: .
-    command: --IssueTo /certs --Discovery node
+    command: --Raft:IssueTo /certs
     network_mode: none
     volumes: ["ca:/data", "certs:/certs"]
 
   # The replicas find each other under the name "node". Each takes a folder of the volume "data", and with it its node id.
   node:
     build: .
-    command: --Discovery node --Certs /certs
     depends_on:
       ca: {condition: service_completed_successfully}
     environment:
+      Raft__Discovery: node
+      Raft__Certificates: /certs
+      Raft__Placement: "true"
+      # How long a replica that stops may take to hand its data over. Keep stop_grace_period 30 s above it.
+      Raft__DrainOnStop: 90s
       # Without it, the dashboard and the API below /raft answer nobody outside the container.
-      OperatorToken: ${OPERATOR_TOKEN:-}
+      Raft__Api__Token: ${OPERATOR_TOKEN:-}
     # Each replica gets a free port: docker compose port node 8080
     ports: ["127.0.0.1::8080"]
     volumes: ["data:/data", "certs:/certs:ro"]
@@ -23,7 +27,6 @@ services:
       replicas: 3
     # A replica that was removed from the Akka cluster exits, and rejoins when it is restarted.
     restart: unless-stopped
-    # A replica that stops hands its data over first: see DrainTime in Service/Node.cs.
     stop_grace_period: 2m
 
 volumes:

@@ -1,25 +1,28 @@
-using Raft.ReplicatedActors;
-
 namespace RaftApp;
 
-/// <summary>A command. It takes effect once, and its caller gets the result when a majority has stored the outcome.</summary>
-public sealed record ChangeStock(int By) : ICommand<ChangeResult>;
+/// <summary>The stock of one item, whose name is the actor's key.</summary>
+public interface IStock : IActor
+{
+    /// <summary>A call takes effect once, and returns when a majority of the nodes has stored the outcome.</summary>
+    Task<ChangeResult> Change(int by);
+
+    [ReadOnly]
+    Task<long> Count();
+}
 
 public sealed record ChangeResult(bool Accepted, long Count);
 
-public sealed record GetCount : IQuery<long>;
-
 public sealed record StockState(long Count = 0);
 
-/// <summary>The stock of one item. The leader runs its commands one at a time, and three nodes store its state.</summary>
-public sealed class Stock : ReplicatedActor<StockState>
+/// <summary>It handles one change at a time, and its state is stored after each.</summary>
+public sealed class Stock : ReplicatedActor<StockState>, IStock
 {
-    public ChangeResult Handle(ChangeStock command)
+    public async Task<ChangeResult> Change(int by)
     {
-        if (State.Count + command.By < 0) return new(Accepted: false, State.Count);
-        State = State with { Count = State.Count + command.By };
+        if (State.Count + by < 0) return new(Accepted: false, State.Count);
+        State = State with { Count = State.Count + by };
         return new(Accepted: true, State.Count);
     }
 
-    public long Handle(GetCount query) => State.Count;
+    public async Task<long> Count() => State.Count;
 }

@@ -27,11 +27,10 @@ public sealed class SimulationTests
         public override Request NextRequest(int client, Random random)
         {
             var command = new ChangeStock($"item{random.Next(3)}", random.Next(-5, 5));
-            var bytes = JsonSerializer.SerializeToUtf8Bytes(command, StockJson.Default.ChangeStock);
-            return new Request(RequestType.Command, bytes, $"{command}");
+            return new Request(RequestType.Command, JsonSerializer.SerializeToUtf8Bytes(command), $"{command}");
         }
 
         public override string? Examine(IStateMachine machine) =>
-            ((Stock)machine).Counts.Values.Any(count => count < 0) ? "an item is oversold" : null;
+            ((Stock)machine).State.Values.Any(count => count < 0) ? "an item is oversold" : null;
     }
 }
