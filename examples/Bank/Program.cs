@@ -1,13 +1,8 @@
-using Akka.Hosting;
 using Bank.Domain;
 using Bank.Hosting;
 using Bank.Http;
 using Examples.Shared;
-using Raft.Actors.AspNetCore;
-using Raft.Actors.Hosting;
-using Raft.Actors.Remote;
-using Raft.Actors.Sqlite;
-using Raft.ReplicatedActors.Hosting;
+using Raft.Hosting;
 
 var builder = WebApplication.CreateBuilder(new WebApplicationOptions { Args = args, ContentRootPath = AppContext.BaseDirectory });
 var nodes = ServiceNode.All(builder.Configuration);
@@ -18,26 +13,14 @@ if (self is null)
     return await Instances.RunAsync(nodes, args);
 }
 
-var data = builder.Configuration["Data"]!;
-builder.WebHost.UseUrls(self.Http);
-builder.Services.AddAkka("bank", akka => akka
-    .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
-    .WithSqliteJournal(Path.Combine(data, self.Id))
-    .WithRaftTls(Path.Combine(data, "certs"), tls => tls.CreateCertificates = true)
-    .WithReplicatedActors("bank", actors =>
-    {
-        actors.Version = 2;
-        actors.Groups = 4;
-        actors.Add<Account>().Add<Register>().Deliver<Receipt>(new Receipts(Path.Combine(data, "receipts")).SaveAsync);
-        actors.Raft = raft =>
-        {
-            raft.NodeId = self.Id;
-            raft.Members = [.. nodes.Select(node => node.Member)];
-        };
-    }));
-builder.Services.AddReplicatedActors();
-builder.Services.AddRaftGroups();
-builder.Services.AddHealthChecks();
+var receipts = new Receipts(Path.Combine(builder.Configuration["Data"]!, "receipts"));
+self.Configure(builder, "bank");
+builder.UseRaft(raft => raft.AddActors(actors =>
+{
+    actors.Version = 2;
+    actors.Groups = 4;
+    actors.Deliver<Receipt>(receipts.SaveAsync);
+}));
 builder.Services.AddOpenApi();
 builder.Services.AddCors();
 builder.Services.Configure<RouteHandlerOptions>(routes => routes.ThrowOnBadRequest = true);
@@ -46,13 +29,10 @@ builder.Services.ConfigureHttpJsonOptions(json =>
     json.SerializerOptions.RespectNullableAnnotations = true;
     json.SerializerOptions.RespectRequiredConstructorParameters = true;
 });
-builder.Services.AddRaftProblemDetails();
 
 var app = builder.Build();
 app.UseExceptionHandler();
 app.UsePage(self, nodes);
 app.MapOpenApi();
 app.MapAccounts();
-app.MapRaftHealthChecks();
-app.MapRaft("/raft", options => (options.AllGroups, options.Diagnostics, options.Actors) = (true, true, "bank"));
 return await app.RunNodeAsync();

@@ -4,8 +4,7 @@ using Akka.Cluster.Sharding;
 using Akka.Hosting;
 using Carts;
 using Examples.Shared;
-using Raft.Actors.Persistence;
-using Raft.Actors.Sqlite;
+using Raft.Hosting;
 
 var builder = WebApplication.CreateBuilder(new WebApplicationOptions { Args = args, ContentRootPath = AppContext.BaseDirectory });
 var nodes = ServiceNode.All(builder.Configuration);
@@ -16,17 +15,11 @@ if (nodes.FirstOrDefault(n => n.Id == builder.Configuration["node"]) is not { } 
     return 2;
 }
 
-builder.WebHost.UseUrls(self.Http);
+self.Configure(builder, "carts");
 builder.Services.AddAkka("carts", akka => akka
     .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
     .AddHocon("akka.cluster { split-brain-resolver.stable-after = 5s, down-removal-margin = 5s }", HoconAddMode.Prepend)
     .WithClustering(new ClusterOptions { SeedNodes = [.. nodes.Select(n => $"akka.tcp://carts@{n.Raft}")] })
-    .WithSqliteJournal(Path.Combine(builder.Configuration["Data"]!, self.Id))
-    .WithRaftPersistence(persistence => persistence.Raft = raft =>
-    {
-        raft.NodeId = self.Id;
-        raft.Members = [.. nodes.Select(n => n.Member)];
-    })
     .WithShardRegion<Cart>(
         "carts",
         name => Props.Create(() => new Cart(name)),
@@ -37,6 +30,7 @@ builder.Services.AddAkka("carts", akka => akka
             RememberEntities = true,
             RememberEntitiesStore = RememberEntitiesStore.Eventsourced,
         }));
+builder.UseRaft(raft => raft.AddPersistence());
 
 var app = builder.Build();
 app.MapPut("/carts/{cart}/{item}", (string cart, string item, IRequiredActor<Cart> carts) => AskAsync(carts, new(cart, item)));

@@ -1,9 +1,5 @@
-using Akka.Hosting;
 using Examples.Shared;
-using Raft.Actors.AspNetCore;
-using Raft.Actors.Hosting;
-using Raft.Actors.Remote;
-using Raft.Actors.Sqlite;
+using Raft.Hosting;
 using Seats.Domain;
 using Seats.Http;
 
@@ -19,20 +15,9 @@ if (self is null)
     return 2;
 }
 
-var data = builder.Configuration["Data"]!;
-builder.WebHost.UseUrls(self.Http);
-builder.Services.AddAkka("seats", akka => akka
-    .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
-    .WithSqliteJournal(Path.Combine(data, self.Id))
-    .WithRaftTls(Path.Combine(data, "certs"), tls => tls.CreateCertificates = true)
-    .WithRaft<SeatPlan>("seats", options =>
-    {
-        options.NodeId = self.Id;
-        options.Members = [.. nodes.Select(n => n.Member)];
-    }));
-builder.Services.AddRaftGroups();
+self.Configure(builder, "seats");
+builder.UseRaft(raft => raft.AddStateMachine<SeatPlan>("seats"));
 builder.Services.AddSingleton<SeatsClient>();
-builder.Services.AddHealthChecks();
 builder.Services.AddOpenApi();
 builder.Services.Configure<RouteHandlerOptions>(routes => routes.ThrowOnBadRequest = true);
 builder.Services.ConfigureHttpJsonOptions(json =>
@@ -40,12 +25,9 @@ builder.Services.ConfigureHttpJsonOptions(json =>
     json.SerializerOptions.RespectNullableAnnotations = true;
     json.SerializerOptions.RespectRequiredConstructorParameters = true;
 });
-builder.Services.AddRaftProblemDetails();
 
 var app = builder.Build();
 app.UseExceptionHandler();
 app.MapOpenApi();
 app.MapSeats();
-app.MapRaft("/raft", options => (options.AllGroups, options.Diagnostics) = (true, true));
-app.MapRaftHealthChecks();
 return await app.RunNodeAsync();

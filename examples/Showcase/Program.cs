@@ -1,21 +1,16 @@
-using Akka.Hosting;
 using Examples.Shared;
-using Raft.Actors.AspNetCore;
-using Raft.Actors.Hosting;
-using Raft.Actors.Remote;
-using Raft.Actors.Sqlite;
-using Raft.ReplicatedActors.Hosting;
+using Raft.Hosting;
 using Showcase.Chat;
 using Showcase.Game;
 using Showcase.Shop;
 
 var builder = WebApplication.CreateBuilder(new WebApplicationOptions { Args = args, ContentRootPath = AppContext.BaseDirectory });
-var data = builder.Configuration["Data"]!;
-var certs = Path.Combine(data, "certs");
 var nodes = ServiceNode.All(builder.Configuration);
-string[] members = [.. nodes.Select(node => node.Member)];
 if (builder.Configuration["room"] is { } room)
-    return await ChatConsole.RunAsync(room, builder.Configuration["name"] ?? Environment.UserName, members, certs);
+{
+    var name = builder.Configuration["name"] ?? Environment.UserName;
+    return await ChatConsole.RunAsync(room, name, nodes.Select(node => node.Member), builder.Configuration["Data"]!);
+}
 
 var self = nodes.FirstOrDefault(node => node.Id == builder.Configuration["node"]);
 if (self is null)
@@ -24,27 +19,13 @@ if (self is null)
     return await Instances.RunAsync(nodes, args);
 }
 
-builder.WebHost.UseUrls(self.Http);
-builder.Services.AddAkka("showcase", akka => akka
-    .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
-    .WithSqliteJournal(Path.Combine(data, self.Id))
-    .WithRaftTls(certs, tls => tls.CreateCertificates = true)
-    .WithReplicatedActors("showcase", actors =>
-    {
-        actors.Add<Cart>().Add<Product>().Add<Room>().AddGame();
-        actors.Raft = raft => (raft.NodeId, raft.Members) = (self.Id, members);
-    }));
-builder.Services.AddReplicatedActors();
-builder.Services.AddRaftGroups();
-builder.Services.AddHealthChecks();
+self.Configure(builder, "showcase");
+builder.UseRaft(raft => raft.AddActors(actors => actors.AddGame()));
 builder.Services.AddSignalR();
-builder.Services.AddRaftProblemDetails();
 
 var app = builder.Build();
-app.UseExceptionHandler();
+app.MapGet("/", () => Results.LocalRedirect("~/raft/"));
 app.MapShop();
 app.MapHub<ChatHub>("/chat");
 app.MapGame();
-app.MapRaftHealthChecks();
-app.MapRaft("/raft", options => (options.AllGroups, options.Diagnostics, options.Actors) = (true, true, "showcase"));
 return await app.RunNodeAsync();

@@ -1,29 +1,25 @@
-using Akka.Hosting;
 using Raft.Actors.Clients;
-using Raft.Actors.Remote;
+using Raft.Hosting;
 using Raft.ReplicatedActors;
-using Raft.ReplicatedActors.Hosting;
+using Raft.ReplicatedActors.Typed;
 
 namespace Showcase.Chat;
 
 /// <summary>A console program that is not a node: it stores nothing, and talks to whichever node leads.</summary>
 internal static class ChatConsole
 {
-    public static async Task<int> RunAsync(string room, string name, string[] nodes, string certs)
+    public static async Task<int> RunAsync(string room, string name, IEnumerable<string> nodes, string data)
     {
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
-        builder.Services.AddAkka("showcase", akka => akka
-            .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
-            .AddHocon("akka.stdout-loglevel = off", HoconAddMode.Prepend)
-            .WithRaftTls(certs, tls => (tls.CreateCertificates, tls.ClientName) = (true, "console"))
-            .WithReplicatedActorsClient("showcase", client => client.Contacts = nodes));
-        builder.Services.AddReplicatedActors();
-        using var host = builder.Build();
+        builder.Configuration["Raft:Name"] = builder.Configuration["Raft:Actors:Name"] = "showcase";
+        builder.Configuration["Raft:Contacts"] = string.Join(',', nodes);
+        builder.Configuration["Raft:Data"] = Path.GetFullPath(data);
+        using var host = builder.UseRaft().Build();
         await host.StartAsync();
         var stop = host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         try
         {
-            var chat = host.Services.GetRequiredService<IActorClient>().Get<Room>(room);
+            var chat = host.Services.GetRequiredService<IActorClient>().Get<IRoom>(room);
             await await Task.WhenAny(ListenAsync(chat, stop), Task.Run(() => TalkAsync(chat, name), stop));
             return 0;
         }
@@ -43,20 +39,20 @@ internal static class ChatConsole
     }
 
     /// <summary>The position belongs to the answer, so no line is lost or shown twice between the two steps.</summary>
-    private static async Task ListenAsync(ActorHandle<Room> room, CancellationToken stop)
+    private static async Task ListenAsync(IRoom room, CancellationToken stop)
     {
-        var (recent, position) = await room.ReadAsync(new GetRecent(), stop);
+        var (recent, position) = await room.ReadAsync(one => one.GetRecent(), stop);
         foreach (var said in recent) Show(said);
         await foreach (var (said, _) in room.WatchAsync<Said>(after: position, stop)) Show(said);
     }
 
-    private static async Task TalkAsync(ActorHandle<Room> room, string name)
+    private static async Task TalkAsync(IRoom room, string name)
     {
         while (Console.ReadLine() is { } text)
         {
             try
             {
-                await room.TellAsync(new Say(name, text));
+                await room.Say(name, text);
             }
             catch (ActorRefusedException e)
             {

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.SignalR;
 using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Typed;
 
 namespace Showcase.Chat;
 
@@ -10,7 +11,7 @@ public sealed class ChatHub(IActorClient actors) : Hub
     {
         try
         {
-            await actors.Get<Room>(room).TellAsync(new Say(name, text));
+            await actors.Get<IRoom>(room).Say(name, text);
         }
         catch (ActorRefusedException e)
         {
@@ -21,5 +22,5 @@ public sealed class ChatHub(IActorClient actors) : Hub
 
     /// <summary>A client that reconnects, to any node, passes the last position that it got and misses nothing.</summary>
     public IAsyncEnumerable<ActorEvent<Said>> Watch(string room, EventPosition? after, CancellationToken cancellationToken) =>
-        actors.Get<Room>(room).WatchAsync<Said>(after, cancellationToken);
+        actors.Get<IRoom>(room).WatchAsync<Said>(after, cancellationToken);
 }

@@ -1,10 +1,15 @@
 using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Typed;
 
 namespace Showcase.Chat;
 
-public sealed record Say(string Name, string Text) : ICommand;
+public interface IRoom : IActor
+{
+    Task Say(string name, string text);
 
-public sealed record GetRecent : IQuery<IReadOnlyList<Said>>;
+    [ReadOnly]
+    Task<IReadOnlyList<Said>> GetRecent();
+}
 
 public sealed record Said(string Name, string Text, DateTimeOffset At);
 
@@ -14,21 +19,21 @@ public sealed class RoomState
 }
 
 /// <summary>A chat room. It needs no list of its listeners: they subscribe to its events.</summary>
-public sealed class Room : ReplicatedActor<RoomState>
+public sealed class Room : ReplicatedActor<RoomState>, IRoom
 {
     public const int MaxRecent = 20;
 
-    public void Handle(Say say, ActorContext context)
+    public async Task Say(string name, string text)
     {
-        if (!IsLine(say.Name, 40) || !IsLine(say.Text, 500))
+        if (!IsLine(name, 40) || !IsLine(text, 500))
             throw new ActorRefusedException("A name has 1 to 40 printable characters, and a text 1 to 500.");
-        var said = new Said(say.Name, say.Text, context.UtcNow);
+        var said = new Said(name, text, Context.UtcNow);
         State.Recent.Enqueue(said);
         if (State.Recent.Count > MaxRecent) State.Recent.Dequeue();
-        context.Publish(said);
+        Context.Publish(said);
     }
 
-    public IReadOnlyList<Said> Handle(GetRecent query) => [.. State.Recent];
+    public async Task<IReadOnlyList<Said>> GetRecent() => [.. State.Recent];
 
     /// <summary>Control characters would be commands for the terminals of the others.</summary>
     private static bool IsLine(string? text, int max) =>

@@ -1,5 +1,6 @@
 using Raft.Actors.AspNetCore;
 using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Typed;
 
 namespace Showcase.Game;
 
@@ -9,13 +10,15 @@ internal static class GameRoutes
     {
         var game = routes.MapGroup("/lobbies/{lobby:maxlength(40)}");
         game.MapPost("/players/{player:maxlength(40)}", (string lobby, string player, HttpRequest request, IActorClient actors) =>
-            actors.Get<Lobby>(lobby).AskAsync(new Join(player), request.GetIdempotencyKey()));
+            actors.Get<ILobby>(lobby).WithIdempotencyKey(request.GetIdempotencyKey()).Join(player));
         game.MapGet("/players/{player:maxlength(40)}", (string lobby, string player, IActorClient actors) =>
-            actors.Get<Player>($"{lobby}/{player}").AskAsync(new GetPlayer()));
+            actors.Get<IPlayer>($"{lobby}/{player}").GetPlayer());
         game.MapPost("/matches/{match:int}", (
             string lobby, int match, string player, int guess, HttpRequest request, IActorClient actors) =>
-            actors.Get<Match>($"{lobby}/{match}").AskAsync(new Guess($"{lobby}/{player}", guess), request.GetIdempotencyKey()));
+            actors.Get<IMatch>($"{lobby}/{match}")
+                .WithIdempotencyKey(request.GetIdempotencyKey())
+                .Guess($"{lobby}/{player}", guess));
         game.MapGet("/matches/{match:int}/events", (string lobby, int match, IActorClient actors) =>
-            actors.Get<Match>($"{lobby}/{match}").WatchAsync<MatchEvent>().ToServerSentEvents());
+            actors.Get<IMatch>($"{lobby}/{match}").WatchAsync<MatchEvent>().ToServerSentEvents());
     }
 }

@@ -1,15 +1,19 @@
 using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Typed;
 
 namespace Showcase.Game;
 
-public sealed record Start(string First, string Second) : ICommand;
+public interface IMatch : IActor
+{
+    Task Start(string first, string second);
 
-/// <summary>The result is "higher", "lower" or "right".</summary>
-public sealed record Guess(string Player, int Number) : ICommand<string>;
+    /// <summary>The result is "higher", "lower" or "right".</summary>
+    Task<string> Guess(string player, int number);
 
-public sealed record Tick : ICommand;
+    Task Tick();
 
-public sealed record TimeIsUp : ICommand;
+    Task TimeIsUp();
+}
 
 public abstract record MatchEvent;
 
@@ -20,44 +24,42 @@ public sealed record Ended(string? Winner, int Number) : MatchEvent;
 public sealed record MatchState(IReadOnlyList<string> Players, int Number, DateTimeOffset End);
 
 /// <summary>Two players have a minute to guess a number from 1 to 100. The winner gets both stakes.</summary>
-public sealed class Match : ReplicatedActor<MatchState>
+public sealed class Match : ReplicatedActor<MatchState>, IMatch
 {
-    public void Handle(Start start, ActorContext context)
+    public async Task Start(string first, string second)
     {
-        if (start.First == start.Second) throw new ActorRefusedException($"{start.First} is already waiting for an opponent.");
-        State = new MatchState([start.First, start.Second], context.Random.Next(1, 101), context.UtcNow.AddMinutes(1));
-        context.RemindAt("end", State.End, new TimeIsUp());
-        StartCountdown(context);
+        if (first == second) throw new ActorRefusedException($"{first} is already waiting for an opponent.");
+        State = new MatchState([first, second], Context.Random.Next(1, 101), Context.UtcNow.AddMinutes(1));
+        Context.RemindAt<IMatch>("end", State.End, self => self.TimeIsUp());
+        StartCountdown();
     }
 
-    public string Handle(Guess guess, ActorContext context)
+    public async Task<string> Guess(string player, int number)
     {
-        if (!State.Players.Contains(guess.Player)) throw new ActorRefusedException($"{guess.Player} is not playing this match.");
-        if (guess.Number != State.Number)
+        if (!State.Players.Contains(player)) throw new ActorRefusedException($"{player} is not playing this match.");
+        if (number != State.Number)
         {
-            StartCountdown(context);
-            return guess.Number < State.Number ? "higher" : "lower";
+            StartCountdown();
+            return number < State.Number ? "higher" : "lower";
         }
 
-        End(guess.Player, context);
+        await EndAsync(player);
         return "right";
     }
 
-    public void Handle(Tick tick, ActorContext context) =>
-        context.Publish(new Countdown((int)Math.Max(0, (State.End - context.UtcNow).TotalSeconds)));
+    public async Task Tick() => Context.Publish(new Countdown((int)Math.Max(0, (State.End - Context.UtcNow).TotalSeconds)));
 
-    public void Handle(TimeIsUp timeIsUp, ActorContext context) => End(winner: null, context);
+    public Task TimeIsUp() => EndAsync(winner: null);
 
     protected override MatchState NewState() => new([], 0, default);
 
     /// <summary>A timer is not stored: after a failover, the next guess starts it again. So the end is a reminder.</summary>
-    private static void StartCountdown(ActorContext context) =>
-        context.StartTimer("countdown", TimeSpan.FromSeconds(1), new Tick());
+    private void StartCountdown() => Context.StartTimer<IMatch>("countdown", TimeSpan.FromSeconds(1), self => self.Tick());
 
-    private void End(string? winner, ActorContext context)
+    private async Task EndAsync(string? winner)
     {
-        foreach (var player in State.Players) context.Tell<Player>(winner ?? player, new Collect(1));
-        context.Publish(new Ended(winner, State.Number));
-        context.Delete();
+        foreach (var player in State.Players) await Context.Get<IPlayer>(winner ?? player).Collect(1);
+        Context.Publish(new Ended(winner, State.Number));
+        Context.Delete();
     }
 }

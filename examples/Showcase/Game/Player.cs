@@ -1,23 +1,29 @@
 using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Typed;
 
 namespace Showcase.Game;
 
-public sealed record PayStake : ICommand;
+public interface IPlayer : IActor
+{
+    Task PayStake();
 
-public sealed record Collect(int Coins) : ICommand;
+    [OneWay]
+    Task Collect(int coins);
 
-public sealed record GetPlayer : IQuery<PlayerState>;
+    [ReadOnly]
+    Task<PlayerState> GetPlayer();
+}
 
 public sealed record PlayerState(int Coins = 10, int Stakes = 0);
 
 /// <summary>A player's purse. A match costs one coin.</summary>
-public sealed class Player : ReplicatedActor<PlayerState>
+public sealed class Player : ReplicatedActor<PlayerState>, IPlayer
 {
-    public void Handle(PayStake pay, ActorContext context) => State = State.Coins > 0
+    public async Task PayStake() => State = State.Coins > 0
         ? new PlayerState(State.Coins - 1, State.Stakes + 1)
-        : throw new ActorRefusedException($"{context.Name} has no coins left.");
+        : throw new ActorRefusedException($"{Context.Name} has no coins left.");
 
-    public void Handle(Collect collect) => State = State with { Coins = State.Coins + collect.Coins };
+    public async Task Collect(int coins) => State = State with { Coins = State.Coins + coins };
 
-    public PlayerState Handle(GetPlayer query) => State;
+    public async Task<PlayerState> GetPlayer() => State;
 }

@@ -1,16 +1,22 @@
 using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Typed;
 
 namespace Showcase.Shop;
 
+public interface ICart : IActor
+{
+    Task<Item> AddItem(string product, int count);
+
+    Task<IReadOnlyList<Item>> CheckOut();
+
+    /// <summary>Comes from a reminder, or from a product whose reservation ended just before the checkout arrived.</summary>
+    Task Expire(Item item);
+
+    [ReadOnly]
+    Task<IReadOnlyList<Item>> GetItems();
+}
+
 public sealed record Item(string Product, int Count, long Reservation);
-
-public sealed record AddItem(string Product, int Count) : ICommand<Item>;
-
-public sealed record CheckOut : ICommand<IReadOnlyList<Item>>;
-
-public sealed record Expire(Item Item) : ICommand;
-
-public sealed record GetItems : IQuery<IReadOnlyList<Item>>;
 
 public abstract record CartEvent;
 
@@ -26,40 +32,43 @@ public sealed class CartState
 }
 
 /// <summary>A customer's cart. Each of its items is reserved for a quarter of an hour.</summary>
-public sealed class Cart : ReplicatedActor<CartState>
+public sealed class Cart : ReplicatedActor<CartState>, ICart
 {
     public const int MaxItems = 50;
 
-    public async Task<Item> Handle(AddItem add, ActorContext context)
+    public async Task<Item> AddItem(string product, int count)
     {
         // A refusal does not undo a call, so the checks come first.
         if (State.Items.Count == MaxItems) throw new ActorRefusedException($"A cart holds {MaxItems} items: check out first.");
-        var until = context.UtcNow.AddMinutes(15);
-        var reservation = await context.Get<Product>(add.Product).AskAsync(new Reserve(add.Count, until));
-        var item = new Item(add.Product, add.Count, reservation);
+        var until = Context.UtcNow.AddMinutes(15);
+        var reservation = await Context.Get<IProduct>(product).Reserve(count, until);
+        var item = new Item(product, count, reservation);
         State.Items.Add(item);
-        context.RemindAt($"{item.Product}/{reservation}", until, new Expire(item));
-        context.Publish(new ItemAdded(item));
+        Context.RemindAt<ICart>($"{product}/{reservation}", until, self => self.Expire(item));
+        Context.Publish(new ItemAdded(item));
         return item;
     }
 
-    public IReadOnlyList<Item> Handle(CheckOut checkOut, ActorContext context)
+    public async Task<IReadOnlyList<Item>> CheckOut()
     {
         if (State.Items.Count == 0) throw new ActorRefusedException("The cart is empty.");
         foreach (var item in State.Items)
-            context.Tell<Product>(item.Product, new Sell(item.Reservation), ifRefused: new Expire(item));
-        context.Publish(new CheckedOut(State.Items));
-        context.Delete();
+        {
+            var expire = ActorCalls.CommandOf<ICart>(self => self.Expire(item));
+            Context.Tell(Context.Get<IProduct>(item.Product), product => product.Sell(item.Reservation), ifRefused: expire);
+        }
+
+        Context.Publish(new CheckedOut(State.Items));
+        Context.Delete();
         return State.Items;
     }
 
-    /// <summary>Comes from a reminder, or from a product whose reservation ended just before the checkout arrived.</summary>
-    public void Handle(Expire expire, ActorContext context)
+    public async Task Expire(Item item)
     {
-        State.Items.Remove(expire.Item);
-        context.Publish(new ItemExpired(expire.Item));
-        if (State.Items.Count == 0) context.Delete();
+        State.Items.Remove(item);
+        Context.Publish(new ItemExpired(item));
+        if (State.Items.Count == 0) Context.Delete();
     }
 
-    public IReadOnlyList<Item> Handle(GetItems query) => State.Items;
+    public async Task<IReadOnlyList<Item>> GetItems() => State.Items;
 }

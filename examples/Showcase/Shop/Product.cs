@@ -1,18 +1,23 @@
 using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Typed;
 
 namespace Showcase.Shop;
 
-/// <summary>Adds to the stock. The result is the number that is free.</summary>
-public sealed record Restock(int Count) : ICommand<long>;
+public interface IProduct : IActor
+{
+    /// <summary>Adds to the stock. The result is the number that is free.</summary>
+    Task<long> Restock(int count);
 
-/// <summary>Sets some aside until a date. The result is the reservation's number.</summary>
-public sealed record Reserve(int Count, DateTimeOffset Until) : ICommand<long>;
+    /// <summary>Sets some aside until a date. The result is the reservation's number.</summary>
+    Task<long> Reserve(int count, DateTimeOffset until);
 
-public sealed record Release(long Reservation) : ICommand;
+    Task Release(long reservation);
 
-public sealed record Sell(long Reservation) : ICommand;
+    Task Sell(long reservation);
 
-public sealed record GetStock : IQuery<ProductState>;
+    [ReadOnly]
+    Task<ProductState> GetStock();
+}
 
 public sealed class ProductState
 {
@@ -26,32 +31,32 @@ public sealed class ProductState
 }
 
 /// <summary>The stock of one product. It ends reservations itself, because a cart may fail after it has made one.</summary>
-public sealed class Product : ReplicatedActor<ProductState>
+public sealed class Product : ReplicatedActor<ProductState>, IProduct
 {
-    public long Handle(Restock restock) => State.Free += Positive(restock.Count);
+    public async Task<long> Restock(int count) => State.Free += Positive(count);
 
-    public long Handle(Reserve reserve, ActorContext context)
+    public async Task<long> Reserve(int count, DateTimeOffset until)
     {
-        if (Positive(reserve.Count) > State.Free) throw new ActorRefusedException($"Only {State.Free} of {context.Name} left.");
+        if (Positive(count) > State.Free) throw new ActorRefusedException($"Only {State.Free} of {Context.Name} left.");
         var number = ++State.LastReservation;
-        State.Free -= State.Reserved[number] = reserve.Count;
-        context.RemindAt($"{number}", reserve.Until, new Release(number));
+        State.Free -= State.Reserved[number] = count;
+        Context.RemindAt<IProduct>($"{number}", until, self => self.Release(number));
         return number;
     }
 
-    public void Handle(Release release)
+    public async Task Release(long reservation)
     {
-        if (State.Reserved.Remove(release.Reservation, out var count)) State.Free += count;
+        if (State.Reserved.Remove(reservation, out var count)) State.Free += count;
     }
 
-    public void Handle(Sell sell, ActorContext context)
+    public async Task Sell(long reservation)
     {
-        if (!State.Reserved.Remove(sell.Reservation, out var count)) throw new ActorRefusedException("The reservation is over.");
+        if (!State.Reserved.Remove(reservation, out var count)) throw new ActorRefusedException("The reservation is over.");
         State.Sold += count;
-        context.CancelReminder($"{sell.Reservation}");
+        Context.CancelReminder($"{reservation}");
     }
 
-    public ProductState Handle(GetStock query) => State;
+    public async Task<ProductState> GetStock() => State;
 
     private static int Positive(int count) => count > 0 ? count : throw new ActorRefusedException("The count is at least 1.");
 }

@@ -1,5 +1,6 @@
 using Raft.Actors.AspNetCore;
 using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Typed;
 
 namespace Showcase.Shop;
 
@@ -8,17 +9,17 @@ internal static class ShopRoutes
     public static void MapShop(this IEndpointRouteBuilder routes)
     {
         var product = routes.MapGroup("/products/{name:maxlength(40)}");
-        product.MapGet("", (string name, IActorClient actors) => actors.Get<Product>(name).AskAsync(new GetStock()));
+        product.MapGet("", (string name, IActorClient actors) => actors.Get<IProduct>(name).GetStock());
         product.MapPost("", (string name, int count, HttpRequest request, IActorClient actors) =>
-            actors.Get<Product>(name).AskAsync(new Restock(count), request.GetIdempotencyKey()));
+            actors.Get<IProduct>(name).WithIdempotencyKey(request.GetIdempotencyKey()).Restock(count));
 
         var cart = routes.MapGroup("/carts/{name:maxlength(40)}");
-        cart.MapGet("", (string name, IActorClient actors) => actors.Get<Cart>(name).AskAsync(new GetItems()));
+        cart.MapGet("", (string name, IActorClient actors) => actors.Get<ICart>(name).GetItems());
         cart.MapPost("/items", (string name, string product, int count, HttpRequest request, IActorClient actors) =>
-            actors.Get<Cart>(name).AskAsync(new AddItem(product, count), request.GetIdempotencyKey()));
+            actors.Get<ICart>(name).WithIdempotencyKey(request.GetIdempotencyKey()).AddItem(product, count));
         cart.MapPost("/checkout", (string name, HttpRequest request, IActorClient actors) =>
-            actors.Get<Cart>(name).AskAsync(new CheckOut(), request.GetIdempotencyKey()));
+            actors.Get<ICart>(name).WithIdempotencyKey(request.GetIdempotencyKey()).CheckOut());
         cart.MapGet("/events", (string name, IActorClient actors) =>
-            actors.Get<Cart>(name).WatchAsync<CartEvent>().ToServerSentEvents());
+            actors.Get<ICart>(name).WatchAsync<CartEvent>().ToServerSentEvents());
     }
 }

@@ -1,4 +1,5 @@
 using System.Reflection;
+using Raft.Actors.Remote;
 using Raft.Faults.Network;
 
 namespace Raft.Faults.Actors;
@@ -24,8 +25,13 @@ internal sealed class BankProcesses(FaultNetwork network, string folder) : IAsyn
     {
         var program = typeof(BankProcesses).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
             .Single(data => data.Key == "Bank").Value!;
+        var (id, data) = ($"n{node + 1}", Path.Combine(folder, "bank"));
+
+        // A process creates its own certificate only on loopback.
+        var certificates = Path.Combine(folder, $"bank-certs-{id}");
+        if (!Directory.Exists(certificates)) RaftCertificates.Issue(Path.Combine(data, "certs"), "bank", id, certificates);
         List<string> command =
-            [.. network.EnterNode(node), "dotnet", program, "--node", $"n{node + 1}", "--Data", Path.Combine(folder, "bank")];
+            [.. network.EnterNode(node), "dotnet", program, "--node", id, "--Data", data, "--Raft:Certificates", certificates];
         for (var i = 0; i < Count; i++)
             command.AddRange(
                 [$"--Nodes:n{i + 1}:Http", UrlOf(i), $"--Nodes:n{i + 1}:Raft", $"{FaultNetwork.AddressOf(i)}:4053"]);

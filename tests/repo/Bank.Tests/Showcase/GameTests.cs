@@ -1,4 +1,5 @@
 using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Typed;
 using Raft.Simulation;
 using Raft.Simulation.Workloads;
 using Showcase.Game;
@@ -8,50 +9,45 @@ namespace Showcase.Tests;
 
 public sealed class GameTests
 {
-    private readonly Match _match = new();
-    private readonly ActorContext _start = new("eu/1");
-
-    public GameTests() => _match.Handle(new Start("eu/ann", "eu/bob"), _start);
+    private readonly ActorSimulation _game = Simulate.Actors(actors => actors.AddGame().Groups = 1);
 
     [Fact]
-    public void A_timer_counts_down_and_a_reminder_returns_the_stakes()
+    public void A_timer_counts_down_and_a_reminder_returns_the_stakes() => _game.Test(async test =>
     {
-        var (tick, end) = (new ActorContext("eu/1") { UtcNow = _start.UtcNow.AddSeconds(15) }, new ActorContext("eu/1"));
+        var match = await StartAsync(test.Actors);
 
-        _match.Handle(new Tick(), tick);
-        _match.Handle(new TimeIsUp(), end);
+        await test.AdvanceAsync(TimeSpan.FromSeconds(59));
+        Assert.Equal((9, 9), await CoinsAsync(test.Actors));
+        var ticks = await match.WatchAsync<Countdown>(EventPosition.Oldest).Take(3).ToArrayAsync();
+        await test.AdvanceAsync(TimeSpan.FromSeconds(2));
 
-        Assert.Equal(
-            [
-                new SetReminderAt("end", _start.UtcNow.AddMinutes(1), new TimeIsUp()),
-                new StartTimer("countdown", TimeSpan.FromSeconds(1), new Tick()),
-            ],
-            _start.Actions);
-        Assert.Equal([new PublishEvent(new Countdown(45))], tick.Actions);
-        Assert.Equal(["eu/ann", "eu/bob"], Paid(end));
-    }
+        Assert.Equal([58, 57, 56], ticks.Select(tick => tick.Event.Seconds));
+        Assert.Equal((10, 10), await CoinsAsync(test.Actors));
+    });
 
     [Fact]
-    public void The_player_who_guesses_the_number_gets_both_stakes()
+    public void The_player_who_guesses_the_number_gets_both_stakes() => _game.Test(async test =>
     {
-        var context = new ActorContext("eu/1");
-        Assert.Throws<ActorRefusedException>(() => _match.Handle(new Guess("eu/carl", 1), context));
+        var match = await StartAsync(test.Actors);
+        await Assert.ThrowsAsync<ActorRefusedException>(() => match.Guess("eu/carl", 1));
 
-        var answer = Enumerable.Range(0, 101).Select(number => _match.Handle(new Guess("eu/bob", number), context))
-            .First(answer => answer != "higher");
+        var answer = "higher";
+        for (var number = 0; number <= 100 && answer == "higher"; number++) answer = await match.Guess("eu/bob", number);
+        await test.SettleAsync();
 
         Assert.Equal("right", answer);
-        Assert.Equal(["eu/bob", "eu/bob"], Paid(context));
-    }
+        Assert.Equal((9, 11), await CoinsAsync(test.Actors));
+    });
 
     [Fact]
     public void No_fault_separates_a_stake_from_its_seat()
     {
-        var failures = Simulate.Actors(actors => actors.AddGame().Groups = 1)
+        var failures = _game
             .With(options => options with { Nodes = 3, Duration = TimeSpan.FromSeconds(5) })
             .Calls(random => random.Next(3) == 0
-                ? ActorCall.To<Lobby>("eu", new Join($"p{random.Next(3)}"))
-                : ActorCall.To<Match>($"eu/{random.Next(1, 4)}", new Guess($"eu/p{random.Next(3)}", random.Next(1, 101))))
+                ? ActorCall.To<ILobby>("eu", lobby => lobby.Join($"p{random.Next(3)}"))
+                : ActorCall.To<IMatch>(
+                    $"eu/{random.Next(1, 4)}", match => match.Guess($"eu/p{random.Next(3)}", random.Next(1, 101))))
             .Always(states => Stakes(states) == Seats(states) ? null : "a stake has no seat, or a seat no stake")
             .AtTheEnd(states => Seats(states) > 2 ? null : "hardly anybody has played")
             .Run(new SeedRange(1, 1));
@@ -59,8 +55,15 @@ public sealed class GameTests
         Assert.All(failures, Assert.Fail);
     }
 
-    private static IEnumerable<string> Paid(ActorContext context) =>
-        context.Actions.OfType<TellActor>().Where(tell => tell.Message is Collect(1)).Select(tell => tell.Name);
+    private static async Task<IMatch> StartAsync(IActorClient actors)
+    {
+        var lobby = actors.Get<ILobby>("eu");
+        await lobby.Join("ann");
+        return actors.Get<IMatch>($"eu/{await lobby.Join("bob")}");
+    }
+
+    private static async Task<(int Ann, int Bob)> CoinsAsync(IActorClient actors) =>
+        ((await actors.Get<IPlayer>("eu/ann").GetPlayer()).Coins, (await actors.Get<IPlayer>("eu/bob").GetPlayer()).Coins);
 
     private static int Stakes(ActorStates states) => states.Of<Player, PlayerState>().Values.Sum(player => player.Stakes);
 

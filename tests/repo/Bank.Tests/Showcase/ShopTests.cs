@@ -1,5 +1,5 @@
-using Raft.Actors.Protocol;
 using Raft.ReplicatedActors;
+using Raft.ReplicatedActors.Typed;
 using Raft.Simulation;
 using Raft.Simulation.Workloads;
 using Showcase.Shop;
@@ -9,59 +9,59 @@ namespace Showcase.Tests;
 
 public sealed class ShopTests
 {
-    private static readonly DateTimeOffset Noon = new(2030, 1, 1, 12, 0, 0, TimeSpan.Zero);
     private static readonly Item Tea = new("tea", 2, Reservation: 1);
 
-    private readonly Product _tea = new();
-    private readonly Cart _cart = new();
-
-    public ShopTests() => _tea.Handle(new Restock(3));
+    private readonly ActorSimulation _shop = Simulate.Actors(actors => actors.Add<Cart>().Add<Product>().Groups = 2);
 
     [Fact]
-    public async Task An_item_is_reserved_and_published_and_expires_after_a_quarter_of_an_hour()
+    public void An_item_is_reserved_and_published_and_expires_after_a_quarter_of_an_hour() => _shop.Test(async test =>
     {
-        var context = NewContext();
+        var (tea, cart) = (await ThreeOfTeaAsync(test.Actors), test.Actors.Get<ICart>("ann"));
 
-        Assert.Equal(Tea, await _cart.Handle(new AddItem("tea", 2), context));
+        Assert.Equal(Tea, await cart.AddItem("tea", 2));
+        Assert.Equal(new ItemAdded(Tea), (await cart.WatchAsync<CartEvent>(EventPosition.Oldest).FirstAsync()).Event);
+        await test.AdvanceAsync(TimeSpan.FromSeconds(899));
+        Assert.Equal([Tea], await cart.GetItems());
+        Assert.Equal(1, (await tea.GetStock()).Free);
 
-        Assert.Equal(1, _tea.Handle(new GetStock()).Free);
-        Assert.Equal(
-            [new SetReminderAt("tea/1", Noon.AddMinutes(15), new Expire(Tea)), new PublishEvent(new ItemAdded(Tea))],
-            context.Actions);
-    }
+        await test.AdvanceAsync(TimeSpan.FromSeconds(2));
+        Assert.Empty(await cart.GetItems());
+    });
 
     [Theory]
     [InlineData(4)]
     [InlineData(-1)]
-    public async Task A_count_that_the_product_refuses_does_not_get_into_the_cart(int count)
+    public void A_count_that_the_product_refuses_does_not_get_into_the_cart(int count) => _shop.Test(async test =>
     {
-        await Assert.ThrowsAsync<ActorRefusedException>(() => _cart.Handle(new AddItem("tea", count), NewContext()));
-        Assert.Empty(_cart.Handle(new GetItems()));
-    }
+        await ThreeOfTeaAsync(test.Actors);
+        var cart = test.Actors.Get<ICart>("ann");
+
+        await Assert.ThrowsAsync<ActorRefusedException>(() => cart.AddItem("tea", count));
+        Assert.Empty(await cart.GetItems());
+    });
 
     [Fact]
-    public void A_reservation_ends_by_itself_and_then_sells_nothing()
+    public void A_reservation_ends_by_itself_and_then_sells_nothing() => _shop.Test(async test =>
     {
-        var context = new ActorContext("tea");
-        var number = _tea.Handle(new Reserve(2, Noon), context);
-        Assert.Equal([new SetReminderAt("1", Noon, new Release(number))], context.Actions);
+        var tea = await ThreeOfTeaAsync(test.Actors);
+        var number = await tea.Reserve(2, test.UtcNow.AddMinutes(1));
 
-        _tea.Handle(new Release(number));
+        await test.AdvanceAsync(TimeSpan.FromSeconds(61));
 
-        Assert.Equal(3, _tea.Handle(new GetStock()).Free);
-        Assert.Throws<ActorRefusedException>(() => _tea.Handle(new Sell(number), context));
-    }
+        Assert.Equal(3, (await tea.GetStock()).Free);
+        await Assert.ThrowsAsync<ActorRefusedException>(() => tea.Sell(number));
+    });
 
     [Fact]
     public void No_fault_puts_an_item_into_a_cart_without_its_own_reservation()
     {
-        var failures = Simulate.Actors(actors => actors.Add<Cart>().Add<Product>().Groups = 2)
+        var failures = _shop
             .With(options => options with { Nodes = 3, Duration = TimeSpan.FromSeconds(5) })
             .Calls(random => random.Next(10) switch
             {
-                < 2 => ActorCall.To<Product>("tea", new Restock(5)),
-                < 9 => ActorCall.To<Cart>($"c{random.Next(4)}", new AddItem("tea", random.Next(1, 4))),
-                _ => ActorCall.To<Cart>($"c{random.Next(4)}", new CheckOut()),
+                < 2 => ActorCall.To<IProduct>("tea", tea => tea.Restock(5)),
+                < 9 => ActorCall.To<ICart>($"c{random.Next(4)}", cart => cart.AddItem("tea", random.Next(1, 4))),
+                _ => ActorCall.To<ICart>($"c{random.Next(4)}", cart => cart.CheckOut()),
             })
             .AtTheEnd(ProblemOf)
             .Run(new SeedRange(1, 1));
@@ -79,22 +79,10 @@ public sealed class ShopTests
             : "an item has no reservation of its own";
     }
 
-    private ActorContext NewContext() => new("ann") { UtcNow = Noon, Actors = new OneProduct(_tea) };
-
-    private sealed class OneProduct(Product product) : IActorClient
+    private static async Task<IProduct> ThreeOfTeaAsync(IActorClient actors)
     {
-        public Task<TResult> AskAsync<TActor, TResult>(
-            string name, ICommand<TResult> command, IdempotencyKey? key, CancellationToken cancellationToken)
-            where TActor : ReplicatedActor =>
-            Task.FromResult((TResult)(object)product.Handle((Reserve)(object)command, new ActorContext(name)));
-
-        public Task TellAsync<TActor>(string name, ICommand command, IdempotencyKey? key, CancellationToken cancellationToken)
-            where TActor : ReplicatedActor => throw new NotSupportedException();
-
-        public Task<TAnswer> QueryAsync<TActor, TAnswer>(
-            string name, IQuery<TAnswer> query, ReadConsistency consistency, CancellationToken cancellationToken)
-            where TActor : ReplicatedActor => throw new NotSupportedException();
-
-        public Task RaiseVersionAsync(CancellationToken cancellationToken = default) => throw new NotSupportedException();
+        var tea = actors.Get<IProduct>("tea");
+        await tea.Restock(3);
+        return tea;
     }
 }
