@@ -15,6 +15,9 @@ internal static class CounterNodeCommand
         {
             [OrleansCounters.Name] = OrleansCounters.StartAsync,
             [ReplicatedCounters.Name] = ReplicatedCounters.StartAsync,
+
+            // A lambda, because the libraries of an earlier build can't load the class.
+            [TypedCounter.Name] = node => TypedCounter.StartAsync(node),
         };
 
     /// <summary>Creates the command.</summary>

@@ -22,6 +22,8 @@ internal static class OrleansCommand
         var groups = NumberOption.Create(
             "--groups", "Number of Raft groups over which the replicated actors are spread.", DefaultGroups, 1, 256);
         var builds = Build.Option();
+        var typed =
+            new Option<bool>("--typed") { Description = "Compare an actor's interface with records, and not with Orleans." };
         var command = new Command(
             "orleans",
             "Durable counters on three processes, as grains of Microsoft Orleans with their state in a PostgreSQL server that "
@@ -30,7 +32,7 @@ internal static class OrleansCommand
             + "a disk; TMPDIR names another one. PostgreSQL must be installed. Several builds are compared with each other "
             + "instead of with Orleans.")
         {
-            actors, callers, groups, builds,
+            actors, callers, groups, builds, typed,
         };
         return ComparisonOptions.AddTo(
             command,
@@ -41,6 +43,7 @@ internal static class OrleansCommand
                 Start<CounterCluster> StartOf(string system, Build build) =>
                     CounterCluster.Of(system, largest.Actors, parsed.GetValue(groups), build);
                 var starts = parsed.GetValue(builds)!.Select(build => StartOf(ReplicatedCounters.Name, build)).ToList();
+                if (parsed.GetValue(typed)) starts.Add(StartOf(TypedCounter.Name, Build.Own));
                 if (starts.Count == 1) starts.Insert(0, StartOf(OrleansCounters.Name, Build.Own));
                 return new ClusterComparison<CounterCluster>(options, loads)
                 {

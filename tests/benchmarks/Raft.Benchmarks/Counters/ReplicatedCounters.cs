@@ -21,33 +21,42 @@ internal sealed class ReplicatedCounters : ICounters
 
     private readonly IHost _host;
     private readonly IActorClient _client;
+    private readonly Func<IActorClient, string, Task> _call;
     private readonly int _groups;
 
-    private ReplicatedCounters(IHost host, int groups)
+    private ReplicatedCounters(IHost host, int groups, Func<IActorClient, string, Task> call)
     {
-        _host = host;
+        (_host, _call) = (host, call);
         _client = host.Services.GetRequiredService<IActorClient>();
         _groups = groups;
     }
 
     /// <summary>Starts the node.</summary>
     /// <param name="node">The node.</param>
-    public static async Task<ICounters> StartAsync(CounterNode node)
+    public static Task<ICounters> StartAsync(CounterNode node) =>
+        StartAsync(node, actors => actors.Add<Counter>(), (client, name) => client.Get<Counter>(name).AskAsync(new Add()));
+
+    /// <summary>Starts the node with another class of counters.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="add">Adds the class.</param>
+    /// <param name="call">Calls a counter.</param>
+    public static async Task<ICounters> StartAsync(
+        CounterNode node, Action<ReplicatedActorsOptions> add, Func<IActorClient, string, Task> call)
     {
         var builder = ServiceHost.Builder(node.Number, node.FirstPort, node.Data, (akka, join) => akka
             .WithReplicatedActors(Actors, actors =>
             {
                 (actors.Groups, actors.Raft) = (node.Groups, join);
-                actors.Add<Counter>();
+                add(actors);
             }));
         builder.Services.AddReplicatedActors();
         var host = builder.Build();
         await host.StartAsync();
-        return new ReplicatedCounters(host, node.Groups);
+        return new ReplicatedCounters(host, node.Groups, call);
     }
 
     /// <inheritdoc/>
-    public Task AddAsync(string name) => _client.Get<Counter>(name).AskAsync(new Add());
+    public Task AddAsync(string name) => _call(_client, name);
 
     /// <inheritdoc/>
     public async Task<bool> HasAsync(string name)
