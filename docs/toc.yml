@@ -19,6 +19,8 @@
       href: security.md
     - name: Signed log
       href: signed-log.md
+- name: Hosting
+  href: hosting.md
 - name: Embed
   href: embed.md
 - name: Leases, transactions and locks
@@ -32,6 +34,8 @@
 - name: Replicated actors
   href: actors.md
   items:
+    - name: Interfaces and references
+      href: actors/interfaces.md
     - name: State
       href: actors/state.md
     - name: Calls, messages and transactions
@@ -42,6 +46,10 @@
       href: actors/failed-messages.md
     - name: Subscriptions
       href: actors/subscriptions.md
+    - name: Request context and filters
+      href: actors/context.md
+    - name: Test actors
+      href: actors/testing.md
     - name: A client that is not a node
       href: actors/clients.md
     - name: Change an actor in use
@@ -122,6 +130,8 @@
   items:
     - name: Configuration
       href: configure.md
+    - name: The methods for Akka.Hosting
+      href: akka-hosting.md
     - name: Command line and exit codes
       href: command-line.md
     - name: HTTP API

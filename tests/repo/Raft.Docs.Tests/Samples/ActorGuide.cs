@@ -1,11 +1,13 @@
 using System.Text.Json.Serialization;
-using Akka.Hosting;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Actors.AspNetCore;
-using Raft.Actors.Remote;
+using Raft.Hosting;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Hosting;
+using Raft.ReplicatedActors.Typed;
+using RequestContext = Raft.ReplicatedActors.Requests.RequestContext;
 using TransactionAttribute = Raft.ReplicatedActors.TransactionAttribute;
 
 namespace Raft.Docs.Tests.Samples;
@@ -18,79 +20,116 @@ internal static class ActorGuide
         Task<decimal> GetAsync(string product, CancellationToken cancellationToken);
     }
 
-    public sealed record Reserve(int Count) : ICommand<bool>;
+    public interface IProduct : IActor
+    {
+        Task<bool> Reserve(int count);
 
-    public sealed record AddItem(string Product, int Count) : ICommand<bool>;
+        [OneWay]
+        Task Release(int count);
+    }
 
-    public sealed record Expire : ICommand;
+    public interface ICart : IActor
+    {
+        Task<bool> Add(string product, int count, CancellationToken cancellationToken = default);
 
-    public sealed record GetItems : IQuery<Item[]>;
+        Task Expire();
+
+        [ReadOnly]
+        Task<Item[]> Items();
+    }
+
+    public interface IAudit : IActor
+    {
+        Task Follow(ICart cart);
+    }
+
+    public interface IAccount : IActor
+    {
+        Task Deposit(decimal amount);
+
+        Task Transfer(string to, decimal amount);
+
+        Task Pay(IAccount payee, decimal amount);
+
+        [Since(2)]
+        Task Close();
+    }
 
     public sealed record Item(string Product, int Count, decimal Price);
 
     public sealed record ItemAdded(Item Item);
 
-    public sealed record Stock(int Count = 10);
+    public sealed record Receipt(decimal Amount);
 
     public sealed class CartState
     {
         public List<Item> Items { get; } = [];
     }
 
-    public sealed class Product : ReplicatedActor<Stock>
+    public sealed class Product : ReplicatedActor<int>, IProduct
     {
-        public bool Handle(Reserve reserve)
+        public async Task<bool> Reserve(int count)
         {
-            if (reserve.Count > State.Count) return false;
-            State = new Stock(State.Count - reserve.Count);
+            if (count > State) return false;
+            State -= count;
             return true;
         }
+
+        public async Task Release(int count) => State += count;
+
+        protected override int NewState() => 10;
     }
 
-    public sealed class Cart(IPrices prices) : ReplicatedActor<CartState>
+    public sealed class Cart(IPrices prices) : ReplicatedActor<CartState>, ICart
     {
-        public async Task<bool> Handle(AddItem add, ActorContext context, CancellationToken cancellationToken)
+        public async Task<bool> Add(string product, int count, CancellationToken cancellationToken)
         {
-            var price = await prices.GetAsync(add.Product, cancellationToken);
-            var product = context.Get<Product>(add.Product);
-            if (!await product.AskAsync(new Reserve(add.Count), cancellationToken: cancellationToken)) return false;
+            var item = new Item(product, count, await prices.GetAsync(product, cancellationToken));
+            if (!await Context.Get<IProduct>(product).Reserve(count)) return false;
 
-            var item = new Item(add.Product, add.Count, price);
             State.Items.Add(item);
-            context.Publish(new ItemAdded(item));
-            context.RemindAt("expire", context.UtcNow.AddDays(1), new Expire());
+            Context.Publish(new ItemAdded(item));
+            Context.RemindAt<ICart>("expire", Context.UtcNow.AddDays(1), self => self.Expire());
             return true;
         }
 
-        public void Handle(Expire expire, ActorContext context)
+        public async Task Expire()
         {
-            foreach (var item in State.Items) context.Tell<Product>(item.Product, new Reserve(-item.Count));
-            context.Delete();
+            foreach (var item in State.Items) await Context.Get<IProduct>(item.Product).Release(item.Count);
+            Context.Delete();
         }
 
-        public Item[] Handle(GetItems query) => [.. State.Items];
+        public async Task<Item[]> Items() => [.. State.Items];
     }
 
-    public sealed record Deposit(decimal Amount) : ICommand;
-
-    public sealed record Transfer(string To, decimal Amount) : ICommand;
-
-    public sealed class AccountState
+    public sealed class Audit : ReplicatedActor<int>, IAudit, IActorSubscriber<ItemAdded>
     {
-        public decimal Balance { get; set; }
+        public Task Follow(ICart cart) => Context.SubscribeAsync<ItemAdded>(cart);
+
+        public async Task OnEventAsync(ItemAdded value) => State += value.Item.Count;
     }
 
-    public sealed class Account : ReplicatedActor<AccountState>
+    public sealed class Account : ReplicatedActor<decimal>, IAccount
     {
-        public void Handle(Deposit deposit) => State.Balance += deposit.Amount;
+        public async Task Deposit(decimal amount) => State += amount;
 
         [Transaction]
-        public async Task Handle(Transfer transfer, ActorContext context)
+        public async Task Transfer(string to, decimal amount)
         {
-            if (transfer.Amount <= 0 || transfer.Amount > State.Balance) throw new ActorRefusedException("Send what you have.");
-            State.Balance -= transfer.Amount;
-            await context.Get<Account>(transfer.To).TellAsync(new Deposit(transfer.Amount));
+            if (amount <= 0 || amount > State) throw new ActorRefusedException("Send what you have.");
+            State -= amount;
+            await Context.Get<IAccount>(to).Deposit(amount);
         }
+
+        public async Task Pay(IAccount payee, decimal amount)
+        {
+            State -= amount;
+            var refund = ActorCalls.CommandOf<IAccount>(self => self.Deposit(amount));
+            Context.Tell(payee, other => other.Deposit(amount), ifRefused: refund);
+            Context.Emit(new Receipt(amount));
+        }
+
+        public async Task Close() => Context.Delete();
     }
 
     [JsonDerivedType(typeof(Card), "card")]
@@ -101,19 +140,24 @@ internal static class ActorGuide
 
     public sealed record Voucher(string Code) : Payment;
 
-    public sealed class FrozenAccounts : IActorFilter
+    public sealed class OnlyAdminsClose : IActorFilter
     {
         public Task OnIncomingAsync(ActorMessage message, Func<Task> proceed) =>
-            message.Body is Transfer && message.Name.StartsWith("frozen/", StringComparison.Ordinal)
-                ? throw new ActorRefusedException("This bank makes no transfers at present.")
+            message.Method?.Name == nameof(IAccount.Close) && RequestContext.User?.IsInRole("admin") != true
+                ? throw new ActorRefusedException("Only an administrator closes an account.")
                 : proceed();
     }
 
-    public static void Configure(ReplicatedActorsOptions actors, WebApplicationBuilder builder)
+    public static void Configure(WebApplicationBuilder builder)
+    {
+        builder.UseRaft(raft => raft.AddActors(actors => actors.PlaceBy<Account>(name => name.Split('/')[0])));
+        builder.Services.AddSingleton<IActorFilter, OnlyAdminsClose>();
+    }
+
+    public static void Configure(ReplicatedActorsOptions actors)
     {
         actors.Add<Account>().PlaceBy<Account>(name => name.Split('/')[0]);
         actors.Retry<Account>(new RetryPolicy { MaxAttempts = 5 });
-        builder.Services.AddSingleton<IActorFilter, FrozenAccounts>();
     }
 
     public sealed record ContactV1(string Phone = "");
@@ -124,54 +168,33 @@ internal static class ActorGuide
         public Contact() : this([]) { }
     }
 
-    public static void AddActors(ReplicatedActorsOptions actors)
+    public static void Migrate(ReplicatedActorsOptions actors)
     {
-        actors.Add<Account>();
         actors.Migrate((ContactV1 old) => new Contact([old.Phone]), back: now => new ContactV1(now.Phones[0]));
     }
 
     public static void VerifyShapes()
     {
-        ActorShapes.Verify("shapes.json", AddActors, typeof(ItemAdded));
+        ActorShapes.Verify("shapes.json", actors => actors.AddFrom(typeof(Cart).Assembly), typeof(ItemAdded));
         ActorShapes.Verify("shapes.json", actors => actors.Add<Account>());
     }
 
-    public static async Task ListAsync(IActorClient actors)
+    public static async Task CallAsync(IActorClient actors, HttpRequest request)
     {
-        await foreach (var name in actors.ListAsync<Account>(prefix: "north/")) Console.WriteLine(name);
+        await actors.Get<IAccount>("ann").WithIdempotencyKey(request.GetIdempotencyKey()).Deposit(5);
     }
 
     public static async Task WatchAsync(IActorClient actors, CancellationToken stop)
     {
-        var cart = actors.Get<Cart>("ann");
-        var (items, position) = await cart.ReadAsync(new GetItems(), stop);
-        Console.WriteLine($"{items.Length} items so far");
+        var cart = actors.Get<ICart>("ann");
+        var (items, position) = await cart.ReadAsync(one => one.Items(), stop);
         await foreach (var (added, _) in cart.WatchAsync<ItemAdded>(after: position, stop))
-            Console.WriteLine($"and {added.Item.Product}");
+            Console.WriteLine(added.Item.Product);
     }
 
     public static void Map(WebApplication app)
     {
         app.MapGet("/carts/{name}/events", (string name, IActorClient actors) =>
-            actors.Get<Cart>(name).WatchAsync<ItemAdded>().ToServerSentEvents());
-    }
-}
-
-/// <summary>docs/actors/clients.md.</summary>
-internal static class ActorClientGuide
-{
-    public static async Task RunAsync(ActorGuide.AddItem add)
-    {
-        var builder = Microsoft.Extensions.Hosting.Host.CreateApplicationBuilder();
-        builder.Services.AddAkka("shop", akka => akka
-            .WithRaftTls("certs", tls => tls.ClientName = "web")
-            .WithReplicatedActorsClient("carts", client =>
-                client.Contacts = ["n1=10.0.0.1:4053", "n2=10.0.0.2:4053", "n3=10.0.0.3:4053"]));
-        builder.Services.AddReplicatedActors();
-        using var host = builder.Build();
-        await host.StartAsync();
-
-        var actors = host.Services.GetRequiredService<IActorClient>();
-        await actors.Get<ActorGuide.Cart>("ann").AskAsync(add);
+            actors.Get<ICart>(name).WatchAsync<ItemAdded>().ToServerSentEvents());
     }
 }

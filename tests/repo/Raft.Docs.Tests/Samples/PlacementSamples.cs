@@ -1,4 +1,3 @@
-using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Placement;
 using Raft.Actors.Protocol;
@@ -7,13 +6,6 @@ namespace Raft.Docs.Tests.Samples;
 
 internal static class PlacementSamples
 {
-    public static void Configure(RaftOptions raft)
-    {
-        raft.Placement = true;
-        raft.Zone = Environment.GetEnvironmentVariable("ZONE");
-        raft.DrainOnStop = TimeSpan.FromMinutes(1);
-    }
-
     public static async Task<IReadOnlyList<PlacementMove>> DrainAsync(RaftGroups groups, NodeId node)
     {
         var placement = groups.Placement!;
