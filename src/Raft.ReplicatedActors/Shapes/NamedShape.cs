@@ -79,5 +79,6 @@ internal sealed class NamedShape(StoredShape stored)
     /// <param name="why">A clause of a <see cref="Comparison"/>.</param>
     public string Misread(string why) => $"{Subject} would be misread: {why}. " + (stored.Role == ShapeRole.State
         ? "Undo the change, or give the state a new [StateVersion] and a migration."
-        : "Undo the change, and use a new type for the new form.");
+        : "Undo the change, and use a new type for the new form."
+            + (stored.Role == ShapeRole.Message ? " A renamed parameter of a method keeps its name with [StoredName]." : ""));
 }

@@ -53,8 +53,7 @@ public sealed class DeployTests : IDisposable
     {
         await using (var first = await StartAsync<First>()) await first.Actors.Get<IFirst>("a").Pay(1);
 
-        Assert.Contains(
-            "Amount is gone and Cents is new", Assert.Single(await MisreadAsync<Misread>()), StringComparison.Ordinal);
+        Assert.Matches(@"Amount is gone and Cents is new.*\[StoredName]", Assert.Single(await MisreadAsync<Misread>()));
         Assert.Contains("give it [StoredName(\"Pay\")]", Assert.Single(await MisreadAsync<Gone>()), StringComparison.Ordinal);
     }
 
