@@ -13,7 +13,7 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
     [
         InterfaceRules.Interface, InterfaceRules.Method, InterfaceRules.Name, InterfaceRules.Attribute, InterfaceRules.Change,
-        InterfaceRules.Unhandled, InterfaceRules.Unrepeatable,
+        InterfaceRules.Unhandled, InterfaceRules.Unrepeatable, InterfaceRules.Stale,
     ];
 
     /// <inheritdoc/>
@@ -28,6 +28,7 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
             start.RegisterOperationAction(ExamineState, OperationKind.PropertyReference);
             start.RegisterOperationAction(ExamineCall, OperationKind.Invocation);
             start.RegisterOperationBlockAction(ExamineRandomness);
+            start.RegisterSymbolStartAction(QueryFieldCheck.Begin, SymbolKind.NamedType);
         });
     }
 
@@ -69,9 +70,9 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
         if (reference.Member is not { Name: "State" } state
             || !state.ContainingType.IsNamed("Raft.ReplicatedActors", "ReplicatedActor"))
             return;
-        while (reference.Parent is IMemberReferenceOperation outer && outer.Instance == reference && !IsWritten(reference))
+        while (reference.Parent is IMemberReferenceOperation outer && outer.Instance == reference && !reference.IsWritten())
             reference = outer;
-        if (IsWritten(reference) && context.ContainingSymbol is IMethodSymbol method && CallOf(method)?.IsReadOnly() == true)
+        if (reference.IsWritten() && context.ContainingSymbol is IMethodSymbol method && CallOf(method)?.IsReadOnly() == true)
             context.ReportDiagnostic(Diagnostic.Create(
                 InterfaceRules.Change,
                 reference.Syntax.GetLocation(),
@@ -114,10 +115,6 @@ public sealed class ActorInterfaceAnalyzer : DiagnosticAnalyzer
             when created.Type.IsNamed("System", "Random") => ("new Random()", "Context.Random"),
         _ => null,
     };
-
-    private static bool IsWritten(IMemberReferenceOperation reference) => ProgramFacts.IsChange(reference)
-        || reference.Parent is IIncrementOrDecrementOperation
-        || (reference.Parent is IAssignmentOperation assignment && assignment.Target == reference);
 
     /// <summary>Only a class that nothing can derive from says which handler a message needs.</summary>
     private static void ExamineCall(OperationAnalysisContext context)

@@ -1,4 +1,5 @@
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
 
 namespace Raft.Analyzers.Generators;
 
@@ -61,6 +62,10 @@ internal static class ActorSymbols
     }
 
     public static string MessageName(this IMethodSymbol method) => $"{method.StoredName()}Call";
+
+    public static bool IsWritten(this IMemberReferenceOperation reference) => ProgramFacts.IsChange(reference)
+        || reference.Parent is IIncrementOrDecrementOperation
+        || (reference.Parent is IAssignmentOperation assignment && assignment.Target == reference);
 
     /// <summary>Whether generated code in the same assembly can name a type.</summary>
     public static bool IsVisible(this INamedTypeSymbol type) => type.AndOuter().All(one => !one.IsFileLocal

@@ -26,6 +26,9 @@ internal static class InterfaceRules
     public static readonly DiagnosticDescriptor Unrepeatable =
         New("RAFT018", "A method that awaits a command uses a random value", DiagnosticSeverity.Warning);
 
+    public static readonly DiagnosticDescriptor Stale =
+        New("RAFT019", "A read-only method reads a field that commands change", DiagnosticSeverity.Warning);
+
     private static DiagnosticDescriptor New(string id, string title, DiagnosticSeverity severity) =>
         new(id, title, "{0}", "Usage", severity, isEnabledByDefault: true,
             helpLinkUri: "docs/actors/interfaces.md#diagnostics");

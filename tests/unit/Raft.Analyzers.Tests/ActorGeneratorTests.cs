@@ -70,6 +70,10 @@ public sealed class ActorGeneratorTests
         $"{Cart} {{ public async Task<int> Sum() => 0; "
         + "public async Task Add() => await Context.Get<ICart>(Guid.NewGuid().ToString()).Add(); }",
         "RAFT018: Guid.NewGuid differs if Cart.Add runs again on a new leader")]
+    [InlineData(
+        $"{Cart} {{ [NotStored] private readonly List<int> _cache = []; public async Task<int> Sum() => _cache.Count; "
+        + "public async Task Add() => Note(); private void Note() => _cache.Add(1); }",
+        "RAFT019: A [ReadOnly] method runs on another object, and does not see what commands put into _cache")]
     public async Task A_mistake_gets_one_diagnostic_that_says_what_to_do(string source, string expected) =>
         Assert.StartsWith(expected, Assert.Single(await ProblemsAsync(Generate(source))), StringComparison.Ordinal);
 
@@ -91,6 +95,10 @@ public sealed class ActorGeneratorTests
     [InlineData(
         "partial interface I : IActor { Task A(); } partial interface I : IActor { Task B(); } "
         + "namespace N { interface i : IActor { } }")]
+    [InlineData(
+        $"{Cart} {{ [NotStored] private int? _rate; private int Rate() => _rate ??= 2; public async Task<int> Sum() => Rate(); "
+        + "public async Task Add() { State.Add(Rate()); "
+        + "Context.Tell(Context.Get<ICart>(Guid.NewGuid().ToString()), other => other.Add()); } }")]
     [InlineData("interface I : IActorSubscriber<int>, IActorSubscriber<string> { }")]
     [InlineData($"{Cart} {{ [ReadOnly] public async Task<int> Sum() => State.Count; public async Task Add() => State.Add(1); }}")]
     [InlineData(
