@@ -17,7 +17,7 @@ internal static class CounterNodeCommand
             [ReplicatedCounters.Name] = ReplicatedCounters.StartAsync,
 
             // A lambda, because the libraries of an earlier build can't load the class.
-            [TypedCounter.Name] = node => TypedCounter.StartAsync(node),
+            [TypedCounters.Name] = node => TypedCounters.StartAsync(node),
         };
 
     /// <summary>Creates the command.</summary>

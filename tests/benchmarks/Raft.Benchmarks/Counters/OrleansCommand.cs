@@ -43,7 +43,7 @@ internal static class OrleansCommand
                 Start<CounterCluster> StartOf(string system, Build build) =>
                     CounterCluster.Of(system, largest.Actors, parsed.GetValue(groups), build);
                 var starts = parsed.GetValue(builds)!.Select(build => StartOf(ReplicatedCounters.Name, build)).ToList();
-                if (parsed.GetValue(typed)) starts.Add(StartOf(TypedCounter.Name, Build.Own));
+                if (parsed.GetValue(typed)) starts.Add(StartOf(TypedCounters.Name, Build.Own));
                 if (starts.Count == 1) starts.Insert(0, StartOf(OrleansCounters.Name, Build.Own));
                 return new ClusterComparison<CounterCluster>(options, loads)
                 {
