@@ -78,6 +78,13 @@ public sealed record PublishEvent(object Event) : ActorAction;
 /// <param name="Change">The command that asks for it.</param>
 internal sealed record ChangeSubscribers(ICommand Change) : ActorAction;
 
+/// <summary>Notes that the actor subscribes to another one, or no longer does.</summary>
+/// <param name="Actor">The publisher's interface.</param>
+/// <param name="Name">The publisher's name.</param>
+/// <param name="Event">The full name of the events' type.</param>
+/// <param name="IsOn">False if the subscription has ended.</param>
+internal sealed record ChangePublishers(Type Actor, string Name, string Event, bool IsOn) : ActorAction;
+
 /// <summary>An effect of any type.</summary>
 internal interface IEmitEffect
 {

@@ -274,6 +274,9 @@ internal interface IHandlerScope
     /// <summary>Returns the log time, and sources of ids and random numbers that no other handler has.</summary>
     CommandContext NewCommandContext();
 
+    /// <summary>Returns the id of a subscription that this actor has, or is about to begin.</summary>
+    long IdOf(ChangePublishers subscription);
+
     /// <summary>Serializes the messages of an action. This may throw anything.</summary>
     RecordedAction Record(ActorAction action);
 }

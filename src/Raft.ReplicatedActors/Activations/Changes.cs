@@ -29,6 +29,7 @@ internal static class Changes
         change.Fired = job.Call.Reminder;
         DatedReminders.Renew(job, change);
         for (var i = 0; i < actions?.Count; i++) Add(job, change, (WrittenAction)actions[i]);
+        if (change.IsDeleted) Publishers.EndsOf(job, change).ToList().ForEach(end => Send(job, change, end));
         if (actions?.Count > 0) change.Events = job.Scheduler.Catalog.Events.Collect(EventsOf(actions));
         if (change.Events is { } events && job.Scheduler.Host.Group >= job.Scheduler.Catalog.Groups) events.Slot = job.Slot;
         if (!change.IsDeleted) RequireRoom(job, state);
@@ -102,13 +103,22 @@ internal static class Changes
             case CancelReminder cancel: change.Steps.Add(new ActorStep { CancelReminder = cancel.Reminder }); break;
             case PublishEvent:
                 foreach (var message in written.ToSubscribers ?? [])
-                    change.Steps.Add(new ActorStep { Emit = Sign(job, message, isToActor: true) });
+                    Send(job, change, Subscribers.MarkUnlessFirst(message, change));
                 break;
-            case ChangeSubscribers: change.Steps.Add(written.Subscription); break;
+            case ChangeSubscribers or ChangePublishers:
+                if (written.Subscription is { } step) change.Steps.Add(step);
+
+                // Unsubscribing must not create the publisher.
+                if (action is ChangeSubscribers && job.Before is null && written.Subscription?.RemindAt is null)
+                    change.IsDeleted = true;
+                break;
             case DeleteActor: change.IsDeleted = true; break;
             default: change.Steps.Add(new ActorStep { Emit = effect }); break;
         }
     }
+
+    private static void Send(ActorJob job, ActorChange change, ActorEffect message) =>
+        change.Steps.Add(new ActorStep { Emit = Sign(job, message, isToActor: true) });
 
     private static ByteString Sign(ActorJob job, ActorEffect sent, bool isToActor)
     {

@@ -55,7 +55,7 @@ internal static class DatedReminders
         if (change.Steps.Any(step => step.RemindAt is not null) && After(job, change)!.Count > MaxPerActor)
             throw new ActorDefinitionException(
                 $"{job.Call.Type} would give {job.Call.Kind} more than {MaxPerActor} reminders with a date or a period, and "
-                + "subscribers; its state is unchanged. Keep the dates in the state, with one reminder for the next.");
+                + "subscriptions; its state is unchanged. Keep the dates in the state, with one reminder for the next.");
     }
 
     /// <summary>

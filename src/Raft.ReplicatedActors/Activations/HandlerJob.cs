@@ -208,6 +208,8 @@ internal abstract class HandlerJob(
 
     public abstract CommandContext NewCommandContext();
 
+    public long IdOf(ChangePublishers subscription) => Publishers.IdOf(this, subscription);
+
     public RecordedAction Record(ActorAction action) => new WrittenAction(this, action);
 
     /// <summary>Returns what a handler that has not thrown leaves behind. This runs on its thread, and may throw.</summary>

@@ -17,7 +17,7 @@ internal static class ShapeRecorder
             var written = (WrittenAction)actions[i];
             Add(job, change, written.Effect?.Call?.IfRefused?.ShapeId ?? 0);
             Add(job, change, written.ShapeId);
-            foreach (var message in written.ToSubscribers ?? []) Add(job, change, message.Call.ShapeId);
+            foreach (var message in written.ToSubscribers ?? []) Add(job, change, message.Effect.Call.ShapeId);
         }
     }
 

@@ -11,36 +11,59 @@ namespace Raft.ReplicatedActors.Activations;
 /// </summary>
 internal static class Subscribers
 {
-    /// <summary>Returns the step that begins or ends the subscription of the actor that awaits a job.</summary>
+    /// <summary>Returns the step that begins or ends the subscription of a job's sender; null if it changes nothing.</summary>
     /// <exception cref="ActorFailedException">This build, or a member of the group, can't keep it.</exception>
-    public static ActorStep StepOf(HandlerJob job, ChangeSubscription change)
+    public static ActorStep? StepOf(HandlerJob job, ChangeSubscription change)
     {
-        var (catalog, key) = (job.Scheduler.Catalog, job.Call.Chain[^1]);
-        var kind = catalog.Find(ActorKey.Parse(key).Kind);
+        var (catalog, key) = (job.Scheduler.Catalog, ActorKey.Of(job.Sender!.Kind, job.Sender.Name));
+        var kind = catalog.Find(job.Sender.Kind);
         var full = $"{nameof(IActorSubscriber<>.OnEventAsync)}<{change.Event}>";
         var handler = kind?.Find(full, full);
+        var own = (job.Before?.Reminders ?? []).Select(one => one.Dated).Where(one => one?.Subscriber == key);
 
         // The class of the events may have moved since the subscription began.
-        var present = job.Before?.Reminders?.Select(one => one.Dated).FirstOrDefault(one =>
-            one?.Subscriber == key && handler is not null && kind!.Find(one.Type, one.FullType) == handler);
+        var present = change is { IsOn: false, Id: not 0 }
+            ? own.FirstOrDefault(one => one!.Subscription == change.Id)
+            : own.FirstOrDefault(one => handler is not null && kind!.Find(one!.Type, one.FullType) == handler);
         var name = present?.Name ?? $"{change.Event} for {key}";
-        if (!change.IsOn) return new ActorStep { CancelReminder = name };
-        if (!job.RecordsShapes) throw Outcomes.Unreadable(ActorContext.NotYet("A subscription").Message).ToException();
+        if (!change.IsOn) return present is null && change.Id != 0 ? null : new ActorStep { CancelReminder = name };
+        RequireRelease(job);
         if (handler is null)
             throw Outcomes.Unreadable($"In this build, {key} does not subscribe to {change.Event}.").ToException();
         var message = new Call { Type = handler.Name, FullType = full, ShapeId = catalog.Shapes.Of(kind!, handler).Id };
         var step = DatedReminders.Set(name, DateTimeOffset.MaxValue, period: default, message);
-        step.RemindAt.Subscriber = key;
+        (step.RemindAt.Subscriber, step.RemindAt.Subscription) = (key, change.Id);
+        step.RemindAt.HasEvents = present is { HasEvents: true } && present.Subscription == change.Id;
         return step;
+    }
+
+    /// <exception cref="ActorFailedException">A member of the group can't keep a subscription.</exception>
+    public static void RequireRelease(HandlerJob job)
+    {
+        if (!job.RecordsShapes) throw Outcomes.Unreadable(ActorContext.NotYet("A subscription").Message).ToException();
+    }
+
+    /// <summary>
+    /// Lets only the first event of a subscription create its subscriber. A failover may have interrupted the handler that
+    /// subscribed, so that event can find no actor yet; a later one that finds none follows a deletion.
+    /// </summary>
+    /// <param name="message">An event for a subscriber.</param>
+    /// <param name="change">The publisher's change, which notes the first event.</param>
+    public static ActorEffect MarkUnlessFirst(SubscribedEvent message, ActorChange change)
+    {
+        var (subscription, effect) = message;
+        effect.Call.IfExists = subscription.HasEvents || change.Steps.Any(step => step.RemindAt?.Name == subscription.Name);
+        if (!effect.Call.IfExists) change.Steps.Add(new ActorStep { RemindAt = new(subscription) { HasEvents = true } });
+        return effect;
     }
 
     /// <summary>
     /// Returns the messages that bring an event to its subscribers. It needs no handler of theirs: a build that lacks one must
     /// not lose the event, which then waits in the subscriber's inbox. This runs the program's codec.
     /// </summary>
-    public static List<ActorEffect>? MessagesOf(HandlerJob job, object value)
+    public static List<SubscribedEvent>? MessagesOf(HandlerJob job, object value)
     {
-        List<ActorEffect>? messages = null;
+        List<SubscribedEvent>? messages = null;
         Dictionary<Type, ByteString>? written = null;
         foreach (var reminder in job.Before?.Reminders ?? [])
         {
@@ -59,7 +82,7 @@ internal static class Subscribers
                 ShapeId = catalog.Shapes.Of(ShapeRole.Message, kind, wrapper.Message).Id,
                 Version = job.Version,
             };
-            (messages ??= []).Add(new ActorEffect { Call = call });
+            (messages ??= []).Add(new SubscribedEvent(subscription, new ActorEffect { Call = call }));
         }
 
         return messages;
@@ -73,3 +96,8 @@ internal static class Subscribers
             ?? Array.Find(all, one => StoredName.Of(one.Message).Local == StoredName.LocalOf(message) && one.HasNoNamesake);
     }
 }
+
+/// <summary>An event for one subscriber.</summary>
+/// <param name="Subscription">The subscription, as it was before the publisher's handler.</param>
+/// <param name="Effect">The message.</param>
+internal sealed record SubscribedEvent(DatedReminder Subscription, ActorEffect Effect);

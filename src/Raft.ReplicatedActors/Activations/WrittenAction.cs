@@ -28,13 +28,14 @@ internal sealed class WrittenAction : RecordedAction
                 ToSubscribers = Subscribers.MessagesOf(job, value);
                 break;
             case ChangeSubscribers { Change: ChangeSubscription change }: Subscription = Subscribers.StepOf(job, change); break;
+            case ChangePublishers change: Subscription = Publishers.StepOf(job, change); break;
             default: Effect = new ActionEffects(catalog, catalog.Codec, job.Call, job.Version).Of(action); break;
         }
 
         if (job.RecordsShapes) ShapeId = AddShape(catalog.Shapes);
         if (Command is not null && job.RecordsShapes) AddRequest(job, Command, isLater: true);
         if (Effect is not null) Admit(job, Effect);
-        foreach (var message in ToSubscribers ?? []) Admit(job, message);
+        foreach (var message in ToSubscribers ?? []) Admit(job, message.Effect);
     }
 
     /// <summary>What goes into the outbox: a message to an actor, a reminder with a delay, or an emitted effect.</summary>
@@ -46,9 +47,9 @@ internal sealed class WrittenAction : RecordedAction
     public PublishedEvent? Event { get; }
 
     /// <summary>The messages that bring the event to other actors; null for none.</summary>
-    public List<ActorEffect>? ToSubscribers { get; }
+    public List<SubscribedEvent>? ToSubscribers { get; }
 
-    /// <summary>The beginning or the end of another actor's subscription.</summary>
+    /// <summary>The beginning or the end of a subscription, in its publisher or its subscriber.</summary>
     public ActorStep? Subscription { get; }
 
     /// <summary>The id of the shape of its message, event or effect; 0 if it has none.</summary>
@@ -72,7 +73,7 @@ internal sealed class WrittenAction : RecordedAction
         PublishEvent { Event: var value } => Event!.Shape = shapes.Of(ShapeRole.Event, "", value.GetType()).Id,
         IEmitEffect emit => Effect!.Shape = shapes.Of(ShapeRole.Effect, "", emit.Type).Id,
         StartTimer => 0,
-        ChangeSubscribers => Subscription!.RemindAt?.Shape ?? 0,
+        ChangeSubscribers or ChangePublishers => Subscription?.RemindAt?.Shape ?? 0,
         _ => (Command ?? Effect?.Call) is { } call ? shapes.AddId(call).ShapeId : 0,
     };
 }

@@ -43,7 +43,7 @@ internal sealed class DueActors
         reminders?.Sum(reminder => (long)(reminder.Dated?.CalculateSize() ?? 0)) ?? 0;
 
     private static long? FirstOf(IReadOnlyList<Reminder>? reminders) =>
-        reminders?.Min(reminder => reminder.Dated is { Subscriber.Length: 0 } dated ? dated.Due : (long?)null);
+        reminders?.Min(reminder => reminder.Dated is { Subscriber: "", Publisher: "" } dated ? dated.Due : (long?)null);
 }
 
 /// <summary>An actor that has work at a date.</summary>

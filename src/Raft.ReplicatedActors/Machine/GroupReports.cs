@@ -73,7 +73,7 @@ internal sealed class GroupReports(StoredActors actors, RecentCommands recent)
     {
         var described = new ReminderInGroup { Name = reminder.Name };
         if (recent.Now is { } now && reminder.Due is { } due) described.DueIn = (long)(due - now).TotalMilliseconds;
-        if (reminder.Dated is not { Subscriber.Length: 0 } dated) return described;
+        if (reminder.Dated is not { Subscriber: "", Publisher: "" } dated) return described;
         (described.DueAt, described.Period) = (dated.Due, dated.Period);
         if (date is { } today) described.DueIn = dated.Due - today.ToUnixTimeMilliseconds();
         return described;

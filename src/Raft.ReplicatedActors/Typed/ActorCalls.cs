@@ -65,7 +65,7 @@ public static class ActorCalls
 
     /// <summary>
     /// Subscribes this actor, which implements <see cref="IActorSubscriber{TEvent}"/>, to another one. It gets each such event
-    /// that the other one publishes from then on, through any restart, until it unsubscribes or the publisher is deleted.
+    /// that the other one publishes from then on, through any restart, until it unsubscribes or one of the two is deleted.
     /// Subscribing again changes nothing.
     /// </summary>
     /// <remarks>This is an awaited command: it stays in effect if the handler throws afterwards.</remarks>
@@ -73,27 +73,36 @@ public static class ActorCalls
     /// <param name="context">The handler's context.</param>
     /// <param name="publisher">A reference to the other actor, which need not exist yet.</param>
     /// <exception cref="ActorDefinitionException">This actor does not implement the interface.</exception>
-    public static Task SubscribeAsync<TEvent>(this ActorContext context, IActor publisher) =>
-        ChangeAsync<TEvent>(context, publisher, isOn: true);
+    public static Task SubscribeAsync<TEvent>(this ActorContext context, IActor publisher)
+    {
+        var proxy = ActorReferences.ProxyOf(publisher);
+        if (context.Scope?.ActorClass is { } own && !own.IsAssignableTo(typeof(IActorSubscriber<TEvent>)))
+            throw new ActorDefinitionException(
+                $"{own.Name} must implement IActorSubscriber<{typeof(TEvent).Name}> to subscribe.");
+        var change = ChangeOf<TEvent>(proxy, isOn: true);
+        if (context.Scope is { IsQuery: false }) context.Add(change);
+        return SendAsync(context, proxy, new ChangeSubscription(change.Event, IsOn: true, context.Scope?.IdOf(change) ?? 0));
+    }
 
     /// <summary>
     /// Ends a subscription. Events that were published before still arrive. It is not an error if there is none.
     /// </summary>
     /// <inheritdoc cref="SubscribeAsync" path="/*[not(self::summary or self::exception)]"/>
-    public static Task UnsubscribeAsync<TEvent>(this ActorContext context, IActor publisher) =>
-        ChangeAsync<TEvent>(context, publisher, isOn: false);
+    public static async Task UnsubscribeAsync<TEvent>(this ActorContext context, IActor publisher)
+    {
+        var proxy = ActorReferences.ProxyOf(publisher);
+        var change = ChangeOf<TEvent>(proxy, isOn: false);
+        await SendAsync(context, proxy, new ChangeSubscription(change.Event, IsOn: false)).ConfigureAwait(true);
+        if (context.Scope is not null) context.Add(change);
+    }
 
     internal static object MessageOf<TActor>(Action<TActor> call) => ActorInterface.Of(typeof(TActor)).Refer().MessageOf(call);
 
-    private static Task ChangeAsync<TEvent>(ActorContext context, IActor publisher, bool isOn)
-    {
-        var proxy = ActorReferences.ProxyOf(publisher);
-        var change = new ChangeSubscription(StoredName.Of(typeof(TEvent)).Full, isOn);
-        if (isOn && context.Scope?.ActorClass is { } own && !own.IsAssignableTo(typeof(IActorSubscriber<TEvent>)))
-            throw new ActorDefinitionException(
-                $"{own.Name} must implement IActorSubscriber<{typeof(TEvent).Name}> to subscribe.");
-        return proxy.With(new CallOptions { Context = context }).SendAsync(change, CancellationToken.None);
-    }
+    private static ChangePublishers ChangeOf<TEvent>(ActorProxy publisher, bool isOn) =>
+        new(publisher.Interface.Type, publisher.Name, StoredName.Of(typeof(TEvent)).Full, isOn);
+
+    private static Task SendAsync(ActorContext context, ActorProxy publisher, ChangeSubscription change) =>
+        publisher.With(new CallOptions { Context = context }).SendAsync(change, CancellationToken.None);
 }
 
 /// <summary>
@@ -101,5 +110,6 @@ public static class ActorCalls
 /// </summary>
 /// <param name="Event">The full name of the events' type.</param>
 /// <param name="IsOn">False to unsubscribe.</param>
+/// <param name="Id">The id of the subscription; 0 to end it whatever its id is.</param>
 [StoredName("$Subscribe")]
-internal sealed record ChangeSubscription(string Event, bool IsOn) : ICommand;
+internal sealed record ChangeSubscription(string Event, bool IsOn, long Id = 0) : ICommand;

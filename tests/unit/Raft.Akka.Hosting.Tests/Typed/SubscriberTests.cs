@@ -1,3 +1,6 @@
+using Raft.Hosting.Tests.Hosts;
+using Raft.ReplicatedActors.Inspection;
+using Raft.ReplicatedActors.Slots;
 using Raft.Simulation;
 
 namespace Raft.Hosting.Tests.Typed;
@@ -7,6 +10,8 @@ public sealed class SubscriberTests
     public interface IAuthor : IActor
     {
         Task Post(string text, bool refuses = false);
+
+        Task Quit();
 
         [ReadOnly]
         Task<int> Posts();
@@ -19,6 +24,10 @@ public sealed class SubscriberTests
         Task FollowNumbers(IAuthor author);
 
         Task FollowDrafts(IAuthor author);
+
+        Task Order(IAuthor author, string text, bool refuses = false);
+
+        Task Quit();
 
         [ReadOnly]
         Task<string[]> Feed();
@@ -55,6 +64,100 @@ public sealed class SubscriberTests
             foreach (var reader in readers)
                 Assert.Equal(Enumerable.Range(0, 8).Select(i => $"Author ann: {i}"), await reader.Feed());
         });
+
+    [Fact]
+    public void Deleting_a_subscriber_ends_its_subscriptions() => Host().WithFailovers(new SeedRange(1, 2)).Test(async test =>
+    {
+        var (ann, bob) = (test.Actors.Get<IAuthor>("ann"), test.Actors.Get<IReader>("bob"));
+        await bob.Follow(ann);
+        await bob.FollowDrafts(ann);
+        await bob.Quit();
+        await test.SettleAsync();
+        await ann.Post("late");
+        await test.SettleAsync();
+
+        Assert.Empty(await bob.Feed());
+    });
+
+    [Fact]
+    public void Events_that_are_on_their_way_do_not_create_a_deleted_subscriber_again() => Host().Test(async test =>
+    {
+        var (ann, bob) = (test.Actors.Get<IAuthor>("ann"), test.Actors.Get<IReader>("bob"));
+        await bob.Follow(ann);
+        await ann.Post("bye late later");
+        await test.SettleAsync();
+
+        Assert.Empty(await test.Actors.ListAsync<IReader>().ToListAsync());
+    });
+
+    [Fact]
+    public void The_end_of_a_deleted_subscribers_subscription_spares_that_of_its_successor() =>
+        Host().WithFailovers(new SeedRange(1, 3)).Test(async test =>
+        {
+            var (ann, bob) = (test.Actors.Get<IAuthor>("ann"), test.Actors.Get<IReader>("bob"));
+            for (var i = 0; i < 4; i++)
+            {
+                await bob.Follow(ann);
+                await bob.Quit();
+            }
+
+            await bob.Follow(ann);
+            await test.SettleAsync();
+            await ann.Post("new");
+            await test.SettleAsync();
+
+            Assert.Equal(["Author ann: new"], await bob.Feed());
+        });
+
+    [Fact]
+    public void Events_reach_a_new_subscriber_whose_first_command_is_not_committed() => Host().Test(async test =>
+    {
+        var (ann, bob) = (test.Actors.Get<IAuthor>("ann"), test.Actors.Get<IReader>("bob"));
+        await Assert.ThrowsAsync<ActorRefusedException>(() => bob.Order(ann, "first second", refuses: true));
+        await test.SettleAsync();
+
+        Assert.Equal(["Author ann: first", "Author ann: second"], await bob.Feed());
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_end_of_a_subscription_does_not_create_a_deleted_publisher_again(bool unsubscribes) =>
+        Host().Test(async test =>
+        {
+            var (ann, bob) = (test.Actors.Get<IAuthor>("ann"), test.Actors.Get<IReader>("bob"));
+            await bob.Follow(ann);
+            await ann.Quit();
+            await (unsubscribes ? bob.Follow(ann, isOn: false) : bob.Quit());
+            await test.SettleAsync();
+
+            Assert.Empty(await test.Actors.ListAsync<IAuthor>().ToListAsync());
+        });
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task Subscriptions_and_their_ends_outlast_a_split_and_a_restart()
+    {
+        using var root = new TempFolder();
+        Task<Service> StartAsync() =>
+            Service.StartAsync(root, raft => raft.AddActors(actors => actors.Add<Author>().Add<Reader>()), "Placement=true");
+        string[] names = [.. "abcdefgh".Select(name => $"{name}")];
+        await using (var first = await StartAsync())
+        {
+            foreach (var name in names) await first.Actors.Get<IReader>(name).Follow(first.Actors.Get<IAuthor>(name));
+            await first.Get<ActorSlots>().SplitAsync(2);
+        }
+
+        await using var service = await StartAsync();
+        foreach (var name in names)
+        {
+            var (author, reader) = (service.Actors.Get<IAuthor>(name), service.Actors.Get<IReader>(name));
+            await author.Post("first");
+            await Eventually.TrueAsync(async () => await reader.Feed() is [_]);
+            await reader.Quit();
+            await Eventually.TrueAsync(async () =>
+                (await service.Get<ActorInspector>().FindAsync(nameof(Author), name)).Reminders.Count == 0);
+        }
+    }
 
     [Fact]
     public void Subscriptions_to_two_classes_of_one_name_stay_apart() => Host().Test(async test =>
@@ -102,10 +205,12 @@ public sealed class SubscriberTests
     {
         public async Task Post(string text, bool refuses)
         {
-            Context.Publish(new Posted(text));
+            foreach (var part in text.Split(' ')) Context.Publish(new Posted(part));
             Context.Publish(new Drafts.Posted(++State));
             if (refuses) throw new ActorRefusedException("No.");
         }
+
+        public async Task Quit() => Context.Delete();
 
         public async Task<int> Posts() => State;
     }
@@ -117,8 +222,20 @@ public sealed class SubscriberTests
 
         public Task FollowNumbers(IAuthor author) => Context.SubscribeAsync<int>(author);
 
-        public async Task OnEventAsync(Posted value) =>
+        public async Task Order(IAuthor author, string text, bool refuses)
+        {
+            await Context.SubscribeAsync<Posted>(author);
+            await author.Post(text);
+            if (refuses) throw new ActorRefusedException("No.");
+        }
+
+        public async Task Quit() => Context.Delete();
+
+        public async Task OnEventAsync(Posted value)
+        {
             State = [.. State, $"{Context.Sender!.Kind} {Context.Sender.Name}: {value.Text}"];
+            if (value.Text == "bye") Context.Delete();
+        }
 
         public Task FollowDrafts(IAuthor author) => Context.SubscribeAsync<Drafts.Posted>(author);
 
