@@ -140,7 +140,11 @@ internal sealed class Bootstrapper(
     /// </summary>
     private void Announce(BootstrapNegotiation negotiation)
     {
-        var presence = new BootstrapPresence(negotiation.Self, negotiation.Expect) { Joins = node.Settings.IsJoinOn };
+        var presence = new BootstrapPresence(negotiation.Self, negotiation.Expect)
+        {
+            Joins = node.Settings.IsJoinOn,
+            IsAbandoned = WhyAbandoned() is not null,
+        };
         object announcement = negotiation.Plan is not { } plan ? presence
             : negotiation.IsPlanner ? new ProposeBootstrap(plan)
             : new BootstrapPromise(plan, negotiation.Self);

@@ -127,7 +127,7 @@ internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule,
     public IReadOnlyList<Incarnation>? Participants(TimeSpan now)
     {
         if (Plan is not null || Existing is not null || rule.IsSuccessor || HeardLeader(now) is not null) return null;
-        if (now < _listensUntil) return null;
+        if (now < _listensUntil || Recovering(now) is not null) return null;
         var lowest = Counted(now).Append(self).OrderBy(p => p.Node.Value, StringComparer.Ordinal).Take(rule.Expect).ToArray();
         return lowest.Length == rule.Expect && lowest[0] == self ? lowest : null;
     }
@@ -152,7 +152,8 @@ internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule,
 
     /// <summary>Whether the planner has waited long enough for promises, or a cluster exists already.</summary>
     public bool IsPlanHopeless(TimeSpan now) =>
-        IsPlanner && (Existing is not null || HeardLeader(now) is not null || now - _plannedAt > timeout);
+        IsPlanner && (Existing is not null || HeardLeader(now) is not null || Recovering(now) is not null
+            || now - _plannedAt > timeout);
 
     /// <summary>
     /// Whether the planner lost its journal and all other participants confirm that they still wait for it. Then no node that
@@ -194,6 +195,7 @@ internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule,
                 + "says whether it belongs to it";
         }
 
+        if (Recovering(now) is { } node) return $"the group was abandoned, and waits for a recovery on {node}";
         if (_awaitsAnswers && rule.IsAlone)
             return "it waits for its seed nodes, which may know a cluster, before it bootstraps one alone";
         if (!_awaitsAnswers && now < _listensUntil)
@@ -232,6 +234,10 @@ internal sealed class BootstrapNegotiation(Incarnation self, BootstrapRule rule,
 
     private (NodeId From, ClusterId Cluster, TimeSpan At)? HeardLeader(TimeSpan now) =>
         _leader is { } leader && now - leader.At <= timeout ? leader : null;
+
+    /// <summary>A bootstrap of an abandoned group would use its indexes again, which were fencing tokens.</summary>
+    private NodeId? Recovering(TimeSpan now) =>
+        _present.Values.FirstOrDefault(p => p.Message.IsAbandoned && now - p.At <= timeout)?.Message.From.Node;
 
     private bool IsLower(Incarnation other) => string.CompareOrdinal(other.Node.Value, self.Node.Value) < 0;
 

@@ -33,6 +33,9 @@ internal sealed record BootstrapPresence(Incarnation From, int Expect) : Bootstr
 {
     /// <summary>Whether the leader of a cluster that exists should add the sender.</summary>
     public bool Joins { get; init; }
+
+    /// <summary>Whether the group waits for the sender's recovery to begin it again, so nobody may bootstrap it.</summary>
+    public bool IsAbandoned { get; init; }
 }
 
 /// <summary>Asks a participant to promise to join a plan.</summary>

@@ -8,10 +8,10 @@ namespace Raft.Actors.Serialization;
 internal static partial class RaftCodec
 {
     private static BootstrapPresenceMessage ToProto(BootstrapPresence m) =>
-        new() { From = ToProto(m.From), Expect = m.Expect, Joins = m.Joins };
+        new() { From = ToProto(m.From), Expect = m.Expect, Joins = m.Joins, IsAbandoned = m.IsAbandoned };
 
     private static BootstrapPresence FromProto(BootstrapPresenceMessage p) =>
-        new(Incarnation(p.From), p.Expect) { Joins = p.Joins };
+        new(Incarnation(p.From), p.Expect) { Joins = p.Joins, IsAbandoned = p.IsAbandoned };
 
     private static ProposeBootstrapMessage ToProto(ProposeBootstrap m) => new() { Plan = ToProto(m.Plan) };
 

@@ -36,4 +36,29 @@ public sealed class AbandonedGroupTests : BootstrapScenario
         N2.ExpectsNothing();
         Assert.Empty(Disk.Events.OfType<BootstrapPromised>());
     }
+
+    [Fact]
+    public void A_node_whose_recovery_is_refused_tells_the_others()
+    {
+        StartBootstrapping(recovery: Refused);
+        TakeAll();
+
+        Advance(Interval);
+
+        Assert.True(N2.Expects<BootstrapPresence>().IsAbandoned);
+    }
+
+    [Fact]
+    public void Enough_empty_nodes_plan_no_bootstrap_beside_such_a_node()
+    {
+        StartBootstrapping();
+        N4.Sends(new BootstrapPresence(ParticipantOf(N4), Expect: 3) { IsAbandoned = true });
+        Present(N2);
+        Present(N3);
+
+        AdvanceBy(2);
+
+        Assert.Empty(Disk.Events.OfType<BootstrapPromised>());
+        Assert.EndsWith("waits for a recovery on n4", WhyAbsent(), StringComparison.Ordinal);
+    }
 }
