@@ -34,7 +34,9 @@ internal sealed class JournalOwnership(RaftSettings settings, IRaftState state)
         var members = state.Members;
         var named = settings.Members.Select(m => m.Id).ToArray();
         if (named.Length > 0 && !members.Current.IsChanged && !members.Voters.ToHashSet().SetEquals(named))
-            RequireOwn($"a cluster of {string.Join(", ", members.Voters)}, but raft.members names {string.Join(", ", named)}");
+            RequireOwn(
+                $"a cluster of {string.Join(", ", members.Voters)}, but raft.members names {string.Join(", ", named)}",
+                $"{Advice}. To keep the data under other members, start it as before, and restore its backup for them");
     }
 
     /// <summary>Without keys, a node would continue a signed log with entries that nobody can verify.</summary>
