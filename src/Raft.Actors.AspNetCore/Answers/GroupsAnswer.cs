@@ -24,6 +24,9 @@ internal sealed record GroupAnswer(
     [Description("Whether it has its replicas on some of the processes, which `getPlacement` shows.")]
     public bool Placed { get; init; }
 
+    [Description("The alarms of its nodes, such as an exceeded quota, as sentences.")]
+    public IReadOnlyList<string> Alarms { get; init; } = [];
+
     public static GroupAnswer Of(GroupSummary group) => new(
         group.Name,
         group.Kind,
@@ -31,5 +34,8 @@ internal sealed record GroupAnswer(
         group.Leader?.Value,
         [.. group.Members.Select(member => member.Value)],
         group.CommitIndex.Value,
-        group.Problems);
+        group.Problems)
+    {
+        Alarms = group.Alarms,
+    };
 }

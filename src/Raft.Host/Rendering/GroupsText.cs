@@ -7,7 +7,7 @@ internal static class GroupsText
 {
     private static readonly string[] Headings = ["GROUP", "KIND", "LEADER", "MEMBERS", "#COMMIT", "STATE"];
 
-    /// <summary>Writes the groups, and who does not serve them.</summary>
+    /// <summary>Writes the groups, their alarms, and who does not serve them.</summary>
     public static void Write(TextWriter output, GroupsAnswer groups)
     {
         Terminal.WriteTable(output, Headings, groups.Groups.Select(group => new TableRow(
@@ -17,15 +17,21 @@ internal static class GroupsText
             group.LeaderId,
             string.Join(", ", group.Members),
             group.CommitIndex,
-            group.LeaderId is null ? "no leader" : group.Problems.Count > 0 ? "serves" : "ok")));
-        foreach (var problem in groups.Groups.SelectMany(group => group.Problems.Select(why => $"{group.Name}: {why}")))
-            Terminal.WriteLine(output, Terminal.Printable(problem), Tone.Bad);
+            StateOf(group))));
+        foreach (var group in groups.Groups)
+        {
+            foreach (var why in group.Alarms.Concat(group.Problems))
+                Terminal.WriteLine(output, Terminal.Printable($"{group.Name}: {why}"), Tone.Bad);
+        }
     }
 
     /// <summary>Writes that a group exists, and who leads it.</summary>
     public static void WriteCreated(TextWriter output, GroupAnswer group) => Terminal.WriteLine(
         output, $"{group.Name} exists, and {group.LeaderId ?? "nobody"} leads it.", Tone.Good);
 
+    private static string StateOf(GroupAnswer group) =>
+        group.LeaderId is null ? "no leader" : group.Alarms.Count > 0 ? "alarm" : group.Problems.Count > 0 ? "serves" : "ok";
+
     private static Tone ToneOf(GroupAnswer group) =>
-        group.LeaderId is null ? Tone.Bad : group.Problems.Count > 0 ? Tone.Warning : Tone.Plain;
+        group.LeaderId is null || group.Alarms.Count > 0 ? Tone.Bad : group.Problems.Count > 0 ? Tone.Warning : Tone.Plain;
 }

@@ -54,6 +54,26 @@ public sealed class OverviewTests(Dashboard dashboard, ActorService service) : I
         await LookTests.HasNoViolationAsync(page.Page);
     }
 
+    [BrowserTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_overview_shows_the_alarm_of_any_group(bool isPlaced)
+    {
+        var groups = $$"""
+            { "defaultGroup": "a", "allGroups": true, "placement": false, "groups": [
+              { "name": "a", "leaderId": "n1", "members": ["n1"], "commitIndex": 7, "problems": [], "alarms": [] },
+              { "name": "b", "leaderId": "n1", "members": ["n1"], "commitIndex": 5, "problems": [], "alarms": ["It is <full>."],
+                "placed": {{(isPlaced ? "true" : "false")}} }
+            ] }
+            """;
+        await using var page = await dashboard.LoadAsync(Page, options: null, context =>
+            context.RouteAsync("**/api/groups", route => route.FulfillAsync(new() { Body = groups })));
+
+        await Expect(page.Page.Locator("#summary li")).ToHaveTextAsync(["b: It is <full>."]);
+        await Expect(page.Page.Locator("#summary")).ToHaveAttributeAsync("data-look", "trouble");
+        await Expect(page.Page.Locator("#group-rows .role")).ToHaveTextAsync(isPlaced ? ["ok"] : ["ok", "alarm"]);
+    }
+
     [BrowserFact]
     public async Task The_address_of_an_actor_opens_it_whatever_its_name_and_back_returns_to_the_former_one()
     {

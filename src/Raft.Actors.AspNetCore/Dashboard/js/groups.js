@@ -59,7 +59,7 @@ export class Groups {
       group, allGroups ? linkTo(group.name) : make("span", {}, group.name === shown ? `${group.name} (shown)` : group.name))));
     byId("group-processes").hidden = !allGroups || placement;
     renew(this.#processes.rows, processesOf(listed).map(processRow));
-    this.#summary.takeGroups(listed, placement);
+    this.#summary.takeGroups(listed, placement, groups.filter(group => group.alarms?.length > 0));
     return Math.max(pause, (groups.length - listed.length) * pausePerPlaced);
   }
 }
@@ -69,11 +69,12 @@ const text = (textContent, className = "") => make("td", { className, textConten
 const state = (word, reason = "") =>
   make("td", {}, make("span", { className: "role", textContent: word }), make("p", { className: "reason", textContent: reason }));
 
-function groupRow({ kind, leaderId, members, commitIndex, problems }, name) {
-  const [look, word] = !leaderId ? ["trouble", "no leader"] : problems.length > 0 ? ["waiting", "degraded"] : ["well", "ok"];
+function groupRow({ kind, leaderId, members, commitIndex, problems, alarms = [] }, name) {
+  const [look, word] = !leaderId ? ["trouble", "no leader"] : alarms.length > 0 ? ["trouble", "alarm"]
+    : problems.length > 0 ? ["waiting", "degraded"] : ["well", "ok"];
   return make("tr", { className: `is-${look}` },
     make("th", { scope: "row" }, name),
-    state(word, problems.join(" ")),
+    state(word, [...alarms, ...problems].join(" ")),
     text(leaderId ?? "none"),
     text(members.join(", "), "voters"),
     text(kind ?? "–"),

@@ -20,8 +20,8 @@ export function processesOf(groups) {
   });
 }
 
-/** Returns a look, a headline and remarks, for groups with `leaderId` and `problems`, and processes with `isUp`. */
-export function storyOfService(groups, processes) {
+/** Returns a look, a headline and remarks: for groups with `problems`, processes with `isUp`, and groups with `alarms`. */
+export function storyOfService(groups, processes, alarmed) {
   if (groups.length === 0) return { look: "waiting", headline: "This service has no group yet.", remarks: [] };
   const leaderless = groups.filter(group => !group.leaderId).map(group => group.name);
   const weakened = groups.filter(group => group.leaderId && group.problems.length > 0).map(group => group.name);
@@ -30,10 +30,12 @@ export function storyOfService(groups, processes) {
   const remarks = [
     ...about(down, "is down.", "are down."),
     ...about(leaderless, "has no leader, so its writes wait.", "have no leader, so their writes wait."),
+    ...alarmed.slice(0, maxNames).map(({ name, alarms }) => `${name}: ${alarms[0]}`),
+    ...about(alarmed.slice(maxNames).map(group => group.name), "also has an alarm.", "also have alarms."),
     ...about(weakened, "serves without some of its nodes.", "serve without some of their nodes."),
   ];
   return {
-    look: leaderless.length > 0 ? "trouble" : remarks.length > 0 ? "waiting" : "well",
+    look: leaderless.length + alarmed.length > 0 ? "trouble" : remarks.length > 0 ? "waiting" : "well",
     headline: `${ledOf(groups.length - leaderless.length, groups.length)}; `
       + `${upOf(processes.length - down.length, processes.length)}.`,
     remarks,

@@ -6,14 +6,16 @@ import { showStory } from "./story-panel.js";
 export class Summary {
   #groups = null;
   #isPlaced = false;
+  #alarmed = [];
   #placement = null;
   #lost = null;
   /** Why the last request of a panel has failed, by the name of the panel. */
   #problems = new Map();
 
-  /** Takes the groups that are not placed. */
-  takeGroups(groups, isPlaced) {
+  /** Takes the groups that are not placed, and all groups that have an alarm. */
+  takeGroups(groups, isPlaced, alarmed) {
     this.#groups = groups;
+    this.#alarmed = alarmed;
     this.#isPlaced = isPlaced;
     this.#problems.delete("groups");
     this.#draw();
@@ -45,10 +47,11 @@ export class Summary {
       return { look: "waiting", headline: "The state of the groups is unknown.", remarks: [...new Set(this.#problems.values())] };
     if (!this.#groups || (this.#isPlaced && !this.#placement))
       return { look: "loading", headline: "Loading the groups …", remarks: [] };
-    if (!this.#isPlaced) return storyOfService(this.#groups, processesOf(this.#groups));
+    if (!this.#isPlaced) return storyOfService(this.#groups, processesOf(this.#groups), this.#alarmed);
     const { groups, processes } = this.#placement;
     return storyOfService(
       [...this.#groups, ...groups],
-      processes.map(({ nodeId, state }) => ({ nodeId, isUp: !["silent", "dead"].includes(state) })));
+      processes.map(({ nodeId, state }) => ({ nodeId, isUp: !["silent", "dead"].includes(state) })),
+      this.#alarmed);
   }
 }

@@ -23,6 +23,9 @@ public sealed record GroupSummary(
     LogIndex CommitIndex,
     IReadOnlyList<string> Problems)
 {
+    /// <summary>The alarms of its nodes, such as an exceeded quota, as sentences; empty if there is none.</summary>
+    public IReadOnlyList<string> Alarms { get; init; } = [];
+
     /// <summary>Summarizes the answers of the nodes.</summary>
     internal static GroupSummary Of(string name, string? kind, GroupId id, IReadOnlyList<NodeView> seen)
     {
@@ -36,8 +39,17 @@ public sealed record GroupSummary(
             leader?.NodeId,
             [.. (newest?.Members ?? []).Select(member => member.NodeId).OrderBy(node => node.Value, StringComparer.Ordinal)],
             newest?.CommitIndex ?? LogIndex.Zero,
-            [.. seen.Select(ProblemOf).OfType<string>()]);
+            [.. seen.Select(ProblemOf).OfType<string>()])
+        {
+            Alarms = [.. statuses.SelectMany(AlarmsOf).OfType<string>().Distinct().Order(StringComparer.Ordinal)],
+        };
     }
+
+    private static string?[] AlarmsOf(NodeStatus node) =>
+    [
+        node.TamperAlarm is { } found ? $"{node.NodeId} reports tampering: {found}" : null,
+        node.ApplyAlarm, node.DivergenceAlarm, node.SpaceAlarm,
+    ];
 
     private static string? ProblemOf(NodeView seen) =>
         seen.Down is { } down ? $"{down.NodeId} is unavailable: {down.Reason.TrimEnd('.')}."
