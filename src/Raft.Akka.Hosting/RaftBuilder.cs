@@ -57,6 +57,11 @@ public sealed class RaftBuilder
         return Add(nameof(AddStateMachine), akka => akka.WithRaft<TMachine>(group));
     }
 
+    /// <summary>Lets the service create and drop groups at run time, through <see cref="RaftGroups"/>.</summary>
+    /// <param name="configure">Adds the kinds of their state machines.</param>
+    public RaftBuilder AddGroups(Action<RaftGroupsOptions> configure) =>
+        Add(nameof(AddGroups), akka => akka.WithRaftGroups(configure));
+
     /// <summary>Makes Raft the journal and the snapshot store of Akka.Persistence (docs/persistence.md).</summary>
     /// <param name="configure">Sets the options; null for the defaults.</param>
     public RaftBuilder AddPersistence(Action<RaftPersistenceOptions>? configure = null) =>
@@ -83,15 +88,18 @@ public sealed class RaftBuilder
         return Add(nameof(AddLocks), akka => akka.WithRaft(LocksGroup, group => group.StateMachine = () => new KeyValueStore()));
     }
 
-    /// <exception cref="RaftConfigurationException">There is nothing to host, or a setting of the actors is wrong.</exception>
+    /// <exception cref="RaftConfigurationException">There is nothing to host, or a setting is wrong.</exception>
     internal void Complete()
     {
         _settings.ApplyTo(_actors);
+        if (_settings.Api is { IssueTokens: true } and ({ Store: null } or { Token: null }))
+            throw new RaftConfigurationException(
+                "Raft:Api:IssueTokens needs AddLocks, whose store keeps the tokens, and a Raft:Api:Token that creates them.");
         if (_actors.HasActors || _settings.IsClient) _services.AddReplicatedActors();
         else if (_parts.Count == 0)
             throw new RaftConfigurationException(
                 "UseRaft finds nothing to host: derive a class from ReplicatedActor<TState>, or call AddStateMachine, "
-                + "AddPersistence, AddLease or AddLocks. A process that only calls actors sets Raft:Contacts.");
+                + "AddGroups, AddPersistence, AddLease or AddLocks. A process that only calls actors sets Raft:Contacts.");
         if (!_settings.IsClient) _services.AddRaftGroups();
     }
 

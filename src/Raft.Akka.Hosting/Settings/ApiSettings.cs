@@ -12,6 +12,7 @@ internal sealed class ApiSettings
 
         // Only a secret can tell an operator from anybody who makes this machine send a request.
         AllowChanges = read.Flag("Api:AllowChanges") ?? Token is not null;
+        IssueTokens = read.Flag("Api:IssueTokens") ?? false;
     }
 
     /// <summary>The path of the dashboard and the API; null for none.</summary>
@@ -25,6 +26,8 @@ internal sealed class ApiSettings
     public IReadOnlyList<string> Hosts { get; }
 
     public bool AllowChanges { get; }
+
+    public bool IssueTokens { get; }
 
     /// <summary>The group that is a key-value store; null if there is none.</summary>
     public string? Store { get; set; }

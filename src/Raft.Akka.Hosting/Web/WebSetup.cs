@@ -62,7 +62,7 @@ internal sealed class WebSetup(ServiceSettings settings, string? actors) : IStar
         var api = settings.Api;
         (options.AllGroups, options.Diagnostics, options.Actors) = (true, true, actors);
         (options.Token, options.LoopbackOnly, options.AllowChanges) = (api.Token, api.Token is null, api.AllowChanges);
-        (options.Group, options.IsKeyValueStore) = (api.Store, api.Store is not null);
+        (options.Group, options.IsKeyValueStore, options.IssueTokens) = (api.Store, api.Store is not null, api.IssueTokens);
         foreach (var host in api.Hosts) options.Hosts.Add(host);
     }
 }

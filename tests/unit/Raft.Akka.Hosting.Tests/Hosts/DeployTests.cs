@@ -64,16 +64,18 @@ public sealed class DeployTests : IDisposable
 
     [Theory, Trait(Lane.Name, Lane.CI)]
     [InlineData("Actors:Name=tills", "has the groups of 'actors', and none of 'tills'. Set Raft:Actors:Name to actors;")]
+    [InlineData("Actors:Name=tills", "has the groups of 'actors', and none of 'tills'.", "Placement=true")]
     [InlineData("NodeId=web", "has the journal of n1, and none of web. Set Raft:NodeId to n1;")]
     [InlineData("Data=data/n1", "has a journal, but Raft:Data must have a folder for each node.")]
-    public async Task A_setting_with_which_the_node_would_overlook_its_data_is_refused(string setting, string why)
+    public async Task A_setting_with_which_the_node_would_overlook_its_data_is_refused(
+        string setting, string why, string common = "Placement=false")
     {
-        await using (var first = await StartAsync<First>()) await first.Actors.Get<IFirst>("a").Pay(1);
+        await using (var first = await StartAsync<First>(common)) await first.Actors.Get<IFirst>("a").Pay(1);
 
-        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync<First>(setting));
+        var refused = await Assert.ThrowsAsync<RaftConfigurationException>(() => StartAsync<First>(common, setting));
 
         Assert.Contains(why, refused.Message, StringComparison.Ordinal);
-        await using var again = await StartAsync<First>();
+        await using var again = await StartAsync<First>(common);
         Assert.Single(await again.Actors.ListAsync<First>().ToListAsync());
     }
 

@@ -8,7 +8,9 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
+using Raft.Actors.Hosting;
 using Raft.Actors.StateMachines;
+using Raft.Actors.StateMachines.KeyValue;
 using Raft.Coordination;
 using Raft.Hosting.Tests.Typed;
 
@@ -129,6 +131,32 @@ public sealed class ServiceTests : IDisposable
         Assert.Equal((true, false), (await tickets.QueryAsync("A1"), await tickets.ProposeAsync("A1")));
         await Assert.ThrowsAsync<RequestRefusedException>(() => tickets.ProposeAsync(null!));
     }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_service_creates_groups_issues_tokens_and_lists_the_alarms_of_all_groups()
+    {
+        const string Root = "the-root-token-of-this-test";
+        await using var service = await Service.StartAsync(
+            _root,
+            raft => raft.AddLocks().AddGroups(groups => groups.AddKind("store", () => new KeyValueStore())),
+            [.. Alone, $"Api:Token={Root}", "Api:IssueTokens=true", "MaxStateBytes=4096"]);
+        service.Http.DefaultRequestHeaders.Authorization = new("Bearer", Root);
+        var groups = service.Get<RaftGroups>();
+
+        await groups.CreateAsync("shop", "store");
+        await new KeyValueClient(groups.GetClient("shop")).PutAsync("big", new byte[5000], WriteCondition.None);
+
+        Assert.Equal(HttpStatusCode.OK, (await service.Http.GetAsync("/raft/api/tokens")).StatusCode);
+        Assert.Equal(["shop"], (await groups.ListAsync()).Where(group => group.Alarms.Count > 0).Select(group => group.Name));
+        Assert.Contains("max-state-bytes", await service.Http.GetStringAsync("/raft/api/groups"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Tokens_are_not_issued_without_a_store() => Assert.StartsWith(
+        "Raft:Api:IssueTokens needs AddLocks",
+        Assert.Throws<RaftConfigurationException>(
+            () => Service.Builder(_root, "Production", "Api:IssueTokens=true").UseRaft(Counters)).Message,
+        StringComparison.Ordinal);
 
     [Fact]
     public async Task A_node_with_data_refuses_another_journal()
