@@ -16,7 +16,7 @@ public sealed class SurfaceTests(SurfaceTests.Today today) : IClassFixture<Surfa
     {
         var facts = await today.Product.ReadAsync(surface);
 
-        AssertKept(surface, recorded => Records.Breaks(Unmarked(recorded), Unmarked(facts)));
+        AssertKept(surface, recorded => Records.Breaks(Unmarked(recorded), facts));
     }
 
     [Fact]
@@ -24,7 +24,7 @@ public sealed class SurfaceTests(SurfaceTests.Today today) : IClassFixture<Surfa
     {
         string[] shipped = [.. PackageFacts.Api(Today.Root, "PublicAPI.Shipped.txt")];
 
-        AssertKept("api", recorded => Records.Breaks(Unmarked(recorded), Unmarked(shipped)));
+        AssertKept("api", recorded => Records.Breaks(Unmarked(recorded), shipped));
     }
 
     [Fact]
@@ -32,8 +32,15 @@ public sealed class SurfaceTests(SurfaceTests.Today today) : IClassFixture<Surfa
         AssertKept(Classes, recorded => recorded.Where(name => Type.GetType(name) is null).Select(name => $"lost: {name}"));
 
     /// <summary>An actor's state may be a struct. It is still not nullable, but the files mark that only for classes.</summary>
-    private static string[] Unmarked(IEnumerable<string> facts) =>
-        [.. facts.Select(fact => fact.Replace("TState!", "TState", StringComparison.Ordinal))];
+    private static string[] Unmarked(IEnumerable<string> recorded) =>
+    [
+        .. recorded.Select(fact =>
+            fact.Contains(".ReplicatedActor<TState>.State.get ->", StringComparison.Ordinal)
+            || fact.Contains(".ReplicatedActor<TState>.NewState() ->", StringComparison.Ordinal)
+            || fact.Contains(".ActorStates.Of<TActor, TState>() ->", StringComparison.Ordinal)
+                ? fact.Replace("TState!", "TState", StringComparison.Ordinal)
+                : fact),
+    ];
 
     private static void AssertKept(string surface, Func<string[], IEnumerable<string>> breaks)
     {
