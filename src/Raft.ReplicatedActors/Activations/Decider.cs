@@ -26,6 +26,7 @@ internal sealed class Decider
     private readonly UnsettledJobs _unsettled = new();
     private readonly JobPicker _picker;
     private long _jobs;
+    private bool _areSlotsRepaired;
     private bool _isOver;
 
     public Decider(ActivationScheduler scheduler, ActorStore store, IDecidingLeader leader, int maxIdle)
@@ -71,6 +72,10 @@ internal sealed class Decider
 
     public ActivationTable Activations => _activations;
 
+    /// <summary>Until then, a recovered group may have forgotten that a slot has left, and hold outdated actors.</summary>
+    public bool AreSlotsRepaired =>
+        _areSlotsRepaired = _areSlotsRepaired || Scheduler.Host.AreSlotsRepaired(_leader.Cluster.Generation());
+
     /// <summary>Says whether the slot of a message is leaving; null while none is.</summary>
     public Func<Call, bool>? IsLeaving { get; set; }
 
@@ -103,7 +108,7 @@ internal sealed class Decider
         ActivationTimer? timer = null,
         InboxMessage? retried = null)
     {
-        if (IsLeaving?.Invoke(call) == true) return null;
+        if (!AreSlotsRepaired || IsLeaving?.Invoke(call) == true) return null;
         var activation = _activations.Wake(ActorKey.Of(call.Kind, call.Name), isAwaited: call.Chain.Count > 0);
         var found = Scheduler.Catalog.FindHandler(call, isCommand: true, _store.Version);
         var isQuick = command is not null && found is { Handler.IsAsynchronous: false };

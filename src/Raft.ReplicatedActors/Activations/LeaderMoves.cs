@@ -33,7 +33,6 @@ internal sealed class LeaderMoves(ActorStore store, IDecidingLeader leader, Deci
     private SlotRange _leaving;
     private IDisposable? _indexTimer;
     private IDisposable? _settlingTimer;
-    private bool _areSlotsRepaired;
     private volatile bool _isOver;
 
     private ActorHost Host => decider.Scheduler.Host;
@@ -51,8 +50,7 @@ internal sealed class LeaderMoves(ActorStore store, IDecidingLeader leader, Deci
     /// <returns>Whether the command goes on.</returns>
     public bool Admits(IUndecidedCommand command, Call call)
     {
-        // A recovered group may have forgotten that the slot has left, and would change an outdated copy of the actor.
-        if (!(_areSlotsRepaired = _areSlotsRepaired || Host.AreSlotsRepaired(leader.Cluster.Generation())))
+        if (!decider.AreSlotsRepaired)
         {
             SlotGate.PutOff(command);
             return false;

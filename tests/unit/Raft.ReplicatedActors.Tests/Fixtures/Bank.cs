@@ -63,6 +63,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
             Log = this,
             OnWouldFail = why => Warnings.Add($"would fail: {why}"),
             OnUnstoredField = Warnings.Add,
+            AreSlotsRepaired = _ => AreSlotsRepaired,
         };
         Machine = NewMachine();
         _node?.Start(Machine);
@@ -118,6 +119,9 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
 
     /// <summary>The size above which the group refuses a command.</summary>
     public int MaxCommandBytes { get; set; } = int.MaxValue;
+
+    /// <summary>False for a group that was recovered. A leader asks only until it is true.</summary>
+    public bool AreSlotsRepaired { get; set; } = true;
 
     /// <summary>Whether an operator has the next command skipped.</summary>
     public bool SkipsNext { get; set; }
