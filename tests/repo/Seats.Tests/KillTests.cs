@@ -6,7 +6,7 @@ using Xunit;
 namespace Seats.Tests;
 
 /// <summary>Three processes of the service, whose leader is killed while customers book.</summary>
-[Trait(Lane.Name, Lane.CI)]
+[Trait(Lane.Name, Lane.Soak)]
 public sealed class KillTests : IDisposable
 {
     private const int Seats = 60;

@@ -8,7 +8,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Raft.Browser.Tests;
 
 /// <summary>The two addresses that a gateway prints: the status view and the login link.</summary>
-[Trait(Lane.Name, Lane.CI)]
+[Trait(Lane.Name, Lane.Soak)]
 public sealed class GatewayPageTests : IDisposable
 {
     private readonly TempFolder _data = new();

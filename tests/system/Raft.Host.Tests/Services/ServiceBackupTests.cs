@@ -52,7 +52,7 @@ public sealed class ServiceBackupTests : IAsyncLifetime
             Assert.True(after.CommitIndex.Value > before[i].CommitIndex.Value + int.MaxValue));
     }
 
-    [Theory, Trait(Lane.Name, Lane.CI)]
+    [Theory, Trait(Lane.Name, Lane.Soak)]
     [InlineData(true)]
     [InlineData(false)]
     public async Task One_node_continues_all_groups_once_although_the_recovery_stays_in_place(bool byCommand)

@@ -134,7 +134,7 @@ public sealed class SubscriberTests
             Assert.Empty(await test.Actors.ListAsync<IAuthor>().ToListAsync());
         });
 
-    [Fact, Trait(Lane.Name, Lane.CI)]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task Subscriptions_and_their_ends_outlast_a_split_and_a_restart()
     {
         using var root = new TempFolder();
