@@ -160,7 +160,7 @@ public abstract class JournalSuite : IAsyncLifetime
         var service = await StartAsync("n1", "a");
         await service.PutAsync("a", "key");
         using var backup = new MemoryStream();
-        await (await service.Groups.OpenBackupAsync()).CopyToAsync(backup);
+        await BackUpAsync(service, backup);
         await StopAsync("n1");
         Empty("n1");
 
@@ -177,7 +177,7 @@ public abstract class JournalSuite : IAsyncLifetime
     {
         var n1 = await StartWithDataAsync();
         var former = await ClustersOfAsync(n1);
-        await using (var file = File.Create(Root.File("backup"))) await (await n1.Groups.OpenBackupAsync()).CopyToAsync(file);
+        await using (var file = File.Create(Root.File("backup"))) await BackUpAsync(n1, file);
         await n1.PutAsync("a", "later");
         await StopAsync("n1", "n2");
         Directory.Delete(Root.File("n1"), recursive: true);
@@ -331,6 +331,20 @@ public abstract class JournalSuite : IAsyncLifetime
         foreach (var group in new[] { "a", "tenant" }) await n1.PutAsync(group, "key");
         return n1;
     }
+
+    /// <summary>On a busy machine a leader may step down, and a backup is refused until there is another.</summary>
+    private static Task BackUpAsync(JournalService service, Stream target) => Eventually.TrueAsync(async () =>
+    {
+        try
+        {
+            await (await service.Groups.OpenBackupAsync()).CopyToAsync(target);
+            return true;
+        }
+        catch (NoAnswerException) when (target.Length == 0)
+        {
+            return false;
+        }
+    });
 
     /// <summary>Starts n1, and n2 with an empty folder: both vote in new clusters, which have the data.</summary>
     private async Task ExpectNewClustersAsync(ClusterId[] former)
