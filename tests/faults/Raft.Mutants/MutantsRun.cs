@@ -13,8 +13,8 @@ internal sealed record RunOptions(int LastSeed, int Jobs, bool Resumes, bool Rec
 /// <summary>Compiles all mutants, and judges some of them.</summary>
 internal sealed class MutantsRun(WorkingCopy workingCopy, RunOptions options, Report report)
 {
-    /// <summary>A seed takes less than a second on an idle machine.</summary>
-    private static readonly TimeSpan TrialLimit = TimeSpan.FromMinutes(2);
+    /// <summary>A measurement runs alone, and a seed takes some seconds at most.</summary>
+    private static readonly TimeSpan MeasuredTrialLimit = TimeSpan.FromMinutes(2);
 
     private readonly MutatedBuild _build = new(workingCopy);
     private readonly SeedSearch _search = new(options.LastSeed);
@@ -45,7 +45,7 @@ internal sealed class MutantsRun(WorkingCopy workingCopy, RunOptions options, Re
         var comparisons = new ConcurrentQueue<KeyValuePair<Trial, Outcome>>(await ordinary);
         await Task.WhenAll(Enumerable.Range(0, options.Jobs).Select(async _ =>
         {
-            using var worker = new Worker(Worker.Command(program), TrialLimit);
+            using var worker = new Worker(Worker.Command(program), Programs.Limit);
             while (comparisons.TryDequeue(out var comparison)) await CompareAsync(comparison.Key, comparison.Value, worker);
             while (open.TryDequeue(out var mutant))
             {
@@ -64,7 +64,7 @@ internal sealed class MutantsRun(WorkingCopy workingCopy, RunOptions options, Re
         IReadOnlyList<Mutant> all, IEnumerable<Mutant> chosen, Measurement measurement)
     {
         await _build.CompileAsync(all);
-        using var worker = new Worker(Worker.Command(_build.Install("Raft.Mutants")), TrialLimit);
+        using var worker = new Worker(Worker.Command(_build.Install("Raft.Mutants")), MeasuredTrialLimit);
         List<Cost> costs = [];
         foreach (var (mutant, search) in chosen.SelectMany(_ => Measurement.Searches, (mutant, search) => (mutant, search)))
         {

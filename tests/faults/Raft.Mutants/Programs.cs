@@ -6,7 +6,10 @@ namespace Raft.Mutants;
 /// <summary>Runs the programs that the mutants need.</summary>
 internal static class Programs
 {
-    private static readonly TimeSpan BuildLimit = TimeSpan.FromMinutes(15);
+    /// <summary>
+    /// Ends a program that hangs. That fails the run, so the limit must hold on a busy machine, where this gets little time.
+    /// </summary>
+    public static readonly TimeSpan Limit = TimeSpan.FromMinutes(30);
 
     /// <summary>The configuration of this program's build. Everything else is built in the same one.</summary>
     public static string Configuration { get; } =
@@ -17,7 +20,7 @@ internal static class Programs
     {
         var start = new ProcessStartInfo(
             "dotnet", ["build", project, "-c", Configuration, "-v:q", "-clp:ErrorsOnly;NoSummary", "-nr:false", .. options]);
-        var (exitCode, output) = await RunAsync(start, BuildLimit);
+        var (exitCode, output) = await RunAsync(start, Limit);
         if (exitCode != 0) throw new MutantsException($"{Path.GetFileName(project)} does not build:\n{output.Trim()}");
     }
 

@@ -9,8 +9,6 @@ namespace Raft.Mutants.Judging;
 /// <summary>Judges mutants by tests: a test must pass without its mutant and fail with it.</summary>
 internal sealed class TestProject
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
-
     private readonly string _assembly;
     private readonly Lazy<Task<ILookup<string, string>>> _unmutated;
 
@@ -46,7 +44,7 @@ internal sealed class TestProject
             WorkingDirectory = Path.GetDirectoryName(_assembly),
             Environment = { [Schemata.Variable] = mutant.ToString(CultureInfo.InvariantCulture) },
         };
-        await Programs.RunAsync(start, Limit);
+        await Programs.RunAsync(start, Programs.Limit);
         return (File.Exists(log) ? XDocument.Load(log).Descendants() : [])
             .Where(element => element.Name.LocalName == "UnitTestResult")
             .ToLookup(
