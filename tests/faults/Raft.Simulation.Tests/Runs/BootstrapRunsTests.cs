@@ -7,7 +7,7 @@ namespace Raft.Simulation.Tests.Runs;
 /// <summary>Clusters that are bootstrapped in the run, whose nodes discover each other gradually.</summary>
 public sealed class BootstrapRunsTests
 {
-    [Theory]
+    [Theory, Trait(Lane.Name, Lane.CI)]
     [InlineData(3, 3)]
     [InlineData(5, 3)]
     [InlineData(1, 1)]

@@ -17,7 +17,7 @@ public sealed class PlacementSimulationTests
 
     private static readonly Simulator Everything = new(Placed.Options with { Workload = Accounts.Everything });
 
-    [Fact, Trait(Lane.Name, Lane.CI)]
+    [Fact, Trait(Lane.Name, Lane.Soak)]
     public void Replicas_move_in_the_same_way_each_time()
     {
         var (run, again) = (Placed.Run(2), Placed.Run(2));

@@ -116,7 +116,7 @@ public sealed partial class SimulateCommandTests
     }
 
     [Fact]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task The_program_has_the_command_and_in_a_pipe_it_prints_the_object_alone()
     {
         var (code, output) = await RaftProcess.RunAsync(["simulate", .. Short, "--json"]);

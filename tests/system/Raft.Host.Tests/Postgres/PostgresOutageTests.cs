@@ -12,7 +12,7 @@ public sealed class PostgresOutageTests : IDisposable
     public void Dispose() => _http.Dispose();
 
     [PostgresFact]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     public Task Nodes_step_down_without_their_database_and_come_back_with_every_acknowledged_write() =>
         RunAsync(InProcessRunner.Instance, outages: 1);
 

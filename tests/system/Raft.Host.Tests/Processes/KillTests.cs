@@ -16,7 +16,7 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
 
     [Theory]
     [OnSqlite(1)]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task Every_acknowledged_write_is_there_after_all_nodes_are_killed_at_a_random_moment_and_started_again(
         JournalKind kind, int rounds)
     {

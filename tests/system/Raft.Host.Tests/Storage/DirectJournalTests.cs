@@ -30,7 +30,7 @@ public sealed class DirectJournalTests
         Assert.Equal(journal.Rows("b"), rows);
     }
 
-    [Theory]
+    [Theory, Trait(Lane.Name, Lane.CI)]
     [OnSqlite(Direct, Plain)]
     [OnSqlite(Plain, Direct)]
     public async Task Each_journal_reads_what_the_other_wrote_and_deleted(

@@ -30,7 +30,7 @@ public sealed class DiscoverySetupTests
         Assert.IsType<NoDowning>(Cluster.Get(system).DowningProvider);
     }
 
-    [Theory]
+    [Theory, Trait(Lane.Name, Lane.CI)]
     [InlineData("localhost:4053", "", "'localhost:4053' is not a DNS name")]
     [InlineData("localhost", "akka.discovery.method = dsn", "The method dsn can't be loaded")]
     [InlineData("localhost", "akka.discovery.method = akka-dns", "The method akka-dns can't be loaded")]

@@ -23,7 +23,7 @@ public sealed class PlacedServiceTests
     private static readonly NodeId N4 = new("n4");
 
     [Fact]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task A_drained_process_serves_without_replicas_and_later_takes_its_share_again()
     {
         await using var fleet = new Fleet { HasTls = true };
