@@ -1,8 +1,13 @@
+using Raft.Actors.Protocol;
+
 namespace Raft.Actors.StateMachines;
 
 /// <summary>A query that is answered later. Exactly one of the methods is called.</summary>
 internal interface IPendingQuery
 {
+    /// <summary>The cluster of the node that answers, whose id tells how often the group was recovered.</summary>
+    ClusterId Cluster => default;
+
     /// <summary>Sends the answer, whose bytes must not change.</summary>
     void Answer(ReadOnlyMemory<byte> answer);
 

@@ -24,6 +24,9 @@ internal sealed record AnswerQueries(IActorRef Client, IReadOnlyList<Query> Quer
 {
     /// <summary>The term in which a majority confirmed this leader after the queries arrived; null if none did.</summary>
     public Term? ConfirmedIn { get; init; }
+
+    /// <summary>The cluster of the node.</summary>
+    public ClusterId Cluster { get; init; }
 }
 
 /// <summary>Queries were answered.</summary>

@@ -190,7 +190,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         var call = parsed.Poll is { } poll ? new Call { Kind = poll.Kind, Name = poll.Name } : parsed.Call;
         if (call is null) return !node.Slots.Admits(pending, parsed);
         if (_store.Groups == _catalog.Groups && _store.Placement.ProblemOf(call) is { } problem) pending.Refuse(problem);
-        else if (_term?.Decider.AreSlotsRepaired == false) Redirects.Send(new Redirect(), pending.Refuse);
+        else if (!node.Slots.AreRepaired(pending.Cluster)) Redirects.Send(new Redirect(), pending.Refuse);
         else if (!node.Slots.Admits(pending, call.Kind, call.Name)) return true;
         else if (parsed.Poll is not null) node.Polls.Begin(parsed.Poll, pending, node.Slots.SlotOf(call.Kind, call.Name));
         else node.Queries.Begin(call, pending);
@@ -242,7 +242,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
     /// <inheritdoc/>
     public void BeginTerm(IDecidingLeader leader)
     {
-        var decider = new Decider(_node!.Value.Scheduler, _store, leader, _maxActive);
+        var decider = new Decider(_node!.Value.Scheduler, _store, _node.Value.Slots, leader, _maxActive);
         var moves = new LeaderMoves(_store, leader, decider);
         var gate = new CommandGate(_store, leader, decider, moves);
         _term = (decider, gate, new LeaderResync(_store, leader, decider), moves);

@@ -25,13 +25,13 @@ internal sealed class Decider
     private readonly Screening _screening;
     private readonly UnsettledJobs _unsettled = new();
     private readonly JobPicker _picker;
+    private readonly SlotGate _slots;
     private long _jobs;
-    private bool _areSlotsRepaired;
     private bool _isOver;
 
-    public Decider(ActivationScheduler scheduler, ActorStore store, IDecidingLeader leader, int maxIdle)
+    public Decider(ActivationScheduler scheduler, ActorStore store, SlotGate slots, IDecidingLeader leader, int maxIdle)
     {
-        (Scheduler, _store, _leader) = (scheduler, store, leader);
+        (Scheduler, _store, _slots, _leader) = (scheduler, store, slots, leader);
         (Term, Source) = (leader.Term, $"{scheduler.Host.Group}@{leader.Cluster}");
         _activations = new ActivationTable(scheduler, maxIdle);
         _writer = new DecisionWriter(store, leader);
@@ -72,9 +72,8 @@ internal sealed class Decider
 
     public ActivationTable Activations => _activations;
 
-    /// <summary>Until then, a recovered group may have forgotten that a slot has left, and hold outdated actors.</summary>
-    public bool AreSlotsRepaired =>
-        _areSlotsRepaired = _areSlotsRepaired || Scheduler.Host.AreSlotsRepaired(_leader.Cluster.Generation());
+    /// <inheritdoc cref="SlotGate.AreRepaired"/>
+    public bool AreSlotsRepaired => _slots.AreRepaired(_leader.Cluster);
 
     /// <summary>Says whether the slot of a message is leaving; null while none is.</summary>
     public Func<Call, bool>? IsLeaving { get; set; }

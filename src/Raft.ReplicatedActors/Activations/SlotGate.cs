@@ -1,4 +1,5 @@
 using Raft.Actors.Deciding;
+using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
@@ -13,8 +14,17 @@ internal sealed class SlotGate(ActivationScheduler scheduler, ActorStore store)
     private const string TooLate = "The command was interrupted by a move and is not run again, because a backup has begun "
         + "since; the commands that its handler awaited may have taken effect.";
 
+    private ClusterId? _repaired;
+
     /// <summary>Whether the group may lack a slot with which it began, or has begun with none.</summary>
     private bool MayLackSlots => store.Slots.IsPrepared || scheduler.Host.Group >= scheduler.Catalog.Groups;
+
+    /// <summary>Until then, a recovered group may have forgotten that a slot has left, and hold outdated actors.</summary>
+    public bool AreRepaired(ClusterId cluster)
+    {
+        if (cluster != _repaired && scheduler.Host.AreSlotsRepaired(cluster.Generation())) _repaired = cluster;
+        return cluster == _repaired;
+    }
 
     /// <summary>Returns the slot of an actor; null if it makes no difference here, or the name has none.</summary>
     public int? SlotOf(string kind, string name) =>

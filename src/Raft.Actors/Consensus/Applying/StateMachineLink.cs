@@ -31,6 +31,9 @@ internal sealed class StateMachineLink(
     private EntriesReapplying? _reapplying;
     private Exception? _failure;
 
+    /// <summary>Returns the cluster of the node, which a recovery replaces.</summary>
+    public Func<ClusterId> Cluster { private get; init; } = () => default;
+
     /// <summary>The newest entry that the state machine has applied.</summary>
     public LogIndex LastApplied { get; private set; } = LogIndex.Zero;
 
@@ -178,7 +181,11 @@ internal sealed class StateMachineLink(
     {
         Unanswered += queries.Count;
         telemetry.ReadsAccepted(queries.Count);
-        Send(new AnswerQueries(client, queries, integrity.Comparison.HasDiverged) { ConfirmedIn = confirmedIn });
+        Send(new AnswerQueries(client, queries, integrity.Comparison.HasDiverged)
+        {
+            ConfirmedIn = confirmedIn,
+            Cluster = Cluster(),
+        });
     }
 
     /// <summary>Makes the state machine hand out effects, after it has applied all entries that were committed before.</summary>

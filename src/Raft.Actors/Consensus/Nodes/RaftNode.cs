@@ -76,7 +76,10 @@ internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers, IRoleCha
         _send = new DurableSender(_journal, _members);
         _machine = new StateMachineLink(
             settings, telemetry, _journal, stateMachine, new RecoveryLog(settings.NodeId, Log, () => Now), changes,
-            new NodeIntegrity(settings, Context.System.Scheduler.Advanced, Log));
+            new NodeIntegrity(settings, Context.System.Scheduler.Advanced, Log))
+        {
+            Cluster = () => _state.Cluster,
+        };
         _handlers = new NodeHandlers(
             new NodeParts(_context, _state, _journal, _send, _election, _machine, shared),
             roles: this,

@@ -24,9 +24,9 @@ internal sealed class PendingQueries(
     public LimitUse Limit => new(LimitNames.WaitingQueries, _pending.Count, LimitInReads * settings.MaxPendingReads);
 
     /// <returns>False if the state machine answers the query at once.</returns>
-    public bool TryBegin(IActorRef client, Query query, LogIndex lastApplied)
+    public bool TryBegin(IActorRef client, Query query, LogIndex lastApplied, ClusterId cluster)
     {
-        var pending = new PendingQuery(this, client, query.RequestId, lastApplied);
+        var pending = new PendingQuery(this, client, query.RequestId, lastApplied) { Cluster = cluster };
         _pending.Add(pending);
         var hasBegun = false;
         try
@@ -75,6 +75,8 @@ internal sealed class PendingQueries(
         public IActorRef Client => client;
 
         public long RequestId => requestId;
+
+        public ClusterId Cluster { get; init; }
 
         public bool IsSlow { get; set; }
 

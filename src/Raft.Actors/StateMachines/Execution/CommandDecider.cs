@@ -77,10 +77,11 @@ internal sealed class CommandDecider(Capabilities machine, IActorRef replyAs, Ra
     public void OnDiverged() => _queries.Redirect();
 
     /// <returns>False if the actor has to answer the query.</returns>
-    public bool TryBeginQuery(IActorRef client, Query query, LogIndex lastApplied, Term? confirmedIn)
+    public bool TryBeginQuery(AnswerQueries batch, Query query, LogIndex lastApplied)
     {
+        var (client, confirmedIn) = (batch.Client, batch.ConfirmedIn);
         if (machine.Leading?.IsForLeader(query.Payload.Span) != true || _leaderTasks?.Answers(confirmedIn) == true)
-            return _waiting.MayWait(query.Payload.Span) && _queries.TryBegin(client, query, lastApplied);
+            return _waiting.MayWait(query.Payload.Span) && _queries.TryBegin(client, query, lastApplied, batch.Cluster);
         ClientReply reply = confirmedIn is null
             ? new RequestRefused(query.RequestId, "Only the leader answers this query. Send it as a linearizable read.")
             : new NotLeader(query.RequestId);

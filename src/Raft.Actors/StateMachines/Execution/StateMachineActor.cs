@@ -257,7 +257,7 @@ internal sealed class StateMachineActor(
         if (query.IsBarrier) return new QueryAnswered(query.RequestId, _lastApplied, Result: default);
         try
         {
-            if (decider?.TryBeginQuery(all.Client, query, _lastApplied, all.ConfirmedIn) == true) return null;
+            if (decider?.TryBeginQuery(all, query, _lastApplied) == true) return null;
             return new QueryAnswered(query.RequestId, _lastApplied, guards.Calls.Query(machine, query));
         }
 #pragma warning disable CA1031 // The user's code may throw anything; only this query fails.

@@ -120,7 +120,7 @@ internal sealed class Bank : IRaftClient, IMetadataClient, ILogger
     /// <summary>The size above which the group refuses a command.</summary>
     public int MaxCommandBytes { get; set; } = int.MaxValue;
 
-    /// <summary>False for a group that was recovered. A leader asks only until it is true.</summary>
+    /// <summary>False for a group that was recovered. A node asks only until it is true.</summary>
     public bool AreSlotsRepaired { get; set; } = true;
 
     /// <summary>Whether an operator has the next command skipped.</summary>

@@ -107,6 +107,8 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public void FailOver() => Start(_machine!);
 
+    public void StepDown() => _machine!.EndTerm();
+
     public Task<Applied<ReadOnlyMemory<byte>>> ProposeAsync(ReadOnlyMemory<byte> bytes, ReadOnlyMemory<byte> metadata = default)
     {
         var command = new Command(this, bytes, $"command {++_commands}") { Metadata = metadata };
@@ -294,6 +296,8 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
     private sealed class PendingQuery(FakeNode node) : IPendingQuery
     {
         public TaskCompletionSource<Answered<ReadOnlyMemory<byte>>> Reply { get; } = new();
+
+        public ClusterId Cluster => node.Cluster;
 
         public void Answer(ReadOnlyMemory<byte> answer) =>
             node.Reply(() => Reply.SetResult(new Answered<ReadOnlyMemory<byte>>(new LogIndex(node.Log.Count), answer)));

@@ -29,11 +29,14 @@ public sealed class RecoveredGroupTests : IDisposable
         Assert.Equal(["ring 20"], await _bank.RungAsync());
     }
 
-    [Fact]
-    public async Task The_leader_tells_a_query_to_wait_for_the_repair()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Each_node_tells_a_query_to_wait_for_the_repair(bool isLeader)
     {
         await _bank["a"].AskAsync(new Deposit(1));
         Recover();
+        if (!isLeader) _bank.Node.StepDown();
         var query = new ActorQuery { Call = new Call { Kind = nameof(Account), Name = "a", Type = nameof(GetBalance) } };
 
         var refused = await Assert.ThrowsAsync<RequestRefusedException>(
@@ -45,6 +48,7 @@ public sealed class RecoveredGroupTests : IDisposable
     private void Recover()
     {
         _bank.AreSlotsRepaired = false;
+        _bank.Node.Cluster = new ClusterId("recovered");
         _bank.Node.FailOver();
     }
 }

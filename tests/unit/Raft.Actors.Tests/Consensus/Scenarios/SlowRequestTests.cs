@@ -27,6 +27,17 @@ public sealed class SlowRequestTests : DecidingScenario
     }
 
     [Fact]
+    public void A_follower_tells_its_state_machine_in_which_cluster_it_answers_a_query()
+    {
+        Node();
+
+        Client.Asks("slow", ReadConsistency.Stale);
+        Idle();
+
+        Assert.Equal(Cluster, Assert.Single(Decider.Queries).Cluster);
+    }
+
+    [Fact]
     public void Queries_that_wait_have_a_limit()
     {
         Node(settings: "raft.max-pending-reads = 3");
