@@ -83,7 +83,8 @@ internal sealed record ChangeSubscribers(ICommand Change) : ActorAction;
 /// <param name="Name">The publisher's name.</param>
 /// <param name="Event">The full name of the events' type.</param>
 /// <param name="IsOn">False if the subscription has ended.</param>
-internal sealed record ChangePublishers(Type Actor, string Name, string Event, bool IsOn) : ActorAction;
+/// <param name="Id">The id of the subscription, which tells it from earlier ones between actors with the same names.</param>
+internal sealed record ChangePublishers(Type Actor, string Name, string Event, bool IsOn, long Id = 0) : ActorAction;
 
 /// <summary>An effect of any type.</summary>
 internal interface IEmitEffect

@@ -274,8 +274,11 @@ internal interface IHandlerScope
     /// <summary>Returns the log time, and sources of ids and random numbers that no other handler has.</summary>
     CommandContext NewCommandContext();
 
-    /// <summary>Returns the id of a subscription that this actor has, or is about to begin.</summary>
+    /// <summary>Returns the id of a subscription that this actor has noted; 0 if there is none.</summary>
     long IdOf(ChangePublishers subscription);
+
+    /// <summary>Whether another actor subscribes to this one under an id.</summary>
+    bool HasSubscriber(long id);
 
     /// <summary>Serializes the messages of an action. This may throw anything.</summary>
     RecordedAction Record(ActorAction action);

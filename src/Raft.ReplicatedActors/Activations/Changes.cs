@@ -29,7 +29,7 @@ internal static class Changes
         change.Fired = job.Call.Reminder;
         DatedReminders.Renew(job, change);
         for (var i = 0; i < actions?.Count; i++) Add(job, change, (WrittenAction)actions[i]);
-        if (change.IsDeleted) Publishers.EndsOf(job, change).ToList().ForEach(end => Send(job, change, end));
+        if (change.IsDeleted) SubscriptionEnds.MessagesOf(job, change).ToList().ForEach(end => Send(job, change, end));
         if (actions?.Count > 0) change.Events = job.Scheduler.Catalog.Events.Collect(EventsOf(actions));
         if (change.Events is { } events && job.Scheduler.Host.Group >= job.Scheduler.Catalog.Groups) events.Slot = job.Slot;
         if (!change.IsDeleted) RequireRoom(job, state);

@@ -210,6 +210,8 @@ internal abstract class HandlerJob(
 
     public long IdOf(ChangePublishers subscription) => Publishers.IdOf(this, subscription);
 
+    public bool HasSubscriber(long id) => Subscribers.Has(this, id);
+
     public RecordedAction Record(ActorAction action) => new WrittenAction(this, action);
 
     /// <summary>Returns what a handler that has not thrown leaves behind. This runs on its thread, and may throw.</summary>

@@ -16,17 +16,16 @@ internal static class Subscribers
     public static ActorStep? StepOf(HandlerJob job, ChangeSubscription change)
     {
         var (catalog, key) = (job.Scheduler.Catalog, ActorKey.Of(job.Sender!.Kind, job.Sender.Name));
+        if (change is { IsOn: false, Event: "" }) return SubscriptionEnds.StepOf(job, key, change.Id);
         var kind = catalog.Find(job.Sender.Kind);
         var full = $"{nameof(IActorSubscriber<>.OnEventAsync)}<{change.Event}>";
         var handler = kind?.Find(full, full);
         var own = (job.Before?.Reminders ?? []).Select(one => one.Dated).Where(one => one?.Subscriber == key);
 
         // The class of the events may have moved since the subscription began.
-        var present = change is { IsOn: false, Id: not 0 }
-            ? own.FirstOrDefault(one => one!.Subscription == change.Id)
-            : own.FirstOrDefault(one => handler is not null && kind!.Find(one!.Type, one.FullType) == handler);
+        var present = own.FirstOrDefault(one => handler is not null && kind!.Find(one!.Type, one.FullType) == handler);
         var name = present?.Name ?? $"{change.Event} for {key}";
-        if (!change.IsOn) return present is null && change.Id != 0 ? null : new ActorStep { CancelReminder = name };
+        if (!change.IsOn) return new ActorStep { CancelReminder = name };
         RequireRelease(job);
         if (handler is null)
             throw Outcomes.Unreadable($"In this build, {key} does not subscribe to {change.Event}.").ToException();
@@ -36,6 +35,9 @@ internal static class Subscribers
         step.RemindAt.HasEvents = present is { HasEvents: true } && present.Subscription == change.Id;
         return step;
     }
+
+    public static bool Has(HandlerJob job, long id) =>
+        (job.Before?.Reminders ?? []).Any(one => one.Dated is { Subscriber.Length: > 0 } dated && dated.Subscription == id);
 
     /// <exception cref="ActorFailedException">A member of the group can't keep a subscription.</exception>
     public static void RequireRelease(HandlerJob job)

@@ -73,7 +73,7 @@ internal sealed class WrittenAction : RecordedAction
         PublishEvent { Event: var value } => Event!.Shape = shapes.Of(ShapeRole.Event, "", value.GetType()).Id,
         IEmitEffect emit => Effect!.Shape = shapes.Of(ShapeRole.Effect, "", emit.Type).Id,
         StartTimer => 0,
-        ChangeSubscribers or ChangePublishers => Subscription?.RemindAt?.Shape ?? 0,
+        ChangeSubscribers => Subscription?.RemindAt?.Shape ?? 0,
         _ => (Command ?? Effect?.Call) is { } call ? shapes.AddId(call).ShapeId : 0,
     };
 }

@@ -55,6 +55,9 @@ internal sealed class ActorKind
     public bool IsSubscriber => Array.Exists(
         Actor.GetInterfaces(), one => one.IsGenericType && one.GetGenericTypeDefinition() == typeof(IActorSubscriber<>));
 
+    /// <summary>Whether it has the handler that begins and ends subscriptions.</summary>
+    public bool TakesSubscribers => _byType.ContainsKey(typeof(ChangeSubscription));
+
     /// <summary>Returns the placement key of a name; null if each actor has a place of its own.</summary>
     public Func<string, string>? Placement { get; set; }
 
@@ -110,7 +113,7 @@ internal sealed class ActorKind
     /// <summary>Adds the handler by which other actors subscribe, before there is a catalog.</summary>
     public void TakeSubscribers()
     {
-        if (_byType.ContainsKey(typeof(ChangeSubscription))) return;
+        if (TakesSubscribers) return;
         _byType = HandlerFinder.Find(Actor, takesSubscribers: true);
         _byName = new HandlerNames(_byType.Values);
     }

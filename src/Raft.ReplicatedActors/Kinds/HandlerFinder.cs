@@ -80,7 +80,12 @@ internal static class HandlerFinder
         return map.TargetMethods[Array.IndexOf(map.InterfaceMethods, declared)];
     }
 
-    private static void Handle(ChangeSubscription change, ActorContext context) => context.Add(new ChangeSubscribers(change));
+    private static ChangeSubscription Handle(ChangeSubscription change, ActorContext context)
+    {
+        var made = change.Noted != 0 && context.Scope!.HasSubscriber(change.Noted) ? change with { Id = change.Noted } : change;
+        context.Add(new ChangeSubscribers(made));
+        return made;
+    }
 
     /// <summary>The type of a message's result; null if the type is no message, or has several.</summary>
     private static Type? ResultOf(Type message)

@@ -79,9 +79,10 @@ public static class ActorCalls
         if (context.Scope?.ActorClass is { } own && !own.IsAssignableTo(typeof(IActorSubscriber<TEvent>)))
             throw new ActorDefinitionException(
                 $"{own.Name} must implement IActorSubscriber<{typeof(TEvent).Name}> to subscribe.");
-        var change = ChangeOf<TEvent>(proxy, isOn: true);
-        if (context.Scope is { IsQuery: false }) context.Add(change);
-        return SendAsync(context, proxy, new ChangeSubscription(change.Event, IsOn: true, context.Scope?.IdOf(change) ?? 0));
+        var note = ChangeOf<TEvent>(proxy, isOn: true);
+        return context.Scope is { IsQuery: false } scope
+            ? SubscribeAsync(context, proxy, note with { Id = scope.IdOf(note) })
+            : SendAsync(context, proxy, new ChangeSubscription(note.Event, IsOn: true));
     }
 
     /// <summary>
@@ -101,15 +102,37 @@ public static class ActorCalls
     private static ChangePublishers ChangeOf<TEvent>(ActorProxy publisher, bool isOn) =>
         new(publisher.Interface.Type, publisher.Name, StoredName.Of(typeof(TEvent)).Full, isOn);
 
-    private static Task SendAsync(ActorContext context, ActorProxy publisher, ChangeSubscription change) =>
-        publisher.With(new CallOptions { Context = context }).SendAsync(change, CancellationToken.None);
+    /// <summary>
+    /// Only the publisher knows whether a noted subscription still holds: the message that ends it may be on its way. The note
+    /// comes first, because a call that fails may have taken effect.
+    /// </summary>
+    private static async Task SubscribeAsync(ActorContext context, ActorProxy publisher, ChangePublishers note)
+    {
+        var change = new ChangeSubscription(note.Event, IsOn: true, BitConverter.ToInt64(context.NewGuid().ToByteArray()) | 1)
+        {
+            Noted = note.Id,
+        };
+        context.Add(note = note with { Id = note.Id == 0 ? change.Id : note.Id });
+        var made = await SendAsync(context, publisher, change).ConfigureAwait(true);
+        if (made.Id != note.Id) context.Add(note with { Id = made.Id });
+    }
+
+    private static Task<ChangeSubscription> SendAsync(ActorContext context, ActorProxy publisher, ChangeSubscription change) =>
+        publisher.With(new CallOptions { Context = context }).AskAsync(change, CancellationToken.None);
 }
 
 /// <summary>
-/// The command by which an actor subscribes to another one. In a program with subscribers, all kinds handle it.
+/// The command by which an actor subscribes to another one, or either of them ends that. In a program with subscribers, all kinds
+/// handle it, and answer with the change that they have made.
 /// </summary>
-/// <param name="Event">The full name of the events' type.</param>
-/// <param name="IsOn">False to unsubscribe.</param>
-/// <param name="Id">The id of the subscription; 0 to end it whatever its id is.</param>
-[StoredName("$Subscribe")]
-internal sealed record ChangeSubscription(string Event, bool IsOn, long Id = 0) : ICommand;
+/// <param name="Event">The full name of the events' type; empty to end the subscription with an id.</param>
+/// <param name="IsOn">False to end the subscription.</param>
+/// <param name="Id">The id of the subscription.</param>
+[StoredName(Name)]
+internal sealed record ChangeSubscription(string Event, bool IsOn, long Id = 0) : ICommand<ChangeSubscription>
+{
+    public const string Name = "$Subscribe";
+
+    /// <summary>The id of a subscription that the sender has noted, which continues if the receiver has it too; else 0.</summary>
+    public long Noted { get; init; }
+}

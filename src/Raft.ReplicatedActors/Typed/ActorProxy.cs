@@ -54,7 +54,7 @@ public abstract class ActorProxy : IActor
         return copy;
     }
 
-    internal abstract Task SendAsync(ICommand command, CancellationToken cancellationToken);
+    internal abstract Task<TResult> AskAsync<TResult>(ICommand<TResult> command, CancellationToken cancellationToken);
 
     internal abstract ActorSubscription<TEvent> Watch<TEvent>(EventPosition? after, CancellationToken cancellationToken);
 
@@ -78,7 +78,7 @@ public abstract class ActorProxy : IActor
 public abstract class ActorProxy<TActor> : ActorProxy
     where TActor : IActor
 {
-    internal sealed override Task SendAsync(ICommand command, CancellationToken cancellationToken) =>
+    internal sealed override Task<TResult> AskAsync<TResult>(ICommand<TResult> command, CancellationToken cancellationToken) =>
         Command(command, cancellationToken);
 
     internal sealed override ActorSubscription<TEvent> Watch<TEvent>(EventPosition? after, CancellationToken cancellationToken) =>

@@ -21,6 +21,10 @@ public sealed class SubscriberTests
     {
         Task Follow(IAuthor author, bool isOn = true);
 
+        Task FollowAll(IAuthor[] authors, bool refuses = false);
+
+        Task Replace(IAuthor author);
+
         Task FollowNumbers(IAuthor author);
 
         Task FollowDrafts(IAuthor author);
@@ -108,6 +112,49 @@ public sealed class SubscriberTests
 
             Assert.Equal(["Author ann: new"], await bob.Feed());
         });
+
+    [Fact]
+    public void A_subscriber_can_follow_more_short_lived_publishers_than_its_limit() => Host().Test(async test =>
+    {
+        var bob = test.Actors.Get<IReader>("bob");
+        foreach (var authors in Enumerable.Range(0, 1001).Select(i => test.Actors.Get<IAuthor>($"{i}")).Chunk(91))
+        {
+            await bob.FollowAll(authors);
+            await Task.WhenAll(authors.Select(author => author.Quit()));
+            await test.SettleAsync();
+        }
+
+        Assert.Empty(await test.Actors.ListAsync<IAuthor>().ToListAsync());
+    });
+
+    [Fact]
+    public void The_end_of_a_deleted_publishers_subscription_spares_that_to_its_successor() => Host().Test(async test =>
+    {
+        var (ann, bob) = (test.Actors.Get<IAuthor>("ann"), test.Actors.Get<IReader>("bob"));
+        await bob.Follow(ann);
+        await bob.Replace(ann);
+        await test.SettleAsync();
+        await bob.Quit();
+        await test.SettleAsync();
+        await ann.Post("late");
+        await test.SettleAsync();
+
+        Assert.Empty(await bob.Feed());
+    });
+
+    [Fact]
+    public void A_subscription_that_a_refused_command_has_repeated_still_ends_with_its_subscriber() => Host().Test(async test =>
+    {
+        var (ann, bob) = (test.Actors.Get<IAuthor>("ann"), test.Actors.Get<IReader>("bob"));
+        await bob.Follow(ann);
+        await Assert.ThrowsAsync<ActorRefusedException>(() => bob.FollowAll([ann], refuses: true));
+        await bob.Quit();
+        await test.SettleAsync();
+        await ann.Post("late");
+        await test.SettleAsync();
+
+        Assert.Empty(await bob.Feed());
+    });
 
     [Fact]
     public void Events_reach_a_new_subscriber_whose_first_command_is_not_committed() => Host().Test(async test =>
@@ -219,6 +266,18 @@ public sealed class SubscriberTests
     {
         public Task Follow(IAuthor author, bool isOn) =>
             isOn ? Context.SubscribeAsync<Posted>(author) : Context.UnsubscribeAsync<Posted>(author);
+
+        public async Task FollowAll(IAuthor[] authors, bool refuses)
+        {
+            await Task.WhenAll(authors.Select(author => Context.SubscribeAsync<Posted>(author)));
+            if (refuses) throw new ActorRefusedException("No.");
+        }
+
+        public async Task Replace(IAuthor author)
+        {
+            await author.Quit();
+            await Context.SubscribeAsync<Posted>(author);
+        }
 
         public Task FollowNumbers(IAuthor author) => Context.SubscribeAsync<int>(author);
 
