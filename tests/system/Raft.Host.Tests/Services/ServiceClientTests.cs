@@ -40,8 +40,14 @@ public sealed class ServiceClientTests
         await till.TellAsync(new Label("<b>\n\nid: 1"));
         var (data, id) = await NextAsync(first, patience.Token);
         await till.TellAsync(new Label("missed"));
-        await shop["n1"].GetGroup("tills-0").TakeSnapshotAsync(TimeSpan.FromSeconds(30));
-        await shop["n1"].GetGroup("tills-1").TakeSnapshotAsync(TimeSpan.FromSeconds(30));
+        foreach (var name in (string[])["tills-0", "tills-1"])
+        {
+            // The group without the till may not have committed anything yet.
+            var group = shop["n1"].GetGroup(name);
+            await Eventually.TrueAsync(async () => (await group.GetStatusAsync(TimeSpan.FromSeconds(30))).CommitIndex.Value > 0);
+            await group.TakeSnapshotAsync(TimeSpan.FromSeconds(30));
+        }
+
         await shop.StopAsync();
         await shop.StartAsync("n1");
 

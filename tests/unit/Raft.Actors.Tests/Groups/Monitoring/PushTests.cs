@@ -45,7 +45,7 @@ public sealed class PushTests : IAsyncLifetime
             _systems[2], "deaf", new GroupId("default"), _ => Task.FromResult<IReadOnlyList<NodeView>>([]));
         await using var changes = monitor.WatchAsync(timeout.Token).GetAsyncEnumerator(timeout.Token);
         await using var client = _groups[0].CreateClient();
-        while (monitor.Current.Nodes.Count < 2 || LeaderIn(monitor.Current) is null)
+        while (monitor.Current.Nodes.Count(node => node.Status is not null) < 2 || LeaderIn(monitor.Current) is null)
         {
             // What was published before this process knew the topic is lost; a leader publishes again when its state changes.
             await new KeyValueClient(client).PutAsync("key", "value"u8.ToArray(), WriteCondition.None, null, timeout.Token);
