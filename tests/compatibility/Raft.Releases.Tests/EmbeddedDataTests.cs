@@ -17,7 +17,6 @@ public sealed class EmbeddedDataTests
 
     [Theory]
     [MemberData(nameof(Releases))]
-    [Trait(Lane.Name, Lane.CI)]
     public async Task A_service_continues_with_the_groups_actors_reminders_and_effects_of_a_release(string release)
     {
         using var fixture = new Fixture(release, "embedded");

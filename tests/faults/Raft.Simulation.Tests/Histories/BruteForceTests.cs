@@ -47,7 +47,6 @@ public sealed class BruteForceTests
     }
 
     [Fact]
-    [Trait(Lane.Name, Lane.CI)]
     public void The_checker_agrees_with_the_trial_of_all_orders_on_true_histories_with_one_changed_answer()
     {
         var checker = new KeyValueChecker();

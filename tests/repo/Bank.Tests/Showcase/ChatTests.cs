@@ -29,7 +29,6 @@ public sealed class ChatTests
         Assert.ThrowsAsync<ActorRefusedException>(() => new Room { Context = new ActorContext("general") }.Say(name, text));
 
     [Fact]
-    [Trait(Lane.Name, Lane.CI)]
     public void No_fault_repeats_a_line_or_turns_the_time_back()
     {
         var failures = Simulate.Actors(actors => actors.Add<Room>().Groups = 1)

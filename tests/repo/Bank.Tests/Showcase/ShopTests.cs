@@ -53,7 +53,6 @@ public sealed class ShopTests
     });
 
     [Fact]
-    [Trait(Lane.Name, Lane.CI)]
     public void No_fault_puts_an_item_into_a_cart_without_its_own_reservation()
     {
         var failures = _shop

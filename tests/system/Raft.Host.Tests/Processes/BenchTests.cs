@@ -32,7 +32,6 @@ public sealed class BenchTests
     }
 
     [Fact]
-    [Trait(Lane.Name, Lane.CI)]
     public async Task A_measurement_for_people_names_its_mode_and_without_one_it_is_of_writes()
     {
         using var data = new TempFolder();

@@ -11,7 +11,6 @@ public class KeyWatchTests
     private protected virtual IRunner Runner => InProcessRunner.Instance;
 
     [Fact]
-    [Trait(Lane.Name, Lane.CI)]
     public async Task A_watch_of_keys_goes_on_at_another_node_without_a_gap_when_its_node_is_killed()
     {
         using var data = new TempFolder();

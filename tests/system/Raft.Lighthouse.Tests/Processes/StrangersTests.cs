@@ -12,7 +12,6 @@ public sealed class StrangersTests
     private const string NoMessages = "sent data that is not an Akka message";
 
     [Fact]
-    [Trait(Lane.Name, Lane.CI)]
     public async Task Junk_on_the_port_is_told_once_and_the_lighthouse_goes_on()
     {
         var port = Free();

@@ -7,7 +7,6 @@ namespace Raft.Actors.Lease.Tests.Holding;
 public sealed class RandomRunTests
 {
     [Fact]
-    [Trait(Lane.Name, Lane.CI)]
     public void Two_owners_never_work_at_once_and_the_lock_is_free_in_the_end()
     {
         (int Holds, int Losses)[] runs = [];

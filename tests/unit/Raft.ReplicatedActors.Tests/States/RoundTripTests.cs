@@ -59,7 +59,6 @@ public sealed class RoundTripTests
     [Theory]
     [InlineData("default")]
     [InlineData("sparse")]
-    [Trait(Lane.Name, Lane.CI)]
     public void Any_value_is_kept_or_refused(string options) =>
         Check(Storages[options], [.. Ordinary, .. Treacherous], isHostile: true);
 
