@@ -22,6 +22,7 @@ COPY src/Raft.Analyzers/Raft.Analyzers.csproj src/Raft.Analyzers/packages.lock.j
 COPY src/Raft.Actors.AspNetCore/Raft.Actors.AspNetCore.csproj src/Raft.Actors.AspNetCore/packages.lock.json src/Raft.Actors.AspNetCore/
 COPY src/Raft.Actors.Lease/Raft.Actors.Lease.csproj src/Raft.Actors.Lease/packages.lock.json src/Raft.Actors.Lease/
 COPY src/Raft.Actors.Remote/Raft.Actors.Remote.csproj src/Raft.Actors.Remote/packages.lock.json src/Raft.Actors.Remote/
+COPY src/Raft.Actors.RocksDb/Raft.Actors.RocksDb.csproj src/Raft.Actors.RocksDb/packages.lock.json src/Raft.Actors.RocksDb/
 COPY src/Raft.Actors.Sql/Raft.Actors.Sql.csproj src/Raft.Actors.Sql/packages.lock.json src/Raft.Actors.Sql/
 COPY src/Raft.Actors.Sql/buildTransitive src/Raft.Actors.Sql/buildTransitive
 COPY src/Raft.Actors.Sqlite/Raft.Actors.Sqlite.csproj src/Raft.Actors.Sqlite/packages.lock.json src/Raft.Actors.Sqlite/

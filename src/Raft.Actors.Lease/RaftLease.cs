@@ -5,7 +5,7 @@ using Akka.Event;
 using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Lease.Holding;
-using Raft.Actors.StateMachines.KeyValue;
+using Raft.Actors.Tables;
 using AkkaLease = Akka.Coordination.Lease;
 
 namespace Raft.Actors.Lease;
@@ -41,7 +41,7 @@ public sealed class RaftLease : AkkaLease
         _owner = new LockOwner(settings.OwnerName, _actors.IsSingletonOrShard ? _actors.End : null);
         if (_actors.IsSingleton) SystemLeases.Of(system).Singletons.Enqueue(_actors);
         _invalid = !LockClient.IsValidName(name, out var problem) ? $"The lease has no valid name. {problem}"
-            : KeyValueStore.IsValidText(settings.OwnerName) ? null
+            : RowKey.IsValidText(settings.OwnerName) ? null
             : "The name of the lease's owner is not valid Unicode.";
     }
 

@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Persistence.Hosting;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
@@ -12,6 +11,7 @@ using Raft.Actors.Persistence.Clients;
 using Raft.Actors.Persistence.Protocol;
 using Raft.Actors.Persistence.State;
 using Raft.Actors.Protocol;
+using Raft.Actors.RocksDb;
 
 namespace Raft.Actors.Persistence;
 
@@ -40,7 +40,9 @@ public static class RaftPersistenceExtensions
         builder.WithJournal(new Plugin(), options.Journal)
             .AddHocon($"{PersistenceGroups.Journal}.groups = {options.Groups}", HoconAddMode.Prepend)
             .AddHocon(Plugin.Defaults, HoconAddMode.Append)
-            .StartActors((system, _) => Check(system, options));
+            .WithStateStores(hasLocalJournal: null)
+            .StartActors((system, _) => Check(system, options))
+            .StartActors((system, _) => DeleteCaches(system, options));
         if (options.IsDefaultPlugin)
         {
             builder.AddHocon($"akka.persistence.snapshot-store.plugin = {PersistenceGroups.SnapshotStore}", HoconAddMode.Prepend);
@@ -51,7 +53,7 @@ public static class RaftPersistenceExtensions
         {
             // A failed write stops its actor, so writes wait out an election or a restart.
             builder.AddHocon($"raft.groups.{group}.client.request-timeout = 25s", HoconAddMode.Append);
-            builder.WithRaft(group, options.Raft, services => new PersistenceMachine(FileOf(services, group)));
+            builder.WithRaft(group, options.Raft, _ => new PersistenceMachine());
         }
 
         return builder.WithHealthCheck(
@@ -61,10 +63,19 @@ public static class RaftPersistenceExtensions
     private static IEnumerable<string> Names(RaftPersistenceOptions options) =>
         Enumerable.Range(0, options.Groups).Select(PersistenceGroups.NameOf);
 
-    private static string FileOf(IServiceProvider services, string group) =>
-        JournalSetup.FolderOf(services.GetRequiredService<ActorSystem>()) is { } folder
-            ? Path.Combine(folder, $"{group}.cache")
-            : "";
+    /// <summary>Earlier releases kept a copy of each group's state in a file, which a killed process has left.</summary>
+    private static void DeleteCaches(ActorSystem system, RaftPersistenceOptions options)
+    {
+        if (JournalSetup.FolderOf(system) is not { } folder) return;
+        try
+        {
+            foreach (var group in Names(options)) File.Delete(Path.Combine(folder, $"{group}.cache"));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The file only takes space, and the journal says what is wrong with its folder.
+        }
+    }
 
     private static void Check(ActorSystem system, RaftPersistenceOptions options)
     {

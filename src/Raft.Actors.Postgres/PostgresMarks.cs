@@ -1,4 +1,5 @@
 using Raft.Actors.Sql;
+using Raft.Actors.Storage;
 
 namespace Raft.Actors.Postgres;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Raft.Actors.Sql;
+using Raft.Actors.Storage;
 
 namespace Raft.Actors.Postgres;
 

@@ -3,6 +3,7 @@ using Akka.Event;
 using Akka.Hosting;
 using Raft.Actors.Configuration;
 using Raft.Actors.Inspection;
+using Raft.Actors.RocksDb;
 
 namespace Raft.Actors.Sql;
 
@@ -15,10 +16,11 @@ internal static class JournalHosting
     /// <param name="opened">The journal, if the caller has opened it and will close it; otherwise null.</param>
     /// <param name="open">Opens the journal.</param>
     /// <param name="held">The lock of the folder, if the caller has taken it; the journal releases it.</param>
+    /// <param name="isLocal">Whether the journal is in the folder.</param>
     public static AkkaConfigurationBuilder WithJournal(
         this AkkaConfigurationBuilder builder, string? folder, INodeJournal? opened,
-        Func<ActorSystem, JournalHost, INodeJournal> open, FileStream? held = null) =>
-        builder.With(new JournalSetup(system => opened ?? Open(system, folder, held, open), folder));
+        Func<ActorSystem, JournalHost, INodeJournal> open, FileStream? held = null, bool isLocal = false) =>
+        builder.WithStateStores(isLocal).With(new JournalSetup(system => opened ?? Open(system, folder, held, open), folder));
 
     /// <summary>The last call counts, as it does in the configuration.</summary>
     private static AkkaConfigurationBuilder With(this AkkaConfigurationBuilder builder, JournalSetup setup)

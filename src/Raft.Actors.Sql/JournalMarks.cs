@@ -1,3 +1,5 @@
+using Raft.Actors.Storage;
+
 namespace Raft.Actors.Sql;
 
 /// <summary>

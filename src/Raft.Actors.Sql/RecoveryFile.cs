@@ -1,6 +1,7 @@
 using System.Globalization;
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
+using Raft.Actors.Storage;
 
 namespace Raft.Actors.Sql;
 

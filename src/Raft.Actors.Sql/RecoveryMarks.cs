@@ -1,4 +1,5 @@
 using Raft.Actors.Protocol;
+using Raft.Actors.Storage;
 
 namespace Raft.Actors.Sql;
 

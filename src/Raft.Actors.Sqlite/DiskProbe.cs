@@ -1,6 +1,7 @@
 using Microsoft.Data.Sqlite;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sql;
+using Raft.Actors.Storage;
 
 namespace Raft.Actors.Sqlite;
 

@@ -1,5 +1,6 @@
 using Microsoft.Data.Sqlite;
 using Raft.Actors.Sql;
+using Raft.Actors.Storage;
 
 namespace Raft.Actors.Sqlite;
 

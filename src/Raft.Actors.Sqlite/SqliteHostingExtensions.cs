@@ -101,7 +101,7 @@ public static class SqliteHostingExtensions
             .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
             .WithJournal(path, options.Opened, (system, host) =>
                 new SqliteJournals(host with { EndsAfterFailedSync = options.EndProcessAfterFailedSync })
-                    .Open(path, NodeOf(system.Settings.Config), wasThere: false), held);
+                    .Open(path, NodeOf(system.Settings.Config), wasThere: false), held, isLocal: true);
     }
 
     /// <summary>A service may put files of its own there, such as a snapshot store, before its ActorSystem starts.</summary>

@@ -54,6 +54,12 @@ public sealed record SimulationOptions
     /// </summary>
     public bool HasAdversary { get; init; }
 
+    /// <summary>
+    /// Whether a state that can be in a state store goes there however small it is. The stores share the faults of their disks,
+    /// and are also deleted, damaged and replaced by older copies.
+    /// </summary>
+    public bool HasStateStores { get; init; }
+
     /// <summary>The number of clients, each with one request in flight.</summary>
     public int Clients { get; init; } = 5;
 

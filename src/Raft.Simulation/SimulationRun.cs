@@ -56,6 +56,8 @@ internal sealed class SimulationRun
         if (options.CreatesGroups) limits += $"\n{(options.PlacesGroups ? PlacedGroups.Settings : CreatedGroups.Settings)}";
         if (options.Workload == LeaseWorkload.Create || options.Workload == LeaseWorkload.WithSingletons)
             limits += $"\n{LeaseWorkload.Settings}";
+        if (options.HasStateStores)
+            limits += $"\n{SimulatedSettings.DrawForStores(new SeededRandom(_plan.ScheduleSeed, "stores"))}";
         var hocon = $"{limits}{QuotaSetting(options)}\n{options.Settings}{BootstrapSetting(options)}{JoinSettings(options)}";
         (shared, var count) = (hocon, options.PlacesGroups ? PlacedGroups.Count : options.Groups);
         var groups = count == 1 ? [hocon] : Enumerable.Range(1, count).Select(g => $"{hocon}\nraft.group = g{g}");
@@ -73,6 +75,7 @@ internal sealed class SimulationRun
             MembersChange: options.PlacesGroups || _plan.Faults.Any(f => f.Kind == FaultKind.MemberChange),
             PlacesGroups: options.PlacesGroups,
             SignsLog: options.HasAdversary,
+            HasStores: options.HasStateStores,
             HasClone: _plan.Faults.Any(f => f.Kind == FaultKind.ClonedNode)));
     }
 

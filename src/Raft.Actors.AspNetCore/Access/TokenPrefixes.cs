@@ -1,5 +1,5 @@
 using System.Text;
-using Raft.Actors.StateMachines.KeyValue;
+using Raft.Actors.Tables;
 
 namespace Raft.Actors.AspNetCore.Access;
 
@@ -17,7 +17,7 @@ internal static class TokenPrefixes
         : prefixes.Any(string.IsNullOrEmpty) ? "A prefix is empty. For all keys, create the token without prefixes."
         : prefixes.Count is 0 or > MaxCount || prefixes.Sum(prefix => Encoding.UTF8.GetByteCount(prefix!)) > MaxBytes
             ? $"A limited token has {Rule}"
-        : !prefixes.All(prefix => KeyValueStore.IsValidText(prefix!)) ? "A prefix is not valid Unicode."
+        : !prefixes.All(prefix => RowKey.IsValidText(prefix!)) ? "A prefix is not valid Unicode."
         : prefixes.Any(prefix => prefix!.EndsWith('*')) ? "A prefix is not a pattern. Leave out the * at its end."
         : null;
 }

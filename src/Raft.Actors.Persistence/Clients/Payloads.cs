@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Google.Protobuf;
 using Raft.Actors.Persistence.Protocol;
-using Raft.Actors.StateMachines.KeyValue;
+using Raft.Actors.Tables;
 using Serializers = Akka.Serialization.Serialization;
 
 namespace Raft.Actors.Persistence.Clients;
@@ -35,7 +35,7 @@ internal static class Payloads
 
     /// <summary>UTF-8 would turn every lone surrogate into U+FFFD, and so different names into one.</summary>
     /// <exception cref="ArgumentException">The text has one.</exception>
-    public static string RequireUnicode(string text, string what) => KeyValueStore.IsValidText(text)
+    public static string RequireUnicode(string text, string what) => RowKey.IsValidText(text)
         ? text
         : throw new ArgumentException($"{what} is not valid Unicode: it has half of a surrogate pair.");
 

@@ -7,8 +7,8 @@ using LogIndex = Raft.Actors.Protocol.LogIndex;
 
 namespace Raft.Actors.Persistence.State;
 
-/// <summary>The state of one group, in one file.</summary>
-internal sealed class Store : IDisposable
+/// <summary>The state of one group. A restored one gets a new object, on the same tables.</summary>
+internal sealed class Store
 {
     private readonly Uploads _uploads;
     private readonly StoredEvents _events;
@@ -16,14 +16,14 @@ internal sealed class Store : IDisposable
     private int _groups;
     private long _index;
 
-    public Store(string path)
+    public Store(GroupTables tables)
     {
-        Tables = new Tables(path);
+        Tables = tables;
         _uploads = new Uploads(Tables.Parts);
         (_events, _snapshots) = (new StoredEvents(Tables, _uploads), new StoredSnapshots(Tables.Snapshots, _uploads));
     }
 
-    public Tables Tables { get; }
+    public GroupTables Tables { get; }
 
     /// <summary>Learns of each append that is stored.</summary>
     public Action<Append>? Appended { get; init; }
@@ -49,12 +49,17 @@ internal sealed class Store : IDisposable
         _ => throw new FormatException("This version does not know the query."),
     };
 
-    public IStateCapture Capture() => new StoreCapture(Tables, new Header
+    public IStateCapture Capture() => new JoinedCapture([CaptureHead(), .. Tables.All.Select(table => table.Capture())]);
+
+    public IStateCapture CaptureHead() => JoinedCapture.Of(new Record
     {
-        Groups = _groups,
-        Index = _index,
-        LastIds = { Tables.All.Select(table => table.LastId) },
-        Uploads = { _uploads.Pending.Select(upload => new PendingUpload { Id = upload.Key, Time = upload.Value.Ticks }) },
+        Header = new Header
+        {
+            Groups = _groups,
+            Index = _index,
+            LastIds = { Tables.All.Select(table => table.LastId) },
+            Uploads = { _uploads.Pending.Select(upload => new PendingUpload { Id = upload.Key, Time = upload.Value.Ticks }) },
+        },
     });
 
     /// <summary>Adds the complete records among the next bytes of a snapshot.</summary>
@@ -65,12 +70,10 @@ internal sealed class Store : IDisposable
             if (record.Header is { } header) Restore(header);
             if (record.Row is not { } row) continue;
             var table = Tables.All[record.Table];
-            table.Insert(row.Id, row.Owner, row.Number, row.Body.Span);
-            if (table == Tables.Events) Tables.Index(row.Id, row.Owner, Event.Parser.ParseFrom(row.Body));
+            table.Insert(row.Id, row.Owner, row.Number, row.Body);
+            if (table == Tables.Events) Tables.Tag(row.Id, Event.Parser.ParseFrom(row.Body));
         }
     }
-
-    public void Dispose() => Tables.Dispose();
 
     /// <summary>Returns null for bytes that are not such a message.</summary>
     public static T? TryParse<T>(MessageParser<T> parser, ReadOnlySpan<byte> bytes)

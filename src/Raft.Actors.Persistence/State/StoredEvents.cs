@@ -5,7 +5,7 @@ using Raft.Actors.Persistence.Storage;
 namespace Raft.Actors.Persistence.State;
 
 /// <summary>The events of a group, and the highest sequence number of each persistence id.</summary>
-internal sealed class StoredEvents(Tables tables, Uploads uploads)
+internal sealed class StoredEvents(GroupTables tables, Uploads uploads)
 {
     private const int MaxCached = 32_768;
     private const int MaxPageRows = 2000;
@@ -15,10 +15,14 @@ internal sealed class StoredEvents(Tables tables, Uploads uploads)
 
     private readonly Dictionary<string, long> _highest = new(StringComparer.Ordinal);
 
+    /// <summary>Where the last deletions of some ids ended. A search from the start would pass over all deleted events.</summary>
+    private readonly Dictionary<string, long> _deletedTo = new(StringComparer.Ordinal);
+
     /// <summary>Returns 0 for an unknown persistence id.</summary>
     public long HighestOf(string id) => _highest.TryGetValue(id, out var highest) ? highest
-        : tables.Ids.Find(id, 0) is not { } row ? 0
-        : Math.Max(Floor.Parser.ParseFrom(row.Body).SequenceNr, tables.ByPersistenceId.HighestOf(id));
+        : tables.Ids.Find(id, 0) is { } row && Floor.Parser.ParseFrom(row.Body).SequenceNr is var floor
+            ? Math.Max(floor, tables.Events.HighestOf(id, from: floor))
+        : 0;
 
     /// <summary>
     /// Stores all events or none. A writer that has missed a write names a sequence number that is taken, and is refused. A gap
@@ -32,10 +36,10 @@ internal sealed class StoredEvents(Tables tables, Uploads uploads)
         if (append.After < highest) return new Result { Outcome = Outcome.Conflict, Value = highest };
         if (!append.Events.All(added => uploads.IsComplete(added.Payload?.Upload)))
             return new Result { Outcome = Outcome.PartsMissing };
-        if (highest == 0) tables.Ids.Add(id, 0, []);
+        if (highest == 0) tables.Ids.Add(id, 0, ByteString.Empty);
         foreach (var added in append.Events)
         {
-            tables.Index(tables.Events.Add(id, added.SequenceNr, added.ToByteArray()), id, added);
+            tables.Tag(tables.Events.Add(id, added.SequenceNr, added.ToByteString()), added);
             uploads.Take(added.Payload?.Upload);
         }
 
@@ -49,10 +53,11 @@ internal sealed class StoredEvents(Tables tables, Uploads uploads)
     public Outcome Delete(DeleteEvents delete)
     {
         var id = delete.PersistenceId;
-        var rows = tables.ByPersistenceId.Of(id, 0, delete.To).Take(MaxDeleted).UpTo(16 * Limits.Part);
+        var rows = tables.Events.Of(id, _deletedTo.GetValueOrDefault(id), delete.To).Take(MaxDeleted).UpTo(16 * Limits.Part);
         if (rows.Count == 0) return Outcome.Done;
         SetFloor(id, HighestOf(id));
-        tables.ByPersistenceId.Remove(id, rows[^1].Number);
+        if (_deletedTo.Count == MaxCached) _deletedTo.Clear();
+        _deletedTo[id] = rows[^1].Number;
         foreach (var row in rows)
         {
             var stored = Event.Parser.ParseFrom(row.Body);
@@ -61,7 +66,7 @@ internal sealed class StoredEvents(Tables tables, Uploads uploads)
             uploads.Delete(stored.Payload?.Upload?.Id);
         }
 
-        return tables.ByPersistenceId.Of(id, 0, delete.To).Any() ? Outcome.Unfinished : Outcome.Done;
+        return tables.Events.Of(id, rows[^1].Number, delete.To).Any() ? Outcome.Unfinished : Outcome.Done;
     }
 
     public Page Read(Read read)
@@ -72,7 +77,7 @@ internal sealed class StoredEvents(Tables tables, Uploads uploads)
         {
             Selection.AllEvents => (tables.Events.LastId, tables.Events.After(after, read.To)),
             Selection.ByTag => (tables.Events.LastId, tables.Tagged(read.Name, after, read.To)),
-            Selection.ByPersistenceId => (HighestOf(read.Name), tables.ByPersistenceId.Of(read.Name, after + 1, read.To)),
+            Selection.ByPersistenceId => (HighestOf(read.Name), tables.Events.Of(read.Name, after + 1, read.To)),
             Selection.PersistenceIds => (tables.Ids.LastId, tables.Ids.After(after, read.To)),
             _ => throw new FormatException("This version does not know the query."),
         };
@@ -102,7 +107,7 @@ internal sealed class StoredEvents(Tables tables, Uploads uploads)
     {
         var row = tables.Ids.Find(id, 0)!;
         tables.Ids.Delete(row);
-        tables.Ids.Insert(row.Id, id, 0, new Floor { SequenceNr = sequenceNr }.ToByteArray());
+        tables.Ids.Insert(row.Id, id, 0, new Floor { SequenceNr = sequenceNr }.ToByteString());
     }
 }
 

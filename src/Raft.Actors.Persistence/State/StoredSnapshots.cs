@@ -15,7 +15,7 @@ internal sealed class StoredSnapshots(Table table, Uploads uploads)
         if (save.Snapshot?.Payload is not { } payload) return Outcome.Invalid;
         if (!uploads.IsComplete(payload.Upload)) return Outcome.PartsMissing;
         if (table.Find(save.PersistenceId, save.SequenceNr) is { } replaced) Delete(replaced);
-        table.Add(save.PersistenceId, save.SequenceNr, save.Snapshot.ToByteArray());
+        table.Add(save.PersistenceId, save.SequenceNr, save.Snapshot.ToByteString());
         uploads.Take(payload.Upload);
         return Outcome.Done;
     }

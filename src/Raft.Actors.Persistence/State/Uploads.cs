@@ -15,7 +15,7 @@ internal sealed class Uploads(Table parts)
     {
         var isTaken = !Pending.ContainsKey(part.Upload) && parts.HighestOf(part.Upload) > 0;
         if (isTaken || part.Number < 1 || parts.Find(part.Upload, part.Number) is not null) return Outcome.Invalid;
-        parts.Add(part.Upload, part.Number, part.Data.Span);
+        parts.Add(part.Upload, part.Number, part.Data);
         Pending[part.Upload] = now;
         return Outcome.Done;
     }

@@ -117,6 +117,7 @@ public sealed class RaftGroup : IRaftGroup
         if (journal is not null) settings = JournalJoining.Join(system, journal, settings);
         SettingWarnings.Log(system, settings.Warnings);
         settings = LogKeys.Of(system).AddTo(settings);
+        var stores = StateStoreSetup.FolderOf(system, settings);
         directory ??= new NodeDirectory(settings.Members);
         var links = SharedLinks.Of(system);
         links.Start(settings);
@@ -139,7 +140,7 @@ public sealed class RaftGroup : IRaftGroup
         var nodes = new GroupNodes((ExtendedActorSystem)system, settings.Group, directory, cluster);
         var start = new Occupy(
             settings.On(Dns.GetHostName()),
-            current => ActorProps.Create(() => new RaftNode(current, peers, stateMachine, changes, random, telemetry, shared)),
+            own => ActorProps.Create(() => new RaftNode(own, peers, stateMachine, changes, random, telemetry, shared, stores)),
             new RecoveryGuard(system.Scheduler, timeout => nodes.AskAllAsync(timeout, CancellationToken.None)).CheckAsync);
         vacant?.Tell(start, ActorRefs.NoSender);
         var node = vacant ?? system.ActorOf(

@@ -150,7 +150,8 @@ public sealed partial class RaftOptions
 
     /// <summary>
     /// Size of the state in bytes above which the leader refuses commands that need space; 0 for no quota. It applies to a state
-    /// machine that implements <c>ISizedStateMachine</c>. Default 8 GiB.
+    /// machine that implements <c>ISizedStateMachine</c>. With <c>auto</c> it is 8 GiB here, and a node with a durable state
+    /// store raises that to a third of its disk. Default <c>auto</c>.
     /// </summary>
     public long? MaxStateBytes { get; set; }
 
@@ -308,6 +309,19 @@ public sealed partial class RaftOptions
     /// </summary>
     public double? MinFreeSpace { get; set; }
 
+    /// <summary>Where the node keeps a large state. Default <see cref="StateStoreMode.Auto"/>.</summary>
+    public StateStoreMode? StateStore { get; set; }
+
+    /// <summary>
+    /// Size of the state in bytes from which on a durable state store takes it over from the journal. Default 16 MiB.
+    /// </summary>
+    public int? StateStoreAfterBytes { get; set; }
+
+    /// <summary>
+    /// Memory in bytes that all state stores of the process share; 0 for a quarter of what the process may use. Default 0.
+    /// </summary>
+    public long? StateCacheBytes { get; set; }
+
     internal IEnumerable<(string Key, object? Value)> Keys =>
     [
         ("node-id", NodeId),
@@ -379,5 +393,8 @@ public sealed partial class RaftOptions
         ("max-moves", MaxMoves),
         ("placement-interval", PlacementInterval),
         ("min-free-space", MinFreeSpace),
+        ("state-store", StateStore),
+        ("state-store-after-bytes", StateStoreAfterBytes),
+        ("state-cache-bytes", StateCacheBytes),
     ];
 }

@@ -84,8 +84,9 @@ internal sealed class GroupState
     }
 
     /// <summary>Everything except the state of the user's state machine, for a snapshot.</summary>
-    public SessionsState SnapshotMetadata() =>
-        _sessions.State() with { Effects = [.. _outbox.All], Hashes = _guards.Hashes.State() };
+    /// <param name="isRestoring">Whether it is that of a snapshot whose rest has yet to be restored.</param>
+    public SessionsState SnapshotMetadata(bool isRestoring = false) =>
+        _sessions.State() with { Effects = [.. _outbox.All], Hashes = isRestoring ? _restoredHashes : _guards.Hashes.State() };
 
     /// <summary>Replaces everything except the state of the user's state machine by that of a snapshot.</summary>
     /// <param name="state">The next part of the snapshot.</param>

@@ -33,13 +33,7 @@ public interface ICapturingStateMachine : IStateMachine
     void IStateMachine.Restore(ReadOnlySequence<byte> snapshot) => RestoreNext(ref snapshot, isFirst: true, isLast: true);
 
     /// <inheritdoc/>
-    void IStateMachine.TakeSnapshot(IBufferWriter<byte> snapshot)
-    {
-        using var capture = Capture();
-        while (capture.WriteNext(snapshot, int.MaxValue))
-        {
-        }
-    }
+    void IStateMachine.TakeSnapshot(IBufferWriter<byte> snapshot) => JoinedCapture.Drain(Capture(), snapshot);
 }
 
 /// <summary>

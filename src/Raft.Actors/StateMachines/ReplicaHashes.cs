@@ -29,7 +29,7 @@ internal sealed class ReplicaHashes(int version)
     private LogIndex _newestCheckpoint;
     private LogIndex _origin;
     private ulong _adopted;
-    private (LogIndex Index, ulong Hash) _state;
+    private (LogIndex Index, ulong Hash, bool IsOfRows) _state;
     private volatile LogIndex[] _skipped = [];
 
     /// <summary>The newest commands that were skipped.</summary>
@@ -74,9 +74,9 @@ internal sealed class ReplicaHashes(int version)
     }
 
     /// <summary>The whole state after an entry is hashed.</summary>
-    public void OnStateHashed(LogIndex index, ulong hash)
+    public void OnStateHashed(LogIndex index, ulong hash, bool isOfRows = false)
     {
-        lock (_lock) _state = (index, hash);
+        lock (_lock) _state = (index, hash, isOfRows);
     }
 
     /// <summary>Returns the hashes after an entry; null if it is not applied yet, or they are not remembered.</summary>
@@ -126,12 +126,15 @@ internal sealed class ReplicaHashes(int version)
             _checkpoints.Clear();
             (_newest, _newestCheckpoint) = (new Point(index, _results, _skips), LogIndex.Zero);
             (_origin, _adopted) = (kept?.Origin ?? index, 0);
-            _state = kept is null ? default : (kept.StateIndex, kept.State);
+            _state = kept is null ? default : (kept.StateIndex, kept.State, kept.IsOfRows);
         }
     }
 
     private Fingerprint FingerprintOf(Point point) =>
-        new(point.Index, version, _origin, point.Results + _adopted, point.Skips, _state.Index, _state.Hash);
+        new(point.Index, version, _origin, point.Results + _adopted, point.Skips, _state.Index, _state.Hash)
+        {
+            IsOfRows = _state.IsOfRows,
+        };
 
     private readonly record struct Point(LogIndex Index, ulong Results, ulong Skips);
 }

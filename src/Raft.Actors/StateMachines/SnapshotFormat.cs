@@ -129,14 +129,17 @@ internal static class SnapshotFormat
         Origin = hashes.Fingerprint.Origin.Value,
         Results = hashes.Fingerprint.Results,
         Skips = hashes.Fingerprint.Skips,
-        StateIndex = hashes.Fingerprint.StateIndex.Value,
-        State = hashes.Fingerprint.State,
+        StateIndex = hashes.Fingerprint.WithoutRows().StateIndex.Value,
+        State = hashes.Fingerprint.WithoutRows().State,
+        RowsIndex = hashes.Fingerprint.Rows().Index,
+        Rows = hashes.Fingerprint.Rows().Hash,
         Skipped = { hashes.Skipped.Select(index => index.Value) },
     };
 
     private static HashesState FromProto(Hashes p) => new(
         new Fingerprint(
-            new LogIndex(p.Index), p.Version, new LogIndex(p.Origin), p.Results, p.Skips, new LogIndex(p.StateIndex), p.State),
+            new LogIndex(p.Index), p.Version, new LogIndex(p.Origin), p.Results, p.Skips, new LogIndex(p.StateIndex), p.State)
+            .WithRows(p.RowsIndex, p.Rows),
         [.. p.Skipped.Select(index => new LogIndex(index))]);
 
     private static long ToMilliseconds(TimeSpan time) => time.Ticks / TimeSpan.TicksPerMillisecond;

@@ -12,6 +12,12 @@ internal sealed class SnapshotReading(Action<SessionsState, bool> restore, IStat
     private bool _hasSessions;
     private bool _hasBegun;
 
+    /// <summary>The number of the bytes so far that are not restored yet, because their record is not complete.</summary>
+    public long Unread => _unread.All.Length;
+
+    /// <summary>Whether the state machine has begun to replace its state.</summary>
+    public bool HasBegun => _hasBegun;
+
     /// <summary>Reads the next part.</summary>
     /// <exception cref="FormatException">The bytes are not a snapshot, or it ends too early.</exception>
     public void Read(ReadOnlyMemory<byte> part, bool isLast)

@@ -15,6 +15,10 @@ internal static class SnapshotRecords
         message.WriteTo(snapshot);
     }
 
+    /// <summary>Reads bytes that are exactly one message, as a row of a table is.</summary>
+    public static T Read<T>(MessageParser<T> parser, byte[] row)
+        where T : IMessage<T> => parser.ParseFrom(row.AsSpan(sizeof(int)));
+
     /// <summary>Reads the first message; the bytes after it remain.</summary>
     /// <returns>False if the message is not complete; then all bytes remain.</returns>
     /// <exception cref="FormatException">The bytes are not such a message.</exception>

@@ -1,7 +1,10 @@
 namespace Raft.Actors.StateMachines;
 
 /// <summary>
-/// A state machine has lost the file in which it keeps its state. The node does not halt: it restarts, and builds the state anew
-/// from its journal.
+/// A replica can't use its state store. The node does not halt: it restarts, and opens the store again or replaces it.
 /// </summary>
-internal sealed class StateLostException(string message, Exception? cause = null) : IOException(message, cause);
+internal sealed class StateLostException(string message, Exception? cause = null) : IOException(message, cause)
+{
+    public static StateLostException OfStore(Exception cause) => cause as StateLostException ?? new(
+        $"The state store can't be used: {cause.Message.TrimEnd('.')}. The node restarts; check that its disk works.", cause);
+}

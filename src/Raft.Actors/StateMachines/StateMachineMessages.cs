@@ -37,6 +37,9 @@ internal sealed record QueriesAnswered(int Count);
 internal sealed record WriteSnapshot
 {
     public static readonly WriteSnapshot Instance = new();
+
+    /// <summary>Whether the journal needs all of the state, so that a checkpoint won't do.</summary>
+    public bool IsWhole { get; init; }
 }
 
 /// <summary>The next part of a snapshot. <see cref="ContinueSnapshot"/> answers it, unless it is the last one.</summary>
@@ -45,7 +48,11 @@ internal sealed record WriteSnapshot
 /// <param name="Bytes">The part.</param>
 /// <param name="IsFirst">Whether it is the first part.</param>
 /// <param name="IsLast">Whether it completes the snapshot.</param>
-internal sealed record SnapshotPart(long Capture, LogIndex Index, ReadOnlyMemory<byte> Bytes, bool IsFirst, bool IsLast);
+internal sealed record SnapshotPart(long Capture, LogIndex Index, ReadOnlyMemory<byte> Bytes, bool IsFirst, bool IsLast)
+{
+    /// <summary>In the only part of a checkpoint: the state store that has the state. Otherwise 0.</summary>
+    public long Store { get; init; }
+}
 
 /// <summary>Writes the next part of a snapshot, or drops the snapshot.</summary>
 /// <param name="Capture">The number of the capture; has no effect if it has ended.</param>
@@ -64,7 +71,17 @@ internal sealed record SnapshotFailed(string Reason);
 /// <param name="Bytes">The part.</param>
 /// <param name="IsFirst">Whether it is the first part.</param>
 /// <param name="IsLast">Whether it completes the snapshot.</param>
-internal sealed record RestorePart(LogIndex Index, ReadOnlyMemory<byte> Bytes, bool IsFirst, bool IsLast);
+internal sealed record RestorePart(LogIndex Index, ReadOnlyMemory<byte> Bytes, bool IsFirst, bool IsLast)
+{
+    /// <summary>What the state store needs to know of the snapshot.</summary>
+    public RestoreTarget Target { get; init; }
+}
+
+/// <summary>A snapshot that is restored into a state store.</summary>
+/// <param name="Last">The last entry that it replaces.</param>
+/// <param name="Length">Its size in bytes.</param>
+/// <param name="Store">The id of that store.</param>
+internal readonly record struct RestoreTarget(LogPoint Last, long Length, long Store);
 
 /// <summary>The state machine has read a part of a snapshot.</summary>
 internal sealed record PartRestored
@@ -80,6 +97,9 @@ internal sealed record EntriesApplied(LogIndex LastApplied, long StateBytes = 0,
 {
     /// <summary>The highest version with which an applied command was marked; 0 if none was.</summary>
     public int Version { get; init; }
+
+    /// <summary>Whether the state machine takes no entries until its store has caught up. Then it reports again.</summary>
+    public bool IsFull { get; init; }
 }
 
 /// <summary>A client that waits for an entry.</summary>

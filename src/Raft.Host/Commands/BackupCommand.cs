@@ -4,7 +4,6 @@ using System.Text.Json;
 using Raft.Actors.AspNetCore.Api;
 using Raft.Actors.Backups;
 using Raft.Actors.Formatting;
-using Raft.Actors.Sql;
 using Raft.Actors.Storage;
 using Raft.Host.Client;
 using Raft.Host.Rendering;

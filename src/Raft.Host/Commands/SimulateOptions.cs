@@ -45,6 +45,9 @@ internal sealed class SimulateOptions
     private readonly Option<bool> _adversary =
         new("--adversary") { Description = "Sign the log, and let one member forge, equivocate, replay or rewrite." };
 
+    private readonly Option<bool> _stateStores =
+        new("--state-stores") { Description = "Keep the state on disk however small it is, and harm those files, too." };
+
     private readonly Option<string?> _folder = new("--out")
     {
         Description = $"Folder for the pages that show failed runs, created on demand. Default: {SimulatePlan.DefaultFolder}.",
@@ -66,8 +69,8 @@ internal sealed class SimulateOptions
     {
         Option[] options =
         [
-            _seeds, _nodes, _groups, _bootstrap, _duration, _faults, _search, _clients, _workload, _adversary, _folder,
-            _parallel, Json, Stop,
+            _seeds, _nodes, _groups, _bootstrap, _duration, _faults, _search, _clients, _workload, _adversary, _stateStores,
+            _folder, _parallel, Json, Stop,
         ];
         foreach (var option in options) command.Add(option);
     }
@@ -88,7 +91,7 @@ internal sealed class SimulateOptions
         parsed.GetRequiredValue(_workload),
         parsed.GetValue(_folder),
         parsed.GetRequiredValue(_parallel),
-        standard with { HasAdversary = parsed.GetValue(_adversary) });
+        standard with { HasAdversary = parsed.GetValue(_adversary), HasStateStores = parsed.GetValue(_stateStores) });
 
     private static Option<string> Text(string name, string placeholder, string standard, string description) => new(name)
     {

@@ -90,7 +90,7 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
             + $"--clients {options.Clients}{(workload == KeyValue ? "" : $" --workload {workload}")}"
             + (options.Groups == 1 ? "" : $" --groups {options.Groups}")
             + (search == Uniform ? "" : $" --search {search}")
-            + (options.HasAdversary ? " --adversary" : ""));
+            + (options.HasAdversary ? " --adversary" : "") + (options.HasStateStores ? " --state-stores" : ""));
     }
 
     /// <summary>Returns the command that repeats a seed.</summary>

@@ -2,6 +2,7 @@ using Raft.Actors.Postgres;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sql;
 using Raft.Actors.Sqlite;
+using Raft.Actors.Storage;
 using Raft.Programs.Configuration;
 
 namespace Raft.Host.Hosting;

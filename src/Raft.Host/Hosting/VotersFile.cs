@@ -1,5 +1,5 @@
 using Raft.Actors.Protocol;
-using Raft.Actors.Sql;
+using Raft.Actors.Storage;
 
 namespace Raft.Host.Hosting;
 

@@ -45,7 +45,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         (_catalog, _maxActive, _onFailure, _host) = (catalog, maxActive, onFailure, host ?? new ActorHost());
         var placement = new PlacementCheck(catalog, _host.Group) { RunElsewhere = check => _host.Runner.Resume(check) };
         _store = new ActorStore(catalog, recent) { Placement = placement };
-        _restoration = new Restoration(_store, _host);
+        _restoration = new Restoration(_store, _host, catalog);
         _applier = new DecisionApplier(_store, catalog, _host.OnReplaced)
         {
             Moves = new MoveApplier(_store)
@@ -105,6 +105,10 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
 
     public Capabilities Capabilities => new()
     {
+        Stored = new(
+            _store.Tables, _store.CaptureHead, _store.Summarize,
+            totals => _restoration.Resume(totals, _node!.Value.Scheduler.Turns)),
+
         // A decision runs no handler, and without it all later ones of its actor would be void.
         Skipping = new(CanSkip: () => !_store.LogsDecisions, Skip),
         Waiting = new(TryBeginQuery, Attach, Detach),
@@ -230,6 +234,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
     public void Detach()
     {
         EndTerm();
+        _restoration.Stop();
         _node?.Scheduler.Stop();
         _node?.Queries.Clear();
         _node?.Shapes.End();

@@ -1,3 +1,6 @@
+using Raft.Actors.StateMachines;
+using Raft.Actors.Tables;
+using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Machine;
 
 namespace Raft.ReplicatedActors.Activations;
@@ -5,16 +8,28 @@ namespace Raft.ReplicatedActors.Activations;
 /// <summary>Tells the process what a snapshot has changed in place of the entries that this replica never gets.</summary>
 /// <param name="store">The group's state.</param>
 /// <param name="host">The process.</param>
-internal sealed class Restoration(ActorStore store, ActorHost host)
+/// <param name="catalog">The program's actors.</param>
+internal sealed class Restoration(ActorStore store, ActorHost host, ActorCatalog catalog)
 {
+    private PlacementWalk? _walk;
     private bool _isOverOldState;
     private bool _isOverOldFormat;
 
     /// <summary>This replica's own copies that the snapshot replaces.</summary>
     private List<(string Key, ActorRecord Record)>? _ownCopies;
 
+    /// <summary>The group continues from a state store, in place of restoring its actors.</summary>
+    public void Resume(Totals totals, IStateMachineTurns turns)
+    {
+        store.Resume(totals);
+        (_walk = new PlacementWalk(store, catalog, turns)).Begin();
+    }
+
+    public void Stop() => _walk?.End();
+
     public void Begin()
     {
+        Stop();
         _isOverOldState = store.Version > 0 && !store.LogsDecisions;
         _isOverOldFormat = store.Version > 0 && store.Format == 0;
         _ownCopies ??= ReplicaResync.Pending(store);

@@ -1,4 +1,5 @@
 using Raft.Actors.StateMachines;
+using Raft.Actors.Tables;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Machine;
 using Raft.ReplicatedActors.Protocol;
@@ -26,7 +27,7 @@ internal sealed class SlotIndex(ActorStore store, ActorCatalog catalog, IStateMa
 
     /// <summary>Reads the keys of all actors, and those of the events and inboxes that have no actor.</summary>
     public void Build(Action onComplete) => Read(
-        first => store.Actors.From(first).Select(actor => actor.Key),
+        first => store.Actors.KeysIn(new KeyRange(first)),
         "",
         () => Read(store.Events.KeysFrom, "", () => Read(store.Inboxes.KeysFrom, "", () =>
         {

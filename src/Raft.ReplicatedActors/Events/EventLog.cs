@@ -1,48 +1,48 @@
-using System.Collections.Immutable;
+using Raft.Actors.Tables;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Events;
 
-/// <summary>The newest events of one actor. It never changes, so that a snapshot can be written while commands go on.</summary>
-/// <param name="Floor">The position before the oldest event; all events after it are here.</param>
-/// <param name="Events">The events, the oldest first.</param>
-/// <param name="Bytes">The sum of their <see cref="KeptEvent.Bytes"/>.</param>
-internal readonly record struct EventLog(EventPosition Floor, ImmutableList<KeptEvent> Events, long Bytes)
+/// <summary>What is known of the newest events of one actor without reading them.</summary>
+/// <param name="Floor">The position before the oldest event; all events after it are kept.</param>
+/// <param name="End">The position after the newest event.</param>
+internal readonly record struct EventLog(EventPosition Floor, EventPosition End)
 {
-    private static readonly Comparer<KeptEvent> ByNumber =
-        Comparer<KeptEvent>.Create((left, right) => left.Position.Number.CompareTo(right.Position.Number));
+    private const int Numbers = 10;
+
+    public static RowFormat<EventLog> Format { get; } = new(
+        static (row, _, log) => RowFormats.WriteNumbers(
+            row, log.Floor.Number, (long)log.Floor.Tag, log.End.Number, (long)log.End.Tag, log.Count, log.Bytes, log.StoredBytes,
+            log.Slot ?? -1, log.Oldest.Number, log.Oldest.Expires),
+        static row => Of(position => RowFormats.NumberAt(row, position)),
+        static _ => Numbers * sizeof(long));
+
+    /// <summary>The number of events.</summary>
+    public int Count { get; init; }
+
+    /// <summary>The sum of their <see cref="KeptEvent.Bytes"/>.</summary>
+    public long Bytes { get; init; }
+
+    /// <summary>Their size in a snapshot.</summary>
+    public long StoredBytes { get; init; }
 
     /// <summary>The actor's slot; null in one of the first groups.</summary>
     public int? Slot { get; init; }
 
-    /// <summary>The position after the newest event.</summary>
-    public EventPosition End => Events.IsEmpty ? Floor : Events[^1].Position;
+    /// <summary>The number of the oldest event, and when it expires; zeros if there is none.</summary>
+    public (long Number, long Expires) Oldest { get; init; }
 
-    public static EventLog From(EventPosition floor) => new(floor, [], 0);
+    public static EventLog From(EventPosition floor) => new(floor, floor);
 
-    public EventLog With(KeptEvent next) => this with { Events = Events.Add(next), Bytes = Bytes + next.Bytes };
-
-    public EventLog WithoutOldest() =>
-        this with { Floor = Events[0].Position, Events = Events.RemoveAt(0), Bytes = Bytes - Events[0].Bytes };
-
-    public StoredEvents ToStored()
-    {
-        var stored = new StoredEvents { Floor = Floor.ToMark(), Events = { Events.Select(kept => kept.ToStored()) } };
-        if (Slot is { } slot) stored.Slot = slot;
-        return stored;
-    }
-
-    /// <summary>Returns the index of the event that follows a position; null if that event is gone or unknown.</summary>
-    public int? IndexAfter(EventPosition position)
-    {
-        if (position == Floor) return 0;
-
-        // The subscriber saw an actor without events. Nothing may have been dropped since, nor published before.
-        if (position.Tag == 0)
-            return Floor.Tag == 0 && Floor.Number <= position.Number && position.Number < Events[0].Position.Number ? 0 : null;
-        var at = Events.BinarySearch(new KeptEvent(position, Event: null!, Expires: 0), ByNumber);
-        return at >= 0 && Events[at].Position.Tag == position.Tag ? at + 1 : null;
-    }
+    private static EventLog Of(Func<int, long> number) =>
+        new(new EventPosition(number(0), (ulong)number(1)), new EventPosition(number(2), (ulong)number(3)))
+        {
+            Count = (int)number(4),
+            Bytes = number(5),
+            StoredBytes = number(6),
+            Slot = number(7) < 0 ? null : (int)number(7),
+            Oldest = (number(8), number(9)),
+        };
 }
 
 /// <summary>An event in the log of its actor.</summary>

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Raft.Actors.StateMachines;
+using Raft.Actors.Tables;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
@@ -7,9 +8,7 @@ using Raft.ReplicatedActors.Protocol;
 namespace Raft.ReplicatedActors.Machine;
 
 /// <summary>The replicated state of a group of actors, and its snapshots. It has the actors only as bytes.</summary>
-/// <param name="catalog">The program's actors.</param>
-/// <param name="recent">Keeps the newest commands for operators.</param>
-internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
+internal sealed class ActorStore
 {
     /// <summary>About what an actor takes besides its state, for the quota.</summary>
     private const int ActorOverhead = 128;
@@ -17,24 +16,35 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
     /// <summary>A date further ahead came from a wrong clock. To keep it would stop the group's time until then.</summary>
     private const long MaxTicksAhead = TimeSpan.TicksPerHour;
 
+    private readonly ActorCatalog _catalog;
     private long _date;
-    private StoredActors? _actors;
-    private EventLogs? _events;
-    private Inboxes? _inboxes;
 
-    public GroupShapes Shapes { get; } = new(catalog.Shapes);
+    /// <param name="catalog">The program's actors.</param>
+    /// <param name="recent">Keeps the newest commands for operators.</param>
+    public ActorStore(ActorCatalog catalog, RecentCommands recent)
+    {
+        (_catalog, Recent, Placement) = (catalog, recent, new PlacementCheck(catalog, group: null));
+        Shapes = new GroupShapes(catalog.Shapes);
+        Actors = new StoredActors(Tables, Shapes);
+        Inboxes = new Inboxes(Tables, Actors.Due);
+        Events = new EventLogs(Tables, key => Actors.Find(key) is not null)
+        {
+            OnCounted = Shapes.OnEvent,
+            Shapes = () => Shapes.History,
+        };
+    }
 
-    public StoredActors Actors => _actors ??= new StoredActors(Shapes);
+    public StateTables Tables { get; } = new();
+
+    public GroupShapes Shapes { get; }
+
+    public StoredActors Actors { get; }
 
     public Attempts Attempts { get; } = new();
 
-    public EventLogs Events => _events ??= new EventLogs(key => Actors.Find(key) is not null)
-    {
-        OnCounted = Shapes.OnEvent,
-        Shapes = () => Shapes.History,
-    };
+    public EventLogs Events { get; }
 
-    public Inboxes Inboxes => _inboxes ??= new Inboxes(Actors.Due);
+    public Inboxes Inboxes { get; }
 
     /// <summary>The size of all states, events, inboxes and reminders with a date.</summary>
     public long Bytes => Actors.Kinds.Values.Sum(kind => kind.Bytes + (ActorOverhead * kind.Actors))
@@ -52,9 +62,9 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
     /// <summary>The parts of the decision whose last entry comes next.</summary>
     public List<DecisionPart> Parts { get; } = [];
 
-    public RecentCommands Recent => recent;
+    public RecentCommands Recent { get; }
 
-    public PlacementCheck Placement { get; set; } = new(catalog, group: null);
+    public PlacementCheck Placement { get; set; }
 
     /// <summary>Learns over how many groups the log spreads the names.</summary>
     public Action<int> OnGroups { get; set; } = _ => { };
@@ -94,9 +104,9 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
     {
         (Groups, Version) = (groups, version);
         OnGroups(groups);
-        if (version > catalog.Version)
+        if (version > _catalog.Version)
             throw new InvalidOperationException(
-                $"the actors have version {version}, and this program has version {catalog.Version}; start the newer program");
+                $"the actors have version {version}, and this program has version {_catalog.Version}; start the newer program");
     }
 
     /// <exception cref="InvalidOperationException">This release can't apply the entries that follow.</exception>
@@ -118,10 +128,28 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
     /// <summary>The group has an actor that it did not have before.</summary>
     public void OnCreated(string kind, string name)
     {
-        if (Groups == catalog.Groups) Placement.OnStored(kind, name, Slots.Owners);
+        if (Groups == _catalog.Groups) Placement.OnStored(kind, name, Slots.Owners);
     }
 
-    public IStateCapture Capture() => new ActorsCapture(Header(), Actors.Capture(Write), Events, Inboxes.Capture());
+    public IStateCapture Capture() => new JoinedCapture(CaptureHead(), Actors.Capture(), Events.Capture(), Inboxes.Capture());
+
+    public IStateCapture CaptureHead() => JoinedCapture.Of(Header());
+
+    public void Summarize(Totals totals)
+    {
+        Shapes.Summarize(totals);
+        Actors.Summarize(totals);
+        Events.Summarize(totals);
+        Inboxes.Summarize(totals);
+    }
+
+    public void Resume(Totals totals)
+    {
+        Shapes.Resume(totals);
+        Actors.Resume(totals);
+        Events.Resume(totals);
+        Inboxes.Resume(totals);
+    }
 
     /// <inheritdoc cref="ICapturingStateMachine.RestoreNext"/>
     /// <exception cref="FormatException">The bytes are no snapshot of actors.</exception>
@@ -129,10 +157,9 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
     {
         if (isFirst)
         {
-            Actors.Clear();
-            Events.Clear();
-            Inboxes.Clear();
-            recent.Clear();
+            Tables.Clear();
+            Resume(Totals.None);
+            Recent.Clear();
             Restore(new SnapshotHeader());
             (Groups, Version, Newest) = (0, 0, default);
         }
@@ -183,6 +210,7 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
         header.Shapes.Add(Shapes.Stored);
         header.Attempts.Add(Attempts.All);
         Calls.WriteTo(header);
+        Events.WriteTo(header);
         return header;
     }
 
@@ -200,37 +228,5 @@ internal sealed class ActorStore(ActorCatalog catalog, RecentCommands recent)
         Attempts.Restore(header.Attempts);
         _date = header.Date;
         Events.Restore(header);
-    }
-
-    private static int Write(IBufferWriter<byte> snapshot, string key, ActorRecord record)
-    {
-        SnapshotRecords.Write(snapshot, record.ToStored(key));
-        return key.Length + record.State.Length;
-    }
-
-    /// <summary>The header, the actors, their events and their inboxes.</summary>
-    private sealed class ActorsCapture(SnapshotHeader? header, IStateCapture actors, EventLogs events, IStateCapture inboxes)
-        : IStateCapture
-    {
-        private readonly IStateCapture _events = events.Capture(header);
-        private SnapshotHeader? _header = header;
-        private bool _hasActors = true;
-        private bool _hasEvents = true;
-
-        public bool WriteNext(IBufferWriter<byte> snapshot, int bytes)
-        {
-            if (_header is not null) SnapshotRecords.Write(snapshot, _header);
-            _header = null;
-            _hasActors = _hasActors && actors.WriteNext(snapshot, bytes);
-            _hasEvents = _hasActors || (_hasEvents && _events.WriteNext(snapshot, bytes));
-            return _hasEvents || inboxes.WriteNext(snapshot, bytes);
-        }
-
-        public void Dispose()
-        {
-            actors.Dispose();
-            _events.Dispose();
-            inboxes.Dispose();
-        }
     }
 }

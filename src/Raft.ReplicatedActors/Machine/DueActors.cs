@@ -1,42 +1,46 @@
+using Raft.Actors.Tables;
+using Raft.ReplicatedActors.Protocol;
+
 namespace Raft.ReplicatedActors.Machine;
 
 /// <summary>
 /// The actors that have reminders with a date or messages to try again, ordered by the first date. Every node keeps it up to
 /// date, so a new leader need not look at all actors.
 /// </summary>
-internal sealed class DueActors
+internal sealed class DueActors(StateTables tables)
 {
-    private readonly SortedSet<DueActor> _actors = new(Comparer<DueActor>.Create(static (a, b) =>
-        (a.Due, a.IsInbox).CompareTo((b.Due, b.IsInbox)) is var order and not 0 ? order : string.CompareOrdinal(a.Key, b.Key)));
+    private const char OfReminders = '0';
+    private const char OfInbox = '1';
+
+    /// <summary>By date, kind of work and actor.</summary>
+    private readonly StoredMap<bool> _actors = tables.Add(ActorTables.Due, RowFormats.None);
 
     /// <summary>An actor can appear twice: for its reminders, and for its inbox.</summary>
-    public IEnumerable<DueActor> All => _actors;
+    public IEnumerable<DueActor> All => _actors.KeysIn(KeyRange.All).Select(static key =>
+        new DueActor(RowKey.NumberIn(key), key[(RowKey.NumberLength + 1)..], key[RowKey.NumberLength] == OfInbox));
 
     /// <summary>Whether an actor has got another date since the leader last looked.</summary>
     public bool HasChanged { get; set; }
 
     /// <summary>The size of all reminders with a date.</summary>
-    public long Bytes { get; private set; }
+    public long Bytes { get; set; }
 
     public void Replace(string key, IReadOnlyList<Reminder>? before, IReadOnlyList<Reminder>? after)
     {
         if (ReferenceEquals(before, after)) return;
         Bytes += BytesOf(after) - BytesOf(before);
-        if (FirstOf(before) is { } former) _actors.Remove(new(former, key, IsInbox: false));
-        if (FirstOf(after) is { } first) HasChanged |= _actors.Add(new(first, key, IsInbox: false));
+        Move(key, OfReminders, FirstOf(before), FirstOf(after));
     }
 
     /// <summary>The next attempt in an actor's inbox has another date; null stands for none.</summary>
-    public void ReplaceInbox(string key, long? before, long? after)
-    {
-        if (before is { } former) _actors.Remove(new(former, key, IsInbox: true));
-        if (after is { } first) HasChanged |= _actors.Add(new(first, key, IsInbox: true));
-    }
+    public void ReplaceInbox(string key, long? before, long? after) => Move(key, OfInbox, before, after);
 
-    public void Clear()
+    private void Move(string key, char work, long? before, long? after)
     {
-        _actors.Clear();
-        Bytes = 0;
+        HasChanged |= after is not null;
+        if (before == after) return;
+        if (before is { } former) _actors.Remove(RowKey.Of(former) + work + key);
+        if (after is { } first) _actors.Set(RowKey.Of(first) + work + key, true);
     }
 
     private static long BytesOf(IReadOnlyList<Reminder>? reminders) =>

@@ -1,4 +1,6 @@
+using System.Globalization;
 using System.Runtime.InteropServices;
+using Raft.Actors.Tables;
 using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Shapes;
@@ -56,6 +58,20 @@ internal sealed class GroupShapes(ProgramShapes program)
         _uses.Clear();
         _unshaped.Clear();
         foreach (var stored in shapes) Add(stored);
+    }
+
+    public void Summarize(Totals totals)
+    {
+        foreach (var (shape, uses) in _uses) totals[$"uses of {shape:x}"] = uses;
+        foreach (var (kind, values) in _unshaped) totals[$"unshaped of {kind}"] = values;
+    }
+
+    public void Resume(Totals totals)
+    {
+        foreach (var (shape, uses) in totals.Under("uses of "))
+            _uses[ulong.Parse(shape, NumberStyles.HexNumber, CultureInfo.InvariantCulture)] = uses;
+        foreach (var (kind, values) in totals.Under("unshaped of ")) _unshaped[kind] = values;
+        OnChanged();
     }
 
     /// <summary>An actor has been added, changed or removed.</summary>

@@ -1,6 +1,6 @@
-using System.Buffers;
 using Google.Protobuf;
 using Raft.Actors.StateMachines;
+using Raft.Actors.Tables;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Machine;
@@ -9,10 +9,18 @@ namespace Raft.ReplicatedActors.Machine;
 /// The inboxes of a group's actors, as a part of its replicated state. An inbox does not depend on its actor: the message that
 /// would create the actor can fail, and the messages behind a deletion find a new one.
 /// </summary>
+/// <param name="tables">The tables of the group.</param>
 /// <param name="due">Learns when an inbox next has work.</param>
-internal sealed class Inboxes(DueActors due)
+internal sealed class Inboxes(StateTables tables, DueActors due)
 {
-    private readonly CapturableMap<Inbox> _inboxes = new();
+    private static readonly RowFormat<Inbox> Format = new(
+        static (row, key, inbox) =>
+            SnapshotRecords.Write(row, new StoredActor { Key = key, Inbox = new StoredInbox { Messages = { inbox.All } } }),
+        static row => SnapshotRecords.Read(StoredActor.Parser, row).Inbox.Messages
+            .Aggregate(Inbox.Empty, (inbox, message) => inbox.Append(message)),
+        static inbox => inbox.Bytes);
+
+    private readonly StoredMap<Inbox> _inboxes = tables.Add(ActorTables.Inboxes, Format);
     private readonly SortedDictionary<string, InboxCounts> _counts = new(StringComparer.Ordinal);
 
     /// <summary>The size of all messages.</summary>
@@ -26,10 +34,10 @@ internal sealed class Inboxes(DueActors due)
     /// <summary>Learns of each change of the counts.</summary>
     public Action OnCounted { get; set; } = () => { };
 
-    public Inbox Of(string key) => _inboxes.Count > 0 && _inboxes.TryGetValue(key, out var inbox) ? inbox : Inbox.Empty;
+    public Inbox Of(string key) => (_counts.Count > 0 ? _inboxes.Find(key) : null) ?? Inbox.Empty;
 
     /// <summary>The keys of the actors that have messages, from one on, in order.</summary>
-    public IEnumerable<string> KeysFrom(string first) => _inboxes.KeysFrom(first);
+    public IEnumerable<string> KeysFrom(string first) => _inboxes.KeysIn(new KeyRange(first));
 
     /// <summary>Whether a message is still the first of its lane. An operator may have discarded it.</summary>
     public bool IsFirst(string key, InboxMessage message) => Of(key).FirstOf(message.Lane)?.Id == message.Id;
@@ -86,7 +94,7 @@ internal sealed class Inboxes(DueActors due)
     {
         if (Of(key) is not { Count: > 0 } inbox) return null;
         foreach (var message in inbox.All) Count(key, message, -1);
-        Set(key, Inbox.Empty);
+        Set(key, inbox, Inbox.Empty);
         return new StoredInbox { Messages = { inbox.All } };
     }
 
@@ -95,38 +103,54 @@ internal sealed class Inboxes(DueActors due)
         foreach (var message in stored.Messages) Append(key, message);
     }
 
-    public void Clear()
+    public void Summarize(Totals totals)
     {
-        _inboxes.Clear();
+        totals["inbox bytes"] = Bytes;
+        foreach (var (kind, counts) in _counts)
+        {
+            (totals[$"queued of {kind}"], totals[$"retrying of {kind}"]) = (counts.Queued, counts.Retrying);
+            (totals[$"waiting of {kind}"], totals[$"parked of {kind}"]) = (counts.Waiting, counts.Parked);
+        }
+    }
+
+    public void Resume(Totals totals)
+    {
         _counts.Clear();
-        Bytes = 0;
+        Bytes = totals["inbox bytes"];
+        foreach (var (kind, queued) in totals.Under("queued of "))
+        {
+            _counts[kind] = new InboxCounts
+            {
+                Kind = kind,
+                Queued = queued,
+                Retrying = totals[$"retrying of {kind}"],
+                Waiting = totals[$"waiting of {kind}"],
+                Parked = totals[$"parked of {kind}"],
+            };
+        }
+
         OnCounted();
     }
 
-    public IStateCapture Capture() => _inboxes.Capture(Write);
-
-    private static int Write(IBufferWriter<byte> snapshot, string key, Inbox inbox)
-    {
-        SnapshotRecords.Write(snapshot, new StoredActor { Key = key, Inbox = new StoredInbox { Messages = { inbox.All } } });
-        return key.Length + (int)inbox.Bytes;
-    }
+    public IStateCapture Capture() => _inboxes.Capture();
 
     private void Append(string key, InboxMessage message)
     {
+        var former = Of(key);
         Count(key, message, 1);
-        Set(key, Of(key).Append(message));
+        Set(key, former, former.Append(message));
     }
 
     private void ReplaceFirst(string key, string lane, InboxMessage? message)
     {
-        Count(key, Of(key).FirstOf(lane)!, -1);
+        var former = Of(key);
+        Count(key, former.FirstOf(lane)!, -1);
         if (message is not null) Count(key, message, 1);
-        Set(key, Of(key).ReplaceFirst(lane, message));
+        Set(key, former, former.ReplaceFirst(lane, message));
     }
 
-    private void Set(string key, Inbox inbox)
+    private void Set(string key, Inbox former, Inbox inbox)
     {
-        var former = Of(key);
         Bytes += inbox.Bytes - former.Bytes;
         due.ReplaceInbox(key, former.Due.IsEmpty ? null : former.Due.Min.Due, inbox.Due.IsEmpty ? null : inbox.Due.Min.Due);
         if (inbox.Count == 0) _inboxes.Remove(key);

@@ -1,14 +1,21 @@
-using System.Buffers;
 using System.Runtime.InteropServices;
 using Raft.Actors.StateMachines;
+using Raft.Actors.Tables;
+using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Machine;
 
 /// <summary>All actors of a group as bytes, by their keys; and the sums of each kind, so that nobody has to count them.</summary>
+/// <param name="tables">The tables of the group.</param>
 /// <param name="shapes">Counts the shapes that they have.</param>
-internal sealed class StoredActors(GroupShapes shapes)
+internal sealed class StoredActors(StateTables tables, GroupShapes shapes)
 {
-    private readonly CapturableMap<ActorRecord> _actors = new();
+    private static readonly RowFormat<ActorRecord> Format = new(
+        static (row, key, record) => SnapshotRecords.Write(row, record.ToStored(key)),
+        static row => ActorRecord.Of(SnapshotRecords.Read(StoredActor.Parser, row)),
+        static record => record.Reminders is null ? record.State.Length : record.Bytes);
+
+    private readonly StoredMap<ActorRecord> _actors = tables.Add(ActorTables.Actors, Format);
     private readonly Dictionary<string, KindSum> _kinds = new(StringComparer.Ordinal);
 
     /// <summary>All actors, ordered by their keys.</summary>
@@ -17,19 +24,25 @@ internal sealed class StoredActors(GroupShapes shapes)
     /// <summary>The number of actors of each kind, and the bytes of their states.</summary>
     public IReadOnlyDictionary<string, KindSum> Kinds => _kinds;
 
-    public DueActors Due { get; } = new();
+    public DueActors Due { get; } = new(tables);
 
     /// <summary>The actors from a key on, ordered by their keys.</summary>
-    public IEnumerable<(string Key, ActorRecord Record)> From(string first) =>
-        _actors.KeysFrom(first).Select(key => (key, _actors[key]));
+    public IEnumerable<(string Key, ActorRecord Record)> From(string first) => _actors.In(new KeyRange(first));
+
+    public IEnumerable<string> KeysIn(KeyRange range) => _actors.KeysIn(range);
 
     /// <summary>Finds an actor.</summary>
     /// <param name="key">The key. If the actor exists, it becomes the object that is kept anyway.</param>
     /// <param name="record">The actor.</param>
-    public bool TryGetValue(ref string key, out ActorRecord record) => _actors.TryGetValue(ref key, out record);
+    public bool TryGetValue(ref string key, out ActorRecord record)
+    {
+        var found = _actors.Find(ref key);
+        record = found.GetValueOrDefault();
+        return found is not null;
+    }
 
     /// <summary>Returns an actor; null if it does not exist.</summary>
-    public ActorRecord? Find(string key) => _actors.TryGetValue(key, out var record) ? record : null;
+    public ActorRecord? Find(string key) => _actors.Find(key);
 
     public void Set(string kind, string key, ActorRecord record)
     {
@@ -49,20 +62,26 @@ internal sealed class StoredActors(GroupShapes shapes)
         _actors.Remove(key);
     }
 
-    public void Clear()
+    public void Summarize(Totals totals)
     {
-        _actors.Clear();
-        _kinds.Clear();
-        Due.Clear();
+        foreach (var (kind, sum) in _kinds) (totals[$"actors of {kind}"], totals[$"bytes of {kind}"]) = (sum.Actors, sum.Bytes);
+        totals["reminder bytes"] = Due.Bytes;
     }
 
-    /// <inheritdoc cref="CapturableMap{TValue}.Capture"/>
-    public IStateCapture Capture(Func<IBufferWriter<byte>, string, ActorRecord, int> write) => _actors.Capture(write);
+    public void Resume(Totals totals)
+    {
+        _kinds.Clear();
+        foreach (var (kind, actors) in totals.Under("actors of ")) _kinds[kind] = new KindSum(actors, totals[$"bytes of {kind}"]);
+        Due.Bytes = totals["reminder bytes"];
+    }
+
+    /// <inheritdoc cref="StoredMap{TValue}.Capture"/>
+    public IStateCapture Capture() => _actors.Capture();
 
     /// <returns>The actor as it was; null if there was none.</returns>
     private ActorRecord? Subtract(string kind, string key)
     {
-        if (!_actors.TryGetValue(key, out var former)) return null;
+        if (_actors.Find(key) is not { } former) return null;
         ref var sum = ref CollectionsMarshal.GetValueRefOrNullRef(_kinds, kind);
         sum = new KindSum(sum.Actors - 1, sum.Bytes - former.State.Length);
         if (sum.Actors == 0) _kinds.Remove(kind);

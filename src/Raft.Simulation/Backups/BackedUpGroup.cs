@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+using System.IO.Hashing;
 using Raft.Actors.Groups;
 using Raft.Actors.Protocol;
 using Raft.Simulation.Clusters;
@@ -44,17 +46,22 @@ internal sealed class BackedUpGroup(SimulatedGroup group, BackupOperator holder)
         var taken = await AskAsync<SnapshotTaken>(node, new TakeSnapshot(), ProtocolStep.BackupSnapshotTaken)
             .ConfigureAwait(false);
         if (taken.Index < needed) throw new SnapshotRefusedException("The snapshot was under way already.");
-        var (index, length, bytes) = (LogIndex.Zero, 1L, new List<byte>());
-        while (bytes.Count < length)
+        var (index, header, bytes) = (LogIndex.Zero, default(SnapshotBytes), new List<byte>());
+        while (header is null || bytes.Count < header.Length)
         {
             var part = await AskAsync<SnapshotBytes>(node, new ReadSnapshot(index, bytes.Count), ProtocolStep.BackupPartRead)
                 .ConfigureAwait(false);
             if (part.Last.Index < needed) throw new SnapshotRefusedException("The node has lost its snapshot.");
-            (index, length) = (part.Last.Index, part.Length);
+            if (header?.IsContinuedBy(part) == false) throw new SnapshotRefusedException("The node has another snapshot now.");
+            (index, header) = (part.Last.Index, header ?? part);
             bytes.AddRange(part.Bytes.Span);
         }
 
-        return bytes.ToArray();
+        var (all, length) = (bytes.ToArray(), (int)header.Length - (header.EndsWithHash() ? SnapshotBytes.HashBytes : 0));
+        var hash = header.EndsWithHash() ? BinaryPrimitives.ReadUInt128LittleEndian(all.AsSpan(length)) : header.Hash;
+        return XxHash128.HashToUInt128(all.AsSpan(0, length)) == hash
+            ? all.AsMemory(0, length)
+            : throw new InvalidOperationException($"The backup of {node} does not match its hash.");
     }
 
     private async Task<T> AskAsync<T>(NodeId node, object message, ProtocolStep step)

@@ -1,6 +1,5 @@
 using Akka.Configuration;
 using Raft.Actors.Configuration;
-using Raft.Actors.StateMachines;
 using Raft.ReplicatedActors.Activations;
 using Raft.Simulation.Clusters;
 using Raft.Simulation.Handlers;
@@ -24,7 +23,6 @@ internal sealed class BackupWorkload(ActorProgram program) : ActorWorkload(progr
     private BackupWorkload _first = null!;
     private WorkloadRule _whole = null!;
     private Task _backups = Task.CompletedTask;
-    private ActorStateMachine? _newest;
     private int _payments;
 
     /// <inheritdoc/>
@@ -74,7 +72,7 @@ internal sealed class BackupWorkload(ActorProgram program) : ActorWorkload(progr
     public override long Verify(IReadOnlyList<Operation> history)
     {
         if (_backups.Exception?.InnerException is { } failure) throw new InvalidOperationException(failure.Message, failure);
-        var final = PaymentsOf(Group.World.Groups.Select(g => ((BackupWorkload)g.Workload)._newest).OfType<ActorStateMachine>());
+        var final = PaymentsOf(FinalMachines);
         foreach (var (time, payments) in _restored)
         {
             var (number, actors) = payments.FirstOrDefault(payment => payment.Value != final.GetValueOrDefault(payment.Key));
@@ -86,9 +84,6 @@ internal sealed class BackupWorkload(ActorProgram program) : ActorWorkload(progr
 
         return _first.Group.Observer.Violation is { } found ? throw new ViolationException(found) : base.Verify(history);
     }
-
-    /// <inheritdoc/>
-    protected override void OnCommitted(CommandContext context, ActorStateMachine machine) => _newest = machine;
 
     private void Restore(IReadOnlyList<ReadOnlyMemory<byte>> snapshots) =>
         _restored.Add((Group.Loop.Now, PaymentsOf(RestoredGroup.RestoreAll(Catalog, Group.World, snapshots))));

@@ -3,6 +3,7 @@ using Raft.Actors.Events;
 using Raft.Actors.Protocol;
 using Raft.Actors.Reads;
 using Raft.Actors.StateMachines;
+using Raft.Actors.StateMachines.Proto;
 using Raft.Actors.Watching;
 using Raft.Simulation.Workloads;
 
@@ -72,6 +73,9 @@ internal abstract class Check(string name, string source)
     /// next, as if they were written.
     /// </summary>
     public virtual void OnDiskLost(ClusterView cluster, NodeView node) { }
+
+    /// <summary>A commit has taken effect in the state store of a node.</summary>
+    public virtual void OnStoreCommitted(NodeView node, StoreCommit record) { }
 
     /// <summary>A node deleted its events up to this one from its disk.</summary>
     public virtual void OnDeleted(ClusterView cluster, NodeView node, long toSequenceNr) { }

@@ -25,6 +25,9 @@ internal sealed class DiskView
     /// <summary>The last index in the newest complete snapshot on disk.</summary>
     public LogIndex SnapshotIndex { get; internal set; }
 
+    /// <summary>The state store that this snapshot names; 0 if it is not a checkpoint.</summary>
+    public long Store { get; private set; }
+
     /// <summary>The newest entry that an event calls committed.</summary>
     public LogIndex Committed { get; internal set; }
 
@@ -60,7 +63,7 @@ internal sealed class DiskView
             case LogTruncated truncated: Log.TruncateFrom(truncated.From); break;
             case SnapshotSaved saved:
                 (Cluster, Term, VotedFor, SnapshotIndex) = (saved.Formed.Cluster, saved.Term, saved.VotedFor, saved.Last.Index);
-                Committed = LogIndex.Max(Committed, saved.Last.Index);
+                (Committed, Store) = (LogIndex.Max(Committed, saved.Last.Index), saved.Store);
                 if (saved.VotedFor is { } voted) Votes[saved.Term] = voted;
                 if (saved.Kept is not null) break;
                 endAt(Log, saved.Start);

@@ -2,6 +2,7 @@ using Raft.Actors.Deciding;
 using Raft.Actors.Log;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
+using Raft.Actors.StateMachines.Proto;
 
 namespace Raft.Simulation.Checks;
 
@@ -47,6 +48,21 @@ internal sealed class NodeView(NodeId id, Func<RaftLog>? wholeLog = null)
 
     /// <summary>Whether it has lost its disk, or the newest events on it, and has not been readmitted since.</summary>
     public bool HasLostData { get; internal set; }
+
+    /// <summary>Whether a fault may have left the journal without the state store that it names.</summary>
+    public bool HasHarmedStore { get; internal set; }
+
+    /// <summary>Whether another node's loss of data could be one too many.</summary>
+    public bool IsImpaired => HasLostData || HasHarmedStore;
+
+    /// <summary>Whether the node says that it has no state.</summary>
+    public bool HasLostState { get; internal set; }
+
+    /// <summary>The newest entry that one of its state stores has had, which is then known to be committed.</summary>
+    public LogIndex StoredIndex { get; internal set; }
+
+    /// <summary>Returns the last whole commit of a state store on its disk; null if there is none.</summary>
+    public Func<long, StoreCommit?> StoreOf { get; internal init; } = _ => null;
 
     /// <summary>The rate of the node's clock relative to true time.</summary>
     public double ClockRate { get; internal set; } = 1;

@@ -38,6 +38,8 @@ internal sealed class CheckList(IReadOnlyList<Check> all)
 
     public Check[] OnWritten { get; } = Overriding(all, nameof(Check.OnWritten));
 
+    public Check[] OnStoreCommitted { get; } = Overriding(all, nameof(Check.OnStoreCommitted));
+
     public Check[] OnDiskLost { get; } = Overriding(all, nameof(Check.OnDiskLost));
 
     public Check[] OnDeleted { get; } = Overriding(all, nameof(Check.OnDeleted));

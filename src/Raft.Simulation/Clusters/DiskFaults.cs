@@ -15,6 +15,8 @@ internal sealed class DiskFaults(SimulatedWorld world)
         SimulatedNode[] ofHost = [.. node.Host.Nodes.Cast<SimulatedNode>()];
         return fault.Kind switch
         {
+            FaultKind.DamagedJournal or FaultKind.BlankDisk when node.View.Disk.Store != 0 && _random.Chance(0.75) =>
+                HarmStore(node),
             FaultKind.DamagedJournal => Damage(fault, node),
             FaultKind.BlankDisk or FaultKind.TruncatedJournal => Lose(fault, ofHost),
             FaultKind.RolledBackJournal => RollBack(fault, ofHost),
@@ -89,6 +91,20 @@ internal sealed class DiskFaults(SimulatedWorld world)
         }
 
         return () => host.Start("restart with the remaining data");
+    }
+
+    /// <summary>The journal stays whole. The node may find the harm at its start, in a later read, or in its scrub.</summary>
+    private static Action HarmStore(SimulatedNode node)
+    {
+        if (!MayLoseData(node)) return () => { };
+        node.Host.Crash("crash; its state store is harmed");
+        if (node.Stores!.Peek(node.View.Disk.Store) is not null)
+        {
+            node.View.HasHarmedStore = true;
+            node.OnTrouble(node.Stores.Harm(node.View.Disk.Store));
+        }
+
+        return () => node.Host.Start("restart with a harmed state store");
     }
 
     /// <summary>Most rollbacks lose a few events, and some hundreds.</summary>

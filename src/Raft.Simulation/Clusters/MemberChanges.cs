@@ -33,7 +33,7 @@ internal sealed class MemberChanges(SimulatedGroup group)
     {
         // If all first members were blank, they would bootstrap another cluster, as their settings say. A single one listens.
         var first = group.Observer.Cluster.FirstMembers.VoterIds.Select(group.NodeOf);
-        if (group.Growth is null && first.All(n => n == node || n.View.HasLostData)) return false;
+        if (group.Growth is null && first.All(n => n == node || n.View.IsImpaired)) return false;
         foreach (var other in group.Nodes)
         {
             var members = group.Observer.Cluster.MembersOf(other.View);
@@ -73,7 +73,7 @@ internal sealed class MemberChanges(SimulatedGroup group)
     /// nothing until it is readmitted. Nor does a node that restarts while its loss is still marked.
     /// </summary>
     private bool Remembers(SimulatedNode node) =>
-        node.MarkedLoss is null && !node.View.HasLostData && group.Clone?.WasCloned(node) != true;
+        node.MarkedLoss is null && !node.View.IsImpaired && group.Clone?.WasCloned(node) != true;
 
     private bool CanLose(NodeId[] voters, SimulatedNode node)
     {

@@ -6,6 +6,7 @@ using Raft.Actors.Nodes;
 using Raft.Actors.Protocol;
 using Raft.Actors.Runtime;
 using Raft.Actors.StateMachines;
+using Raft.Actors.Stores;
 using Raft.Actors.Telemetry;
 using Raft.Actors.Watching;
 using Raft.Simulation.Disks;
@@ -40,6 +41,14 @@ internal abstract class NodeMachine : Machine, IDisposable
     public RaftSettings Settings { get; protected set; }
 
     public abstract SimulatedDisk Disk { get; }
+
+    /// <summary>The node's state stores; null in a run without any.</summary>
+    public SimulatedStores? Stores => !Group.World.Options.HasStores ? null : field ??= new SimulatedStores(
+        Group.Loop, Disk.Trouble, Group.Random($"stores {Name}"))
+    {
+        IsDurable = Settings.StateStore != StateStoreMode.Cache && Settings.Keys is null,
+        Committed = OnStoreCommitted,
+    };
 
     public Endpoint SupervisorEndpoint { get; }
 
@@ -76,6 +85,10 @@ internal abstract class NodeMachine : Machine, IDisposable
 
     protected abstract IStateMachine NewStateMachine();
 
+    protected virtual void OnStoreCommitted(IStoreReader store)
+    {
+    }
+
     /// <summary>The host has started a process.</summary>
     public virtual void StartIn(HostProcess process, string why)
     {
@@ -106,6 +119,7 @@ internal abstract class NodeMachine : Machine, IDisposable
     {
         (Process, Changes, Supervisor, Node, _child) = (null, null, null, null, null);
         Disk.Crash();
+        Stores?.Crash();
     }
 
     /// <summary>The supervisor is asked for its child only after the last one has ended. A vacant one answers itself.</summary>
@@ -129,7 +143,8 @@ internal abstract class NodeMachine : Machine, IDisposable
             Changes!,
             _elections,
             _telemetry,
-            process.Shared);
+            process.Shared,
+            Stores);
 #pragma warning restore AK1000
     }
 

@@ -4,6 +4,7 @@ using Raft.Actors.Deciding;
 using Raft.Actors.Execution;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
+using Raft.Actors.Tables;
 
 namespace Raft.Simulation.Clusters;
 
@@ -29,7 +30,8 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
         get
         {
             var own = Capabilities.Of(_machine) with { Skipping = null, ReadLimits = null };
-            if (own.Leading is not null && !group.Workload.HasLeaderTasks) own = new Capabilities();
+            if (own.Leading is not null && !group.Workload.HasLeaderTasks) own = new Capabilities { Stored = own.Stored };
+            if (own.Stored is { } stored) own = own with { Stored = stored with { CaptureHead = () => Headed(stored) } };
             return _machine is ICanonicalStateMachine ? own with { CaptureCanonical = Capture } : own;
         }
     }
@@ -58,7 +60,7 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
 
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => _machine.Query(query);
 
-    public IStateCapture Capture() => new ObservedCapture(this, WholeState.CaptureOf(_machine));
+    public IStateCapture Capture() => new ObservedCapture(this, WholeState.CaptureOf(_machine), isWhole: true);
 
     public void RestoreNext(ref ReadOnlySequence<byte> snapshot, bool isFirst, bool isLast)
     {
@@ -79,12 +81,14 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
         group.Observer.OnSnapshot(node.View, _lastCommand, restored.WrittenSpan, _machine);
     }
 
+    private ObservedCapture Headed(StoredState stored) => new(this, stored.CaptureHead(), isWhole: false);
+
     private void OnCaptured(LogIndex lastCommand, ReadOnlySpan<byte> bytes)
     {
         if (node is not null) group.Observer.OnSnapshot(node.View, lastCommand, bytes, restored: null);
     }
 
-    private sealed class ObservedCapture(ObservedStateMachine machine, IStateCapture capture) : IStateCapture
+    private sealed class ObservedCapture(ObservedStateMachine machine, IStateCapture capture, bool isWhole) : IStateCapture
     {
         private readonly LogIndex _lastCommand = machine._lastCommand;
         private readonly ArrayBufferWriter<byte> _bytes = new();
@@ -100,7 +104,7 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
 
             var hasMore = capture.WriteNext(_bytes, bytes);
             snapshot.Write(_bytes.WrittenSpan[written..]);
-            if (!hasMore) machine.OnCaptured(_lastCommand, _bytes.WrittenSpan);
+            if (!hasMore && isWhole) machine.OnCaptured(_lastCommand, _bytes.WrittenSpan);
             return hasMore;
         }
 

@@ -5,6 +5,8 @@ using Raft.Actors.Protocol;
 using Raft.Actors.Reads;
 using Raft.Actors.Runtime;
 using Raft.Actors.StateMachines;
+using Raft.Actors.Stores;
+using Raft.Actors.Tables;
 using Raft.Actors.Watching;
 using Raft.Simulation.Checks;
 using Raft.Simulation.Checks.Liveness;
@@ -243,6 +245,16 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
         Violation ??= Invariant.Examine(node, lastCommand, restored);
     }
 
+    public void OnStoreCommitted(NodeView node, IStoreReader store)
+    {
+        if (HasHistoryEnded) return;
+        var record = CommitRows.RecordIn(store)!;
+        foreach (var check in _checks.OnStoreCommitted) check.OnStoreCommitted(node, record);
+        if (record.RestoredBytes > 0) return;
+        node.StoredIndex = LogIndex.Max(node.StoredIndex, new LogIndex(record.Index));
+        Violation ??= Replay.Compare(node, store, record);
+    }
+
     public void OnLeadershipLeased(NodeView node, LeadershipLease lease, Func<bool> isValid)
     {
         foreach (var check in _checks.OnLeadershipLeased) check.OnLeadershipLeased(node, lease, isValid);
@@ -374,7 +386,8 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
     }
 
     private static bool IsExplained(SimulatedNode? node, Exception? cause) =>
-        cause is DiskFaultException or ViolationException
+        cause is DiskFaultException or ViolationException or StateLostException { InnerException: DiskFaultException }
+        || (cause is StateLostException { InnerException: DamagedStoreException } && node is { View.HasHarmedStore: true })
         || (node is not null && node.IsDamaged && cause is null or NodeHaltedException)
         || (cause is TimeoutException && node is not null && node.Disk.Trouble.StalledUntil > TimeSpan.Zero);
 

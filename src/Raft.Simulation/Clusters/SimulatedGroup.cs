@@ -20,7 +20,8 @@ internal sealed class SimulatedGroup
         var hasSeveralGroups = options.Settings.Count > 1 || isOfCatalog;
         Observer = new RunObserver(
             this,
-            options.Checks ?? StandardChecks.Create(Workload.HasEffects, hasSeveralGroups, Workload is IDecidingWorkload),
+            options.Checks ?? StandardChecks.Create(
+                Workload.HasEffects, hasSeveralGroups, Workload is IDecidingWorkload, options.HasStores),
             options.Recorder?.Group == number ? options.Recorder : null);
         Nodes =
             [.. settings.Select((own, i) => isOfCatalog ? new SimulatedReplica(this, own, i) : new SimulatedNode(this, own, i))];

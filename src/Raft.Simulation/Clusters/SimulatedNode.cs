@@ -3,6 +3,8 @@ using Raft.Actors.Events;
 using Raft.Actors.Protocol;
 using Raft.Actors.Signing;
 using Raft.Actors.StateMachines;
+using Raft.Actors.Stores;
+using Raft.Actors.Tables;
 using Raft.Simulation.Checks;
 using Raft.Simulation.Disks;
 
@@ -17,6 +19,7 @@ internal class SimulatedNode : NodeMachine, IDiskObserver
     private LogShadow _shadow;
     private string? _loss;
     private int _incarnations;
+    private bool _isReplaying;
     private string _whyItStarts = "";
 
     public SimulatedNode(SimulatedGroup group, RaftSettings settings, int number)
@@ -120,6 +123,8 @@ internal class SimulatedNode : NodeMachine, IDiskObserver
     public void Observe()
     {
         if (Node is not { IsRecoveryFinished: true, TakesPart: true } node) return;
+        View.HasLostState = node.HasLostState;
+        if (node.HasLostState) (View.HeldBackAt, View.MayAvoidLeading) = (Group.Loop.Now, true);
         var before = View.State;
         var after = NodeState.Of(node, _incarnations, before);
         if (ReferenceEquals(after, before)) return;
@@ -135,6 +140,7 @@ internal class SimulatedNode : NodeMachine, IDiskObserver
         foreach (var e in events)
         {
             if (Group.Observer.HasHistoryEnded && e is EntriesAppended or LogTruncated or SnapshotSaved) continue;
+            if (e is SnapshotSaved saved && saved.Store != View.Disk.Store && !_isReplaying) View.HasHarmedStore = false;
             View.Disk.Replay(e, Group.Committed.EndAt);
             if (e is Readmitted || (e is ClusterFormed { Members: { } members } && View.Disk.IsNamedBy(members)))
                 View.HasLostData = false;
@@ -174,6 +180,8 @@ internal class SimulatedNode : NodeMachine, IDiskObserver
 
     protected override IStateMachine NewStateMachine() => View.Machine = ObservedStateMachine.Create(this);
 
+    protected override void OnStoreCommitted(IStoreReader store) => Group.Observer.OnStoreCommitted(View, store);
+
     /// <summary>From now on checks see a node with an empty journal.</summary>
     protected void ReplaceView()
     {
@@ -199,12 +207,18 @@ internal class SimulatedNode : NodeMachine, IDiskObserver
             Former = former,
             ClockRate = Host.ClockRate,
             HasLostData = former is not null,
+            HasHarmedStore = former is not null && Stores is not null,
+            StoredIndex = former?.StoredIndex ?? LogIndex.Zero,
+            StoreOf = id =>
+                Stores?.Peek(id) is { } store && CommitRows.RecordIn(store) is { RestoredBytes: 0 } last ? last : null,
         };
 
     private void OnLost(IReadOnlyList<RaftEvent> events, string? loss)
     {
         ReplaceView();
+        _isReplaying = true;
         OnStored(events);
+        _isReplaying = false;
         (View.HasLostData, _loss) = (true, loss);
     }
 }

@@ -31,7 +31,7 @@ internal sealed class SimulatedReplica(SimulatedGroup group, RaftSettings settin
                 VoterIds.Length: >= VotersThatSurviveALoss, OutgoingIds.Length: 0 or >= VotersThatSurviveALoss,
             } members
                 && members.All.Select(member => Group.NodeOf(member.Node)).All(other => other == this
-                    || other is { IsDamaged: false, MarkedLoss: null, View: { HasLostData: false, Disk.Cluster: not null } })));
+                    || other is { IsDamaged: false, MarkedLoss: null, View: { IsImpaired: false, Disk.Cluster: not null } })));
 
     /// <summary>Whether there is no earlier state of this journal to which the disk could return.</summary>
     private bool LosesAllOrNothing => _successors.Count > 0 || Group.IsDropped || View.Disk.Cluster is null;
@@ -61,6 +61,7 @@ internal sealed class SimulatedReplica(SimulatedGroup group, RaftSettings settin
     public JournalBegun? BeginDeletion(bool isDropped)
     {
         _isDeleting = true;
+        if (Stores?.DeleteAllBut() is not null) View.HasHarmedStore = true;
         if (isDropped) return null;
         var successor = NewSuccessor();
         _successors.Add(successor);

@@ -127,6 +127,13 @@ internal static class SimulatedSettings
     /// <summary>Returns the settings that a run with several groups also draws.</summary>
     public static string DrawForProcess(SeededRandom random) => ProcessLimits[random.Next(ProcessLimits.Length)];
 
+    /// <summary>Returns the settings that a run with state stores also draws.</summary>
+    public static string DrawForStores(SeededRandom random) => string.Join(
+        '\n',
+        Snapshots[random.Next(Snapshots.Length - 1)],
+        $"raft.state-store-after-bytes = {(random.Chance(0.75) ? 1 : 600)}",
+        random.Chance(0.25) ? "nodes.n2.raft.state-store = cache" : "");
+
     /// <summary>Returns the settings of each node: n1, n2 …</summary>
     /// <param name="nodes">The number of members.</param>
     /// <param name="hocon">The settings that they share.</param>

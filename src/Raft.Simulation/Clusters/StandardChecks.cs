@@ -26,7 +26,9 @@ internal static class StandardChecks
     /// <param name="hasEffects">Whether the workload has effects; otherwise their check would have nothing to examine.</param>
     /// <param name="hasSeveralGroups">The same for the check of what groups share.</param>
     /// <param name="decides">The same for the check of a state machine that decides.</param>
-    public static IReadOnlyList<Check> Create(bool hasEffects = true, bool hasSeveralGroups = true, bool decides = true) =>
+    /// <param name="hasStores">The same for the check of state stores.</param>
+    public static IReadOnlyList<Check> Create(
+        bool hasEffects = true, bool hasSeveralGroups = true, bool decides = true, bool hasStores = true) =>
     [
         .. OfNodes(),
         .. OfClients(),
@@ -34,6 +36,7 @@ internal static class StandardChecks
         .. hasEffects ? [new EffectsFollowCommands()] : Array.Empty<Check>(),
         .. hasSeveralGroups ? [new NoGroupStarves()] : Array.Empty<Check>(),
         .. decides ? [new DecisionsFollowCommands()] : Array.Empty<Check>(),
+        .. hasStores ? [new StoresFollowTheLog()] : Array.Empty<Check>(),
     ];
 
     private static Check[] OfNodes() =>

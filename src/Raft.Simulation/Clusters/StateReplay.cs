@@ -1,7 +1,12 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using Raft.Actors.Effects;
+using Raft.Actors.Execution;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
+using Raft.Actors.StateMachines.Proto;
+using Raft.Actors.Stores;
+using Raft.Actors.Tables;
 using Raft.Simulation.Checks;
 using Raft.Simulation.Workloads;
 
@@ -61,4 +66,41 @@ internal sealed class StateReplay(Workload workload)
                 $"the commands up to index {lastCommand} lead to a state of {expected.WrittenCount} bytes",
                 $"{node} has another one of {snapshot.Length} bytes after them");
     }
+
+    /// <summary>The same holds for a state store, and for its indexes, its totals and its sum of hashes.</summary>
+    public Violation? Compare(NodeView node, IStoreReader store, StoreCommit record)
+    {
+        var rows = store.Scan(new StoreScan(CommitRows.Snapshot.From, [byte.MaxValue]) { MaxBytes = int.MaxValue }).Rows;
+        var snapshot = new ReadOnlySequence<byte>([.. rows.Where(row => !IsOfIndex(row.Key)).SelectMany(row => row.Value)]);
+        while (SnapshotFormat.ReadSessions(ref snapshot)!.HasMore)
+        {
+        }
+
+        var bytes = snapshot.ToArray();
+        var lastCommand = new LogIndex(BinaryPrimitives.ReadInt64LittleEndian(bytes));
+        if (Compare(node, lastCommand, bytes.AsSpan(sizeof(long))) is var violation && (violation is not null || IsOff))
+            return violation;
+
+        var (expected, totals, sums) = (Capabilities.Of(_machine).Stored!, new Dictionary<string, long>(), new RowSums());
+        var frozen = expected.Tables.Freeze();
+        StoreChange[] all = [.. frozen.Changes];
+        frozen.Release(areStored: false);
+        expected.Summarize(new Actors.Tables.Totals(totals));
+        foreach (var row in all) sums.Apply(row, before: null);
+        var differs = !all.Where(row => IsOfIndex(row.Key)).Select(row => TextOf(row.Key, row.Value!))
+                .SequenceEqual(rows.Where(row => IsOfIndex(row.Key)).Select(row => TextOf(row.Key, row.Value))) ? "indexes"
+            : !totals.ToHashSet().SetEquals(record.Totals) ? "totals"
+            : (sums.Bytes, sums.Hash) != (record.RowBytes, record.RowHash) ? "sums"
+            : _commands.Exists(one => one.Context.Index > lastCommand && one.Context.Index.Value <= record.Index) ? "entries"
+            : null;
+        return differs is null ? null : new Violation(
+            Name,
+            "docs/design/state-store.md",
+            $"the state store of {node} has the state after entry {record.Index}",
+            $"its {differs} are not those of a replay");
+    }
+
+    private static bool IsOfIndex(byte[] key) => key[0] >= StateTables.FirstIndex;
+
+    private static string TextOf(byte[] key, byte[] value) => $"{Convert.ToHexString(key)} {Convert.ToHexString(value)}";
 }

@@ -23,6 +23,7 @@ namespace Raft.Simulation.Clusters;
 /// <param name="SignsLog">Whether the nodes sign their logs.</param>
 /// <param name="PlacesGroups">Whether a planner decides where these groups have nodes.</param>
 /// <param name="DeliversAtOnce">Whether no delivery of an effect fails or hangs.</param>
+/// <param name="HasStores">Whether the nodes have state stores.</param>
 internal sealed record WorldOptions(
     IReadOnlyList<IReadOnlyList<RaftSettings>> Settings,
     int Clients,
@@ -40,4 +41,5 @@ internal sealed record WorldOptions(
     bool HasClone = false,
     bool SignsLog = false,
     bool PlacesGroups = false,
-    bool DeliversAtOnce = false);
+    bool DeliversAtOnce = false,
+    bool HasStores = false);

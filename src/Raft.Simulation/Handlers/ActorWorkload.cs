@@ -23,12 +23,13 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
     /// <summary>Nodes keep different numbers of actors as objects, which must make no difference.</summary>
     private static readonly int[] MaxActive = [1000, 0, 1, 3];
 
-    private readonly List<ActorStateMachine> _machines = [];
+    private readonly OrderedDictionary<NodeMachine, ActorStateMachine> _machines = [];
     private readonly Dictionary<HostProcess, ActorProcess> _processes = [];
     private readonly Dictionary<HostProcess, CallHold> _holds = [];
     private ActorWorkload _first = null!;
     private HandlerWaits _waits = null!;
     private ReplicaComparison _replicas = null!;
+    private int _created;
 
     /// <inheritdoc/>
     public override bool HasEffects => true;
@@ -47,7 +48,15 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
     protected ActorCatalog Catalog { get; private set; } = program.Catalogs.For(groups: 1);
 
     /// <summary>The option of the next state machine.</summary>
-    protected virtual int MaxActiveActors => MaxActive[_machines.Count % MaxActive.Length];
+    protected virtual int MaxActiveActors => MaxActive[_created % MaxActive.Length];
+
+    /// <summary>The newest state machine of each group, of a running node: a stopped one can't read its state store.</summary>
+    protected ActorStateMachine[] FinalMachines =>
+    [
+        .. Group.World.Groups.Select(group => ((ActorWorkload)group.Workload)._machines
+            .MaxBy(own => own.Key is SimulatedNode { View.State: { IsRunning: true } state } ? state.LastApplied.Value : -1)
+            .Value),
+    ];
 
     /// <inheritdoc/>
     public virtual void Begin(SimulatedGroup group)
@@ -69,11 +78,13 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
         var process = ProcessOf(node.Host.Process!);
         var host = new ActorHost { Group = Group.Number, HandlerTimeout = program.Catalogs.Options.HandlerTimeout };
         host = host with { Hold = HoldOf(node.Host.Process!) };
-        _machines.Add(NewMachine(CatalogOf(node.Host.Process!), Complete(process.Complete(host), node.Host.Process!), stored =>
+        host = Complete(process.Complete(host), node.Host.Process!);
+        _machines[node] = NewMachine(CatalogOf(node.Host.Process!), host, stored =>
         {
             if (Group.Number < Catalog.Groups) process.Count.OnStored(Group.Number, stored);
-        }));
-        return _machines[^1];
+        });
+        _created++;
+        return _machines[node];
     }
 
     /// <inheritdoc/>
@@ -111,8 +122,7 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
     public override long Verify(IReadOnlyList<Operation> history)
     {
         if (Group.Number > 0) return history.Count;
-        var all = Group.World.Groups.Select(group => ((ActorWorkload)group.Workload)._machines.MaxBy(m => m.LastApplied)!);
-        return (_waits.Problem ?? program.AtTheEnd(new ActorStates(Catalog, [.. all]))) is { } problem
+        return (_waits.Problem ?? program.AtTheEnd(new ActorStates(Catalog, FinalMachines))) is { } problem
             ? throw new ViolationException(new Violation(
                 Criterion,
                 "the check for the end of the simulation",

@@ -5,6 +5,7 @@ using Raft.Actors.StateMachines.KeyValue;
 using Raft.Actors.StateMachines.KeyValue.Keys;
 using Raft.Actors.StateMachines.KeyValue.Leases;
 using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Actors.Tables;
 using Raft.Simulation.Clusters;
 
 namespace Raft.Simulation.Leasing;
@@ -92,9 +93,10 @@ internal sealed class LeaseLedger(SimulatedGroup group)
     /// <summary>Only a leader answers queries of leases, so this reads a snapshot.</summary>
     private void FindExpired()
     {
-        var (written, keys, version) = (new ArrayBufferWriter<byte>(), new KeySpace(), 0);
+        var tables = new StateTables();
+        var (written, keys, version) = (new ArrayBufferWriter<byte>(), new KeySpace(tables), 0);
         ((IStateMachine)_store).TakeSnapshot(written);
-        var (snapshot, left) = (new ReadOnlySequence<byte>(written.WrittenMemory), new LeaseTable(keys));
+        var (snapshot, left) = (new ReadOnlySequence<byte>(written.WrittenMemory), new LeaseTable(tables, keys));
         StoreSnapshot.Read(ref snapshot, ref version, left, keys);
         Keys.RequireOneForEachKey(left.All.Count(lease => lease.IsImplicit));
         foreach (var lease in _alive.Where(id => left.Find(id) is null).ToArray())

@@ -60,10 +60,16 @@ public sealed class ClusterTests
     [Fact]
     public async Task With_placement_a_live_query_and_the_actors_of_a_drained_process_go_on_without_its_replicas()
     {
-        await using var cluster = new Cluster { Groups = 2, Raft = raft => (raft.Placement, raft.MinFreeSpace) = (true, 0) };
+        await using var cluster = new Cluster
+        {
+            Groups = 2,
+            Raft = raft =>
+                (raft.Placement, raft.MinFreeSpace, raft.SnapshotAfterBytes, raft.StateStoreAfterBytes) = (true, 0, 100, 1),
+        };
         await cluster.StartAsync(1, 2, 3);
         var live = cluster[1].Follow(cluster[1].Queries.AllEvents(Offset.NoOffset()));
         await WriteAllAsync(cluster[1], "one");
+        await Eventually.TrueAsync(() => Service.RowFilesIn(cluster.FolderOf(1)).Length > 0);
         await cluster.StartAsync(4);
         await WriteAllAsync(cluster[4], "two");
 
@@ -72,7 +78,7 @@ public sealed class ClusterTests
             () => placement.GetStatusAsync(), status => status.Processes.Count(process => process.Replicas > 0) == 4);
         await placement.DrainAsync(new NodeId("n1"));
         await placement.WaitUntilDrainedAsync(new NodeId("n1")).WaitAsync(2 * Service.Patience);
-        await Eventually.TrueAsync(() => Directory.GetFiles(cluster.FolderOf(1), "*.cache").Length == 0);
+        await Eventually.TrueAsync(() => Service.RowFilesIn(cluster.FolderOf(1)).Length == 0);
         await cluster.StopAsync(2);
         await WriteAllAsync(cluster[1], "three");
 

@@ -102,7 +102,7 @@ public sealed class FormatTests
     [Fact]
     public void The_stored_command_leads_to_the_golden_snapshot()
     {
-        using var machine = new PersistenceMachine("");
+        var machine = new PersistenceMachine();
 
         machine.Apply(new CommandContext(new LogIndex(9), time: TimeSpan.FromTicks(8)), Stored.ToByteArray());
 
@@ -113,7 +113,7 @@ public sealed class FormatTests
     [Fact]
     public void The_golden_snapshot_is_restored_whole()
     {
-        using var machine = new PersistenceMachine("");
+        var machine = new PersistenceMachine();
         var bytes = new ReadOnlySequence<byte>(Convert.FromHexString(Golden[0].Split(' ')[1]));
 
         machine.RestoreNext(ref bytes, isFirst: true, isLast: true);

@@ -27,7 +27,14 @@ public sealed class JournalSimulationTests
     public void A_write_ends_the_wait_of_the_live_queries_that_it_concerns() =>
         Simulate(() => new Followers(maxDelay: TimeSpan.FromMilliseconds(300)), FaultOptions.None, seeds: 1);
 
-    private static void Simulate(Func<Workload> workload, FaultOptions faults, int seeds)
+    [Fact]
+    public void The_same_holds_with_the_events_in_state_stores()
+    {
+        Simulate(() => new Writers(), FaultOptions.All, seeds: 6, hasStores: true);
+        Simulate(() => new Followers(maxDelay: TimeSpan.MaxValue), FaultOptions.All, seeds: 6, hasStores: true);
+    }
+
+    private static void Simulate(Func<Workload> workload, FaultOptions faults, int seeds, bool hasStores = false)
     {
         var options = new SimulationOptions
         {
@@ -36,6 +43,7 @@ public sealed class JournalSimulationTests
             Duration = TimeSpan.FromSeconds(15),
             ThinkTime = TimeSpan.FromMilliseconds(100),
             Workload = workload,
+            HasStateStores = hasStores,
         };
 
         var report = new Simulator(options).Run(new SeedRange(1, seeds), parallelism: 1);
@@ -64,7 +72,7 @@ public sealed class JournalSimulationTests
     {
         private readonly Dictionary<int, long> _highest = [];
 
-        public override IStateMachine CreateStateMachine() => new PersistenceMachine("");
+        public override IStateMachine CreateStateMachine() => new PersistenceMachine();
 
         public override Request NextRequest(int client, Random random)
         {
@@ -119,7 +127,7 @@ public sealed class JournalSimulationTests
         private readonly long[] _positions = new long[Followed.Length];
         private long _written;
 
-        public override IStateMachine CreateStateMachine() => new PersistenceMachine("");
+        public override IStateMachine CreateStateMachine() => new PersistenceMachine();
 
         public override Request NextRequest(int client, Random random)
         {

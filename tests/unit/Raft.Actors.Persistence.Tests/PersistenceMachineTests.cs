@@ -8,12 +8,10 @@ using Xunit;
 
 namespace Raft.Actors.Persistence.Tests;
 
-public sealed class PersistenceMachineTests : IDisposable
+public sealed class PersistenceMachineTests
 {
-    private readonly PersistenceMachine _machine = new("");
+    private readonly PersistenceMachine _machine = new();
     private long _index;
-
-    public void Dispose() => _machine.Dispose();
 
     [Fact]
     public void A_capture_has_the_events_that_are_deleted_while_it_is_written()
@@ -67,9 +65,8 @@ public sealed class PersistenceMachineTests : IDisposable
         Assert.Equal((Outcome.PartsMissing, 0), (late.Outcome, _machine.StateBytes));
     }
 
-    /// <summary>One id has several full runs of the index, and the others exceed what it keeps in memory.</summary>
     [Fact]
-    public void Each_persistence_id_has_its_own_events_after_a_deletion_within_a_run_and_after_a_restore()
+    public void Each_persistence_id_has_its_own_events_after_a_deletion_and_after_a_restore()
     {
         for (var i = 0; i < 5000; i++) Apply(i % 10 == 0 ? Append(i / 10) : Append(0, $"other {i}"));
         Apply(new Operation { DeleteEvents = new DeleteEvents { PersistenceId = "a", To = 200 } });
@@ -105,7 +102,7 @@ public sealed class PersistenceMachineTests : IDisposable
     [Fact]
     public void A_waiting_read_gets_the_events_of_an_installed_snapshot()
     {
-        using var leader = new PersistenceMachine("");
+        var leader = new PersistenceMachine();
         leader.Apply(new CommandContext(new LogIndex(1)), new Command { Operations = { Append(0) } }.ToByteArray());
         var snapshot = new ArrayBufferWriter<byte>();
         ((IStateMachine)leader).TakeSnapshot(snapshot);
@@ -115,17 +112,6 @@ public sealed class PersistenceMachineTests : IDisposable
         _machine.RestoreNext(ref bytes, isFirst: true, isLast: true);
 
         Assert.Single(waiting.Run().Rows);
-    }
-
-    [Fact]
-    public void A_file_that_a_killed_process_has_left_is_removed_even_if_no_node_starts()
-    {
-        using var folder = new TempFolder(isInMemory: true);
-        File.WriteAllText(folder.File("left.cache"), "rows");
-
-        using var tried = new PersistenceMachine(folder.File("left.cache"));
-
-        Assert.False(File.Exists(folder.File("left.cache")));
     }
 
     private IEnumerable<int> NumbersOf(string id, long after, long to)

@@ -26,11 +26,11 @@ public sealed class PluginTests : IDisposable
             Assert.Equal(string.Join(' ', many), await first.Open("a").ReadAsync());
             await diary.Ask<string>("compact", Service.Patience);
             await diary.WriteAsync("last");
-            Assert.True(File.Exists(_folder.File("persistence-0.cache")));
         }
 
-        Assert.False(File.Exists(_folder.File("persistence-0.cache")));
+        await File.WriteAllTextAsync(_folder.File("persistence-0.cache"), "what a killed process of an earlier release left");
         await using var second = await Service.StartAsync(_folder);
+        Assert.False(File.Exists(_folder.File("persistence-0.cache")));
         Assert.Equal(string.Join(' ', [.. many, "last"]), await second.Open("a").ReadAsync());
         Assert.Equal(5002, Assert.Single(await second.AllAsync(second.Queries.CurrentAllEvents(Offset.NoOffset()))).SequenceNr);
     }

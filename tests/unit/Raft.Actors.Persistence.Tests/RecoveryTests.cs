@@ -8,25 +8,29 @@ using Xunit;
 
 namespace Raft.Actors.Persistence.Tests;
 
-/// <summary>A service gets its events back from a backup, and from its journal if the cache file fails.</summary>
+/// <summary>A service gets its events back from a backup, and from its state store.</summary>
 [Trait(Lane.Name, Lane.Soak)]
 public sealed class RecoveryTests : IDisposable
 {
-    private readonly TempFolder _folder = new();
+    private const string InStore = "raft.state-store-after-bytes = 1";
+    private const string InCache = "raft.state-store = cache";
 
-    private string Cache => _folder.File("persistence-0.cache");
+    private readonly TempFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public async Task A_restore_has_the_events_and_snapshots_and_new_events_follow_the_offsets_of_lost_ones(int groups)
+    [InlineData(1, "")]
+    [InlineData(2, "")]
+    [InlineData(1, InStore)]
+    [InlineData(2, InStore)]
+    public async Task A_restore_has_the_events_and_snapshots_and_new_events_follow_the_offsets_of_lost_ones(
+        int groups, string hocon)
     {
         using var backup = new MemoryStream();
         var large = new string('x', 300_000);
         Offset lost;
-        await using (var former = await Service.StartAsync(_folder, groups))
+        await using (var former = await Service.StartAsync(_folder, groups, hocon: hocon))
         {
             var diary = former.Open("a");
             await diary.WriteAsync(large);
@@ -42,7 +46,7 @@ public sealed class RecoveryTests : IDisposable
         await using (var node = await RaftOfflineNode.OpenAsync("test", "n1", akka => akka.WithSqliteJournal(empty.Path)))
             await node.RestoreAsync(backup, ["n1"]);
 
-        await using var restored = await Service.StartAsync(empty, groups);
+        await using var restored = await Service.StartAsync(empty, groups, hocon: hocon);
         var live = restored.Follow(restored.Queries.EventsByTag("red", RaftOffset.Parse($"{lost}")));
         var recovered = restored.Open("a");
         Assert.Equal($"{large} red kept", await recovered.ReadAsync());
@@ -76,36 +80,43 @@ public sealed class RecoveryTests : IDisposable
 
     /// <summary>More actors wait for the node than may recover at once, and it has to recover too.</summary>
     [Fact]
-    public async Task A_node_restarts_until_it_can_create_its_cache_file()
+    public async Task A_node_restarts_until_it_can_open_its_state_store()
     {
-        await using (var first = await Service.StartAsync(_folder)) await first.Open("a").WriteAsync("one");
-        Directory.CreateDirectory(Cache);
+        await using (var first = await Service.StartAsync(_folder, hocon: InStore))
+        {
+            await first.Open("a").WriteAsync("one");
+            await RaftGroups.Get(first.System).GetGroup().TakeSnapshotAsync(Service.Patience);
+        }
+
+        var lockFile = Assert.Single(Directory.GetFiles(_folder.Path, "LOCK", SearchOption.AllDirectories));
+        File.Delete(lockFile);
+        Directory.CreateDirectory(lockFile);
 
         await using var service = await Service.StartAsync(_folder);
         IActorRef[] diaries = [.. Enumerable.Range(0, 60).Select(_ => service.Open("a"))];
         await service.RestartOfNodeAsync();
-        Directory.Delete(Cache);
+        Directory.Delete(lockFile);
 
         Assert.All(await Task.WhenAll(diaries.Select(diary => diary.ReadAsync())), texts => Assert.Equal("one", texts));
     }
 
-    /// <summary>The events exceed SQLite's cache, so the oldest ones are only in the file.</summary>
     [Fact]
-    public async Task A_node_whose_cache_file_is_damaged_builds_it_anew()
+    public async Task A_node_that_is_told_to_use_a_cache_moves_its_events_back_into_the_journal()
     {
-        await using var service = await Service.StartAsync(_folder);
-        await service.Open("a").WriteAsync("one", new string('a', 100_000));
-        var filler = service.Open("filler");
-        for (var i = 0; i < 10; i++) await filler.WriteAsync(new string('f', 4_000_000));
-        var restart = service.RestartOfNodeAsync();
+        await using (var first = await Service.StartAsync(_folder, hocon: InStore))
+        {
+            await first.Open("a").WriteAsync("one");
+            await RaftGroups.Get(first.System).GetGroup().TakeSnapshotAsync(Service.Patience);
+        }
 
-        using (var file = File.OpenHandle(Cache, FileMode.Open, FileAccess.Write, FileShare.ReadWrite))
-            RandomAccess.Write(file, new byte[RandomAccess.GetLength(file)], fileOffset: 0);
-        service.Open("a");
-        await restart;
+        await using (var second = await Service.StartAsync(_folder, hocon: InCache))
+        {
+            Assert.Equal("done", await second.Open("a").WriteAsync("two"));
+            await RaftGroups.Get(second.System).GetGroup().TakeSnapshotAsync(Service.Patience);
+        }
 
-        var diary = service.Open("a");
-        Assert.Equal($"one {new string('a', 100_000)}", await diary.ReadAsync());
-        Assert.Equal("done", await diary.WriteAsync("two"));
+        Directory.Delete(_folder.File("state-stores"), recursive: true);
+        await using var third = await Service.StartAsync(_folder, hocon: InCache);
+        Assert.Equal("one two", await third.Open("a").ReadAsync());
     }
 }

@@ -53,6 +53,20 @@ internal sealed class Service(IHost host) : IAsyncDisposable
         return new Service(host);
     }
 
+    /// <summary>Returns the files with the rows of the state stores in a journal's folder.</summary>
+    public static string[] RowFilesIn(string folder)
+    {
+        try
+        {
+            return Directory.GetFiles(folder, "*.sst", SearchOption.AllDirectories);
+        }
+        catch (DirectoryNotFoundException)
+        {
+            // A store is being deleted.
+            return RowFilesIn(folder);
+        }
+    }
+
     public async Task<HealthStatus> ReadinessAsync() => (await host.Services.GetRequiredService<HealthCheckService>()
         .CheckHealthAsync(check => check.Tags.Contains("ready"))).Status;
 
@@ -71,7 +85,7 @@ internal sealed class Service(IHost host) : IAsyncDisposable
         return inbox;
     }
 
-    /// <summary>Completes when the node next fails because it has lost its cache file.</summary>
+    /// <summary>Completes when the node next fails because it can't use its state store.</summary>
     public Task RestartOfNodeAsync()
     {
         var failed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -108,7 +122,7 @@ internal sealed class FailureListener(TaskCompletionSource failed) : UntypedActo
 {
     protected override void OnReceive(object message)
     {
-        if (message is Error { Cause: IOException cause } && cause.Message.Contains("builds them anew", StringComparison.Ordinal))
+        if (message is Error { Cause: IOException cause } && cause.Message.Contains("state store", StringComparison.Ordinal))
             failed.TrySetResult();
     }
 }

@@ -58,10 +58,11 @@ internal sealed class ApplyQueue(int maxEntries, int maxBytes, long maxUnapplied
     public void Add(object message) => _waiting.Enqueue((message, default));
 
     /// <summary>Removes and returns the next message for the state machine.</summary>
+    /// <param name="takesEntries">False while the state machine waits for its store.</param>
     /// <returns>Null if nothing waits, or if entries wait and the state machine has enough of them.</returns>
-    public object? Next()
+    public object? Next(bool takesEntries = true)
     {
-        if (!_waiting.TryPeek(out var next) || (next.Batch.Entries > 0 && IsFull)) return null;
+        if (!_waiting.TryPeek(out var next) || (next.Batch.Entries > 0 && (IsFull || !takesEntries))) return null;
         _waiting.Dequeue();
         if (next.Batch.Entries == 0) return next.Message;
         _handedOut.Enqueue(next.Batch);

@@ -45,6 +45,14 @@ internal sealed class RecoveryLog(NodeId node, ILoggingAdapter log, Func<TimeSpa
         (snapshot.Length / Megabyte).ToString("0.0", CultureInfo.InvariantCulture),
         (clock() - _restoresSince).TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture));
 
+    /// <summary>The node has found its state in its state store, or the first bytes of its snapshot.</summary>
+    public void OnStoreOpened(LogIndex index, long restoredBytes) => log.Info(
+        restoredBytes > 0
+            ? "{Node} continues to restore its state up to entry {Index} into its state store"
+            : "{Node} has its state up to entry {Index} in its state store",
+        node,
+        index.Value);
+
     private bool IsDue()
     {
         var now = clock();

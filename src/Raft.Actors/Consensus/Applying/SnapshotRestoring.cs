@@ -11,11 +11,14 @@ namespace Raft.Actors.Applying;
 /// <param name="snapshot">The snapshot.</param>
 /// <param name="journal">The node's journal.</param>
 /// <param name="machine">The state machine's actor.</param>
-internal sealed class SnapshotRestoring(StoredSnapshot snapshot, DurableJournal journal, IActorRef machine)
+/// <param name="store">The id of the state store into which it is restored, if it is large.</param>
+/// <param name="offset">The number of its bytes that this store has already.</param>
+internal sealed class SnapshotRestoring(
+    StoredSnapshot snapshot, DurableJournal journal, IActorRef machine, long store, long offset)
 {
     private const int PartsPerRead = 8;
 
-    private long _offset;
+    private long _offset = offset;
     private int _unread;
     private bool _isReading;
 
@@ -36,8 +39,12 @@ internal sealed class SnapshotRestoring(StoredSnapshot snapshot, DurableJournal 
             foreach (var part in parts)
             {
                 var isFirst = _offset == 0;
-                _offset += part.Bytes.Length;
-                machine.Tell(new RestorePart(snapshot.Last.Index, part.Bytes, isFirst, IsLast: _offset == snapshot.Length));
+                var bytes = part.Bytes[(int)(_offset - part.Offset)..];
+                _offset += bytes.Length;
+                machine.Tell(new RestorePart(snapshot.Last.Index, bytes, isFirst, IsLast: _offset == snapshot.Length)
+                {
+                    Target = new RestoreTarget(snapshot.Last, snapshot.Length, store),
+                });
                 _unread++;
             }
 

@@ -16,17 +16,25 @@ internal sealed class SpaceQuota(RaftSettings settings)
     /// <summary>The size that the state machine reported last.</summary>
     public long StateBytes { get; set; }
 
-    public bool IsShort => IsExceeded || settings.IsOnReserve();
+    /// <summary>The quota in bytes; 0 for none.</summary>
+    public long MaxBytes { get; set; } = settings.MaxStateBytes;
+
+    /// <summary>Whether the disk has no room for the next commit of the state store.</summary>
+    public bool StoreLacksRoom { get; set; }
+
+    public bool IsShort => IsExceeded || IsDiskFull;
 
     /// <summary>What is short and what to do, as sentences; null if there is space.</summary>
-    public string? Alarm => settings.IsOnReserve()
+    public string? Alarm => IsDiskFull
         ? $"The disk of {settings.NodeId} is full. Enlarge it, or free up space outside the data folder."
         : IsExceeded
-            ? $"The state exceeds its quota of {settings.MaxStateBytes} bytes. Delete unused items through the API, or raise "
+            ? $"The state exceeds its quota of {MaxBytes} bytes. Delete unused items through the API, or raise "
                 + "raft.max-state-bytes."
             : null;
 
-    private bool IsExceeded => settings.MaxStateBytes > 0 && StateBytes > settings.MaxStateBytes;
+    private bool IsDiskFull => StoreLacksRoom || settings.IsOnReserve();
+
+    private bool IsExceeded => MaxBytes > 0 && StateBytes > MaxBytes;
 
     /// <summary>A client needs a session for its deletions, too. Sessions have limits of their own.</summary>
     public bool NeedsSpace(Proposal proposal)

@@ -19,9 +19,10 @@ namespace Raft.Actors.Applying;
 /// <param name="recovery">Logs the progress of recovery.</param>
 /// <param name="changes">Receives what the state machine publishes.</param>
 /// <param name="integrity">Guards the group against the state machine.</param>
+/// <param name="store">The node's state store.</param>
 internal sealed class StateMachineLink(
     RaftSettings settings, NodeTelemetry telemetry, DurableJournal journal, Func<IStateMachine> machine, RecoveryLog recovery,
-    ChangeLog changes, NodeIntegrity integrity)
+    ChangeLog changes, NodeIntegrity integrity, ReplicaStore store)
 {
     private readonly ApplyQueue _queue = new(settings.MaxAppendEntries, settings.MaxAppendBytes, settings.MaxPendingBytes);
     private IActorRef _actor = ActorRefs.Nobody;
@@ -30,6 +31,8 @@ internal sealed class StateMachineLink(
     private StoredSnapshot? _toRestore;
     private EntriesReapplying? _reapplying;
     private Exception? _failure;
+    private long _restoredBytes;
+    private bool _isFull;
 
     /// <summary>Returns the cluster of the node, which a recovery replaces.</summary>
     public Func<ClusterId> Cluster { private get; init; } = () => default;
@@ -80,6 +83,14 @@ internal sealed class StateMachineLink(
     /// <summary>Guards the group against the state machine.</summary>
     public NodeIntegrity Integrity => integrity;
 
+    /// <summary>The node's state store.</summary>
+    public ReplicaStore Store => store;
+
+    /// <summary>
+    /// Whether the node has lost its state, though not its log. It applies nothing until it has the leader's snapshot.
+    /// </summary>
+    public bool IsLost => store.Loss is not null;
+
     /// <summary>Whether the other members have outvoted this replica.</summary>
     public bool HasDiverged => integrity.Comparison.HasDiverged;
 
@@ -87,7 +98,8 @@ internal sealed class StateMachineLink(
     public LogIndex ConfirmedAt => integrity.Comparison.ConfirmedAt;
 
     /// <summary>Whether another node should lead. A leader that decides would give its state to all replicas.</summary>
-    public bool IsUnfit => integrity.IsUnfit || (Decides && integrity.Comparison.IsStateOutvoted);
+    public bool IsUnfit =>
+        integrity.IsUnfit || (Decides && integrity.Comparison.IsStateOutvoted) || IsLost || Quota.StoreLacksRoom;
 
     /// <summary>Logs the progress of recovery.</summary>
     public RecoveryLog Recovery => recovery;
@@ -112,7 +124,7 @@ internal sealed class StateMachineLink(
         changes.WithoutChanges(entries.Where(e => e.Kind == EntryKind.Command && e.Index <= LastApplied).Select(e => e.Index));
 
     /// <summary>Starts the state machine's actor as a child of the node.</summary>
-    public void Start(IActorContext context)
+    public void Start(IActorContext context, UnusedNumbers numbers)
     {
         // A state machine writes a little more than it is asked for, and the journal would need a second event for the rest.
         var partBytes = Math.Max(1, settings.SnapshotChunkBytes / 8 * 7);
@@ -121,14 +133,16 @@ internal sealed class StateMachineLink(
         Features = Capabilities.Deciding is { } deciding
             ? new(Protocol.Features.Decisions | Protocol.Features.Moves, deciding.LatestFormat)
             : new(Protocol.Features.None, Capabilities.Versions?.Latest ?? 0);
-        Quota.Machine = Capabilities.Sized;
+        var stores = store.Start(context, Capabilities, numbers);
+        var own = settings.WithQuotaFor(store.DiskBytes);
+        (Quota.Machine, Quota.MaxBytes) = (Capabilities.Sized, own.MaxStateBytes);
         telemetry.Gauges.Alarms = integrity;
         Leases = Capabilities.Leading is { } leading ? new LeaseLimit(leading, settings.MaxLeases) : null;
         telemetry.Gauges.Leases = Capabilities.Leading?.Counts;
-        var decider = Capabilities.Waiting is null ? null : new CommandDecider(Capabilities, context.Parent, settings);
+        var decider = Capabilities.Waiting is null ? null : new CommandDecider(Capabilities, context.Parent, own);
         telemetry.Limits.Add(this, () =>
         [
-            new(LimitNames.StateBytes, Quota.StateBytes, Quota.Machine is null ? 0 : settings.MaxStateBytes),
+            new(LimitNames.StateBytes, Quota.StateBytes, Quota.Machine is null ? 0 : Quota.MaxBytes),
             new(LimitNames.PendingReads, Unanswered, settings.MaxPendingReads),
             .. Leases?.ReadLimits() ?? [],
             .. decider?.ReadLimits() ?? [],
@@ -136,7 +150,7 @@ internal sealed class StateMachineLink(
         ]);
         var actor = StateMachineActor.Props(
             empty, settings.Group, context.Parent, settings.MaxAppendBytes, partBytes, telemetry, changes, integrity.Guards,
-            decider);
+            decider, stores);
         _actor = context.ActorOf(actor.WithDispatcher(RaftDispatchers.StateMachines), "state-machine");
         context.Watch(_actor);
     }
@@ -181,7 +195,7 @@ internal sealed class StateMachineLink(
     {
         Unanswered += queries.Count;
         telemetry.ReadsAccepted(queries.Count);
-        Send(new AnswerQueries(client, queries, integrity.Comparison.HasDiverged)
+        Send(new AnswerQueries(client, queries, integrity.Comparison.HasDiverged || IsLost)
         {
             ConfirmedIn = confirmedIn,
             Cluster = Cluster(),
@@ -192,7 +206,8 @@ internal sealed class StateMachineLink(
     public void TakeEffects(GetEffects get) => Send(get);
 
     /// <summary>Makes the state machine write a snapshot of its state, after all entries that were committed before.</summary>
-    public void WriteSnapshot() => Send(StateMachines.WriteSnapshot.Instance);
+    /// <param name="isWhole">Whether a checkpoint won't do.</param>
+    public void WriteSnapshot(bool isWhole) => Send(new WriteSnapshot { IsWhole = isWhole });
 
     /// <summary>
     /// Makes the state machine write the next part of a snapshot, or drop it. That need not wait for the entries that were
@@ -200,18 +215,36 @@ internal sealed class StateMachineLink(
     /// </summary>
     public void ContinueSnapshot(long capture, bool isWanted) => _actor.Tell(new ContinueSnapshot(capture, isWanted));
 
-    /// <summary>Makes the state machine restore a snapshot of the node's own state.</summary>
-    public void Restore(StoredSnapshot snapshot)
+    /// <summary>Makes the state machine continue from the state store, or else restore the journal's snapshot.</summary>
+    /// <param name="snapshot">That snapshot.</param>
+    /// <param name="termAt">The term of each entry of the log.</param>
+    /// <returns>The last entry that the state has then.</returns>
+    public LogIndex Recover(StoredSnapshot snapshot, Func<LogIndex, Term?> termAt)
     {
-        _toRestore = snapshot;
-        Send(snapshot);
+        if (store.Open(snapshot, Cluster(), termAt) is { } opened)
+        {
+            var index = new LogIndex(opened.Record.Index);
+            recovery.OnStoreOpened(index, _restoredBytes = opened.Record.RestoredBytes);
+            Send(opened);
+            if (_restoredBytes == 0) return index;
+        }
+
+        if (!IsLost) Restore(snapshot);
+        return snapshot.Last.Index;
     }
 
     /// <summary>Makes the state machine restore the leader's snapshot, which is in the node's journal by now.</summary>
     public void Install(StoredSnapshot snapshot)
     {
         _installedIndex = snapshot.Last.Index;
+        store.OnInstalled();
         Restore(snapshot);
+    }
+
+    /// <summary>The state store has taken a commit, which may be of a state that a snapshot is about to replace.</summary>
+    public void OnCommitted(StoreCommitted committed)
+    {
+        if (!IsRestoring) store.OnCommitted(committed);
     }
 
     /// <summary>The state machine has read a part of a snapshot.</summary>
@@ -220,6 +253,7 @@ internal sealed class StateMachineLink(
         if (_restoring is null) return;
         recovery.OnPartRestored(_restoring.Snapshot, _restoring.Offset);
         _restoring.OnPartRestored();
+        store.DeleteOthers();
     }
 
     /// <summary>The state machine has applied entries or restored a snapshot, and can take more.</summary>
@@ -228,15 +262,16 @@ internal sealed class StateMachineLink(
         LastApplied = applied.LastApplied;
         Quota.StateBytes = applied.StateBytes;
         HasTimers = applied.HasTimers;
-        Version = applied.Version;
+        (Version, _isFull) = (applied.Version, applied.IsFull);
         _queue.OnApplied(LastApplied);
         if (_restoring?.Snapshot is { } snapshot && snapshot.Last.Index <= LastApplied)
         {
             recovery.OnRestored(snapshot);
             _restoring = null;
+            store.DeleteOthers();
         }
 
-        if (_reapplying?.OnApplied(LastApplied) == true) _reapplying = null;
+        if (!_isFull && _reapplying?.OnApplied(LastApplied) == true) _reapplying = null;
         HandOut();
     }
 
@@ -249,6 +284,12 @@ internal sealed class StateMachineLink(
     /// <summary>The snapshot that the state machine is restoring, or else will restore next; null if there is none.</summary>
     private StoredSnapshot? Unrestored => _restoring?.Snapshot ?? _toRestore;
 
+    private void Restore(StoredSnapshot snapshot)
+    {
+        _toRestore = snapshot;
+        Send(snapshot);
+    }
+
     private void Send(object message)
     {
         _queue.Add(message);
@@ -258,14 +299,15 @@ internal sealed class StateMachineLink(
     /// <summary>What follows a snapshot or entries in the journal waits until the state machine has them.</summary>
     private void HandOut()
     {
-        while (_restoring is null && _reapplying is not { HasBegun: true } && _queue.Next() is { } message)
+        while (_restoring is null && _reapplying is not { HasBegun: true } && _queue.Next(!_isFull) is { } message)
         {
             switch (message)
             {
                 case StoredSnapshot snapshot:
                     if (_toRestore == snapshot) _toRestore = null;
                     recovery.OnRestoreBegins();
-                    _restoring = new SnapshotRestoring(snapshot, journal, _actor);
+                    var id = ReplicaStore.IdOf(snapshot, Cluster());
+                    (_restoring, _restoredBytes) = (new SnapshotRestoring(snapshot, journal, _actor, id, _restoredBytes), 0);
                     _restoring.Continue();
                     break;
                 case EntriesReapplying entries: entries.Begin(); break;

@@ -159,6 +159,7 @@ internal sealed class Leadership
         _handlers.Announcer.Clock = null;
         Proposals.AnswerAll(_node.Parent, leaving, Reads.Waiting);
         Changes.OnSteppedDown();
+        Snapshots.End();
         if (leaving == Leaving.Node) _node.Peers.Signals.BeginEpoch();
     }
 }

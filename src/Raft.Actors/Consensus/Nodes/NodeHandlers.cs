@@ -45,7 +45,10 @@ internal sealed class NodeHandlers
         TransferHandler = new TransferHandler(node, state, Transfer);
         Readmission = new NodeReadmission(node, state, journal, send, roles);
         Reader = new LogReader(node, state.Log, journal, Signed);
-        Snapshots = new NodeSnapshots(node.Settings, node.Telemetry, machine.WriteSnapshot, turn, node.Parent);
+        Snapshots = new NodeSnapshots(
+            node.Settings, node.Telemetry, () => machine.WriteSnapshot(isWhole: state.DueRecovery is not null), turn, node.Parent,
+            machine.Store);
+        Store = new StoreHandler(node, state, journal, machine, Snapshots);
         Compaction = new LogCompaction(node, state, journal, machine, Snapshots, Signed);
         Installer = new SnapshotInstaller(node, state, journal, send, machine, Snapshots, Compaction, Readmission, Signed);
         _snapshotRequests = new SnapshotRequests(node, state, journal, Snapshots);
@@ -79,6 +82,8 @@ internal sealed class NodeHandlers
     public LogReader Reader { get; }
 
     public NodeSnapshots Snapshots { get; }
+
+    public StoreHandler Store { get; }
 
     public LogCompaction Compaction { get; }
 

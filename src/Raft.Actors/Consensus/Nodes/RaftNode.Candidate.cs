@@ -11,8 +11,8 @@ internal sealed partial class RaftNode
 {
     /// <summary>
     /// Starts an election, unless the node must not win it: with a stalled disk it could not persist its own vote, before its
-    /// readmission it must not vote, without a vote it is not to lead, and a recovery may have replaced its cluster. In these
-    /// cases it keeps waiting for a leader.
+    /// readmission it must not vote, without a vote it is not to lead, without a state it can't, and a recovery may have
+    /// replaced its cluster. In these cases it keeps waiting for a leader.
     /// </summary>
     private void OnElectionTimeout()
     {
@@ -24,7 +24,7 @@ internal sealed partial class RaftNode
             if (!_members.Current.IsVoter(Id) || _members.IsToldRemoved || _members.AwaitsReadmission)
                 _handlers.Membership.AnnouncePresence();
         }
-        else if (!_settings.Attached.MayCampaign(Cluster)) WaitForLeader(why: null);
+        else if (_machine.IsLost || !_settings.Attached.MayCampaign(Cluster)) WaitForLeader(why: null);
         else if (!_settings.IsPreVoteOn) BecomeCandidate();
         else if (_journal.IsStalled) WaitForLeader(Role == RaftRole.Follower ? null : "its disk is stalled");
         else BeginPreElection();
@@ -169,7 +169,7 @@ internal sealed partial class RaftNode
         if (now.From == Leader && MayTakeOver) BecomeCandidate(isTransfer: true);
     }
 
-    private bool MayTakeOver => !_journal.IsStalled && _members.MayCampaign(CommitIndex);
+    private bool MayTakeOver => !_journal.IsStalled && !_machine.IsLost && _members.MayCampaign(CommitIndex);
 
     /// <summary>The state of a pre-election.</summary>
     private sealed class PreElection(long attempt, VoteTally votes)

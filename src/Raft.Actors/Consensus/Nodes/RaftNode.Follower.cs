@@ -117,9 +117,10 @@ internal sealed partial class RaftNode
     }
 
     private AppendAccepted Accepted(LogIndex match, AppendEntries append) =>
-        new(Cluster, Id, Term, _machine.Acknowledgeable(match), append.Round, _handlers.Transfer.Preference)
+        new(Cluster, Id, Term, _handlers.Store.Acknowledgeable(match), append.Round, _handlers.Transfer.Preference)
         {
             Features = _machine.Features,
+            NeedsStateAt = _machine.IsLost ? CommitIndex : null,
             KeepsLeaderFor = _settings.IsPreVoteOn ? _settings.ElectionTimeoutMin : TimeSpan.Zero,
         };
 
@@ -131,8 +132,8 @@ internal sealed partial class RaftNode
     {
         AcceptLeader(part);
         if (_log.Contains(part.Last.Index, part.Last.Term)) Commit(part.Last.Index, waiting: []);
-        if (part.Last.Index <= CommitIndex) AcknowledgeCommitted(part);
-        else _handlers.Installer.OnPart(part);
+        if (_handlers.Installer.Needs(part.Last.Index)) _handlers.Installer.OnPart(part);
+        else if (!_machine.IsLost) AcknowledgeCommitted(part);
     }
 
     private void AcknowledgeCommitted(InstallSnapshot part)

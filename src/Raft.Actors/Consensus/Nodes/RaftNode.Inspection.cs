@@ -16,6 +16,8 @@ internal sealed partial class RaftNode
 
     public LogIndex SnapshotIndex => _handlers.Snapshots.Index;
 
+    public bool HasLostState => _machine.IsLost;
+
     public long StateBytes => _machine.Quota.StateBytes;
 
     public RaftLog Entries => _log;

@@ -44,6 +44,7 @@ internal sealed partial class RaftNode : IJournalOwner
     void IJournalOwner.OnWriteEnds(bool isFirst)
     {
         if (isFirst) Context.Parent.Tell(JournalAnswers.Instance);
+        if (isFirst) _machine.Store.OnWritten();
         _context.Telemetry.WriteEnds();
     }
 

@@ -37,6 +37,7 @@ internal sealed partial class RaftNode
             UndecidedCommands = () => leader.Decisions?.Undecided ?? 0,
             IsHibernating = () => state.IsHibernating,
             OutgoingSnapshot = () => leader.Snapshots.Outgoing?.Snapshot,
+            LagsBehind = leader.Snapshots.LagsBehind,
         };
         Enter(role, Id, why);
         _handlers.Snapshots.GiveUpReception();
@@ -138,6 +139,7 @@ internal sealed partial class RaftNode
         if (_handlers.Admission.IsForeign(leader.State, reply, reply.MatchIndex, reply.Round)) return;
         var progress = leader.Readmission.ProgressOf(reply);
         var transfer = progress.Transfer;
+        progress.NeedsStateAt = reply.NeedsStateAt;
         progress.OnAccepted(reply.MatchIndex, leader.State.Rounds.Newest);
         if (transfer is not null && progress.Transfer is null) _context.Telemetry.SnapshotEnds("send", transfer.Began);
         leader.State.Telemetry.Accepted(reply);
@@ -150,6 +152,7 @@ internal sealed partial class RaftNode
         if (!progress.IsHasty) progress.LeaseRound = Math.Max(progress.LeaseRound, reply.Round);
         progress.CatchUp?.OnMatch(progress.Match, _log.LastIndex, Now);
         CommitByCounting(leader);
+        leader.Snapshots.Refill(progress, reply.Round);
         leader.Replicator.Replicate(reply.From, progress);
         leader.Reads.OnRound(progress, reply.Round);
         leader.Transfer.PursueTransfer();

@@ -23,6 +23,7 @@ internal sealed partial class RaftNode
         _state.Startup.LeaderDueAt = Now + (2 * _settings.ElectionTimeoutMax);
         var follower = BecomeFollower(leader: null, why: null);
         ApplyRecovered();
+        _handlers.Store.MoveState();
         Log.Info(
             "{Node} term {Term}: started as {Role} in cluster {Cluster} with {Recovered}",
             Id, Term.Value, Role.Name(), Cluster, Recovered());
@@ -51,7 +52,7 @@ internal sealed partial class RaftNode
     {
         if (_members.IsFormed) _handlers.NewCluster.WarnIfRefused();
         if (_handlers.Repetition.WhyStopped is { } reason) throw new NodeHaltedException($"{reason}.");
-        _machine.Start(Context);
+        _machine.Start(Context, _context.Numbers);
         _handlers.Compaction.OnRecovered(_replay.ReplacedTo);
         _journal.OnRecovered(_log.LastIndex, _replay.DeletedTo);
         RestoreRecovered();
@@ -73,13 +74,16 @@ internal sealed partial class RaftNode
         _journal.Flush();
     }
 
-    /// <summary>Restores the state machine from the snapshot; the entries that it replaces are committed.</summary>
+    /// <summary>Restores the state machine from its store or the snapshot; the entries in those are committed.</summary>
     private void RestoreRecovered()
     {
         if (_replay.Snapshot is not { } snapshot) return;
-        _state.CommitIndex = snapshot.Last.Index;
-        _handlers.Snapshots.OnRecovered(snapshot);
-        _machine.Restore(snapshot);
+        _state.CommitIndex = _machine.Recover(snapshot, _log.TermAt);
+        _state.CommittedOnDisk = LogIndex.Max(_state.CommittedOnDisk, CommitIndex);
+        _handlers.Snapshots.OnRecovered(snapshot, CommitIndex > snapshot.Last.Index ? _replay.EntryBytes : 0);
+        if (!_machine.IsLost) return;
+        _state.CommitIndex = LogIndex.Min(_state.CommittedOnDisk, _log.LastIndex);
+        _handlers.Store.OnLost();
     }
 
     /// <summary>

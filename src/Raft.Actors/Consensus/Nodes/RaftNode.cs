@@ -12,6 +12,7 @@ using Raft.Actors.Snapshots;
 using Raft.Actors.State;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Storage;
+using Raft.Actors.Stores;
 using Raft.Actors.Telemetry;
 using Raft.Actors.Watching;
 
@@ -45,6 +46,7 @@ internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers, IRoleCha
     /// <param name="random">Draws election timeouts and unique numbers.</param>
     /// <param name="telemetry">Measures the node.</param>
     /// <param name="shared">What the node shares with those of other groups in this process.</param>
+    /// <param name="stores">Where the node keeps a large state; null to keep any in memory.</param>
     public RaftNode(
         RaftSettings settings,
         IPeers peers,
@@ -52,7 +54,8 @@ internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers, IRoleCha
         ChangeLog changes,
         Random random,
         NodeTelemetry telemetry,
-        SharedByNodes shared)
+        SharedByNodes shared,
+        IStoreFolder? stores)
     {
         PersistenceId = settings.PersistenceId;
         _settings = settings;
@@ -76,7 +79,7 @@ internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers, IRoleCha
         _send = new DurableSender(_journal, _members);
         _machine = new StateMachineLink(
             settings, telemetry, _journal, stateMachine, new RecoveryLog(settings.NodeId, Log, () => Now), changes,
-            new NodeIntegrity(settings, Context.System.Scheduler.Advanced, Log))
+            new NodeIntegrity(settings, Context.System.Scheduler.Advanced, Log), new ReplicaStore(settings, stores))
         {
             Cluster = () => _state.Cluster,
         };
@@ -118,6 +121,7 @@ internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers, IRoleCha
     {
         _state.Current.Leave(Leaving.Node);
         _handlers.OnStopping();
+        _machine.Store.Close();
         _context.Telemetry.NodeStops();
         base.PostStop();
     }
@@ -186,7 +190,7 @@ internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers, IRoleCha
             case QueriesAnswered answered: _machine.OnAnswered(answered); return true;
             case PartRestored: _machine.OnPartRestored(); return true;
             case Terminated: throw _machine.Failure();
-            default: return _handlers.Compaction.Receive(message);
+            default: return _handlers.Compaction.Receive(message) || _handlers.Store.Receive(message);
         }
     }
 
@@ -195,12 +199,12 @@ internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers, IRoleCha
     /// <summary>Commits up to <paramref name="index"/> and passes the entries to the state machine (Raft §5.3).</summary>
     private void Commit(LogIndex index, IReadOnlyList<WaitingClient> waiting)
     {
-        if (index <= CommitIndex) return;
+        if (index <= CommitIndex || _machine.IsLost) return;
         var entries = _log.Range(CommitIndex.Next(), index);
         _state.CommitIndex = index;
         _machine.Apply(entries, waiting);
         _handlers.Readmission.CheckReadmission();
-        _handlers.Snapshots.OnCommitted(entries, isLeader: Role == RaftRole.Leader, Now);
+        _handlers.Compaction.OnCommitted(entries);
     }
 
     private void OnApplied(EntriesApplied applied)

@@ -20,7 +20,7 @@ internal sealed class FollowerReader(
     {
         switch (message)
         {
-            case ClientQuery { Consistency: ReadConsistency.Follower } query when state.Leader is not null:
+            case ClientQuery { Consistency: ReadConsistency.Follower } query when state.Leader is not null && !machine.IsLost:
                 intake.Admit(query, _reads.TryAdd);
                 BeginReadIndex();
                 return true;

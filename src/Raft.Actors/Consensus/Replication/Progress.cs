@@ -114,6 +114,11 @@ internal sealed class Progress
     /// <summary>The snapshot transfer to the follower; null if there is none.</summary>
     public SnapshotTransfer? Transfer { get; private set; }
 
+    /// <inheritdoc cref="AppendAccepted.NeedsStateAt"/>
+    public LogIndex? NeedsStateAt { get; set; }
+
+    private bool HasState => NeedsStateAt is null;
+
     /// <summary>The number of appends in flight.</summary>
     public int Inflight => _inflight.Count;
 
@@ -153,7 +158,7 @@ internal sealed class Progress
     {
         if (match > Match) (Match, _matchRound) = (match, newestRound);
         _inflight.Free(match);
-        if (Mode == ReplicationMode.Probe || (Mode == ReplicationMode.Snapshot && Match >= Next.Previous()))
+        if (Mode == ReplicationMode.Probe || (Mode == ReplicationMode.Snapshot && Match >= Next.Previous() && HasState))
             Enter(ReplicationMode.Replicate);
         Next = LogIndex.Max(Next, Match.Next());
     }

@@ -44,6 +44,15 @@ internal sealed class LogCompaction(
     /// <summary>Recovery found a snapshot that replaces the events up to this one.</summary>
     public void OnRecovered(long replacedTo) => _replacedTo = replacedTo;
 
+    /// <summary>Entries are committed, and a snapshot may be due.</summary>
+    public void OnCommitted(IReadOnlyList<LogEntry> entries)
+    {
+        var kept = state.CommitIndex.Value - node.Settings.SnapshotKeepEntries;
+        var waits = snapshots.MayWaitForFollowers
+            && state.Current.LagsBehind(LogIndex.Max(state.Log.InMemoryAfter.Index, new LogIndex(Math.Max(0, kept))));
+        snapshots.OnCommitted(entries, isLeader: state.Role == RaftRole.Leader, node.Now, waits);
+    }
+
     /// <summary>
     /// Every second write of the log includes a part of the snapshot, and as many bytes of it as both have of the log, so that
     /// neither delays the other for long and the log does not grow faster than the snapshot.
@@ -61,22 +70,24 @@ internal sealed class LogCompaction(
 
     /// <summary>
     /// Removes entries from memory that are on disk and applied (<c>raft.log-cache-bytes</c>). A snapshot that begins, and one
-    /// that is being sent, need those after it.
+    /// that is being sent, need those after it. A state store can take so long to send that the next snapshot waits instead.
     /// </summary>
     public void ForgetEntries()
     {
         if (snapshots.IsTaking) return;
         var last = LogIndex.Min(machine.LastApplied, journal.DurableIndex);
-        if (state.Current.OutgoingSnapshot() is { } outgoing && outgoing.Last.Index >= state.Log.InMemoryAfter.Index)
+        var outgoing = state.Current.OutgoingSnapshot();
+        if (outgoing is { IsInStore: false } && outgoing.Last.Index >= state.Log.InMemoryAfter.Index)
             last = LogIndex.Min(last, outgoing.Last.Index);
         state.Log.Forget(node.Settings.LogCacheBytes, last);
+        if (outgoing is { IsInStore: true }) snapshots.IsPostponed = outgoing.Last.Index < state.Log.InMemoryAfter.Index;
     }
 
     /// <summary>The snapshot of this node's own state whose parts are on disk.</summary>
     public StoredSnapshot OwnSnapshot(SnapshotSaving saving)
     {
         var snapshot = snapshots.OnPartsSaved(saving.Last);
-        return snapshot with { Signature = signed?.SignatureOf(snapshot) };
+        return snapshot with { Signature = signed?.SignatureOf(snapshot), Store = saving.Store };
     }
 
     /// <summary>Writes the event without which the parts of a snapshot have no meaning.</summary>
@@ -93,6 +104,7 @@ internal sealed class LogCompaction(
             Entries: [])
         {
             Kept = kept,
+            Store = snapshot.Store,
             Signature = snapshot.Signature,
             Head = signed?.Newest,
             Hash = snapshot.Parts.Hash,
@@ -110,9 +122,9 @@ internal sealed class LogCompaction(
     {
         snapshots.IsPostponed = state.Current.OutgoingSnapshot()?.Last.Index < state.Log.InMemoryAfter.Index;
         var to = _replacedTo;
-        if (state.Current.OutgoingSnapshot() is { } outgoing) to = Math.Min(to, outgoing.Parts.Before);
+        if (state.Current.OutgoingSnapshot() is { } outgoing) to = Math.Min(to, outgoing.NeedsEventsAfter);
         to = Math.Min(to, machine.NeedsEventsAfter);
-        if (snapshots.Backups.Oldest(node.Now) is { } copied) to = Math.Min(to, copied.Parts.Before);
+        to = Math.Min(to, snapshots.Backups.NeedsEventsAfter(node.Now));
         journal.DeleteTo(to);
     }
 
@@ -123,8 +135,8 @@ internal sealed class LogCompaction(
             ? new NewHistory(node.WallClock, recovery.Floor)
                 .StartOf(state.Log.Last, state.Term, recovery.Cluster, state.DueRecoveryNumber)
             : null;
-        if (part.IsFirst && snapshots.OnCaptured(moved?.Index ?? part.Index))
-            snapshots.Save(moved ?? state.Log.PointAt(part.Index), part.Capture);
+        if (part.IsFirst && snapshots.OnCaptured(moved?.Index ?? part.Index, part.Store))
+            snapshots.Save(moved ?? state.Log.PointAt(part.Index), part.Capture, part.Store);
         if (snapshots.Saving is { } saving && saving.Capture == part.Capture)
         {
             saving.Add(part.Bytes, part.IsLast);
@@ -192,6 +204,7 @@ internal sealed class LogCompaction(
     private void OnSnapshotSaved(StoredSnapshot snapshot, long replacedTo, TimeSpan? began)
     {
         snapshots.OnSaved(snapshot, began);
+        machine.Store.OnSaved(snapshot, state.Cluster);
         _replacedTo = replacedTo;
         DeleteReplaced();
         node.Logger.Debug("{0} has a snapshot of entry {1} with {2} bytes", node.Id, snapshot.Last.Index, snapshot.Length);

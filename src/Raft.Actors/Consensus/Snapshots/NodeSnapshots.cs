@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Raft.Actors.Applying;
 using Raft.Actors.Configuration;
 using Raft.Actors.Events;
 using Raft.Actors.Protocol;
@@ -17,8 +18,9 @@ namespace Raft.Actors.Snapshots;
 /// <param name="write">Makes the state machine write a snapshot.</param>
 /// <param name="turn">When the node may take one.</param>
 /// <param name="replyAs">The sender of the answers.</param>
+/// <param name="store">The node's state store.</param>
 internal sealed class NodeSnapshots(
-    RaftSettings settings, NodeTelemetry telemetry, Action write, SnapshotTurn turn, IActorRef replyAs)
+    RaftSettings settings, NodeTelemetry telemetry, Action write, SnapshotTurn turn, IActorRef replyAs, ReplicaStore store)
 {
     /// <summary>Maximum number of requests that may wait for one snapshot.</summary>
     private const int MaxRequesters = 64;
@@ -45,6 +47,12 @@ internal sealed class NodeSnapshots(
     /// <summary>Why the last attempt failed; null if it did not.</summary>
     public string? Failure { get; private set; }
 
+    /// <summary>Says that the node has lost its state; null if it has one.</summary>
+    public string? Loss => store.Loss is { } why ? $"{settings.NodeId} waits for the leader's snapshot: {why}." : null;
+
+    /// <summary>Why the node takes no snapshots; null if it does.</summary>
+    public string? Problem => Loss ?? Failure;
+
     /// <summary>The newest complete snapshot on disk; null if there is none.</summary>
     public StoredSnapshot? Newest { get; private set; }
 
@@ -69,7 +77,17 @@ internal sealed class NodeSnapshots(
     /// <summary>The entries up to this one must not reach a node with an empty journal, which would apply them again.</summary>
     public LogIndex DropsTo { get; set; }
 
-    private long BytesBetween => Math.Max(settings.SnapshotAfterBytes, Newest?.Length ?? 0);
+    /// <summary>
+    /// Whether a checkpoint should wait for followers that lag. It drops their entries much sooner than a snapshot would, and
+    /// those are cheaper to send than a state of twice their size.
+    /// </summary>
+    public bool MayWaitForFollowers => IsOfCheckpoints && _bytesSince >= BytesBetween && _bytesSince < store.SnapshotBytes / 2;
+
+    private bool IsOfCheckpoints => Newest is { IsCheckpoint: true } && store.TakesCheckpoints;
+
+    /// <summary>A checkpoint writes only the rows that have changed, but small commands can change large rows.</summary>
+    private long BytesBetween =>
+        Math.Max(settings.SnapshotAfterBytes, IsOfCheckpoints ? store.CommitBytes / 4 : Newest?.Length ?? 0);
 
     /// <summary>
     /// Whether the state machine failed recently. A failed attempt can cost as much as writing a snapshot, so the next one waits
@@ -78,7 +96,12 @@ internal sealed class NodeSnapshots(
     private bool IsPaused(TimeSpan now) => now < _pauseEnd;
 
     /// <summary>Recovery found a complete snapshot.</summary>
-    public void OnRecovered(StoredSnapshot snapshot) => Newest = snapshot;
+    /// <param name="snapshot">The snapshot.</param>
+    /// <param name="bytesSince">The size of the entries after it that the state store has, which are not applied again.</param>
+    public void OnRecovered(StoredSnapshot snapshot, long bytesSince) => (Newest, _bytesSince) = (snapshot, bytesSince);
+
+    /// <inheritdoc cref="ReplicaStore.Read"/>
+    public ISnapshotSource? ReadNewest() => store.Read(Newest);
 
     /// <summary>Events are passed to the journal.</summary>
     /// <param name="events">The events.</param>
@@ -94,15 +117,21 @@ internal sealed class NodeSnapshots(
     }
 
     /// <summary>Handles a request for a snapshot. It is answered when the snapshot is on disk.</summary>
-    public void OnTakeSnapshot(IActorRef requester, LogIndex commitIndex, TimeSpan now)
+    /// <param name="requester">Who waits for it.</param>
+    /// <param name="commitIndex">The node's commit index.</param>
+    /// <param name="now">The current time.</param>
+    /// <param name="dropsEntries">Whether the log must shrink. Otherwise a commit of the state store will do.</param>
+    public void OnTakeSnapshot(IActorRef requester, LogIndex commitIndex, TimeSpan now, bool dropsEntries)
     {
-        if (commitIndex == LogIndex.Zero)
+        if (Loss is { } loss)
+            Refuse(requester, loss);
+        else if (commitIndex == LogIndex.Zero)
             Refuse(requester, $"{settings.NodeId} knows of no committed entry yet; try again once it has heard from a leader.");
         else if (commitIndex == Index)
             requester.Tell(Taken(), replyAs);
         else if (IsPaused(now))
             Refuse(requester, $"{Failure} The next attempt is possible in {Math.Ceiling((_pauseEnd - now).TotalSeconds)} s.");
-        else if (IsPostponed)
+        else if (IsPostponed && (dropsEntries || !IsOfCheckpoints))
             Refuse(requester, $"{settings.NodeId} is sending its snapshot to a follower. Try again when that has finished.");
         else if (_requesters.Count >= MaxRequesters)
             Refuse(requester, $"{settings.NodeId} is taking a snapshot, and {MaxRequesters} requests are already waiting.");
@@ -123,32 +152,44 @@ internal sealed class NodeSnapshots(
     /// <param name="entries">The committed entries.</param>
     /// <param name="isLeader">Whether the node leads; then it lets the followers go first.</param>
     /// <param name="now">The current time.</param>
-    public void OnCommitted(IReadOnlyList<LogEntry> entries, bool isLeader, TimeSpan now)
+    /// <param name="waits">Whether it waits for a follower.</param>
+    public void OnCommitted(IReadOnlyList<LogEntry> entries, bool isLeader, TimeSpan now, bool waits)
     {
         Count(entries);
 
         // The leader sends entries, so it no longer sends a snapshot.
         GiveUpReception();
         var isDue = !IsPostponed && settings.SnapshotAfterBytes > 0 && _bytesSince >= BytesBetween && !IsPaused(now);
-        if (isDue && _bytesSince >= turn.After(BytesBetween, isLeader)) Begin();
+        if (isDue && !waits && _bytesSince >= turn.After(BytesBetween, isLeader)) Begin();
+    }
+
+    /// <summary>Starts a snapshot that the node itself needs, unless it can't take one now.</summary>
+    public void Request(TimeSpan now)
+    {
+        if (!IsPostponed && !IsPaused(now)) Begin();
     }
 
     /// <summary>The state machine captured its state.</summary>
     /// <param name="index">The last entry that the snapshot replaces.</param>
+    /// <param name="inStore">The state store that has the state; 0 if its bytes follow.</param>
     /// <returns>Whether the caller must save the snapshot.</returns>
-    public bool OnCaptured(LogIndex index)
+    public bool OnCaptured(LogIndex index, long inStore)
     {
         _isTaking = false;
-        if (Reception is null && index > Index) return true;
+        var onlyCommits = inStore != 0 && IsPostponed;
+        if (Reception is null && !onlyCommits && (Newest?.IsReplacedBy(index, inStore) ?? index > Index)) return true;
         EndTurn();
-        if (Reception is null) AnswerRequesters();
+        if (onlyCommits) AnswerRequesters(new SnapshotTaken(settings.NodeId, index, store.SnapshotBytes));
+        else if (Reception is null) AnswerRequesters();
         return false;
     }
 
     /// <summary>Starts saving a snapshot that the state machine is writing.</summary>
     /// <param name="last">The last entry that it replaces.</param>
     /// <param name="capture">The number of the capture.</param>
-    public void Save(LogPoint last, long capture) => Saving = new SnapshotSaving(last, capture, telemetry.SnapshotBegins());
+    /// <param name="inStore">The state store that has the state; 0 if its bytes follow.</param>
+    public void Save(LogPoint last, long capture, long inStore) =>
+        Saving = new SnapshotSaving(last, capture, telemetry.SnapshotBegins()) { Store = inStore };
 
     /// <summary>The state machine could not write a snapshot.</summary>
     public void OnFailed(SnapshotFailed failed, TimeSpan now)
@@ -193,9 +234,9 @@ internal sealed class NodeSnapshots(
     }
 
     /// <summary>Answers the waiting requests: the newest snapshot is on disk.</summary>
-    public void AnswerRequesters()
+    public void AnswerRequesters(SnapshotTaken? answer = null)
     {
-        foreach (var requester in _requesters) requester.Tell(Taken(), replyAs);
+        foreach (var requester in _requesters) requester.Tell(answer ?? Taken(), replyAs);
         _requesters.Clear();
     }
 
@@ -249,7 +290,8 @@ internal sealed class NodeSnapshots(
         if (_waitsForTurn) (_isTaking, _waitsForTurn) = (false, false);
     }
 
-    private SnapshotTaken Taken() => new(settings.NodeId, Index, Newest?.Length ?? 0);
+    private SnapshotTaken Taken() =>
+        new(settings.NodeId, Index, Newest is { IsCheckpoint: true } ? store.SnapshotBytes : Newest?.Length ?? 0);
 
     private void Refuse(IActorRef requester, string reason) => requester.Tell(new SnapshotRefused(reason), replyAs);
 }

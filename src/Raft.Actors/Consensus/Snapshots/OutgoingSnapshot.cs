@@ -4,6 +4,6 @@ using Raft.Actors.Storage;
 namespace Raft.Actors.Snapshots;
 
 /// <summary>The snapshot that a leader sends to followers.</summary>
-/// <param name="Snapshot">The snapshot in the leader's journal.</param>
+/// <param name="Snapshot">The snapshot in the leader's journal or state store.</param>
 /// <param name="Members">The members according to the replaced log.</param>
-internal sealed record OutgoingSnapshot(StoredSnapshot Snapshot, ClusterConfiguration Members);
+internal sealed record OutgoingSnapshot(ISnapshotSource Snapshot, ClusterConfiguration Members);

@@ -11,31 +11,47 @@ internal sealed class ReadBackups
     /// <summary>The longest pause between two reads of one backup, so that one that was aborted fills no disk.</summary>
     public static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly Dictionary<LogIndex, (StoredSnapshot Snapshot, TimeSpan Until)> _read = [];
+    private readonly Dictionary<LogIndex, (ISnapshotSource Snapshot, TimeSpan Until)> _read = [];
 
-    /// <summary>The oldest snapshot that is being read; null if there is none.</summary>
-    public StoredSnapshot? Oldest(TimeSpan now)
+    /// <summary>The journal must keep its events after this one.</summary>
+    public long NeedsEventsAfter(TimeSpan now)
     {
-        if (_read.Count == 0) return null;
+        Expire(now);
+        return _read.Count == 0 ? long.MaxValue : _read.Values.Min(read => read.Snapshot.NeedsEventsAfter);
+    }
+
+    /// <summary>Releases the snapshots that nobody has read for long.</summary>
+    /// <returns>Whether others are left.</returns>
+    public bool Expire(TimeSpan now)
+    {
+        if (_read.Count == 0) return false;
         foreach (var (index, read) in _read)
         {
-            if (read.Until < now) _read.Remove(index);
+            if ((read.Until < now || read.Snapshot.IsGone) && _read.Remove(index)) read.Snapshot.Release();
         }
 
-        return _read.Count == 0 ? null : _read.MinBy(read => read.Key).Value.Snapshot;
+        return _read.Count > 0;
     }
 
     /// <summary>Returns the snapshot of which a backup needs the next bytes, and keeps it.</summary>
     /// <param name="index">The last entry that it replaces; 0 for the newest snapshot.</param>
-    /// <param name="newest">The newest snapshot; null if there is none.</param>
+    /// <param name="newest">Opens the newest snapshot; null if there is none.</param>
     /// <param name="now">The current time.</param>
     /// <returns>Null if the node does not have it any more.</returns>
-    public StoredSnapshot? Find(LogIndex index, StoredSnapshot? newest, TimeSpan now)
+    public ISnapshotSource? Find(LogIndex index, Func<ISnapshotSource?> newest, TimeSpan now)
     {
-        var found = newest is not null && (index == LogIndex.Zero || index == newest.Last.Index) ? newest
-            : _read.TryGetValue(index, out var read) ? read.Snapshot
-            : null;
+        var found = Kept(index);
+        if (found is null && newest() is { } opened)
+        {
+            // The same state can have other bytes in the journal than in the store, and a backup must get those of one.
+            found = index == LogIndex.Zero || index == opened.Last.Index ? Kept(opened.Last.Index) ?? opened : null;
+            if (found != opened) opened.Release();
+        }
+
         if (found is not null) _read[found.Last.Index] = (found, now + IdleTimeout);
         return found;
     }
+
+    private ISnapshotSource? Kept(LogIndex index) =>
+        _read.TryGetValue(index, out var read) && !read.Snapshot.IsGone ? read.Snapshot : null;
 }

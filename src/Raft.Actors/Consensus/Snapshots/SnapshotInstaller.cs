@@ -1,5 +1,6 @@
 using Akka.Event;
 using Raft.Actors.Applying;
+using Raft.Actors.Events;
 using Raft.Actors.Protocol;
 using Raft.Actors.Readmission;
 using Raft.Actors.Runtime;
@@ -17,7 +18,10 @@ internal sealed class SnapshotInstaller(
     NodeContext node, RaftState state, DurableJournal journal, DurableSender send, StateMachineLink machine,
     NodeSnapshots snapshots, LogCompaction compaction, NodeReadmission readmission, SignedLog? signed)
 {
-    /// <summary>Handles a part of a snapshot that is newer than the commit index.</summary>
+    /// <summary>Whether a snapshot is newer than the commit index, or as new while the node has no state.</summary>
+    public bool Needs(LogIndex snapshot) => snapshot > state.CommitIndex || (machine.IsLost && snapshot == state.CommitIndex);
+
+    /// <summary>Handles a part of a snapshot that the node needs.</summary>
     public void OnPart(InstallSnapshot part)
     {
         if (snapshots.Saving is { } own) machine.ContinueSnapshot(own.Capture, isWanted: false);
@@ -47,9 +51,27 @@ internal sealed class SnapshotInstaller(
             return;
         }
 
-        if (!Install(snapshot, reception)) return;
-        compaction.Complete(snapshot, reception.ReplacedTo, kept: null, reception.Began);
+        if (machine.IsLost && state.Log.Contains(snapshot.Last.Index, snapshot.Last.Term)) Refill(snapshot, reception);
+        else if (Install(snapshot, reception)) compaction.Complete(snapshot, reception.ReplacedTo, kept: null, reception.Began);
+        else return;
         readmission.CheckOwnIncarnation();
+    }
+
+    /// <summary>
+    /// A node that has lost only its state keeps the entries after the snapshot, which it may have acknowledged (Figure 13, rule
+    /// 6). The journal gets them again, in the write that completes the snapshot.
+    /// </summary>
+    private void Refill(StoredSnapshot snapshot, SnapshotReception reception)
+    {
+        var last = snapshot.Last;
+        node.Logger.Info("{0} term {1}: gets its state back with the snapshot of entry {2}", node.Id, state.Term, last.Index);
+        state.Log.Compact(last);
+        state.Members.History.Compact(last.Index);
+        Restore(snapshot);
+        compaction.Complete(snapshot, reception.ReplacedTo, kept: null, reception.Began);
+        var after = state.Log.Range(last.Index.Next(), state.Log.LastIndex);
+        if (after.Count > 0) journal.Append(new EntriesAppended(after));
+        readmission.CheckReadmission();
     }
 
     /// <summary>
@@ -72,10 +94,15 @@ internal sealed class SnapshotInstaller(
         state.Log.Restart(last);
         state.Members.Restart(reception.Members, reception.Incarnations);
         node.LearnAddresses(state.Members.Current);
-        state.CommitIndex = last.Index;
-        snapshots.OnInstalled();
-        machine.Install(snapshot);
+        Restore(snapshot);
         readmission.CheckReadmission();
         return true;
+    }
+
+    private void Restore(StoredSnapshot snapshot)
+    {
+        state.CommitIndex = snapshot.Last.Index;
+        snapshots.OnInstalled();
+        machine.Install(snapshot);
     }
 }

@@ -5,7 +5,7 @@ using Raft.Actors.Storage;
 
 namespace Raft.Actors.Snapshots;
 
-/// <summary>Takes a snapshot on request, and hands out the newest one for a backup, straight from the journal.</summary>
+/// <summary>Takes a snapshot on request, and hands out the newest one for a backup.</summary>
 internal sealed class SnapshotRequests(NodeContext node, IRaftState state, DurableJournal journal, NodeSnapshots snapshots)
 {
     /// <returns>False for a message about something else.</returns>
@@ -15,9 +15,10 @@ internal sealed class SnapshotRequests(NodeContext node, IRaftState state, Durab
         {
             case TakeSnapshot or ReplaceEntries:
                 if (message is ReplaceEntries replace) snapshots.DropsTo = LogIndex.Max(snapshots.DropsTo, replace.To);
-                snapshots.OnTakeSnapshot(node.Sender, state.CommitIndex, node.Now);
+                snapshots.OnTakeSnapshot(node.Sender, state.CommitIndex, node.Now, dropsEntries: message is ReplaceEntries);
                 return true;
             case ReadSnapshot read: OnReadSnapshot(read); return true;
+            case BackupsIdle: ExpireBackups(); return true;
             default: return false;
         }
     }
@@ -25,27 +26,41 @@ internal sealed class SnapshotRequests(NodeContext node, IRaftState state, Durab
     private void OnReadSnapshot(ReadSnapshot read)
     {
         var requester = node.Sender;
-        if (snapshots.Backups.Find(read.Index, snapshots.Newest, node.Now) is not { } snapshot)
+        if (snapshots.Backups.Find(read.Index, snapshots.ReadNewest, node.Now) is not { } snapshot)
         {
-            var why = read.Index == LogIndex.Zero
+            var why = snapshots.Loss ?? (read.Index == LogIndex.Zero
                 ? $"{node.Id} has no snapshot yet. Take one first."
-                : $"{node.Id} has replaced the snapshot of entry {read.Index} with a newer one. Start the backup again.";
+                : $"{node.Id} has replaced the snapshot of entry {read.Index} with a newer one. Start the backup again.");
             requester.Tell(new SnapshotRefused(why), node.Parent);
+            return;
         }
-        else if (read.Offset < 0 || read.Offset >= snapshot.Length)
+
+        if (snapshot.IsInStore) ExpireBackups();
+        var length = snapshot.Length + (snapshot.Hash is null ? SnapshotBytes.HashBytes : 0);
+        if (read.Offset < 0 || read.Offset >= length)
         {
-            var why = $"The snapshot has {snapshot.Length} bytes, but the request starts at offset {read.Offset}.";
+            var why = $"The snapshot has {length} bytes, but the request starts at offset {read.Offset}.";
             requester.Tell(new SnapshotRefused(why), node.Parent);
+            return;
         }
-        else
+
+        snapshot.Read(journal, read.Offset, maxParts: 1, parts =>
         {
-            snapshot.Read(journal, read.Offset, maxParts: 1, parts =>
-            {
-                var bytes = parts[0].Bytes[(int)(read.Offset - parts[0].Offset)..];
-                var part = new SnapshotBytes(node.Id, state.Cluster, snapshot.Last, snapshot.Length, snapshot.Parts.Hash, bytes);
-                requester.Tell(
-                    part with { Signature = snapshot.Signature, JournalCluster = node.Settings.JournalCluster }, node.Parent);
-            });
-        }
+            var bytes = parts[0].Bytes[(int)(read.Offset - parts[0].Offset)..];
+            var part = new SnapshotBytes(node.Id, state.Cluster, snapshot.Last, length, snapshot.Hash ?? 0, bytes);
+            requester.Tell(
+                part with { Signature = snapshot.Signature, JournalCluster = node.Settings.JournalCluster }, node.Parent);
+        });
+    }
+
+    /// <summary>A view keeps the store from freeing space, and an idle follower would not look at it again.</summary>
+    private void ExpireBackups()
+    {
+        if (snapshots.Backups.Expire(node.Now)) node.Schedule(BackupsIdle.Instance, ReadBackups.IdleTimeout);
+    }
+
+    private sealed record BackupsIdle
+    {
+        public static readonly BackupsIdle Instance = new();
     }
 }

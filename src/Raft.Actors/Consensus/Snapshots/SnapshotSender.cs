@@ -10,7 +10,7 @@ namespace Raft.Actors.Snapshots;
 
 /// <summary>
 /// A leader sends its newest snapshot to followers that lack compacted entries (Raft §7, Figure 13: InstallSnapshot RPC,
-/// sender). It reads the parts back from its journal, so only those under way are in memory.
+/// sender). It reads the parts from its journal or its state store, so only those under way are in memory.
 /// </summary>
 internal sealed class SnapshotSender(
     NodeContext node, IRaftState state, LeaderState leader, DurableJournal journal, DurableSender send, NodeSnapshots snapshots,
@@ -59,18 +59,45 @@ internal sealed class SnapshotSender(
             if (progress.Mode == ReplicationMode.Snapshot && !leader.IsHeard(id, node.Now)) progress.GiveUpSnapshot();
         }
 
-        if (leader.Followers.Values.All(progress => progress.Mode != ReplicationMode.Snapshot)) Outgoing = null;
+        if (leader.Followers.Values.All(progress => progress.Mode != ReplicationMode.Snapshot)) End();
     }
+
+    /// <summary>The term is over, or no follower needs the snapshot.</summary>
+    public void End()
+    {
+        Outgoing?.Snapshot.Release();
+        Outgoing = null;
+    }
+
+    /// <summary>
+    /// A follower has answered a round. If it has lost its state, it gets a snapshot as soon as there is one that is new enough.
+    /// Until then it gets entries, because the leader may need it to commit them.
+    /// </summary>
+    public void Refill(Progress progress, long round)
+    {
+        if (progress.NeedsStateAt is not { } needed) return;
+        var isAtHand = (Outgoing?.Snapshot.Last.Index ?? snapshots.Index) >= needed;
+        if (progress.Mode != ReplicationMode.Snapshot && isAtHand) progress.BeginSnapshot(state.Log.FirstIndex);
+        else if (isAtHand) progress.Transfer?.OnRound(round);
+        else if (progress.Mode == ReplicationMode.Snapshot) progress.GiveUpSnapshot();
+        else if (snapshots.Index < needed && state.CommitIndex >= needed) snapshots.Request(node.Now);
+    }
+
+    /// <summary>Whether a follower still needs an entry up to this one from the log.</summary>
+    public bool LagsBehind(LogIndex index) =>
+        leader.Followers.Values.Any(progress => progress.Match < index && progress.Match >= state.Log.Start.Index);
 
     /// <summary>
     /// The newest snapshot, unless a newer one is being taken and replaces entries after it, which the follower would need next.
     /// </summary>
     private OutgoingSnapshot? NewestSnapshot()
     {
-        if (snapshots.Newest is not { } newest) return null;
-        if (newest.Last.Index < state.Log.InMemoryAfter.Index && snapshots.IsTaking) return null;
+        if (snapshots.ReadNewest() is not { } newest) return null;
         var start = snapshots.Saving is { HasBegun: true } saving ? saving.Start.Index : state.Log.Start.Index;
-        return newest.Last.Index < start ? null : new OutgoingSnapshot(newest, state.Members.History.AsOf(newest.Last.Index));
+        if (snapshots.IsTaking) start = LogIndex.Max(start, state.Log.InMemoryAfter.Index);
+        if (newest.Last.Index >= start) return new OutgoingSnapshot(newest, state.Members.History.AsOf(newest.Last.Index));
+        newest.Release();
+        return null;
     }
 
     private void OnPartsRead(
@@ -98,7 +125,8 @@ internal sealed class SnapshotSender(
         node.Peers[id].Tell(new InstallSnapshot(
             state.Cluster, node.Id, state.Term, snapshot.Last, snapshot.Length, offset, data, part, round)
         {
-            Hash = snapshot.Parts.Hash,
+            Hash = snapshot.Hash,
+            LateHash = snapshot.LateHash,
             Signature = snapshot.Signature,
             Incarnations = members.Incarnations,
             Members = members.IfChanged(),

@@ -34,7 +34,10 @@ internal sealed record RoleState(RaftRole Role)
     /// <summary>
     /// The snapshot that the role is sending; the receivers need the entries after it next. Null if it sends none.
     /// </summary>
-    public Func<StoredSnapshot?> OutgoingSnapshot { get; init; } = () => null;
+    public Func<ISnapshotSource?> OutgoingSnapshot { get; init; } = () => null;
+
+    /// <summary>Whether a follower still needs an entry up to this one from the log.</summary>
+    public Func<LogIndex, bool> LagsBehind { get; init; } = _ => false;
 }
 
 /// <summary>What ends when a role ends.</summary>

@@ -38,6 +38,17 @@ internal sealed class ManyBytesAttribute(string key) : SettingAttribute(key)
     public override object Read(SettingsReader read) => read.Bytes(Key, 0, long.MaxValue);
 }
 
+/// <summary>Such a number, or <c>auto</c>, which is 8 GiB until the node knows its disk.</summary>
+internal sealed class QuotaAttribute(string key) : SettingAttribute(key)
+{
+    private const long InMemory = 8L << 30;
+
+    public static bool IsAutomatic(SettingsReader read, string key) =>
+        read.Text(key).Trim().Equals("auto", StringComparison.OrdinalIgnoreCase);
+
+    public override object Read(SettingsReader read) => IsAutomatic(read, Key) ? InMemory : read.Bytes(Key, 0, long.MaxValue);
+}
+
 /// <summary>A <see cref="double"/> from 0 to below a limit.</summary>
 internal sealed class FractionAttribute(string key, double limit) : SettingAttribute(key)
 {

@@ -165,6 +165,11 @@ internal sealed record SnapshotSaved(
     /// <summary>The signature of the snapshot; null in a log that is not signed.</summary>
     public SignedHead? Signature { get; init; }
 
+    /// <summary>
+    /// In a checkpoint: the state store that has the state, as of <see cref="Last"/> or a later entry. 0 if the parts have it.
+    /// </summary>
+    public long Store { get; init; }
+
     /// <summary>In a signed log: the newest signature of entries, whose event may be deleted now.</summary>
     public SignedHead? Head { get; init; }
 }

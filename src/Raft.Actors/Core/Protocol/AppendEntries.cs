@@ -77,6 +77,11 @@ internal sealed record AppendAccepted(
     /// </summary>
     public long HibernationEpoch { get; init; }
 
+    /// <summary>
+    /// Set by a follower that has its log but has lost its state store: it needs a snapshot of this entry or a later one.
+    /// </summary>
+    public LogIndex? NeedsStateAt { get; init; }
+
     /// <summary>The follower's answer to <see cref="AppendEntries.Comparison"/>; null if it has none.</summary>
     public ReplicaReport? Report { get; init; }
 }

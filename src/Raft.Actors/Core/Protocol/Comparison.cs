@@ -9,7 +9,20 @@ namespace Raft.Actors.Protocol;
 /// <param name="StateIndex">The entry after which the replica last hashed its whole state; 0 if it never did.</param>
 /// <param name="State">The hash of that state.</param>
 internal sealed record Fingerprint(
-    LogIndex Index, int Version, LogIndex Origin, ulong Results, ulong Skips, LogIndex StateIndex, ulong State);
+    LogIndex Index, int Version, LogIndex Origin, ulong Results, ulong Skips, LogIndex StateIndex, ulong State)
+{
+    /// <summary>Whether <see cref="State"/> is a sum over the state's rows, and not a hash of its snapshot.</summary>
+    public bool IsOfRows { get; init; }
+
+    /// <summary>What earlier releases read of it. They would take a sum over rows for a hash that differs from theirs.</summary>
+    public Fingerprint WithoutRows() => IsOfRows ? this with { StateIndex = LogIndex.Zero, State = 0, IsOfRows = false } : this;
+
+    /// <summary>The entry and the sum, if the hash is one of rows; otherwise zeros.</summary>
+    public (long Index, ulong Hash) Rows() => IsOfRows ? (StateIndex.Value, State) : default;
+
+    public Fingerprint WithRows(long index, ulong hash) =>
+        index == 0 ? this : this with { StateIndex = new LogIndex(index), State = hash, IsOfRows = true };
+}
 
 /// <summary>A member's part in a comparison.</summary>
 /// <param name="Node">The member.</param>

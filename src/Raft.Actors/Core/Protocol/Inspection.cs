@@ -128,6 +128,12 @@ public sealed record NodeStatus(
     /// <summary>Whether the node's own replica differs from that of a majority. It then answers no queries.</summary>
     public bool HasDiverged { get; init; }
 
+    /// <summary>
+    /// Whether the node's state store is damaged or gone. It then waits for the leader's snapshot, and
+    /// <see cref="SnapshotProblem"/> says why.
+    /// </summary>
+    public bool HasLostState { get; init; }
+
     /// <summary>The indexes of the last 100 commands that its replica lacks because of <c>raft.skip-commands</c>.</summary>
     public IReadOnlyList<LogIndex> SkippedCommands { get; init; } = [];
 

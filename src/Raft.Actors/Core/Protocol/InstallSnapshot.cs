@@ -26,9 +26,12 @@ internal sealed record InstallSnapshot(
 {
     /// <summary>
     /// A hash of the whole snapshot, by which a follower recognizes one of which another leader has sent it a part. Null from an
-    /// earlier version.
+    /// earlier version, and for a snapshot from a state store.
     /// </summary>
     public UInt128? Hash { get; init; }
+
+    /// <summary>That hash of a snapshot from a state store, where it is known only by the time of the last part.</summary>
+    public UInt128? LateHash { get; init; }
 
     /// <summary>The incarnations of the members according to the replaced log; empty if it names none.</summary>
     public IReadOnlyList<Incarnation> Incarnations { get; init; } = [];

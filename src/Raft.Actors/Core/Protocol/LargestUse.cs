@@ -12,6 +12,9 @@ internal sealed class LargestUse<TKey>(string name, long max)
     private readonly Lock _lock = new();
     private readonly Dictionary<TKey, long> _large = [];
 
+    /// <summary>The things that are not skipped. Only the thread that changes them may ask.</summary>
+    public IEnumerable<KeyValuePair<TKey, long>> Large => _large;
+
     public LimitUse Read()
     {
         lock (_lock) return new LimitUse(name, _large.Count == 0 ? 0 : _large.Values.Max(), max);

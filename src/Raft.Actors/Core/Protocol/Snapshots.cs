@@ -40,11 +40,19 @@ internal sealed record ReadSnapshot(LogIndex Index, long Offset) : IClusterReque
 /// <param name="Cluster">The node's cluster.</param>
 /// <param name="Last">The last entry that the snapshot replaces.</param>
 /// <param name="Length">Size of the whole snapshot in bytes.</param>
-/// <param name="Hash">A hash of the whole snapshot.</param>
+/// <param name="Hash">A hash of the whole snapshot; 0 if that is in the last 16 of its bytes instead.</param>
 /// <param name="Bytes">The bytes.</param>
 internal sealed record SnapshotBytes(
     NodeId NodeId, ClusterId Cluster, LogPoint Last, long Length, UInt128 Hash, ReadOnlyMemory<byte> Bytes)
 {
+    public const int HashBytes = 16;
+
+    /// <summary>Whether the hash follows the snapshot, because that is read from a state store while it is sent.</summary>
+    public bool EndsWithHash() => Hash == 0 && Length > HashBytes;
+
+    /// <summary>Whether further bytes are of this snapshot. A node that restarts may have the state in another form.</summary>
+    public bool IsContinuedBy(SnapshotBytes next) => (next.Last.Index, next.Length, next.Hash) == (Last.Index, Length, Hash);
+
     /// <summary>The signature of the snapshot; null in a log that is not signed.</summary>
     public SignedHead? Signature { get; init; }
 

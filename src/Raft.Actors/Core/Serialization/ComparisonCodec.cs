@@ -25,14 +25,17 @@ internal static class ComparisonCodec
         Origin = m.Fingerprint.Origin.Value,
         Results = m.Fingerprint.Results,
         Skips = m.Fingerprint.Skips,
-        StateIndex = m.Fingerprint.StateIndex.Value,
-        State = m.Fingerprint.State,
+        StateIndex = m.Fingerprint.WithoutRows().StateIndex.Value,
+        State = m.Fingerprint.WithoutRows().State,
+        RowsIndex = m.Fingerprint.Rows().Index,
+        Rows = m.Fingerprint.Rows().Hash,
         HasAlarm = m.HasAlarm,
     };
 
     private static ReplicaReport Decode(ReplicaReportMessage p) => new(
         new NodeId(p.Node),
         new Fingerprint(
-            new LogIndex(p.Index), p.Version, new LogIndex(p.Origin), p.Results, p.Skips, new LogIndex(p.StateIndex), p.State),
+            new LogIndex(p.Index), p.Version, new LogIndex(p.Origin), p.Results, p.Skips, new LogIndex(p.StateIndex), p.State)
+            .WithRows(p.RowsIndex, p.Rows),
         p.HasAlarm);
 }

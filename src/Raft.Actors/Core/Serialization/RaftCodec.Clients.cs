@@ -231,6 +231,7 @@ internal static partial class RaftCodec
         if (m.ApplyAlarm is { } stuck) proto.ApplyAlarm = stuck;
         if (m.DivergenceAlarm is { } divergence) proto.DivergenceAlarm = divergence;
         proto.HasDiverged = m.HasDiverged;
+        proto.HasLostState = m.HasLostState;
         proto.SkippedCommands.Add(m.SkippedCommands.Select(index => index.Value));
         if (m.RoleReason is { } reason) proto.RoleReason = reason;
         if (m.Host is { } host) proto.Host = host;
@@ -271,6 +272,7 @@ internal static partial class RaftCodec
         ApplyAlarm = p.HasApplyAlarm ? p.ApplyAlarm : null,
         DivergenceAlarm = p.HasDivergenceAlarm ? p.DivergenceAlarm : null,
         HasDiverged = p.HasDiverged,
+        HasLostState = p.HasLostState,
         SkippedCommands = [.. p.SkippedCommands.Select(index => new LogIndex(index))],
         RoleReason = p.HasRoleReason ? p.RoleReason : null,
         Host = p.HasHost ? p.Host : null,

@@ -105,6 +105,7 @@ internal static partial class RaftCodec
         MachineVersion = m.Features?.Version ?? 0,
         KeepsLeaderTicks = m.KeepsLeaderFor.Ticks,
         Report = ComparisonCodec.ToProto(m.Report),
+        NeedsStateAt = m.NeedsStateAt?.Value ?? 0,
         HibernationEpoch = m.HibernationEpoch,
     };
 
@@ -118,6 +119,7 @@ internal static partial class RaftCodec
             Features = p.ReadsMembers ? new FeatureSet(flags, p.MachineVersion) : null,
             KeepsLeaderFor = new TimeSpan(p.KeepsLeaderTicks),
             Report = ComparisonCodec.FromProto(p.Report),
+            NeedsStateAt = p.NeedsStateAt > 0 ? new LogIndex(p.NeedsStateAt) : null,
             HibernationEpoch = p.HibernationEpoch,
         };
     }

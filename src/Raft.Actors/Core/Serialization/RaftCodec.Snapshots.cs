@@ -58,6 +58,7 @@ internal static partial class RaftCodec
         Incarnations = { m.Incarnations.Select(ToProto) },
         Members = ToProto(m.Members),
         Hash = ToProto(m.Hash),
+        LateHash = ToProto(m.LateHash),
         Signature = ToProto(m.Signature),
     };
 
@@ -71,6 +72,7 @@ internal static partial class RaftCodec
             Incarnations = Map(p.Incarnations, Incarnation),
             Members = FromProto(p.Members),
             Hash = Hash(p.Hash),
+            LateHash = Hash(p.LateHash),
             Signature = FromProto(p.Signature),
         };
     }
@@ -167,6 +169,7 @@ internal static partial class RaftCodec
             Hash = ToProto(e.Hash),
             Signature = ToProto(e.Signature),
             Head = ToProto(e.Head),
+            Store = (ulong)e.Store,
         };
         if (e.VotedFor is { } votedFor) proto.VotedFor = votedFor.Value;
         if (e.Kept is { } kept) proto.Kept = kept;
@@ -189,5 +192,6 @@ internal static partial class RaftCodec
         AwaitsReadmission = p.AwaitsReadmission,
         Signature = FromProto(p.Signature),
         Head = FromProto(p.Head),
+        Store = (long)p.Store,
     };
 }

@@ -112,7 +112,7 @@ internal static partial class RaftCodec
     private static readonly FrozenDictionary<Type, Format> ByType = Formats.ToFrozenDictionary(f => f.Type);
 
     private static readonly FrozenDictionary<string, Format> ByManifest = Formats
-        .Concat(Formats.Where(f => f.Manifest is "E3" or "EC").Select(f => f with { Manifest = f.Manifest + Upgraded }))
+        .Concat(Formats.Where(f => f.Manifest is "E3" or "EC" or "E9").Select(f => f with { Manifest = f.Manifest + Upgraded }))
         .ToFrozenDictionary(f => f.Manifest);
 
     /// <summary>All types that have a format.</summary>
@@ -141,6 +141,7 @@ internal static partial class RaftCodec
 
     private static bool HasUpgrade(object message)
     {
+        if (message is SnapshotSaved saved) return saved.Store != 0;
         var entries = (message as EntriesAppended)?.Entries ?? (message as SnapshotEntriesSaved)?.Entries;
         for (var i = 0; i < entries?.Count; i++)
         {

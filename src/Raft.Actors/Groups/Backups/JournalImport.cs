@@ -12,10 +12,10 @@ namespace Raft.Actors.Backups;
 /// </summary>
 internal sealed class JournalImport : IAsyncDisposable
 {
-    private readonly SnapshotBytes _header;
     private readonly IActorRef _import;
     private readonly Task _stopped;
     private readonly TimeSpan _timeout;
+    private SnapshotBytes _header;
 
     /// <param name="system">An ActorSystem whose journal is the node's.</param>
     /// <param name="settings">The settings of the node.</param>
@@ -46,12 +46,17 @@ internal sealed class JournalImport : IAsyncDisposable
     /// <summary>Writes the bytes of the snapshot.</summary>
     /// <returns>Their hash.</returns>
     /// <exception cref="InvalidDataException">They are damaged or incomplete.</exception>
-    public Task<Digest> WriteAsync(Stream backup, CancellationToken cancellationToken) =>
-        RaftBackup.ReadBytesAsync(backup, _header, bytes => AskAsync(bytes, cancellationToken), cancellationToken);
+    public async Task<Digest> WriteAsync(Stream backup, CancellationToken cancellationToken)
+    {
+        (_header, var state) = await RaftBackup
+            .ReadBytesAsync(backup, _header, bytes => AskAsync(bytes, cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
+        return state;
+    }
 
     /// <inheritdoc cref="SnapshotImport.Complete"/>
     public Task CompleteAsync(Digest state, ClusterRecovery? recovery, CancellationToken cancellationToken) =>
-        AskAsync(new SnapshotImport.Complete(state, recovery), cancellationToken);
+        AskAsync(new SnapshotImport.Complete(state, recovery, _header.Hash), cancellationToken);
 
     public async ValueTask DisposeAsync()
     {

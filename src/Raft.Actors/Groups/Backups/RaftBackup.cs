@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.IO.Hashing;
 using System.Security.Cryptography;
 using Akka.Actor;
@@ -40,6 +41,7 @@ public sealed class RaftBackup
     /// </summary>
     /// <param name="destination">Receives <see cref="Length"/> bytes.</param>
     /// <param name="cancellationToken">Stops writing.</param>
+    /// <exception cref="IOException">The node has restarted meanwhile, and has the snapshot in another form.</exception>
     public async Task CopyToAsync(Stream destination, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(destination);
@@ -51,6 +53,8 @@ public sealed class RaftBackup
             written += part.Bytes.Length;
             if (written < _first.Length)
                 part = await _read(new ReadSnapshot(Index, written), cancellationToken).ConfigureAwait(false);
+            if (!_first.IsContinuedBy(part))
+                throw new IOException($"{Node} has replaced the snapshot of entry {Index}. Start the backup again.");
         }
     }
 
@@ -73,7 +77,8 @@ public sealed class RaftBackup
     {
         var header = await BackupFormat.ReadHeaderAsync(backup, cancellationToken).ConfigureAwait(false);
         var position = backup.CanSeek ? backup.Position : 0;
-        var state = await ReadBytesAsync(backup, header, _ => Task.CompletedTask, cancellationToken).ConfigureAwait(false);
+        (header, var state) =
+            await ReadBytesAsync(backup, header, _ => Task.CompletedTask, cancellationToken).ConfigureAwait(false);
         if (keys is not null) RequireSignature(header, state, keys);
         return (header, position);
     }
@@ -109,7 +114,7 @@ public sealed class RaftBackup
     /// <summary>Makes the node keep the snapshot for a while longer, unless all of it is here already.</summary>
     internal Task KeepAsync(CancellationToken cancellationToken) => _first.Bytes.Length == _first.Length
         ? Task.CompletedTask
-        : _read(new ReadSnapshot(Index, _first.Length - 1), cancellationToken);
+        : _read(new ReadSnapshot(Index, _first.Bytes.Length - 1), cancellationToken);
 
     /// <summary>Begins to read the newest snapshot of a node.</summary>
     internal static async Task<RaftBackup> OpenAsync(
@@ -122,26 +127,40 @@ public sealed class RaftBackup
             throw new InvalidDataException($"The backup fails verification: {problem}. See docs/signed-log.md.");
     }
 
-    internal static async Task<Digest> ReadBytesAsync(
+    /// <returns>The header with the length and the hash of the snapshot itself, and the snapshot's SHA-256.</returns>
+    internal static async Task<(SnapshotBytes Header, Digest State)> ReadBytesAsync(
         Stream backup, SnapshotBytes header, Func<ReadOnlyMemory<byte>, Task> handle, CancellationToken cancellationToken)
     {
         var hash = new XxHash128();
         using var digest = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        for (var left = header.Length; left > 0;)
+        var (left, after) = (header.Length, header.EndsWithHash() ? SnapshotBytes.HashBytes : 0);
+        async Task<byte[]> ReadNextAsync(long bytes)
         {
-            var buffer = new byte[Math.Min(left, BufferBytes)];
+            var buffer = new byte[bytes];
             var read = await backup.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, cancellationToken)
                 .ConfigureAwait(false);
-            if (read < buffer.Length)
-                throw new InvalidDataException($"The backup is incomplete: {left - read} bytes are missing.");
+            left -= read;
+            return read == bytes
+                ? buffer
+                : throw new InvalidDataException($"The backup is incomplete: {left} bytes are missing.");
+        }
+
+        while (left > after)
+        {
+            var buffer = await ReadNextAsync(Math.Min(left - after, BufferBytes)).ConfigureAwait(false);
             hash.Append(buffer);
             digest.AppendData(buffer);
             await handle(buffer).ConfigureAwait(false);
-            left -= read;
+        }
+
+        if (after > 0)
+        {
+            var late = BinaryPrimitives.ReadUInt128LittleEndian(await ReadNextAsync(after).ConfigureAwait(false));
+            header = header with { Length = header.Length - after, Hash = late };
         }
 
         if (hash.GetCurrentHashAsUInt128() != header.Hash)
             throw new InvalidDataException("The backup is damaged: its bytes do not match their hash.");
-        return Digest.Read(digest.GetCurrentHash());
+        return (header, Digest.Read(digest.GetCurrentHash()));
     }
 }

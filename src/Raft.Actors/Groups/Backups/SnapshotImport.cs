@@ -104,9 +104,9 @@ internal sealed class SnapshotImport(RaftSettings settings, SnapshotBytes snapsh
         var formed = new ClusterFormed(cluster, settings.Group, self.Node, members is null ? [self.Node] : []);
         var head = new Head(Claim.Snapshot, cluster, settings.Group, self.Node, _last.Term, _last, complete.State);
         return new SnapshotSaved(
-            formed with { Members = members }, self, _last.Term, VotedFor: null, _last, snapshot.Length, _last, Entries: [])
+            formed with { Members = members }, self, _last.Term, VotedFor: null, _last, _offset, _last, Entries: [])
         {
-            Hash = snapshot.Hash,
+            Hash = complete.Hash,
             Incarnations = [self],
             Signature = settings.Keys?.Sign(head),
         };
@@ -123,7 +123,8 @@ internal sealed class SnapshotImport(RaftSettings settings, SnapshotBytes snapsh
     /// <summary>All bytes were sent.</summary>
     /// <param name="State">Their hash.</param>
     /// <param name="Recovery">The new cluster and its other members; null to leave both to a later recovery.</param>
-    public sealed record Complete(Digest State, ClusterRecovery? Recovery);
+    /// <param name="Hash">The hash that the journal keeps of them.</param>
+    public sealed record Complete(Digest State, ClusterRecovery? Recovery, UInt128 Hash);
 
     /// <summary>Asks for the cluster as which the journal has this backup already; the answer is <c>Done</c> for none.</summary>
     /// <param name="Wanted">The other members and the floor that the cluster must have.</param>

@@ -13,7 +13,7 @@ internal static class Readiness
     public static bool IsReady(NodeStatus status) =>
         status.LeaderId is not null
         && !status.AwaitsReadmission
-        && status is { HasDiverged: false, ApplyAlarm: null, Backlog: null }
+        && status is { HasDiverged: false, HasLostState: false, ApplyAlarm: null, Backlog: null }
         && status.LastApplied > LogIndex.Zero
         && Unapplied(status) <= Backlog.Tolerated;
 

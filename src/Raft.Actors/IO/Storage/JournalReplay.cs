@@ -41,6 +41,9 @@ internal sealed class JournalReplay(bool isSigned = false)
     /// <summary>The newest complete snapshot; null if there is none.</summary>
     public StoredSnapshot? Snapshot { get; private set; }
 
+    /// <summary>Encoded size of the entries that were appended after that snapshot, in bytes.</summary>
+    public long EntryBytes { get; private set; }
+
     /// <summary>Sets the journal's first event.</summary>
     /// <param name="sequenceNr">Its number.</param>
     /// <param name="isNewStart">Whether it begins a new incarnation, which needs no earlier event.</param>
@@ -54,6 +57,7 @@ internal sealed class JournalReplay(bool isSigned = false)
     public void OnReplayed(RaftEvent e, long sequenceNr)
     {
         LastSequenceNr = sequenceNr;
+        if (e is EntriesAppended appended) EntryBytes += appended.Entries.Sum(entry => (long)entry.EncodedBytes);
         if (_parts.Length > 0 && e is EntriesAppended or LogTruncated) _since.Add(e);
     }
 
@@ -104,12 +108,13 @@ internal sealed class JournalReplay(bool isSigned = false)
         && (saved.Kept ?? _kept.Count) == _kept.Count
         && saved.Start.Index <= saved.Last.Index
         && saved.Term >= term
-        && saved.Last.Index > (Snapshot?.Last.Index ?? LogIndex.Zero);
+        && (Snapshot?.IsReplacedBy(saved.Last.Index, saved.Store) ?? saved.Last.Index > LogIndex.Zero);
 
     /// <summary>A snapshot is complete: it replaces all events before its first part.</summary>
     public void Complete(SnapshotSaved saved)
     {
-        Snapshot = new StoredSnapshot(saved.Last, _parts) { Signature = saved.Signature };
+        Snapshot = new StoredSnapshot(saved.Last, _parts) { Signature = saved.Signature, Store = saved.Store };
+        EntryBytes = 0;
         ReplacedTo = _parts.Before;
         IsBehindDeleted = false;
         ForgetParts();

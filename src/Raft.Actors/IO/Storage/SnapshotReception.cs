@@ -15,8 +15,8 @@ internal sealed class SnapshotReception(InstallSnapshot first, long lastSequence
     /// <summary>The last entry that the snapshot replaces.</summary>
     public LogPoint Last { get; } = first.Last;
 
-    /// <summary>The hash of the whole snapshot; null if the leader's version sends none.</summary>
-    public UInt128? Hash { get; } = first.Hash;
+    /// <summary>The hash of the whole snapshot; null if the leader's version sends none, or it has yet to come.</summary>
+    public UInt128? Hash { get; private set; } = first.Hash;
 
     /// <summary>The signature of the snapshot; null in a log that is not signed.</summary>
     public SignedHead? Signature { get; } = first.Signature;
@@ -45,8 +45,8 @@ internal sealed class SnapshotReception(InstallSnapshot first, long lastSequence
     public bool IsWhole => Wanted == first.Length;
 
     /// <summary>Whether a part is of the same snapshot, whoever sent it.</summary>
-    public bool IsOf(InstallSnapshot part) => part.Last == Last && part.Length == first.Length && part.Hash == Hash
-        && ((Hash is not null && Signature is null) || (part.From == first.From && part.Term == first.Term));
+    public bool IsOf(InstallSnapshot part) => part.Last == Last && part.Length == first.Length && part.Hash == first.Hash
+        && ((first.Hash is not null && Signature is null) || (part.From == first.From && part.Term == first.Term));
 
     /// <summary>Takes the next part. A duplicate or early part has no effect.</summary>
     /// <returns>The event to write; null if there is none.</returns>
@@ -54,6 +54,7 @@ internal sealed class SnapshotReception(InstallSnapshot first, long lastSequence
     {
         if (part.Offset != Wanted || part.Data.IsEmpty) return null;
         Wanted += part.Data.Length;
+        Hash ??= part.LateHash;
         return new SnapshotPartSaved(Last.Index, part.Offset, part.Data);
     }
 }

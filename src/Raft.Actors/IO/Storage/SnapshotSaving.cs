@@ -31,6 +31,9 @@ internal sealed class SnapshotSaving(LogPoint last, long capture, TimeSpan? bega
     /// <summary>The number of the state machine's capture.</summary>
     public long Capture { get; } = capture;
 
+    /// <inheritdoc cref="SnapshotSaved.Store"/>
+    public long Store { get; init; }
+
     /// <summary>When it began; null if nothing measures.</summary>
     public TimeSpan? Began { get; } = began;
 

@@ -12,5 +12,8 @@ internal static class SnapshotRule
                 "snapshots",
                 status.NodeId,
                 status.SnapshotProblem!,
-                $"{status.NodeId} will try again. Until it succeeds, its log and its journal grow. See its log for details."));
+                status.HasLostState
+                    ? "The leader sends it, if it runs this release. Check the disk, and restart no other node until then."
+                    : $"{status.NodeId} will try again. Until it succeeds, its log and its journal grow. See its log for "
+                        + "details."));
 }

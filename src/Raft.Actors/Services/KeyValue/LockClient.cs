@@ -5,6 +5,7 @@ using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue;
 using Raft.Actors.StateMachines.KeyValue.Keys;
 using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Actors.Tables;
 using Raft.Coordination;
 
 namespace Raft.Actors.Clients;
@@ -29,7 +30,7 @@ public sealed class LockClient
     public static bool IsValidName(string name, out string? problem)
     {
         problem = name.Length == 0 ? "The lock's name is empty; name one."
-            : !KeyValueStore.IsValidText(name) ? "The lock's name is not valid Unicode."
+            : !RowKey.IsValidText(name) ? "The lock's name is not valid Unicode."
             : Encoding.UTF8.GetByteCount(name) is > MaxNameBytes and var bytes
                 ? $"The lock's name has {bytes} bytes; at most {MaxNameBytes} are allowed."
             : null;

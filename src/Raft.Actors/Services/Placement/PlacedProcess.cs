@@ -105,6 +105,7 @@ internal sealed class PlacedProcess : IPlacedProcess, IRecoveringProcess
         var newStart = entry.IsDropped ? null : new JournalBegun(entry.Id, self, IsSuccessor: true);
         var (id, ended) = (JournalOf(entry), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
         JournalSetup.JournalOf(_system)?.Join(id);
+        StateStoreSetup.Delete(_system, id);
         _system.ActorOf(ActorProps.Create(() => new JournalDeletion(id, ended, newStart)));
         return ended.Task;
     }

@@ -26,14 +26,22 @@ internal sealed record RecoveryChoice(NodeStatus Survivor, ClusterId Cluster)
     {
         NodeStatus[] usable =
         [
-            .. replicas.Where(r => r.LastLogIndex > LogIndex.Zero
+            .. replicas.Where(r => r.LastLogIndex > LogIndex.Zero && !r.HasLostState
                     && (known is not { } id || id.Covers(r.ClusterId) || id.Supersedes(r.ClusterId)))
                 .OrderByDescending(r => (r.ClusterId.Generation(), !r.HasDiverged, r.LastLogTerm.Value, r.LastLogIndex.Value))
                 .ThenBy(r => r.NodeId.Value, StringComparer.Ordinal),
         ];
         if (usable is not [var best, ..]) return null;
+
+        // A replica without its state can't be the survivor, but it votes for one whose log is as new.
+        var stateless = replicas.Where(r => r.HasLostState
+            && (r.LastLogTerm.Value, r.LastLogIndex.Value).CompareTo((best.LastLogTerm.Value, best.LastLogIndex.Value)) <= 0);
         if (known is not { } decided || !decided.Supersedes(best.ClusterId))
-            return new(best, best.ClusterId.SuccessorAt(best.NodeId)) { Entry = entry, HasMajority = CanElect(best, usable) };
+            return new(best, best.ClusterId.SuccessorAt(best.NodeId))
+            {
+                Entry = entry,
+                HasMajority = CanElect(best, [.. usable, .. stateless]),
+            };
 
         // An earlier recovery is recorded. It stands, unless its replicas are lost as well.
         return usable.FirstOrDefault(r => entry?.Placement?.Voters is [var only] && only == r.NodeId.Value) is { } chosen

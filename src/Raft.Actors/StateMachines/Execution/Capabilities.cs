@@ -2,6 +2,7 @@ using Raft.Actors.Configuration;
 using Raft.Actors.Deciding;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
+using Raft.Actors.Tables;
 using Raft.Actors.Telemetry;
 
 namespace Raft.Actors.Execution;
@@ -21,6 +22,9 @@ internal sealed record Capabilities
     public ISizedStateMachine? Sized { get; private init; }
 
     public IDecidingStateMachine? Deciding { get; private init; }
+
+    /// <summary>Its bulk is in tables, which can be on disk.</summary>
+    public StoredState? Stored { get; init; }
 
     /// <summary>Deciding and leading need it, too.</summary>
     public WaitingCapability? Waiting { get; init; }
@@ -44,6 +48,7 @@ internal sealed record Capabilities
     public static Capabilities Of(IStateMachine machine)
     {
         var own = (machine as IHasCapabilities)?.Capabilities ?? new Capabilities();
+        if (machine is StoredStateMachine stored) own = own with { Stored = stored.State };
         if (machine is ICanonicalStateMachine) own = own with { CaptureCanonical = () => WholeState.CaptureOf(machine) };
         return own with { Sized = machine as ISizedStateMachine, Deciding = machine as IDecidingStateMachine };
     }

@@ -2,10 +2,11 @@ using Akka.Actor;
 using Akka.Event;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
+using Raft.Actors.Tables;
 
 namespace Raft.Actors.Execution;
 
-/// <summary>Runs one <see cref="StateCheck"/> at a time in the state machine's actor, between its other messages.</summary>
+/// <summary>Runs one <see cref="IStateCheck"/> at a time in the state machine's actor, between its other messages.</summary>
 /// <param name="machine">What the state machine can do.</param>
 /// <param name="guards">The interval, and the receiver of the hashes.</param>
 /// <param name="partBytes">Size of a part in bytes.</param>
@@ -15,7 +16,10 @@ internal sealed class StateChecks(
     Capabilities machine, StateMachineGuards guards, int partBytes, IActorRef actor, ILoggingAdapter log)
 {
     private readonly TimeSpan _interval = machine.CaptureCanonical is null ? TimeSpan.Zero : guards.StateCheckInterval;
-    private StateCheck? _current;
+    private IStateCheck? _current;
+
+    /// <summary>The size decides how the state is hashed, and not where it is, so that all replicas choose alike.</summary>
+    private bool IsLarge => machine.Stored is not null && machine.Sized?.StateBytes >= guards.LargeStateBytes;
 
     /// <summary>
     /// Whether the state is hashed before an entry. The log time decides, so all replicas choose the same entries. Of several in
@@ -35,11 +39,15 @@ internal sealed class StateChecks(
         End();
         Attempt(() =>
         {
-            if (machine.CaptureCanonical!() is { } state) actor.Tell(_current = new StateCheck(lastApplied, state, partBytes));
+            if (machine.CaptureCanonical!() is not { } state) return;
+            var isOfRows = IsLarge && !IsWanted(lastApplied);
+            if (isOfRows) state.Dispose();
+            _current = isOfRows ? new RowCheck(lastApplied, machine.Stored!) : new StateCheck(lastApplied, state, partBytes);
+            actor.Tell(_current);
         });
     }
 
-    public void Continue(StateCheck check) => Attempt(() =>
+    public void Continue(IStateCheck check) => Attempt(() =>
     {
         if (check != _current) return;
         if (check.HashNext() is not { } hash)
@@ -48,7 +56,7 @@ internal sealed class StateChecks(
             return;
         }
 
-        guards.Hashes.OnStateHashed(check.Index, hash);
+        guards.Hashes.OnStateHashed(check.Index, hash, check.IsOfRows);
         End();
     });
 

@@ -26,9 +26,10 @@ namespace Raft.Actors.Execution;
 /// Null unless the state machine decides commands, has leader tasks, or lets queries wait.
 /// </param>
 /// <param name="capabilities">What else the state machine can do.</param>
+/// <param name="stores">Null unless the state can have a store.</param>
 internal sealed class StateMachineActor(
     IStateMachine machine, GroupId group, IActorRef replyAs, int maxReplyBytes, int partBytes, NodeTelemetry telemetry,
-    ChangeLog changes, StateMachineGuards guards, CommandDecider? decider, Capabilities capabilities)
+    ChangeLog changes, StateMachineGuards guards, CommandDecider? decider, Capabilities capabilities, StoreSetup? stores)
     : UntypedActor
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -38,7 +39,10 @@ internal sealed class StateMachineActor(
     private LogIndex _lastApplied = LogIndex.Zero;
     private TimeSpan _appliedAt;
     private SnapshotWriting? _writing;
-    private SnapshotReading? _reading;
+    private StateRestoring? _restoring;
+    private StoreCommitter? _committer;
+    private bool _isFull;
+    private bool _isSnapshotAwaited;
     private TimeSpan? _writingSince;
     private TimeSpan? _readingSince;
     private long _captures;
@@ -46,9 +50,10 @@ internal sealed class StateMachineActor(
 
     public static Props Props(
         IStateMachine machine, GroupId group, IActorRef replyAs, int maxReplyBytes, int partBytes, NodeTelemetry telemetry,
-        ChangeLog changes, StateMachineGuards guards, CommandDecider? decider = null) =>
+        ChangeLog changes, StateMachineGuards guards, CommandDecider? decider = null, StoreSetup? stores = null) =>
         Akka.Actor.Props.Create<StateMachineActor>(
-            machine, group, replyAs, maxReplyBytes, partBytes, telemetry, changes, guards, decider, Capabilities.Of(machine));
+            machine, group, replyAs, maxReplyBytes, partBytes, telemetry, changes, guards, decider, Capabilities.Of(machine),
+            stores);
 
     protected override void OnReceive(object message)
     {
@@ -57,15 +62,18 @@ internal sealed class StateMachineActor(
             case ApplyCommitted apply: OnApply(apply); break;
             case AnswerQueries answer: OnAnswer(answer); break;
             case GetEffects get: OnGetEffects(get); break;
-            case WriteSnapshot: OnWriteSnapshot(); break;
+            case WriteSnapshot write: OnWriteSnapshot(write.IsWhole); break;
             case ContinueSnapshot answer: OnContinueSnapshot(answer); break;
             case RestorePart part: OnRestore(part); break;
-            case StateCheck check: _checks.Continue(check); break;
+            case OpenStore opened: OnOpenStore(opened); break;
+            case StoreTurn turn: turn.Run(); break;
+            case IStateCheck check: _checks.Continue(check); break;
             default:
                 if (decider?.Receive(message) != true) Unhandled(message);
                 break;
         }
 
+        RequireStore();
         decider?.EndTurn(_lastApplied);
     }
 
@@ -73,6 +81,11 @@ internal sealed class StateMachineActor(
     {
         guards.Calls.Start();
         decider?.OnStarted(Context, _state);
+        _committer = stores is null ? null : new StoreCommitter(capabilities.Stored!, stores, Context)
+        {
+            Sessions = () => _state.SnapshotMetadata(isRestoring: _restoring is not null),
+            Ended = OnCommitEnded,
+        };
         telemetry.Limits.Add(this, () => [_state.Sessions.ReadLimit(idle: _clock.MonotonicClock - _appliedAt)]);
     }
 
@@ -80,8 +93,21 @@ internal sealed class StateMachineActor(
     {
         telemetry.Limits.Remove(this);
         guards.Calls.Stop();
+        _committer?.Stop();
         EndSnapshot();
         decider?.OnStopped();
+    }
+
+    /// <summary>After a read has failed, whatever the state machine has made of it must not leave this actor.</summary>
+    private void RequireStore()
+    {
+        if (capabilities.Stored?.Tables.Store?.Failure is { } failure) throw failure;
+    }
+
+    private void OnCommitEnded()
+    {
+        if (_restoring is not null) ConfirmParts();
+        else if (_isFull) Context.Parent.Tell(Progress());
     }
 
     private void OnApply(ApplyCommitted apply)
@@ -109,6 +135,7 @@ internal sealed class StateMachineActor(
         telemetry.Applied(apply.CommittedAt);
         _appliedAt = _clock.MonotonicClock;
         guards.Hashes.OnApplied(_lastApplied);
+        if (apply.Entries is [.., var last]) _committer?.OnApplied(last.Point);
 
         // First the leader makes room, so that a client that has its answer is not refused because of the same command.
         Context.Parent.Tell(Progress());
@@ -130,6 +157,7 @@ internal sealed class StateMachineActor(
     private EntriesApplied Progress() => new(_lastApplied, capabilities.Sized?.StateBytes ?? 0, _state.HasTimers)
     {
         Version = capabilities.Versions?.Current() ?? 0,
+        IsFull = _isFull = _committer?.IsFull == true,
     };
 
     private ClientReply? Apply(LogEntry entry, bool hasDiverged)
@@ -138,6 +166,7 @@ internal sealed class StateMachineActor(
             throw new InvalidOperationException($"Entry {entry.Index} can't be applied after entry {_lastApplied}.");
         _lastApplied = entry.Index;
         var reply = _state.Apply(entry);
+        RequireStore();
         if (hasDiverged) changes.Withhold(entry.Index);
         else changes.AddPublished(entry.Index);
         decider?.OnApplied(entry);
@@ -160,13 +189,15 @@ internal sealed class StateMachineActor(
             if (reply is not null) replies.Add(answer.Client, reply);
         }
 
+        RequireStore();
         replies.Send();
         Context.Parent.Tell(new QueriesAnswered(answer.Queries.Count));
     }
 
     /// <summary>Begins a snapshot. The node wants only the newest one.</summary>
-    private void OnWriteSnapshot()
+    private void OnWriteSnapshot(bool isWhole)
     {
+        if (!isWhole && _committer?.TryBeginCheckpoint(++_captures) == true) return;
         EndSnapshot();
         Attempt(() =>
         {
@@ -232,22 +263,38 @@ internal sealed class StateMachineActor(
             // The node does not want a snapshot of the state that this one replaces.
             EndSnapshot();
             _readingSince = telemetry.SnapshotBegins();
-            _reading = new SnapshotReading(_state.RestoreSnapshotMetadata, machine);
+            _isSnapshotAwaited |= _committer?.OnRestoreBegins(part.Target) == true;
+            _restoring = new StateRestoring(_state, machine, _committer);
         }
 
-        _reading!.Read(part.Bytes, part.IsLast);
-        if (!part.IsLast)
-        {
-            Context.Parent.Tell(PartRestored.Instance);
-            return;
-        }
+        _restoring!.Read(part);
+        if (part.IsLast) OnRestored(part.Index);
+        else ConfirmParts();
+    }
 
-        _reading = null;
+    private void OnOpenStore(OpenStore opened)
+    {
+        _readingSince = telemetry.SnapshotBegins();
+        _restoring = new StateRestoring(_state, machine, _committer);
+        if (_restoring.Read(opened)) OnRestored(new LogIndex(opened.Record.Index));
+    }
+
+    private void ConfirmParts()
+    {
+        for (var left = _restoring!.TakeConfirmations(); left > 0; left--) Context.Parent.Tell(PartRestored.Instance);
+    }
+
+    private void OnRestored(LogIndex index)
+    {
+        _restoring = null;
         telemetry.SnapshotEnds("restore", _readingSince);
-        _lastApplied = part.Index;
-        _state.OnRestored(part.Index);
-        changes.OnRestored(part.Index);
+        _lastApplied = index;
+        _state.OnRestored(index);
+        changes.OnRestored(index);
+        _committer?.OnRestored();
         Context.Parent.Tell(Progress());
+        if (_isSnapshotAwaited) OnWriteSnapshot(isWhole: false);
+        _isSnapshotAwaited = false;
     }
 
     /// <returns>Null if the query is answered later.</returns>

@@ -21,7 +21,10 @@ internal sealed class NodeIntegrity : IStateMachineAlarms
         Guards = new StateMachineGuards(
             new CallGuard(limits, scheduler, log),
             new ReplicaHashes(settings.ComparisonVersion),
-            settings.ComparisonVersion == 0 ? TimeSpan.Zero : settings.StateCheckInterval);
+            settings.ComparisonVersion == 0 ? TimeSpan.Zero : settings.StateCheckInterval)
+        {
+            LargeStateBytes = settings.StateStoreAfterBytes,
+        };
         Comparison = new ReplicaComparison(settings.NodeId, Guards.Hashes, log);
     }
 

@@ -98,7 +98,8 @@ internal sealed class ReplicaComparison(NodeId self, ReplicaHashes hashes, ILogg
     private void JudgeOwnState(ReplicaReport[] reports, ClusterConfiguration members)
     {
         if (reports is not [{ Fingerprint: var own } first, ..] || first.Node != self || own.StateIndex <= ConfirmedAt) return;
-        var hashed = reports.Where(report => report.Fingerprint.StateIndex == own.StateIndex).ToArray();
+        var hashed = reports.Where(report => report.Fingerprint.StateIndex == own.StateIndex)
+            .Where(report => report.Fingerprint.IsOfRows == own.IsOfRows).ToArray();
         var majority = hashed.GroupBy(report => report.Fingerprint.State, report => report.Node)
             .FirstOrDefault(party => Verdicts.IsMajority(party, members));
         if (majority is null && members.VoterIds.Except(hashed.Select(report => report.Node)).Any()) return;
@@ -113,7 +114,7 @@ internal sealed class ReplicaComparison(NodeId self, ReplicaHashes hashes, ILogg
         ReplicaReport[] reports =
         [
             .. all.Where(report => report.Fingerprint.Index == index && members.Contains(report.Node))
-                .Where(report => report.Node != self || report.Fingerprint == hashes.At(index))
+                .Where(report => report.Node != self || IsOwn(report.Fingerprint))
                 .DistinctBy(report => report.Node),
         ];
         if (index <= hashes.Newest.Applied) _judged = index;
@@ -121,6 +122,10 @@ internal sealed class ReplicaComparison(NodeId self, ReplicaHashes hashes, ILogg
         AdoptOldest(reports, members);
         Announce();
     }
+
+    /// <summary>A leader of an earlier release passes a report on without its hash of rows.</summary>
+    private bool IsOwn(Fingerprint reported) =>
+        hashes.At(reported.Index) is { } own && (reported == own || reported == own.WithoutRows());
 
     /// <summary>
     /// After an upgrade, each hash of results begins at its node's snapshot. All continue the oldest one, but only when every

@@ -102,12 +102,12 @@ internal sealed class Verdicts
         && (!members.IsJoint || members.OutgoingIds.Intersect(party).Count() >= Majority.Of(members.OutgoingIds.Length));
 
     /// <summary>What two hashes must have in common to be comparable; null if there is no hash.</summary>
-    private static (int Version, LogIndex Index)? BasisOf(Fingerprint hashes, Aspect aspect) => aspect switch
+    private static (int Version, LogIndex Index, bool IsOfRows)? BasisOf(Fingerprint hashes, Aspect aspect) => aspect switch
     {
-        Aspect.Skips => (0, LogIndex.Zero),
+        Aspect.Skips => (0, LogIndex.Zero, false),
         _ when hashes.Version == 0 => null,
-        Aspect.Results => (hashes.Version, hashes.Origin),
-        _ => hashes.StateIndex == LogIndex.Zero ? null : (hashes.Version, hashes.StateIndex),
+        Aspect.Results => (hashes.Version, hashes.Origin, false),
+        _ => hashes.StateIndex == LogIndex.Zero ? null : (hashes.Version, hashes.StateIndex, hashes.IsOfRows),
     };
 
     private static ulong HashOf(Fingerprint hashes, Aspect aspect) =>

@@ -6,9 +6,9 @@ namespace Raft.Simulation.Checks.Durability;
 
 /// <summary>
 /// A node starts with exactly the term, vote and log on its disk (Raft, Figure 2: persistent state), as a follower that has
-/// committed only what its journal says. There are two exceptions. An RPC that waited for the start may be handled in
-/// the same step; it may raise the term, grant a vote and change entries that are not durable. And a write that was given up
-/// may be done after the node has read its journal; then the node starts with the earlier contents.
+/// committed only what its journal or its state store says. There are two exceptions. An RPC that waited for the start may be
+/// handled in the same step; it may raise the term, grant a vote and change entries that are not durable. And a write that was
+/// given up may be done after the node has read its journal; then the node starts with the earlier contents.
 /// </summary>
 internal sealed class FaithfulRecovery() : Check("faithful recovery", "Raft §5.2, Figure 2, hazard 2")
 {
@@ -46,7 +46,7 @@ internal sealed class FaithfulRecovery() : Check("faithful recovery", "Raft §5.
     private void CompareVolatile(NodeView node)
     {
         var state = node.State;
-        var committed = node.Disk.Committed;
+        var committed = LogIndex.Max(node.Disk.Committed, node.StoredIndex);
         if (state.Role != RaftRole.Follower || state.CommitIndex > committed || state.LastApplied > committed)
             throw Violated(
                 $"{node} started again",

@@ -51,6 +51,9 @@ internal sealed class QuotaHolds() : Check("the quota holds", "docs/design/node.
     {
         if (!_proposals.Remove((client, reply.RequestId), out var asked) || reply is not ReadOnly { LacksSpace: true }) return;
 
+        // A state store looks at a full disk only once a second.
+        if (node.MayAvoidLeading && node.StoredIndex > LogIndex.Zero) return;
+
         // The refusal of a possible repetition is sent later than it is decided.
         var (proposal, wasExceeded) = asked;
         var isDelayed = proposal.IsRepeated || proposal.Origin is KeyedCommand;

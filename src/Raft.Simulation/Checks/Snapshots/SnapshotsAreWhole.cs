@@ -47,11 +47,11 @@ internal sealed class SnapshotsAreWhole() : Check("snapshots are whole", "Raft Â
             throw Violated(
                 $"the disk of {node} has {journal.Kept} entries that a snapshot up to entry {journal.Index} keeps",
                 $"its last event names {kept} entries");
-        if (saved.Last.Index <= journal.Newest)
+        if (saved.Last.Index < journal.Newest || (saved.Last.Index == journal.Newest && saved.Store == journal.Store))
             throw Violated(
                 $"the disk of {node} has a snapshot up to entry {journal.Newest}",
                 $"one up to {saved.Last.Index} took its place");
-        (journal.Newest, journal.FirstNeeded) = (saved.Last.Index, journal.FirstPart);
+        (journal.Newest, journal.Store, journal.FirstNeeded) = (saved.Last.Index, saved.Store, journal.FirstPart);
     }
 
     private sealed class Journal
@@ -71,6 +71,9 @@ internal sealed class SnapshotsAreWhole() : Check("snapshots are whole", "Raft Â
 
         /// <summary>The newest complete snapshot, and its first part.</summary>
         public LogIndex Newest { get; set; }
+
+        /// <summary>The same state may move between the journal and a state store.</summary>
+        public long Store { get; set; }
 
         public long FirstNeeded { get; set; } = 1;
 

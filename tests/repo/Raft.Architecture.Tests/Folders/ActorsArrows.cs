@@ -27,6 +27,7 @@ internal static class ActorsArrows
 
         // IO
         ("Storage", ["Protocol", "Events"]),
+        ("Stores", []),
         ("Signing", ["Protocol", "Log", "Storage"]),
         ("Links", ["Protocol", "Membership", "Configuration", "Dispatching"]),
         ("Reporting", ["Protocol", "Membership", "Configuration", "Links"]),
@@ -36,10 +37,14 @@ internal static class ActorsArrows
         ("Effects", ["Protocol"]),
         ("Sessions", ["Protocol", "Effects"]),
         ("Watching", ["Protocol"]),
-        ("StateMachines", ["Protocol", "Effects", "Sessions", "Stacks", "Storage", "Telemetry", "Watching"]),
+        ("StateMachines", ["Protocol", "Effects", "Sessions", "Stacks", "Storage", "Stores", "Telemetry", "Watching"]),
+        ("Tables", ["Protocol", "Stores", "StateMachines"]),
         ("Deciding", ["Protocol", "Effects", "Log", "Sessions", "StateMachines", "Configuration"]),
         ("Execution",
-            ["Protocol", "Effects", "Sessions", "Configuration", "Telemetry", "Watching", "StateMachines", "Deciding"]),
+        [
+            "Protocol", "Effects", "Sessions", "Configuration", "Telemetry", "Watching", "StateMachines", "Deciding", "Stores",
+            "Tables",
+        ]),
         ("Integrity", ["Protocol", "Quorums", "Configuration", "StateMachines", "Telemetry"]),
 
         // Consensus
@@ -49,7 +54,7 @@ internal static class ActorsArrows
         ("Applying",
         [
             "Protocol", "Events", "Storage", "Configuration", "Telemetry", "StateMachines", "Watching", "Runtime", "Integrity",
-            "Deciding", "Execution",
+            "Deciding", "Execution", "Stores", "Tables",
         ]),
         ("SignedLogs", OfHandlers),
         ("Transfers", OfHandlers),
@@ -68,6 +73,7 @@ internal static class ActorsArrows
         [
             .. OfHandlers, "Watching", "Applying", "SignedLogs", "Transfers", "Readmission", "Snapshots", "Reads", "Proposals",
             "Hibernation", "Delivery", "Inspection", "Reconfiguration", "Bootstrapping", "Admission", "Integrity", "Deciding",
+            "Stores",
         ]),
 
         // Groups
@@ -77,11 +83,11 @@ internal static class ActorsArrows
         ("Groups",
         [
             .. Pure, "Backups", "Configuration", "Serialization", "Telemetry", "StateMachines", "Links", "Nodes", "Clients",
-            "Inspection", "Monitoring", "Watching", "Runtime", "Transfers", "Reads", "Delivery",
+            "Inspection", "Monitoring", "Watching", "Runtime", "Transfers", "Reads", "Delivery", "Stores",
         ]),
 
         // Services
-        ("KeyValue", ["Protocol", "Configuration", "Telemetry", "Watching", "StateMachines", "Execution", "Clients"]),
+        ("KeyValue", ["Protocol", "Configuration", "Telemetry", "Watching", "StateMachines", "Tables", "Execution", "Clients"]),
         ("Doctor", [.. Pure, "Formatting", "Monitoring", "Groups"]),
         ("Catalog",
             [.. Pure, "Configuration", "StateMachines", "Execution", "Nodes", "Clients", "Monitoring", "Watching", "Groups"]),

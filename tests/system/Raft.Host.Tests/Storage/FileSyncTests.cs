@@ -1,5 +1,5 @@
-using Raft.Actors.Sql;
 using Raft.Actors.Sqlite;
+using Raft.Actors.Storage;
 using Xunit;
 
 namespace Raft.Host.Tests.Storage;

@@ -117,7 +117,7 @@ public abstract partial class RaftScenario
         _supervisor = Sys.ActorOf(RaftNodeSupervisor.Props(
             checkedSettings,
             current => Props.Create(() => new RaftNode(
-                current, peers, NewMachine, changes, random, _telemetry, new SharedByNodes()))));
+                current, peers, NewMachine, changes, random, _telemetry, new SharedByNodes(), null))));
     }
 
     /// <summary>Time passes, and each due timer fires once.</summary>

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Google.Protobuf;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
+using Raft.Actors.Tables;
 using Raft.ReplicatedActors.Events;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Tests.Fixtures;
@@ -18,6 +19,7 @@ public sealed class EventLogTests
     private readonly HashSet<string> _deleted = [];
     private readonly Turns _turns = new();
     private EventLimits _limits = new(Count: 3, Bytes: 1024 * 1024, Age: TimeSpan.FromMinutes(1));
+    private StateTables _tables = null!;
     private EventLogs _logs;
     private long _index;
     private TimeSpan _time;
@@ -166,7 +168,7 @@ public sealed class EventLogTests
         var (polls, waiting, position) = (new EventPolls(_logs, _turns), new Pending(Begin()), Begin().Position);
         polls.Begin(PollOf(waiting.Cursor), waiting);
 
-        _logs.Clear();
+        _tables.Clear();
         polls.Release();
 
         Assert.Equal([""], waiting.Answers);
@@ -213,7 +215,7 @@ public sealed class EventLogTests
     private static PublishedEvent Written(string text) =>
         EventLimits.RequireSize(EventType.Of(typeof(LineSaid)).Write(Codec, new LineSaid(text), typeof(Room)));
 
-    private EventLogs NewLogs() => new(key => !_deleted.Contains(key));
+    private EventLogs NewLogs() => new(_tables = new StateTables(), key => !_deleted.Contains(key));
 
     private void Say(string text, string room = "main") => _logs.Publish(
         $"Room/{room}",
@@ -232,7 +234,8 @@ public sealed class EventLogTests
     private byte[] Snapshot()
     {
         var (header, snapshot) = (new SnapshotHeader(), new ArrayBufferWriter<byte>());
-        using var capture = _logs.Capture(header);
+        using var capture = _logs.Capture();
+        _logs.WriteTo(header);
         SnapshotRecords.Write(snapshot, header);
         Assert.False(capture.WriteNext(snapshot, int.MaxValue));
         return snapshot.WrittenSpan.ToArray();

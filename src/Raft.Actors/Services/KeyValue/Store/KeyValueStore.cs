@@ -9,6 +9,7 @@ using Raft.Actors.StateMachines.KeyValue.Leases;
 using Raft.Actors.StateMachines.KeyValue.Locks;
 using Raft.Actors.StateMachines.KeyValue.Proto;
 using Raft.Actors.StateMachines.KeyValue.Transactions;
+using Raft.Actors.Tables;
 using Operation = Raft.Actors.StateMachines.KeyValue.Proto.Command.OperationOneofCase;
 
 namespace Raft.Actors.StateMachines.KeyValue;
@@ -36,7 +37,8 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
     /// <summary>About the encoded size of an item of a page, besides its key and its value.</summary>
     internal const int RangeKeyOverhead = 32;
 
-    private readonly KeySpace _keys = new();
+    private readonly StateTables _tables = new();
+    private readonly KeySpace _keys;
     private readonly LeaseTable _leases;
     private readonly LockCommands _locks;
     private StoreLeaderTasks? _leaderTasks;
@@ -46,7 +48,8 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
     /// <summary>Creates an empty store.</summary>
     public KeyValueStore()
     {
-        _leases = new LeaseTable(_keys);
+        _keys = new KeySpace(_tables);
+        _leases = new LeaseTable(_tables, _keys);
         _locks = new LockCommands(_keys, _leases);
     }
 
@@ -59,6 +62,7 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
     /// <inheritdoc/>
     Capabilities IHasCapabilities.Capabilities => new()
     {
+        Stored = new(_tables, () => _access.CaptureBefore(StoreSnapshot.CaptureHead(_version), !IsOfProgram), Summarize, Resume),
         Versions = new(StoreVersions.Latest, () => _version, WishOf, StoreVersions.Mark),
         Leading = new(Lead, StoreLeaderTasks.Answers, new LeaseCounts(_leases, _keys), GrantsLease),
         Waiting = new((query, pending) => _leaderTasks!.TryBegin(ParseQuery(query), pending)) { MayWait = MayWait },
@@ -78,7 +82,7 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
     public static bool IsValidKey(string key, out string? problem)
     {
         problem = key.Length == 0 ? "The key is empty; name one."
-            : !IsValidText(key) ? "The key is not valid Unicode."
+            : !RowKey.IsValidText(key) ? "The key is not valid Unicode."
             : Encoding.UTF8.GetByteCount(key) is var bytes && bytes > MaxKeyBytes
                 ? $"The key has {bytes} bytes; at most {MaxKeyBytes} are allowed."
             : null;
@@ -149,14 +153,26 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
         if (isFirst)
         {
             (_version, _access) = (0, new AccessState());
-            _leases.Clear();
-            _keys.Clear();
+            _tables.Clear();
+            Resume(Totals.None);
         }
 
         _access.Restore(ref snapshot, !IsOfProgram);
         StoreSnapshot.Read(ref snapshot, ref _version, _leases, _keys);
         if (isLast && !snapshot.IsEmpty)
             throw new FormatException($"The snapshot of the store ends within a key: {snapshot.Length} bytes are left.");
+    }
+
+    private void Summarize(Totals totals)
+    {
+        _keys.Summarize(totals);
+        _leases.Summarize(totals);
+    }
+
+    private void Resume(Totals totals)
+    {
+        _keys.Resume(totals);
+        _leases.Resume(totals);
     }
 
     /// <summary>Returns the change of the tokens or the audit trail in a command, if every member applies it.</summary>
@@ -266,7 +282,7 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
         var limit = Math.Clamp(range.Limit, 1, MaxRangeKeys);
         var result = new RangeResult();
         var bytes = 0;
-        foreach (var key in _keys.WithPrefix(range.Prefix, range.After))
+        foreach (var (key, value) in _keys.WithPrefix(range.Prefix, range.After))
         {
             bytes += Encoding.UTF8.GetByteCount(key) + RangeKeyOverhead;
             if (result.Keys.Count == limit || bytes > MaxRangeBytes)
@@ -275,7 +291,6 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
                 break;
             }
 
-            var value = _keys.Find(key);
             result.Keys.Add(new KeyRevision
             {
                 Key = key,
@@ -305,17 +320,5 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
             message = default!;
             return false;
         }
-    }
-
-    internal static bool IsValidText(string text)
-    {
-        for (var i = 0; i < text.Length; i++)
-        {
-            if (!char.IsSurrogate(text[i])) continue;
-            if (!char.IsHighSurrogate(text[i]) || i + 1 == text.Length || !char.IsLowSurrogate(text[i + 1])) return false;
-            i++;
-        }
-
-        return true;
     }
 }

@@ -18,6 +18,10 @@ internal static class StoreSnapshot
     public static IStateCapture Capture(int version, LeaseTable leases, KeySpace keys) =>
         version == 0 ? keys.Capture() : new VersionedCapture(version, leases.Capture(), keys.Capture());
 
+    /// <summary>Captures what comes before the leases and the keys.</summary>
+    public static IStateCapture CaptureHead(int version) =>
+        version == 0 ? new JoinedCapture() : new VersionedCapture(version, new JoinedCapture(), new JoinedCapture());
+
     public static bool BeginsWithFence(ReadOnlySequence<byte> snapshot) =>
         new SequenceReader<byte>(snapshot) is var reader && reader.TryReadLittleEndian(out int first) && first == Fence;
 

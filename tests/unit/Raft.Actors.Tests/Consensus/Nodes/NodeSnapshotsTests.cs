@@ -1,3 +1,4 @@
+using Raft.Actors.Applying;
 using Raft.Actors.Configuration;
 using Raft.Actors.Events;
 using Raft.Actors.Membership;
@@ -30,7 +31,8 @@ public sealed class NodeSnapshotsTests
         new NodeTelemetry(new NodeScope(new GroupId("default"), RaftMember.Parse("n1=127.0.0.1:4053")), new StandingClock()),
         () => _asked++,
         new SnapshotTurn(_turns, new RecordingRef("node"), new FixedRandom(0)),
-        new RecordingRef("node"));
+        new RecordingRef("node"),
+        new ReplicaStore(Settings, folder: null));
 
     [Fact]
     public void One_snapshot_is_taken_for_all_requests_meanwhile()
@@ -51,7 +53,7 @@ public sealed class NodeSnapshotsTests
     [Fact]
     public void A_request_is_answered_at_once_if_the_newest_snapshot_has_all_committed_entries()
     {
-        _snapshots.OnRecovered(Stored(last: 7, "abc"));
+        _snapshots.OnRecovered(Stored(last: 7, "abc"), bytesSince: 0);
         Ask(_ann, commitIndex: 7);
 
         Assert.Single(_ann.Received);
@@ -63,10 +65,11 @@ public sealed class NodeSnapshotsTests
     {
         var entries = Logs.Entries(after: 0, 1, 1, 1);
         var bytes = entries.Sum(e => e.EncodedBytes);
-        for (var sum = bytes; sum < 1000; sum += bytes) _snapshots.OnCommitted(entries, isLeader: false, TimeSpan.Zero);
+        for (var sum = bytes; sum < 1000; sum += bytes)
+            _snapshots.OnCommitted(entries, isLeader: false, TimeSpan.Zero, waits: false);
         Assert.Equal(0, _asked);
 
-        _snapshots.OnCommitted(entries, isLeader: false, TimeSpan.Zero);
+        _snapshots.OnCommitted(entries, isLeader: false, TimeSpan.Zero, waits: false);
         Assert.Equal(1, _asked);
     }
 
@@ -112,7 +115,7 @@ public sealed class NodeSnapshotsTests
     {
         Receive(last: 9);
 
-        _snapshots.OnCommitted(Logs.Entries(after: 0, 1), isLeader: false, TimeSpan.Zero);
+        _snapshots.OnCommitted(Logs.Entries(after: 0, 1), isLeader: false, TimeSpan.Zero, waits: false);
 
         Assert.Null(_snapshots.Reception);
     }
@@ -120,7 +123,7 @@ public sealed class NodeSnapshotsTests
     [Fact]
     public void A_snapshot_that_is_no_newer_than_the_one_on_disk_is_not_saved()
     {
-        _snapshots.OnRecovered(Stored(last: 7, "abc"));
+        _snapshots.OnRecovered(Stored(last: 7, "abc"), bytesSince: 0);
 
         Assert.False(Capture(last: 7, "abc"));
         Assert.True(Capture(last: 8, "abc"));
@@ -131,10 +134,10 @@ public sealed class NodeSnapshotsTests
     {
         var entries = Logs.Entries(after: 0, 1, 1, 1);
         for (var sum = 0; sum < 1000; sum += entries.Sum(e => e.EncodedBytes))
-            _snapshots.OnCommitted(entries, isLeader: true, TimeSpan.Zero);
+            _snapshots.OnCommitted(entries, isLeader: true, TimeSpan.Zero, waits: false);
         Assert.Equal(0, _asked);
 
-        _snapshots.OnCommitted(entries, isLeader: false, TimeSpan.Zero);
+        _snapshots.OnCommitted(entries, isLeader: false, TimeSpan.Zero, waits: false);
         Assert.Equal(1, _asked);
     }
 
@@ -207,14 +210,14 @@ public sealed class NodeSnapshotsTests
         lastSequenceNr: 1);
 
     private void Ask(RecordingRef asker, long commitIndex, int now = 0) =>
-        _snapshots.OnTakeSnapshot(asker, new LogIndex(commitIndex), TimeSpan.FromSeconds(now));
+        _snapshots.OnTakeSnapshot(asker, new LogIndex(commitIndex), TimeSpan.FromSeconds(now), dropsEntries: true);
 
     /// <summary>The state machine captures its state and writes it in one part, which goes to the journal.</summary>
     /// <returns>Whether it is saved.</returns>
     private bool Capture(long last, string text)
     {
-        if (!_snapshots.OnCaptured(new LogIndex(last))) return false;
-        _snapshots.Save(Point(last), capture: last);
+        if (!_snapshots.OnCaptured(new LogIndex(last), inStore: 0)) return false;
+        _snapshots.Save(Point(last), capture: last, inStore: 0);
         _snapshots.Saving!.Add(TextMachine.Bytes(text), isLast: true);
         _snapshots.OnWriteBegins([_snapshots.Saving.NextPart(maxBytes: 100, maxEntries: 1)], firstSequenceNr: 1);
         return true;

@@ -21,11 +21,13 @@ internal static class Values
         GroupId => new GroupId("other"),
         bool flag => !flag,
         int and > 1 and < 10 and var number => number - 1,
+        0L => 1L << 20,
         long number => number / 10 * 9,
         int number => number / 10 * 9,
         double number => number / 2,
         TimeSpan time => time == TimeSpan.Zero ? TimeSpan.FromMinutes(1) : time * 0.9,
         LeadershipPreference => LeadershipPreference.Avoid,
+        StateStoreMode => StateStoreMode.Cache,
         _ => throw new NotSupportedException($"Say here what another value than {value} is."),
     };
 }

@@ -6,6 +6,22 @@ namespace Raft.Actors.Tests.Serialization;
 /// <summary>Samples with the fields that later versions added.</summary>
 internal static partial class Samples
 {
+    /// <summary>Puts the samples of a node with a state store before the earlier ones.</summary>
+    private static object[] WithStores(IReadOnlyList<object> earlier)
+    {
+        var (append, accepted) = (earlier.OfType<AppendEntries>().First(), earlier.OfType<AppendAccepted>().First());
+        var report = accepted.Report! with { Fingerprint = accepted.Report.Fingerprint with { IsOfRows = true } };
+        return
+        [
+            append with { Comparison = append.Comparison! with { Reports = [report] } },
+            accepted with { Report = report, NeedsStateAt = new LogIndex(280) },
+            earlier.OfType<InstallSnapshot>().First() with { LateHash = new UInt128(3, 4) },
+            earlier.OfType<SnapshotSaved>().First() with { Store = -5 },
+            earlier.OfType<NodeStatus>().First() with { HasLostState = true },
+            .. earlier,
+        ];
+    }
+
     /// <summary>Puts a batch with a client's message, and the probe that allows it, before the earlier samples.</summary>
     private static object[] WithClientMessages(object[] earlier) =>
     [

@@ -1,5 +1,6 @@
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue.Keys;
+using Raft.Actors.Tables;
 using Raft.Actors.Tests.Serialization;
 using Raft.Actors.Tests.Sessions;
 using Xunit;
@@ -23,7 +24,7 @@ public sealed class LimitUseTests
     [Fact]
     public void The_largest_lease_is_reported_until_its_keys_are_gone()
     {
-        var keys = new KeySpace();
+        var keys = new KeySpace(new StateTables());
         for (var i = 0; i < 2500; i++) keys.Replace($"{i}", current: default, new StoredKey([], 1, 1, 1, i < 1400 ? 7 : 8));
         Assert.Equal(1400, keys.MostAttached.Read().Used);
 

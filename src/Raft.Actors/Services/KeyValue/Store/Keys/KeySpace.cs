@@ -1,45 +1,48 @@
-using System.Buffers;
+using System.Globalization;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Actors.Tables;
 
 namespace Raft.Actors.StateMachines.KeyValue.Keys;
 
 /// <summary>The keys of the store, and what is derived from them: their size, the keys of each lease, and the locks.</summary>
-internal sealed class KeySpace
+internal sealed class KeySpace(StateTables tables)
 {
     /// <summary>About the memory of a key besides its characters and its value, so that empty values count, too.</summary>
     private const int KeyOverhead = 128;
 
-    private readonly CapturableMap<StoredKey> _values = new();
-    private readonly Dictionary<long, SortedSet<string>> _attached = [];
+    private static readonly RowFormat<StoredKey> Format = new(
+        static (row, key, value) => SnapshotRecords.Write(row, value.ToItem(key)),
+        static row => StoredKey.Of(SnapshotRecords.Read(Item.Parser, row)),
+        static value => value.Bytes.Length);
+
+    private readonly StoredMap<StoredKey> _values = tables.Add(StoreTables.Keys, Format);
+
+    /// <summary>By lease and key.</summary>
+    private readonly StoredMap<bool> _attached = tables.Add(StoreTables.KeysOfLeases, RowFormats.None);
+    private readonly StoredMap<long> _counts = tables.Add(StoreTables.KeyCountsOfLeases, RowFormats.Number);
 
     public long Bytes { get; private set; }
 
-    public LockQueues Queues { get; } = new();
+    public LockQueues Queues { get; } = new(tables);
 
     public LargestUse<long> MostAttached { get; } = new(LimitNames.KeysOfLease, KeyValueStore.MaxDeletedKeys);
 
     /// <summary>The leases that have lost their last key during the current command, if only for a moment.</summary>
     public Queue<long> Vacated { get; } = new();
 
-    /// <summary>Returns those of some ordered keys that have a prefix and follow a key.</summary>
-    public static IEnumerable<string> Select(Func<string, IEnumerable<string>> keysFrom, string prefix, string after) =>
-        keysFrom(string.CompareOrdinal(prefix, after) >= 0 ? prefix : after)
-            .TakeWhile(key => key.StartsWith(prefix, StringComparison.Ordinal))
-            .Where(key => key != after);
+    public StoredKey Find(string key) => _values.Find(key).GetValueOrDefault();
 
-    public StoredKey Find(string key) => _values.TryGetValue(key, out var value) ? value : default;
+    /// <summary>The keys with a prefix after a key, in order. No key may be changed meanwhile.</summary>
+    public IEnumerable<(string Key, StoredKey Value)> WithPrefix(string prefix, string after = "") =>
+        _values.In(KeyRange.WithPrefix(prefix).After(after));
 
-    /// <summary>The keys with a prefix after a key, in order. No key may be added or removed meanwhile.</summary>
-    public IEnumerable<string> WithPrefix(string prefix, string after = "") => Select(_values.KeysFrom, prefix, after);
-
-    public int CountOf(long lease) => _attached.GetValueOrDefault(lease)?.Count ?? 0;
+    public int CountOf(long lease) => (int)(_counts.Find(RowKey.Of(lease)) ?? 0);
 
     /// <summary>The keys of a lease after a key, in order. None may be added or removed meanwhile.</summary>
     public IEnumerable<string> AttachedTo(long lease, string after = "") =>
-        _attached.TryGetValue(lease, out var keys) && string.CompareOrdinal(after, keys.Max) < 0
-            ? keys.GetViewBetween(after, keys.Max).Where(key => key != after)
-            : [];
+        _attached.KeysIn(KeyRange.WithPrefix(RowKey.Of(lease)).After(RowKey.Of(lease) + after))
+            .Select(static key => key[RowKey.NumberLength..]);
 
     /// <summary>Puts or deletes a key.</summary>
     /// <param name="key">The key.</param>
@@ -54,44 +57,48 @@ internal sealed class KeySpace
         if (next.Lease != 0) Attach(key, next);
     }
 
-    public IStateCapture Capture() => _values.Capture(Write);
+    public IStateCapture Capture() => _values.Capture();
 
     public void Restore(Item item) => Replace(item.Key, current: default, StoredKey.Of(item));
 
-    public void Clear()
+    public void Summarize(Totals totals)
     {
-        _values.Clear();
-        _attached.Clear();
-        Queues.Clear();
+        totals["key bytes"] = Bytes;
+        foreach (var (lease, keys) in MostAttached.Large) totals[$"keys of {lease:x}"] = keys;
+        Queues.Summarize(totals);
+    }
+
+    public void Resume(Totals totals)
+    {
+        Bytes = totals["key bytes"];
         MostAttached.Clear();
-        Bytes = 0;
+        foreach (var (lease, keys) in totals.Under("keys of "))
+            MostAttached.OnChanged(long.Parse(lease, NumberStyles.HexNumber, CultureInfo.InvariantCulture), before: 0, keys);
+        Queues.Resume(totals);
     }
 
     private static int BytesOf(string key, StoredKey value) =>
         value.Exists ? key.Length + value.Bytes.Length + (value.Lease == 0 ? KeyOverhead : 2 * KeyOverhead) : 0;
 
-    private static int Write(IBufferWriter<byte> snapshot, string key, StoredKey value)
-    {
-        SnapshotRecords.Write(snapshot, value.ToItem(key));
-        return key.Length + value.Bytes.Length;
-    }
-
     private void Attach(string key, StoredKey value)
     {
-        if (!_attached.TryGetValue(value.Lease, out var keys)) _attached[value.Lease] = keys = new(StringComparer.Ordinal);
-        keys.Add(key);
-        MostAttached.OnChanged(value.Lease, keys.Count - 1, keys.Count);
+        _attached.Set(RowKey.Of(value.Lease) + key, true);
+        Count(value.Lease, 1);
         Queues.Add(key, value);
     }
 
     private void Detach(string key, StoredKey value)
     {
-        var keys = _attached[value.Lease];
-        keys.Remove(key);
-        MostAttached.OnChanged(value.Lease, keys.Count + 1, keys.Count);
+        _attached.Remove(RowKey.Of(value.Lease) + key);
+        var left = Count(value.Lease, -1);
         Queues.Remove(key, value);
-        if (keys.Count > 0) return;
-        _attached.Remove(value.Lease);
-        Vacated.Enqueue(value.Lease);
+        if (left == 0) Vacated.Enqueue(value.Lease);
+    }
+
+    private long Count(long lease, int change)
+    {
+        var count = _counts.Add(RowKey.Of(lease), change);
+        MostAttached.OnChanged(lease, count - change, count);
+        return count;
     }
 }

@@ -39,7 +39,9 @@ internal readonly record struct Lease(long Id, TimeSpan TimeToLive, TimeSpan Ren
     /// Whether there may be renewals that neither the log nor the leader of a term knows of: those that an earlier leader has
     /// acknowledged, or those in the part of the history that a restore has lost.
     /// </summary>
-    public bool IsInheritedIn(Term term) => (IsOpen && Term < term) || term.Value - Term.Value >= Term.GapToNextHistory;
+    public bool IsInheritedIn(Term term) => (IsOpen && Term < term) || IsOfEarlierHistory(Term, term);
+
+    public static bool IsOfEarlierHistory(Term changedIn, Term now) => now.Value - changedIn.Value >= changedIn.GapToNextHistory;
 
     public LeaseItem ToItem() => new()
     {

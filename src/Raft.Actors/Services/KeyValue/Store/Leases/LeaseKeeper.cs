@@ -25,6 +25,7 @@ internal sealed class LeaseKeeper
     private readonly ILeaderTerm _leader;
     private readonly Dictionary<long, Tracked> _tracked = [];
     private readonly SortedSet<(TimeSpan Due, long Id)> _timers = [];
+    private readonly DistantLeases _distant;
     private readonly TimeSpan _ledSince;
 
     /// <summary>The log time of the newest entry of the keeper's own, applied or not.</summary>
@@ -36,8 +37,9 @@ internal sealed class LeaseKeeper
         (_table, _keys, _leader) = (table, keys, leader);
         _ledSince = leader.LogTime;
         table.Changed = OnChanged;
-        var takesOver = false;
-        foreach (var lease in table.All)
+        _distant = new DistantLeases(table.Implicits);
+        var takesOver = table.Implicits.AreOfEarlierHistory(leader.Term);
+        foreach (var lease in _distant.FirstEnd is null ? table.All : table.Renewable)
         {
             if (lease.IsInheritedIn(leader.Term)) takesOver = true;
             else OnChanged(lease.Id);
@@ -105,15 +107,28 @@ internal sealed class LeaseKeeper
     /// <inheritdoc cref="ILeaderTasks.Continue"/>
     public TimeSpan? Continue()
     {
-        if (_timers.Count == 0) return null;
+        if (NextDue is null) return null;
         var now = _leader.LogTime;
+        foreach (var id in HasRoom ? _distant.TakeNear(now) : [])
+        {
+            if (!_tracked.ContainsKey(id) && _table.FindImplicit(id) is { } near && !near.IsInheritedIn(_leader.Term))
+                Track(near, near.RenewedAt);
+        }
+
         while (IsDue(now)) Append(Settle(now));
-        if (_timers.Count == 0) return null;
+        if (NextDue is not { } next) return null;
         if (RecordingDue() <= now) Append(new LeaseCheckpoint());
-        return RecordingDue() is { } recording && recording < _timers.Min.Due ? recording : _timers.Min.Due;
+        return RecordingDue() is { } recording && recording < next ? recording : next;
     }
 
     public void End() => _table.Changed = null;
+
+    /// <summary>Whether the ends of few enough leases are under way to read more.</summary>
+    private bool HasRoom => _tracked.Count - _timers.Count < 4 * DistantLeases.Few;
+
+    private TimeSpan? NextDue => _timers.Count > 0 && !(NextRead < _timers.Min.Due) ? _timers.Min.Due : NextRead;
+
+    private TimeSpan? NextRead => HasRoom ? _distant.FirstEnd : null;
 
     private bool IsDue(TimeSpan now) => _timers.Count > 0 && _timers.Min.Due <= now;
 
@@ -123,7 +138,7 @@ internal sealed class LeaseKeeper
     /// </summary>
     private TimeSpan? RecordingDue()
     {
-        if (_closed == 0) return null;
+        if (_closed == 0 && _distant.FirstEnd is null) return null;
         var recorded = Max(_ledSince, Max(_appendedAt, _leader.RecordedTime));
         var pause = Max(recorded - _ledSince, 2 * _leader.Limits.HeartbeatInterval);
         return recorded + (pause < _leader.Limits.CheckpointInterval ? pause : _leader.Limits.CheckpointInterval);
@@ -159,8 +174,9 @@ internal sealed class LeaseKeeper
     /// <summary>A renewal in memory may be newer than one in the log that is applied after it.</summary>
     private void OnChanged(long id)
     {
-        if (_table.FindAny(id) is { } lease) Track(lease, Max(lease.RenewedAt, _tracked.GetValueOrDefault(id).RenewedAt));
-        else Forget(id);
+        if (_table.FindAny(id) is not { } lease) Forget(id);
+        else if (_tracked.Count < DistantLeases.Few || _tracked.ContainsKey(id) || !_distant.TryAdd(lease))
+            Track(lease, Max(lease.RenewedAt, _tracked.GetValueOrDefault(id).RenewedAt));
     }
 
     private void Track(Lease lease, TimeSpan renewedAt)
@@ -193,7 +209,9 @@ internal sealed class LeaseKeeper
 
     private LeaseState StateOf(Lease lease)
     {
-        var silence = _tracked.TryGetValue(lease.Id, out var tracked) ? _leader.LogTime - tracked.RenewedAt : TimeSpan.Zero;
+        var silence = _tracked.TryGetValue(lease.Id, out var tracked) ? _leader.LogTime - tracked.RenewedAt
+            : lease.IsInheritedIn(_leader.Term) ? TimeSpan.Zero
+            : _leader.LogTime - lease.RenewedAt;
         var granted = Lease.Milliseconds(lease.TimeToLive);
         return new LeaseState
         {

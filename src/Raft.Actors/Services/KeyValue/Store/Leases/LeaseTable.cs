@@ -1,12 +1,13 @@
-using System.Buffers;
 using System.Globalization;
+using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines.KeyValue.Keys;
 using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Actors.Tables;
 
 namespace Raft.Actors.StateMachines.KeyValue.Leases;
 
 /// <summary>The leases of the store, and their commands. Only a command ends a lease, so all nodes end it at one index.</summary>
-internal sealed class LeaseTable(KeySpace keys)
+internal sealed class LeaseTable(StateTables tables, KeySpace keys)
 {
     /// <summary>About the memory of a lease.</summary>
     private const int LeaseBytes = 128;
@@ -14,20 +15,28 @@ internal sealed class LeaseTable(KeySpace keys)
     /// <summary>Begins the keys of implicit leases, which so follow those of the granted ones.</summary>
     private const string Implicit = "i";
 
-    private readonly CapturableMap<Lease> _leases = new();
+    private static readonly RowFormat<Lease> Format = new(
+        static (row, _, lease) => SnapshotRecords.Write(row, new Item { Granted = lease.ToItem() }),
+        static row => Lease.Of(SnapshotRecords.Read(Item.Parser, row).Granted),
+        static _ => 0);
+
+    private readonly StoredMap<Lease> _leases = tables.Add(StoreTables.Leases, Format);
+
+    public ImplicitLeases Implicits { get; } = new(tables);
 
     /// <summary>The number of granted leases. Only the quota limits the implicit ones.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The granted and the implicit leases. None may be added or removed meanwhile.</summary>
-    public IEnumerable<Lease> All => _leases.KeysFrom("").Select(key => _leases[key]);
+    /// <summary>The granted and the implicit leases. None may be changed meanwhile.</summary>
+    public IEnumerable<Lease> All => _leases.In(KeyRange.All).Select(static row => row.Value);
 
-    private bool HasImplicit => _leases.Count > Count;
+    /// <summary>The granted leases, and the implicit ones that are open. None may be changed meanwhile.</summary>
+    public IEnumerable<Lease> Renewable => After(0).Concat(Implicits.OpenOnes.Select(id => FindImplicit(id)!.Value));
 
     /// <summary>The expiries that this instance has applied. It is not part of the state.</summary>
     public long Expired { get; private set; }
 
-    public long Bytes => (long)_leases.Count * LeaseBytes;
+    public long Bytes => (Count + Implicits.Count) * LeaseBytes;
 
     /// <summary>Is called with the id of each lease that a command has granted, changed or ended.</summary>
     public Action<long>? Changed { get; set; }
@@ -39,18 +48,16 @@ internal sealed class LeaseTable(KeySpace keys)
     /// <summary>Returns a lease that a client names.</summary>
     public Lease? Find(long id) => id > 0 ? FindAny(id) : null;
 
-    public Lease? FindAny(long id) => _leases.TryGetValue(KeyOf(id), out var lease) ? lease : FindImplicit(id);
+    public Lease? FindAny(long id) => FindGranted(id) ?? FindImplicit(id);
 
-    public Lease? FindImplicit(long id) =>
-        id != 0 && HasImplicit && _leases.TryGetValue(Implicit + KeyOf(id), out var lease) ? lease : null;
+    public Lease? FindImplicit(long id) => id != 0 && Implicits.Count > 0 ? _leases.Find(Implicit + KeyOf(id)) : null;
 
     /// <summary>Returns a key's own time to live in milliseconds; 0 if it has none.</summary>
     public long TimeToLiveOf(StoredKey key) => FindImplicit(key.Lease) is { } lease ? Lease.Milliseconds(lease.TimeToLive) : 0;
 
     /// <summary>The granted leases after an id, in order. None may be added or removed meanwhile.</summary>
     public IEnumerable<Lease> After(long id) =>
-        _leases.KeysFrom(KeyOf(Math.Max(id, 0))).Select(key => _leases[key])
-            .TakeWhile(lease => !lease.IsImplicit).Where(lease => lease.Id != id);
+        _leases.In(new KeyRange("", Implicit).After(KeyOf(Math.Max(id, 0)))).Select(static row => row.Value);
 
     /// <summary>Returns why a key can't be attached to a lease; null if it can, or if the id is 0.</summary>
     public StoreResult? RefusalToAttach(long id, StoredKey current) =>
@@ -86,7 +93,7 @@ internal sealed class LeaseTable(KeySpace keys)
     public long AddImplicit(CommandContext context, long milliseconds)
     {
         var id = FindImplicit(context.Index.Value) is null ? context.Index.Value
-            : _leases.KeysFrom(Implicit + KeyOf(long.MinValue)).Select(key => _leases[key].Id).FirstOrDefault() - 1;
+            : _leases.In(new KeyRange(Implicit + KeyOf(long.MinValue))).Select(row => row.Value.Id).FirstOrDefault() - 1;
         var timeToLive = TimeSpan.FromMilliseconds(milliseconds);
         Set(context, new Lease { Id = id, TimeToLive = timeToLive, RenewedAt = context.Time, IsImplicit = true });
         return id;
@@ -116,7 +123,7 @@ internal sealed class LeaseTable(KeySpace keys)
     /// </summary>
     public StoreResult Checkpoint(CommandContext context, LeaseCheckpoint checkpoint)
     {
-        Lease[] inherited = checkpoint.TakesOver ? [.. All.Where(lease => lease.IsInheritedIn(context.Term))] : [];
+        Lease[] inherited = checkpoint.TakesOver ? [.. InheritedIn(context.Term)] : [];
         foreach (var lease in inherited) Set(context, lease with { RenewedAt = context.Time, IsOpen = false });
         foreach (var mark in checkpoint.Closed)
         {
@@ -134,25 +141,30 @@ internal sealed class LeaseTable(KeySpace keys)
         return new StoreResult();
     }
 
-    public IStateCapture Capture() => _leases.Capture(Write);
+    public IStateCapture Capture() => _leases.Capture();
 
     public void Restore(LeaseItem item) => Store(Lease.Of(item));
 
-    public void Clear()
+    /// <summary>The leases of which the leader of a term may not know all renewals.</summary>
+    public IEnumerable<Lease> InheritedIn(Term term) =>
+        (Implicits.AreOfEarlierHistory(term) ? All : Renewable).Where(lease => lease.IsInheritedIn(term));
+
+    public void Summarize(Totals totals)
     {
-        _leases.Clear();
-        Count = 0;
+        totals["leases"] = Count;
+        Implicits.Summarize(totals);
+    }
+
+    public void Resume(Totals totals)
+    {
+        Count = (int)totals["leases"];
+        Implicits.Resume(totals);
     }
 
     /// <summary>The order of these keys is that of the ids, with the negative ones last.</summary>
     private static string KeyOf(long id) => id.ToString("x16", CultureInfo.InvariantCulture);
 
-    private static int Write(IBufferWriter<byte> snapshot, string key, Lease lease)
-    {
-        var item = new Item { Granted = lease.ToItem() };
-        SnapshotRecords.Write(snapshot, item);
-        return item.CalculateSize();
-    }
+    private Lease? FindGranted(long id) => Count > 0 ? _leases.Find(KeyOf(id)) : null;
 
     /// <summary>A renewal may have entered the log before the checkpoint, although the leader had not applied it.</summary>
     private Lease? Unchanged(LeaseMark mark) => FindAny(mark.Id) is { } lease && lease.Revision == mark.Revision ? lease : null;
@@ -171,9 +183,9 @@ internal sealed class LeaseTable(KeySpace keys)
 
     private void Store(Lease lease)
     {
-        var before = _leases.Count;
+        if (lease.IsImplicit) Implicits.Replace(FindImplicit(lease.Id), lease);
+        else if (FindGranted(lease.Id) is null) Count++;
         _leases.Set(lease.IsImplicit ? Implicit + KeyOf(lease.Id) : KeyOf(lease.Id), lease);
-        if (!lease.IsImplicit) Count += _leases.Count - before;
     }
 
     private void End(CommandContext context, long id)
@@ -189,10 +201,10 @@ internal sealed class LeaseTable(KeySpace keys)
 
     private void Remove(long id)
     {
-        var before = _leases.Count;
-        _leases.Remove(KeyOf(id));
-        if (_leases.Count < before) Count--;
-        else _leases.Remove(Implicit + KeyOf(id));
+        var isGranted = FindGranted(id) is not null;
+        if (isGranted) Count--;
+        else Implicits.Replace(FindImplicit(id), after: null);
+        _leases.Remove(isGranted ? KeyOf(id) : Implicit + KeyOf(id));
         Changed?.Invoke(id);
     }
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using Raft.Actors.StateMachines.KeyValue.Leases;
 using Raft.Actors.StateMachines.KeyValue.Proto;
+using Raft.Actors.Tables;
 using Raft.Coordination;
 
 namespace Raft.Actors.StateMachines.KeyValue.Transactions;
@@ -32,7 +33,7 @@ internal static class TransactionRules
 
     /// <returns>The problem of a prefix as a sentence; null if there is none.</returns>
     public static string? ProblemOfPrefix(string prefix) =>
-        !KeyValueStore.IsValidText(prefix) ? "The prefix is not valid Unicode."
+        !RowKey.IsValidText(prefix) ? "The prefix is not valid Unicode."
         : Encoding.UTF8.GetByteCount(prefix) > KeyValueStore.MaxKeyBytes
             ? $"The prefix is longer than a key can be: {KeyValueStore.MaxKeyBytes} bytes."
         : null;

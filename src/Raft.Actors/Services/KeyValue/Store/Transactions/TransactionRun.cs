@@ -81,7 +81,8 @@ internal sealed class TransactionRun(KeySpace keys, LeaseTable leases)
     {
         var isPrefix = (KeyOperationKind)operation.Kind is KeyOperationKind.GetPrefix or KeyOperationKind.DeletePrefix;
         var current = isPrefix ? default : keys.Find(operation.Key);
-        var named = isPrefix ? keys.WithPrefix(operation.Key, operation.After) : current.Exists ? [operation.Key] : [];
+        var named = isPrefix ? keys.WithPrefix(operation.Key, operation.After)
+            : current.Exists ? [(operation.Key, current)] : [];
         return (KeyOperationKind)operation.Kind switch
         {
             KeyOperationKind.Put => Put(operation, current),
@@ -98,12 +99,11 @@ internal sealed class TransactionRun(KeySpace keys, LeaseTable leases)
         return null;
     }
 
-    private StoreResult? Get(IEnumerable<string> named, int limit, TxnOperationResult result)
+    private StoreResult? Get(IEnumerable<(string Key, StoredKey Value)> named, int limit, TxnOperationResult result)
     {
         limit = limit is > 0 and < KeyValueStore.MaxRangeKeys ? limit : KeyValueStore.MaxRangeKeys;
-        foreach (var key in named)
+        foreach (var (key, stored) in named)
         {
-            var stored = keys.Find(key);
             var item = stored.ToItem(key);
             (item.Lease, item.TimeToLive) = (stored.VisibleLease, leases.TimeToLiveOf(stored));
             var bytes = _answerBytes + item.CalculateSize() + EntryOverhead;
@@ -116,11 +116,11 @@ internal sealed class TransactionRun(KeySpace keys, LeaseTable leases)
         return null;
     }
 
-    private StoreResult? Delete(IEnumerable<string> named, int limit, TxnOperationResult result)
+    private StoreResult? Delete(IEnumerable<(string Key, StoredKey Value)> named, int limit, TxnOperationResult result)
     {
         var room = KeyValueStore.MaxDeletedKeys - _deleted;
         var most = limit > 0 ? Math.Min(limit, room) : room;
-        string[] found = [.. named.Take(most + 1)];
+        string[] found = [.. named.Take(most + 1).Select(row => row.Key)];
         result.More = found.Length > most;
         if (result.More && limit <= 0) return Refusal(StoreOutcome.TooManyDeletions);
         result.Deleted = Math.Min(found.Length, most);

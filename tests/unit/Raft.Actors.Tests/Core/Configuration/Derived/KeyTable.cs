@@ -35,13 +35,14 @@ internal static class KeyTable
     {
         DurationAttribute => "duration",
         CountAttribute => "count",
-        BytesAttribute or ManyBytesAttribute => "bytes",
+        BytesAttribute or ManyBytesAttribute or QuotaAttribute => "bytes",
         FractionAttribute => "fraction",
         FlagAttribute => "on or off",
         MembersAttribute or CommandsAttribute => "list",
         FolderAttribute => "path",
         LabelAttribute => "text",
         GroupNameAttribute or NodeNameAttribute or ClusterNameAttribute or ChoiceAttribute<LeadershipPreference> => "name",
+        ChoiceAttribute<StateStoreMode> => "name",
         var unknown => throw new NotSupportedException($"{key} is a {unknown.GetType().Name}: say here what its unit is."),
     };
 

@@ -59,12 +59,13 @@ internal static partial class OptionsFile
     {
         DurationAttribute => nameof(TimeSpan),
         CountAttribute or BytesAttribute => "int",
-        ManyBytesAttribute => "long",
+        ManyBytesAttribute or QuotaAttribute => "long",
         FractionAttribute => "double",
         FlagAttribute => "bool",
         NodeNameAttribute or ClusterNameAttribute or FolderAttribute or LabelAttribute or CommandsAttribute => "string",
         MembersAttribute => "string[]",
         ChoiceAttribute<LeadershipPreference> => "Protocol.LeadershipPreference",
+        ChoiceAttribute<StateStoreMode> => nameof(StateStoreMode),
         var unknown => throw new NotSupportedException(
             $"{setting.Key} is a {unknown.GetType().Name}: say here what its option is."),
     };
@@ -74,6 +75,8 @@ internal static partial class OptionsFile
         if (ReferenceKey.All.Single(key => key.Name == setting.Key).Default.Length == 0) return " No default.";
         var text = (setting.Declaration, value) switch
         {
+            (QuotaAttribute, _) => "<c>auto</c>",
+            (ManyBytesAttribute, 0L) => "0",
             (ManyBytesAttribute, long bytes) => $"{bytes / (KiB * KiB * KiB)} GiB",
             (BytesAttribute, int bytes) when bytes % (KiB * KiB) == 0 => $"{bytes / (KiB * KiB)} MiB",
             (BytesAttribute, int bytes) when bytes % KiB == 0 => $"{bytes / KiB} KiB",
@@ -81,6 +84,7 @@ internal static partial class OptionsFile
             (_, TimeSpan { Ticks: var ticks } time) when ticks % TimeSpan.TicksPerHour == 0 => $"{time.TotalHours} h",
             (_, TimeSpan { Ticks: var ticks } time) when ticks % TimeSpan.TicksPerSecond == 0 => $"{time.TotalSeconds} s",
             (_, LeadershipPreference preference) => $"<see cref=\"Protocol.LeadershipPreference.{preference}\"/>",
+            (_, StateStoreMode mode) => $"<see cref=\"StateStoreMode.{mode}\"/>",
             _ => setting.Declaration.TextOf(value),
         };
         return $" Default {text}.";

@@ -1,9 +1,9 @@
-using Raft.Actors.StateMachines;
+using Raft.Actors.Tables;
 using Xunit;
 
-namespace Raft.Actors.Tests.StateMachines;
+namespace Raft.Actors.Tests.Tables;
 
-/// <summary>The map in sorted pages that holds the keys of the store and the replicated actors.</summary>
+/// <summary>The map in sorted pages that holds the rows of a table in memory.</summary>
 public sealed class OrderedMapTests
 {
     private const int Keys = 2000;
@@ -37,8 +37,7 @@ public sealed class OrderedMapTests
         }
 
         AssertSame();
-        _map.Clear();
-        _model.Clear();
+        for (var i = 0; i < Keys; i++) Change(i, value: null, isChecked: false);
         AssertSame();
     }
 
@@ -46,8 +45,8 @@ public sealed class OrderedMapTests
     public void A_key_that_is_found_becomes_the_one_that_the_map_holds()
     {
         var (held, equal) = (KeyOf(1), KeyOf(1));
-        _map.Set(held, 1);
-        _map.Set(equal, 2);
+        _map.Set(held, 1, out _);
+        _map.Set(equal, 2, out _);
 
         Assert.True(_map.TryGetValue(ref equal, out var value));
 
@@ -62,7 +61,7 @@ public sealed class OrderedMapTests
         var key = KeyOf(number);
         if (value is { } set)
         {
-            _map.Set(key, set);
+            Assert.Equal((_model.TryGetValue(key, out var expected), expected), (_map.Set(key, set, out var former), former));
             _model[key] = set;
         }
         else
@@ -78,7 +77,12 @@ public sealed class OrderedMapTests
     {
         Assert.Equal(_model.Count, _map.Count);
         foreach (var first in new[] { "", KeyOf(128), KeyOf(255) + "x", KeyOf(1500), "z" })
-            Assert.True(_model.Keys.Where(key => string.CompareOrdinal(key, first) >= 0).SequenceEqual(_map.KeysFrom(first)));
+        {
+            var below = _model.Keys.Count(key => string.CompareOrdinal(key, first) < 0);
+            Assert.True(_model.Keys.Skip(below).SequenceEqual(_map.From(first).Select(row => row.Key)));
+            Assert.True(_model.Keys.Take(below).Reverse().SequenceEqual(_map.Before(first).Select(row => row.Key)));
+        }
+
         for (var i = 0; i < Keys; i++)
         {
             var key = KeyOf(i);

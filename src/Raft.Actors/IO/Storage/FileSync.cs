@@ -2,7 +2,7 @@ using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace Raft.Actors.Sql;
+namespace Raft.Actors.Storage;
 
 /// <summary>Makes files and directory entries durable, so that they survive a power failure.</summary>
 internal static class FileSync

@@ -1,4 +1,4 @@
-namespace Raft.Actors.StateMachines;
+namespace Raft.Actors.Tables;
 
 /// <summary>
 /// A map in the ordinal order of its keys, stored in sorted pages. It has no object per key that the garbage collector would have
@@ -6,7 +6,6 @@ namespace Raft.Actors.StateMachines;
 /// </summary>
 /// <typeparam name="TValue">The type of the values.</typeparam>
 internal sealed class OrderedMap<TValue>
-    where TValue : struct
 {
     private const int PageKeys = OrderedPage<TValue>.MaxKeys;
 
@@ -23,29 +22,33 @@ internal sealed class OrderedMap<TValue>
     {
         var page = _pages[PageOf(key)];
         var position = page.Search(key);
-        (key, value) = position < 0 ? (key, default(TValue)) : page[position];
+        (key, value) = position < 0 ? (key, default(TValue)!) : page[position];
         return position >= 0;
     }
 
-    public void Set(string key, TValue value)
+    /// <returns>Whether the key had a value, which is then <paramref name="former"/>.</returns>
+    public bool Set(string key, TValue value, out TValue former)
     {
         var number = PageOf(key);
         var page = _pages[number];
         var position = page.Search(key);
+        former = default!;
         if (position >= 0)
         {
-            page[position].Value = value;
+            (former, page[position].Value) = (page[position].Value, value);
         }
         else if (page.Count == PageKeys)
         {
             Split(number, key, isAtEnd: ~position == PageKeys && number == _pages.Count - 1);
-            Set(key, value);
+            Set(key, value, out _);
         }
         else
         {
             page.Insert(~position, key, value);
             Count++;
         }
+
+        return position >= 0;
     }
 
     public void Remove(string key)
@@ -61,22 +64,26 @@ internal sealed class OrderedMap<TValue>
         _separators.RemoveAt(Math.Max(0, number - 1));
     }
 
-    public void Clear()
-    {
-        _pages.Clear();
-        _pages.Add(new());
-        _separators.Clear();
-        Count = 0;
-    }
-
-    /// <summary>The keys from <paramref name="first"/> on, in order. No key may be added or removed meanwhile.</summary>
-    public IEnumerable<string> KeysFrom(string first)
+    /// <summary>The entries from <paramref name="first"/> on, in order. No key may be added or removed meanwhile.</summary>
+    public IEnumerable<(string Key, TValue Value)> From(string first)
     {
         var number = PageOf(first);
         var found = _pages[number].Search(first);
         for (var position = found < 0 ? ~found : found; number < _pages.Count; (number, position) = (number + 1, 0))
         {
-            while (position < _pages[number].Count) yield return _pages[number][position++].Key;
+            while (position < _pages[number].Count) yield return _pages[number][position++];
+        }
+    }
+
+    /// <summary>The entries before a key, or all if that is null, from the last one down.</summary>
+    public IEnumerable<(string Key, TValue Value)> Before(string? end)
+    {
+        var number = end is null ? _pages.Count - 1 : PageOf(end);
+        var found = end is null ? _pages[number].Count : _pages[number].Search(end);
+        for (var position = found < 0 ? ~found : found; ; position = _pages[--number].Count)
+        {
+            while (position > 0) yield return _pages[number][--position];
+            if (number == 0) yield break;
         }
     }
 

@@ -1,4 +1,4 @@
-namespace Raft.Actors.StateMachines;
+namespace Raft.Actors.Tables;
 
 /// <summary>
 /// Neighbouring keys of an <see cref="OrderedMap{TValue}"/>. An entry stays in its slot, and only the slots' numbers are sorted:
@@ -6,7 +6,6 @@ namespace Raft.Actors.StateMachines;
 /// </summary>
 /// <typeparam name="TValue">The type of the values.</typeparam>
 internal sealed class OrderedPage<TValue>
-    where TValue : struct
 {
     /// <summary>The most keys in a page.</summary>
     public const int MaxKeys = 128;

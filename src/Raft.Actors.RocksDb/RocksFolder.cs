@@ -1,0 +1,124 @@
+using System.Globalization;
+using Raft.Actors.Storage;
+using Raft.Actors.Stores;
+
+namespace Raft.Actors.RocksDb;
+
+/// <summary>The stores of one replica, each in a folder that is named by its id. Nothing is created before the first.</summary>
+/// <param name="place">Where they are.</param>
+/// <param name="process">Returns what they share with the other stores of the process.</param>
+internal sealed class RocksFolder(StorePlace place, Func<ProcessStores> process) : IStoreFolder
+{
+    /// <summary>Ends the name of a folder that is being deleted, so that half of a store is never taken for one.</summary>
+    private const string Deleted = ".deleted";
+
+    private readonly Lock _lock = new();
+    private readonly HashSet<long> _open = [];
+    private string? _path = place.Path;
+
+    public bool IsDurable => place.IsDurable;
+
+    public string? WhyUnusable => Process.WhyUnusable;
+
+    public long BufferBytes => place.IsOff ? long.MaxValue : Process.BufferBytes;
+
+    public (long Total, long Free) Space
+    {
+        get
+        {
+            var existing = _path ?? Path.GetTempPath();
+            while (!Directory.Exists(existing) && Path.GetDirectoryName(existing) is { } parent) existing = parent;
+            var drive = new DriveInfo(existing);
+            return (drive.TotalSize, drive.AvailableFreeSpace);
+        }
+    }
+
+    public TimeSpan ScrubPause { get; init; } = TimeSpan.FromHours(1);
+
+    private ProcessStores Process => field ??= process();
+
+    public IDisposable Join() => Process.Join();
+
+    public IOrderedStore Create(long id) => Guarded(() =>
+    {
+        _path ??= TemporaryFolders.Next();
+        var path = PathOf(id);
+        if (Directory.Exists(path)) Delete(path);
+        CreateDurably(path);
+        return Open(id, isNew: true);
+    })!;
+
+    public IOrderedStore? Open(long id) =>
+        Guarded(() => _path is not null && Directory.Exists(PathOf(id)) ? Open(id, isNew: false) : null);
+
+    public bool DeleteAllBut(params IReadOnlyCollection<long> ids)
+    {
+        lock (_lock)
+        {
+            try
+            {
+                if (!Directory.Exists(_path)) return true;
+                var kept = ids.Concat(_open).Select(PathOf).ToHashSet();
+                foreach (var path in Directory.GetDirectories(_path).Where(path => !kept.Contains(path))) Delete(path);
+                return _open.All(ids.Contains);
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                return false;
+            }
+        }
+    }
+
+    /// <summary>Each work has a thread of its own. The pool's few threads run the actors, and a commit blocks for long.</summary>
+    public void Run(Action work, Action<Exception?> then) => Task.Factory
+        .StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+        .ContinueWith(
+            ended => then(ended.Exception?.InnerException), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously,
+            TaskScheduler.Default);
+
+    /// <summary>A checkpoint will rely on the folder, so each name on its path must be on disk.</summary>
+    private static void CreateDurably(string path)
+    {
+        if (Directory.Exists(path)) return;
+        var parent = Path.GetDirectoryName(path)!;
+        CreateDurably(parent);
+        if (OperatingSystem.IsWindows()) Directory.CreateDirectory(path);
+        else Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        FileSync.Folder(parent);
+    }
+
+    private string PathOf(long id) => Path.Combine(_path!, id.ToString("x16", CultureInfo.InvariantCulture));
+
+    private RocksStore Open(long id, bool isNew)
+    {
+        var store = new RocksStore(Process.Engine, PathOf(id), id, isNew) { Closed = () => OnClosed(id) };
+        _open.Add(id);
+        return store;
+    }
+
+    private void OnClosed(long id)
+    {
+        lock (_lock) _open.Remove(id);
+        if (place.Path is null) DeleteAllBut();
+    }
+
+    /// <summary>What a failure leaves is found again at the next deletion.</summary>
+    private void Delete(string path)
+    {
+        var renamed = path.EndsWith(Deleted, StringComparison.Ordinal) ? path : $"{path}.{Guid.NewGuid():n}{Deleted}";
+        if (renamed != path) Directory.Move(path, renamed);
+        Run(() => Directory.Delete(renamed, recursive: true), _ => { });
+    }
+
+    private IOrderedStore? Guarded(Func<IOrderedStore?> open)
+    {
+        try
+        {
+            lock (_lock) return open();
+        }
+        catch (UnauthorizedAccessException e)
+        {
+            throw new IOException(e.Message, e);
+        }
+    }
+}

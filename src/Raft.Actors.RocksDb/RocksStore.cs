@@ -1,0 +1,157 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using System.Runtime.InteropServices;
+using Raft.Actors.Stores;
+
+namespace Raft.Actors.RocksDb;
+
+/// <summary>A state store that is one RocksDB database in a folder of its own.</summary>
+internal sealed class RocksStore : IOrderedStore
+{
+    /// <summary>The file that says why the store is not opened again.</summary>
+    public const string DamageMark = "damaged";
+
+    /// <summary>A read may have to look into each such file. RocksDB itself slows down only writes to its log.</summary>
+    private const ulong MaxUnmergedFiles = 48;
+
+    private static readonly TimeSpan MergeWait = TimeSpan.FromMilliseconds(50);
+
+    private readonly RocksEngine _engine;
+    private readonly string _path;
+    private readonly nint _db;
+    private readonly NativeUse _use = new();
+    private readonly ConcurrentDictionary<View, bool> _views = [];
+
+    /// <exception cref="IOException">The database can't be opened.</exception>
+    public RocksStore(RocksEngine engine, string path, long id, bool isNew)
+    {
+        (_engine, _path, Id) = (engine, path, id);
+        var mark = Path.Combine(path, DamageMark);
+        if (File.Exists(mark)) throw new DamagedStoreException(File.ReadAllText(mark));
+        IncomingFiles.DeleteIn(path);
+        nint error = 0;
+        _db = Native.Open(isNew ? engine.Creating : engine.Options, path, ref error);
+        RocksEngine.Check(error);
+    }
+
+    public long Id { get; }
+
+    /// <summary>Learns that the database is closed.</summary>
+    public Action? Closed { private get; init; }
+
+    public byte[]? Get(byte[] key) => Use(key, static (store, key) => RocksReads.Get(store._db, store._engine.Reading, key));
+
+    public StorePage Scan(StoreScan scan) => Use(scan, static (store, scan) => RocksReads.Scan(store._db, snapshot: 0, scan));
+
+    public IStoreView OpenView() => Use(0, static (store, _) => new View(store));
+
+    public void Commit(IEnumerable<StoreChange> changes) => Use(changes, static (store, changes) => store.Ingest(changes));
+
+    public void Reclaim()
+    {
+        using var use = _use.Begin();
+        Native.CompactRangeOpt(_db, _engine.Compacting, from: 0, 0, to: 0, 0);
+        NativeHeap.OnUsed();
+    }
+
+    public void MarkDamaged(string why)
+    {
+        try
+        {
+            File.WriteAllText(Path.Combine(_path, DamageMark), why);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The next read of the damage tries again.
+        }
+    }
+
+    public void Dispose() => _use.Close(() => Native.DisableManualCompaction(_db), () =>
+    {
+        foreach (var view in _views.Keys) view.Free();
+        Native.Close(_db);
+        Closed?.Invoke();
+    });
+
+    private bool Ingest(IEnumerable<StoreChange> changes)
+    {
+        while (!_use.IsClosed && Count("num-files-at-level0") > MaxUnmergedFiles && Count("background-errors") == 0)
+            _use.Pause(MergeWait);
+        using var files = new IncomingFiles(_engine, _path);
+        foreach (var change in changes)
+        {
+            ObjectDisposedException.ThrowIf(_use.IsClosed, this);
+            files.Add(change);
+        }
+
+        // Without an open view, RocksDB may give the rows sequence number 0. A later view would then have that number too, and
+        // a compaction takes it for no view at all: it drops rows that the view still needs.
+        using var view = new View(this);
+        files.AddTo(_db);
+        return true;
+    }
+
+    private ulong Count(string property)
+    {
+        var text = Native.PropertyValue(_db, $"rocksdb.{property}");
+        var count = ulong.TryParse(Marshal.PtrToStringUTF8(text), CultureInfo.InvariantCulture, out var number) ? number : 0;
+        Native.Free(text);
+        return count;
+    }
+
+    private TResult Use<TRequest, TResult>(TRequest request, Func<RocksStore, TRequest, TResult> call)
+    {
+        using var use = _use.Begin();
+        NativeHeap.OnUsed();
+        try
+        {
+            return call(this, request);
+        }
+        catch (DamagedStoreException e)
+        {
+            MarkDamaged(e.Message);
+            throw;
+        }
+    }
+
+    private sealed class View : IStoreView
+    {
+        private readonly RocksStore _store;
+        private readonly NativeUse _use = new();
+        private readonly nint _snapshot;
+        private readonly nint _reading = Native.ReadOptionsCreate();
+
+        public View(RocksStore store)
+        {
+            (_store, _snapshot) = (store, Native.CreateSnapshot(store._db));
+            Native.ReadOptionsSetSnapshot(_reading, _snapshot);
+            store._views[this] = true;
+        }
+
+        public byte[]? Get(byte[] key)
+        {
+            using var use = _use.Begin();
+            return _store.Use((key, _reading), static (store, get) => RocksReads.Get(store._db, get._reading, get.key));
+        }
+
+        public StorePage Scan(StoreScan scan)
+        {
+            using var use = _use.Begin();
+            return _store.Use((scan, _snapshot), static (store, read) => RocksReads.Scan(store._db, read._snapshot, read.scan));
+        }
+
+        /// <summary>A store that is closing frees its views itself.</summary>
+        public void Dispose()
+        {
+            if (!_store._use.TryBegin(out var use)) return;
+            using (use) Free();
+        }
+
+        public void Free() => _use.Close(static () => { }, () =>
+        {
+            Native.ReleaseSnapshot(_store._db, _snapshot);
+            Native.ReadOptionsDestroy(_reading);
+            _store._views.TryRemove(this, out _);
+        });
+    }
+}

@@ -1,0 +1,69 @@
+using Akka.Event;
+using Raft.Actors.Applying;
+using Raft.Actors.Protocol;
+using Raft.Actors.Runtime;
+using Raft.Actors.State;
+using Raft.Actors.StateMachines;
+using Raft.Actors.Storage;
+
+namespace Raft.Actors.Snapshots;
+
+/// <summary>
+/// Keeps the state store and the journal in step (docs/design/state-store.md): the store gets no entry that the journal could
+/// lose, and a node that has lost its store keeps its log and its vote.
+/// </summary>
+internal sealed class StoreHandler(
+    NodeContext node, IRaftState state, DurableJournal journal, StateMachineLink machine, NodeSnapshots snapshots)
+{
+    /// <returns>False for a message about something else.</returns>
+    public bool Receive(object message)
+    {
+        switch (message)
+        {
+            case CommitWanted wanted when wanted.Index > state.CommitIndex: wanted.Answer(false); return true;
+            case CommitWanted wanted: journal.WhenDurable(() => wanted.Answer(true)); return true;
+            case StoreCommitted committed: OnCommitted(committed); return true;
+            case StoreLacksRoom lack: machine.Quota.StoreLacksRoom = lack.IsSo; return true;
+            case StoreTurn turn: turn.Run(); return true;
+            default: return false;
+        }
+    }
+
+    /// <summary>
+    /// Replaces the journal's copy of the state by a checkpoint, or the other way round, if the state is no longer where it
+    /// belongs. A recovery takes its own snapshot, once it has applied its whole log.
+    /// </summary>
+    public void MoveState()
+    {
+        var isDue = node.Settings.SnapshotAfterBytes > 0 && machine.Store.NeedsSnapshotAfter(snapshots.Newest);
+        if (isDue && state.DueRecovery is null) snapshots.Request(node.Now);
+    }
+
+    /// <summary>The node starts without its state.</summary>
+    /// <exception cref="NodeHaltedException">No other node can send it one.</exception>
+    public void OnLost()
+    {
+        if (!state.Members.OtherVoters.Any() || state.DueRecovery is not null)
+            throw new NodeHaltedException(
+                $"{machine.Store.Loss}, and it can't continue alone without it. Keep its files, and see "
+                + "docs/operate/state-store.md.");
+        node.Logger.Warning(
+            "{Node} has lost its state: {Reason}. It follows and votes, and serves again once the leader has sent it a snapshot.",
+            node.Id, machine.Store.Loss);
+    }
+
+    /// <summary>
+    /// The newest entry that a follower may acknowledge of those up to <paramref name="match"/>. Without a state it keeps all new
+    /// entries in memory, and a leader of an earlier release goes on sending them.
+    /// </summary>
+    public LogIndex Acknowledgeable(LogIndex match) =>
+        machine.IsLost && state.Log.BytesInMemory > (2L * node.Settings.LogCacheBytes) + node.Settings.MaxPendingBytes
+            ? LogIndex.Zero
+            : machine.Acknowledgeable(match);
+
+    private void OnCommitted(StoreCommitted committed)
+    {
+        machine.OnCommitted(committed);
+        MoveState();
+    }
+}

@@ -1,0 +1,58 @@
+using Raft.Actors.StateMachines;
+using Raft.Actors.Tables;
+
+namespace Raft.Actors.Execution;
+
+/// <summary>
+/// Replaces the state by that of a snapshot, of a store, or of a store that has the first part of a snapshot and then the rest.
+/// </summary>
+internal sealed class StateRestoring
+{
+    private readonly SnapshotReading _reading;
+    private readonly StoreCommitter? _committer;
+    private long _bytes;
+    private int _unconfirmed;
+
+    /// <param name="state">The group's state.</param>
+    /// <param name="machine">The state machine.</param>
+    /// <param name="committer">Null if the state can't have a store.</param>
+    public StateRestoring(GroupState state, IStateMachine machine, StoreCommitter? committer)
+    {
+        _committer = committer;
+        _reading = new SnapshotReading(state.RestoreSnapshotMetadata, machine);
+    }
+
+    /// <returns>Whether the state is whole.</returns>
+    public bool Read(OpenStore opened)
+    {
+        try
+        {
+            foreach (var part in CommitRows.StartIn(opened.Store, opened.Record)) _reading.Read(part, isLast: false);
+        }
+        catch (IOException e)
+        {
+            throw StateLostException.OfStore(e);
+        }
+
+        _committer!.Resume(opened);
+        _bytes = opened.Record.RestoredBytes;
+        if (_bytes == 0) _reading.Read(ReadOnlyMemory<byte>.Empty, isLast: true);
+        return _bytes == 0;
+    }
+
+    public void Read(RestorePart part)
+    {
+        _reading.Read(part.Bytes, part.IsLast);
+        if (part.IsLast) return;
+        (_bytes, _unconfirmed) = (_bytes + part.Bytes.Length, _unconfirmed + 1);
+        if (_reading.HasBegun) _committer?.OnPartRestored(_bytes - _reading.Unread, part.Target);
+    }
+
+    /// <summary>Returns how many parts to confirm. The node sends more only then, so none is while the store is behind.</summary>
+    public int TakeConfirmations()
+    {
+        if (_reading.HasBegun && _committer is { IsFull: true }) return 0;
+        (var parts, _unconfirmed) = (_unconfirmed, 0);
+        return parts;
+    }
+}

@@ -1,0 +1,266 @@
+using Akka.Actor;
+using Akka.Event;
+using Raft.Actors.Protocol;
+using Raft.Actors.Sessions;
+using Raft.Actors.StateMachines;
+using Raft.Actors.Stores;
+using Raft.Actors.Tables;
+
+namespace Raft.Actors.Execution;
+
+/// <summary>What a node gives the committer of its state machine.</summary>
+/// <param name="Folder">Where the stores are.</param>
+/// <param name="FirstId">The id of a store whose state has not come from a snapshot.</param>
+/// <param name="AfterBytes">A smaller state goes to the journal, as long as it has no store.</param>
+internal sealed record StoreSetup(IStoreFolder Folder, long FirstId, long AfterBytes);
+
+/// <summary>
+/// The only writer of a replica's state store (docs/design/state-store.md). It runs in the state machine's actor, and has one
+/// commit under way at a time, while commands go on.
+/// </summary>
+internal sealed class StoreCommitter
+{
+    /// <summary>The state machine waits when its changes have so many times the size at which a commit begins.</summary>
+    private const int MaxBuffers = 3;
+
+    /// <summary>Deletions free no space until they are committed, and a group may get no further commands.</summary>
+    private static readonly TimeSpan RemovalsWait = TimeSpan.FromSeconds(20);
+
+    /// <summary>The time between two looks at a full disk.</summary>
+    private static readonly TimeSpan RoomPause = TimeSpan.FromSeconds(1);
+
+    private readonly StoredState _machine;
+    private readonly StoreSetup _setup;
+    private readonly StoreTurns _turns;
+    private readonly IActorRef _node;
+    private readonly ILoggingAdapter _log;
+    private readonly IDisposable _share;
+    private (IOrderedStore Store, StoreUpkeep Upkeep)? _open;
+    private long _id;
+    private LogPoint _last;
+    private LogIndex _committed;
+    private long _startBytes;
+
+    /// <summary>The bytes of a snapshot that are restored and that are left; null while the state is whole.</summary>
+    private (long Done, long Left)? _restoring;
+    private PendingCommit? _commit;
+    private (long Capture, LogIndex Index)? _checkpoint;
+    private ICancelable? _removalsTimer;
+    private ICancelable? _roomTimer;
+    private bool _isWanted;
+    private bool _isRefused;
+    private bool _lacksRoom;
+
+    public StoreCommitter(StoredState machine, StoreSetup setup, IActorContext actor)
+    {
+        (_machine, _setup, _id, _node, _log) = (machine, setup, setup.FirstId, actor.Parent, actor.GetLogger());
+        _turns = new StoreTurns(actor.Self, actor.System.Scheduler, setup.Folder);
+        _share = setup.Folder.Join();
+        machine.Tables.Cleared = Close;
+    }
+
+    /// <summary>Returns the sessions, effects and hashes after the last entry.</summary>
+    public required Func<SessionsState> Sessions { private get; init; }
+
+    /// <summary>Learns that a commit has ended, so that the state machine may have room again.</summary>
+    public required Action Ended { private get; init; }
+
+    /// <summary>Whether the state machine should get no more until a commit has ended.</summary>
+    public bool IsFull => _open is not null && !_isRefused && Buffered / MaxBuffers >= Limit;
+
+    private long Buffered => _machine.Tables.BufferedBytes;
+
+    /// <summary>Each commit writes all sessions and effects, so it waits for at least as many bytes of rows.</summary>
+    private long Limit => Math.Max(_setup.Folder.BufferBytes, _startBytes);
+
+    private bool IsLarge => _setup.Folder.IsDurable && (_open is not null || Buffered >= _setup.AfterBytes);
+
+    /// <summary>Continues from a store, whose sessions and head the state machine has restored.</summary>
+    public void Resume(OpenStore opened)
+    {
+        var (store, record) = opened;
+        Attach(store);
+        _machine.Resume(new Totals(record.Totals));
+        (_last, _startBytes) = (record.LastEntry(), record.StartBytes);
+        if (record.RestoredBytes > 0) _restoring = (record.RestoredBytes, 0);
+        else _committed = _last.Index;
+        _open!.Value.Upkeep.OnCommitted(record, reclaimed: 0);
+    }
+
+    public void OnApplied(LogPoint last)
+    {
+        _last = last;
+        if (_open is not null && _machine.Tables.HasRemovals) _removalsTimer ??= _turns.Schedule(RemovalsWait, Want);
+        Continue();
+    }
+
+    /// <summary>Commits the state, and then gives the node a checkpoint.</summary>
+    /// <param name="capture">The number of the checkpoint's only part.</param>
+    /// <returns>False if the journal has to take the whole state.</returns>
+    public bool TryBeginCheckpoint(long capture)
+    {
+        if (_isRefused || !IsLarge || (_open is null && !TryCreate())) return false;
+        _checkpoint = (capture, _last.Index);
+        if (_lacksRoom) FailCheckpoint();
+        Continue();
+        return true;
+    }
+
+    /// <summary>A snapshot begins to replace the state. The old store stays for as long as the journal names it.</summary>
+    /// <returns>Whether the node still waits for a checkpoint.</returns>
+    public bool OnRestoreBegins(RestoreTarget target)
+    {
+        var isAwaited = _checkpoint is not null;
+        (_id, _last, _committed, _startBytes) = (target.Store, target.Last, LogIndex.Zero, 0);
+        (_commit, _checkpoint, _isWanted, _isRefused) = (null, null, false, false);
+        _restoring = (0, target.Length);
+        return isAwaited;
+    }
+
+    /// <summary>The tables have the rows in the first bytes of the snapshot, and no others.</summary>
+    public void OnPartRestored(long bytes, RestoreTarget target)
+    {
+        _restoring = (bytes, target.Length - bytes);
+        Continue();
+    }
+
+    public void OnRestored()
+    {
+        (_restoring, _isWanted) = (null, _committed < _last.Index && (_open is not null || IsLarge));
+        Continue();
+    }
+
+    public void Stop()
+    {
+        Close();
+        _removalsTimer?.Cancel();
+        _roomTimer?.Cancel();
+        _share.Dispose();
+    }
+
+    private void Want()
+    {
+        (_removalsTimer, _isWanted) = (null, _open is not null);
+        Continue();
+    }
+
+    private void Continue()
+    {
+        if (_commit is not null || _roomTimer is not null || _isRefused || _restoring is { Done: 0 }) return;
+        if (_checkpoint is var (capture, index) && _committed >= index)
+        {
+            _checkpoint = null;
+            _node.Tell(Checkpoints.PartOf(capture, _committed, _id));
+        }
+
+        var isWanted = _restoring is null && _last.Index > _committed && (_isWanted || _checkpoint is not null);
+        if ((isWanted || Buffered >= Limit) && (_open is null ? TryCreate() : HasRoom(Buffered))) Begin();
+    }
+
+    /// <summary>
+    /// The node must allow the commit. A leader applies entries that only its followers have on disk, and a recovery applies
+    /// some that are not committed; after a crash, the store would be ahead of the log.
+    /// </summary>
+    private void Begin()
+    {
+        var commit = _commit = new PendingCommit(_machine, Sessions(), _last, _restoring?.Done ?? 0);
+        _removalsTimer?.Cancel();
+        (_removalsTimer, _isWanted, _machine.Tables.HasRemovals) = (null, false, false);
+        _node.Tell(new CommitWanted(_last.Index, isAllowed => _turns.Post(() => Write(commit, isAllowed))));
+    }
+
+    private void Write(PendingCommit commit, bool isAllowed)
+    {
+        if (_commit != commit) return;
+        var (store, upkeep) = _open!.Value;
+        var reclaimed = upkeep.Reclaimed;
+        _isRefused = !isAllowed;
+        if (isAllowed) _turns.Run(() => commit.WriteTo(store, reclaimed), failure => OnWritten(commit, reclaimed, failure));
+        else End(commit, isStored: false);
+    }
+
+    /// <summary>Unless the disk was full, a store that has failed may take no commit until it is opened again.</summary>
+    private void OnWritten(PendingCommit commit, long reclaimed, Exception? failure)
+    {
+        if (_commit != commit) return;
+        if (failure is not null && (failure is DamagedStoreException || HasRoom(commit.Bytes)))
+            throw StateLostException.OfStore(failure);
+        if (failure is null)
+        {
+            var ((store, upkeep), record) = (_open!.Value, commit.Record);
+            upkeep.OnCommitted(record, reclaimed);
+            (_startBytes, _machine.Tables.CacheBytes) = (record.StartBytes, _setup.Folder.BufferBytes);
+            if (record.RestoredBytes == 0) _committed = record.LastEntry().Index;
+            if (record.RestoredBytes == 0) _node.Tell(new StoreCommitted(store, record, commit.Bytes));
+        }
+
+        _isWanted |= failure is not null;
+        End(commit, isStored: failure is null);
+    }
+
+    private void End(PendingCommit commit, bool isStored)
+    {
+        _commit = null;
+        commit.End(isStored);
+        Continue();
+        Ended();
+    }
+
+    /// <summary>Without room for all of it, the state stays in memory and in the journal.</summary>
+    private bool TryCreate()
+    {
+        if (_setup.Folder.WhyUnusable is { } why)
+        {
+            _log.Warning("The state stays in memory, because {Reason}.", why);
+            _isRefused = true;
+        }
+
+        if (_isRefused || _roomTimer is not null || !HasRoom(Buffered + (_restoring?.Left ?? 0))) return false;
+        try
+        {
+            Attach(_setup.Folder.Create(_id));
+            return true;
+        }
+        catch (IOException e)
+        {
+            throw StateLostException.OfStore(e);
+        }
+    }
+
+    private bool HasRoom(long bytes)
+    {
+        var (lacked, free) = (_lacksRoom, _setup.Folder.Space.Free);
+        _lacksRoom = free < bytes;
+        if (_lacksRoom && !lacked)
+            _log.Warning("The state store needs {Bytes} bytes, and its disk has {Free}. Changes stay in memory.", bytes, free);
+        if (_lacksRoom != lacked) _node.Tell(new StoreLacksRoom(_lacksRoom && _open is not null));
+        if (!_lacksRoom) return true;
+        FailCheckpoint();
+        _roomTimer ??= _turns.Schedule(RoomPause, () =>
+        {
+            (_roomTimer, _isWanted) = (null, _open is not null || _isWanted);
+            if (HasRoom(Buffered + (_restoring?.Left ?? 0))) Continue();
+        });
+        return false;
+    }
+
+    private void FailCheckpoint()
+    {
+        if (_checkpoint is not null) _node.Tell(new SnapshotFailed("The disk of its state store is full."));
+        _checkpoint = null;
+    }
+
+    private void Attach(IOrderedStore store)
+    {
+        (_open, _id) = ((store, new StoreUpkeep(store, _turns, _setup.Folder.ScrubPause)), store.Id);
+        _machine.Tables.CacheBytes = _setup.Folder.BufferBytes;
+        _machine.Tables.Attach(store);
+    }
+
+    private void Close()
+    {
+        _open?.Upkeep.End();
+        _open?.Store.Dispose();
+        (_open, _commit) = (null, null);
+    }
+}

@@ -1,0 +1,31 @@
+using Akka.Event;
+using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines.Proto;
+using Raft.Actors.Stores;
+
+namespace Raft.Actors.StateMachines;
+
+/// <summary>
+/// Makes a state machine continue from a store. <see cref="EntriesApplied"/> answers it, unless the store has only the first
+/// bytes of a snapshot; then the others follow.
+/// </summary>
+/// <param name="Store">The store.</param>
+/// <param name="Record">Its last commit.</param>
+internal sealed record OpenStore(IOrderedStore Store, StoreCommit Record);
+
+/// <summary>Asks the node whether the state after an entry may go to the store.</summary>
+/// <param name="Index">The entry.</param>
+/// <param name="Answer">Takes the answer, on any thread.</param>
+internal sealed record CommitWanted(LogIndex Index, Action<bool> Answer);
+
+/// <summary>The store has the state after an entry.</summary>
+/// <param name="Store">The store.</param>
+/// <param name="Record">That commit.</param>
+/// <param name="Bytes">About the size of the changes.</param>
+internal sealed record StoreCommitted(IOrderedStore Store, StoreCommit Record, long Bytes);
+
+/// <summary>The store's disk has no room for the next commit, or has room again.</summary>
+internal sealed record StoreLacksRoom(bool IsSo);
+
+/// <summary>What an actor does after a timer, or when work on the store has ended.</summary>
+internal sealed record StoreTurn(Action Run) : IDeadLetterSuppression;

@@ -1,0 +1,36 @@
+namespace Raft.Actors.Tables;
+
+/// <summary>
+/// Rows of a table in memory, which hide those with the same keys in older layers and in the store. A layer does not change while
+/// it is pinned, so any thread may then read it.
+/// </summary>
+/// <typeparam name="TValue">The type of the values.</typeparam>
+internal sealed class RowLayer<TValue>(RowFormat<TValue> format)
+    where TValue : struct
+{
+    /// <summary>About the memory of a row besides its key and its value.</summary>
+    private const int RowOverhead = 96;
+
+    /// <summary>The value of a deleted row is null.</summary>
+    public OrderedMap<TValue?> Rows { get; } = new();
+
+    /// <summary>About the memory of the rows.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>The number of captures and commits that read the layer.</summary>
+    public int Pins { get; set; }
+
+    public void Set(string key, TValue? value) =>
+        Bytes += SizeOf(key, value) - (Rows.Set(key, value, out var former) ? SizeOf(key, former) : 0);
+
+    /// <summary>Forgets a row that hides no other.</summary>
+    public void Forget(string key)
+    {
+        if (!Rows.TryGetValue(ref key, out var former)) return;
+        Rows.Remove(key);
+        Bytes -= SizeOf(key, former);
+    }
+
+    private long SizeOf(string key, TValue? value) =>
+        RowOverhead + (sizeof(char) * key.Length) + (value is { } there ? format.SizeOf(there) : 0);
+}
