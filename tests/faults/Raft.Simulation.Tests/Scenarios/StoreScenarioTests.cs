@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Raft.Actors.Protocol;
+using Raft.Actors.StateMachines.KeyValue.Leases;
 using Raft.Actors.StateMachines.KeyValue.Proto;
 using Raft.Coordination;
 using Xunit;
@@ -108,6 +109,39 @@ public sealed class StoreScenarioTests
 
         var read = new TxnOperation { Kind = (int)KeyOperationKind.Get, Key = "a" };
         Assert.Empty(ResultOf(store.Ask(new KeyQuery { Txn = new Txn { Then = { read } } })).Results[0].Entries);
+    }
+
+    /// <summary>A new leader reads only the leases that end next.</summary>
+    [Fact]
+    public void More_keys_with_a_time_to_live_than_a_leader_keeps_in_memory_expire_on_time()
+    {
+        using var store = new StoreScenario();
+        void Put(string prefix, int seconds, int count)
+        {
+            foreach (var keys in Enumerable.Range(0, count).Chunk(100))
+            {
+                var puts = keys.Select(key =>
+                    new TxnOperation { Kind = (int)KeyOperationKind.Put, Key = $"{prefix}{key}", TimeToLive = seconds * 1000 });
+                store.Propose(new Command { ExpiringTxn = new Txn { Then = { puts } } }).ExpectDone();
+            }
+        }
+
+        RangeResult Left(string prefix) =>
+            RangeResult.Parser.ParseFrom(store.Ask(new KeyQuery { Range = new() { Prefix = prefix, Limit = 1 } }).Result.Span);
+        int[] Kinds() => [Left("early").Keys.Count, Left("many").Keys.Count, Left("late").Keys.Count];
+        Put("late", seconds: 40, count: 1);
+        Put("many", seconds: 20, count: DistantLeases.Few + 500);
+        store.Cluster.Transfer(store.Leader, store.Follower);
+        store.AwaitSuccessor();
+        Put("early", seconds: 3, count: 1);
+
+        Assert.Equal([1, 1, 1], Kinds());
+        store.Pass(5);
+        Assert.Equal([0, 1, 1], Kinds());
+        store.Pass(20);
+        Assert.Equal([0, 0, 1], Kinds());
+        store.Pass(20);
+        Assert.Equal([0, 0, 0], Kinds());
     }
 
     [Fact]

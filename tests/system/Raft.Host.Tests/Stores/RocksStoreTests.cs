@@ -1,0 +1,85 @@
+using Raft.Actors.RocksDb;
+using Raft.Actors.Stores;
+using Raft.Host.Tests.Storage;
+using Xunit;
+
+namespace Raft.Host.Tests.Stores;
+
+/// <summary>The contract on RocksDB, and what only real files can show.</summary>
+public sealed class RocksStoreTests : OrderedStoreContract, IDisposable
+{
+    private static readonly ProcessStores Process = new(bytes: 1 << 20);
+
+    private readonly TempFolder _folder = new(isInMemory: true);
+
+    private protected override IStoreFolder Folder => field ??= FolderAt(_folder.Path);
+
+    private string[] RowFiles => Directory.GetFiles(_folder.Path, "*.sst", SearchOption.AllDirectories);
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public void A_flipped_bit_is_never_returned_as_a_row_and_the_store_is_not_opened_again()
+    {
+        using (var first = Folder.Create(1)) first.Commit(RandomRows(0, 100));
+        var file = Assert.Single(RowFiles);
+        var bytes = File.ReadAllBytes(file);
+        bytes[bytes.Length / 2] ^= 1;
+        File.WriteAllBytes(file, bytes);
+
+        using (var store = Folder.Open(1)) Assert.Throws<DamagedStoreException>(() => Read(store!, All));
+
+        Assert.Throws<DamagedStoreException>(() => Folder.Open(1));
+    }
+
+    [Theory]
+    [InlineData("*.sst")]
+    [InlineData("CURRENT")]
+    [InlineData("MANIFEST-*")]
+    public void A_store_that_lacks_a_file_is_damaged_and_not_taken_for_an_empty_one(string files)
+    {
+        using (var first = Folder.Create(1)) first.Commit(RandomRows(0, 10));
+
+        Array.ForEach(Directory.GetFiles(_folder.Path, files, SearchOption.AllDirectories), File.Delete);
+
+        Assert.Throws<DamagedStoreException>(() => Folder.Open(1));
+    }
+
+    [Fact]
+    public void Reclaiming_returns_the_space_of_deleted_rows()
+    {
+        using var store = Folder.Create(1);
+        store.Commit(RandomRows(0, 2000));
+
+        store.Commit(RandomRows(0, 2000).Where((_, i) => i % 10 != 0).Select(row => row with { Value = null }));
+        store.Reclaim();
+
+        Assert.Equal(200, Read(store, All).Count);
+        Assert.InRange(RowFiles.Sum(file => new FileInfo(file).Length), 200_000, 250_000);
+    }
+
+    [SmallDiskFact]
+    public void A_commit_to_a_full_disk_makes_no_change_and_succeeds_when_there_is_room()
+    {
+        using var disk = new SmallDisk(megabytes: 8);
+        using var store = FolderAt(disk.Path).Create(1);
+        store.Commit(RandomRows(0, 100));
+        disk.Fill();
+
+        Assert.IsNotType<DamagedStoreException>(Assert.Throws<IOException>(() => store.Commit(RandomRows(100, 100))));
+
+        Assert.Equal(100, Read(store, All).Count);
+        disk.Free();
+        store.Commit(RandomRows(100, 100));
+        Assert.Equal(200, Read(store, All).Count);
+    }
+
+    private static RocksFolder FolderAt(string path) => new(new StorePlace(Path.Combine(path, "stores"), 0), () => Process);
+
+    private static IEnumerable<StoreChange> RandomRows(int first, int count) => Enumerable.Range(first, count).Select(number =>
+    {
+        var value = new byte[1000];
+        new Random(number).NextBytes(value);
+        return new StoreChange(KeyOf($"{number:D6}"), value);
+    });
+}

@@ -1,0 +1,121 @@
+using Raft.Host.Client;
+using Raft.Host.Tests.Commands;
+using Raft.Host.Tests.Processes;
+using Xunit;
+
+namespace Raft.Host.Tests.Stores;
+
+/// <summary>Nodes whose keys are in RocksDB, and what can happen to its files.</summary>
+public sealed class StateStoreTests : IDisposable
+{
+    private const int Keys = 6;
+
+    private readonly TempFolder _data = new();
+    private readonly int _port = RaftProcess.FreePorts(2);
+
+    private string Url => $"http://127.0.0.1:{_port}";
+
+    public void Dispose() => _data.Dispose();
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_state_moves_into_a_store_by_itself_and_back_into_the_journal_on_request()
+    {
+        await using (await StartAloneAsync("off")) await FillAsync(Url, Url);
+        Assert.False(Directory.Exists(StoresOf("n1")));
+
+        await using (await StartAloneAsync("auto"))
+        {
+            await AssertWholeAsync(Url);
+            await Eventually.TrueAsync(() => Directory.Exists(StoresOf("n1")) && RowFilesOf("n1").Length > 0);
+            await CommandLine.WhenServedAsync("snapshot", "--node", Url);
+        }
+
+        await using (await StartAloneAsync("cache")) await CommandLine.WhenServedAsync("snapshot", "--node", Url);
+        Directory.Delete(StoresOf("n1"), recursive: true);
+        await using (await StartAloneAsync("off")) await AssertWholeAsync(Url);
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_sole_voter_without_its_store_refuses_to_start_and_a_backup_from_that_store_restores_it()
+    {
+        var backup = _data.File("backup");
+        await using (await StartAloneAsync("auto"))
+        {
+            await FillAsync(Url, Url);
+            await CommandLine.ExpectAsync(0, ["backup", backup, "--node", Url]);
+        }
+
+        Directory.Delete(StoresOf("n1"), recursive: true);
+        var refusal = await CommandLine.ExpectAsync(ExitCode.Failed, ["node"], Alone("auto"));
+        Assert.Contains("its state store can't be used, because it is missing", refusal, StringComparison.Ordinal);
+
+        Directory.Delete(_data.File("n1"), recursive: true);
+        await CommandLine.ExpectAsync(0, ["restore", backup, "--data", _data.File("n1"), "--members", "n1"], Alone("auto"));
+        await using (await StartAloneAsync("auto")) await AssertWholeAsync(Url);
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task A_node_whose_store_is_deleted_or_has_a_flipped_bit_is_refilled_by_the_leader()
+    {
+        await using var cluster = await NodeCluster.StartAsync(InProcessRunner.Instance, _data, Settings("auto"));
+        await FillAsync(cluster.Url(0), [.. cluster.Urls]);
+
+        await cluster.KillAsync(1);
+        Directory.Delete(StoresOf("n2"), recursive: true);
+        await cluster.StartAsync(1);
+        await AssertWholeAsync(cluster.Url(1));
+
+        await cluster.KillAsync(2);
+        var file = RowFilesOf("n3").MaxBy(path => new FileInfo(path).Length)!;
+        var bytes = await File.ReadAllBytesAsync(file);
+        bytes[bytes.Length / 2] ^= 1;
+        await File.WriteAllBytesAsync(file, bytes);
+        await cluster.StartAsync(2);
+        await AssertWholeAsync(cluster.Url(2));
+        await Eventually.TrueAsync(() => !File.Exists(file));
+    }
+
+    private static Dictionary<string, string> Settings(string mode) => new()
+    {
+        ["RAFT_STATE_STORE"] = mode,
+        ["RAFT_STATE_STORE_AFTER_BYTES"] = "1000",
+        ["RAFT_SNAPSHOT_KEEP_ENTRIES"] = "0",
+    };
+
+    private static string ValueOf(int key) => new(new Random(key).GetItems<char>("abcdefghijklmnopqrstuvwxyz", 20_000));
+
+    /// <summary>Writes the keys, and has some nodes drop the entries.</summary>
+    private static async Task FillAsync(string url, params string[] nodes)
+    {
+        for (var key = 0; key < Keys; key++)
+            await CommandLine.WhenServedAsync("kv", "put", $"k{key}", ValueOf(key), "--node", url);
+        foreach (var node in nodes)
+        {
+            await AssertWholeAsync(node);
+            await CommandLine.WhenServedAsync("snapshot", "--node", node);
+        }
+    }
+
+    private static async Task AssertWholeAsync(string url)
+    {
+        for (var key = 0; key < Keys; key++)
+        {
+            var value = await CommandLine.WhenServedAsync("kv", "get", $"k{key}", "--consistency", "follower", "--node", url);
+            Assert.Equal(ValueOf(key), value.TrimEnd());
+        }
+    }
+
+    private Dictionary<string, string> Alone(string mode) => new(Settings(mode))
+    {
+        ["RAFT_NODE_ID"] = "n1",
+        ["RAFT_DATA"] = _data.File("n1"),
+        ["RAFT_HTTP"] = $"127.0.0.1:{_port}",
+        ["RAFT_MEMBERS"] = $"n1=127.0.0.1:{_port + 1}",
+    };
+
+    private Task<InProcessNode> StartAloneAsync(string mode) => InProcessNode.StartAsync(Alone(mode));
+
+    private string StoresOf(string node) => Path.Combine(_data.File(node), "state-stores");
+
+    private string[] RowFilesOf(string node) => Directory.GetFiles(StoresOf(node), "*.sst", SearchOption.AllDirectories);
+}
