@@ -18,6 +18,14 @@ internal sealed class FaultCluster(FaultNetwork network, HttpClient http, string
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>A checkpoint follows every few dozen writes.</summary>
+    private static readonly Dictionary<string, string> OfStores = new()
+    {
+        ["RAFT_STATE_STORE_AFTER_BYTES"] = "1",
+        ["RAFT_SNAPSHOT_AFTER_BYTES"] = "4KiB",
+        ["RAFT_SNAPSHOT_KEEP_ENTRIES"] = "16",
+    };
+
     private readonly RaftProcess?[] _nodes = new RaftProcess?[Places];
 
     /// <summary>The members, which the clients use.</summary>
@@ -43,6 +51,9 @@ internal sealed class FaultCluster(FaultNetwork network, HttpClient http, string
 
     /// <summary>The program that <c>tests/benchmarks/service/build</c> has built; null for <c>raft node</c>.</summary>
     public string? ServiceProgram { get; init; }
+
+    /// <summary>Whether the state of <c>raft node</c> is in a state store, however small it is.</summary>
+    public bool HasStores { get; init; }
 
     /// <summary>Returns the data folder of a node.</summary>
     public string DataOf(int node) => Path.Combine(Disk?.Folder ?? folder, NameOf(node));
@@ -144,7 +155,7 @@ internal sealed class FaultCluster(FaultNetwork network, HttpClient http, string
     private Task<RaftProcess> StartRaftAsync(int node, string line) => RaftProcess.StartAsync(
         line,
         ["node"],
-        new(Discovery.Variables)
+        new(Discovery.Variables.Concat(HasStores ? OfStores : []))
         {
             ["RAFT_NODE_ID"] = NameOf(node),
             ["RAFT_DATA"] = DataOf(node),

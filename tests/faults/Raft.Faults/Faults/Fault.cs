@@ -16,6 +16,9 @@ internal sealed record Fault(string Name, int Elections, Func<Scene, Task> Strik
     /// <summary>Whether the nodes have a <see cref="PowerDisk"/> of their own.</summary>
     public bool NeedsPowerDisk { get; init; }
 
+    /// <summary>Whether the state is in state stores from the first write on.</summary>
+    public bool NeedsStores { get; init; }
+
     /// <summary>Whether it strikes the lighthouse.</summary>
     public bool NeedsLighthouse { get; init; }
 

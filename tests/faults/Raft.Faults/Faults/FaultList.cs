@@ -37,6 +37,21 @@ internal static class FaultList
             MustLose = true,
             WhyNot = () => PowerDisk.WhyNot ?? DiskTrouble.WhyNot,
         },
+        new("store-power-cut", 1, StoreFaults.PowerCutAsync)
+        {
+            Members = 3,
+            NeedsStores = true,
+            NeedsPowerDisk = true,
+            WhyNot = () => PowerDisk.WhyNot,
+        },
+        new("store-full-disk", 3, StoreFaults.FullDiskAsync)
+        {
+            Members = 3,
+            NeedsStores = true,
+            NeedsPowerDisk = true,
+            WhyNot = () => PowerDisk.WhyNot,
+        },
+        new("store-flipped-bit", 0, StoreFaults.FlippedBitAsync) { Members = 3, NeedsStores = true },
         new("replace-member", 1, MembersFaults.ReplaceAsync) { PrepareAsync = MembersFaults.StartSpareAsync },
         new("grow-and-shrink", 0, MembersFaults.GrowAndShrinkAsync)
         {

@@ -26,6 +26,7 @@ internal sealed class RowRun(FaultNetwork network, HttpClient http, string folde
     {
         if (fault.WhyNot() is { } reason) return new Row(fault, reason);
         if (fault.NeedsLighthouse && service is not null) return new Row(fault, "the service has no lighthouse");
+        if (fault.NeedsStores && service is not null) return new Row(fault, "the service's state is too small for a store");
         var row = new Row(fault);
         for (var done = 0; done < rounds && !cancellationToken.IsCancellationRequested;)
             done += await RunOnOneClusterAsync(row, done, rounds, cancellationToken);
@@ -38,8 +39,12 @@ internal sealed class RowRun(FaultNetwork network, HttpClient http, string folde
     {
         var place = Directory.CreateDirectory(Path.Combine(folder, $"{row.Fault.Name}-{done + 1}")).FullName;
         await using var disk = row.Fault.NeedsPowerDisk ? await PowerDisk.MountAsync(Path.Combine(place, "disk")) : null;
-        await using var cluster =
-            new FaultCluster(network, http, place, row.Fault.Members) { Disk = disk, ServiceProgram = service };
+        await using var cluster = new FaultCluster(network, http, place, row.Fault.Members)
+        {
+            Disk = disk,
+            ServiceProgram = service,
+            HasStores = row.Fault.NeedsStores,
+        };
         var here = new List<Round>();
         try
         {

@@ -1,0 +1,76 @@
+namespace Raft.Faults.Faults;
+
+/// <summary>Faults of nodes whose state is in RocksDB, and whose journals have dropped the entries that led to it.</summary>
+internal static class StoreFaults
+{
+    private const double FullSeconds = 4;
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+
+    public static async Task PowerCutAsync(Scene scene)
+    {
+        await AwaitCheckpointsAsync(scene);
+        await scene.HoldAsync(scene.Random.NextDouble());
+        await PowerFaults.CutAsync(scene);
+    }
+
+    /// <summary>The disk of all nodes stays full for some seconds, although they release their reserves.</summary>
+    public static async Task FullDiskAsync(Scene scene)
+    {
+        await AwaitCheckpointsAsync(scene);
+        var folder = scene.Cluster.Disk!.Folder;
+        var fillers = Directory.CreateDirectory(Path.Combine(folder, "fillers")).FullName;
+        for (var round = 0; round < 10 * FullSeconds; round++)
+        {
+            for (var bytes = new DriveInfo(folder).TotalFreeSpace; bytes >= 1024; bytes /= 2) TryTake(fillers, bytes);
+            await scene.HoldAsync(0.1);
+        }
+
+        Directory.Delete(fillers, recursive: true);
+    }
+
+    /// <summary>A bit flips in each file of rows of a stopped follower. It must notice that, and get its state back.</summary>
+    public static async Task FlippedBitAsync(Scene scene)
+    {
+        await AwaitCheckpointsAsync(scene);
+        var node = scene.Followers[0];
+        await scene.Cluster.KillAsync(node);
+        foreach (var file in Directory.GetFiles(scene.Cluster.DataOf(node), "*.sst", SearchOption.AllDirectories))
+        {
+            var bytes = await File.ReadAllBytesAsync(file, scene.Cancellation);
+            bytes[0] ^= 1;
+            await File.WriteAllBytesAsync(file, bytes, scene.Cancellation);
+        }
+
+        await scene.Cluster.StartAsync(node);
+        await scene.Cluster.WaitForLineAsync(node, "has lost its state", Patience, scene.Cancellation);
+        await scene.Cluster.WaitForLineAsync(node, "restored its state", Patience, scene.Cancellation);
+    }
+
+    /// <summary>Otherwise the fault could strike before any journal relies on its store.</summary>
+    private static async Task AwaitCheckpointsAsync(Scene scene)
+    {
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(scene.Cancellation);
+        patience.CancelAfter(Patience);
+        bool HasStore(int node) => Directory.Exists(Path.Combine(scene.Cluster.DataOf(node), "state-stores"));
+        while (!scene.Nodes.All(HasStore))
+        {
+            if (patience.IsCancellationRequested) throw new TimeoutException("A node has created no state store.");
+            await scene.HoldAsync(0.1);
+        }
+
+        await scene.HoldAsync(2);
+    }
+
+    private static void TryTake(string folder, long bytes)
+    {
+        try
+        {
+            var path = Path.Combine(folder, Path.GetRandomFileName());
+            File.OpenHandle(path, FileMode.CreateNew, FileAccess.Write, preallocationSize: bytes).Dispose();
+        }
+        catch (IOException)
+        {
+            // Less than that is left.
+        }
+    }
+}
