@@ -8,6 +8,7 @@ using Raft.Benchmarks.Journals;
 using Raft.Benchmarks.Memory;
 using Raft.Benchmarks.Placement;
 using Raft.Benchmarks.Planning;
+using Raft.Benchmarks.State;
 using Raft.Benchmarks.Writes;
 
 var command = WritesCommands.Root();
@@ -30,6 +31,10 @@ command.Add(GroupsNode.Create());
 command.Add(PlacementCommand.Create());
 command.Add(PlacedNode.Create());
 command.Add(MemoryCommand.Create());
+command.Add(StateCommand.Create());
+command.Add(StateNode.Command());
+command.Add(EnginesCommand.Create());
+command.Add(EngineWorker.Create());
 return await command.Parse(args).InvokeAsync(new InvocationConfiguration
 {
     ProcessTerminationTimeout = TimeSpan.FromSeconds(30),

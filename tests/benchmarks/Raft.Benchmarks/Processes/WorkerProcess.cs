@@ -13,8 +13,13 @@ internal sealed class WorkerProcess : IAsyncDisposable
     private readonly Channel<string> _answers = Channel.CreateUnbounded<string>();
 
     private WorkerProcess(string[] args, params KeyValuePair<string, string>[] environment)
+        : this(launcher: [], args, environment)
     {
-        _process = new ChildProcess(["dotnet", .. args], environment, OnLine, hasInput: true);
+    }
+
+    private WorkerProcess(string[] launcher, string[] args, KeyValuePair<string, string>[] environment)
+    {
+        _process = new ChildProcess([.. launcher, "dotnet", .. args], environment, OnLine, hasInput: true);
         _ = _process.WaitForExitAsync().ContinueWith(_ => _answers.Writer.TryComplete(), TaskScheduler.Default);
     }
 
@@ -47,6 +52,16 @@ internal sealed class WorkerProcess : IAsyncDisposable
     /// <param name="args">The command and its arguments.</param>
     public static WorkerProcess AsRaft(Build build, string data, params string[] args) =>
         new(["exec", "--runtimeconfig", build.RuntimeConfig, build.Benchmark(data), .. args]);
+
+    /// <summary>Starts a process with the settings of the runtime that raft has, within a limit on its memory.</summary>
+    public static WorkerProcess Within(MemoryLimit limit, params string[] args) => new(
+        limit.Launcher, ["exec", "--runtimeconfig", Build.Own.RuntimeConfig, typeof(Build).Assembly.Location, .. args], []);
+
+    /// <summary>Returns a number of the process from a file in <c>/proc</c>, such as <c>VmHWM</c> in <c>status</c>.</summary>
+    public long Read(string file, string name) => long.Parse(
+        File.ReadLines($"/proc/{Id}/{file}").First(line => line.StartsWith($"{name}:", StringComparison.Ordinal))
+            .Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)[1],
+        CultureInfo.InvariantCulture);
 
     /// <summary>Gives an order and waits for the answer. The process obeys as soon as it has started.</summary>
     /// <exception cref="InvalidOperationException">The process could not obey, or has ended.</exception>
