@@ -77,6 +77,8 @@
       href: operate/certificates.md
     - name: Snapshots
       href: operate/snapshots.md
+    - name: A large state
+      href: operate/state-store.md
     - name: A faulty state machine
       href: operate/state-machine.md
     - name: Add a node
@@ -160,6 +162,8 @@
       href: design/journal.md
     - name: Snapshots
       href: design/snapshots.md
+    - name: The state store
+      href: design/state-store.md
     - name: Sessions
       href: design/sessions.md
     - name: Akka.Persistence on Raft

@@ -20,7 +20,7 @@ httpHosts: []
 # Additional environment variables for the nodes: docs/configure.md.
 env:
   RAFT_LOG_FORMAT: json
-  # The state is in memory. Raise this together with resources and storage.size.
+  # Raise this together with storage.size, up to a third of it.
   RAFT_MAX_STATE_BYTES: 256MiB
 
 # No CPU limit: a throttled leader misses its heartbeats.
