@@ -68,11 +68,26 @@ public sealed class StateStoreTests : IDisposable
         await cluster.KillAsync(2);
         var file = RowFilesOf("n3").MaxBy(path => new FileInfo(path).Length)!;
         var bytes = await File.ReadAllBytesAsync(file);
-        bytes[bytes.Length / 2] ^= 1;
+
+        // The end of the file is read anew at each start. Its rows may still be in the cache, which all nodes here share.
+        bytes[^1] ^= 1;
         await File.WriteAllBytesAsync(file, bytes);
         await cluster.StartAsync(2);
         await AssertWholeAsync(cluster.Url(2));
-        await Eventually.TrueAsync(() => !File.Exists(file));
+        await Eventually.TrueAsync(() => !HasBytes(file, bytes));
+    }
+
+    /// <summary>If the old store came from the same snapshot, the new one has its id, and files with the same names.</summary>
+    private static bool HasBytes(string file, byte[] bytes)
+    {
+        try
+        {
+            return File.ReadAllBytes(file).SequenceEqual(bytes);
+        }
+        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return false;
+        }
     }
 
     private static Dictionary<string, string> Settings(string mode) => new()
