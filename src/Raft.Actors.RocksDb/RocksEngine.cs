@@ -8,13 +8,14 @@ internal sealed class RocksEngine
 {
     /// <summary>
     /// Indexes and filters are in the cache, in parts, so a store's memory does not depend on its size; nor does the work to open
-    /// it. Small upper levels keep overwritten rows a small part of a store of a few hundred megabytes.
+    /// it. Small upper levels keep overwritten rows a small part of a store of a few hundred megabytes. Without the endless
+    /// delay, RocksDB would write each adopted file again, only to erase its sequence number.
     /// </summary>
     private const string Settings = """
         compression=kLZ4Compression; max_open_files=256; max_file_opening_threads=1; skip_stats_update_on_db_open=true;
         max_bytes_for_level_base=64M; target_file_size_base=32M; max_compaction_bytes=256M; compaction_readahead_size=1M;
         allow_fallocate=false; max_manifest_file_size=8M; info_log_level=WARN_LEVEL; keep_log_file_num=2; max_log_file_size=1M;
-        stats_dump_period_sec=0; stats_persist_period_sec=0;
+        stats_dump_period_sec=0; stats_persist_period_sec=0; bottommost_file_compaction_delay=4000000000;
         block_based_table_factory={
           block_size=8K; filter_policy=bloomfilter:10; index_type=kTwoLevelIndexSearch; partition_filters=true;
           cache_index_and_filter_blocks=true}

@@ -21,6 +21,7 @@ internal sealed class RocksStore : IOrderedStore
     private readonly nint _db;
     private readonly NativeUse _use = new();
     private readonly ConcurrentDictionary<View, bool> _views = [];
+    private long _commits;
 
     /// <exception cref="IOException">The database can't be opened.</exception>
     public RocksStore(RocksEngine engine, string path, long id, bool isNew)
@@ -38,6 +39,8 @@ internal sealed class RocksStore : IOrderedStore
 
     /// <summary>Learns that the database is closed.</summary>
     public Action? Closed { private get; init; }
+
+    public bool HasOldViews => _views.Keys.Any(view => view.Commits < Volatile.Read(ref _commits));
 
     public byte[]? Get(byte[] key) => Use(key, static (store, key) => RocksReads.Get(store._db, store._engine.Reading, key));
 
@@ -88,6 +91,7 @@ internal sealed class RocksStore : IOrderedStore
         // a compaction takes it for no view at all: it drops rows that the view still needs.
         using var view = new View(this);
         files.AddTo(_db);
+        Interlocked.Increment(ref _commits);
         return true;
     }
 
@@ -123,10 +127,14 @@ internal sealed class RocksStore : IOrderedStore
 
         public View(RocksStore store)
         {
+            Commits = Volatile.Read(ref store._commits);
             (_store, _snapshot) = (store, Native.CreateSnapshot(store._db));
             Native.ReadOptionsSetSnapshot(_reading, _snapshot);
             store._views[this] = true;
         }
+
+        /// <summary>The view has at least so many of the commits since the store was opened.</summary>
+        public long Commits { get; }
 
         public byte[]? Get(byte[] key)
         {

@@ -55,6 +55,8 @@ internal sealed class MemoryStore(long id, StoreContents contents) : IOrderedSto
         Committing(() => contents.Rows = [.. rows]);
     }
 
+    public bool HasOldViews => false;
+
     public void Reclaim() => ObjectDisposedException.ThrowIf(IsClosed, this);
 
     public void MarkDamaged(string why) => contents.Damage = why;

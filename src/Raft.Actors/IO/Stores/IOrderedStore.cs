@@ -9,6 +9,9 @@ internal interface IOrderedStore : IStoreReader, IDisposable
     /// <summary>The number that names the store in its folder; never 0.</summary>
     long Id { get; }
 
+    /// <summary>Whether a view from before the last commit is open. It keeps the rows that were deleted since.</summary>
+    bool HasOldViews { get; }
+
     /// <summary>Opens a view that later commits don't change. It ends with the store at the latest.</summary>
     IStoreView OpenView();
 

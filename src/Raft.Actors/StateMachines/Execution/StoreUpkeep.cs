@@ -14,12 +14,16 @@ internal sealed class StoreUpkeep
     /// <summary>With a megabyte in each step, the scrub reads 14 GiB an hour.</summary>
     private static readonly TimeSpan ScrubStep = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>The time between two looks at a backup or a transfer that still reads deleted rows.</summary>
+    private static readonly TimeSpan ViewsPause = TimeSpan.FromSeconds(1);
+
     private static readonly StoreScan AllRows = new([], [byte.MaxValue]) { IsBulk = true };
 
     private readonly IOrderedStore _store;
     private readonly StoreTurns _turns;
     private readonly TimeSpan _scrubPause;
     private ICancelable _scrub;
+    private ICancelable? _viewsTimer;
     private StoreCommit _record = new();
     private bool _isReclaiming;
     private bool _isOver;
@@ -45,6 +49,7 @@ internal sealed class StoreUpkeep
     {
         _isOver = true;
         _scrub.Cancel();
+        _viewsTimer?.Cancel();
     }
 
     /// <summary>That writes the other rows again, so it waits until the deleted ones have a quarter of their size.</summary>
@@ -53,11 +58,14 @@ internal sealed class StoreUpkeep
         var deleted = _record.DeletedBytes - Reclaimed;
         if (_isReclaiming || 4 * deleted <= _record.RowBytes + _record.StartBytes) return;
         _isReclaiming = true;
-        Run(_store.Reclaim, () =>
-        {
-            (_isReclaiming, Reclaimed) = (false, Reclaimed + deleted);
-            Reclaim();
-        });
+        if (_store.HasOldViews) _viewsTimer = _turns.Schedule(ViewsPause, () => OnReclaimed(0));
+        else Run(_store.Reclaim, () => OnReclaimed(deleted));
+    }
+
+    private void OnReclaimed(long bytes)
+    {
+        (_isReclaiming, Reclaimed) = (false, Reclaimed + bytes);
+        if (!_isOver) Reclaim();
     }
 
     private void Scrub(StoreScan scan)

@@ -58,6 +58,20 @@ public sealed class RocksStoreTests : OrderedStoreContract, IDisposable
         Assert.InRange(RowFiles.Sum(file => new FileInfo(file).Length), 200_000, 250_000);
     }
 
+    [Fact]
+    public void A_view_from_before_a_commit_is_known_until_it_is_closed_so_that_reclaiming_can_wait_for_it()
+    {
+        using var store = Folder.Create(1);
+        var old = store.OpenView();
+        store.Commit(RandomRows(0, 10));
+        using var current = store.OpenView();
+        Assert.True(store.HasOldViews);
+
+        old.Dispose();
+
+        Assert.False(store.HasOldViews);
+    }
+
     [SmallDiskFact]
     public void A_commit_to_a_full_disk_makes_no_change_and_succeeds_when_there_is_room()
     {
