@@ -32,7 +32,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
     private (ActivationScheduler Scheduler, Queries Queries, EventPolls Polls, SlotGate Slots, ShapeWatch Shapes)? _node;
 
     /// <summary>Null unless that node leads.</summary>
-    private (Decider Decider, CommandGate Gate, LeaderResync Resync, LeaderMoves Moves)? _term;
+    private Leadership? _term;
 
     /// <param name="catalog">The program's actors.</param>
     /// <param name="maxActive">The number of idle actors that are kept as objects.</param>
@@ -51,7 +51,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
             Moves = new MoveApplier(_store)
             {
                 OnLeft = OnLeft,
-                OnArrived = OnArrived,
+                OnArrived = () => _term?.OnArrived(),
                 OnFinished = () => _term?.Moves.OnFinished(),
             },
         };
@@ -140,7 +140,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         {
             var wasResyncing = _store.ResyncFrom is not null;
             var isApplied = _applier.Apply(context, decision, out var answer);
-            OnSettled(decision, isApplied);
+            _term?.OnSettled(decision, isApplied);
 
             // The end of the resync ends the alarm about replicas that differed.
             if (wasResyncing && _store.ResyncFrom is null) ComparesAt = context.Index;
@@ -176,7 +176,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
             ActorQuery.QueryOneofCase.Call => _replayed.Ask(parsed.Call),
             ActorQuery.QueryOneofCase.Overview => Overview(reports),
             ActorQuery.QueryOneofCase.Inboxes => InboxReports.List(_store, parsed.Inboxes),
-            ActorQuery.QueryOneofCase.Waits => WaitsOf(ActorKey.Of(parsed.Waits.Kind, parsed.Waits.Name)),
+            ActorQuery.QueryOneofCase.Waits => _term?.WaitsOf(ActorKey.Of(parsed.Waits.Kind, parsed.Waits.Name)) ?? new(),
             ActorQuery.QueryOneofCase.List => reports.List(parsed.List, _store.Slots.IsPrepared ? Slots : null),
             ActorQuery.QueryOneofCase.Describe => reports.Describe(parsed.Describe, _store.Version, _node?.Scheduler.Turns.UtcNow)
                 .WithInbox(_store, parsed.Describe),
@@ -248,42 +248,27 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
     public void BeginTerm(IDecidingLeader leader)
     {
         var decider = new Decider(_node!.Value.Scheduler, _store, _node.Value.Slots, leader, _maxActive);
-        var moves = new LeaderMoves(_store, leader, decider);
-        var gate = new CommandGate(_store, leader, decider, moves);
-        _term = (decider, gate, new LeaderResync(_store, leader, decider), moves);
-        moves.Begin();
-        gate.Begin();
-        _host.Hold.OnTermBegun(
-            mayHavePredecessor: _store.LogsDecisions && CallHold.CanCall(_catalog),
-            age => decider.Scheduler.Turns.Post(() => gate.Fence(age)));
-        OnReadersChanged();
+        _term = new Leadership(_store, _host, leader, decider);
+        _term.Begin(_catalog);
     }
 
     /// <inheritdoc/>
-    public void OnReadersChanged()
-    {
-        _term?.Resync.Review();
-        _term?.Gate.OnReadersChanged();
-    }
+    public void OnReadersChanged() => _term?.OnReadersChanged();
 
     /// <inheritdoc/>
     public void EndTerm()
     {
-        _term?.Decider.End();
-        _term?.Gate.End();
-        _term?.Resync.End();
-        _term?.Moves.End();
-        if (_term is not null) _host.Hold.OnTermEnded();
+        _term?.End();
         _term = null;
     }
 
     /// <inheritdoc/>
-    public void Decide(IUndecidedCommand command) => _term!.Value.Gate.Admit(command);
+    public void Decide(IUndecidedCommand command) => _term!.Gate.Admit(command);
 
     /// <inheritdoc/>
     public void OnNotApplied(ReadOnlyMemory<byte> decision)
     {
-        if (Entries.ParseCommand(decision)?.Decision is { } lost) OnSettled(lost, isApplied: false);
+        if (Entries.ParseCommand(decision)?.Decision is { } lost) _term?.OnSettled(lost, isApplied: false);
     }
 
     public IEnumerable<LimitUse> ReadLimits() =>
@@ -291,7 +276,7 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         new(LimitNames.AnsweredCalls, _store.Calls.Count, AnsweredCalls.MaxCalls),
         new(LimitNames.AnsweredBytes, _store.Calls.OutcomeBytes, AnsweredCalls.MaxBytes),
         new(LimitNames.Shapes, _store.Shapes.UsedCount, GroupShapes.MaxShapes),
-        new(LimitNames.BusyActors, _term?.Decider?.Activations.Busy ?? 0, ActivationTable.MaxBusy),
+        new(LimitNames.BusyActors, _term?.Decider.Activations.Busy ?? 0, ActivationTable.MaxBusy),
         new(LimitNames.ActorQueue, _node?.Scheduler?.LongQueues.Max(one => (int?)one.Key.Count) ?? 0, Decider.MaxWaiting),
     ];
 
@@ -302,24 +287,10 @@ internal sealed class ActorStateMachine : ICapturingStateMachine, ISizedStateMac
         Misread = { _node?.Shapes.Misread ?? [] },
     };
 
-    private ActorWaits WaitsOf(string key) =>
-        _term?.Decider is { } decider ? decider.Cycles.WaitsOf(decider.Activations.Find(key)) : new ActorWaits();
-
     private void OnLeft(SlotRange slots)
     {
         _node?.Polls.Release(slots);
         _term?.Moves.OnLeft();
-    }
-
-    private void OnArrived()
-    {
-        _term?.Gate.OnArrived();
-        _term?.Moves.OnArrived();
-    }
-
-    private void OnSettled(Decision decision, bool isApplied)
-    {
-        if (_term?.Decider is { } decider && decider.Term.Value == decision.Term) decider.OnSettled(decision.Number, isApplied);
     }
 
     private Outcome Apply(CommandContext context, ActorCommand? command, bool isSkipped)
