@@ -33,6 +33,8 @@ internal sealed class RocksFolder(StorePlace place, Func<ProcessStores> process)
         }
     }
 
+    public DiskBudget.Share Budget => place.Budget;
+
     public TimeSpan ScrubPause { get; init; } = TimeSpan.FromHours(1);
 
     private ProcessStores Process => field ??= process();

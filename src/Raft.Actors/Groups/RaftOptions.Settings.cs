@@ -150,8 +150,8 @@ public sealed partial class RaftOptions
 
     /// <summary>
     /// Size of the state in bytes above which the leader refuses commands that need space; 0 for no quota. It applies to a state
-    /// machine that implements <c>ISizedStateMachine</c>. With <c>auto</c> it is 8 GiB here, and a node with a durable state
-    /// store raises that to a third of its disk. Default <c>auto</c>.
+    /// machine that implements <c>ISizedStateMachine</c>. With <c>auto</c> it is 8 GiB here, but the groups with a durable state
+    /// store share a quota that follows the disk. Default <c>auto</c>.
     /// </summary>
     public long? MaxStateBytes { get; set; }
 

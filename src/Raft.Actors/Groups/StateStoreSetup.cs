@@ -16,6 +16,8 @@ internal sealed class StateStoreSetup(Func<StorePlace, IStoreFolder> engine, boo
     /// <summary>The folder of the stores within that of the journal.</summary>
     public const string FolderName = "state-stores";
 
+    private readonly DiskBudget _budget = new();
+
     /// <summary>Returns the stores of a node; null if it can have none.</summary>
     /// <exception cref="RaftConfigurationException">The store is to be durable, and can't be.</exception>
     public static IStoreFolder? FolderOf(ActorSystem system, RaftSettings settings)
@@ -32,12 +34,14 @@ internal sealed class StateStoreSetup(Func<StorePlace, IStoreFolder> engine, boo
         {
             IsDurable = mode == StateStoreMode.Durable,
             IsOff = mode == StateStoreMode.Off,
+            Budget = setup._budget.ShareOf(settings.PersistenceId),
         });
     }
 
     /// <summary>Deletes the stores of a node that has stopped, and whose journal is being deleted.</summary>
     public static void Delete(ActorSystem system, string persistenceId)
     {
+        Of(system)?._budget.Remove(persistenceId);
         if (PathOf(system, persistenceId) is { } path) Of(system)?.Engine(new StorePlace(path, CacheBytes: 0)).DeleteAllBut();
     }
 

@@ -30,7 +30,7 @@ internal sealed class OutboxLimits
     /// <exception cref="ActorRefusedException">There is no room for it now.</exception>
     public void Require(string sender, Call? message)
     {
-        if (_leader.MaxStateBytes > 0 && _lanes.Bytes > _leader.MaxStateBytes)
+        if (_leader.MaxOutboxBytes > 0 && _lanes.Bytes > _leader.MaxOutboxBytes)
             throw Full($"The undelivered messages, effects and reminders of the group of {sender} exceed raft.max-state-bytes");
         if (message is null) return;
         RequireFit(sender, message);

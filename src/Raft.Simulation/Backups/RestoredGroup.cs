@@ -46,6 +46,8 @@ internal sealed class RestoredGroup : IStateMachineTurns, IDecidingLeader, IHand
 
     public long MaxStateBytes => 0;
 
+    public long MaxOutboxBytes => 0;
+
     public MemberReports Members { get; } =
         new(new FeatureSet(Features.Decisions | Features.Moves, int.MaxValue), DecisionReaders.All, [], ConfirmState: true);
 

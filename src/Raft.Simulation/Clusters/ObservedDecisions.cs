@@ -53,6 +53,8 @@ internal sealed class ObservedDecisions(SimulatedGroup group, SimulatedNode? nod
 
         public long MaxStateBytes => leader.MaxStateBytes;
 
+        public long MaxOutboxBytes => leader.MaxOutboxBytes;
+
         public MemberReports Members => leader.Members;
 
         public bool KeepsKeysFrom(TimeSpan time) => leader.KeepsKeysFrom(time);

@@ -35,6 +35,8 @@ internal sealed class SimulatedStores(EventLoop loop, DiskTrouble trouble, Seede
 
     public (long Total, long Free) Space => (DiskBytes, trouble.FullFaults > 0 ? 0 : DiskBytes);
 
+    public DiskBudget.Share Budget { get; } = new(new DiskBudget());
+
     public TimeSpan ScrubPause => TimeSpan.FromSeconds(3);
 
     /// <summary>The ids of the stores on the disk.</summary>

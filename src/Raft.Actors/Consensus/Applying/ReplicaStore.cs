@@ -42,8 +42,8 @@ internal sealed class ReplicaStore(RaftSettings settings, IStoreFolder? folder)
 
     public bool TakesCheckpoints => _turns is not null && folder!.IsDurable;
 
-    /// <summary>The size of the disk, if the state can grow there without a copy in the journal; otherwise 0.</summary>
-    public long DiskBytes => TakesCheckpoints ? folder!.Space.Total : 0;
+    /// <summary>Where the stores are; null if the node can have none.</summary>
+    public IStoreFolder? Folder => folder;
 
     /// <summary>
     /// Returns the id of the store into which a snapshot is restored. It follows from the snapshot, so the next start finds what

@@ -1,6 +1,7 @@
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
+using Raft.Actors.Stores;
 
 namespace Raft.Actors.Applying;
 
@@ -10,14 +11,24 @@ namespace Raft.Actors.Applying;
 /// </summary>
 internal sealed class SpaceQuota(RaftSettings settings)
 {
+    private IStoreFolder? _folder;
+
+    /// <summary>The size of the disk, if the quota follows it; otherwise 0.</summary>
+    private long _diskBytes;
+
     /// <summary>The state machine; null if it does not know its size.</summary>
-    public ISizedStateMachine? Machine { get; set; }
+    public ISizedStateMachine? Machine { get; private set; }
 
     /// <summary>The size that the state machine reported last.</summary>
-    public long StateBytes { get; set; }
+    public long StateBytes { get; private set; }
 
-    /// <summary>The quota in bytes; 0 for none.</summary>
-    public long MaxBytes { get; set; } = settings.MaxStateBytes;
+    /// <summary>The quota in bytes; 0 for none. Any thread may ask.</summary>
+    public long MaxBytes => _diskBytes > 0 ? _folder!.Budget.QuotaOn(_diskBytes) : settings.MaxStateBytes;
+
+    /// <summary>How much the state may still grow; null without a quota.</summary>
+    public StateRoom? Room => Machine is not null && MaxBytes is > 0 and var max
+        ? new StateRoom(Math.Max(0, max - StateBytes), IsShared: _diskBytes > 0)
+        : null;
 
     /// <summary>Whether the disk has no room for the next commit of the state store.</summary>
     public bool StoreLacksRoom { get; set; }
@@ -28,13 +39,27 @@ internal sealed class SpaceQuota(RaftSettings settings)
     public string? Alarm => IsDiskFull
         ? $"The disk of {settings.NodeId} is full. Enlarge it, or free up space outside the data folder."
         : IsExceeded
-            ? $"The state exceeds its quota of {MaxBytes} bytes. Delete unused items through the API, or raise "
-                + "raft.max-state-bytes."
+            ? $"The state exceeds its quota of {MaxBytes} bytes. Delete unused items through the API, or "
+                + (_diskBytes > 0 ? "enlarge the disk." : "raise raft.max-state-bytes.")
             : null;
 
     private bool IsDiskFull => StoreLacksRoom || settings.IsOnReserve();
 
-    private bool IsExceeded => MaxBytes > 0 && StateBytes > MaxBytes;
+    private bool IsExceeded => IsOver() && (!MeasureDiskAgain() || IsOver());
+
+    /// <param name="machine">The state machine; null if it does not know its size.</param>
+    /// <param name="store">Its state store, which has started.</param>
+    public void Start(ISizedStateMachine? machine, ReplicaStore store)
+    {
+        (Machine, _folder) = (machine, store.Folder);
+        if (settings.IsQuotaAutomatic && store.TakesCheckpoints) _diskBytes = _folder!.Space.Total;
+    }
+
+    public void OnApplied(long stateBytes)
+    {
+        StateBytes = stateBytes;
+        _folder?.Budget.Report(stateBytes);
+    }
 
     /// <summary>A client needs a session for its deletions, too. Sessions have limits of their own.</summary>
     public bool NeedsSpace(Proposal proposal)
@@ -49,5 +74,16 @@ internal sealed class SpaceQuota(RaftSettings settings)
         {
             return true;
         }
+    }
+
+    private bool IsOver() => MaxBytes > 0 && StateBytes > MaxBytes;
+
+    /// <summary>A disk can be enlarged while the node runs.</summary>
+    /// <returns>Whether it was.</returns>
+    private bool MeasureDiskAgain()
+    {
+        var before = _diskBytes;
+        if (before > 0) _diskBytes = Math.Max(before, _folder!.Space.Total);
+        return _diskBytes > before;
     }
 }

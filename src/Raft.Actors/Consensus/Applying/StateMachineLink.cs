@@ -134,12 +134,13 @@ internal sealed class StateMachineLink(
             ? new(Protocol.Features.Decisions | Protocol.Features.Moves, deciding.LatestFormat)
             : new(Protocol.Features.None, Capabilities.Versions?.Latest ?? 0);
         var stores = store.Start(context, Capabilities, numbers);
-        var own = settings.WithQuotaFor(store.DiskBytes);
-        (Quota.Machine, Quota.MaxBytes) = (Capabilities.Sized, own.MaxStateBytes);
+        Quota.Start(Capabilities.Sized, store);
         telemetry.Gauges.Alarms = integrity;
         Leases = Capabilities.Leading is { } leading ? new LeaseLimit(leading, settings.MaxLeases) : null;
         telemetry.Gauges.Leases = Capabilities.Leading?.Counts;
-        var decider = Capabilities.Waiting is null ? null : new CommandDecider(Capabilities, context.Parent, own);
+        var decider = Capabilities.Waiting is null
+            ? null
+            : new CommandDecider(Capabilities, context.Parent, settings, () => Quota.MaxBytes);
         telemetry.Limits.Add(this, () =>
         [
             new(LimitNames.StateBytes, Quota.StateBytes, Quota.Machine is null ? 0 : Quota.MaxBytes),
@@ -260,7 +261,7 @@ internal sealed class StateMachineLink(
     public void OnApplied(EntriesApplied applied)
     {
         LastApplied = applied.LastApplied;
-        Quota.StateBytes = applied.StateBytes;
+        Quota.OnApplied(applied.StateBytes);
         HasTimers = applied.HasTimers;
         (Version, _isFull) = (applied.Version, applied.IsFull);
         _queue.OnApplied(LastApplied);

@@ -17,13 +17,6 @@ public sealed partial class RaftSettings
     [ManyBytes("raft.state-cache-bytes")]
     public long StateCacheBytes { get; private init; }
 
-    /// <summary>Returns the same settings with the quota of a state on a disk of this size, if no other is set.</summary>
-    internal RaftSettings WithQuotaFor(long diskBytes)
-    {
-        // While it is replaced, a state is there three times: in the old store, in the journal, and in the new store.
-        const int Copies = 3;
-        var copy = (RaftSettings)MemberwiseClone();
-        if (_isQuotaAutomatic) copy.MaxStateBytes = Math.Max(MaxStateBytes, diskBytes / Copies);
-        return copy;
-    }
+    /// <summary>Whether the quota of a durable state store follows the disk, and not <see cref="MaxStateBytes"/>.</summary>
+    internal bool IsQuotaAutomatic { get; }
 }

@@ -20,8 +20,6 @@ public sealed partial class RaftSettings
     private const int MaxMembers = 9;
     private const double DriftLimit = 0.5;
 
-    private readonly bool _isQuotaAutomatic;
-
     /// <summary>Reads and checks the <c>raft</c> section.</summary>
     /// <param name="config">
     /// The configuration of the ActorSystem, with <see cref="RaftConfig.Reference"/> as its fallback.
@@ -33,7 +31,7 @@ public sealed partial class RaftSettings
         foreach (var setting in Setting.OfNode) setting.Read(read, this);
         AllowsInMemoryJournal |= Former.IsVolatile(config);
         Client = new ClientSettings(read);
-        _isQuotaAutomatic = QuotaAttribute.IsAutomatic(read, "raft.max-state-bytes");
+        IsQuotaAutomatic = QuotaAttribute.IsAutomatic(read, "raft.max-state-bytes");
         SnapshotChunkBytes = Math.Min(SnapshotChunkBytes, MaxAppendBytes);
         IdempotencyRetention = IdempotencyRetention > Client.RequestTimeout ? IdempotencyRetention : Client.RequestTimeout;
         Check(read.Bytes("akka.remote.dot-netty.tcp.maximum-frame-size", min: 1));
@@ -282,11 +280,11 @@ public sealed partial class RaftSettings
 
     /// <summary>
     /// Size of the state in bytes above which the leader refuses commands that need space; 0 for no quota. It applies to a state
-    /// machine that implements <c>ISizedStateMachine</c>. With <c>auto</c> it is 8 GiB here, and a node with a durable state
-    /// store raises that to a third of its disk.
+    /// machine that implements <c>ISizedStateMachine</c>. With <c>auto</c> it is 8 GiB here, but the groups with a durable state
+    /// store share a quota that follows the disk.
     /// </summary>
     [Quota("raft.max-state-bytes")]
-    public long MaxStateBytes { get; private set; }
+    public long MaxStateBytes { get; private init; }
 
     /// <summary>Number of leases of the key-value store at which the leader grants no more; at least 1.</summary>
     [Count("raft.max-leases")]

@@ -38,7 +38,7 @@ internal sealed class ManyBytesAttribute(string key) : SettingAttribute(key)
     public override object Read(SettingsReader read) => read.Bytes(Key, 0, long.MaxValue);
 }
 
-/// <summary>Such a number, or <c>auto</c>, which is 8 GiB until the node knows its disk.</summary>
+/// <summary>Such a number, or <c>auto</c>, which is 8 GiB for what is in memory.</summary>
 internal sealed class QuotaAttribute(string key) : SettingAttribute(key)
 {
     private const long InMemory = 8L << 30;

@@ -143,6 +143,9 @@ public sealed record NodeStatus(
     /// <summary>The size of its state, or of its snapshot if the state machine does not know it. It does not travel.</summary>
     internal long StateBytes { get; init; }
 
+    /// <summary>How much its state may still grow; null if it has no quota, or runs an earlier release.</summary>
+    internal StateRoom? Room { get; init; }
+
     /// <summary>Null once the node has caught up with a leader since its start. It does not travel.</summary>
     internal Backlog? Backlog { get; init; }
 
@@ -254,3 +257,8 @@ public sealed record LogPage(
     /// <summary>The applied commands that published no change, as far as the node still knows.</summary>
     internal IReadOnlyList<LogIndex> WithoutChanges { get; init; } = [];
 }
+
+/// <summary>How much a state may grow until it reaches its quota.</summary>
+/// <param name="Bytes">The bytes.</param>
+/// <param name="IsShared">Whether the other groups of the process draw on the same bytes.</param>
+internal sealed record StateRoom(long Bytes, bool IsShared);

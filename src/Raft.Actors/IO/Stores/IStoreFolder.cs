@@ -18,6 +18,9 @@ internal interface IStoreFolder
     /// <summary>The size of the disk, and how much of it is free, in bytes.</summary>
     (long Total, long Free) Space { get; }
 
+    /// <summary>The replica's part of what all states on the disk may take.</summary>
+    DiskBudget.Share Budget { get; }
+
     /// <summary>The time between two passes that read a whole store to find damage.</summary>
     TimeSpan ScrubPause { get; }
 
@@ -50,6 +53,9 @@ internal sealed record StorePlace(string? Path, long CacheBytes)
 {
     /// <inheritdoc cref="IStoreFolder.IsDurable"/>
     public bool IsDurable { get; init; }
+
+    /// <inheritdoc cref="IStoreFolder.Budget"/>
+    public DiskBudget.Share Budget { get; init; } = new(new DiskBudget());
 
     /// <summary>Whether changes stay in memory, so that a store is only ever read.</summary>
     public bool IsOff { get; init; }

@@ -11,8 +11,8 @@ namespace Raft.Actors.Deciding;
 /// the first answer from the sessions, or waits for the attempt that is pending (dissertation §6.3).
 /// </summary>
 internal sealed class DecidingTerm(
-    IDecidingStateMachine machine, GroupState state, IStateMachineTurns turns, RaftSettings settings, BeginDeciding begin)
-    : IDecidingLeader
+    IDecidingStateMachine machine, GroupState state, IStateMachineTurns turns, RaftSettings settings, Func<long> quota,
+    BeginDeciding begin) : IDecidingLeader
 {
     private readonly LogClock _clock = new(begin.LogTime, begin.ElectedAt);
     private readonly Queue<UndecidedCommand> _arrived = new();
@@ -46,7 +46,10 @@ internal sealed class DecidingTerm(
     public int MaxCommandBytes => settings.MaxCommandBytes;
 
     /// <inheritdoc/>
-    public long MaxStateBytes => settings.MaxStateBytes;
+    public long MaxStateBytes => quota();
+
+    /// <inheritdoc/>
+    public long MaxOutboxBytes => settings.MaxStateBytes;
 
     /// <inheritdoc/>
     public MemberReports Members { get; private set; } = begin.Members;

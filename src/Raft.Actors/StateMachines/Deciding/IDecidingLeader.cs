@@ -27,6 +27,9 @@ internal interface IDecidingLeader
     /// <summary>The quota of the state in bytes; 0 for none. The leader checks it only for the commands of clients.</summary>
     long MaxStateBytes { get; }
 
+    /// <summary>The quota of the outbox in bytes; 0 for none. It is in memory, so this does not follow the disk.</summary>
+    long MaxOutboxBytes { get; }
+
     /// <inheritdoc cref="MemberReports"/>
     MemberReports Members { get; }
 

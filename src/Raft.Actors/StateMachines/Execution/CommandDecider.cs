@@ -10,7 +10,8 @@ namespace Raft.Actors.Execution;
 /// <param name="machine">What the state machine can do, which includes waiting.</param>
 /// <param name="replyAs">The sender of the answers to clients.</param>
 /// <param name="settings">The node's settings.</param>
-internal sealed class CommandDecider(Capabilities machine, IActorRef replyAs, RaftSettings settings)
+/// <param name="quota">Returns the current quota of the state.</param>
+internal sealed class CommandDecider(Capabilities machine, IActorRef replyAs, RaftSettings settings, Func<long> quota)
 {
     private readonly WaitingCapability _waiting = machine.Waiting!;
     private readonly PendingQueries _queries = new(machine.Waiting!.TryBegin, replyAs, settings);
@@ -48,7 +49,7 @@ internal sealed class CommandDecider(Capabilities machine, IActorRef replyAs, Ra
         switch (message)
         {
             case DecideCommands decide: _term!.OnAdmitted(decide.Commands); return true;
-            case BeginDeciding begin: _term = new DecidingTerm(_deciding!, _state, _turns, settings, begin); return true;
+            case BeginDeciding begin: _term = new DecidingTerm(_deciding!, _state, _turns, settings, quota, begin); return true;
             case MemberReports members: _term!.OnReports(members); return true;
             case EndDeciding: EndTerm(); return true;
             case BeginLeaderTasks begin:

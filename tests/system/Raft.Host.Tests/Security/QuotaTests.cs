@@ -44,6 +44,34 @@ public sealed class QuotaTests
 
     [SmallDiskFact]
     [Trait(Lane.Name, Lane.Soak)]
+    public async Task The_default_quota_follows_a_disk_that_is_enlarged_while_the_node_runs()
+    {
+        using var disk = new SmallDisk(megabytes: 128);
+        var port = RaftProcess.FreePorts(2);
+        await using var node = await RaftProcess.StartAsync("listens on", ["node"], new()
+        {
+            ["RAFT_NODE_ID"] = "n1",
+            ["RAFT_DATA"] = disk.Path,
+            ["RAFT_HTTP"] = $"127.0.0.1:{port}",
+            ["RAFT_MEMBERS"] = $"n1=127.0.0.1:{port + 1}",
+            ["RAFT_SNAPSHOT_AFTER_BYTES"] = "4MiB",
+            ["RAFT_SNAPSHOT_KEEP_ENTRIES"] = "0",
+            ["RAFT_STATE_STORE_AFTER_BYTES"] = "1MiB",
+        });
+        using var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{port}/api/") };
+        Task<HttpResponseMessage> PutAsync(int key) => http.PutAsync($"kv/{key}", new ByteArrayContent(new byte[200_000]));
+
+        var keys = 0;
+        while ((await PutAsync(keys)).IsSuccessStatusCode) keys++;
+
+        var refusal = await Problems.DetailOf(await PutAsync(keys), 507);
+        Assert.Contains($"exceeds its quota of {64 << 20} bytes", refusal, StringComparison.Ordinal);
+        SmallDisk.Run("mount", "-o", "remount,size=256m", disk.Path);
+        (await PutAsync(keys)).EnsureSuccessStatusCode();
+    }
+
+    [SmallDiskFact]
+    [Trait(Lane.Name, Lane.Soak)]
     public async Task A_disk_that_the_keys_have_filled_is_cleaned_up_from_its_reserve()
     {
         using var disk = new SmallDisk(megabytes: 64);
@@ -55,6 +83,7 @@ public sealed class QuotaTests
             ["RAFT_HTTP"] = $"127.0.0.1:{port}",
             ["RAFT_MEMBERS"] = $"n1=127.0.0.1:{port + 1}",
             ["RAFT_SNAPSHOT_AFTER_BYTES"] = "0",
+            ["RAFT_MAX_STATE_BYTES"] = "0",
         });
         using var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{port}/api/") };
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(90));

@@ -45,6 +45,8 @@ internal sealed class FakeNode(Func<TimeSpan> clock, Action<CommandContext> onAp
 
     public long MaxStateBytes { get; set; }
 
+    public long MaxOutboxBytes => MaxStateBytes;
+
     public DecisionReaders Readers { get; set; } = DecisionReaders.All;
 
     public MemberReports Members => new(
