@@ -34,13 +34,20 @@ public sealed class RaftPersistenceImport
     public bool AllowSerialization { get; init; }
 
     /// <summary>
-    /// Runs the import, in one process. No persistent actor may run on either journal until it has succeeded. If it is
-    /// interrupted, run it again: it continues.
+    /// With this, the former service may run during the import, which calls it once it has caught up. It must stop all that
+    /// writes to the other journal, and then return a summary of each of its actors. It may wait for an operator:
+    /// the import keeps up meanwhile, and cancels the token if it fails.
+    /// </summary>
+    public Func<CancellationToken, Task<IEnumerable<ActorSummary>>>? Cutover { get; init; }
+
+    /// <summary>
+    /// Runs the import, in one process. No persistent actor may run on the Raft journal until it has succeeded, nor on the other
+    /// one without <see cref="Cutover"/>. If it is interrupted, run it again: it continues.
     /// </summary>
     /// <param name="system">An ActorSystem with both journals.</param>
     /// <param name="cancellationToken">Interrupts the import.</param>
     /// <returns>The number of events that this run has copied.</returns>
-    /// <exception cref="InvalidOperationException">The copy would not be exact; the message says why.</exception>
+    /// <exception cref="InvalidOperationException">There is no room, or the copy would not be exact.</exception>
     public async Task<long> RunAsync(ActorSystem system, CancellationToken cancellationToken = default)
     {
         if (Journal == PersistenceGroups.Journal)
@@ -49,11 +56,12 @@ public sealed class RaftPersistenceImport
         try
         {
             var source = new SourcePlugins(reader, Journal, SnapshotStore, cancellationToken);
-            var copy = new JournalCopy((ExtendedActorSystem)system, source, AllowSerialization, cancellationToken);
             var events = await UnadaptedAsync(system, reader, source).WaitAsync(cancellationToken).ConfigureAwait(false);
-            var copied = await CopyEventsAsync(system, events, copy, cancellationToken).ConfigureAwait(false);
-            await copy.CompleteAsync(PersistenceIds).ConfigureAwait(false);
-            return copied;
+            var run = new ImportRun((ExtendedActorSystem)system, source, events, AllowSerialization, cancellationToken);
+            await run.CheckAsync(PersistenceIds).ConfigureAwait(false);
+            await run.FinishAsync(Cutover is null ? [] : await run.CatchUpAsync(Cutover).ConfigureAwait(false))
+                .ConfigureAwait(false);
+            return run.Copied;
         }
         finally
         {
@@ -82,16 +90,5 @@ public sealed class RaftPersistenceImport
         }
 
         return reader.ReadJournalFor<ICurrentAllEventsQuery>(plugin);
-    }
-
-    private static async Task<long> CopyEventsAsync(
-        ActorSystem system, ICurrentAllEventsQuery events, JournalCopy copy, CancellationToken cancellationToken)
-    {
-        var pages = events.CurrentAllEvents(Offset.NoOffset()).Grouped(SourcePlugins.EventsAtOnce)
-            .RunAsAsyncEnumerable(system.Materializer());
-        var copied = 0L;
-        await foreach (var page in pages.WithCancellation(cancellationToken).ConfigureAwait(false))
-            copied += await copy.CopyEventsAsync([.. page]).ConfigureAwait(false);
-        return copied;
     }
 }

@@ -8,7 +8,7 @@ internal sealed class SourcePlugins
 {
     public const int EventsAtOnce = 500;
 
-    public static readonly TimeSpan AnswerTimeout = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromMinutes(5);
 
     private readonly ActorSystem _system;
     private readonly IActorRef _journal;
@@ -23,6 +23,8 @@ internal sealed class SourcePlugins
     }
 
     public string Name { get; }
+
+    public bool HasSnapshots => _snapshots is not null;
 
     /// <summary>The highest sequence number is reliable only if it is at least <paramref name="from"/>.</summary>
     public async Task<Replay> ReplayAsync(string persistenceId, long from, long to, long max)
@@ -40,14 +42,22 @@ internal sealed class SourcePlugins
         }
     }
 
-    /// <summary>Counts the events of an actor, a page at a time.</summary>
-    public async Task<long> CountAsync(string persistenceId)
+    /// <summary>Returns the sequence number before an actor's first event, and its highest one.</summary>
+    public async Task<(long DeletedTo, long Highest)> RangeAsync(string persistenceId)
     {
-        var (count, after) = (0L, 0L);
-        while ((await ReplayAsync(persistenceId, after + 1, long.MaxValue, EventsAtOnce).ConfigureAwait(false)).Events
-            is [.., var last] page)
-            (count, after) = (count + page.Count, Math.Max(after + 1, last.SequenceNr));
-        return count;
+        var (events, highest) = await ReplayAsync(persistenceId, from: 1, long.MaxValue, max: 1).ConfigureAwait(false);
+        return (events is [var first, ..] ? first.SequenceNr - 1 : highest, highest);
+    }
+
+    /// <summary>Reads the events of an actor, a page at a time.</summary>
+    public async IAsyncEnumerable<IPersistentRepresentation> ReadAsync(string persistenceId, long after, long to)
+    {
+        while (after < to && await ReplayAsync(persistenceId, after + 1, to, EventsAtOnce).ConfigureAwait(false)
+            is { Events: [.., var last] } page)
+        {
+            foreach (var stored in page.Events) yield return stored;
+            (after, to) = (Math.Max(after + 1, last.SequenceNr), Math.Min(to, page.Highest));
+        }
     }
 
     public async Task<SelectedSnapshot?> NewestSnapshotAsync(string persistenceId)
@@ -58,6 +68,12 @@ internal sealed class SourcePlugins
         return answer is LoadSnapshotResult result ? result.Snapshot : throw new InvalidOperationException(
             $"The snapshot of {persistenceId} can't be read.", (answer as LoadSnapshotFailed)?.Cause);
     }
+
+    public InvalidOperationException Unlisted(string id) => new(
+        $"{Name} has events of {id} that its query did not list. Stop all that writes to it, and run the import again.");
+
+    public InvalidOperationException Foreign(string id, string what) => new(
+        $"{id} has {what} in the Raft journal that are not in {Name}, so its two histories can't be joined.");
 
     private sealed class Reader(TaskCompletionSource<Replay> done) : UntypedActor
     {

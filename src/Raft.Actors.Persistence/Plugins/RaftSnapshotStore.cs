@@ -1,11 +1,9 @@
-using System.Text;
 using Akka;
 using Akka.Actor;
 using Akka.Persistence;
 using Akka.Persistence.Snapshot;
 using Raft.Actors.Persistence.Clients;
 using Raft.Actors.Persistence.Protocol;
-using SaveSnapshot = Raft.Actors.Persistence.Protocol.SaveSnapshot;
 using Snapshot = Raft.Actors.Persistence.Protocol.Snapshot;
 
 namespace Raft.Actors.Persistence.Plugins;
@@ -38,17 +36,11 @@ internal sealed class RaftSnapshotStore : SnapshotStore
 
     protected override async Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken)
     {
-        var (id, payload) = (metadata.PersistenceId, Payloads.Serialize(_system, snapshot, _serializer));
-        Payloads.RequireAtMost(
-            Limits.Metadata, Encoding.UTF8.GetByteCount(id + payload.Manifest), "The persistence id with the manifest");
-        var stored = new Snapshot { Timestamp = metadata.Timestamp.Ticks, Payload = payload };
-        var save = new SaveSnapshot { PersistenceId = id, SequenceNr = metadata.SequenceNr, Snapshot = stored };
-        await _order.RunAsync(id, async () =>
+        var save = SnapshotSaves.Of(_system, _serializer, metadata, snapshot);
+        await _order.RunAsync(save.PersistenceId, async () =>
         {
-            var group = await _groups.GetAsync(id).ConfigureAwait(false);
-            await group.ShrinkAsync(payload, cancellationToken).ConfigureAwait(false);
-            var operation = new Operation { SaveSnapshot = save };
-            GroupClient.Require(await group.SendAsync(operation, cancellationToken).ConfigureAwait(false));
+            var group = await _groups.GetAsync(save.PersistenceId).ConfigureAwait(false);
+            await group.SaveAsync(save, cancellationToken).ConfigureAwait(false);
             return Done.Instance;
         }).ConfigureAwait(false);
     }

@@ -37,6 +37,9 @@ internal sealed class Table
     public static KeyRange Between(string prefix, long from, long to) =>
         new(prefix + RowKey.Of(from), prefix + RowKey.Of(to) + '\0');
 
+    /// <summary>Returns the bytes with which a row counts towards the quota.</summary>
+    public static long SizeOf(string owner, int body) => RowOverhead + (2 * owner.Length) + body;
+
     /// <returns>The id of the new row.</returns>
     public long Add(string owner, long number, ByteString body)
     {
@@ -81,8 +84,6 @@ internal sealed class Table
     public IStateCapture Capture() => _rows.Capture();
 
     private static string KeyOf(string owner, long number) => RowKey.Of(owner) + RowKey.Of(number);
-
-    private static long SizeOf(string owner, int body) => RowOverhead + (2 * owner.Length) + body;
 
     private IEnumerable<Row> RowsAt(KeyRange index) => _byOwner.In(index).Select(entry => Get(entry.Value));
 

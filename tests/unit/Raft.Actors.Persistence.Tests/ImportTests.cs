@@ -3,12 +3,11 @@ using Akka.Hosting;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
-using Akka.Persistence.Sql;
-using Akka.Persistence.Sql.Query;
 using Akka.Streams.Dsl;
 using Microsoft.Data.Sqlite;
 using Raft.Actors.Persistence.Import;
 using Xunit;
+using static Raft.Actors.Persistence.Tests.FormerPlugins;
 
 namespace Raft.Actors.Persistence.Tests;
 
@@ -21,11 +20,13 @@ public sealed class ImportTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public async Task An_import_that_is_repeated_copies_events_tags_manifests_snapshots_and_highest_numbers_once(int groups)
+    [InlineData(1, false)]
+    [InlineData(2, false)]
+    [InlineData(2, true)]
+    public async Task An_import_that_is_repeated_copies_events_tags_manifests_snapshots_and_highest_numbers_once(
+        int groups, bool isFromPostgres)
     {
-        await using var service = await StartAsync(groups);
+        await using var service = await StartAsync(groups, plugins: isFromPostgres ? await OnPostgresAsync() : null);
         var (a, b, compacted) = (Former(service, "a"), Former(service, "b"), Former(service, "compacted"));
         var large = new string('x', 300_000);
         await a.WriteAsync(1, new Tagged("one", ["old"]));
@@ -35,9 +36,9 @@ public sealed class ImportTests : IDisposable
         await compacted.SaveAsync(2, "state");
         await compacted.DeleteAsync(2);
 
-        await Assert.ThrowsAsync<InvalidOperationException>(() => ImportAsync(service, new Cut(Query(service), 700)));
-        Assert.Equal(505, await ImportAsync(service, Query(service)));
-        Assert.Equal(0, await ImportAsync(service, Query(service)));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => ImportAsync(service, new Cut(QueryOf(service), 700)));
+        Assert.Equal(505, await ImportAsync(service, QueryOf(service)));
+        Assert.Equal(0, await ImportAsync(service, QueryOf(service)));
 
         // Akka.Persistence.Sql replays an event with its type as the manifest.
         var manifest = Akka.Util.TypeExtensions.TypeQualifiedName(typeof(int));
@@ -56,10 +57,55 @@ public sealed class ImportTests : IDisposable
         await Former(service, "a").WriteAsync(1, "one", "two");
         await service.Open("a").WriteAsync("early");
 
-        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => ImportAsync(service, Query(service)));
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => ImportAsync(service, QueryOf(service)));
 
         Assert.Contains("a has events in the Raft journal that are not in", refusal.Message);
         Assert.Equal("early", await service.Open("a").ReadAsync());
+    }
+
+    [Fact]
+    public async Task An_actor_that_has_written_stops_the_import_also_if_the_source_has_deleted_those_numbers()
+    {
+        await using var service = await StartAsync(groups: 1);
+        await Former(service, "a").WriteAsync(1, "one", "two");
+        await Former(service, "a").DeleteAsync(1);
+        await service.Open("a").WriteAsync("early");
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() => ImportAsync(service, QueryOf(service)));
+
+        Assert.Equal("early", await service.Open("a").ReadAsync());
+    }
+
+    [Fact]
+    public async Task An_import_that_is_repeated_by_mistake_does_not_replace_a_snapshot_that_an_actor_has_saved_since()
+    {
+        await using var service = await StartAsync(groups: 1);
+        var copy = new Probe(service) { Id = "compacted" };
+        await Former(service, "a").WriteAsync(1, "one");
+        await Former(service, "compacted").SaveAsync(0, "old");
+        await ImportAsync(service, QueryOf(service));
+        await copy.SaveAsync(0, "new");
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => ImportAsync(service, QueryOf(service)));
+
+        Assert.Contains("compacted has snapshots in the Raft journal that are not in", refusal.Message);
+        Assert.Equal("new", await copy.LoadAsync(SnapshotSelectionCriteria.Latest));
+    }
+
+    [Fact]
+    public async Task An_import_that_exceeds_the_quota_copies_nothing_and_what_an_earlier_run_has_copied_does_not_count_twice()
+    {
+        await using var service = await StartAsync(groups: 1, "raft.max-state-bytes = 3000000");
+        object[] twoMegabytes = [.. Enumerable.Repeat(new string('x', 100_000), 20)];
+        await Former(service, "a").WriteAsync(1, twoMegabytes);
+        await ImportAsync(service, QueryOf(service));
+        Assert.Equal(0, await ImportAsync(service, QueryOf(service)));
+        await Former(service, "b").WriteAsync(1, twoMegabytes);
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => ImportAsync(service, QueryOf(service)));
+
+        Assert.Contains("needs at least 3 MB, but the quota of persistence-0 leaves room for 0 MB.", refusal.Message);
+        Assert.Equal("| 0", await new Probe(service) { Id = "b" }.ReplayAsync());
     }
 
     [Fact]
@@ -82,7 +128,7 @@ public sealed class ImportTests : IDisposable
         await Former(service, "a").WriteAsync(4, "four");
         Execute("UPDATE journal SET writer_uuid = 'third' WHERE sequence_number = 4");
 
-        Assert.Equal(4, await ImportAsync(service, Query(service)));
+        Assert.Equal(4, await ImportAsync(service, QueryOf(service)));
 
         Assert.Equal("one two three four | 4", await new Probe(service) { Id = "a" }.ReplayAsync());
     }
@@ -95,7 +141,7 @@ public sealed class ImportTests : IDisposable
         await Former(service, "a").SaveAsync(1, new Note("state"));
         await Former(service, "a").WriteAsync(2, new Note("two"));
 
-        await ImportAsync(service, Query(service));
+        await ImportAsync(service, QueryOf(service));
 
         var copy = new Probe(service) { Id = "a" };
         Assert.Equal("Version(1.2) Note(two) | 2", await copy.ReplayAsync());
@@ -117,7 +163,7 @@ public sealed class ImportTests : IDisposable
         await Former(service, "b").WriteAsync(1, "hidden");
         await Former(service, "c").WriteAsync(1, [.. Enumerable.Repeat("many", 600)]);
 
-        Assert.Equal(602, await ImportAsync(service, Query(service)));
+        Assert.Equal(602, await ImportAsync(service, QueryOf(service)));
 
         Assert.Equal("one | 1", await new Probe(service) { Id = "a" }.ReplayAsync());
         Assert.Equal("hidden | 1", await new Probe(service) { Id = "b" }.ReplayAsync());
@@ -129,10 +175,10 @@ public sealed class ImportTests : IDisposable
         await using var service = await StartAsync(groups: 1);
         await Former(service, "a").WriteAsync(1, "one", "two", "three");
         Execute("UPDATE journal SET deleted = 1 WHERE sequence_number = 2");
-        await ImportAsync(service, Query(service));
+        await ImportAsync(service, QueryOf(service));
         Execute("UPDATE journal SET deleted = 0");
 
-        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => ImportAsync(service, Query(service)));
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => ImportAsync(service, QueryOf(service)));
 
         Assert.Contains("a has 3 events in akka.persistence.journal.former, but 2", refusal.Message);
     }
@@ -180,7 +226,7 @@ public sealed class ImportTests : IDisposable
     private async Task WriteInTwoProcessesAsync(Service service)
     {
         await Former(service, "a").WriteAsync(1, "one");
-        await using (var other = await Service.StartAsync(akka => akka.AddHocon(FormerPlugins(), HoconAddMode.Prepend)))
+        await using (var other = await Service.StartAsync(akka => akka.AddHocon(OnSqlite(_folder), HoconAddMode.Prepend)))
             await Former(other, "a").WriteAsync(2, "two");
         await Former(service, "a").WriteAsync(3, "three");
     }
@@ -206,30 +252,8 @@ public sealed class ImportTests : IDisposable
         return import.RunAsync(system).WaitAsync(Service.Patience);
     }
 
-    private static Probe Former(Service service, string id) => new(service, "former") { Id = id };
-
-    private static SqlReadJournal Query(Service service) =>
-        service.System.ReadJournalFor<SqlReadJournal>("akka.persistence.query.journal.former");
-
-    private Task<Service> StartAsync(int groups, string hocon = "") =>
-        Service.StartAsync(_folder, groups, hocon: ConfigurationFactory.ParseString(hocon).WithFallback(FormerPlugins()));
-
-    /// <summary>Copies the sections of Akka.Persistence.Sql, because the nodes have the usual id of its journal.</summary>
-    private Config FormerPlugins()
-    {
-        var own = ConfigurationFactory.ParseString(
-            $"""
-            plugin-id = "akka.persistence.journal.former"
-            write-plugin = "akka.persistence.journal.former"
-            connection-string = "Data Source={_folder.File("former.db")}"
-            provider-name = "SQLite.MS"
-            auto-initialize = on
-            """);
-        var sections = ((string[])["journal", "snapshot-store", "query.journal"]).Select(kind => own
-            .WithFallback(SqlPersistence.DefaultConfiguration.GetConfig($"akka.persistence.{kind}.sql"))
-            .MoveTo($"akka.persistence.{kind}.former"));
-        return sections.Aggregate((all, next) => all.WithFallback(next));
-    }
+    private Task<Service> StartAsync(int groups, string hocon = "", Config? plugins = null) => Service.StartAsync(
+        _folder, groups, hocon: ConfigurationFactory.ParseString(hocon).WithFallback(plugins ?? OnSqlite(_folder)));
 
     private sealed class Twice : IReadEventAdapter
     {
