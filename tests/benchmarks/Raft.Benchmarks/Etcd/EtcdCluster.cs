@@ -12,26 +12,25 @@ using Raft.Host.Commands;
 namespace Raft.Benchmarks.Etcd;
 
 /// <summary>
-/// Three etcd processes with their default settings, and a gRPC connection for each client. Acknowledged means synced to disk
+/// etcd processes with their default settings, and a gRPC connection for each client. Acknowledged means synced to disk
 /// on a majority, and reads are linearizable, as with Raft.Akka.
 /// </summary>
-internal sealed class EtcdCluster : IBenchmarkedCluster
+internal sealed class EtcdCluster : IKeyCluster
 {
-    private const int Size = 3;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
-    private readonly int _firstPort = RaftProcess.FreePorts(2 * Size);
+    private readonly int _size;
+    private readonly int _firstPort;
     private readonly List<ChildProcess> _members = [];
     private readonly List<GrpcChannel> _channels = [];
-    private readonly ByteString[] _keys = [.. Enumerable.Range(0, Load.Keys).Select(i => ByteString.CopyFromUtf8(Load.KeyOf(i)))];
-    private readonly ByteString _value = ByteString.CopyFrom(Load.Payload);
     private KV.KVClient[] _clients = [];
     private HandOvers? _handOvers;
 
-    private EtcdCluster(string version) => Name = $"etcd {version}";
+    private EtcdCluster(string version, int size) =>
+        (Name, _size, _firstPort) = ($"etcd {version}", size, RaftProcess.FreePorts(2 * size));
 
     /// <inheritdoc/>
     public string Name { get; }
@@ -44,15 +43,17 @@ internal sealed class EtcdCluster : IBenchmarkedCluster
     /// <param name="clients">The number of clients.</param>
     /// <param name="route">The members that the clients send to.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <param name="size">The number of members.</param>
+    /// <param name="launcher">What comes before the command line of a member.</param>
     /// <exception cref="InvalidOperationException">etcd is not installed, or a member has ended.</exception>
     /// <exception cref="TimeoutException">The members did not elect a leader in time.</exception>
-    public static async Task<IBenchmarkedCluster> StartAsync(
-        string data, int clients, string route, CancellationToken cancellationToken)
+    public static async Task<EtcdCluster> StartAsync(
+        string data, int clients, string route, CancellationToken cancellationToken, int size = 3, string[]? launcher = null)
     {
-        var cluster = new EtcdCluster(await EtcdProcess.VersionAsync(cancellationToken));
+        var cluster = new EtcdCluster(await EtcdProcess.VersionAsync(cancellationToken), size);
         try
         {
-            for (var i = 0; i < Size; i++) cluster._members.Add(EtcdProcess.Start(cluster.Arguments(data, i)));
+            for (var i = 0; i < size; i++) cluster._members.Add(EtcdProcess.Start(cluster.Arguments(data, i), launcher));
             cluster.Connect(Route.Choose(route, cluster.Urls, await cluster.LeaderAsync(cancellationToken)), clients);
             await Load.WriteKeysAsync(clients, cluster.PutAsync, cancellationToken);
             return cluster;
@@ -70,6 +71,19 @@ internal sealed class EtcdCluster : IBenchmarkedCluster
             ? (_handOvers ??= new HandOvers(new EtcdContenders(_channels))).RunAsync(load, time, cancellationToken)
             : LoadGenerator.RunAsync(load.Clients, time, load.Name == Load.Reads ? GetAsync : PutAsync, cancellationToken);
 
+    /// <inheritdoc/>
+    public async Task PutAsync(int client, string key, byte[] value) => await _clients[client].PutAsync(
+        new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = UnsafeByteOperations.UnsafeWrap(value) },
+        deadline: DateTime.UtcNow + RequestTimeout);
+
+    /// <inheritdoc/>
+    public async Task<long?> LengthOfAsync(int client, string key)
+    {
+        var range = await _clients[client].RangeAsync(
+            new RangeRequest { Key = ByteString.CopyFromUtf8(key) }, deadline: DateTime.UtcNow + RequestTimeout);
+        return range.Kvs is [var found] ? found.Value.Length : null;
+    }
+
     /// <summary>etcd has no JIT compiler, but its clients in this process have.</summary>
     public Task<TimeSpan> CompiledAsync(CancellationToken cancellationToken) => Task.FromResult(JitInfo.GetCompilationTime());
 
@@ -81,11 +95,11 @@ internal sealed class EtcdCluster : IBenchmarkedCluster
         _http.Dispose();
     }
 
-    private string[] Urls => [.. Enumerable.Range(0, Size).Select(i => $"http://127.0.0.1:{_firstPort + i}")];
+    private string[] Urls => [.. Enumerable.Range(0, _size).Select(i => $"http://127.0.0.1:{_firstPort + i}")];
 
     private string[] Arguments(string data, int member)
     {
-        string Peer(int i) => $"http://127.0.0.1:{_firstPort + Size + i}";
+        string Peer(int i) => $"http://127.0.0.1:{_firstPort + _size + i}";
         return
         [
             "--name", $"e{member + 1}",
@@ -94,7 +108,7 @@ internal sealed class EtcdCluster : IBenchmarkedCluster
             "--advertise-client-urls", Urls[member],
             "--listen-peer-urls", Peer(member),
             "--initial-advertise-peer-urls", Peer(member),
-            "--initial-cluster", string.Join(',', Enumerable.Range(0, Size).Select(i => $"e{i + 1}={Peer(i)}")),
+            "--initial-cluster", string.Join(',', Enumerable.Range(0, _size).Select(i => $"e{i + 1}={Peer(i)}")),
             "--initial-cluster-state", "new",
         ];
     }
@@ -107,15 +121,11 @@ internal sealed class EtcdCluster : IBenchmarkedCluster
         _clients = [.. _channels.Select(channel => new KV.KVClient(channel))];
     }
 
-    private async Task PutAsync(int client, int number) =>
-        await _clients[client].PutAsync(
-            new PutRequest { Key = _keys[number % Load.Keys], Value = _value }, deadline: DateTime.UtcNow + RequestTimeout);
+    private Task PutAsync(int client, int number) => PutAsync(client, Load.KeyOf(number), Load.Payload);
 
     private async Task GetAsync(int client, int number)
     {
-        var range = await _clients[client].RangeAsync(
-            new RangeRequest { Key = _keys[number % Load.Keys] }, deadline: DateTime.UtcNow + RequestTimeout);
-        if (range.Kvs is not [{ Value.Length: var length }] || length != Load.Payload.Length)
+        if (await LengthOfAsync(client, Load.KeyOf(number)) != Load.Payload.Length)
             throw new InvalidOperationException($"{Load.KeyOf(number)} does not have the value that was written.");
     }
 

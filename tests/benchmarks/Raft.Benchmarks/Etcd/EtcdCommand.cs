@@ -48,7 +48,8 @@ internal static class EtcdCommand
                 .Select(setup => RaftNodeCluster.Of(setup with { Through = route, HasContenders = loads.Any(HandOvers.Runs) }))
                 .Select(Start<IBenchmarkedCluster> (start) => async (data, token) => await start(data, token));
             return new ClusterComparison<IBenchmarkedCluster>(options, loads).RunAsync(
-                [(data, token) => EtcdCluster.StartAsync(data, numbers.Max(), route, token), .. own], cancellationToken);
+                [async (data, token) => await EtcdCluster.StartAsync(data, numbers.Max(), route, token), .. own],
+                cancellationToken);
         });
     }
 }

@@ -18,12 +18,13 @@ internal static class EtcdProcess
 
     /// <summary>Starts a process.</summary>
     /// <param name="args">The arguments of <c>etcd</c>.</param>
+    /// <param name="launcher">What comes before the command line.</param>
     /// <exception cref="InvalidOperationException">etcd is not installed.</exception>
-    public static ChildProcess Start(IReadOnlyList<string> args)
+    public static ChildProcess Start(IReadOnlyList<string> args, string[]? launcher = null)
     {
         try
         {
-            return new ChildProcess(["etcd", .. args]);
+            return new ChildProcess([.. launcher ?? [], "etcd", .. args]);
         }
         catch (Win32Exception e)
         {

@@ -4,7 +4,6 @@ using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Hosting;
 using Akka.Persistence;
-using Akka.Persistence.Sql;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Raft.Actors.Hosting;
@@ -52,16 +51,7 @@ internal static class JournalNode
     private static HostApplicationBuilder WithPostgres(string connection)
     {
         var builder = new HostApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
-        builder.Services.AddAkka("benchmark", akka => akka.AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
-            .AddHocon(
-                $$"""
-                akka.loglevel = WARNING
-                akka.persistence.journal {
-                  plugin = akka.persistence.journal.sql
-                  sql { connection-string = "{{connection}}", provider-name = "PostgreSQL.15", auto-initialize = on }
-                }
-                """,
-                HoconAddMode.Prepend));
+        builder.Services.AddAkka("benchmark", akka => akka.WithDefaultSqlPlugins(connection));
         return builder;
     }
 

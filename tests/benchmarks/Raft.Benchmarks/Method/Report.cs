@@ -62,7 +62,7 @@ internal sealed class Report
             Console.Out,
             [
                 "JIT", "load", "#clients", "system", "#per second", "#spread", "#ratio", "#spread", "#CPU µs",
-                "#p50 ms", "#p99.9 ms", "#max ms", "#floor ms",
+                "#p50 ms", "#p99 ms", "#p99.9 ms", "#max ms", "#floor ms",
             ],
             _figures.OrderBy(row => !row.Key.IsWarm).SelectMany(row => RowsOf(row.Key.IsWarm, row.Key.Load, row.Value)));
         foreach (var ((subject, format, predicate), values) in _series)
@@ -92,7 +92,8 @@ internal sealed class Report
                         ? ["", ""]
                         : MedianAndSpread([.. rounds.Zip(first, (own, other) => own.PerSecond / other.PerSecond)], "0.00"),
                     Text(Median(rounds.Select(f => f.Microseconds)), "#,0"),
-                    Text(all.Latencies.PercentileMs(0.5), "#,0.00"), Text(all.Latencies.PercentileMs(0.999), "#,0.0"),
+                    Text(all.Latencies.PercentileMs(0.5), "#,0.00"), Text(all.Latencies.PercentileMs(0.99), "#,0.0"),
+                    Text(all.Latencies.PercentileMs(0.999), "#,0.0"),
                     Text(all.Latencies.MaxMs, "#,0"), Text(all.Floor.TotalMilliseconds, "0.00"),
                 ]);
         }

@@ -21,5 +21,22 @@ internal sealed class MemoryLimit : IDisposable
     /// <summary>What comes before a command line to run it in the group.</summary>
     public string[] Launcher => ["sh", "-c", $"echo $$ > {_path}/cgroup.procs && exec \"$@\"", "sh"];
 
+    /// <summary>Moves a process and its children into the group. Memory that they have used so far does not count.</summary>
+    public void Add(int process)
+    {
+        File.WriteAllText($"{_path}/cgroup.procs", $"{process}");
+        foreach (var child in File.ReadAllText($"/proc/{process}/task/{process}/children").Split(' ').Where(id => id != ""))
+        {
+            try
+            {
+                File.WriteAllText($"{_path}/cgroup.procs", child);
+            }
+            catch (IOException)
+            {
+                // It has ended.
+            }
+        }
+    }
+
     public void Dispose() => Directory.Delete(_path);
 }

@@ -21,6 +21,9 @@ internal sealed record RaftNodeSetup(string Name, Build Build, int Clients)
     /// <summary>The number of nodes.</summary>
     public int Nodes { get; init; } = 3;
 
+    /// <summary>What comes before the command line of a node.</summary>
+    public string[] Launcher { get; init; } = [];
+
     /// <summary>The nodes that the clients send to.</summary>
     public string Through { get; init; } = Route.Leader;
 
@@ -35,7 +38,7 @@ internal sealed record RaftNodeSetup(string Name, Build Build, int Clients)
 }
 
 /// <summary><c>raft node</c> processes, and an HTTP connection for each client, as with <c>raft bench --url</c>.</summary>
-internal sealed class RaftNodeCluster : IBenchmarkedCluster
+internal sealed class RaftNodeCluster : IKeyCluster
 {
     private readonly Dictionary<string, string> _variables = [];
     private readonly HttpClient _http;
@@ -57,7 +60,12 @@ internal sealed class RaftNodeCluster : IBenchmarkedCluster
         if (setup.HasHttps) _variables["RAFT_HTTPS"] = "1";
         var scheme = setup.HasHttps ? Uri.UriSchemeHttps : Uri.UriSchemeHttp;
         _http = ClientCredentials.Connect(new Uri($"{scheme}://127.0.0.1"), new Variables(_variables.GetValueOrDefault));
-        Nodes = new RaftNodes(_http, data, _variables, setup.Nodes) { Build = setup.Build, Scheme = scheme };
+        Nodes = new RaftNodes(_http, data, _variables, setup.Nodes)
+        {
+            Build = setup.Build,
+            Scheme = scheme,
+            Launcher = setup.Launcher,
+        };
     }
 
     /// <inheritdoc/>
@@ -94,7 +102,13 @@ internal sealed class RaftNodeCluster : IBenchmarkedCluster
 
     /// <summary>Writes a key.</summary>
     /// <exception cref="CommandFailedException">The write failed.</exception>
-    public Task PutAsync(int client, int number) => _target!.PutAsync(client, Load.KeyOf(number), Load.Payload);
+    public Task PutAsync(int client, int number) => PutAsync(client, Load.KeyOf(number), Load.Payload);
+
+    /// <inheritdoc/>
+    public Task PutAsync(int client, string key, byte[] value) => _target!.PutAsync(client, key, value);
+
+    /// <inheritdoc/>
+    public Task<long?> LengthOfAsync(int client, string key) => _target!.GetAsync(client, key);
 
     /// <inheritdoc/>
     public async Task<TimeSpan> CompiledAsync(CancellationToken cancellationToken)
@@ -139,7 +153,7 @@ internal sealed class RaftNodeCluster : IBenchmarkedCluster
 
     private async Task GetAsync(int client, int number)
     {
-        if (await _target!.GetAsync(client, Load.KeyOf(number)) != Load.Payload.Length)
+        if (await LengthOfAsync(client, Load.KeyOf(number)) != Load.Payload.Length)
             throw new InvalidOperationException($"{Load.KeyOf(number)} does not have the value that was written.");
     }
 }

@@ -20,6 +20,9 @@ internal sealed class RaftNodes(HttpClient http, string data, IReadOnlyDictionar
     /// <summary>The program.</summary>
     public Build Build { get; init; } = Build.Own;
 
+    /// <summary>What comes before the command line of a node.</summary>
+    public string[] Launcher { get; init; } = [];
+
     /// <summary>The scheme of the nodes' HTTP servers.</summary>
     public string Scheme { get; init; } = Uri.UriSchemeHttp;
 
@@ -43,7 +46,7 @@ internal sealed class RaftNodes(HttpClient http, string data, IReadOnlyDictionar
             ["RAFT_MEMBERS"] = string.Join(',', Enumerable.Range(0, count).Select(
                 i => $"n{i + 1}=127.0.0.1:{_firstPort + count + i}")),
         };
-        _nodes[node] = await RaftProcess.StartAsync("listens on", ["node"], environment, program: Build.Program);
+        _nodes[node] = await RaftProcess.StartAsync("listens on", ["node"], environment, Launcher, Build.Program);
     }
 
     /// <summary>Kills a node with SIGKILL, and returns when its process has ended.</summary>

@@ -62,7 +62,8 @@ internal static class Worker
         (int)answers.Sum(answer => answer[2]),
         FirstError: null);
 
-    private static long[] AnswerOf(LoadResult result)
+    /// <summary>Returns the answer to the order to run a load.</summary>
+    public static long[] AnswerOf(LoadResult result)
     {
         if (result.FirstError is { } error) Console.Error.WriteLine($"{result.Errors} requests failed: {error.Message}");
         return [result.Elapsed.Ticks, result.AllocatedBytes, result.Errors, .. result.Latencies.ToNumbers()];

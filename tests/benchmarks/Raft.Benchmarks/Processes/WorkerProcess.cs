@@ -54,8 +54,12 @@ internal sealed class WorkerProcess : IAsyncDisposable
         new(["exec", "--runtimeconfig", build.RuntimeConfig, build.Benchmark(data), .. args]);
 
     /// <summary>Starts a process with the settings of the runtime that raft has, within a limit on its memory.</summary>
-    public static WorkerProcess Within(MemoryLimit limit, params string[] args) => new(
-        limit.Launcher, ["exec", "--runtimeconfig", Build.Own.RuntimeConfig, typeof(Build).Assembly.Location, .. args], []);
+    public static WorkerProcess Within(MemoryLimit limit, params string[] args) =>
+        Within(limit, Build.Own, data: "", args);
+
+    /// <summary>The same with the libraries of a build, which are put together in a folder.</summary>
+    public static WorkerProcess Within(MemoryLimit limit, Build build, string data, string[] args) =>
+        new(limit.Launcher, ["exec", "--runtimeconfig", build.RuntimeConfig, build.Benchmark(data), .. args], []);
 
     /// <summary>Returns a number of the process from a file in <c>/proc</c>, such as <c>VmHWM</c> in <c>status</c>.</summary>
     public long Read(string file, string name) => long.Parse(

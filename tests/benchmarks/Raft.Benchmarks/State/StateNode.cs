@@ -1,15 +1,12 @@
 using System.CommandLine;
 using Akka.Actor;
-using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Raft.Actors.Groups;
 using Raft.Actors.Hosting;
-using Raft.Actors.Remote;
 using Raft.Actors.Sqlite;
 using Raft.Benchmarks.Processes;
 using Raft.Host.Commands;
-using Raft.ReplicatedActors.Hosting;
 
 namespace Raft.Benchmarks.State;
 
@@ -27,10 +24,7 @@ internal sealed class StateNode(StoredItems items, string data)
     /// <summary>The orders to create a range of items, and to delete all but each tenth of one.</summary>
     public const string Create = "create", Thin = "thin";
 
-    /// <summary>
-    /// The orders to write or read random ones of so many items for so many seconds. The answer is the requests per second, and
-    /// their 99th percentile in microseconds.
-    /// </summary>
+    /// <summary>The orders to write or read random ones of so many items for so many milliseconds, as a load.</summary>
     public const string Writes = "writes", Reads = "reads";
 
     /// <summary>The orders to write the backup, and to restore it as n1 of two members.</summary>
@@ -43,7 +37,7 @@ internal sealed class StateNode(StoredItems items, string data)
 
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
 
-    private RaftGroups _groups = null!;
+    private RaftGroups Groups => RaftGroups.Get(items.Services.GetRequiredService<ActorSystem>());
 
     private string BackupFile => Path.Combine(data, "backup");
 
@@ -58,21 +52,25 @@ internal sealed class StateNode(StoredItems items, string data)
         return command;
     }
 
-    private static async Task<LoadResult> CheckedAsync(Task<LoadResult> load) =>
+    /// <summary>Each client has items of its own, because a persistent actor must not run twice.</summary>
+    public static int RandomItem(int client, int count) => client + (Clients * Random.Shared.Next(count / Clients));
+
+    /// <summary>Gives an order for all items, a range at a time, because an order must be answered within minutes.</summary>
+    public static async Task InStepsAsync(WorkerProcess node, string order, int count, CancellationToken token)
+    {
+        const int Step = 100_000;
+        for (var from = 0; from < count; from += Step) await node.AskAsync(order, [from, Math.Min(from + Step, count)], token);
+    }
+
+    public static async Task<LoadResult> CheckedAsync(Task<LoadResult> load) =>
         await load is var result && result.FirstError is { } error ? throw error : result;
 
     private static Task<LoadResult> ForEachAsync(int from, int to, Func<int, Task> request) =>
         CheckedAsync(LoadGenerator.RunAsync(Clients, number => from + number < to, (_, number) => request(from + number)));
 
-    /// <summary>Each client has items of its own, because a persistent actor must not run twice.</summary>
-    private static async Task<long[]> MeasureAsync(int count, int seconds, Func<int, Task> request)
-    {
-        var result = await CheckedAsync(LoadGenerator.RunAsync(
-            Clients,
-            TimeSpan.FromSeconds(seconds),
-            (client, _) => request(client + (Clients * Random.Shared.Next(count / Clients)))));
-        return [(long)(result.Latencies.Count / result.Elapsed.TotalSeconds), (long)(1000 * result.Latencies.PercentileMs(0.99))];
-    }
+    private static async Task<long[]> MeasureAsync(int count, int milliseconds, Func<int, Task> request) => Worker.AnswerOf(
+        await CheckedAsync(LoadGenerator.RunAsync(
+            Clients, TimeSpan.FromMilliseconds(milliseconds), (client, _) => request(RandomItem(client, count)))));
 
     private static async Task<bool> HasCaughtUpAsync(IRaftGroup group)
     {
@@ -110,22 +108,16 @@ internal sealed class StateNode(StoredItems items, string data)
     {
         var builder = new HostApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
         builder.Services.AddHealthChecks();
-        builder.Services.AddAkka("benchmark", akka => items.AddTo(
-            akka.ConfigureLoggers(loggers => loggers.LogLevel = Akka.Event.LogLevel.WarningLevel)
-                .WithSqliteJournal(Path.Combine(data, $"n{number}"))
-                .WithRaftTls(Path.Combine(data, "certs"), tls => tls.CreateCertificates = true),
-            raft => (raft.NodeId, raft.Members) =
-                ($"n{number}", [.. Enumerable.Range(1, members).Select(i => $"n{i}=127.0.0.1:{firstPort + i - 1}")])));
-        if (items.HasActors) builder.Services.AddReplicatedActors();
+        items.AddTo(builder, new StatePlace(data, number, members, firstPort));
         var host = builder.Build();
         await host.StartAsync();
-        (items.Services, _groups) = (host.Services, RaftGroups.Get(host.Services.GetRequiredService<ActorSystem>()));
+        items.Services = host.Services;
     }
 
     private async Task BackUpAsync()
     {
         await using var file = File.Create(BackupFile);
-        await (await _groups.OpenBackupAsync()).CopyToAsync(file);
+        await (await Groups.OpenBackupAsync()).CopyToAsync(file);
     }
 
     private async Task RestoreAsync()
@@ -143,7 +135,7 @@ internal sealed class StateNode(StoredItems items, string data)
     private async Task SettleAsync()
     {
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
-        var group = _groups.GetGroup(_groups.Names.Single());
+        var group = Groups.GetGroup(Groups.Names.Single());
         while (!await HasCaughtUpAsync(group)) await timer.WaitForNextTickAsync();
     }
 }

@@ -113,20 +113,15 @@ internal sealed class StateRun(
         report("disk, MB", $"{DiskMegabytes():#,0}");
     }
 
-    /// <summary>An order must be answered within minutes.</summary>
-    private async Task InStepsAsync(string order)
-    {
-        const int Step = 250_000;
-        for (var from = 0; from < _items; from += Step) await First.AskAsync(order, [from, Math.Min(from + Step, _items)], token);
-    }
+    private Task InStepsAsync(string order) => StateNode.InStepsAsync(First, order, _items, token);
 
     /// <summary>The first two seconds are not counted, because the process has just started.</summary>
     private async Task LoadAsync(string order, string name)
     {
-        await First.AskAsync(order, [_items, 2], token);
-        var answer = await First.AskAsync(order, [_items, LoadSeconds], token);
-        report($"{name} per second", $"{answer[0]:#,0}");
-        report($"{name}, p99 ms", $"{answer[1] / 1000.0:0}");
+        await First.AskAsync(order, [_items, 2000], token);
+        var load = Worker.ResultOf([await First.AskAsync(order, [_items, 1000 * LoadSeconds], token)]);
+        report($"{name} per second", $"{load.Latencies.Count / load.Elapsed.TotalSeconds:#,0}");
+        report($"{name}, p99 ms", $"{load.Latencies.PercentileMs(0.99):0}");
     }
 
     private async Task ThinAsync()

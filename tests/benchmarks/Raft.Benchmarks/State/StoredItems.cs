@@ -2,29 +2,34 @@ using Akka.Actor;
 using Akka.Hosting;
 using Akka.Persistence;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Raft.Actors.Clients;
-using Raft.Actors.Configuration;
 using Raft.Actors.Hosting;
 using Raft.Actors.Persistence;
 using Raft.Actors.StateMachines.KeyValue;
+using Raft.Benchmarks.Journals;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Hosting;
 
 namespace Raft.Benchmarks.State;
 
-/// <summary>Items of random bytes in one group of one of the three state machines.</summary>
+/// <summary>Items of random bytes in one group of one of the three state machines, or in a peer.</summary>
 internal abstract class StoredItems
 {
     public const int KeyBytes = 1000;
+
+    /// <summary>The state of an actor or a grain is JSON, in which these take a kilobyte.</summary>
+    public const int NoteBytes = 750;
+
+    /// <summary>The kind of the peer for events.</summary>
+    public const string SqlEvents = "PostgreSQL";
 
     public static readonly string[] Kinds = ["events", "actors", "keys"];
 
     /// <summary>The size of an item.</summary>
     public virtual int Bytes => KeyBytes;
 
-    public bool HasActors => this is Documents;
-
-    public IServiceProvider Services { protected get; set; } = null!;
+    public IServiceProvider Services { get; set; } = null!;
 
     protected ActorSystem System => field ??= Services.GetRequiredService<ActorSystem>();
 
@@ -32,10 +37,12 @@ internal abstract class StoredItems
     {
         "events" => new Events(),
         "actors" => new Documents(),
+        SqlEvents => new EventsInPostgres(),
+        NoteGrains.Name => new NoteGrains(),
         _ => new Keys(),
     };
 
-    public abstract void AddTo(AkkaConfigurationBuilder akka, Action<RaftOptions> join);
+    public abstract void AddTo(HostApplicationBuilder builder, StatePlace place);
 
     public abstract Task CreateAsync(int item);
 
@@ -47,21 +54,21 @@ internal abstract class StoredItems
 
     public abstract Task DeleteAsync(int item);
 
-    private static byte[] RandomBytes(int length = KeyBytes)
+    public static byte[] RandomBytes(int length = KeyBytes)
     {
         var bytes = new byte[length];
         Random.Shared.NextBytes(bytes);
         return bytes;
     }
 
-    private static string NameOf(int item) => $"item-{item:D9}";
+    public static string NameOf(int item) => $"item-{item:D9}";
 
     private sealed class Keys : StoredItems
     {
         private KeyValueClient Store => field ??= new KeyValueClient(RaftGroups.Get(System).GetClient());
 
-        public override void AddTo(AkkaConfigurationBuilder akka, Action<RaftOptions> join) =>
-            akka.WithRaft("keys", join, _ => new KeyValueStore());
+        public override void AddTo(HostApplicationBuilder builder, StatePlace place) =>
+            place.AddRaft(builder, (akka, join) => akka.WithRaft("keys", join, _ => new KeyValueStore()));
 
         public override Task CreateAsync(int item) => Store.PutAsync(NameOf(item), RandomBytes(), WriteCondition.None);
 
@@ -70,19 +77,22 @@ internal abstract class StoredItems
         public override Task DeleteAsync(int item) => Store.DeleteAsync(NameOf(item), WriteCondition.None);
     }
 
-    /// <summary>A state is JSON, in which 750 bytes take a kilobyte.</summary>
     private sealed class Documents : StoredItems
     {
         private IActorClient Client => field ??= Services.GetRequiredService<IActorClient>();
 
-        public override void AddTo(AkkaConfigurationBuilder akka, Action<RaftOptions> join) =>
-            akka.WithReplicatedActors("documents", actors =>
+        public override void AddTo(HostApplicationBuilder builder, StatePlace place)
+        {
+            place.AddRaft(builder, (akka, join) => akka.WithReplicatedActors("documents", actors =>
             {
                 (actors.Groups, actors.Raft) = (1, join);
                 actors.Add<Note>();
-            });
+            }));
+            builder.Services.AddReplicatedActors();
+        }
 
-        public override Task CreateAsync(int item) => Client.Get<Note>(NameOf(item)).AskAsync(new Rewrite(RandomBytes(750)));
+        public override Task CreateAsync(int item) =>
+            Client.Get<Note>(NameOf(item)).AskAsync(new Rewrite(RandomBytes(NoteBytes)));
 
         public override async Task<bool> ReadAsync(int item) =>
             await Client.Get<Note>(NameOf(item)).AskAsync(new GetLength()) > 0;
@@ -91,7 +101,7 @@ internal abstract class StoredItems
     }
 
     /// <summary>An item is a persistent actor, which is started for each request, and recovers only to be read.</summary>
-    private sealed class Events : StoredItems
+    private class Events : StoredItems
     {
         private const int PerItem = 20;
 
@@ -99,8 +109,9 @@ internal abstract class StoredItems
 
         public override int Bytes => PerItem * KeyBytes;
 
-        public override void AddTo(AkkaConfigurationBuilder akka, Action<RaftOptions> join) =>
-            akka.WithRaftPersistence(persistence => (persistence.Groups, persistence.Raft) = (1, join));
+        public override void AddTo(HostApplicationBuilder builder, StatePlace place) => place.AddRaft(
+            builder,
+            (akka, join) => akka.WithRaftPersistence(persistence => (persistence.Groups, persistence.Raft) = (1, join)));
 
         public override Task CreateAsync(int item) => AskAsync(item, PerItem);
 
@@ -112,6 +123,12 @@ internal abstract class StoredItems
 
         private Task<int> AskAsync(int item, int events) =>
             System.ActorOf(Props.Create(() => new Entity(NameOf(item), events))).Ask<int>(events, Timeout);
+    }
+
+    private sealed class EventsInPostgres : Events
+    {
+        public override void AddTo(HostApplicationBuilder builder, StatePlace place) =>
+            builder.Services.AddAkka("benchmark", akka => akka.WithDefaultSqlPlugins(place.Data));
     }
 
     /// <summary>Persists so many events, recovers if that is 0, or deletes all if it is negative. Then it stops.</summary>
