@@ -33,6 +33,34 @@ public sealed class EmbeddedDataTests
         await app.StopAsync();
     }
 
+    [Theory, Trait(Lane.Name, Lane.Soak)]
+    [MemberData(nameof(Releases))]
+    public async Task The_actors_of_a_release_move_into_state_stores(string release)
+    {
+        using var fixture = new Fixture(release, "embedded");
+        var delivered = Channel.CreateUnbounded<Statement>();
+        Task DeliverAsync(Statement statement, Guid id, CancellationToken stop) =>
+            delivered.Writer.WriteAsync(statement, stop).AsTask();
+
+        const string AtOnce = "raft.state-store-after-bytes = 1";
+        await using (var first = await EmbeddedService.StartAsync(fixture.Folder, DeliverAsync, AtOnce))
+        {
+            await AssertDeliveredAsync(fixture, delivered.Reader);
+            await AssertActorsAsync(fixture, first.Services);
+            var groups = first.Services.GetRequiredService<RaftGroups>();
+            foreach (var name in (string[])["bank-0", "bank-1"])
+                await groups.GetGroup(name).TakeSnapshotAsync(TimeSpan.FromMinutes(1), node: null, CancellationToken.None);
+            await first.StopAsync();
+        }
+
+        Assert.NotEmpty(Directory.GetDirectories(Path.Combine(fixture.Folder, "state-stores"), "*bank*"));
+        await using var app = await EmbeddedService.StartAsync(fixture.Folder, DeliverAsync);
+        await fixture.AssertStoreAsync(app.Urls.Single());
+        await AssertActorsAsync(fixture, app.Services);
+        await AssertCreatedGroupsAsync(fixture, app.Services.GetRequiredService<RaftGroups>());
+        await app.StopAsync();
+    }
+
     /// <summary>The statement of the account "reminded" is the effect of a reminder that had not fired yet.</summary>
     private static async Task AssertDeliveredAsync(Fixture fixture, ChannelReader<Statement> delivered)
     {

@@ -35,6 +35,23 @@ public sealed class NodeDataTests
         await fixture.AssertStoreAsync(again.Url);
     }
 
+    [Theory, Trait(Lane.Name, Lane.Soak)]
+    [MemberData(nameof(Folders))]
+    public async Task The_keys_of_a_release_move_into_a_state_store(string release, string kind)
+    {
+        using var fixture = new Fixture(release, kind);
+
+        await using (var node = await HostedNode.StartAsync(fixture.Folder, ("RAFT_STATE_STORE_AFTER_BYTES", "1")))
+        {
+            await AssertWholeAsync(fixture, node, hasSnapshot: kind != "log");
+            await node.Group.TakeSnapshotAsync(Patience);
+        }
+
+        Assert.NotEmpty(Directory.GetFiles(fixture.Folder, "*.sst", SearchOption.AllDirectories));
+        await using var again = await HostedNode.StartAsync(fixture.Folder);
+        await fixture.AssertStoreAsync(again.Url);
+    }
+
     [Theory, Trait(Lane.Name, Lane.CI)]
     [MemberData(nameof(Releases))]
     public async Task A_backup_of_a_release_starts_a_cluster(string release)

@@ -10,10 +10,16 @@ namespace Raft.Testing;
 /// <param name="Applied">The last index that it applied.</param>
 public sealed record NodeStanding(bool IsLeader, long Term, int Leader, long Committed, long Applied)
 {
+    /// <summary>The last entry of its newest snapshot or checkpoint.</summary>
+    public long Snapshot { get; private init; }
+
     public static NodeStanding Of(JsonElement status) => new(
         status.GetProperty("role").GetString() == "leader",
         status.GetProperty("term").GetInt64(),
         status.GetProperty("leaderId").GetString() is { } id ? id[1] - '1' : -1,
         status.GetProperty("commitIndex").GetInt64(),
-        status.GetProperty("lastApplied").GetInt64());
+        status.GetProperty("lastApplied").GetInt64())
+    {
+        Snapshot = status.GetProperty("snapshotIndex").GetInt64(),
+    };
 }

@@ -27,7 +27,8 @@ internal static class EmbeddedService
         """;
 
     /// <summary>Starts the service with its journal in a folder.</summary>
-    public static async Task<WebApplication> StartAsync(string folder, Func<Statement, Guid, CancellationToken, Task> deliver)
+    public static async Task<WebApplication> StartAsync(
+        string folder, Func<Statement, Guid, CancellationToken, Task> deliver, string hocon = "")
     {
         var member = $"n1=127.0.0.1:{FreePort()}";
         void Node(RaftOptions raft) => (raft.NodeId, raft.Members) = ("n1", [member]);
@@ -36,7 +37,7 @@ internal static class EmbeddedService
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Services.AddRaftGroups().AddReplicatedActors().AddOpenApi().AddHealthChecks();
         builder.Services.AddAkka("service", akka => akka
-            .AddHocon(Settings, HoconAddMode.Prepend)
+            .AddHocon($"{Settings}\n{hocon}", HoconAddMode.Prepend)
             .WithSqliteJournal(folder)
             .WithRaft<KeyValueStore>(Store, Node)
             .WithRaftGroups(groups => groups.AddKind<KeyValueStore>(Store).Raft = Node)

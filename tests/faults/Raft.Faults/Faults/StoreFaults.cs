@@ -51,14 +51,20 @@ internal static class StoreFaults
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(scene.Cancellation);
         patience.CancelAfter(Patience);
-        bool HasStore(int node) => Directory.Exists(Path.Combine(scene.Cluster.DataOf(node), "state-stores"));
-        while (!scene.Nodes.All(HasStore))
+        await Task.WhenAll(scene.Nodes.Select(async node =>
         {
-            if (patience.IsCancellationRequested) throw new TimeoutException("A node has created no state store.");
-            await scene.HoldAsync(0.1);
-        }
-
-        await scene.HoldAsync(2);
+            // A snapshot of a later entry than the node had when it created its store is a checkpoint.
+            long? created = null;
+            while (true)
+            {
+                var hasStore = Directory.Exists(Path.Combine(scene.Cluster.DataOf(node), "state-stores"));
+                var status = await scene.Cluster.StatusAsync(node, scene.Cancellation);
+                if (hasStore) created ??= status?.Committed;
+                if (status?.Snapshot > created) break;
+                if (patience.IsCancellationRequested) throw new TimeoutException("A node has written no checkpoint.");
+                await scene.HoldAsync(0.1);
+            }
+        }));
     }
 
     private static void TryTake(string folder, long bytes)

@@ -77,6 +77,24 @@ public sealed class StateStoreTests : IDisposable
         await Eventually.TrueAsync(() => !HasBytes(file, bytes));
     }
 
+    [Fact, Trait(Lane.Name, Lane.Soak)]
+    public async Task The_node_that_is_left_recovers_its_store_and_the_entries_after_it()
+    {
+        await using var cluster = await NodeCluster.StartAsync(InProcessRunner.Instance, _data, Settings("auto"));
+        await FillAsync(cluster.Url(0), [.. cluster.Urls]);
+        await CommandLine.WhenServedAsync("kv", "put", "late", "write", "--node", cluster.Url(0));
+        await AssertWholeAsync(cluster.Url(0));
+        await cluster.KillAsync(0, 1, 2);
+
+        string[] recover = ["recover", "--data", _data.File("n1"), "--members", "n1,n2,n3", "--yes"];
+        await CommandLine.ExpectAsync(ExitCode.Done, recover, Settings("auto"));
+
+        foreach (var lost in (string[])["n2", "n3"]) Directory.Delete(_data.File(lost), recursive: true);
+        await Task.WhenAll(cluster.StartAsync(0), cluster.StartAsync(1), cluster.StartAsync(2));
+        foreach (var url in cluster.Urls) await AssertWholeAsync(url);
+        Assert.Equal("write", (await CommandLine.WhenServedAsync("kv", "get", "late", "--node", cluster.Url(2))).TrimEnd());
+    }
+
     /// <summary>If the old store came from the same snapshot, the new one has its id, and files with the same names.</summary>
     private static bool HasBytes(string file, byte[] bytes)
     {
