@@ -53,6 +53,9 @@ internal sealed class RocksStore : IOrderedStore
     public void Reclaim()
     {
         using var use = _use.Begin();
+
+        // A merge that began under a commit's view keeps the deleted rows, and its new files would be taken for clean ones.
+        while (!_use.IsClosed && Count("num-running-compactions") > 0) _use.Pause(MergeWait);
         Native.CompactRangeOpt(_db, _engine.Compacting, from: 0, 0, to: 0, 0);
         NativeHeap.OnUsed();
     }

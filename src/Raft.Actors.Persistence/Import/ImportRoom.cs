@@ -21,7 +21,7 @@ internal sealed class ImportRoom(ActorSystem system, PersistenceGroups groups)
 
     /// <summary>Counts an event. Thread-safe.</summary>
     public void Add(Append append) =>
-        Add(append.PersistenceId, Storage.Table.SizeOf(append.PersistenceId, append.Events[0].CalculateSize()));
+        Add(append.PersistenceId, Limits.SizeOfRow(append.PersistenceId, append.Events[0].CalculateSize()));
 
     /// <summary>Counts bytes of an actor. Thread-safe.</summary>
     public void Add(string id, long bytes) => Interlocked.Add(ref _needed[PersistenceGroups.NumberOf(id, groups.Count)], bytes);

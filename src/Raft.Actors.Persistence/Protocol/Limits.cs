@@ -17,4 +17,9 @@ internal static class Limits
 
     /// <summary>One serialized event or snapshot.</summary>
     public const int Payload = 256 * 1024 * 1024;
+
+    private const int RowOverhead = 48;
+
+    /// <summary>Returns the bytes with which a row counts towards the quota.</summary>
+    public static long SizeOfRow(string owner, int body) => RowOverhead + (2 * owner.Length) + body;
 }

@@ -8,8 +8,6 @@ namespace Raft.Actors.Persistence.Storage;
 /// <summary>Rows in the order of their ids, with an index on owner and number.</summary>
 internal sealed class Table
 {
-    private const int RowOverhead = 48;
-
     private readonly StoredMap<StoredRow> _rows;
     private readonly StoredMap<long> _byOwner;
 
@@ -20,7 +18,7 @@ internal sealed class Table
         _rows = tables.Add(1 + position, new RowFormat<StoredRow>(
             (bytes, key, row) => SnapshotRecords.Write(bytes, new Record { Table = position, Row = row.ToRow(key) }),
             static bytes => StoredRow.Of(SnapshotRecords.Read(Record.Parser, bytes).Row),
-            static row => SizeOf(row.Owner, row.Body.Length)));
+            static row => Limits.SizeOfRow(row.Owner, row.Body.Length)));
         _byOwner = tables.Add(StateTables.FirstIndex + position, RowFormats.Number);
     }
 
@@ -37,9 +35,6 @@ internal sealed class Table
     public static KeyRange Between(string prefix, long from, long to) =>
         new(prefix + RowKey.Of(from), prefix + RowKey.Of(to) + '\0');
 
-    /// <summary>Returns the bytes with which a row counts towards the quota.</summary>
-    public static long SizeOf(string owner, int body) => RowOverhead + (2 * owner.Length) + body;
-
     /// <returns>The id of the new row.</returns>
     public long Add(string owner, long number, ByteString body)
     {
@@ -51,14 +46,14 @@ internal sealed class Table
     {
         _rows.Set(RowKey.Of(id), new StoredRow(owner, number, body));
         _byOwner.Set(KeyOf(owner, number), id);
-        Bytes += SizeOf(owner, body.Length);
+        Bytes += Limits.SizeOfRow(owner, body.Length);
     }
 
     public void Delete(Row row)
     {
         _rows.Remove(RowKey.Of(row.Id));
         _byOwner.Remove(KeyOf(row.Owner, row.Number));
-        Bytes -= SizeOf(row.Owner, row.Body.Length);
+        Bytes -= Limits.SizeOfRow(row.Owner, row.Body.Length);
     }
 
     public IEnumerable<Row> After(long id, long to) =>

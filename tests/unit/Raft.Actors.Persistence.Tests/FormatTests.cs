@@ -81,6 +81,8 @@ public sealed class FormatTests
         {
             Header = new() { Groups = 2, Index = 3, LastIds = { 4, 5 }, Uploads = { new PendingUpload { Id = "u", Time = 6 } } },
         },
+        new Event { IsImported = true },
+        new Snapshot { IsImported = true },
     ];
 
     private static readonly string[] Golden =

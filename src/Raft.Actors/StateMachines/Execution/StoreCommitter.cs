@@ -189,7 +189,7 @@ internal sealed class StoreCommitter
         {
             var ((store, upkeep), record) = (_open!.Value, commit.Record);
             upkeep.OnCommitted(record, reclaimed);
-            (_startBytes, _machine.Tables.CacheBytes) = (record.StartBytes, _setup.Folder.BufferBytes);
+            (_startBytes, _machine.Tables.Cache.MaxBytes) = (record.StartBytes, _setup.Folder.BufferBytes);
             if (record.RestoredBytes == 0) _committed = record.LastEntry().Index;
             if (record.RestoredBytes == 0) _node.Tell(new StoreCommitted(store, record, commit.Bytes));
         }
@@ -219,6 +219,7 @@ internal sealed class StoreCommitter
         try
         {
             Attach(_setup.Folder.Create(_id));
+            _log.Info("The state moves into a new state store, for which the disk has room.");
             return true;
         }
         catch (IOException e)
@@ -253,7 +254,7 @@ internal sealed class StoreCommitter
     private void Attach(IOrderedStore store)
     {
         (_open, _id) = ((store, new StoreUpkeep(store, _turns, _setup.Folder.ScrubPause)), store.Id);
-        _machine.Tables.CacheBytes = _setup.Folder.BufferBytes;
+        _machine.Tables.Cache.MaxBytes = _setup.Folder.BufferBytes;
         _machine.Tables.Attach(store);
     }
 

@@ -12,7 +12,16 @@ namespace Raft.Actors.Tables;
 /// <param name="Read">Reads what was written. The value may keep the array.</param>
 /// <param name="SizeOf">Cheaply returns about how many bytes a value has.</param>
 internal sealed record RowFormat<TValue>(
-    Action<IBufferWriter<byte>, string, TValue> Write, Func<byte[], TValue> Read, Func<TValue, long> SizeOf);
+    Action<IBufferWriter<byte>, string, TValue> Write, Func<byte[], TValue> Read, Func<TValue, long> SizeOf)
+    where TValue : struct
+{
+    /// <summary>About the memory of a row besides its key and its value.</summary>
+    private const int RowOverhead = 96;
+
+    /// <summary>Returns about the memory of a row, whose value is null if it is deleted.</summary>
+    public long MemoryOf(string key, TValue? value) =>
+        RowOverhead + (sizeof(char) * key.Length) + (value is { } there ? SizeOf(there) : 0);
+}
 
 /// <summary>The formats of indexes.</summary>
 internal static class RowFormats

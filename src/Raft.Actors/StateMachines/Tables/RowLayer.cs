@@ -8,9 +8,6 @@ namespace Raft.Actors.Tables;
 internal sealed class RowLayer<TValue>(RowFormat<TValue> format)
     where TValue : struct
 {
-    /// <summary>About the memory of a row besides its key and its value.</summary>
-    private const int RowOverhead = 96;
-
     /// <summary>The value of a deleted row is null.</summary>
     public OrderedMap<TValue?> Rows { get; } = new();
 
@@ -21,16 +18,13 @@ internal sealed class RowLayer<TValue>(RowFormat<TValue> format)
     public int Pins { get; set; }
 
     public void Set(string key, TValue? value) =>
-        Bytes += SizeOf(key, value) - (Rows.Set(key, value, out var former) ? SizeOf(key, former) : 0);
+        Bytes += format.MemoryOf(key, value) - (Rows.Set(key, value, out var former) ? format.MemoryOf(key, former) : 0);
 
     /// <summary>Forgets a row that hides no other.</summary>
     public void Forget(string key)
     {
         if (!Rows.TryGetValue(ref key, out var former)) return;
         Rows.Remove(key);
-        Bytes -= SizeOf(key, former);
+        Bytes -= format.MemoryOf(key, former);
     }
-
-    private long SizeOf(string key, TValue? value) =>
-        RowOverhead + (sizeof(char) * key.Length) + (value is { } there ? format.SizeOf(there) : 0);
 }

@@ -23,8 +23,7 @@ internal sealed class StateTables
     /// <summary>Learns that the tables have given up their store.</summary>
     public Action? Cleared { get; set; }
 
-    /// <summary>The memory that each table may use for large rows that it has read, in bytes.</summary>
-    public long CacheBytes { get; set; }
+    public RowCache Cache { get; } = new();
 
     /// <summary>Whether rows were removed since the tables were last frozen for a commit.</summary>
     public bool HasRemovals { get; set; }
@@ -54,6 +53,7 @@ internal sealed class StateTables
     {
         Store = null;
         Cleared?.Invoke();
+        Cache.Clear();
         foreach (var table in _tables) table.Clear();
     }
 

@@ -12,7 +12,7 @@ internal sealed class StoredMap<TValue>(StateTables tables, byte number, RowForm
 {
     /// <summary>The oldest first. Pinned layers come before the one that is not, which takes the changes.</summary>
     private readonly List<RowLayer<TValue>> _layers = [];
-    private readonly ReadRows<TValue> _read = new();
+    private readonly ReadRows<TValue> _read = new(tables.Cache, number, format);
 
     /// <summary>
     /// No row has a lower key; null if there is no row. A queue thus skips its deleted rows, and an empty table the store.
@@ -38,28 +38,30 @@ internal sealed class StoredMap<TValue>(StateTables tables, byte number, RowForm
     /// <summary>Finds a value, and replaces the key by an equal one that the map holds, so that no second one is kept.</summary>
     public TValue? Find(ref string key)
     {
+        if (_read.TryGet(key, out var known)) return known;
         for (var i = _layers.Count - 1; i >= 0; i--)
         {
             if (_layers[i].Rows.TryGetValue(ref key, out var buffered)) return buffered;
         }
 
         if (tables.Store is not { } store || IsBelowAll(key)) return null;
-        if (_read.TryGet(key, out var known)) return known;
         var stored = store.Get(RowKey.Encode(number, key));
         TValue? value = stored is null ? null : format.Read(stored);
-        _read.Add(key, value, stored?.Length ?? 0, tables.CacheBytes);
+        _read.OnRead(key, value);
         return value;
     }
 
     public void Set(string key, TValue value)
     {
         if (IsBelowAll(key)) _lowest = key;
-        Newest(key).Set(key, value);
+        _read.OnChanged(key, value);
+        Newest().Set(key, value);
     }
 
     public void Remove(string key)
     {
-        var layer = Newest(key);
+        _read.OnChanged(key, value: null);
+        var layer = Newest();
         if (_layers.Count == 1 && tables.Store is null) layer.Forget(key);
         else layer.Set(key, value: null);
         if (number < StateTables.FirstIndex) tables.HasRemovals = true;
@@ -78,7 +80,7 @@ internal sealed class StoredMap<TValue>(StateTables tables, byte number, RowForm
     void ITable.Clear()
     {
         _layers.Clear();
-        _read.Clear();
+        _read.ForgetLast();
         _lowest = null;
     }
 
@@ -115,9 +117,8 @@ internal sealed class StoredMap<TValue>(StateTables tables, byte number, RowForm
 
     private bool IsBelowAll(string key) => _lowest is null || string.CompareOrdinal(key, _lowest) < 0;
 
-    private RowLayer<TValue> Newest(string changing)
+    private RowLayer<TValue> Newest()
     {
-        _read.Forget(changing);
         if (_layers is not [.., { Pins: 0 }]) _layers.Add(new RowLayer<TValue>(format));
         return _layers[^1];
     }

@@ -45,7 +45,7 @@ internal static class ImportCommand
         var connection = await server.CreateDatabaseAsync();
         using var former = await StartAsync(akka => akka.WithDefaultSqlPlugins(connection));
         Task PersistAsync(int actor, int count) =>
-            SystemOf(former).ActorOf(Props.Create(() => new Entity($"actor {actor}"))).Ask<long>(count, Patience, token);
+            SystemOf(former).ActorOf(Props.Create<Entity>($"actor {actor}")).Ask<long>(count, Patience, token);
         await PersistAsync(0, events);
         await Parallel.ForAsync(1, actors, new ParallelOptions { MaxDegreeOfParallelism = 32 }, async (actor, _) =>
             await PersistAsync(actor, events));

@@ -122,7 +122,7 @@ internal abstract class StoredItems
         public override Task DeleteAsync(int item) => AskAsync(item, -1);
 
         private Task<int> AskAsync(int item, int events) =>
-            System.ActorOf(Props.Create(() => new Entity(NameOf(item), events))).Ask<int>(events, Timeout);
+            System.ActorOf(Props.Create<Entity>(NameOf(item), events)).Ask<int>(events, Timeout);
     }
 
     private sealed class EventsInPostgres : Events

@@ -28,6 +28,7 @@ public sealed class StoredMapTests : IDisposable
     public void It_has_what_a_sorted_dictionary_has_whenever_commits_and_captures_begin_fail_and_end(int seed)
     {
         var random = new Random(seed);
+        _tables.Cache.MaxBytes = seed % 4 * 700;
         string AnyKey() => new(random.GetItems(Units, random.Next(3)));
         var captures = new List<(IStateCapture Capture, long[] Values)>();
         (FrozenTables Rows, bool IsStored)? commit = null;
@@ -76,6 +77,28 @@ public sealed class StoredMapTests : IDisposable
 
         Assert.Equal(0, _tables.BufferedBytes);
         AssertRow("a");
+    }
+
+    [Fact]
+    public void A_full_cache_gives_up_its_oldest_row_only_for_one_that_is_read_again()
+    {
+        var reads = 0;
+        using var store = new MemoryStore(id: 2, new StoreContents()) { Reading = () => reads++ };
+        _tables.Attach(store);
+        foreach (var key in "abcd") Set($"{key}", key);
+        var rows = _tables.Freeze();
+        store.Commit(rows.Changes);
+        rows.Release(areStored: true);
+        _tables.Cache.MaxBytes = 2 * RowFormats.Number.MemoryOf("a", 1);
+        int ReadsOf(string keys)
+        {
+            reads = 0;
+            foreach (var key in keys) AssertRow($"{key}");
+            return reads;
+        }
+
+        Assert.Equal((4, 0), (ReadsOf("abcd"), ReadsOf("ab")));
+        Assert.Equal((1, 0, 1), (ReadsOf("c"), ReadsOf("bcb"), ReadsOf("a")));
     }
 
     private static long[] ValuesOf(IStateCapture capture)

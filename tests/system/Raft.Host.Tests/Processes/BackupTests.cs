@@ -39,7 +39,7 @@ public class BackupTests
     }
 
     [PostgresFact]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     public Task The_same_holds_on_PostgreSQL() =>
         A_new_cluster_starts_from_the_backup_of_one_that_serves(JournalKind.Postgres);
 

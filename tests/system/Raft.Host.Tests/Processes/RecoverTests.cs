@@ -37,7 +37,7 @@ public class RecoverTests
     }
 
     [PostgresFact]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     public Task The_same_holds_on_PostgreSQL() =>
         The_node_that_is_left_continues_the_cluster_and_new_nodes_join_it(JournalKind.Postgres);
 
