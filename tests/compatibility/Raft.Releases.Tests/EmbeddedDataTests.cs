@@ -15,6 +15,8 @@ public sealed class EmbeddedDataTests
 {
     public static TheoryData<string> Releases => [.. Records.Releases];
 
+    public static TheoryData<string> ReleasesWithActors => [.. Records.Complete];
+
     [Theory]
     [MemberData(nameof(Releases))]
     public async Task A_service_continues_with_the_groups_actors_reminders_and_effects_of_a_release(string release)
@@ -34,7 +36,7 @@ public sealed class EmbeddedDataTests
     }
 
     [Theory, Trait(Lane.Name, Lane.Soak)]
-    [MemberData(nameof(Releases))]
+    [MemberData(nameof(ReleasesWithActors))]
     public async Task The_actors_of_a_release_move_into_state_stores(string release)
     {
         using var fixture = new Fixture(release, "embedded");
@@ -56,6 +58,10 @@ public sealed class EmbeddedDataTests
         Assert.NotEmpty(Directory.GetDirectories(Path.Combine(fixture.Folder, "state-stores"), "*bank*"));
         await using var app = await EmbeddedService.StartAsync(fixture.Folder, DeliverAsync);
         await fixture.AssertStoreAsync(app.Urls.Single());
+
+        // A node that has applied no command since its start can't say when a reminder is due.
+        foreach (var words in fixture["reminder"])
+            await app.Services.GetRequiredService<IActorClient>().Get<Account>(words[0]).AskAsync(new Deposit(0));
         await AssertActorsAsync(fixture, app.Services);
         await AssertCreatedGroupsAsync(fixture, app.Services.GetRequiredService<RaftGroups>());
         await app.StopAsync();
