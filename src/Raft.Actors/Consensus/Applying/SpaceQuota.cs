@@ -25,11 +25,6 @@ internal sealed class SpaceQuota(RaftSettings settings)
     /// <summary>The quota in bytes; 0 for none. Any thread may ask.</summary>
     public long MaxBytes => _diskBytes > 0 ? _folder!.Budget.QuotaOn(_diskBytes) : settings.MaxStateBytes;
 
-    /// <summary>How much the state may still grow; null without a quota.</summary>
-    public StateRoom? Room => Machine is not null && MaxBytes is > 0 and var max
-        ? new StateRoom(Math.Max(0, max - StateBytes), IsShared: _diskBytes > 0)
-        : null;
-
     /// <summary>Whether the disk has no room for the next commit of the state store.</summary>
     public bool StoreLacksRoom { get; set; }
 
@@ -61,6 +56,15 @@ internal sealed class SpaceQuota(RaftSettings settings)
         _folder?.Budget.Report(stateBytes);
     }
 
+    /// <summary>Returns how much the state may still grow; null without a quota.</summary>
+    public StateRoom? MeasureRoom()
+    {
+        MeasureDiskAgain();
+        return Machine is not null && MaxBytes is > 0 and var max
+            ? new StateRoom(Math.Max(0, max - StateBytes), IsShared: _diskBytes > 0)
+            : null;
+    }
+
     /// <summary>A client needs a session for its deletions, too. Sessions have limits of their own.</summary>
     public bool NeedsSpace(Proposal proposal)
     {
@@ -83,7 +87,15 @@ internal sealed class SpaceQuota(RaftSettings settings)
     private bool MeasureDiskAgain()
     {
         var before = _diskBytes;
-        if (before > 0) _diskBytes = Math.Max(before, _folder!.Space.Total);
+        try
+        {
+            if (before > 0) _diskBytes = Math.Max(before, _folder!.Space.Total);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The journal reports a disk that fails, and the node must still be able to say so.
+        }
+
         return _diskBytes > before;
     }
 }

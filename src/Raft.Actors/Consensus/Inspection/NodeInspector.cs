@@ -59,7 +59,7 @@ internal sealed class NodeInspector(
         IsRemoved = state.Leader is null && state.Members.IsRemoved(state.CommitIndex),
         WhyReadOnly = node.Settings.WhyReadOnly(),
         SpaceAlarm = machine.Quota.Alarm,
-        Room = machine.Quota.Room,
+        Room = machine.Quota.MeasureRoom(),
         Limits = node.Telemetry.Limits.NearlyFull(),
         StateBytes = machine.Quota.Machine is null ? snapshots.Newest?.Length ?? 0 : machine.Quota.StateBytes,
         TamperAlarm = Findings.Count == 0 ? null : string.Join(' ', Findings.Select(finding => finding.Text)),
