@@ -63,9 +63,9 @@ internal static class ImportCommand
         var (clock, stopped) = (Stopwatch.StartNew(), TimeSpan.Zero);
         var copied = await new RaftPersistenceImport
         {
-            Journal = SqlPlugins.Journal,
-            SnapshotStore = SqlPlugins.SnapshotStore,
-            Events = SystemOf(host).ReadJournalFor<ICurrentAllEventsQuery>(SqlPlugins.Query),
+            Journal = FormerSql.Journal,
+            SnapshotStore = FormerSql.SnapshotStore,
+            Events = SystemOf(host).ReadJournalFor<ICurrentAllEventsQuery>(FormerSql.Query),
             PersistenceIds = [],
             Cutover = async _ =>
             {

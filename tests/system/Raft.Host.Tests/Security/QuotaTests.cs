@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
 using Raft.Host.Tests.Http;
-using Raft.Host.Tests.Storage;
 using Xunit;
 
 namespace Raft.Host.Tests.Security;
@@ -48,12 +47,8 @@ public sealed class QuotaTests
     {
         using var disk = new SmallDisk(megabytes: 128);
         var port = RaftProcess.FreePorts(2);
-        await using var node = await RaftProcess.StartAsync("listens on", ["node"], new()
+        await using var node = await StartAsync(disk, port, new()
         {
-            ["RAFT_NODE_ID"] = "n1",
-            ["RAFT_DATA"] = disk.Path,
-            ["RAFT_HTTP"] = $"127.0.0.1:{port}",
-            ["RAFT_MEMBERS"] = $"n1=127.0.0.1:{port + 1}",
             ["RAFT_SNAPSHOT_AFTER_BYTES"] = "4MiB",
             ["RAFT_SNAPSHOT_KEEP_ENTRIES"] = "0",
             ["RAFT_STATE_STORE_AFTER_BYTES"] = "1MiB",
@@ -66,7 +61,7 @@ public sealed class QuotaTests
 
         var refusal = await Problems.DetailOf(await PutAsync(keys), 507);
         Assert.Contains($"exceeds its quota of {64 << 20} bytes", refusal, StringComparison.Ordinal);
-        SmallDisk.Run("mount", "-o", "remount,size=256m", disk.Path);
+        disk.Resize(megabytes: 256);
         (await PutAsync(keys)).EnsureSuccessStatusCode();
     }
 
@@ -76,12 +71,8 @@ public sealed class QuotaTests
     {
         using var disk = new SmallDisk(megabytes: 64);
         var port = RaftProcess.FreePorts(2);
-        await using var node = await RaftProcess.StartAsync("listens on", ["node"], new()
+        await using var node = await StartAsync(disk, port, new()
         {
-            ["RAFT_NODE_ID"] = "n1",
-            ["RAFT_DATA"] = disk.Path,
-            ["RAFT_HTTP"] = $"127.0.0.1:{port}",
-            ["RAFT_MEMBERS"] = $"n1=127.0.0.1:{port + 1}",
             ["RAFT_SNAPSHOT_AFTER_BYTES"] = "0",
             ["RAFT_MAX_STATE_BYTES"] = "0",
         });
@@ -100,4 +91,13 @@ public sealed class QuotaTests
         while (await PutAsync(keys) != HttpStatusCode.OK) await timer.WaitForNextTickAsync(timeout.Token);
         Assert.Equal(200_000, (await http.GetByteArrayAsync("kv/0")).Length);
     }
+
+    private static Task<RaftProcess> StartAsync(SmallDisk disk, int port, Dictionary<string, string> settings) =>
+        RaftProcess.StartAsync("listens on", ["node"], new(settings)
+        {
+            ["RAFT_NODE_ID"] = "n1",
+            ["RAFT_DATA"] = disk.Path,
+            ["RAFT_HTTP"] = $"127.0.0.1:{port}",
+            ["RAFT_MEMBERS"] = $"n1=127.0.0.1:{port + 1}",
+        });
 }

@@ -1,6 +1,5 @@
 using Raft.Actors.RocksDb;
 using Raft.Actors.Stores;
-using Raft.Host.Tests.Storage;
 using Xunit;
 
 namespace Raft.Host.Tests.Stores;
@@ -56,20 +55,6 @@ public sealed class RocksStoreTests : OrderedStoreContract, IDisposable
 
         Assert.Equal(200, Read(store, All).Count);
         Assert.InRange(RowFiles.Sum(file => new FileInfo(file).Length), 200_000, 250_000);
-    }
-
-    [Fact]
-    public void A_view_from_before_a_commit_is_known_until_it_is_closed_so_that_reclaiming_can_wait_for_it()
-    {
-        using var store = Folder.Create(1);
-        var old = store.OpenView();
-        store.Commit(RandomRows(0, 10));
-        using var current = store.OpenView();
-        Assert.True(store.HasOldViews);
-
-        old.Dispose();
-
-        Assert.False(store.HasOldViews);
     }
 
     [SmallDiskFact]

@@ -1,15 +1,13 @@
 using System.Diagnostics;
 using Xunit;
 
-namespace Raft.Host.Tests.Storage;
+namespace Raft.Testing;
 
 /// <summary>A disk of some megabytes in memory, which tests can fill.</summary>
-internal sealed class SmallDisk : IDisposable
+public sealed class SmallDisk : IDisposable
 {
-    private readonly TempFolder _place = new();
-
     /// <param name="megabytes">The size of the disk.</param>
-    public SmallDisk(int megabytes) => Run("mount", "-t", "tmpfs", "-o", $"size={megabytes}m", "raft-test", _place.Path);
+    public SmallDisk(int megabytes) => Run("mount", "-t", "tmpfs", "-o", $"size={megabytes}m", "raft-test", Path);
 
     /// <summary>Why there can't be one; null if there can.</summary>
     public static string? WhyNot => OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess && CanMount()
@@ -17,10 +15,14 @@ internal sealed class SmallDisk : IDisposable
         : "Only root can mount a small disk.";
 
     /// <summary>The folder on the disk.</summary>
-    public string Path => _place.Path;
+    public TempFolder Folder { get; } = new();
 
-    /// <summary>Takes all space that is left.</summary>
-    public void Fill()
+    public string Path => Folder.Path;
+
+    public void Resize(int megabytes) => Run("mount", "-o", $"remount,size={megabytes}m", Path);
+
+    /// <summary>Takes all space that is left, or all but some bytes.</summary>
+    public void Fill(long leaving = 0)
     {
         using var filler = new FileStream(Filler, FileMode.Append, FileAccess.Write, FileShare.None, bufferSize: 0);
         var page = new byte[4096];
@@ -30,7 +32,7 @@ internal sealed class SmallDisk : IDisposable
         }
         catch (IOException)
         {
-            // The disk is full.
+            if (leaving > 0) filler.SetLength(filler.Length - leaving);
         }
     }
 
@@ -39,11 +41,11 @@ internal sealed class SmallDisk : IDisposable
 
     public void Dispose()
     {
-        Run("umount", "--lazy", _place.Path);
-        _place.Dispose();
+        Run("umount", "--lazy", Path);
+        Folder.Dispose();
     }
 
-    private string Filler => _place.File("filler");
+    private string Filler => Folder.File("filler");
 
     private static bool CanMount()
     {
@@ -70,7 +72,7 @@ internal sealed class SmallDisk : IDisposable
 }
 
 /// <summary>A test that needs a <see cref="SmallDisk"/>; without root it is reported as skipped.</summary>
-internal sealed class SmallDiskFactAttribute : FactAttribute
+public sealed class SmallDiskFactAttribute : FactAttribute
 {
     public SmallDiskFactAttribute() => Skip = SmallDisk.WhyNot;
 }
