@@ -2,7 +2,8 @@ namespace Raft.Actors.Persistence.Import;
 
 /// <summary>
 /// What the other journal has of an actor after its service has stopped. One query of the database can return that for all
-/// actors, and the import then reads only those again whose copy differs. It always does if only the id is given.
+/// actors, and the import then reads only those again whose copy differs. It always does if only the id is given. It also reads
+/// the actors with the newest events, and if one that it reads contradicts its summary, it reads all.
 /// </summary>
 public sealed class ActorSummary
 {

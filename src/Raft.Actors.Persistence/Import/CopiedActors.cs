@@ -24,6 +24,15 @@ internal sealed class CopiedActors(PersistenceGroups groups, SourcePlugins sourc
         return _actors.Keys.Except(ids[true]).Union(ids[false]);
     }
 
+    /// <summary>Returns the ids of the actors whose events the query has listed last.</summary>
+    public IEnumerable<string> Recent(int count) =>
+        All.OrderByDescending(actor => actor.LastListed).Take(count).Select(actor => actor.Id);
+
+    /// <summary>Returns the id of an actor that has a wrong summary, once all that differed are compared; or null.</summary>
+    public string? Contradicted(IEnumerable<ActorSummary> summaries) => summaries
+        .FirstOrDefault(summary => summary.HighestSequenceNr is not null && !this[summary.PersistenceId].Matches(summary))
+        ?.PersistenceId;
+
     /// <summary>Works on several actors at a time. The ids must differ.</summary>
     /// <exception cref="InvalidOperationException">One has events in the Raft journal that no import has copied.</exception>
     public Task ForEachAsync(IEnumerable<string> ids, Func<CopiedActor, Task> work) => Parallel.ForEachAsync(
@@ -62,6 +71,9 @@ internal sealed class CopiedActor(string id, GroupClient group)
 
     /// <summary>Its highest sequence number.</summary>
     public long Highest { get; set; }
+
+    /// <summary>The position of its last event among all that the query has listed.</summary>
+    public long LastListed { get; set; }
 
     /// <summary>It has no event before this one.</summary>
     public long Lowest { get; set; } = long.MaxValue;

@@ -12,6 +12,8 @@ namespace Raft.Actors.Persistence.Import;
 /// </summary>
 internal sealed class EventCopy(SourcePlugins source, CopiedActors actors, StoredForms forms, CancellationToken token)
 {
+    private long _listed;
+
     /// <summary>The number of events that were not there yet.</summary>
     public long Count { get; private set; }
 
@@ -41,6 +43,7 @@ internal sealed class EventCopy(SourcePlugins source, CopiedActors actors, Store
         var appends = new List<Append>();
         foreach (var envelope in page)
         {
+            actors[envelope.PersistenceId].LastListed = ++_listed;
             if (read.TryRemove((envelope.PersistenceId, envelope.SequenceNr), out var stored))
                 appends.Add(forms.AppendOf(envelope.PersistenceId, stored, envelope.Tags, envelope.Timestamp));
         }

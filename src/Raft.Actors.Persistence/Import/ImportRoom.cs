@@ -8,13 +8,17 @@ using Raft.Actors.Protocol;
 namespace Raft.Actors.Persistence.Import;
 
 /// <summary>Adds up what an import has yet to copy, and checks that the nodes have room for it.</summary>
-internal sealed class ImportRoom(ActorSystem system, PersistenceGroups groups)
+internal sealed class ImportRoom(ActorSystem system, PersistenceGroups groups, ImportLimits limits)
 {
     private const long Megabyte = 1_000_000;
+
+    /// <summary>The records of an actor, its summary and their places in tables, without the two copies of its id.</summary>
+    private const int BytesPerActor = 400;
 
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(5);
 
     private readonly long[] _needed = new long[groups.Count];
+    private (int Count, long Bytes) _actors;
 
     /// <summary>The size of all that is to be copied, in megabytes.</summary>
     public long Megabytes => RoundedUp(_needed.Sum());
@@ -25,6 +29,17 @@ internal sealed class ImportRoom(ActorSystem system, PersistenceGroups groups)
 
     /// <summary>Counts bytes of an actor. Thread-safe.</summary>
     public void Add(string id, long bytes) => Interlocked.Add(ref _needed[PersistenceGroups.NumberOf(id, groups.Count)], bytes);
+
+    /// <summary>Counts another actor.</summary>
+    /// <exception cref="InvalidOperationException">The import can't keep track of so many.</exception>
+    public void RequireMemoryFor(string id)
+    {
+        _actors = (_actors.Count + 1, _actors.Bytes + BytesPerActor + (2 * sizeof(char) * id.Length));
+        if (_actors.Bytes > limits.MemoryBytes)
+            throw new InvalidOperationException(
+                $"This process has too little memory to import more than {_actors.Count - 1} actors. Give it more, and run the "
+                + "import again.");
+    }
 
     /// <summary>Checks the quota of each member that answers, and the free space of this process's disk.</summary>
     /// <exception cref="InvalidOperationException">There is no room.</exception>

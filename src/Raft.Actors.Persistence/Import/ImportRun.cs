@@ -18,6 +18,7 @@ internal sealed class ImportRun
     private readonly ActorSystem _system;
     private readonly SourcePlugins _source;
     private readonly ICurrentAllEventsQuery _query;
+    private readonly ImportLimits _limits;
     private readonly CancellationToken _token;
     private readonly ILoggingAdapter _log;
     private readonly StoredForms _forms;
@@ -29,10 +30,10 @@ internal sealed class ImportRun
     private bool _isLive;
 
     public ImportRun(
-        ExtendedActorSystem system, SourcePlugins source, ICurrentAllEventsQuery query, bool maySerialize,
+        ExtendedActorSystem system, SourcePlugins source, ICurrentAllEventsQuery query, bool maySerialize, ImportLimits limits,
         CancellationToken token)
     {
-        (_system, _source, _query, _token) = (system, source, query, token);
+        (_system, _source, _query, _limits, _token) = (system, source, query, limits, token);
         (_log, _forms) = (Logging.GetLogger(system, typeof(RaftPersistenceImport)), new StoredForms(system, maySerialize));
         _actors = new CopiedActors(PersistenceGroups.Of(system), source, token);
         (_events, _snapshots) = (new EventCopy(source, _actors, _forms, token), new SnapshotCopy(source, _forms, token));
@@ -49,16 +50,23 @@ internal sealed class ImportRun
     public async Task CheckAsync(IEnumerable<string> ids)
     {
         var tags = new Dictionary<string, string[]?>(StringComparer.Ordinal);
-        await foreach (var page in PagesAfter(Offset.NoOffset()).ConfigureAwait(false))
+        var room = new ImportRoom(_system, PersistenceGroups.Of(_system), _limits);
+        void Meet(string id, string[]? last)
         {
-            foreach (var envelope in page) tags[envelope.PersistenceId] = envelope.Tags;
+            if (tags.TryAdd(id, last)) room.RequireMemoryFor(id);
+            else tags[id] = last;
         }
 
-        var room = new ImportRoom(_system, PersistenceGroups.Of(_system));
-        await _actors.ForEachAsync(tags.Keys.Union(ids), async actor =>
+        foreach (var id in ids) Meet(id, last: null);
+        await foreach (var page in PagesAfter(Offset.NoOffset()).ConfigureAwait(false))
+        {
+            foreach (var envelope in page) Meet(envelope.PersistenceId, envelope.Tags);
+        }
+
+        await _actors.ForEachAsync(tags.Keys, async actor =>
         {
             await foreach (var stored in _source.ReadAsync(actor.Id, actor.Highest, long.MaxValue).ConfigureAwait(false))
-                room.Add(_forms.AppendOf(actor.Id, stored, tags.GetValueOrDefault(actor.Id), timestamp: 0));
+                room.Add(_forms.AppendOf(actor.Id, stored, tags[actor.Id], timestamp: 0));
             room.Add(actor.Id, await _snapshots.MeasureAsync(actor).ConfigureAwait(false));
         }).ConfigureAwait(false);
         await room.RequireAsync(_token).ConfigureAwait(false);
@@ -97,9 +105,7 @@ internal sealed class ImportRun
     public async Task FinishAsync(IEnumerable<ActorSummary> summaries)
     {
         await CopyEventsAsync().ConfigureAwait(false);
-        string[] differing = [.. _actors.Differing(summaries)];
-        _log.Info("The import has copied {Events} events, and has {Actors} actors to compare", Copied, differing.Length);
-        await _actors.ForEachAsync(differing, _comparison.UpdateAsync).ConfigureAwait(false);
+        await CompareAsync([.. summaries]).ConfigureAwait(false);
         if (_isLive && await CopyEventsAsync().ConfigureAwait(false) > 0)
             throw new InvalidOperationException(
                 $"{_source.Name} still gets events. Stop all that writes to it, and run the import again.");
@@ -110,6 +116,21 @@ internal sealed class ImportRun
         }
 
         if (Behind is { } actor) throw _source.Unlisted(actor.Id);
+    }
+
+    /// <summary>
+    /// Summaries from a wrong statement, or from before the service stopped, can match a copy that is out of date. Snapshots and
+    /// deletions mostly follow events, so the actors with the newest events reveal that.
+    /// </summary>
+    private async Task CompareAsync(ActorSummary[] summaries)
+    {
+        string[] first = [.. _actors.Differing(summaries).Union(_actors.Recent(_limits.RecentActors))];
+        _log.Info("The import has copied {Events} events, and has {Actors} actors to compare", Copied, first.Length);
+        await _actors.ForEachAsync(first, _comparison.UpdateAsync).ConfigureAwait(false);
+        if (_actors.Contradicted(summaries) is not { } wrong) return;
+        _log.Warning("The summary of {Actor} differs from {Journal}, so the import compares all actors", wrong, _source.Name);
+        await _actors.ForEachAsync(_actors.All.Select(actor => actor.Id).Except(first), _comparison.UpdateAsync)
+            .ConfigureAwait(false);
     }
 
     /// <returns>The number of events that were copied.</returns>

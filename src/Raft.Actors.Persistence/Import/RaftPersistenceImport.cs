@@ -40,6 +40,8 @@ public sealed class RaftPersistenceImport
     /// </summary>
     public Func<CancellationToken, Task<IEnumerable<ActorSummary>>>? Cutover { get; init; }
 
+    internal ImportLimits Limits { get; set; } = ImportLimits.Default;
+
     /// <summary>
     /// Runs the import, in one process. No persistent actor may run on the Raft journal until it has succeeded, nor on the other
     /// one without <see cref="Cutover"/>. If it is interrupted, run it again: it continues.
@@ -57,7 +59,7 @@ public sealed class RaftPersistenceImport
         {
             var source = new SourcePlugins(reader, Journal, SnapshotStore, cancellationToken);
             var events = await UnadaptedAsync(system, reader, source).WaitAsync(cancellationToken).ConfigureAwait(false);
-            var run = new ImportRun((ExtendedActorSystem)system, source, events, AllowSerialization, cancellationToken);
+            var run = new ImportRun((ExtendedActorSystem)system, source, events, AllowSerialization, Limits, cancellationToken);
             await run.CheckAsync(PersistenceIds).ConfigureAwait(false);
             await run.FinishAsync(Cutover is null ? [] : await run.CatchUpAsync(Cutover).ConfigureAwait(false))
                 .ConfigureAwait(false);

@@ -67,6 +67,7 @@ public sealed class CutoverTests : IDisposable
         await actor.WriteAsync(1, "one", "two");
         await actor.SaveAsync(1, "state");
         await actor.DeleteAsync(1);
+        await Former(service, "newest").WriteAsync(1, "one");
 
         await ImportAsync(service, QueryOf(service), async () =>
         {
@@ -76,6 +77,28 @@ public sealed class CutoverTests : IDisposable
         });
 
         Assert.Equal("two | 2, state", await CopyOfAsync(service, "a"));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Summaries_from_before_the_service_stopped_are_found_out_and_hide_no_deletion(bool isEventLate)
+    {
+        await using var service = await StartAsync();
+        var (quiet, newest) = (Former(service, "quiet"), Former(service, "newest"));
+        await quiet.WriteAsync(1, "one", "two");
+        await newest.WriteAsync(1, "one");
+
+        await ImportAsync(service, QueryOf(service), async () =>
+        {
+            var summaries = await SummarizeAsync(OnSqlite(_folder));
+            if (isEventLate) await newest.WriteAsync(2, "late");
+            else await newest.SaveAsync(1, "late");
+            await quiet.DeleteAsync(1);
+            return summaries;
+        });
+
+        Assert.Equal("two | 2, ", await CopyOfAsync(service, "quiet"));
     }
 
     [Fact]
@@ -167,6 +190,7 @@ public sealed class CutoverTests : IDisposable
                 return await ReadSummariesAsync();
             },
         };
+        import.Limits = import.Limits with { RecentActors = 1 };
         await import.RunAsync(service.System).WaitAsync(2 * Service.Patience);
     }
 

@@ -108,6 +108,38 @@ public sealed class ImportTests : IDisposable
         Assert.Equal("| 0", await new Probe(service) { Id = "b" }.ReplayAsync());
     }
 
+    [SmallDiskFact]
+    public async Task An_import_needs_room_on_the_disk_and_in_the_quota_that_the_groups_share_and_gets_it_from_a_larger_disk()
+    {
+        using var disk = new SmallDisk(megabytes: 64);
+        await using var service = await Service.StartAsync(disk.Folder, groups: 2, hocon: OnSqlite(_folder));
+        foreach (var id in Enumerable.Range(0, 36)) await Former(service, $"{id}").WriteAsync(1, new byte[1_000_000]);
+        async Task<string> RefusalAsync() =>
+            (await Assert.ThrowsAsync<InvalidOperationException>(() => ImportAsync(service, QueryOf(service)))).Message;
+
+        Assert.Contains("but the quota of n1 leaves room for 33 MB. Enlarge its disk", await RefusalAsync());
+
+        disk.Resize(megabytes: 512);
+        disk.Fill(leaving: 30_000_000);
+        Assert.Contains($"but the disk of {disk.Path} has room for", await RefusalAsync());
+
+        disk.Free();
+        Assert.Equal(36, await ImportAsync(service, QueryOf(service)));
+    }
+
+    [Fact]
+    public async Task An_import_of_more_actors_than_fit_into_memory_copies_nothing()
+    {
+        await using var service = await StartAsync(groups: 1);
+        await Former(service, "a").WriteAsync(1, "one");
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => ImportAsync(service, QueryOf(service), ImportLimits.Default with { MemoryBytes = 1000 }));
+
+        Assert.Contains("too little memory to import more than 2 actors", refusal.Message);
+        Assert.Equal("| 0", await new Probe(service) { Id = "a" }.ReplayAsync());
+    }
+
     [Fact]
     public async Task An_actor_that_has_returned_to_a_process_recovers_from_its_own_journal_as_it_would_without_Raft()
     {
@@ -239,7 +271,7 @@ public sealed class ImportTests : IDisposable
         command.ExecuteNonQuery();
     }
 
-    private static Task<long> ImportAsync(Service service, ICurrentAllEventsQuery events)
+    private static Task<long> ImportAsync(Service service, ICurrentAllEventsQuery events, ImportLimits? limits = null)
     {
         var (system, ids) = (service.System, (string[])["compacted", "never written"]);
         var import = new RaftPersistenceImport
@@ -248,6 +280,7 @@ public sealed class ImportTests : IDisposable
             SnapshotStore = "akka.persistence.snapshot-store.former",
             Events = events,
             PersistenceIds = ids,
+            Limits = limits ?? ImportLimits.Default,
         };
         return import.RunAsync(system).WaitAsync(Service.Patience);
     }
