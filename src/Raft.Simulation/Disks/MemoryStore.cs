@@ -21,6 +21,8 @@ internal sealed class MemoryStore(long id, StoreContents contents) : IOrderedSto
     private static readonly Comparer<StoreRow> ByKey =
         Comparer<StoreRow>.Create(static (a, b) => a.Key.AsSpan().SequenceCompareTo(b.Key));
 
+    private readonly List<View> _views = [];
+
     public long Id => id;
 
     public bool IsClosed { get; private set; }
@@ -38,7 +40,8 @@ internal sealed class MemoryStore(long id, StoreContents contents) : IOrderedSto
     public IStoreView OpenView()
     {
         ObjectDisposedException.ThrowIf(IsClosed, this);
-        return new View(this, contents.Rows);
+        _views.Add(new View(this, contents.Rows));
+        return _views[^1];
     }
 
     public void Commit(IEnumerable<StoreChange> changes)
@@ -55,7 +58,7 @@ internal sealed class MemoryStore(long id, StoreContents contents) : IOrderedSto
         Committing(() => contents.Rows = [.. rows]);
     }
 
-    public bool HasOldViews => false;
+    public bool HasOldViews => _views.Exists(view => view.Rows != contents.Rows);
 
     public void Reclaim() => ObjectDisposedException.ThrowIf(IsClosed, this);
 
@@ -87,14 +90,12 @@ internal sealed class MemoryStore(long id, StoreContents contents) : IOrderedSto
 
     private sealed class View(MemoryStore store, StoreRow[] rows) : IStoreView
     {
-        private bool _isClosed;
-
-        private StoreRow[] Rows => _isClosed ? throw new ObjectDisposedException(nameof(View)) : rows;
+        public StoreRow[] Rows => store._views.Contains(this) ? rows : throw new ObjectDisposedException(nameof(View));
 
         public byte[]? Get(byte[] key) => store.Get(Rows, key);
 
         public StorePage Scan(StoreScan scan) => store.Scan(Rows, scan);
 
-        public void Dispose() => _isClosed = true;
+        public void Dispose() => store._views.Remove(this);
     }
 }

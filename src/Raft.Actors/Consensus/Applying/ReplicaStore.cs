@@ -57,7 +57,7 @@ internal sealed class ReplicaStore(RaftSettings settings, IStoreFolder? folder)
     public StoreSetup? Start(IActorContext node, Capabilities machine, UnusedNumbers numbers)
     {
         if (folder is null || machine.Stored is null) return null;
-        _turns = new StoreTurns(node.Self, node.System.Scheduler, folder);
+        _turns = new StoreTurns(node.Self, node.System.Scheduler, folder.Run);
         return new StoreSetup(folder, numbers.Next() + 1, settings.StateStoreAfterBytes);
     }
 

@@ -54,7 +54,7 @@ internal sealed class StoreCommitter
     public StoreCommitter(StoredState machine, StoreSetup setup, IActorContext actor)
     {
         (_machine, _setup, _id, _node, _log) = (machine, setup, setup.FirstId, actor.Parent, actor.GetLogger());
-        _turns = new StoreTurns(actor.Self, actor.System.Scheduler, setup.Folder);
+        _turns = new StoreTurns(actor.Self, actor.System.Scheduler, setup.Folder.Run);
         _share = setup.Folder.Join();
         machine.Tables.Cleared = Close;
     }

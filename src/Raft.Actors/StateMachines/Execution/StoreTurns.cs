@@ -1,11 +1,13 @@
 using Akka.Actor;
 using Raft.Actors.StateMachines;
-using Raft.Actors.Stores;
 
 namespace Raft.Actors.Execution;
 
 /// <summary>Brings timers, and the ends of work on a state store, back to an actor as <see cref="StoreTurn"/>.</summary>
-internal sealed class StoreTurns(IActorRef actor, IScheduler scheduler, IStoreFolder folder)
+/// <param name="actor">The actor.</param>
+/// <param name="scheduler">Its scheduler.</param>
+/// <param name="run">The <see cref="Stores.IStoreFolder.Run"/> of the store's folder.</param>
+internal sealed class StoreTurns(IActorRef actor, IScheduler scheduler, Action<Action, Action<Exception?>> run)
 {
     /// <summary>Any thread may call this.</summary>
     public void Post(Action action) => actor.Tell(new StoreTurn(action), ActorRefs.NoSender);
@@ -15,5 +17,5 @@ internal sealed class StoreTurns(IActorRef actor, IScheduler scheduler, IStoreFo
 
     /// <param name="work">Runs on another thread.</param>
     /// <param name="then">Runs in the actor, and gets the exception if the work has thrown one.</param>
-    public void Run(Action work, Action<Exception?> then) => folder.Run(work, failure => Post(() => then(failure)));
+    public void Run(Action work, Action<Exception?> then) => run(work, failure => Post(() => then(failure)));
 }

@@ -61,6 +61,20 @@ public abstract class OrderedStoreContract
     }
 
     [Fact]
+    public void A_view_from_before_a_commit_is_known_until_it_is_closed_so_that_reclaiming_can_wait_for_it()
+    {
+        using var store = Folder.Create(1);
+        var old = store.OpenView();
+        store.Commit([Row("a", 1)]);
+        using var current = store.OpenView();
+        Assert.True(store.HasOldViews);
+
+        old.Dispose();
+
+        Assert.False(store.HasOldViews);
+    }
+
+    [Fact]
     public void A_commit_that_fails_after_its_first_table_makes_no_change_and_the_next_one_succeeds()
     {
         static IEnumerable<StoreChange> Failing()
