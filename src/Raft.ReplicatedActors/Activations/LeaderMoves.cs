@@ -30,6 +30,9 @@ internal sealed class LeaderMoves(ActorStore store, IDecidingLeader leader, Deci
 
     private SlotIndex? _index;
     private (IUndecidedCommand Command, BeginHandoff Request)? _waiting;
+
+    /// <summary>Whether an index of the last slots was built for the request that waits.</summary>
+    private bool _hasSeenLastSlots;
     private SlotRange _leaving;
     private IDisposable? _indexTimer;
     private IDisposable? _settlingTimer;
@@ -132,7 +135,7 @@ internal sealed class LeaderMoves(ActorStore store, IDecidingLeader leader, Deci
             return;
         }
 
-        _waiting = (command, request);
+        (_waiting, _hasSeenLastSlots) = ((command, request), false);
         if (_index is { IsComplete: true }) DetachSlots();
         else if (_index is null) BuildIndex();
     }
@@ -140,9 +143,10 @@ internal sealed class LeaderMoves(ActorStore store, IDecidingLeader leader, Deci
     private bool IsNext(BeginHandoff request) =>
         request.Moves == store.Slots.Moves && store.Slots.Outgoing is null && _leaving.Count == 0;
 
-    private void BuildIndex()
+    private void BuildIndex(int before = Slot.MaxCount)
     {
-        _index = new SlotIndex(store, decider.Scheduler.Catalog, decider.Scheduler.Turns);
+        _hasSeenLastSlots |= before == Slot.MaxCount;
+        _index = new SlotIndex(store, decider.Scheduler.Catalog, decider.Scheduler.Turns, Host.MoveLimits, before);
         foreach (var activation in decider.Activations.All) _index.Add(activation.Key);
         decider.Activations.OnActivated = _index.Add;
         _index.Build(DetachSlots);
@@ -159,13 +163,19 @@ internal sealed class LeaderMoves(ActorStore store, IDecidingLeader leader, Deci
     private void DetachSlots()
     {
         var ((command, request), index) = (_waiting!.Value, _index!);
-        _waiting = null;
         _indexTimer?.Dispose();
-        _indexTimer = decider.Scheduler.Turns.Schedule(IndexTime, DropIndex);
         var owned = store.Slots.Owners.SlotsOf(Host.Group!.Value, store.Groups);
         var (count, forgotten) = (request.Slots, SlotRange.Of(request.Forgotten));
         if (forgotten.Count > 0) (owned, count) = (owned.Select(forgotten.Within).Where(run => run.Count > 0), forgotten.Count);
-        var slots = count is > 0 and <= Slot.MaxCount ? index.Choose(owned, count, Host.MoveLimits) : default;
+        SlotRange[] offered = count is > 0 and <= Slot.MaxCount ? [.. owned] : [];
+        var slots = index.Choose(offered, count);
+        if (slots.Count == 0 && EndOfUnseen(offered, index.Slots) is { } before)
+        {
+            BuildIndex(before);
+            return;
+        }
+
+        (_waiting, _indexTimer) = (null, decider.Scheduler.Turns.Schedule(IndexTime, DropIndex));
         var why = ObstacleOf(request, slots) ?? (Host.Hold.TryBeginMove() ? null : "A backup is being taken.");
         if (why is not null)
         {
@@ -181,6 +191,13 @@ internal sealed class LeaderMoves(ActorStore store, IDecidingLeader leader, Deci
         decider.Append(new Decision { Detach = detached });
         Answer(command);
     }
+
+    /// <summary>Returns where the next index ends, if this one has no slot to give; null if all slots have been seen.</summary>
+    private int? EndOfUnseen(SlotRange[] offered, SlotRange indexed) =>
+        offered is not [var first, ..] ? null
+        : first.First < indexed.First ? Math.Min(offered[^1].End, indexed.First)
+        : offered[^1].End > indexed.End && !_hasSeenLastSlots ? Slot.MaxCount
+        : null;
 
     /// <summary>An actor whose slot the program does not know would stay behind, and be lost when its kind is back.</summary>
     private string? ObstacleOf(BeginHandoff request, SlotRange slots) =>

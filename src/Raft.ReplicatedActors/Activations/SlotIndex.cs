@@ -8,17 +8,23 @@ namespace Raft.ReplicatedActors.Activations;
 
 /// <summary>
 /// The keys of a group's actors by their slots, on a leader that gives slots away. It reads the state in short turns, and is told
-/// of every actor that gets work meanwhile; so it may have keys without an actor, but lacks none. Used on the turn.
+/// of every actor that gets work meanwhile; so it may have keys without an actor, but lacks none of <see cref="Slots"/>. Moves
+/// take the last slots first, so a group with many actors leaves out the others. Used on the turn.
 /// </summary>
 /// <param name="store">The group's state.</param>
 /// <param name="catalog">The program's actors.</param>
 /// <param name="turns">The state machine's turns.</param>
-internal sealed class SlotIndex(ActorStore store, ActorCatalog catalog, IStateMachineTurns turns)
+/// <param name="limits">The limits.</param>
+/// <param name="before">It leaves out this slot and all later ones.</param>
+internal sealed class SlotIndex(ActorStore store, ActorCatalog catalog, IStateMachineTurns turns, MoveLimits limits, int before)
 {
     private const int KeysPerTurn = 2048;
 
     private readonly SortedSet<(int Slot, string Key)> _keys = new(Comparer<(int Slot, string Key)>.Create(
         static (a, b) => a.Slot != b.Slot ? a.Slot.CompareTo(b.Slot) : string.CompareOrdinal(a.Key, b.Key)));
+
+    /// <summary>The slots whose keys it has. They no longer change once it is complete.</summary>
+    public SlotRange Slots { get; private set; } = new(0, before);
 
     public bool IsComplete { get; private set; }
 
@@ -38,7 +44,7 @@ internal sealed class SlotIndex(ActorStore store, ActorCatalog catalog, IStateMa
     public void Add(string key)
     {
         var (kind, name) = ActorKey.Parse(key);
-        if (catalog.FindSlotOf(kind, name) is { } slot) _keys.Add((slot, key));
+        if (catalog.FindSlotOf(kind, name) is { } slot && Slots.Contains(slot)) _keys.Add((slot, key));
     }
 
     /// <summary>
@@ -46,11 +52,10 @@ internal sealed class SlotIndex(ActorStore store, ActorCatalog catalog, IStateMa
     /// </summary>
     /// <param name="owned">The slots of the group, in order.</param>
     /// <param name="count">The number of slots that are wanted.</param>
-    /// <param name="limits">The limits.</param>
-    /// <returns>No slots if all are too large to move.</returns>
-    public SlotRange Choose(IEnumerable<SlotRange> owned, int count, MoveLimits limits)
+    /// <returns>No slots if all of <see cref="Slots"/> are gone, or too large to move.</returns>
+    public SlotRange Choose(IEnumerable<SlotRange> owned, int count)
     {
-        foreach (var run in owned.Reverse())
+        foreach (var run in owned.Select(Slots.Within).Reverse())
         {
             var (end, bytes, keys) = (run.End, 0L, 0);
             foreach (var (slot, slotBytes, slotKeys) in SizesIn(run))
@@ -99,6 +104,12 @@ internal sealed class SlotIndex(ActorStore store, ActorCatalog catalog, IStateMa
         if (IsDropped) return;
         string[] keys = [.. keysFrom(first).Take(KeysPerTurn)];
         foreach (var key in keys) Add(key);
+        while (_keys.Count > limits.IndexedActors && _keys.Min.Slot is var lowest && lowest < _keys.Max.Slot)
+        {
+            Take(new SlotRange(lowest, lowest + 1));
+            Slots = Slots with { First = lowest + 1 };
+        }
+
         if (keys.Length < KeysPerTurn) then();
         else turns.Post(() => Read(keysFrom, keys[^1], then));
     }
@@ -108,7 +119,8 @@ internal sealed class SlotIndex(ActorStore store, ActorCatalog catalog, IStateMa
 /// <param name="Bytes">The size of the actors and their events.</param>
 /// <param name="Actors">The number of actors.</param>
 /// <param name="SlotBytes">A larger slot moves alone, up to this size; beyond it, the slot stays.</param>
-internal sealed record MoveLimits(int Bytes, int Actors, int SlotBytes)
+/// <param name="IndexedActors">The number of keys that the leader reads into memory at a time, unless one slot has more.</param>
+internal sealed record MoveLimits(int Bytes, int Actors, int SlotBytes, int IndexedActors)
 {
-    public static MoveLimits Default { get; } = new(1 << 20, 4096, 256 << 20);
+    public static MoveLimits Default { get; } = new(1 << 20, 4096, 256 << 20, 250_000);
 }

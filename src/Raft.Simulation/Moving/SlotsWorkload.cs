@@ -105,7 +105,7 @@ internal class SlotsWorkload(ActorProgram program) : BankWorkload(program)
         Routes = ProcessOf(process).Router!.Routes,
         NameOfGroup = group => Group.World.Groups[group].Settings.Group.Value,
         AreSlotsRepaired = generation => SlotRepair.IsDone(_growth.SetOf(process), Group.Number, generation),
-        MoveLimits = Limits,
+        MoveLimits = Group.World.Options.HasStores ? Limits with { IndexedActors = 3 } : Limits,
         SendHandoff = handoff => _growth.Run(process, () => new HandoffSender(
             _growth.StepsOf(process), Group.Settings.Client.MaxCommandBytes, _growth.RetryOptionsOf(process).Pause)
             .SendAsync(handoff)),
