@@ -45,7 +45,9 @@ internal sealed class ProcessStores
     {
         try
         {
-            return (new RocksEngine(_bytes / 2), null);
+            var engine = new RocksEngine(_bytes / 2);
+            HeapLimit.LeaveRoomFor(cacheBytes: _bytes / 2);
+            return (engine, null);
         }
         catch (Exception e) when (e is DllNotFoundException or EntryPointNotFoundException or BadImageFormatException)
         {

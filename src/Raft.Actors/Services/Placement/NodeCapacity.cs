@@ -54,10 +54,11 @@ internal sealed class NodeCapacity(RaftSettings settings, IDiskProbe? disk)
     }
 
     /// <summary>
-    /// With a limit on the heap, which a container sets, the machine's load says nothing about the heap's room.
+    /// With a limit on the heap, which a container sets, the machine's load says nothing about the heap's room. Nor does the
+    /// heap's size: garbage may fill it until a full collection.
     /// </summary>
     private static long UsedOf(GCMemoryInfo memory) => memory.TotalAvailableMemoryBytes < memory.HighMemoryLoadThresholdBytes
-        ? memory.TotalCommittedBytes
+        ? new[] { GCKind.FullBlocking, GCKind.Background }.Select(GC.GetGCMemoryInfo).MaxBy(full => full.Index).PromotedBytes
         : memory.MemoryLoadBytes;
 
     private async Task MeasureDiskAsync(IDiskProbe probe) =>
