@@ -40,10 +40,12 @@ public class MixedUpClustersTests : IDisposable
         Assert.Equal(HttpStatusCode.OK, read.StatusCode);
         Assert.DoesNotContain("of-a", await _http.GetStringAsync($"{b.Urls[0]}/api/kv?limit=1000"), StringComparison.Ordinal);
 
-        // The connection to the wrong node is renewed now and then, and that node is silent meanwhile.
+        // The connection to the wrong node is renewed now and then, and that node is silent meanwhile. On a busy machine,
+        // the doctor may find other problems then.
         var doctor = await Eventually.GetAsync(
-            () => CommandLine.RunAsync([], ["doctor", "--node", a.Urls[0]]), run => run.ExitCode == ExitCode.Problems);
-        Assert.Contains($"n3 at {b.Address(2)} belongs to cluster", doctor.Output, StringComparison.Ordinal);
+            () => CommandLine.RunAsync([], ["doctor", "--node", a.Urls[0]]),
+            run => run.Output.Contains($"n3 at {b.Address(2)} belongs to cluster", StringComparison.Ordinal));
+        Assert.Equal(ExitCode.Problems, doctor.ExitCode);
     }
 
     /// <summary>Of two nodes that claim to lead, clients believe the one of the newer term.</summary>
