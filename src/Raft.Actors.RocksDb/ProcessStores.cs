@@ -46,7 +46,7 @@ internal sealed class ProcessStores
         try
         {
             var engine = new RocksEngine(_bytes / 2);
-            HeapLimit.LeaveRoomFor(cacheBytes: _bytes / 2);
+            HeapTrimmer.LeaveRoomFor(cacheBytes: _bytes / 2);
             return (engine, null);
         }
         catch (Exception e) when (e is DllNotFoundException or EntryPointNotFoundException or BadImageFormatException)

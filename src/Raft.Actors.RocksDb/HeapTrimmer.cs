@@ -1,0 +1,45 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Text;
+
+namespace Raft.Actors.RocksDb;
+
+/// <summary>Collects garbage, and returns its memory, whenever the process exceeds its <see cref="MemoryBudget"/>.</summary>
+internal static class HeapTrimmer
+{
+    /// <summary>The runtime reports its memory only as of the last collection, and knows nothing of the engine's.</summary>
+    private const string Pages = "/proc/self/statm";
+
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>Begins, if the process is short of room. It goes on as long as the engine is loaded, which is for good.</summary>
+    public static void LeaveRoomFor(long cacheBytes)
+    {
+        var memory = GC.GetGCMemoryInfo();
+        var budget = MemoryBudget.Of(memory.TotalAvailableMemoryBytes, memory.HighMemoryLoadThresholdBytes, cacheBytes);
+        if (budget is not null && File.Exists(Pages)) _ = TrimAsync(budget);
+    }
+
+    private static async Task TrimAsync(MemoryBudget budget)
+    {
+        using var pages = File.OpenHandle(Pages);
+        var (line, clock) = (new byte[160], Stopwatch.StartNew());
+        while (true)
+        {
+            await Task.Delay(Interval).ConfigureAwait(false);
+            var now = clock.Elapsed;
+            if (!budget.IsExceeded(UsedBytes(), now)) continue;
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+            budget.Collected(UsedBytes(), now, clock.Elapsed);
+        }
+
+        // The second number counts resident pages, and the third those of them that belong to files.
+        long UsedBytes()
+        {
+            var counts = Encoding.ASCII.GetString(line, 0, RandomAccess.Read(pages, line, 0)).Split(' ');
+            return (Count(counts[1]) - Count(counts[2])) * Environment.SystemPageSize;
+        }
+    }
+
+    private static long Count(string digits) => long.Parse(digits, CultureInfo.InvariantCulture);
+}
