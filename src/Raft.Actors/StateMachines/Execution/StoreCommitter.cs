@@ -20,8 +20,14 @@ internal sealed record StoreSetup(IStoreFolder Folder, long FirstId, long AfterB
 /// </summary>
 internal sealed class StoreCommitter
 {
-    /// <summary>The state machine waits when its changes have so many times the size at which a commit begins.</summary>
+    /// <summary>The state machine waits when its changes have so many times its share of the memory.</summary>
     private const int MaxBuffers = 3;
+
+    /// <summary>A start applies again what the store lacks, so it gets changes of this size, even if memory is plentiful.</summary>
+    private const long TailBytes = 16 << 20;
+
+    /// <summary>Under full load a checkpoint comes within this time, and more commits would only slow the group down.</summary>
+    private static readonly TimeSpan TailWait = TimeSpan.FromSeconds(5);
 
     /// <summary>Deletions free no space until they are committed, and a group may get no further commands.</summary>
     private static readonly TimeSpan RemovalsWait = TimeSpan.FromSeconds(20);
@@ -46,6 +52,7 @@ internal sealed class StoreCommitter
     private PendingCommit? _commit;
     private (long Capture, LogIndex Index)? _checkpoint;
     private ICancelable? _removalsTimer;
+    private ICancelable? _tailTimer;
     private ICancelable? _roomTimer;
     private bool _isWanted;
     private bool _isRefused;
@@ -75,6 +82,8 @@ internal sealed class StoreCommitter
 
     private bool IsLarge => _setup.Folder.IsDurable && (_open is not null || Buffered >= _setup.AfterBytes);
 
+    private bool HasLongTail => IsLarge && !_isRefused && Buffered >= Math.Max(TailBytes, _startBytes);
+
     /// <summary>Continues from a store, whose sessions and head the state machine has restored.</summary>
     public void Resume(OpenStore opened)
     {
@@ -91,6 +100,7 @@ internal sealed class StoreCommitter
     {
         _last = last;
         if (_open is not null && _machine.Tables.HasRemovals) _removalsTimer ??= _turns.Schedule(RemovalsWait, Want);
+        if (HasLongTail) _tailTimer ??= _turns.Schedule(TailWait, WantTail);
         Continue();
     }
 
@@ -134,6 +144,7 @@ internal sealed class StoreCommitter
     {
         Close();
         _removalsTimer?.Cancel();
+        _tailTimer?.Cancel();
         _roomTimer?.Cancel();
         _share.Dispose();
     }
@@ -141,6 +152,12 @@ internal sealed class StoreCommitter
     private void Want()
     {
         (_removalsTimer, _isWanted) = (null, _open is not null);
+        Continue();
+    }
+
+    private void WantTail()
+    {
+        (_tailTimer, _isWanted) = (null, _isWanted || HasLongTail);
         Continue();
     }
 
@@ -164,6 +181,8 @@ internal sealed class StoreCommitter
     private void Begin()
     {
         var commit = _commit = new PendingCommit(_machine, Sessions(), _last, _restoring?.Done ?? 0);
+        _tailTimer?.Cancel();
+        _tailTimer = null;
         _removalsTimer?.Cancel();
         (_removalsTimer, _isWanted, _machine.Tables.HasRemovals) = (null, false, false);
         _node.Tell(new CommitWanted(_last.Index, isAllowed => _turns.Post(() => Write(commit, isAllowed))));

@@ -36,6 +36,17 @@ public sealed class StateStoreTests : IDisposable
     }
 
     [Fact, Trait(Lane.Name, Lane.CI)]
+    public async Task Plenty_of_memory_does_not_keep_a_large_state_out_of_the_store_until_a_snapshot()
+    {
+        await using var node = await StartAloneAsync("auto");
+        var value = new string('v', 250_000);
+
+        for (var key = 0; key < 70; key++) await CommandLine.WhenServedAsync("kv", "put", $"k{key}", value, "--node", Url);
+
+        await Eventually.TrueAsync(() => Directory.Exists(StoresOf("n1")) && RowFilesOf("n1").Length > 0);
+    }
+
+    [Fact, Trait(Lane.Name, Lane.CI)]
     public async Task A_sole_voter_without_its_store_refuses_to_start_and_a_backup_from_that_store_restores_it()
     {
         var backup = _data.File("backup");
