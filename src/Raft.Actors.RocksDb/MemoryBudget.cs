@@ -2,8 +2,8 @@ namespace Raft.Actors.RocksDb;
 
 /// <summary>
 /// Decides when garbage takes the engine's room in a small container. .NET lets garbage fill three quarters of a container before
-/// it has to collect, and the last quarter may be too little for the engine, its cache and the runtime. The kernel would then kill
-/// the process. Lowering the heap's limit would prevent that too, but fail a service whose own objects need the room.
+/// it has to collect, and the last quarter may be too little for the engine, its cache and the runtime. The kernel would then
+/// kill the process. Lowering the heap's limit would prevent that too, but fail a service whose own objects need the room.
 /// </summary>
 /// <param name="bytes">The memory of the process, without cached files, beyond which its garbage is collected.</param>
 internal sealed class MemoryBudget(long bytes)
@@ -22,7 +22,7 @@ internal sealed class MemoryBudget(long bytes)
 
     public long Bytes => bytes;
 
-    /// <summary>Returns the budget; null if there is room, no container, or a limit of the heap that the user has chosen.</summary>
+    /// <summary>Returns the budget; null if there is room, no container, or a heap limit that the user has chosen.</summary>
     /// <param name="heapBytes">The limit of the heap.</param>
     /// <param name="highLoadBytes">The use of memory that .NET takes for high. Nothing else reveals a container's size.</param>
     /// <param name="cacheBytes">The size of the engine's cache.</param>
@@ -33,7 +33,7 @@ internal sealed class MemoryBudget(long bytes)
         return isDefault && heapBytes + cacheBytes + OtherBytes > container ? new(heapBytes) : null;
     }
 
-    /// <summary>Returns whether to collect now. A process whose live objects fill the budget may grow by an eighth first.</summary>
+    /// <summary>Returns whether to collect. A process whose live objects fill the budget may grow by an eighth first.</summary>
     public bool IsExceeded(long usedBytes, TimeSpan now)
     {
         _kept = Math.Min(_kept, usedBytes);

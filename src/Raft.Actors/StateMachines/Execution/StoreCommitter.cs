@@ -23,7 +23,7 @@ internal sealed class StoreCommitter
     /// <summary>The state machine waits when its changes have so many times its share of the memory.</summary>
     private const int MaxBuffers = 3;
 
-    /// <summary>A start applies again what the store lacks, so it gets changes of this size, even if memory is plentiful.</summary>
+    /// <summary>A start applies again what the store lacks, so changes of this size don't wait for memory to fill.</summary>
     private const long TailBytes = 16 << 20;
 
     /// <summary>Under full load a checkpoint comes within this time, and more commits would only slow the group down.</summary>
