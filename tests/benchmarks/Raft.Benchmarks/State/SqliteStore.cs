@@ -51,8 +51,6 @@ internal sealed class SqliteStore : IDisposable
     }
 
     /// <summary>A full VACUUM would free more, but no commit could be made until it has copied all rows.</summary>
-    public bool HasOldViews => false;
-
     public void Reclaim() => Execute("PRAGMA incremental_vacuum; PRAGMA wal_checkpoint(TRUNCATE)");
 
     public void Dispose()

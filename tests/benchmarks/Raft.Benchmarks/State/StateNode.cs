@@ -72,7 +72,7 @@ internal sealed class StateNode(StoredItems items, string data)
         await CheckedAsync(LoadGenerator.RunAsync(
             Clients, TimeSpan.FromMilliseconds(milliseconds), (client, _) => request(RandomItem(client, count)))));
 
-    private static async Task<bool> HasCaughtUpAsync(IRaftGroup group)
+    private static async Task<bool> HasCaughtUpAsync(RaftGroup group)
     {
         try
         {
