@@ -22,6 +22,8 @@ internal sealed class RocksFolder(StorePlace place, Func<ProcessStores> process)
 
     public long BufferBytes => place.IsOff ? long.MaxValue : Process.BufferBytes;
 
+    public long TailBytes => 16 << 20;
+
     public (long Total, long Free) Space
     {
         get

@@ -14,7 +14,7 @@ internal sealed class SimulatedStores(EventLoop loop, DiskTrouble trouble, Seede
 {
     private const long DiskBytes = 1 << 30;
 
-    /// <summary>From a commit after each batch to none but those of checkpoints.</summary>
+    /// <summary>From a commit after each batch to none for lack of memory.</summary>
     private static readonly long[] Buffers = [1, 1, 400, 2000, 1 << 20];
 
     private static readonly Latency Work = new(TimeSpan.FromMicroseconds(20), TimeSpan.FromMilliseconds(3));
@@ -32,6 +32,8 @@ internal sealed class SimulatedStores(EventLoop loop, DiskTrouble trouble, Seede
     public string? WhyUnusable => null;
 
     public long BufferBytes { get; } = Buffers[random.Next(Buffers.Length)];
+
+    public long TailBytes => 1000;
 
     public (long Total, long Free) Space => (DiskBytes, trouble.FullFaults > 0 ? 0 : DiskBytes);
 

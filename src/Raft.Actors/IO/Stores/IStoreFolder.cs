@@ -15,6 +15,9 @@ internal interface IStoreFolder
     /// <summary>How many bytes of changes the replica may keep in memory. That falls as the process gets more replicas.</summary>
     long BufferBytes { get; }
 
+    /// <summary>Changes of this size don't wait for the buffer to fill, because a start would apply them again.</summary>
+    long TailBytes { get; }
+
     /// <summary>The size of the disk, and how much of it is free, in bytes.</summary>
     (long Total, long Free) Space { get; }
 

@@ -23,11 +23,8 @@ internal sealed class StoreCommitter
     /// <summary>The state machine waits when its changes have so many times its share of the memory.</summary>
     private const int MaxBuffers = 3;
 
-    /// <summary>A start applies again what the store lacks, so changes of this size don't wait for memory to fill.</summary>
-    private const long TailBytes = 16 << 20;
-
-    /// <summary>Under full load a checkpoint comes within this time, and more commits would only slow the group down.</summary>
-    private static readonly TimeSpan TailWait = TimeSpan.FromSeconds(5);
+    /// <summary>Under full load a checkpoint comes this soon after a commit, and more commits only slow the group.</summary>
+    private static readonly TimeSpan TailPause = TimeSpan.FromSeconds(5);
 
     /// <summary>Deletions free no space until they are committed, and a group may get no further commands.</summary>
     private static readonly TimeSpan RemovalsWait = TimeSpan.FromSeconds(20);
@@ -52,7 +49,7 @@ internal sealed class StoreCommitter
     private PendingCommit? _commit;
     private (long Capture, LogIndex Index)? _checkpoint;
     private ICancelable? _removalsTimer;
-    private ICancelable? _tailTimer;
+    private ICancelable? _tailPause;
     private ICancelable? _roomTimer;
     private bool _isWanted;
     private bool _isRefused;
@@ -82,7 +79,7 @@ internal sealed class StoreCommitter
 
     private bool IsLarge => _setup.Folder.IsDurable && (_open is not null || Buffered >= _setup.AfterBytes);
 
-    private bool HasLongTail => IsLarge && !_isRefused && Buffered >= Math.Max(TailBytes, _startBytes);
+    private bool IsTailDue => _tailPause is null && IsLarge && Buffered >= Math.Max(_setup.Folder.TailBytes, _startBytes);
 
     /// <summary>Continues from a store, whose sessions and head the state machine has restored.</summary>
     public void Resume(OpenStore opened)
@@ -100,7 +97,6 @@ internal sealed class StoreCommitter
     {
         _last = last;
         if (_open is not null && _machine.Tables.HasRemovals) _removalsTimer ??= _turns.Schedule(RemovalsWait, Want);
-        if (HasLongTail) _tailTimer ??= _turns.Schedule(TailWait, WantTail);
         Continue();
     }
 
@@ -144,7 +140,7 @@ internal sealed class StoreCommitter
     {
         Close();
         _removalsTimer?.Cancel();
-        _tailTimer?.Cancel();
+        _tailPause?.Cancel();
         _roomTimer?.Cancel();
         _share.Dispose();
     }
@@ -155,9 +151,9 @@ internal sealed class StoreCommitter
         Continue();
     }
 
-    private void WantTail()
+    private void EndPause()
     {
-        (_tailTimer, _isWanted) = (null, _isWanted || HasLongTail);
+        _tailPause = null;
         Continue();
     }
 
@@ -170,7 +166,7 @@ internal sealed class StoreCommitter
             _node.Tell(Checkpoints.PartOf(capture, _committed, _id));
         }
 
-        var isWanted = _restoring is null && _last.Index > _committed && (_isWanted || _checkpoint is not null);
+        var isWanted = _restoring is null && _last.Index > _committed && (_isWanted || _checkpoint is not null || IsTailDue);
         if ((isWanted || Buffered >= Limit) && (_open is null ? TryCreate() : HasRoom(Buffered))) Begin();
     }
 
@@ -181,8 +177,8 @@ internal sealed class StoreCommitter
     private void Begin()
     {
         var commit = _commit = new PendingCommit(_machine, Sessions(), _last, _restoring?.Done ?? 0);
-        _tailTimer?.Cancel();
-        _tailTimer = null;
+        _tailPause?.Cancel();
+        _tailPause = _turns.Schedule(TailPause, EndPause);
         _removalsTimer?.Cancel();
         (_removalsTimer, _isWanted, _machine.Tables.HasRemovals) = (null, false, false);
         _node.Tell(new CommitWanted(_last.Index, isAllowed => _turns.Post(() => Write(commit, isAllowed))));
