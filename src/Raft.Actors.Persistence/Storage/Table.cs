@@ -8,6 +8,9 @@ namespace Raft.Actors.Persistence.Storage;
 /// <summary>Rows in the order of their ids, with an index on owner and number.</summary>
 internal sealed class Table
 {
+    /// <summary>Each scan of the store costs more than reading so many rows of an index.</summary>
+    private const int IndexRows = 64;
+
     private readonly StoredMap<StoredRow> _rows;
     private readonly StoredMap<long> _byOwner;
 
@@ -64,7 +67,8 @@ internal sealed class Table
         ? row.ToRow(key)
         : throw new InvalidOperationException($"an index names row {id}, which is missing");
 
-    public IEnumerable<Row> Of(string owner, long from, long to) => RowsAt(Between(RowKey.Of(owner), from, to));
+    public IEnumerable<Row> Of(string owner, long from, long to) =>
+        RowsAt(Between(RowKey.Of(owner), from, to) with { LikelyRows = IndexRows });
 
     public IEnumerable<Row> NewestOf(string owner, long from, long to) =>
         RowsAt(Between(RowKey.Of(owner), from, to) with { IsDescending = true });

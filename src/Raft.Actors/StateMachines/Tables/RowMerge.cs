@@ -21,6 +21,9 @@ internal readonly record struct KeyRange(string First, string? End = null, bool 
 {
     public static KeyRange All => new("");
 
+    /// <summary>How many rows the reader is likely to take. Most want only the first.</summary>
+    public int LikelyRows { get; init; }
+
     public static KeyRange WithPrefix(string prefix) => new(prefix, RowKey.After(prefix));
 
     public bool IsEmpty => End is not null && string.CompareOrdinal(First, End) >= 0;
@@ -54,12 +57,13 @@ internal static class RowMerge
         return rows ?? [];
     }
 
-    /// <summary>Reads a range from the store in growing pages, because most readers want only its first rows.</summary>
+    /// <summary>Reads a range from the store in growing pages, because a reader may stop at any row.</summary>
     public static IEnumerable<StoreRow> Scan(IStoreReader store, byte table, KeyRange range, bool isBulk)
     {
         var end = range.End is null ? [(byte)(table + 1)] : RowKey.Encode(table, range.End);
         var scan = new StoreScan(RowKey.Encode(table, range.First), end) { IsDescending = range.IsDescending, IsBulk = isBulk };
-        for (var rows = isBulk ? MaxPageRows : 2; scan is not null; rows = Math.Min(4 * rows, MaxPageRows))
+        var first = isBulk ? MaxPageRows : Math.Max(range.LikelyRows, 2);
+        for (var rows = first; scan is not null; rows = Math.Min(4 * rows, MaxPageRows))
         {
             var page = store.Scan(scan with { MaxRows = rows });
             foreach (var row in page.Rows) yield return row;
