@@ -36,8 +36,16 @@ internal static class HeapTrimmer
         // The second number counts resident pages, and the third those of them that belong to files.
         long UsedBytes()
         {
-            var counts = Encoding.ASCII.GetString(line, 0, RandomAccess.Read(pages, line, 0)).Split(' ');
-            return (Count(counts[1]) - Count(counts[2])) * Environment.SystemPageSize;
+            try
+            {
+                var counts = Encoding.ASCII.GetString(line, 0, RandomAccess.Read(pages, line, 0)).Split(' ');
+                return (Count(counts[1]) - Count(counts[2])) * Environment.SystemPageSize;
+            }
+            catch (IOException)
+            {
+                // The kernel needs memory for the answer, so this can fail just when the next look matters.
+                return 0;
+            }
         }
     }
 
