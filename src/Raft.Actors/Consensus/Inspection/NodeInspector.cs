@@ -114,7 +114,7 @@ internal sealed class NodeInspector(
         var signers = new[] { snapshot?.Signature, newest }.OfType<SignedHead>().Select(s => s.Head);
         return state.Members.IsFormed
             ? Status() with { Verified = [.. signers] }
-            : new NodeDown(node.Id, "its journal belongs to no cluster yet, so nothing in it is signed.", IsHalted: true);
+            : new NodeDown(node.Id, "its journal belongs to no cluster yet.", IsHalted: true);
     }
 
     private MemberStatus VoterStatus(ConfiguredMember voter)
