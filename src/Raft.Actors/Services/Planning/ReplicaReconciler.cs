@@ -173,6 +173,9 @@ internal sealed class ReplicaReconciler
         await StopAsync(replica, entry).ConfigureAwait(false);
         if (recovery is null) await _process.DeleteJournalAsync(entry).ConfigureAwait(false);
         await StartAsync(replica, entry, recovery).ConfigureAwait(false);
+
+        // Old replicas that have returned may reach the empty one first, and take it back into their cluster.
+        if (recovery is null) Wake(replica);
     }
 
     private async Task StartAsync(Replica replica, CatalogEntry entry, ClusterRecovery? recovery = null)

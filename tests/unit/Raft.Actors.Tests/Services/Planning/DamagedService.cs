@@ -49,6 +49,9 @@ internal sealed class DamagedService : IPlacedProcess, IRecoveringProcess, IRaft
 
     public bool IsOfEarlierRelease { get; set; }
 
+    /// <summary>How often an emptied replica joins its old cluster again, whose members still name it.</summary>
+    public int Relapses { get; set; }
+
     /// <summary>What the process's own copy of the catalogue says; null if that is current.</summary>
     public GroupPlacement? Outdated { get; set; }
 
@@ -135,7 +138,11 @@ internal sealed class DamagedService : IPlacedProcess, IRecoveringProcess, IRaft
 
     public Task StopAsync(CatalogEntry entry) => Step("stop");
 
-    public Task DeleteJournalAsync(CatalogEntry entry) => Step("delete");
+    public Task DeleteJournalAsync(CatalogEntry entry)
+    {
+        if (Relapses-- <= 0) Put(entry.Id, new NodeDown(Settings.NodeId, "it has no cluster yet", IsHalted: false));
+        return Step("delete");
+    }
 
     public void RequestRecovery(NodeId survivor, RecoverSystemGroup request) => Steps.Add($"ask {survivor}");
 

@@ -231,6 +231,16 @@ public sealed class GroupRecoveryTests : IDisposable
     }
 
     [Fact]
+    public async Task An_emptied_replica_that_returning_ones_take_back_into_the_old_cluster_is_emptied_again()
+    {
+        _service.Place(Old.SuccessorAt(N2), "n1", "n2");
+        _service.Put(Leader("n2", Old.SuccessorAt(N2)));
+        _service.Relapses = 1;
+
+        Assert.Equal(["start", "stop", "delete", "start", "stop", "delete", "start"], await ReconcileAsync());
+    }
+
+    [Fact]
     public async Task An_old_journal_stays_until_the_new_cluster_has_a_leader()
     {
         _service.Place(Old.SuccessorAt(N2), "n1", "n2");
