@@ -8,7 +8,36 @@ namespace Raft.Host.Tests.Processes;
 public sealed class MemoryTests
 {
     private const int Value = 256 * 1024;
+    private const int SmallHeap = 80;
+
+    /// <summary>Four times the small heap.</summary>
+    private const int Values = 4 * SmallHeap * 1024 * 1024 / Value;
+
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+
+    [Fact]
+    public async Task A_node_with_a_state_store_takes_four_times_its_heap_and_has_all_of_it_after_a_kill()
+    {
+        using var data = new TempFolder();
+        var port = RaftProcess.FreePorts(2);
+        using var http = new HttpClient { Timeout = Patience, BaseAddress = new Uri($"http://127.0.0.1:{port}/api/kv/") };
+        await using (await StartAsync(data, port, SmallHeap, store: "auto"))
+        {
+            for (var key = 0; key < Values; key++)
+            {
+                using var put = await Eventually.GetAsync(
+                    () => http.PutAsync($"{key}", new ByteArrayContent(new byte[Value])), answer => answer.IsSuccessStatusCode);
+            }
+        }
+
+        await using var again = await StartAsync(data, port, SmallHeap, store: "auto");
+        for (var key = 0; key < Values; key++)
+        {
+            using var read = await Eventually.GetAsync(
+                () => http.GetAsync($"{key}"), answer => answer.StatusCode != HttpStatusCode.ServiceUnavailable);
+            Assert.Equal(HttpStatusCode.OK, read.StatusCode);
+        }
+    }
 
     [Fact]
     public async Task A_node_whose_state_does_not_fit_into_its_memory_ends_and_its_writes_are_there_with_more()
@@ -18,10 +47,10 @@ public sealed class MemoryTests
         var url = $"http://127.0.0.1:{port}";
         using var http = new HttpClient { Timeout = Patience };
         var acknowledged = 0;
-        await using (var node = await StartAsync(data, port, heapLimit: 80))
+        await using (var node = await StartAsync(data, port, SmallHeap, store: "off"))
         {
             var ended = node.WaitForExitAsync();
-            while (!ended.IsCompleted)
+            for (var sent = 0; sent < Values && !ended.IsCompleted; sent++)
             {
                 try
                 {
@@ -39,7 +68,7 @@ public sealed class MemoryTests
         }
 
         Assert.True(acknowledged > 0);
-        await using var again = await StartAsync(data, port, heapLimit: 2000);
+        await using var again = await StartAsync(data, port, heapLimit: 2000, store: "off");
         using var last = await Eventually.GetAsync(
             () => http.GetAsync($"{url}/api/kv/{acknowledged - 1}"),
             answer => answer.StatusCode != HttpStatusCode.ServiceUnavailable);
@@ -49,13 +78,15 @@ public sealed class MemoryTests
     /// <param name="data">The folder of the journal.</param>
     /// <param name="port">The port of HTTP; the next one is that of Akka.Remote.</param>
     /// <param name="heapLimit">The limit of the heap in MiB.</param>
-    private static Task<RaftProcess> StartAsync(TempFolder data, int port, int heapLimit) =>
+    /// <param name="store">The mode of the state store.</param>
+    private static Task<RaftProcess> StartAsync(TempFolder data, int port, int heapLimit, string store) =>
         RaftProcess.StartAsync("listens on", ["node"], new()
         {
             ["RAFT_NODE_ID"] = "n1",
             ["RAFT_DATA"] = data.File("n1"),
             ["RAFT_HTTP"] = $"127.0.0.1:{port}",
             ["RAFT_MEMBERS"] = $"n1=127.0.0.1:{port + 1}",
+            ["RAFT_STATE_STORE"] = store,
             ["DOTNET_GCHeapHardLimit"] = $"0x{heapLimit * 1024 * 1024:x}",
             ["DOTNET_DbgEnableMiniDump"] = "0",
         });
