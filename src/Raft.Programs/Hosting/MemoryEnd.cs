@@ -8,8 +8,8 @@ namespace Raft.Programs.Hosting;
 internal static class MemoryEnd
 {
     private const string Message =
-        "Out of memory. Exiting so that the process can be restarted. If this happens again, give it more than twice the "
-        + "memory of its state.";
+        "Out of memory. Exiting so that the process can be restarted. If this happens again, give it more memory. A state "
+        + "that is not in a state store needs more than twice its size.";
 
     /// <summary>Starts to watch for the exception.</summary>
     public static void Watch() => AppDomain.CurrentDomain.FirstChanceException += (_, thrown) =>
