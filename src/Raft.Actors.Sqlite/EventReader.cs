@@ -48,8 +48,11 @@ internal sealed class EventReader(JournalFile file, ExtendedActorSystem system)
     /// <param name="to">The number of the last event.</param>
     /// <param name="max">Maximum number of events.</param>
     /// <param name="then">Receives each event.</param>
+    /// <param name="maxBytes">The reading ends with the event at which their size reaches this.</param>
+    /// <returns>The number with which to go on after <paramref name="maxBytes"/>; null if there are no more events.</returns>
     /// <exception cref="SqliteException">The journal can't be read.</exception>
-    public void Read(string persistenceId, long from, long to, long max, Action<IPersistentRepresentation> then)
+    public long? Read(
+        string persistenceId, long from, long to, long max, Action<IPersistentRepresentation> then, long maxBytes = long.MaxValue)
     {
         using var connection = file.OpenForReading();
         using var command = connection.CreateCommand();
@@ -66,10 +69,13 @@ internal sealed class EventReader(JournalFile file, ExtendedActorSystem system)
         while (rows.Read())
         {
             // Event adapters get the manifest.
-            var manifest = rows.GetString(3);
-            var payload = system.Serialization.Deserialize(rows.GetFieldValue<byte[]>(1), rows.GetInt32(2), manifest);
-            then(new Persistent(payload, rows.GetInt64(0), persistenceId, manifest, writerGuid: rows.GetString(4)));
+            var (number, bytes, manifest) = (rows.GetInt64(0), rows.GetFieldValue<byte[]>(1), rows.GetString(3));
+            var payload = system.Serialization.Deserialize(bytes, rows.GetInt32(2), manifest);
+            then(new Persistent(payload, number, persistenceId, manifest, writerGuid: rows.GetString(4)));
+            if ((maxBytes -= bytes.Length) <= 0 && number < to) return number + 1;
         }
+
+        return null;
     }
 
     private void SendEvents(ReplayMessages request) => Read(

@@ -25,6 +25,7 @@ internal class SqliteJournal : SyncedJournal, IWithTimers
     private readonly ReachedMark _reached;
     private readonly GatheredWrites _writes;
     private readonly EventReader _reader;
+    private readonly PacedRecovery _recovery;
 
     /// <summary>The damage that a write came upon. The node that recovers after it would fail again and again.</summary>
     private Exception? _damage;
@@ -41,6 +42,7 @@ internal class SqliteJournal : SyncedJournal, IWithTimers
         var system = (ExtendedActorSystem)Context.System;
         _writes = new GatheredWrites(Self, system, journalConfig);
         _reader = new EventReader(File, system);
+        _recovery = new PacedRecovery(_reader);
     }
 
     /// <inheritdoc/>
@@ -69,7 +71,7 @@ internal class SqliteJournal : SyncedJournal, IWithTimers
         long toSequenceNr,
         long max,
         Action<IPersistentRepresentation> recoveryCallback) => _isDirect
-        ? Task.Run(() => _reader.Read(persistenceId, fromSequenceNr, toSequenceNr, max, recoveryCallback))
+        ? _recovery.ReadAsync(context, persistenceId, fromSequenceNr, toSequenceNr, max, recoveryCallback)
         : base.ReadAsync(context, persistenceId, fromSequenceNr, toSequenceNr, max, recoveryCallback);
 
     /// <summary>
@@ -86,6 +88,7 @@ internal class SqliteJournal : SyncedJournal, IWithTimers
             case ReplayMessages replay when _writes.IsWaiting(replay.PersistenceId): CommitPending(mayWait: false); break;
         }
 
+        if (message is ReplayMessages recovery && Opened.IsNode(recovery.PersistenceId)) _recovery.Expect(recovery);
         return base.AroundReceive(receive, message);
     }
 

@@ -8,20 +8,23 @@ namespace Raft.Host.Tests.Processes;
 public sealed class MemoryTests
 {
     private const int Value = 256 * 1024;
-    private const int SmallHeap = 80;
+    private const int ShortLog = 64 * 1024 * 1024;
+    private const int SmallHeap = 128;
 
     /// <summary>Four times the small heap.</summary>
     private const int Values = 4 * SmallHeap * 1024 * 1024 / Value;
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
-    [Fact]
-    public async Task A_node_with_a_state_store_takes_four_times_its_heap_and_has_all_of_it_after_a_kill()
+    [Theory]
+    [InlineData(ShortLog)]
+    [InlineData(int.MaxValue)]
+    public async Task A_node_with_a_state_store_takes_four_times_its_heap_and_has_all_of_it_after_a_kill(int logBytes)
     {
         using var data = new TempFolder();
         var port = RaftProcess.FreePorts(2);
         using var http = new HttpClient { Timeout = Patience, BaseAddress = new Uri($"http://127.0.0.1:{port}/api/kv/") };
-        await using (await StartAsync(data, port, SmallHeap, store: "auto"))
+        await using (await StartAsync(data, port, SmallHeap, store: "auto", logBytes))
         {
             for (var key = 0; key < Values; key++)
             {
@@ -30,7 +33,7 @@ public sealed class MemoryTests
             }
         }
 
-        await using var again = await StartAsync(data, port, SmallHeap, store: "auto");
+        await using var again = await StartAsync(data, port, SmallHeap, store: "auto", logBytes);
         for (var key = 0; key < Values; key++)
         {
             using var read = await Eventually.GetAsync(
@@ -79,7 +82,9 @@ public sealed class MemoryTests
     /// <param name="port">The port of HTTP; the next one is that of Akka.Remote.</param>
     /// <param name="heapLimit">The limit of the heap in MiB.</param>
     /// <param name="store">The mode of the state store.</param>
-    private static Task<RaftProcess> StartAsync(TempFolder data, int port, int heapLimit, string store) =>
+    /// <param name="logBytes">The size of the log between two snapshots.</param>
+    private static Task<RaftProcess> StartAsync(
+        TempFolder data, int port, int heapLimit, string store, int logBytes = ShortLog) =>
         RaftProcess.StartAsync("listens on", ["node"], new()
         {
             ["RAFT_NODE_ID"] = "n1",
@@ -87,6 +92,7 @@ public sealed class MemoryTests
             ["RAFT_HTTP"] = $"127.0.0.1:{port}",
             ["RAFT_MEMBERS"] = $"n1=127.0.0.1:{port + 1}",
             ["RAFT_STATE_STORE"] = store,
+            ["RAFT_SNAPSHOT_AFTER_BYTES"] = $"{logBytes}",
             ["DOTNET_GCHeapHardLimit"] = $"0x{heapLimit * 1024 * 1024:x}",
             ["DOTNET_DbgEnableMiniDump"] = "0",
         });
