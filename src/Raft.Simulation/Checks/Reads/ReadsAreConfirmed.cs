@@ -20,8 +20,8 @@ internal sealed class ReadsAreConfirmed() : Check("reads are confirmed", "Raft Â
     private readonly Dictionary<Term, TimeSpan> _transferred = [];
 
     /// <summary>
-    /// The grants of the current step. A leader may change the members and then grant an index in one step, and the checks learn
-    /// of the change at the end of the step.
+    /// The grants of the current step. A leader may commit, change the members and then grant an index in one step, and the
+    /// checks learn of those changes at the end of the step.
     /// </summary>
     private readonly List<(NodeId Follower, Term Term, long ReadId)> _justGranted = [];
 
@@ -38,11 +38,11 @@ internal sealed class ReadsAreConfirmed() : Check("reads are confirmed", "Raft Â
     public override void OnNodeChanged(ClusterView cluster, NodeChange change)
     {
         var (node, after) = (change.Node, change.After);
+        if (after is { IsRunning: true, Role: RaftRole.Leader } && after.CommitIndex != change.Before.CommitIndex
+            && _memories[node].Ready < after.Term && node.Log.TermAt(after.CommitIndex) == after.Term)
+            _memories[node].Ready = after.Term;
         foreach (var key in _justGranted) Grant(key, cluster, node);
         _justGranted.Clear();
-        if (after is not { IsRunning: true, Role: RaftRole.Leader } || after.CommitIndex == change.Before.CommitIndex) return;
-        var memory = _memories[node];
-        if (memory.Ready < after.Term && node.Log.TermAt(after.CommitIndex) == after.Term) memory.Ready = after.Term;
     }
 
     /// <inheritdoc/>
