@@ -45,7 +45,7 @@ internal sealed class JournalRowMaker(ExtendedActorSystem system, Config journal
 
     private static string Manifest(Serializer serializer, object payload) => serializer switch
     {
-        SerializerWithStringManifest named => named.Manifest(payload),
+        SerializerWithStringManifest named => named.Manifest(payload) ?? "",
         { IncludeManifest: true } => payload.GetType().TypeQualifiedName(),
         _ => "",
     };

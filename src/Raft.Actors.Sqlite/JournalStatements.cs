@@ -9,7 +9,7 @@ internal sealed class JournalStatements : IDisposable
     private readonly SqliteConnection _connection;
     private readonly SqliteCommand _begin;
     private readonly SqliteCommand _commit;
-    private readonly SqliteCommand _insert;
+    private readonly RowInsert _insert;
     private readonly SqliteCommand _delete;
     private readonly SqliteCommand _mark;
     private readonly SqliteCommand _free;
@@ -33,17 +33,7 @@ internal sealed class JournalStatements : IDisposable
             _untag = Prepare("DELETE FROM tags WHERE persistence_id = $id AND sequence_nr <= $to", "$id", "$to");
         }
 
-        // A table that Akka.Persistence.Sql created together with that of the tags has no column for them.
-        var hasColumn = JournalFile.Query(connection, "SELECT 1 FROM pragma_table_info('journal') WHERE name = 'tags'") == "1";
-        var (column, value) = hasColumn ? ("tags,", "$tags,") : ("", "");
-        _insert = Prepare(
-            $"""
-            INSERT INTO journal
-              (created, deleted, persistence_id, sequence_number, message, {column} manifest, identifier, writer_uuid)
-            VALUES ($created, 0, $persistence_id, $sequence_number, $message, {value} $manifest, $identifier, $writer)
-            """,
-            "$created", "$persistence_id", "$sequence_number", "$message", "$tags", "$manifest", "$identifier", "$writer");
-        _insert.Parameters["$writer"].Value = writer;
+        _insert = new RowInsert(connection, writer);
         _delete = Prepare(
             """
             DELETE FROM journal
@@ -91,21 +81,14 @@ internal sealed class JournalStatements : IDisposable
     /// <summary>Closes the connection; a transaction that has not ended is rolled back.</summary>
     public void Dispose()
     {
-        foreach (var statement in new[] { _begin, _commit, _insert, _delete, _mark, _free, _tag, _untag }) statement?.Dispose();
+        foreach (var statement in new[] { _begin, _commit, _delete, _mark, _free, _tag, _untag }) statement?.Dispose();
+        _insert.Dispose();
         _connection.Dispose();
     }
 
     private long Insert(in JournalRow row)
     {
-        _insert.Parameters[0].Value = row.Created;
-        _insert.Parameters[1].Value = row.PersistenceId;
-        _insert.Parameters[2].Value = row.SequenceNr;
-        _insert.Parameters[3].Value = row.Message;
-        _insert.Parameters[4].Value = row.Tags;
-        _insert.Parameters[5].Value = row.Manifest;
-        _insert.Parameters[6].Value = row.SerializerId;
-        _insert.ExecuteNonQuery();
-        var ordering = SQLitePCL.raw.sqlite3_last_insert_rowid(_connection.Handle);
+        var ordering = _insert.Execute(row);
         if (_tag is null || row.TagSet is null) return ordering;
         foreach (var tag in row.TagSet)
         {

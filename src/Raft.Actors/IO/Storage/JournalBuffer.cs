@@ -5,8 +5,8 @@ namespace Raft.Actors.Storage;
 
 /// <summary>
 /// Changes that wait for the journal. Small changes that fit into one event are joined, because an event is more expensive than
-/// its bytes: consecutive entries up to the limits, and terms, of which only the last one matters. A large batch of entries
-/// remains as it is and keeps its encoded form. Pure.
+/// its bytes: consecutive entries up to the limits, and terms, of which only the last one matters. A batch of entries that
+/// is large or alone remains as it is and keeps its encoded form. Pure.
 /// </summary>
 /// <param name="maxEntries">Maximum number of entries in one event.</param>
 /// <param name="maxBytes">Maximum encoded size of the entries in one event, in bytes.</param>
@@ -18,6 +18,9 @@ internal sealed class JournalBuffer(int maxEntries, int maxBytes)
     private readonly List<RaftEvent> _events = [];
     private List<LogEntry>? _open;
     private long _openBytes;
+
+    /// <summary>The small batch that <see cref="_open"/> consists of; null if it has other entries.</summary>
+    private EntryBatch? _alone;
 
     public bool IsEmpty => _events.Count == 0;
 
@@ -33,6 +36,7 @@ internal sealed class JournalBuffer(int maxEntries, int maxBytes)
         else if (e is EntriesAppended appended && !IsOnlyCommitIndex(appended))
         {
             foreach (var entry in appended.Entries) Add(entry);
+            _alone = appended.Entries is EntryBatch small && small.Count == _open?.Count ? small : null;
 
             // The newest signature covers all entries before it.
             if (appended.Head is { } head) _events[^1] = (EntriesAppended)_events[^1] with { Head = head };
@@ -48,10 +52,12 @@ internal sealed class JournalBuffer(int maxEntries, int maxBytes)
     /// <param name="committed">The current commit index.</param>
     public IReadOnlyList<RaftEvent> Drain(LogIndex committed)
     {
+        if (_alone is not null && _open is not null) _events[^1] = (EntriesAppended)_events[^1] with { Entries = _alone };
         RaftEvent[] events =
             [.. _events.Select(e => e is EntriesAppended appended ? appended with { Committed = committed } : e)];
         _events.Clear();
         _open = null;
+        _alone = null;
         Bytes = 0;
         return events;
     }

@@ -51,6 +51,22 @@ public sealed class JournalBufferTests
     }
 
     [Fact]
+    public void A_small_batch_keeps_its_encoded_form_unless_it_is_joined_with_another()
+    {
+        var buffer = new JournalBuffer(maxEntries: 10, maxBytes: 10_000);
+        EntryBatch[] batches = [.. Enumerable.Range(1, 3).Select(index => new EntryBatch([Logs.Entry(index, 1)]))];
+
+        buffer.Add(new EntriesAppended(batches[0]));
+        var alone = (EntriesAppended)Assert.Single(buffer.Drain(LogIndex.Zero));
+        buffer.Add(new EntriesAppended(batches[1]));
+        buffer.Add(new EntriesAppended(batches[2]));
+        var joined = (EntriesAppended)Assert.Single(buffer.Drain(LogIndex.Zero));
+
+        Assert.Same(batches[0], alone.Entries);
+        Assert.Equal(Logs.Entries(after: 1, 1, 1), joined.Entries);
+    }
+
+    [Fact]
     public void A_large_batch_stays_as_it_is_and_with_it_its_encoded_form()
     {
         var buffer = new JournalBuffer(maxEntries: 10, maxBytes: 10_000);
