@@ -21,7 +21,7 @@ internal sealed class FrameWriter(Stream stream, Action close)
     private volatile bool _isClosed;
 
     /// <summary>Sends a message, or keeps it until the peer takes it.</summary>
-    /// <returns>False if too much waits already, or if the connection is closed.</returns>
+    /// <returns>False if too much waits already, or if the connection was closed before.</returns>
     public bool Write(ReadOnlySpan<byte> message)
     {
         lock (_lock)
@@ -37,8 +37,9 @@ internal sealed class FrameWriter(Stream stream, Action close)
             _isSending = true;
         }
 
+        // If the connection breaks now, the peer may have the message. A caller that tried again could deliver it twice.
         _ = SendAsync();
-        return !_isClosed;
+        return true;
     }
 
     /// <summary>Completes at once as long as the connection has room.</summary>

@@ -32,6 +32,7 @@ internal sealed class RaftNodeSupervisor(
     public const string Restarting = "it is restarting";
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly OpenLinks _links = OpenLinks.Of(Context.System);
     private readonly List<IActorRef> _listeners = [];
     private TimeSpan _pause = settings.RestartBackoffMin;
 
@@ -116,10 +117,12 @@ internal sealed class RaftNodeSupervisor(
         _isLossRecorded = true;
     }
 
+    private static bool IsFrequent(object message) => message is AppendEntries or RequestReadIndex or Propose or ClientQuery;
+
     private void PassOn(object message)
     {
         if (node is null && vacant is not null) vacant(message, Sender, Self);
-        else if (_running is not null) _running.Forward(message);
+        else if (_running is not null) _running.Tell(message, IsFrequent(message) ? _links.Direct(Sender) : Sender);
         else UnavailableNode.Answer(message, Sender, Self, settings.NodeId, WhyDown, _haltReason is not null);
     }
 

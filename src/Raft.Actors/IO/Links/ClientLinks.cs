@@ -15,11 +15,13 @@ internal sealed class ClientLinks(ExtendedActorSystem system, Func<Address, RpcB
     private const string NodePrefix = "raft-";
     private const string Guardian = "user";
 
+    private readonly OpenLinks _open = OpenLinks.Of(system);
+
     /// <summary>Returns the reference by which to reach a node or a client.</summary>
     public IActorRef Via(IActorRef actor) =>
         batcherOf(actor.Path.Address) is { TakesClientMessages: true } process && NameOf(actor) is { } name
             ? new BatchedRef(actor, name, process)
-            : actor;
+            : _open.Direct(actor);
 
     /// <summary>Passes requests on to the nodes of this process, and replies to its clients.</summary>
     /// <param name="messages">The requests and replies.</param>

@@ -8,9 +8,15 @@ namespace Raft.Actors.Links;
 /// </summary>
 internal sealed class Link : AssociationHandle
 {
+    /// <summary>The first byte of a frame with a message. Akka.Remote's handshakes and heartbeats have another.</summary>
+    private const byte MessageTag = 0x0a;
+
     private readonly AssociationHandle _real;
     private readonly OpenLinks _links;
     private long _received;
+    private volatile bool _hasCarried;
+    private volatile bool _hasRefused;
+    private volatile bool _isDirect;
 
     public Link(AssociationHandle real, OpenLinks links)
         : base(real.LocalAddress, real.RemoteAddress)
@@ -31,7 +37,28 @@ internal sealed class Link : AssociationHandle
     /// <summary>How many payloads the connection has received.</summary>
     public long Received => Interlocked.Read(ref _received);
 
-    public override bool Write(ByteString payload) => _real.Write(payload);
+    /// <summary>
+    /// Whether a <see cref="DirectRef"/> may write: Akka.Remote itself uses the connection, and keeps no messages for it that
+    /// later ones would overtake.
+    /// </summary>
+    public bool IsDirect => _isDirect && !_hasRefused;
+
+    /// <summary>The link monitor checks the connection. Its own probes keep it in use.</summary>
+    public void Check() => (_isDirect, _hasCarried, _hasRefused) = (_hasCarried && !_hasRefused, false, false);
+
+    public override bool Write(ByteString payload)
+    {
+        if (payload.Span is [MessageTag, ..]) _hasCarried = true;
+        return WriteDirectly(payload);
+    }
+
+    /// <returns>False if the frame was not sent and never will be.</returns>
+    public bool WriteDirectly(ByteString frame)
+    {
+        if (_real.Write(frame)) return true;
+        _hasRefused = true;
+        return false;
+    }
 
 #pragma warning disable CS0618, CS0672 // Disassociate(reason, log) calls this obsolete overload.
     /// <summary>

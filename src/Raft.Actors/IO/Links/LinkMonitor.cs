@@ -87,6 +87,7 @@ internal sealed class LinkMonitor : ReceiveActor, IWithTimers
         var isHeard = _peers.HeardSinceLastCheck(member.Id);
         bool? hearsNothing = _told.Remove(member.Id, out var probe) ? probe.HearsNothing : null;
         var link = _open.Find(member.Host, member.Port);
+        link?.Check();
         if (!_watches.TryGetValue(member.Id, out var watch)) _watches[member.Id] = watch = new LinkWatch();
         _peers.Watched(member.Id);
         var rest = watch.Rest;

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Remote.Transport;
 
 namespace Raft.Actors.Links;
@@ -24,7 +25,7 @@ internal sealed class LinkTransport : DelegatingTransport
         : base(real)
     {
         _links = links;
-        links.Know();
+        links.Know(IsNextToAkka(real.System.Settings.Config) ? real.MaximumPayloadBytes : 0);
     }
 
     public override async Task<AssociationHandle> Associate(Address remoteAddress)
@@ -33,4 +34,8 @@ internal sealed class LinkTransport : DelegatingTransport
         _links.Opened(link);
         return link;
     }
+
+    /// <summary>Direct frames would bypass an adapter above this one, or might belong to another transport.</summary>
+    private static bool IsNextToAkka(Config config) => config.GetStringList("akka.remote.enabled-transports") is [var only]
+        && config.GetStringList($"{only}.applied-adapters") is ["raft-links", ..];
 }

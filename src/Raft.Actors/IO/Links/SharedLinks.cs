@@ -19,6 +19,7 @@ internal sealed class SharedLinks : IExtension
     private const int EpochBits = 32;
 
     private readonly ExtendedActorSystem _system;
+    private readonly OpenLinks _open;
     private readonly Lock _starting = new();
     private readonly ConcurrentDictionary<GroupId, LocalNode> _nodes = new();
     private readonly ConcurrentDictionary<(string Host, int Port), RpcBatcher> _processes = new();
@@ -29,7 +30,7 @@ internal sealed class SharedLinks : IExtension
 
     private SharedLinks(ExtendedActorSystem system)
     {
-        _system = system;
+        (_system, _open) = (system, OpenLinks.Of(system));
         Clients = new ClientLinks(system, process => _processes.GetValueOrDefault((process.Host ?? "", process.Port ?? 0)));
 
         // Akka.Remote draws this number for each ActorSystem, to tell a process from its predecessor at the same address.
@@ -100,8 +101,8 @@ internal sealed class SharedLinks : IExtension
     /// <summary>Returns the way of RPCs to a node's process.</summary>
     public RpcBatcher To(RaftMember member) => _processes.GetOrAdd((member.Host, member.Port), _ =>
     {
-        lock (_starting)
-            return new RpcBatcher(_monitor!.Value.Actor, MonitorOf(member), _monitor.Value.MaxBatchBytes, _system.Scheduler);
+        var other = _open.Direct(MonitorOf(member));
+        lock (_starting) return new RpcBatcher(_monitor!.Value.Actor, other, _monitor.Value.MaxBatchBytes, _system.Scheduler);
     });
 
     /// <summary>Returns the references of a node of another process.</summary>
@@ -111,7 +112,7 @@ internal sealed class SharedLinks : IExtension
     public RemoteNode Find(GroupId group, RaftMember member, string name)
     {
         if (_remote.TryGetValue((group, member.Id), out var known) && known.Member == member) return known;
-        var (node, process) = (Resolve(name, member), To(member));
+        var (node, process) = (_open.Direct(Resolve(name, member)), To(member));
         return _remote[(group, member.Id)] = new RemoteNode(
             member,
             new BatchingRef(node, group, process, isUrgent: true),

@@ -29,7 +29,7 @@ internal static class ActorsArrows
         ("Storage", ["Protocol", "Events"]),
         ("Stores", []),
         ("Signing", ["Protocol", "Log", "Storage"]),
-        ("Links", ["Protocol", "Membership", "Configuration", "Dispatching"]),
+        ("Links", ["Protocol", "Membership", "Configuration", "Dispatching", "Serialization"]),
         ("Reporting", ["Protocol", "Membership", "Configuration", "Links"]),
 
         // StateMachines

@@ -47,12 +47,12 @@ public sealed class FrameWriterTests : IDisposable
     }
 
     [Fact]
-    public void A_closed_connection_refuses_messages()
+    public void A_broken_connection_refuses_only_messages_that_it_has_not_begun_to_send()
     {
         var writer = new FrameWriter(new NetworkStream(_sender), () => { });
         _sender.Dispose();
 
-        Assert.False(writer.Write([1]));
+        Assert.Equal((true, false), (writer.Write([1]), writer.Write([2])));
     }
 
     private static byte[] Message(int number)

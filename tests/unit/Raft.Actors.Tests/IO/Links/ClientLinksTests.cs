@@ -111,7 +111,7 @@ public sealed class ClientLinksTests : TestKit
 
         Probe(takesClientMessages: false);
 
-        Assert.Same(node, _links.Via(node));
+        Assert.Same(OpenLinks.Of(Sys).Direct(node), _links.Via(node));
     }
 
     [Fact]
@@ -121,7 +121,7 @@ public sealed class ClientLinksTests : TestKit
 
         _toN2.Groups = 4;
 
-        Assert.Same(node, _links.Via(node));
+        Assert.Same(OpenLinks.Of(Sys).Direct(node), _links.Via(node));
     }
 
     [Fact]
