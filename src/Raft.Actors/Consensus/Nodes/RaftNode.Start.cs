@@ -3,6 +3,7 @@ using Akka.Event;
 using Raft.Actors.Bootstrapping;
 using Raft.Actors.Protocol;
 using Raft.Actors.Runtime;
+using Raft.Actors.State;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Storage;
 
@@ -19,6 +20,8 @@ internal sealed partial class RaftNode
         _context.LearnAddresses(_members.Current);
         _handlers.Readmission.CheckReadmission();
         ResetElectionTimer();
+        if (_settings.IsPreVoteOn && _members.WasAlwaysAlone)
+            Timers.StartSingleTimer(ElectionTimeout.Instance, ElectionTimeout.Instance, TimeSpan.Zero);
         _election.OnLeaderHeard(Now);
         _state.Startup.LeaderDueAt = Now + (2 * _settings.ElectionTimeoutMax);
         var follower = BecomeFollower(leader: null, why: null);

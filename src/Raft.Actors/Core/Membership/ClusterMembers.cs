@@ -44,6 +44,12 @@ internal sealed class ClusterMembers(
     /// <summary>The other voters, the old and the new ones while they change.</summary>
     public IEnumerable<NodeId> OtherVoters => Current.VoterIds.Union(Current.OutgoingIds).Where(v => v != node);
 
+    /// <summary>
+    /// Whether no other node can have led this cluster, so that this one need not wait before it campaigns. A voter that is alone
+    /// since a change must wait: the leader that removed itself may still have a lease.
+    /// </summary>
+    public bool WasAlwaysAlone => !Current.IsChanged && Current.IsVoter(node) && !OtherVoters.Any();
+
     /// <summary>This node and its journal; the number is 0 in a journal from before incarnations existed.</summary>
     public Incarnation Self { get; private set; } = new(node, Journal: 0);
 

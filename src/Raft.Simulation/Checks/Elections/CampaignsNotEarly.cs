@@ -5,8 +5,8 @@ namespace Raft.Simulation.Checks.Elections;
 /// <summary>
 /// A node becomes a candidate, or requests pre-votes, only after it has heard neither a leader nor a candidate that it votes
 /// for during the shortest election timeout by its own clock (Raft §5.2), or when its leader tells it to take over
-/// (dissertation §3.10). The check can't observe when a node handles a message. An answer or a change of state shows that it
-/// has done so, after the message arrived.
+/// (dissertation §3.10). With pre-vote, the only node that a cluster has ever had need not wait. The check can't observe when a
+/// node handles a message. An answer or a change of state shows that it has done so, after the message arrived.
 /// </summary>
 internal sealed class CampaignsNotEarly() : Check("campaigns not early", "Raft §5.2, hazards 5 and 8")
 {
@@ -27,7 +27,8 @@ internal sealed class CampaignsNotEarly() : Check("campaigns not early", "Raft �
         }
 
         waiting.FastestRate = Math.Max(waiting.FastestRate, change.Node.ClockRate);
-        if (Campaigns.IsCampaign(change) && !Campaigns.IsAsked(waiting.TimeoutsNow, change.After))
+        if (Campaigns.IsCampaign(change) && !Campaigns.IsAsked(waiting.TimeoutsNow, change.After)
+            && !(cluster.Settings.IsPreVoteOn && cluster.MembersOf(change.Node) is { IsChanged: false, Voters.Count: 1 }))
             Compare(cluster, change.Node, waiting, $"it became candidate of term {change.After.Term}");
         if (IsReset(change)) (waiting.Since, waiting.Why) = (cluster.Now, Reason(change));
     }

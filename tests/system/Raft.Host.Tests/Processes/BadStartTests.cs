@@ -93,7 +93,7 @@ public class BadStartTests
     public async Task A_variable_that_means_nothing_is_warned_of_and_nothing_else()
     {
         using var data = new TempFolder();
-        await using var node = await RaftProcess.StartAsync("→ leader", ["node"], Node(data, ("RAFT_LEASE_READ", "on")));
+        await using var node = await RaftProcess.StartAsync("listens on", ["node"], Node(data, ("RAFT_LEASE_READ", "on")));
         Assert.Contains("Did you mean RAFT_LEASE_READS?", node.Output, StringComparison.Ordinal);
         await ExpectAsync(Failed, "Another node is probably running on it.", ["node"], Node(data));
         Assert.Equal(0, await node.SignalAsync("TERM"));

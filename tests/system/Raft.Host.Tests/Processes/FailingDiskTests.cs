@@ -74,7 +74,7 @@ public sealed class FailingDiskTests : IDisposable
         return put.StatusCode;
     }
 
-    private Task<RaftProcess> StartAsync() => RaftProcess.StartAsync("→ leader", ["node"], new()
+    private Task<RaftProcess> StartAsync() => RaftProcess.StartAsync("listens on", ["node"], new()
     {
         ["RAFT_NODE_ID"] = "n1",
         ["RAFT_DATA"] = _data.Path,

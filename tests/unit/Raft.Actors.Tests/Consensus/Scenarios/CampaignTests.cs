@@ -1,5 +1,6 @@
 using Raft.Actors.Events;
 using Raft.Actors.Protocol;
+using Raft.Actors.Serialization;
 using Raft.Actors.Tests.Fixtures;
 using Xunit;
 
@@ -207,6 +208,26 @@ public sealed class CampaignTests : RaftScenario
         Node(members: 1);
         Advance(ElectionTimeout);
         Assert.Equal((RaftRole.Leader, new LogIndex(1)), (Status().Role, Status().CommitIndex));
+    }
+
+    [Fact]
+    public void A_node_that_was_always_alone_does_not_wait_for_its_timeout()
+    {
+        Node(term: 1, members: 1, settings: "raft.pre-vote = on");
+        Advance(TimeSpan.FromMilliseconds(1));
+        Assert.Equal(RaftRole.Leader, Status().Role);
+    }
+
+    [Fact]
+    public void A_node_whose_leader_has_removed_itself_waits_out_that_leaders_lease()
+    {
+        var alone = new ClusterConfiguration([new ConfiguredMember(N1, Journal: 0, "n1:4053")], [], []);
+        var change = new LogEntry(new LogIndex(1), new Term(1), EntryKind.Configuration, MembersCodec.Encode(alone));
+        Node([change], members: 2, settings: "raft.pre-vote = on");
+        Advance(ElectionTimeout / 2);
+        Assert.Equal((RaftRole.Follower, new Term(1)), (Status().Role, Status().Term));
+        Advance(ElectionTimeout / 2);
+        Assert.Equal(RaftRole.Leader, Status().Role);
     }
 
     /// <summary>Hazard 21: the single vote counts when it is durable.</summary>
