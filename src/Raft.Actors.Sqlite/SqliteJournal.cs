@@ -20,6 +20,7 @@ internal class SqliteJournal : SyncedJournal, IWithTimers
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
 
     private readonly bool _isDirect;
+    private readonly bool _needsPlugin;
     private readonly JournalDisk _disk;
     private readonly JournalConnection _connection;
     private readonly ReachedMark _reached;
@@ -35,6 +36,7 @@ internal class SqliteJournal : SyncedJournal, IWithTimers
         : base(TableMapping.ForPlugin(journalConfig))
     {
         _isDirect = !TableMapping.IsCustom(journalConfig);
+        _needsPlugin = !_isDirect || journalConfig.GetBoolean("auto-initialize");
         var reserve = journalConfig.GetByteSize("disk-reserve") ?? 0;
         _disk = new JournalDisk(File, reserve, Opened.Health, Context.GetLogger());
         _connection = new JournalConnection(File.OpenForWriting, _isDirect && TagTable.IsWanted(journalConfig));
@@ -94,7 +96,8 @@ internal class SqliteJournal : SyncedJournal, IWithTimers
 
     protected override void PreStart()
     {
-        base.PreStart();
+        // The plugin builds its streams and mappings here, which takes longer than the rest of a node's start.
+        if (_needsPlugin) base.PreStart();
         Look();
     }
 

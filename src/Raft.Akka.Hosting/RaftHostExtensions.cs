@@ -58,6 +58,7 @@ public static class RaftHostExtensions
         if (settings.IssueTo is not null && !settings.HasName && ServiceSystem.AkkaOf(services) is not null)
             throw new RaftConfigurationException("Certificates contain the name that AddAkka gets; give it as Raft:Name too.");
         if (settings.IssueTo is { } folder) CertificateIssue.RunAndExit(settings, folder);
+        ServicePreloading.Begin(settings);
         var raft = new RaftBuilder(services, settings, environment.ApplicationName);
         configure?.Invoke(raft);
         raft.Complete();
