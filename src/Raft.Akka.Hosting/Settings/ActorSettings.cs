@@ -7,11 +7,13 @@ namespace Raft.Hosting.Settings;
 /// <summary>The section <c>Raft:Actors</c>: the numbers and durations of <see cref="ReplicatedActorsOptions"/>.</summary>
 internal static class ActorSettings
 {
+    private static readonly Type[] Kinds = [typeof(int), typeof(long), typeof(TimeSpan)];
+
     /// <summary>Returns what sets the options that the section has.</summary>
     public static Action<ReplicatedActorsOptions> Read(SectionReader read)
     {
         var values = typeof(ReplicatedActorsOptions).GetProperties()
-            .Where(property => property.PropertyType == typeof(int) || property.PropertyType == typeof(TimeSpan))
+            .Where(property => Kinds.Contains(property.PropertyType))
             .Select(property => (Property: property, Value: ValueOf(read, $"Actors:{property.Name}", property.PropertyType)))
             .Where(one => one.Value is not null)
             .ToList();
@@ -20,6 +22,7 @@ internal static class ActorSettings
 
     private static object? ValueOf(SectionReader read, string key, Type type) =>
         type == typeof(TimeSpan) ? read.Value(key, "a duration with its unit, such as 30s", WithUnit)
+        : type == typeof(long) ? (object?)read.Value(key, "a size such as 4GiB", SizeText.Parse)
         : key.EndsWith("Bytes", StringComparison.Ordinal)
             ? read.Value(key, "a size such as 512KiB", text => checked((int)SizeText.Parse(text)))
         : read.Value(key, "a whole number", text => int.Parse(text, CultureInfo.InvariantCulture));

@@ -109,7 +109,11 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
     /// the first program that uses it. During an upgrade that may be the new one, and nodes with the old one would stop.
     /// </summary>
     /// <exception cref="ActorRefusedException">The groups were made with other options.</exception>
-    public Task StartAsync() => Task.WhenAll(Enumerable.Range(0, router.Groups).Select(StartAsync));
+    public async Task StartAsync()
+    {
+        if (!count.IsKnown) await StartAsync(group: 0).ConfigureAwait(false);
+        await Task.WhenAll(Enumerable.Range(0, router.Groups).Select(StartAsync)).ConfigureAwait(false);
+    }
 
     private async Task StartAsync(int group)
     {
@@ -134,6 +138,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
     /// <exception cref="ActorRefusedException">The groups were made with another number.</exception>
     private async ValueTask ConfirmAsync(int group, CancellationToken cancellationToken)
     {
+        await count.RequireAsync(cancellationToken).ConfigureAwait(false);
         if (group > 0) await ConfirmAsync(group: 0, cancellationToken).ConfigureAwait(false);
         if (group >= router.Groups || count.Agrees(group)) return;
         var command = catalog.NewCommand();
@@ -230,6 +235,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         CancellationToken cancellationToken)
     {
         var kind = catalog.Find(call.Kind)!;
+        var isSlotGuessed = !count.IsKnown;
         var slot = SlotOf(call);
         var started = meter.Begin(kind, call, router.Routes.Owners.OwnerOf(slot), isCommand: consistency is null);
         if (consistency is not null && started.Span is { } span) call.Trace = Spans.ParentOf(span).Value;
@@ -238,6 +244,7 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         {
             if (!_hasReachedLeader && consistency != ReadConsistency.Stale && IsStarting())
                 await AwaitLeaderAsync(slot, cancellationToken).ConfigureAwait(false);
+            if (isSlotGuessed) slot = await SlotOfAsync(call, cancellationToken).ConfigureAwait(false);
             await ConfirmAsync(Slot.FirstOwnerOf(slot), cancellationToken).ConfigureAwait(false);
             var answer = consistency is { } recent
                 ? (await QueryAsync(slot, call, recent, cancellationToken).ConfigureAwait(false)).Answer
@@ -319,9 +326,11 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
 
     private AskGroup AskingFor<TActor>(string name)
     {
-        var slot = SlotOf(new Call { Kind = catalog.KindOf(Callee<TActor>.Type).Name, Name = name });
+        var actor = new Call { Kind = catalog.KindOf(Callee<TActor>.Type).Name, Name = name };
+        int? known = count.IsKnown ? SlotOf(actor) : null;
         return async (query, stop) =>
         {
+            var slot = known ?? await SlotOfAsync(actor, stop).ConfigureAwait(false);
             await ConfirmAsync(Slot.FirstOwnerOf(slot), stop).ConfigureAwait(false);
             return (await router.QueryAsync(slot, query, ReadConsistency.Linearizable, stop).ConfigureAwait(false)).Answer;
         };
@@ -332,6 +341,12 @@ internal sealed class ActorClient(ActorCatalog catalog, Router router, CallMeter
         await ConfirmAsync(group, stop).ConfigureAwait(false);
         return (await router.ClientOf(group).QueryAsync(query, ReadConsistency.Linearizable, stop).ConfigureAwait(false)).Answer;
     };
+
+    private async Task<int> SlotOfAsync(Call call, CancellationToken cancellationToken)
+    {
+        await count.RequireAsync(cancellationToken).ConfigureAwait(false);
+        return SlotOf(call);
+    }
 
     /// <summary>With another number of groups than the data has, the first group refuses.</summary>
     /// <exception cref="ActorDefinitionException">This process would look for such actors in the wrong groups.</exception>

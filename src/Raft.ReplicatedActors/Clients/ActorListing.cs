@@ -23,6 +23,7 @@ internal sealed class ActorListing(Router router, Func<int, AskGroup> asking, Li
         Router router, Func<int, AskGroup> asking, ListActors list, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var (listing, last) = (new ActorListing(router, asking, list), list.After);
+        await router.Count.RequireAsync(cancellationToken).ConfigureAwait(false);
         await listing.FetchAsync([SlotRange.All(router.Groups)], last, cancellationToken).ConfigureAwait(false);
         while (listing._pages.TryDequeue(out var page, out var name))
         {

@@ -1,24 +1,32 @@
 using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
+using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Clients;
 
 /// <summary>Sends requests to the groups that have their slots. Thread-safe.</summary>
-/// <param name="groups">The number of first groups.</param>
+/// <param name="count">The number of first groups.</param>
 /// <param name="clientOf">Returns the client of a group.</param>
 /// <param name="retry">How to wait for slots that are moving; null if this process reaches only the first groups.</param>
-internal sealed class Router(int groups, Func<int, IRaftClient> clientOf, SlotRetryOptions? retry)
+internal sealed class Router(GroupCount count, Func<int, IRaftClient> clientOf, SlotRetryOptions? retry)
 {
+    public Router(int groups, Func<int, IRaftClient> clientOf, SlotRetryOptions? retry)
+        : this(new GroupCount(groups), clientOf, retry)
+    {
+    }
+
     public SlotRoutes Routes { get; init; } = new();
 
+    public GroupCount Count => count;
+
     /// <summary>The number of first groups.</summary>
-    public int Groups => groups;
+    public int Groups => count.Value;
 
     /// <summary>The groups that have slots, as far as this process knows, in order.</summary>
     public IEnumerable<int> Owners =>
-        Routes.Owners.OwnersIn(SlotRange.All(groups)).Select(run => run.Owner).Union(Enumerable.Range(0, groups)).Order();
+        Routes.Owners.OwnersIn(SlotRange.All(Groups)).Select(run => run.Owner).Union(Enumerable.Range(0, Groups)).Order();
 
     /// <summary>Returns a router that reaches only the first groups.</summary>
     public static Router Of(IReadOnlyList<IRaftClient> groups) => new(groups.Count, group => groups[group], retry: null);
@@ -86,7 +94,7 @@ internal sealed class Router(int groups, Func<int, IRaftClient> clientOf, SlotRe
         where T : class
     {
         // Slots on their way to a silent group never arrive, so they count as their target's. No other request may learn that.
-        var router = isPartial ? new Router(groups, clientOf, retry) : this;
+        var router = isPartial ? new Router(count, clientOf, retry) : this;
         if (isPartial) router.Routes.Replace(Routes.Owners);
         async Task<(T?, GroupSlots?)> AskAsync(int group)
         {

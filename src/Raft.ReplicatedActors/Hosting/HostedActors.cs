@@ -3,6 +3,7 @@ using Akka.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Raft.Actors.Clients;
 using Raft.Actors.Configuration;
 using Raft.Actors.Delivery;
 using Raft.Actors.Groups;
@@ -53,6 +54,22 @@ internal sealed class HostedActors : IExtension
     public ActorSlots GetSlots(string? name) => Find(name).Slots?.Operations
         ?? throw new InvalidOperationException("Slots move only between placed groups: set Placement in the options of Raft.");
 
+    /// <summary>Returns the number of groups with which the service began.</summary>
+    /// <exception cref="NoAnswerException">This process does not know it yet, and the first group does not say.</exception>
+    public async Task<int> CountGroupsAsync(string name, CancellationToken cancellationToken)
+    {
+        var count = Find(name).Router.Count;
+        try
+        {
+            await count.RequireAsync(cancellationToken).ConfigureAwait(false);
+            return count.Value;
+        }
+        catch (Exception e) when (e is RaftClientException or ActorRefusedException)
+        {
+            throw new NoAnswerException($"This process does not know the groups of {name} yet. {e.Message}");
+        }
+    }
+
     /// <summary>Takes slots to their target, without blocking.</summary>
     public void SendHandoff(string name, SlotHandoff handoff) =>
         _ = ObserveAsync(Find(name).Slots!.SendAsync(handoff), name, _log.Value);
@@ -71,10 +88,17 @@ internal sealed class HostedActors : IExtension
             foreach (var kind in actors.Catalog.Kinds.Where(kind => kind.Factory.NeedsServices)) kind.Factory.Try(services);
             var groups = RaftGroups.Get(_system);
             var (set, settings) = (groups.SetOf(actors.Name), groups.SettingsOf(actors.NameOf(0)));
-            RaftGroup[] nodes = set is null ? [.. actors.Groups.Select(groups.GetGroup)] : [];
-            var ended = new EndedAttempts(actors, router.ClientOf, set is null ? router.Groups : ActorSlots.MaxGroups, log);
+            var ended = new EndedAttempts(actors, router.ClientOf, isPlaced: set is not null, log);
             _ = ObserveAsync(ended.ReportAsync(settings), actors.Name, log);
-            if (set is null) await new GroupCountGuard(actors, nodes, _system.Scheduler).RequireAsync().ConfigureAwait(false);
+
+            // The first group's data may reveal further groups.
+            for (var guarded = 0; set is null && guarded < router.Groups;)
+            {
+                var nodes = NodesOf(actors);
+                await new GroupCountGuard(actors, nodes, _system.Scheduler).RequireAsync().ConfigureAwait(false);
+                guarded = nodes.Length;
+            }
+
             _ = StopOnMismatchAsync(actors, log, services.GetService<IHostApplicationLifetime>());
             _ = ObserveAsync(client.StartAsync(), actors.Name, log);
             var share = Math.Max(1, settings.MaxEffectsInProgress / DeliveryShares.PerGroup);
@@ -93,8 +117,23 @@ internal sealed class HostedActors : IExtension
                 stops);
             set?.RunWithEachNode(DeliverAsync);
             foreach (var work in slots?.Start() ?? []) _ = ObserveAsync(work, actors.Name, log);
-            foreach (var (number, node) in nodes.Index()) _ = ObserveAsync(DeliverAsync(number, node, default), actors.Name, log);
+            if (set is null) _ = ObserveAsync(RunWithEachNodeAsync(actors, DeliverAsync), actors.Name, log);
         }
+    }
+
+    /// <summary>Returns the nodes of groups that are not placed, and starts those that the process has just learned of.</summary>
+    private RaftGroup[] NodesOf(NamedActors actors)
+    {
+        var (groups, names) = (RaftGroups.Get(_system), actors.Groups.ToArray());
+        if (names.Length > 1) groups.AddOptional(actors.Name);
+        return [.. names.Select(groups.GetGroup)];
+    }
+
+    private async Task RunWithEachNodeAsync(NamedActors actors, Func<int, RaftGroup, CancellationToken, Task> work)
+    {
+        await actors.Count.Known.ConfigureAwait(false);
+        foreach (var (number, node) in NodesOf(actors).Index())
+            _ = ObserveAsync(work(number, node, default), actors.Name, _log.Value);
     }
 
     /// <summary>A node without data learns the number of groups from the leader, when the host has started.</summary>
@@ -137,9 +176,14 @@ internal sealed class HostedActors : IExtension
     {
         var groups = RaftGroups.Get(_system);
         string[] names = [.. actors.Groups];
-        var settings = groups.SettingsOf(names[0]).Client;
-        var slots = groups.SetOf(actors.Name) is { } set ? new HostedSlots(_system, actors, set, settings, _log.Value) : null;
-        var router = slots?.Router ?? Router.Of([.. names.Select(groups.GetClient)]);
+        var settings = groups.SettingsOf(names[0]);
+        var set = groups.SetOf(actors.Name);
+        var slots = set is null ? null : new HostedSlots(_system, actors, set, settings, _log.Value);
+        var router = slots?.Router ?? UnplacedRouter(actors);
+        actors.Count.Learn = new GroupCountInquiry(
+            actors.Catalog,
+            router.ClientOf(0),
+            stop => set?.BeganWithSeveralAsync(stop) ?? LetOthersBeginAsync(settings, stop)).LearnAsync;
         var group = slots is null ? groups.GetGroup(names[0]) : groups.Catalog!;
         var meter = new CallMeter(
             actors.Catalog, names, group.Settings.NodeId.Value, () => _system.Scheduler.HighResMonotonicClock);
@@ -148,7 +192,7 @@ internal sealed class HostedActors : IExtension
         _system.RegisterOnTermination(actors.Inboxes.Dispose);
         _system.ActorOf(Props.Create(() => new CallReporter(meter)), CallReporter.NameOf(actors.Name));
         var calls = new CallsOfProcesses(group, actors.Name, CallReporter.QuestionIn(_system));
-        var watches = ActorWatches.For(settings, () => _system.Scheduler.MonotonicClock);
+        var watches = ActorWatches.For(settings.Client, () => _system.Scheduler.MonotonicClock);
         group.Inspection.Limits.GaugesOf(meter.Meter, group.Self).Add(watches, () => [watches.Limit]);
         return new Access(
             new ActorClient(actors.Catalog, router, meter, actors.Count)
@@ -160,6 +204,29 @@ internal sealed class HostedActors : IExtension
             new ActorInspector(actors.Catalog, names, router, calls.GetAsync),
             router,
             slots);
+    }
+
+    private Router UnplacedRouter(NamedActors actors)
+    {
+        var (groups, first) = (RaftGroups.Get(_system), actors.NameOf(0));
+        var client = groups.GetClient(first);
+
+        // Only a process that knows the number asks for another group than the first.
+        var all = new Lazy<IRaftClient[]>(
+            () => [.. NodesOf(actors).Select(node => groups.GetClient(node.Settings.Group.Value))],
+            LazyThreadSafetyMode.PublicationOnly);
+        return new Router(actors.Count, group => group == 0 ? client : all.Value[group], retry: null);
+    }
+
+    /// <summary>
+    /// A process that has further groups in its journal, or that runs an earlier release, starts the first group as soon as that
+    /// has a leader. It gets a head start.
+    /// </summary>
+    private static async Task<bool> LetOthersBeginAsync(RaftSettings settings, CancellationToken cancellationToken)
+    {
+        if (settings.Members.Count != 1)
+            await Pause.ForAsync(settings.ElectionTimeoutMin, cancellationToken).ConfigureAwait(false);
+        return false;
     }
 
     /// <summary>How this process reaches the actors of one name.</summary>

@@ -56,16 +56,22 @@ public static class ReplicatedActorsExtensions
     internal static AkkaConfigurationBuilder WithReplicatedActors(
         this AkkaConfigurationBuilder builder, string name, ReplicatedActorsOptions options)
     {
-        var actors = new NamedActors(name, options.ToCatalog(), options.Receivers)
+        var actors = new NamedActors(name, options.ToCatalog(options.IsGroupsUnset), options.Receivers)
         {
             Runner = new WorkerRunner(options.MaxHandlerThreads, Environment.FailFast),
             MaxGroups = options.MaxGroups,
+            SplitAtBytes = options.SplitAtBytes,
             StartTime = options.StartTimeout,
         };
         if (!builder.SetupOfActors().Add(actors))
             throw new ActorDefinitionException($"WithReplicatedActors uses the name {name} twice.");
-        var set = new NamedSet(name, (services, number) => NewMachine(services, actors, number, options), HasCalls: true);
-        for (var number = 0; number < actors.Catalog.Groups; number++) builder.WithRaft(set, number, options.Raft);
+        var set = new NamedSet(name, (services, number) => NewMachine(services, actors, number, options), HasCalls: true)
+        {
+            Unset = !options.IsGroupsUnset ? null : new UnsetCount(
+                OnAllFound: () => actors.Count.Assume(GroupCount.FormerDefault),
+                async (system, stop) => await HostedActors.Get(system).CountGroupsAsync(name, stop).ConfigureAwait(false) > 1),
+        };
+        for (var number = 0; number < options.Groups; number++) builder.WithRaft(set, number, options.Raft);
         return builder;
     }
 

@@ -19,20 +19,32 @@ public sealed class ReplicatedActorsOptions
     private readonly List<ActorKind> _kinds = [];
     private readonly List<Migration> _migrations = [];
     private readonly Dictionary<string, EffectReceiver> _receivers = new(StringComparer.Ordinal);
+    private int? _groups;
 
     /// <summary>
-    /// The number of Raft groups over which the names are spread, from 1 to 256. Each has its own leader and log. The option
-    /// can't change later, because it determines where an actor's state begins; with placement, groups are added to these
-    /// (<see cref="MaxGroups"/>). Default 4.
+    /// The number of Raft groups with which the service begins, from 1 to 256. Each has its own leader and log. The number can't
+    /// change later, because it determines where an actor's state begins; with placement, groups are added to these
+    /// (<see cref="MaxGroups"/>). If it is not set, a new service has one group, and one that an earlier release began keeps its
+    /// four. The property then reads 4, the most that the service can have begun with.
     /// </summary>
-    public int Groups { get; set; } = 4;
+    public int Groups
+    {
+        get => _groups ?? GroupCount.FormerDefault;
+        set => _groups = value;
+    }
 
     /// <summary>
-    /// With placement, a service that has more processes than groups adds groups up to this number, from 1 to 1,024, and moves
-    /// actors into them. With <see cref="Groups"/> or less, only <see cref="ActorSlots.SplitAsync"/> adds groups. A lower number
-    /// removes none. Default 256.
+    /// With placement, a service adds groups up to this number, from 1 to 1,024, as its processes, its size or its load need
+    /// them, and moves actors into them. If it equals <see cref="Groups"/>, the service has exactly that many until
+    /// <see cref="ActorSlots.SplitAsync"/> adds more. A lower number removes none. Default 256.
     /// </summary>
     public int MaxGroups { get; set; } = 256;
+
+    /// <summary>
+    /// With placement, a service adds a group when its groups exceed this size on average, because a replica moves as a whole.
+    /// It does not if <c>raft.max-state-bytes</c> is set, which each further group would multiply. Default 4 GiB; 0 for never.
+    /// </summary>
+    public long SplitAtBytes { get; set; } = 4L << 30;
 
     /// <summary>
     /// The version of the program's actors. Increase it for a command that must wait until all nodes know it (<c>[Since]</c>),
@@ -244,10 +256,14 @@ public sealed class ReplicatedActorsOptions
 
     internal IReadOnlyDictionary<string, EffectReceiver> Receivers => _receivers;
 
+    /// <summary>Whether the program leaves the number of groups to the data.</summary>
+    internal bool IsGroupsUnset => _groups is null && MaxGroups != Groups;
+
+    /// <param name="learnsGroups">Whether the catalog is that of a process, and has yet to learn the number of groups.</param>
     /// <exception cref="ActorDefinitionException">
     /// An option is wrong, or values of a type would not be read as they were written.
     /// </exception>
-    internal ActorCatalog ToCatalog()
+    internal ActorCatalog ToCatalog(bool learnsGroups = false)
     {
         if (_kinds.Exists(kind => kind.IsSubscriber)) _kinds.ForEach(kind => kind.TakeSubscribers());
         var types = _kinds.SelectMany(kind => kind.StoredTypes).Concat(_receivers.Values.Select(r => r.Effect));
@@ -256,7 +272,7 @@ public sealed class ReplicatedActorsOptions
         if (_migrations.Find(one => !states.Contains(one.To)) is { } stray)
             throw new ActorDefinitionException(
                 $"The migration from {stray.From.Name} leads to {stray.To.Name}, which is not the state of an added actor.");
-        var catalog = NewCatalog();
+        var catalog = NewCatalog(learnsGroups);
 
         // A wrong [StateVersion] must stop the start, not each call.
         foreach (var shape in catalog.Shapes.OfActors()) catalog.Shapes.Learn(shape);
@@ -275,11 +291,12 @@ public sealed class ReplicatedActorsOptions
         return kind;
     }
 
-    private ActorCatalog NewCatalog() =>
+    private ActorCatalog NewCatalog(bool learnsGroups) =>
         _kinds.Count == 0 ? throw new ActorDefinitionException("There are no actors: call Add<TActor>() in WithReplicatedActors.")
         : Groups is < 1 or > 256 ? throw new ActorDefinitionException($"Groups is {Groups}; use 1 to 256.")
         : MaxGroups is < 1 or > ActorSlots.MaxGroups
             ? throw new ActorDefinitionException($"MaxGroups is {MaxGroups}; use 1 to {ActorSlots.MaxGroups}.")
+        : SplitAtBytes < 0 ? throw new ActorDefinitionException($"SplitAtBytes is {SplitAtBytes}; use 0 or more.")
         : Version < 1 ? throw new ActorDefinitionException($"Version is {Version}; use 1 or more.")
         : MaxActiveActors < 0 ? throw new ActorDefinitionException($"MaxActiveActors is {MaxActiveActors}; use 0 or more.")
         : RecentCommands < 0 ? throw new ActorDefinitionException($"RecentCommands is {RecentCommands}; use 0 or more.")
@@ -293,6 +310,7 @@ public sealed class ReplicatedActorsOptions
             ? throw new ActorDefinitionException($"MaxStateBytes is {MaxStateBytes}; use 1 to {Changes.MaxBytes}.")
         : new ActorCatalog(_kinds, Codec, Groups, Version)
         {
+            Count = new GroupCount(learnsGroups ? null : Groups),
             Events = new EventLimits(KeptEvents, KeptEventBytes, KeepEventsFor).Checked(),
             MaxStateBytes = MaxStateBytes,
             Migrations = [.. _migrations],

@@ -28,13 +28,16 @@ internal sealed record NamedActors(
     private readonly ConcurrentDictionary<int, CallHold> _holds = new();
 
     /// <summary>Compares the number of groups with the data.</summary>
-    public GroupCount Count { get; } = new(Catalog.Groups);
+    public GroupCount Count => Catalog.Count;
 
     /// <summary>Runs the handlers of all groups.</summary>
     public required WorkerRunner Runner { get; init; }
 
     /// <inheritdoc cref="ReplicatedActorsOptions.MaxGroups"/>
     public required int MaxGroups { get; init; }
+
+    /// <inheritdoc cref="ReplicatedActorsOptions.SplitAtBytes"/>
+    public long SplitAtBytes { get; init; }
 
     /// <inheritdoc cref="ReplicatedActorsOptions.StartTimeout"/>
     public TimeSpan StartTime { get; init; }

@@ -61,6 +61,7 @@ public sealed class ActorInspector
     /// <exception cref="RaftClientException">No group answers.</exception>
     public async Task<ActorsOverview> GetOverviewAsync(CancellationToken cancellationToken = default)
     {
+        await _catalog.Count.RequireAsync(cancellationToken).ConfigureAwait(false);
         var asked = _calls(cancellationToken);
         int[] numbers = [.. _router.Owners];
         var answers = await GroupPoll
@@ -105,6 +106,7 @@ public sealed class ActorInspector
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(limit, MaxPage);
+        await _catalog.Count.RequireAsync(cancellationToken).ConfigureAwait(false);
 
         // One more tells whether there is another page.
         var list = new ListActors { Kind = kind, Prefix = prefix, After = after, Limit = limit + 1, FollowsMoves = true };
@@ -149,6 +151,7 @@ public sealed class ActorInspector
         ReadConsistency consistency = ReadConsistency.Linearizable,
         CancellationToken cancellationToken = default)
     {
+        await _catalog.Count.RequireAsync(cancellationToken).ConfigureAwait(false);
         var slot = _catalog.SlotOf(kind, name);
         var query = new ActorQuery { Describe = new DescribeActor { Kind = kind, Name = name } };
         var (group, answered) = await _router.LocateAsync(slot, query, consistency, cancellationToken).ConfigureAwait(false);

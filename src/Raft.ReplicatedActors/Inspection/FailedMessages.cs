@@ -153,6 +153,7 @@ public sealed class FailedMessages
     private async Task<FailedMessagePage> PageAsync(
         FailedMessageFilter filter, ListInboxes list, ReadConsistency consistency, bool isPartial, CancellationToken stop)
     {
+        await _catalog.Count.RequireAsync(stop).ConfigureAwait(false);
         var (answers, silent) = await _router
             .ListAsync(SlotsOf(filter), (group, late) => AskAsync(group, list, consistency, late), isPartial, stop)
             .ConfigureAwait(false);
@@ -200,6 +201,7 @@ public sealed class FailedMessages
         ArgumentNullException.ThrowIfNull(filter);
         ArgumentNullException.ThrowIfNull(after);
         ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1);
+        await _catalog.Count.RequireAsync(cancellationToken).ConfigureAwait(false);
         if (filter.Kind is { } kind) await _kinds.RequireAsync(kind, cancellationToken).ConfigureAwait(false);
         var done = new ResolvedMessages(Count: 0, after);
         while (done.Next is { } next && limit > 0)
@@ -220,6 +222,7 @@ public sealed class FailedMessages
     {
         ArgumentNullException.ThrowIfNull(kind);
         ArgumentNullException.ThrowIfNull(name);
+        await _catalog.Count.RequireAsync(cancellationToken).ConfigureAwait(false);
         await _kinds.RequireAsync(kind, cancellationToken).ConfigureAwait(false);
         return await OrderAsync(kind, name, id, discards, cancellationToken).ConfigureAwait(false);
     }

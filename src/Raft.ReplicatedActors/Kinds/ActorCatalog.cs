@@ -35,7 +35,10 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
     /// <summary>For handlers that run on every node: it writes and reads exactly as nodes of db5aba17 do.</summary>
     public IRaftCodec LegacyCodec => _codec.Plain;
 
-    public int Groups => groups;
+    public GroupCount Count { get; init; } = new(groups);
+
+    /// <inheritdoc cref="GroupCount.Value"/>
+    public int Groups => Count.Value;
 
     public int Version => version;
 
@@ -49,7 +52,7 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
     public int MaxStateBytes { get; init; } = int.MaxValue;
 
     /// <summary>Returns a command of the program, without its content.</summary>
-    public ActorCommand NewCommand() => new() { Groups = groups, Version = version };
+    public ActorCommand NewCommand() => new() { Groups = Groups, Version = version };
 
     /// <summary>Returns the command that an actor sent to an actor; null if the effect is for the outside.</summary>
     /// <param name="group">The number of the group that emitted the effect.</param>
@@ -115,7 +118,7 @@ internal sealed class ActorCatalog(IReadOnlyCollection<ActorKind> kinds, IRaftCo
     public int GroupOf(string kind, string name) => Slot.FirstOwnerOf(SlotOf(kind, name));
 
     /// <exception cref="ActorRefusedException">The name has no placement key.</exception>
-    public int SlotOf(string kind, string name) => Slot.Of(Find(kind)?.PlacementOf(name) ?? ActorKey.Of(kind, name), groups);
+    public int SlotOf(string kind, string name) => Slot.Of(Find(kind)?.PlacementOf(name) ?? ActorKey.Of(kind, name), Groups);
 
     /// <summary>Returns the slot of an actor; null if the name has no placement key.</summary>
     public int? FindSlotOf(string kind, string name)

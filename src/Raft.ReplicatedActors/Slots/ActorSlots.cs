@@ -33,6 +33,7 @@ public sealed class ActorSlots
     /// <param name="cancellationToken">Stops waiting.</param>
     public async Task<SlotsStatus> GetStatusAsync(CancellationToken cancellationToken = default)
     {
+        await _steps.Count.RequireAsync(cancellationToken).ConfigureAwait(false);
         var groups = Enumerable.Range(0, Math.Max(_set.Count, _steps.Groups));
         var answers = await GroupPoll.AskAsync(groups, _steps.ReadAsync, cancellationToken).ConfigureAwait(false);
         return SlotsStatus.Of(_steps.Groups, answers, Read(_set.Note), _nameOf);
@@ -50,9 +51,11 @@ public sealed class ActorSlots
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(groups, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(groups, MaxGroups);
+        await _steps.Count.RequireAsync(cancellationToken).ConfigureAwait(false);
         if (groups <= _steps.Groups) return;
 
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _ends);
+        await _set.WhenCountAsync(_steps.Groups, stop.Token).ConfigureAwait(false);
         await _set.GrowAsync(groups, stop.Token).ConfigureAwait(false);
         for (var note = _set.Note; Read(note).SpreadOver < groups; note = _set.Note)
             await _set.WhenNoteChangesAsync(note.Version, stop.Token).ConfigureAwait(false);

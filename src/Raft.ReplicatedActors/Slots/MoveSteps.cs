@@ -1,17 +1,25 @@
 using Google.Protobuf;
 using Raft.Actors.Clients;
 using Raft.Actors.Protocol;
+using Raft.ReplicatedActors.Kinds;
 using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Slots;
 
 /// <summary>Sends the steps of moves to groups. Thread-safe.</summary>
-/// <param name="groups">The number of first groups.</param>
+/// <param name="count">The number of first groups.</param>
 /// <param name="clientOf">Returns the client of a group.</param>
-internal sealed class MoveSteps(int groups, Func<int, IRaftClient> clientOf)
+internal sealed class MoveSteps(GroupCount count, Func<int, IRaftClient> clientOf)
 {
+    public MoveSteps(int groups, Func<int, IRaftClient> clientOf)
+        : this(new GroupCount(groups), clientOf)
+    {
+    }
+
+    public GroupCount Count => count;
+
     /// <summary>The number of first groups.</summary>
-    public int Groups => groups;
+    public int Groups => count.Value;
 
     /// <summary>Reads which slots a group has.</summary>
     public Task<GroupSlots> ReadAsync(int group, CancellationToken cancellationToken) => clientOf(group)
@@ -30,7 +38,7 @@ internal sealed class MoveSteps(int groups, Func<int, IRaftClient> clientOf)
         int group, int version, MoveStep step, MessageParser<T> parser, CancellationToken cancellationToken)
         where T : IMessage<T>
     {
-        var command = new ActorCommand { Groups = groups, Version = version, Move = step }.ToByteArray();
+        var command = new ActorCommand { Groups = Groups, Version = version, Move = step }.ToByteArray();
         var applied = await clientOf(group).ProposeAsync(command, cancellationToken).ConfigureAwait(false);
         var outcome = Outcome.Parser.ParseFrom(applied.Result.Span);
         return outcome.HasResult ? parser.ParseFrom(outcome.Result) : throw new RequestRefusedException(outcome.Refused);

@@ -8,23 +8,31 @@ using Raft.ReplicatedActors.Protocol;
 namespace Raft.ReplicatedActors.Slots;
 
 /// <summary>
-/// Adds groups as processes come, and begins one move after the other until the slots are spread evenly. It keeps nothing that
-/// the groups could not tell its successor, and a former one that goes on does no harm (docs/design/slots.md).
+/// Adds groups as the service needs them, and begins one move after the other until the slots are spread evenly. It keeps nothing
+/// that the groups could not tell its successor, and a former one that goes on does no harm (docs/design/slots.md).
 /// </summary>
 /// <param name="set">The groups.</param>
 /// <param name="steps">Sends the steps.</param>
-/// <param name="maxGroups">The number up to which groups are added for further processes.</param>
+/// <param name="maxGroups">The number up to which groups are added.</param>
 /// <param name="time">The clock of the process.</param>
 internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, SlotRetryOptions time)
 {
     /// <summary>How often it looks at what its process knows, and how often routes are published during moves.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>Groups never merge, so a burst must not split one. Nor must the compiler's work after a start.</summary>
+    public static readonly TimeSpan LopsidedFor = TimeSpan.FromMinutes(1);
+
     private const int MaxNoteBytes = 250 << 10;
 
+    private SetLoad _load;
+    private TimeSpan? _lopsidedSince;
     private (int Groups, int Recoveries, long Note) _spreadOver;
     private TimeSpan _publishedAt;
     private int _asked;
+
+    /// <inheritdoc cref="Hosting.ReplicatedActorsOptions.SplitAtBytes"/>
+    public long SplitAtBytes { get; init; }
 
     /// <summary>Learns why slots can't move now, as a sentence.</summary>
     public Action<string> OnObstacle { get; init; } = _ => { };
@@ -32,7 +40,8 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, S
     /// <summary>Learns that the slots are spread evenly over so many groups, after some have moved.</summary>
     public Action<int> OnSpread { get; init; } = _ => { };
 
-    private int Wanted => SlotPlanner.GroupsWanted(Math.Max(set.Count, steps.Groups), set.Processes, maxGroups);
+    private int Wanted =>
+        SlotPlanner.GroupsWanted(Math.Max(set.Count, steps.Groups), set.Processes, maxGroups, _load, SplitAtBytes);
 
     private int Recoveries => Enumerable.Range(0, set.Count).Sum(set.GenerationOf);
 
@@ -44,6 +53,7 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, S
     {
         while (true)
         {
+            Measure();
             try
             {
                 if (Wanted is var groups && groups > steps.Groups && (groups, Recoveries, set.Note.Version) != _spreadOver)
@@ -57,6 +67,13 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, S
 
             await time.Pause(Interval, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    private void Measure()
+    {
+        var (load, now) = (set.Load, time.Clock());
+        _lopsidedSince = load.IsLopsided ? _lopsidedSince ?? now : null;
+        _load = load with { IsLopsided = now - _lopsidedSince >= LopsidedFor };
     }
 
     private async Task SpreadAsync(int groups, CancellationToken cancellationToken)

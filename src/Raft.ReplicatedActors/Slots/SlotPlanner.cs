@@ -1,13 +1,25 @@
+using Raft.Actors.Placement;
+
 namespace Raft.ReplicatedActors.Slots;
 
 /// <summary>Says how many groups a service needs, and which slots move next. Pure.</summary>
 internal static class SlotPlanner
 {
-    /// <summary>Returns the number of groups: one for each process, within the limit, and none fewer than there are.</summary>
+    /// <summary>
+    /// Returns the number of groups, within the limit and none fewer than there are. One group is the cheapest, and enough while
+    /// all processes hold it and its leader keeps up. Otherwise each process gets one, or more if they would be too large.
+    /// </summary>
     /// <param name="groups">The groups that exist.</param>
     /// <param name="processes">The processes that can hold replicas.</param>
     /// <param name="maxGroups">The number up to which groups are added.</param>
-    public static int GroupsWanted(int groups, int processes, int maxGroups) => Math.Max(groups, Math.Min(processes, maxGroups));
+    /// <param name="load">What the groups hold and do.</param>
+    /// <param name="splitAtBytes">The average size that the groups should not exceed; 0 for any.</param>
+    public static int GroupsWanted(int groups, int processes, int maxGroups, SetLoad load = default, long splitAtBytes = 0)
+    {
+        var forProcesses = groups > 1 || processes > load.Replicas || load.IsLopsided ? processes : 1;
+        var forSize = splitAtBytes == 0 ? 1 : ((load.Bytes - 1) / splitAtBytes) + 1;
+        return (int)Math.Max(groups, Math.Min(Math.Max(forProcesses, forSize), maxGroups));
+    }
 
     /// <summary>
     /// Returns the next move: from a group with more than its share to a later one with less, so no slot moves twice. The

@@ -17,6 +17,9 @@ internal sealed class SimulatedGroupSet(HostProcess process, SimulatedWorld worl
 
     public int Processes => shared.Processes;
 
+    /// <summary>A run adds groups by adding processes; the reason makes no difference to the moves.</summary>
+    public SetLoad Load => default;
+
     public SetNote Note => shared.Note;
 
     public IRaftClient ClientOf(int number) => process.ClientOf(world.Groups[number]);

@@ -52,7 +52,7 @@ public sealed partial class DefinitionTests
         options.Add<Account>();
         Assert.StartsWith(
             "The codec does not know Deposit: add [JsonSerializable(typeof(Deposit))]",
-            Assert.Throws<ActorDefinitionException>(options.ToCatalog).Message,
+            Assert.Throws<ActorDefinitionException>(() => options.ToCatalog()).Message,
             StringComparison.Ordinal);
     }
 

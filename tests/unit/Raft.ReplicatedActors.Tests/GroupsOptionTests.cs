@@ -1,6 +1,8 @@
+using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Raft.Actors.Hosting;
 using Raft.ReplicatedActors.Hosting;
 using Raft.ReplicatedActors.Tests.Fixtures;
 using Xunit;
@@ -34,7 +36,32 @@ public sealed class GroupsOptionTests
         Assert.Contains("set Groups to 2", refused.Message, StringComparison.Ordinal);
     }
 
-    private static IHost Build(string name, int groups)
+    /// <summary>This journal does not say which groups it has, so the first group's data must.</summary>
+    [Theory]
+    [InlineData(null, 1)]
+    [InlineData(4, 4)]
+    public async Task Without_the_option_a_new_service_has_one_group_and_an_earlier_one_keeps_its_four(int? began, int groups)
+    {
+        var name = $"{Guid.NewGuid():N}";
+        foreach (var (option, balance) in new[] { (began, 5), (null, 10) })
+        {
+            using var host = Build(name, option);
+            await host.StartAsync();
+            var actors = host.Services.GetRequiredService<IActorClient>();
+
+            for (var i = 0; i < 8; i++)
+                Assert.Equal(balance, await actors.Get<Account>($"ann {i}").AskAsync(new Deposit(5)).WaitAsync(Patience));
+            Assert.Equal(groups, RaftGroups.Get(host.Services.GetRequiredService<ActorSystem>()).Names.Count);
+            await host.StopAsync();
+        }
+    }
+
+    [Fact]
+    public void A_program_whose_MaxGroups_equals_Groups_has_exactly_that_many() => Assert.Equal(
+        (true, false),
+        (new ReplicatedActorsOptions().IsGroupsUnset, new ReplicatedActorsOptions { MaxGroups = 4 }.IsGroupsUnset));
+
+    private static IHost Build(string name, int? groups)
     {
         var builder = Host.CreateApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
         builder.Services.AddHealthChecks();
@@ -53,7 +80,8 @@ public sealed class GroupsOptionTests
                 HoconAddMode.Prepend)
             .WithReplicatedActors(name, actors =>
             {
-                actors.Add<Account>().Groups = groups;
+                actors.Add<Account>();
+                if (groups is { } set) actors.Groups = set;
                 var port = RaftProcess.FreePorts(1);
                 actors.Raft = raft => (raft.NodeId, raft.Members) = ("n1", [$"n1=127.0.0.1:{port}"]);
             }));

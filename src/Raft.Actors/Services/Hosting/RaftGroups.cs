@@ -38,13 +38,17 @@ public sealed class RaftGroups : IExtension
 
     private readonly ExtendedActorSystem _system;
     private readonly Lazy<GroupContext> _context;
-    private readonly Dictionary<string, Lazy<HostedGroup>> _groups = [];
+    private readonly OptionalGroups _optional;
+    private readonly Lock _adding = new();
     private readonly PlacementPlan? _plan;
     private readonly Lazy<PlacedGroups>? _placed;
-    private readonly HashSet<string> _names = [];
     private readonly ServiceRecovery _recovery;
     private readonly CampaignGate _campaigns = new();
     private readonly bool _ignoresOtherSections;
+
+    // Optional groups are added to copies, so readers need no lock.
+    private volatile Dictionary<string, Lazy<HostedGroup>> _groups = [];
+    private volatile HashSet<string> _names = [];
 
     private RaftGroups(ExtendedActorSystem system)
     {
@@ -52,9 +56,11 @@ public sealed class RaftGroups : IExtension
         system.Settings.InjectTopLevelFallback(RaftConfig.Reference);
         _context = new Lazy<GroupContext>(() => new GroupContext(system));
         var setup = system.Settings.Setup.Get<RaftSetup>() is { HasValue: true } given ? given.Value : new RaftSetup();
+        var checks = new CheckedService(this, [.. setup.Groups.Select(group => group.Id.Value)]);
+        _optional = new OptionalGroups(system, setup);
+        setup = setup.Without(_optional.All);
         _plan = PlacementPlan.Of(system.Settings.Config, setup);
         if (_plan is { } plan) _placed = new Lazy<PlacedGroups>(() => Place(plan));
-        var checks = new CheckedService(this, [.. setup.Groups.Select(group => group.Id.Value)]);
         Readiness = new ProcessReadiness(checks.List, checks.IsCompleteAsync);
         _ignoresOtherSections = _plan is not null || setup.Groups.Any(group => group.Options.IgnoresOtherSections);
         NamedGroup[] named = [.. _plan is null ? setup.Groups : setup.Groups.Union([_plan.System])];
@@ -148,7 +154,8 @@ public sealed class RaftGroups : IExtension
     /// <exception cref="RaftClientException">The system group did not confirm the command. Repeat the call.</exception>
     public async Task<GroupId> EnsureAsync(string name, string kind, CancellationToken cancellationToken = default)
     {
-        if (_names.Contains(name)) throw new GroupRefusedException($"WithRaft already has a group {name}.");
+        if (_names.Contains(name) || _optional.Contains(name))
+            throw new GroupRefusedException($"WithRaft already has a group {name}.");
         if (_plan?.Groups.Any(g => g.Set is { } set && name.StartsWith($"{set.Name}-", StringComparison.Ordinal)) == true)
             throw new GroupRefusedException($"The name {name} belongs to the program's own groups.");
         if (kind.Contains(' ', StringComparison.Ordinal))
@@ -227,6 +234,32 @@ public sealed class RaftGroups : IExtension
     /// <summary>Returns whether the groups of a set are placed. It starts nothing.</summary>
     internal bool IsPlaced(string set) => _plan?.Groups.Any(group => group.Set?.Name == set) == true;
 
+    /// <summary>Returns whether the program names a group that the service does not have, as far as this process knows.</summary>
+    internal bool Lacks(string name) => _optional.Contains(name) && !_names.Contains(name) && Cataloged?.Serve(name) is null;
+
+    /// <summary>Starts the optional groups of a set. The catalogue has those that are placed.</summary>
+    internal void AddOptional(string set)
+    {
+        lock (_adding)
+        {
+            NamedGroup[] added = [.. _optional.All.Where(group => group.Set!.Name == set && !_names.Contains(group.Id.Value))];
+            if (added.Length == 0 || IsPlaced(set)) return;
+            var started = added.ToDictionary(group => group.Id.Value, group => new Lazy<HostedGroup>(Start(group)));
+            _groups = new(_groups.Concat(started));
+            _names = [.. _names, .. started.Keys];
+        }
+    }
+
+    /// <summary>Makes sure that <see cref="All"/> lacks no optional group.</summary>
+    /// <exception cref="NoAnswerException">The service does not say whether it has them.</exception>
+    internal async Task CompleteAsync(CancellationToken cancellationToken)
+    {
+        foreach (var set in _optional.Sets.Where(set => !IsPlaced(set.Name)))
+        {
+            if (await set.Unset!.HasAllAsync(_system, cancellationToken).ConfigureAwait(false)) AddOptional(set.Name);
+        }
+    }
+
     /// <summary>Returns the settings of a group, also if this process has no node of it.</summary>
     internal RaftSettings SettingsOf(string name) => Serve(name) is { Gateway: null, Group: { } node }
         ? node.Settings
@@ -255,7 +288,8 @@ public sealed class RaftGroups : IExtension
     /// </summary>
     internal void StartAll(IActorRegistry registry)
     {
-        var unknown = RaftConfig.GroupsIn(_system.Settings.Config).FirstOrDefault(name => !_groups.ContainsKey(name));
+        var unknown = RaftConfig.GroupsIn(_system.Settings.Config)
+            .FirstOrDefault(name => !_groups.ContainsKey(name) && !_optional.Contains(name));
         if (unknown is not null && !_ignoresOtherSections)
             throw new RaftConfigurationException(
                 $"raft.groups contains {unknown}, but WithRaft names {string.Join(", ", Names)}: "

@@ -27,7 +27,9 @@ internal sealed class RaftHealthCheck : IAkkaHealthCheck
     public Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken)
     {
         var groups = RaftGroups.Get(context.ActorSystem);
-        return _check(groups, groups.Serve(_group.Value), cancellationToken);
+        return groups.Lacks(_group.Value)
+            ? Task.FromResult(HealthCheckResult.Healthy("The service does not have this group."))
+            : _check(groups, groups.Serve(_group.Value), cancellationToken);
     }
 
     /// <summary>

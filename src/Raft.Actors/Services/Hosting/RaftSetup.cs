@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Actor.Setup;
 using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
@@ -16,6 +17,13 @@ internal sealed class RaftSetup : Setup
     public IReadOnlyDictionary<string, Func<IServiceProvider, IStateMachine>>? Kinds { get; set; }
 
     public void Add(NamedGroup group) => _groups.Add(group);
+
+    public RaftSetup Without(IEnumerable<NamedGroup> groups)
+    {
+        var rest = new RaftSetup { Kinds = Kinds };
+        rest._groups.AddRange(_groups.Except(groups));
+        return rest;
+    }
 }
 
 /// <summary>A group of <c>WithRaft</c>.</summary>
@@ -32,7 +40,16 @@ internal sealed record NamedGroup(GroupId Id, Func<IServiceProvider, IStateMachi
 /// <param name="Name">The set's name.</param>
 /// <param name="StateMachine">Creates an empty state machine for the group with a number.</param>
 /// <param name="HasCalls">Whether a leader calls other groups while it decides.</param>
-internal sealed record NamedSet(string Name, Func<IServiceProvider, int, IStateMachine> StateMachine, bool HasCalls);
+internal sealed record NamedSet(string Name, Func<IServiceProvider, int, IStateMachine> StateMachine, bool HasCalls)
+{
+    /// <summary>Null if the service has all groups that the program names. Otherwise it may have only NAME-0.</summary>
+    public UnsetCount? Unset { get; init; }
+}
+
+/// <summary>How a process finds out whether its service has more than the first group of a set.</summary>
+/// <param name="OnAllFound">Is called before any group starts, if the process's journal has one of the others.</param>
+/// <param name="HasAllAsync">Asks the service.</param>
+internal sealed record UnsetCount(Action OnAllFound, Func<ActorSystem, CancellationToken, Task<bool>> HasAllAsync);
 
 /// <summary>A recovery that <c>raft recover</c> has left with the journal, for all groups.</summary>
 /// <param name="recovery">The recovery.</param>

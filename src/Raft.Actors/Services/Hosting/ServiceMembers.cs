@@ -35,9 +35,15 @@ internal abstract class ServiceMembers(bool waits)
             : (await ListUnplacedAsync(cancellation).ConfigureAwait(false)).Contains(System)
                 && await ChangeGroupAsync(System, change, cancellation).ConfigureAwait(false);
         List<string> changed = wasNeeded ? [System] : [];
-        foreach (var group in (await ListUnplacedAsync(cancellation).ConfigureAwait(false)).Except([System]))
+
+        // A process without data learns of a service's further groups only once the first one has a leader.
+        HashSet<string> done = [System];
+        while ((await ListUnplacedAsync(cancellation).ConfigureAwait(false)).Where(done.Add).ToArray() is [_, ..] groups)
         {
-            if (await ChangeGroupAsync(group, change, cancellation).ConfigureAwait(false)) changed.Add(group);
+            foreach (var group in groups)
+            {
+                if (await ChangeGroupAsync(group, change, cancellation).ConfigureAwait(false)) changed.Add(group);
+            }
         }
 
         return changed;

@@ -26,6 +26,19 @@ internal sealed class GroupSet(string name, PlacedGroups placed) : IGroupSet
 
     public int Processes => Follower.Reader.Table?.Processes.Count(process => process.Stays()) ?? 0;
 
+    public SetLoad Load
+    {
+        get
+        {
+            var replicas = placed.Routes.SettingsOf(placed.Routes.Find(NameOf(0))).Replicas;
+            if (placed.Context.Seen is not { } seen) return new SetLoad(replicas, Bytes: 0, IsLopsided: false);
+            var leaders = seen.Entries.Where(entry => entry.Kind == KindOf(name)).Select(seen.LeaderOf)
+                .OfType<(string Node, Planning.ReplicaReport Replica)>()
+                .Select(leader => (leader.Replica, seen.Reports[leader.Node].Facts));
+            return SetLoad.Of(replicas, [.. leaders], seen.Reports.Values.Select(report => report.Facts));
+        }
+    }
+
     public SetNote Note => NoteIn(Follower.Reader.Table);
 
     private CatalogFollower Follower => placed.Context.Follower;
@@ -49,6 +62,24 @@ internal sealed class GroupSet(string name, PlacedGroups placed) : IGroupSet
     /// <summary>Waits until this process has a newer note than this version.</summary>
     public Task WhenNoteChangesAsync(long version, CancellationToken cancellationToken) =>
         Follower.WhenAsync(() => Note.Version != version, cancellationToken);
+
+    /// <summary>Waits until this process knows so many groups.</summary>
+    public Task WhenCountAsync(int count, CancellationToken cancellationToken) =>
+        Follower.WhenAsync(() => Count >= count, cancellationToken);
+
+    /// <summary>Reads linearizably whether a program has named the second group, so that no split has added it.</summary>
+    /// <exception cref="RaftClientException">The system group does not answer.</exception>
+    public async Task<bool> BeganWithSeveralAsync(CancellationToken cancellationToken)
+    {
+        for (var after = 0L; ;)
+        {
+            var page = await Follower.Catalog.QueryAsync(new CatalogQuery(after), cancellationToken: cancellationToken)
+                .ConfigureAwait(false);
+            if (page.Answer.Entries is not [.., var last]) return false;
+            if (page.Answer.Entries.Any(entry => entry.IsOfProgram && entry.Name == NameOf(1))) return true;
+            after = last.Created;
+        }
+    }
 
     /// <summary>Nothing uses a group before it is formed, so one whose first members don't all start is created anew.</summary>
     public async Task GrowAsync(int count, CancellationToken cancellationToken)

@@ -11,6 +11,9 @@ internal interface IGroupSet
     /// <summary>The processes that can hold replicas.</summary>
     int Processes { get; }
 
+    /// <summary>What the groups hold and do, while this process leads the system group.</summary>
+    SetLoad Load { get; }
+
     /// <summary>This process's copy of the note, which may be stale.</summary>
     SetNote Note { get; }
 

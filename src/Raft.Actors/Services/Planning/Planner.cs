@@ -76,6 +76,7 @@ internal sealed class Planner
     {
         var cluster = await ClusterStatus.TakeAsync(_context, _reports).ConfigureAwait(false);
         if (cluster.System.Role != RaftRole.Leader) return false;
+        _context.Seen = cluster;
         if (await _registry.RecordAsync(cluster).ConfigureAwait(false) || cluster.Table is null) return true;
         var groups = cluster.ToLayout().Groups.Concat(cluster.ToLayoutOfSystem().Groups);
         _absence.Look(groups.SelectMany(group => group.Absent.Select(voter => (group.Name, voter))), _context.Process.Now);

@@ -17,6 +17,9 @@ internal sealed record PlannerContext(
 
     public Inquiries Inquiries { get; } = new(Process, Settings);
 
+    /// <summary>What the planner of this process has seen last; null if it has never run.</summary>
+    public ClusterStatus? Seen { get; set; }
+
     /// <summary>After this silence, a process is not waited for if it has no vote.</summary>
     public TimeSpan SilenceTimeout => TimeSpan.FromTicks(Math.Min(10 * Inquiries.Timeout.Ticks, Settings.RebuildAfter.Ticks));
 

@@ -3,7 +3,6 @@ using System.Globalization;
 using Raft.Benchmarks.Method;
 using Raft.Benchmarks.Processes;
 using Raft.Host.Commands;
-using Raft.ReplicatedActors.Hosting;
 
 namespace Raft.Benchmarks.Counters;
 
@@ -12,7 +11,6 @@ internal static class OrleansCommand
 {
     private const int MaxActors = 1_000_000;
     private const int MaxCallers = 10_000;
-    private static readonly int DefaultGroups = new ReplicatedActorsOptions().Groups;
 
     /// <summary>Creates the command.</summary>
     public static Command Create()
@@ -20,7 +18,7 @@ internal static class OrleansCommand
         var actors = NumbersOption.Create("--actors", "Numbers of counters", MaxActors, 1, 1_000, 100_000);
         var callers = NumbersOption.Create("--callers", "Numbers of callers", MaxCallers, 1, 16, 128, 512);
         var groups = NumberOption.Create(
-            "--groups", "Number of Raft groups over which the replicated actors are spread.", DefaultGroups, 1, 256);
+            "--groups", "Number of Raft groups over which the replicated actors are spread; 0 for the default.", 0, 0, 256);
         var builds = Build.Option();
         var typed =
             new Option<bool>("--typed") { Description = "Compare an actor's interface with records, and not with Orleans." };

@@ -22,13 +22,11 @@ internal sealed class ReplicatedCounters : ICounters
     private readonly IHost _host;
     private readonly IActorClient _client;
     private readonly Func<IActorClient, string, Task> _call;
-    private readonly int _groups;
 
-    private ReplicatedCounters(IHost host, int groups, Func<IActorClient, string, Task> call)
+    private ReplicatedCounters(IHost host, Func<IActorClient, string, Task> call)
     {
         (_host, _call) = (host, call);
         _client = host.Services.GetRequiredService<IActorClient>();
-        _groups = groups;
     }
 
     /// <summary>Starts the node.</summary>
@@ -46,13 +44,14 @@ internal sealed class ReplicatedCounters : ICounters
         var builder = ServiceHost.Builder(node.Number, node.FirstPort, node.Data, (akka, join) => akka
             .WithReplicatedActors(Actors, actors =>
             {
-                (actors.Groups, actors.Raft) = (node.Groups, join);
+                actors.Raft = join;
+                if (node.Groups > 0) actors.Groups = node.Groups;
                 add(actors);
             }));
         builder.Services.AddReplicatedActors();
         var host = builder.Build();
         await host.StartAsync();
-        return new ReplicatedCounters(host, node.Groups, call);
+        return new ReplicatedCounters(host, call);
     }
 
     /// <inheritdoc/>
@@ -61,10 +60,9 @@ internal sealed class ReplicatedCounters : ICounters
     /// <inheritdoc/>
     public async Task<bool> HasAsync(string name)
     {
-        var group = $"{Actors}-{ActorKey.GroupOf(nameof(Counter), name, _groups)}";
-        var status = await RaftGroups.Get(_host.Services.GetRequiredService<ActorSystem>())
-            .GetGroup(group)
-            .GetStatusAsync(StatusTimeout);
+        var groups = RaftGroups.Get(_host.Services.GetRequiredService<ActorSystem>());
+        var group = $"{Actors}-{ActorKey.GroupOf(nameof(Counter), name, groups.Names.Count)}";
+        var status = await groups.GetGroup(group).GetStatusAsync(StatusTimeout);
         return status.Role == RaftRole.Leader;
     }
 

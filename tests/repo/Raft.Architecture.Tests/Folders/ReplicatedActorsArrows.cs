@@ -20,7 +20,7 @@ internal static class ReplicatedActorsArrows
         ("Clients", [Arrows.Root, "Protocol", "Typed", "Requests", "Events", "Kinds"]),
         ("Activations",
             [Arrows.Root, "Protocol", "Typed", "Requests", "States", "Shapes", "Events", "Kinds", "Machine", "Clients"]),
-        ("Slots", [Arrows.Root, "Protocol", "Clients"]),
+        ("Slots", [Arrows.Root, "Protocol", "Kinds", "Clients"]),
         ("Workers", [Arrows.Root, "Protocol", "Kinds", "Activations"]),
         ("Inspection", [Arrows.Root, "Protocol", "Kinds", "Clients"]),
         ("Hosting",

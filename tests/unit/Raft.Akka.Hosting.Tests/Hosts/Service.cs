@@ -10,7 +10,7 @@ namespace Raft.Hosting.Tests.Hosts;
 internal sealed class Service(WebApplication app) : IAsyncDisposable
 {
     private static readonly string[] Quick =
-        ["BootstrapDelay=0s", "Client:RequestTimeout=60s", "Actors:Groups=1"];
+        ["BootstrapDelay=0s", "Client:RequestTimeout=60s"];
 
     public IActorClient Actors => Get<IActorClient>();
 

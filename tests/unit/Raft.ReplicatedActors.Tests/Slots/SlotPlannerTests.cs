@@ -1,5 +1,7 @@
 using System.IO.Hashing;
 using System.Text;
+using Raft.Actors.Placement;
+using Raft.Actors.Planning;
 using Raft.ReplicatedActors.Protocol;
 using Raft.ReplicatedActors.Slots;
 using Xunit;
@@ -25,6 +27,31 @@ public sealed class SlotPlannerTests
     [InlineData(30, 4, 8, 30)]
     public void A_service_gets_a_group_for_each_process_and_drops_none(int groups, int processes, int max, int wanted) =>
         Assert.Equal(wanted, SlotPlanner.GroupsWanted(groups, processes, max));
+
+    [Theory]
+    [InlineData(3, 0, false, 1)]
+    [InlineData(3, 100, false, 1)]
+    [InlineData(3, 101, false, 2)]
+    [InlineData(3, 5000, false, 8)]
+    [InlineData(3, 0, true, 3)]
+    [InlineData(4, 0, false, 4)]
+    public void One_group_is_split_only_for_further_processes_its_size_or_its_load(
+        int processes, long bytes, bool isLopsided, int wanted) => Assert.Equal(
+        wanted, SlotPlanner.GroupsWanted(1, processes, maxGroups: 8, new SetLoad(3, bytes, isLopsided), splitAtBytes: 100));
+
+    [Theory]
+    [InlineData(1.0, 0.5, 100, true)]
+    [InlineData(1.0, 0.6, 100, false)]
+    [InlineData(0.8, 0.1, 100, false)]
+    [InlineData(1.0, 0.1, 99, false)]
+    public void A_load_is_lopsided_if_the_writes_keep_a_leader_busy_and_another_process_has_time(
+        double leader, double other, int writes, bool isLopsided)
+    {
+        static ProcessFacts Busy(double processors) => new("", "", []) { BusyProcessors = processors };
+        var led = new ReplicaReport("actors-0") { WritesPerSecond = writes };
+
+        Assert.Equal(isLopsided, SetLoad.Of(3, [(led, Busy(leader))], [Busy(leader), Busy(other)]).IsLopsided);
+    }
 
     [Theory]
     [InlineData(new[] { 6, 6 }, "")]

@@ -35,6 +35,9 @@ internal sealed class Fleet : IAsyncDisposable
     /// <summary>Sets more options of the processes that start next.</summary>
     public Action<int, RaftOptions> Options { get; set; } = (_, _) => { };
 
+    /// <summary>The option <c>Groups</c> of their actors; null to leave it unset.</summary>
+    public int? Groups { get; set; } = 2;
+
     /// <summary>Sets more options of their actors.</summary>
     public Action<ReplicatedActorsOptions> Tills { get; set; } = _ => { };
 
@@ -155,7 +158,8 @@ internal sealed class Fleet : IAsyncDisposable
             if (Set is not null) akka.WithRaft(Set, number: 0, Configure);
             akka.WithReplicatedActors("tills", actors =>
             {
-                (actors.Add<Till>().Groups, actors.Raft) = (2, Configure);
+                actors.Add<Till>().Raft = Configure;
+                if (Groups is { } groups) actors.Groups = groups;
                 Tills(actors);
             });
         });

@@ -114,7 +114,7 @@ public sealed class DirectRefTests : IAsyncLifetime
         ConfigurationFactory.ParseString($$"""
             akka { loggers = [], stdout-loglevel = OFF, actor.provider = remote }
             akka.remote {
-              adapters.recording = "{{typeof(RecordingProvider).AssemblyQualifiedName}}"
+              adapters.recording = "{{typeof(RecordingProvider).FullName}},Raft.Actors.Tests"
               dot-netty.tcp { hostname = "127.0.0.1", port = 0, maximum-frame-size = 1MiB, applied-adapters = [{{adapters}}] }
             }
             """).WithFallback(RaftConfig.Reference));
