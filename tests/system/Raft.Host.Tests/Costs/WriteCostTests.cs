@@ -19,8 +19,12 @@ public sealed class WriteCostTests(ITestOutputHelper output)
     private static readonly byte[] Value = new byte[256];
 
     [Fact]
+    public async Task A_lone_write_costs_a_frame_each_way_for_each_follower_and_a_sync_on_each_node() =>
+        Within(new Cost(Bytes: 57_500, MailboxRuns: 34, Frames: 5, Syncs: 3.8, Rows: 3.8), await WriteAsync(1, clients: 1));
+
+    [Fact]
     public async Task Concurrent_writes_to_one_group_share_their_frames_syncs_and_rows() =>
-        Within(new Cost(Bytes: 16_000, MailboxRuns: 0.8, Frames: 0.08, Syncs: 0.06, Rows: 0.06), await WriteAsync(groups: 1));
+        Within(new Cost(Bytes: 14_500, MailboxRuns: 0.57, Frames: 0.08, Syncs: 0.06, Rows: 0.06), await WriteAsync(groups: 1));
 
     [Fact]
     public async Task Concurrent_writes_to_sixteen_groups_share_their_frames_and_syncs() =>
@@ -38,10 +42,10 @@ public sealed class WriteCostTests(ITestOutputHelper output)
         var cost = await service.MeasureAsync(
             atOnce: 1, _ => service.Services.GetRequiredService<IActorClient>().Get<CallTally>("a").AskAsync(new CountCall()));
 
-        Within(new Cost(Bytes: 68_000, MailboxRuns: 52, Frames: 5, Syncs: 3.8, Rows: 3.8), cost);
+        Within(new Cost(Bytes: 60_000, MailboxRuns: 37, Frames: 5, Syncs: 3.8, Rows: 3.8), cost);
     }
 
-    private static async Task<Cost> WriteAsync(int groups)
+    private static async Task<Cost> WriteAsync(int groups, int clients = Clients)
     {
         await using var service = new SteppedService((akka, join) =>
         {
@@ -50,7 +54,7 @@ public sealed class WriteCostTests(ITestOutputHelper output)
         var stores = new KeyValueClient?[groups];
         KeyValueClient Store(int group) => stores[group] ??= new KeyValueClient(service.Groups.GetClient($"g{group}"));
 
-        return await service.MeasureAsync(Clients, i => Store(i % groups).PutAsync($"key-{i}", Value, WriteCondition.None));
+        return await service.MeasureAsync(clients, i => Store(i % groups).PutAsync($"key-{i}", Value, WriteCondition.None));
     }
 
     /// <summary>A count of zero would mean that the test no longer sees what it counts.</summary>
