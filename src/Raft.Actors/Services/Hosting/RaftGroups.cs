@@ -237,16 +237,16 @@ public sealed class RaftGroups : IExtension
     /// <summary>Returns whether the program names a group that the service does not have, as far as this process knows.</summary>
     internal bool Lacks(string name) => _optional.Contains(name) && !_names.Contains(name) && Cataloged?.Serve(name) is null;
 
-    /// <summary>Starts the optional groups of a set. The catalogue has those that are placed.</summary>
+    /// <summary>Adds the optional groups of a set; each starts at its first use. The catalogue has placed ones.</summary>
     internal void AddOptional(string set)
     {
         lock (_adding)
         {
             NamedGroup[] added = [.. _optional.All.Where(group => group.Set!.Name == set && !_names.Contains(group.Id.Value))];
             if (added.Length == 0 || IsPlaced(set)) return;
-            var started = added.ToDictionary(group => group.Id.Value, group => new Lazy<HostedGroup>(Start(group)));
-            _groups = new(_groups.Concat(started));
-            _names = [.. _names, .. started.Keys];
+            var further = added.ToDictionary(group => group.Id.Value, group => new Lazy<HostedGroup>(() => Start(group)));
+            _groups = new(_groups.Concat(further));
+            _names = [.. _names, .. further.Keys];
         }
     }
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Raft.Actors.Hosting;
+using Raft.Actors.Protocol;
 using Raft.ReplicatedActors;
 using Raft.ReplicatedActors.Slots;
 using Xunit;
@@ -52,6 +53,22 @@ public sealed class DefaultGroupsTests
             fleet[3].All.Count(group => group.Group is not null) == (isPlaced ? 5 : 4) && await HealthOfAsync(fleet, 3));
         var backup = await fleet[3].OpenBackupAsync();
         Assert.Equal(isPlaced ? 5 : 4, backup.Groups.Count);
+    }
+
+    [Fact]
+    [Trait(Lane.Name, Lane.CI)]
+    public async Task A_new_process_joins_all_four_groups_of_an_earlier_service()
+    {
+        await using var fleet = new Fleet { Groups = 4, Options = (_, raft) => raft.Placement = false };
+        await fleet.StartAsync(1, 2, 3);
+        await PayAsync(fleet.ActorsOf(1), Names);
+
+        fleet.Groups = null;
+        await fleet.StartAsync(4);
+        var changed = await fleet[1].ChangeMembersAsync(new MembersChange(MembersChangeKind.Add, new NodeId("n4")));
+
+        Assert.Equal(["tills-0", "tills-1", "tills-2", "tills-3"], changed);
+        Assert.All(await PayAsync(fleet.ActorsOf(4), Names), coins => Assert.Equal(2, coins));
     }
 
     private static Task<int[]> PayAsync(IActorClient actors, IEnumerable<string> tills) =>
