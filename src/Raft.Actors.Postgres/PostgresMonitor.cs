@@ -20,7 +20,7 @@ internal sealed class PostgresMonitor : INodeJournal
     private readonly JournalHost _host;
     private readonly PostgresMarks? _marks;
     private readonly ConcurrentDictionary<string, bool> _nodes = new();
-    private readonly Timer _timer;
+    private readonly ITimer _timer;
 
     /// <summary>The newest durable event of each node. A standby that takes over while the process runs may lack it.</summary>
     private readonly ConcurrentDictionary<string, long> _reached = new();
@@ -41,7 +41,7 @@ internal sealed class PostgresMonitor : INodeJournal
         Writer = _marks?.Writer ?? Guid.NewGuid().ToString("N");
         Takeover = new JournalTakeover(database, Writer, host);
         Disk = new SharedProbe(new DatabaseProbe(database).Measure);
-        _timer = new Timer(_ => Look(), state: null, Interval, Interval);
+        _timer = host.Time.CreateTimer(_ => Look(), state: null, Interval, Interval);
     }
 
     /// <summary>The database.</summary>

@@ -12,6 +12,9 @@ internal sealed record JournalHost
     /// <summary>Whether a failed sync ends the process; see <see cref="JournalHealth.OnFailedSync"/>.</summary>
     public bool EndsAfterFailedSync { get; init; }
 
+    /// <summary>Runs the timer by which a journal is checked.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     /// <summary>Where the user names the database, for advice.</summary>
     public string ConnectionSetting { get; init; } = "the connection string of WithPostgresJournal";
 

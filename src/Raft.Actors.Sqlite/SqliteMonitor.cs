@@ -33,7 +33,7 @@ internal sealed class SqliteMonitor : INodeJournal
     private readonly GroupLosses _losses;
     private readonly JournalHost _host;
     private readonly Action<string>? _onDamage;
-    private readonly Timer _timer;
+    private readonly ITimer _timer;
     private long _count;
     private volatile bool _isEnding;
     private bool _isOver;
@@ -54,7 +54,7 @@ internal sealed class SqliteMonitor : INodeJournal
         Disk = new SharedProbe(new DiskProbe(file.Folder, file, this).Measure);
         // After a loss the mark begins anew. The loss itself is on disk by now.
         marks.WriteReached(_count);
-        _timer = new Timer(_ => Look(), state: null, Interval, Interval);
+        _timer = host.Time.CreateTimer(_ => Look(), state: null, Interval, Interval);
     }
 
     /// <summary>What the journal lost, as a clause; null if nothing is known to be missing, or all groups know.</summary>
@@ -177,10 +177,10 @@ internal sealed class SqliteMonitor : INodeJournal
     {
         _isEnding = true;
         _timer.Dispose();
-        Look();
         lock (_once)
         {
             if (_isOver) return;
+            Look();
             _isOver = true;
             _losses.Close();
             if (Health.Failure is null && IsEnded()) _connection.Dispose();

@@ -173,7 +173,7 @@ public sealed class JournalLossTests : IDisposable
     [Fact]
     public void A_second_loss_concerns_a_group_again_that_has_recorded_the_first()
     {
-        using (var keeper = SqliteMonitor.Begin(new JournalFile(Journal(".")), JournalMarks.Read(_root.Path), wasThere: false))
+        using (var keeper = ManualMonitor.Begin(new JournalFile(Journal(".")), JournalMarks.Read(_root.Path), wasThere: false))
         {
             Assert.Null(keeper.Join("a") ?? keeper.Join("b"));
         }
@@ -203,7 +203,7 @@ public sealed class JournalLossTests : IDisposable
     {
         Directory.CreateDirectory(_root.File(node));
         File.WriteAllText(_root.File($"{node}/node-id"), "n1\n");
-        using var keeper = SqliteMonitor.Begin(
+        using var keeper = ManualMonitor.Begin(
             new JournalFile(Journal(node)), JournalMarks.Read(_root.File(node)), wasThere: false);
         Journals.Append(Journal(node), appends);
         keeper.Look();
@@ -219,7 +219,7 @@ public sealed class JournalLossTests : IDisposable
     }
 
     private SqliteMonitor Begin(string node) =>
-        SqliteMonitor.Begin(new JournalFile(Journal(node)), JournalMarks.Read(_root.File(node)), wasThere: true);
+        ManualMonitor.Begin(new JournalFile(Journal(node)), JournalMarks.Read(_root.File(node)), wasThere: true);
 
     private string? LossIn(string node)
     {

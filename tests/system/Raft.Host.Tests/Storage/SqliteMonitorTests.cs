@@ -21,7 +21,7 @@ public sealed class SqliteMonitorTests : IDisposable
     [Fact]
     public void A_write_ahead_log_that_a_reader_made_grow_is_emptied_when_the_reader_is_gone()
     {
-        using var keeper = SqliteMonitor.Begin(_journal, JournalMarks.Read(_folder.Path), wasThere: false);
+        using var keeper = ManualMonitor.Begin(_journal, JournalMarks.Read(_folder.Path), wasThere: false);
         using (var reader = new SqliteConnection($"{_journal.ConnectionString};Pooling=False"))
         {
             reader.Open();
@@ -40,7 +40,7 @@ public sealed class SqliteMonitorTests : IDisposable
     [Fact]
     public void The_write_ahead_log_stays_while_the_node_runs_though_nobody_else_has_the_journal_open()
     {
-        using var keeper = SqliteMonitor.Begin(_journal, JournalMarks.Read(_folder.Path), wasThere: false);
+        using var keeper = ManualMonitor.Begin(_journal, JournalMarks.Read(_folder.Path), wasThere: false);
         SqliteConnection.ClearAllPools();
 
         Assert.True(_journal.HasLog);
@@ -49,7 +49,7 @@ public sealed class SqliteMonitorTests : IDisposable
     [Fact]
     public void The_file_shrinks_when_events_are_deleted()
     {
-        using var keeper = SqliteMonitor.Begin(_journal, JournalMarks.Read(_folder.Path), wasThere: false);
+        using var keeper = ManualMonitor.Begin(_journal, JournalMarks.Read(_folder.Path), wasThere: false);
         Journals.Append(_journal.Path, events: 20, bytes: 1 << 20);
         keeper.Look();
         Journals.DeleteOld(_journal.Path);
@@ -67,7 +67,7 @@ public sealed class SqliteMonitorTests : IDisposable
         Journals.DeleteOld(_journal.Path);
         Assert.True(_journal.DatabaseBytes > 10 << 20);
 
-        using var keeper = SqliteMonitor.Begin(_journal, JournalMarks.Read(_folder.Path), wasThere: true);
+        using var keeper = ManualMonitor.Begin(_journal, JournalMarks.Read(_folder.Path), wasThere: true);
 
         Assert.InRange(_journal.DatabaseBytes, 1 << 20, 3 << 20);
         Assert.Null(keeper.Loss);
@@ -80,7 +80,7 @@ public sealed class SqliteMonitorTests : IDisposable
         using var journals = await RecordedJournals.RecordAsync();
         var journal = new JournalFile(Path.Combine(journals.Ended, "journal.db"));
         var told = new List<string>();
-        using var keeper = SqliteMonitor.Begin(
+        using var keeper = ManualMonitor.Begin(
             journal, JournalMarks.Read(journals.Ended), wasThere: true, onDamage: told.Add);
         var number = Journals.DamageNewest(journal.Path);
 

@@ -23,7 +23,7 @@ public sealed class WriteAheadLogTests : IDisposable
     {
         Directory.CreateDirectory(_root.File("running"));
         File.WriteAllText(_root.File("running/node-id"), "n1\n");
-        using var keeper = SqliteMonitor.Begin(
+        using var keeper = ManualMonitor.Begin(
             new JournalFile(_root.File("running/journal.db")), JournalMarks.Read(_root.File("running")), wasThere: false);
         for (var write = 0; write < Writes; write++) Journals.Append(_root.File("running/journal.db"), events: 1, bytes: 9000);
         keeper.Look();
