@@ -1,19 +1,24 @@
 using Akka.Actor;
 using Google.Protobuf;
 using Raft.Actors.Protocol;
+using Raft.ReplicatedActors.Kinds;
+using Raft.ReplicatedActors.Protocol;
 
 namespace Raft.ReplicatedActors.Clients;
 
-/// <summary>Tells the other processes of the service what calls this one has made.</summary>
+/// <summary>Tells the other processes of the service what calls this one has made, and how many groups it has.</summary>
 internal sealed class CallReporter : ReceiveActor
 {
     private const string TransportClass = "akka.remote.dot-netty.tcp.transport-class";
 
     /// <param name="meter">Has measured the calls.</param>
-    public CallReporter(CallMeter meter)
+    /// <param name="count">The number of groups.</param>
+    public CallReporter(CallMeter meter, GroupCount count)
     {
-        Receive<byte[]>(_ => Sender.Tell(meter.Report().ToByteArray()));
-        Receive<GetProcessReport>(_ => Sender.Tell(new ProcessReported(meter.Report().ToByteArray())));
+        byte[] Report() => new ProcessCalls(meter.Report()) { Groups = count.Reported }.ToByteArray();
+
+        Receive<byte[]>(_ => Sender.Tell(Report()));
+        Receive<GetProcessReport>(_ => Sender.Tell(new ProcessReported(Report())));
     }
 
     /// <summary>Returns the actor's name.</summary>

@@ -180,18 +180,18 @@ internal sealed class HostedActors : IExtension
         var set = groups.SetOf(actors.Name);
         var slots = set is null ? null : new HostedSlots(_system, actors, set, settings, _log.Value);
         var router = slots?.Router ?? UnplacedRouter(actors);
-        actors.Count.Learn = new GroupCountInquiry(
-            actors.Catalog,
-            router.ClientOf(0),
-            stop => set?.BeganWithSeveralAsync(stop) ?? LetOthersBeginAsync(settings, stop)).LearnAsync;
         var group = slots is null ? groups.GetGroup(names[0]) : groups.Catalog!;
         var meter = new CallMeter(
             actors.Catalog, names, group.Settings.NodeId.Value, () => _system.Scheduler.HighResMonotonicClock);
         _system.RegisterOnTermination(meter.Dispose);
         actors.Inboxes.Start(group.Settings.NodeId.Value);
         _system.RegisterOnTermination(actors.Inboxes.Dispose);
-        _system.ActorOf(Props.Create(() => new CallReporter(meter)), CallReporter.NameOf(actors.Name));
+        _system.ActorOf(Props.Create(() => new CallReporter(meter, actors.Count)), CallReporter.NameOf(actors.Name));
         var calls = new CallsOfProcesses(group, actors.Name, CallReporter.QuestionIn(_system));
+        actors.Count.Learn = new GroupCountInquiry(
+            actors.Catalog,
+            router.ClientOf(0),
+            set is null ? GroupCountPoll.Of(group, calls).HasFurtherGroupsAsync : set.BeganWithSeveralAsync).LearnAsync;
         var watches = ActorWatches.For(settings.Client, () => _system.Scheduler.MonotonicClock);
         group.Inspection.Limits.GaugesOf(meter.Meter, group.Self).Add(watches, () => [watches.Limit]);
         return new Access(
@@ -216,17 +216,6 @@ internal sealed class HostedActors : IExtension
             () => [.. NodesOf(actors).Select(node => groups.GetClient(node.Settings.Group.Value))],
             LazyThreadSafetyMode.PublicationOnly);
         return new Router(actors.Count, group => group == 0 ? client : all.Value[group], retry: null);
-    }
-
-    /// <summary>
-    /// A process that has further groups in its journal, or that runs an earlier release, starts the first group as soon as that
-    /// has a leader. It gets a head start.
-    /// </summary>
-    private static async Task<bool> LetOthersBeginAsync(RaftSettings settings, CancellationToken cancellationToken)
-    {
-        if (settings.Members.Count != 1)
-            await Pause.ForAsync(settings.ElectionTimeoutMin, cancellationToken).ConfigureAwait(false);
-        return false;
     }
 
     /// <summary>How this process reaches the actors of one name.</summary>

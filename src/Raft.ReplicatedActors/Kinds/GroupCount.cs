@@ -29,6 +29,9 @@ internal sealed class GroupCount
 
     public bool IsKnown => _known.Task.IsCompleted;
 
+    /// <summary>What the process tells others: the number, or 0 until it is known.</summary>
+    public int Reported => IsKnown ? Value : 0;
+
     /// <summary>Completes when the number is known. It never changes afterwards.</summary>
     public Task Known => _known.Task;
 

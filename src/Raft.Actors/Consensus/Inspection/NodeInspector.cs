@@ -55,6 +55,7 @@ internal sealed class NodeInspector(
         IsChangingMembers = state.Members.Current.IsChanging || state.Members.History.ChangedAt > state.CommitIndex,
         Backlog = state.Startup.BacklogAt(machine.LastApplied, journal.DurableIndex, node.Now),
         SnapshotProblem = snapshots.Problem,
+        HasFirstMembers = !state.Members.Current.IsChanged,
         HasLostState = machine.IsLost,
         IsRemoved = state.Leader is null && state.Members.IsRemoved(state.CommitIndex),
         WhyReadOnly = node.Settings.WhyReadOnly(),

@@ -137,6 +137,9 @@ public sealed record NodeStatus(
     /// <summary>The indexes of the last 100 commands that its replica lacks because of <c>raft.skip-commands</c>.</summary>
     public IReadOnlyList<LogIndex> SkippedCommands { get; init; } = [];
 
+    /// <summary>Whether the members are still those with which the cluster was formed. False from an earlier release.</summary>
+    internal bool HasFirstMembers { get; init; }
+
     /// <summary>The signatures of its journal, if the node only verifies that. They do not travel.</summary>
     internal IReadOnlyList<Head>? Verified { get; init; }
 

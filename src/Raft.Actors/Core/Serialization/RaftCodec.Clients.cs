@@ -231,7 +231,7 @@ internal static partial class RaftCodec
         if (m.ApplyAlarm is { } stuck) proto.ApplyAlarm = stuck;
         if (m.DivergenceAlarm is { } divergence) proto.DivergenceAlarm = divergence;
         proto.HasDiverged = m.HasDiverged;
-        proto.HasLostState = m.HasLostState;
+        (proto.HasLostState, proto.HasFirstMembers) = (m.HasLostState, m.HasFirstMembers);
         if (m.Room is { } room) (proto.Room, proto.IsRoomShared) = (room.Bytes, room.IsShared);
         proto.SkippedCommands.Add(m.SkippedCommands.Select(index => index.Value));
         if (m.RoleReason is { } reason) proto.RoleReason = reason;
@@ -274,6 +274,7 @@ internal static partial class RaftCodec
         DivergenceAlarm = p.HasDivergenceAlarm ? p.DivergenceAlarm : null,
         HasDiverged = p.HasDiverged,
         HasLostState = p.HasLostState,
+        HasFirstMembers = p.HasFirstMembers,
         Room = p.HasRoom ? new StateRoom(p.Room, p.IsRoomShared) : null,
         SkippedCommands = [.. p.SkippedCommands.Select(index => new LogIndex(index))],
         RoleReason = p.HasRoleReason ? p.RoleReason : null,

@@ -18,6 +18,7 @@ internal static partial class Samples
             earlier.OfType<InstallSnapshot>().First() with { LateHash = new UInt128(3, 4) },
             earlier.OfType<SnapshotSaved>().First() with { Store = -5 },
             earlier.OfType<NodeStatus>().First() with { HasLostState = true, Room = new(9, IsShared: true) },
+            earlier.OfType<NodeStatus>().First() with { HasFirstMembers = true },
             .. earlier,
         ];
     }
