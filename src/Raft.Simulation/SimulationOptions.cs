@@ -60,6 +60,12 @@ public sealed record SimulationOptions
     /// </summary>
     public bool HasStateStores { get; init; }
 
+    /// <summary>
+    /// Whether messages go through connections, where those of replication and of clients take the direct way past Akka.Remote.
+    /// Faults of the network fill and break the connections.
+    /// </summary>
+    public bool HasConnections { get; init; }
+
     /// <summary>The number of clients, each with one request in flight.</summary>
     public int Clients { get; init; } = 5;
 

@@ -1,6 +1,7 @@
 using Raft.Simulation.Attacks;
 using Raft.Simulation.Catalog;
 using Raft.Simulation.Clusters;
+using Raft.Simulation.Connecting;
 using Raft.Simulation.Engine;
 using Raft.Simulation.Faults;
 using Raft.Simulation.Leasing;
@@ -95,6 +96,7 @@ internal sealed class SimulationRun
         SimulatedGroup? Failed() => world.AllGroups.FirstOrDefault(group => group.Observer.Violation is not null);
         var adversary = _plan.Options.HasAdversary ? new Adversary(world.AllGroups[0]) : null;
         var created = NewCatalog(world, hocon);
+        var connections = _plan.Options.HasConnections ? new Connections(world) : null;
         Violation? violation = null;
         try
         {
@@ -122,7 +124,7 @@ internal sealed class SimulationRun
         if (violation is not null && world.AllGroups.Count > 1 && Failed() is { } failed)
             violation = violation with { Fact = $"in group {failed.Settings.Group}, {violation.Fact}" };
         toTrace = (title, command) => _recorder!.ToTrace(title, command, world.AllGroups[_recorder.Group], violation);
-        return Result(world, violation, Failed(), adversary, created);
+        return Result(world, violation, Failed(), adversary, [.. created?.Rules ?? [], .. connections?.Rules ?? []]);
     }
 
     /// <summary>
@@ -156,14 +158,14 @@ internal sealed class SimulationRun
     }
 
     private RunResult Result(
-        SimulatedWorld world, Violation? violation, SimulatedGroup? failed, Adversary? adversary, CatalogGroups? created)
+        SimulatedWorld world, Violation? violation, SimulatedGroup? failed, Adversary? adversary, WorkloadRule[] further)
     {
         RunObserver[] observers = [.. world.AllGroups.Select(group => group.Observer)];
         var checks = observers.SelectMany(o => o.Checks).AggregateBy(c => c.Name, 0L, (sum, check) => sum + check.Examined);
         if (adversary is not null)
             checks = [.. checks, new(Adversary.Detection, adversary.HasAttacked ? 1 : 0), new(RunObserver.Innocence, 1)];
         var hosted = world.AllGroups.Select(group => group.Workload).OfType<IHostedWorkload>().SelectMany(w => w.Rules)
-            .Concat(created?.Rules ?? []);
+            .Concat(further);
         checks = [.. checks, .. hosted.Distinct().AggregateBy(rule => rule.Name, 0L, (sum, rule) => sum + rule.Examined)];
         checks = [.. checks, .. world.Crashes?.Counts ?? []];
         return new RunResult(

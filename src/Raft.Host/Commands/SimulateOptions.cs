@@ -38,6 +38,7 @@ internal sealed class SimulateOptions
         + "singletons, which hold the lease for Akka.Cluster; "
         + "actors, which send each other messages; "
         + "slots, which move with such actors from one group to all --groups; "
+        + "group-count, where processes learn whether their service has one group or four; "
         + "placement, to move replicas; "
         + "backups, which are taken of such actors and restored; catalog, to create and drop groups; "
         + "or everything, which combines slots, placement and backups.");
@@ -47,6 +48,9 @@ internal sealed class SimulateOptions
 
     private readonly Option<bool> _stateStores =
         new("--state-stores") { Description = "Keep the state on disk however small it is, and harm those files, too." };
+
+    private readonly Option<bool> _connections =
+        new("--connections") { Description = "Send messages as frames through connections, which fill up and break." };
 
     private readonly Option<string?> _folder = new("--out")
     {
@@ -70,7 +74,7 @@ internal sealed class SimulateOptions
         Option[] options =
         [
             _seeds, _nodes, _groups, _bootstrap, _duration, _faults, _search, _clients, _workload, _adversary, _stateStores,
-            _folder, _parallel, Json, Stop,
+            _connections, _folder, _parallel, Json, Stop,
         ];
         foreach (var option in options) command.Add(option);
     }
@@ -91,7 +95,12 @@ internal sealed class SimulateOptions
         parsed.GetRequiredValue(_workload),
         parsed.GetValue(_folder),
         parsed.GetRequiredValue(_parallel),
-        standard with { HasAdversary = parsed.GetValue(_adversary), HasStateStores = parsed.GetValue(_stateStores) });
+        standard with
+        {
+            HasAdversary = parsed.GetValue(_adversary),
+            HasStateStores = parsed.GetValue(_stateStores),
+            HasConnections = parsed.GetValue(_connections),
+        });
 
     private static Option<string> Text(string name, string placeholder, string standard, string description) => new(name)
     {

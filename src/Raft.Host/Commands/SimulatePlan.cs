@@ -30,6 +30,7 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
 
     private const string Backups = "backups";
     private const string Slots = "slots";
+    private const string GroupCount = "group-count";
 
     private const string Catalog = "catalog";
     private const string Placement = "placement";
@@ -90,7 +91,8 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
             + $"--clients {options.Clients}{(workload == KeyValue ? "" : $" --workload {workload}")}"
             + (options.Groups == 1 ? "" : $" --groups {options.Groups}")
             + (search == Uniform ? "" : $" --search {search}")
-            + (options.HasAdversary ? " --adversary" : "") + (options.HasStateStores ? " --state-stores" : ""));
+            + (options.HasAdversary ? " --adversary" : "") + (options.HasStateStores ? " --state-stores" : "")
+            + (options.HasConnections ? " --connections" : ""));
     }
 
     /// <summary>Returns the command that repeats a seed.</summary>
@@ -102,6 +104,7 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
         Actors => Accounts.Simulation.ToOptions().Workload,
         Backups => Payments.Simulation.ToOptions().Workload,
         Slots => Accounts.Splitting.ToOptions().Workload,
+        GroupCount => UnsetGroups.Simulation.ToOptions().Workload,
         Catalog => CatalogWorkload.Create,
         Placement => PlacedGroups.Stores,
         Everything => Accounts.Everything,
@@ -109,7 +112,7 @@ internal sealed record SimulatePlan(Simulator Simulator, SeedRange Seeds, int Pa
         Singletons => LeaseWorkload.WithSingletons,
         _ => throw new FormatException(
             $"'{name}' is not a workload. Use {KeyValue}, {Leases}, {Singletons}, {Actors}, {Slots}, {Placement}, "
-            + $"{Backups}, {Catalog} or {Everything}."),
+            + $"{GroupCount}, {Backups}, {Catalog} or {Everything}."),
     };
 
     private static SearchStrategy Search(string name) => name switch

@@ -30,6 +30,12 @@ internal sealed class ActorCatalogs
 
     public ReplicatedActorsOptions Options { get; }
 
+    /// <summary>Returns the actors of a process that has to learn the number. Thread-safe.</summary>
+    public ActorCatalog Learning()
+    {
+        lock (_byGroups) return Options.ToCatalog(learnsGroups: true);
+    }
+
     /// <summary>Thread-safe.</summary>
     public ActorCatalog For(int groups)
     {

@@ -79,10 +79,8 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
         var host = new ActorHost { Group = Group.Number, HandlerTimeout = program.Catalogs.Options.HandlerTimeout };
         host = host with { Hold = HoldOf(node.Host.Process!) };
         host = Complete(process.Complete(host), node.Host.Process!);
-        _machines[node] = NewMachine(CatalogOf(node.Host.Process!), host, stored =>
-        {
-            if (Group.Number < Catalog.Groups) process.Count.OnStored(Group.Number, stored);
-        });
+        var own = node.Host.Process!;
+        _machines[node] = NewMachine(CatalogOf(own), host, stored => OnGroupsStored(own, stored));
         _created++;
         return _machines[node];
     }
@@ -156,6 +154,12 @@ internal class ActorWorkload(ActorProgram program) : Workload, IDecidingWorkload
 
     /// <summary>Returns the actors as the build of a process has them.</summary>
     protected virtual ActorCatalog CatalogOf(HostProcess process) => Catalog;
+
+    /// <summary>A replica has found the number of groups in its data.</summary>
+    protected virtual void OnGroupsStored(HostProcess process, int stored)
+    {
+        if (Group.Number < Catalog.Groups) ProcessOf(process).Count.OnStored(Group.Number, stored);
+    }
 
     /// <summary>Adds what a process gives the handlers of this group.</summary>
     protected virtual ActorHost Complete(ActorHost host, HostProcess process) => host;

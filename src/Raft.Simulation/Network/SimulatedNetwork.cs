@@ -29,6 +29,9 @@ internal sealed class SimulatedNetwork(
     /// <summary>Returns what a sender that lies sends to a receiver in place of a message; null if nobody lies.</summary>
     public Func<Machine, Machine, object, object>? Lie { get; set; }
 
+    /// <summary>Takes a sender's message to <see cref="Transmit"/> through a connection; null if the run has none.</summary>
+    public Action<NetworkedProcess, IActorRef, Packet>? Carry { get; set; }
+
     /// <summary>The held messages, in the order in which they were sent.</summary>
     public List<Packet> Kept { get; } = [];
 
@@ -69,6 +72,7 @@ internal sealed class SimulatedNetwork(
         {
             case Verdict.Drop: observer.OnEnded(packet, MessageFate.Lost, arrival: null); break;
             case Verdict.Keep: Kept.Add(packet); break;
+            case Verdict.Pass when Carry is not null: Carry(origin, sender, packet); break;
             default: Transmit(packet); break;
         }
     }

@@ -24,11 +24,13 @@ internal static class SimulationArrows
         ("Banking", ["Engine", "Network", "Faults", "Workloads", "Checks", "Clusters", "Handlers"]),
         ("Moving", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers", "Banking"]),
         ("Backups", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers"]),
+        ("Connecting", ["Engine", "Network", "Clusters"]),
+        ("Counting", ["Engine", "Network", "Workloads", "Checks", "Clusters", "Handlers"]),
         ("Everything", ["Engine", "Workloads", "Banking", "Checks", "Clusters", "Handlers", "Moving", "Backups"]),
         (Arrows.Root,
         [
             "Engine", "Traces", "Faults", "Workloads", "Checks", "Clusters", "Attacks", "Catalog", "Handlers", "Banking",
-            "Backups", "Moving", "Placing", "Leasing", "Everything", "Scenarios", "Testing",
+            "Backups", "Moving", "Placing", "Leasing", "Connecting", "Counting", "Everything", "Scenarios", "Testing",
         ]),
     ]);
 
