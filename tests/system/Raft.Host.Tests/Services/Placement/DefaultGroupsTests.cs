@@ -32,7 +32,7 @@ public sealed class DefaultGroupsTests
     }
 
     [Theory]
-    [Trait(Lane.Name, Lane.CI)]
+    [Trait(Lane.Name, Lane.Soak)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_service_that_began_with_four_groups_keeps_them_also_in_a_process_that_has_lost_its_disk(bool isPlaced)
@@ -69,6 +69,21 @@ public sealed class DefaultGroupsTests
 
         Assert.Equal(["tills-0", "tills-1", "tills-2", "tills-3"], changed);
         Assert.All(await PayAsync(fleet.ActorsOf(4), Names), coins => Assert.Equal(2, coins));
+    }
+
+    [Theory]
+    [Trait(Lane.Name, Lane.CI)]
+    [InlineData(null, 1)]
+    [InlineData(4, 4)]
+    public async Task Without_placement_an_empty_service_begins_with_the_groups_that_the_other_processes_have(int? ofOthers, int groups)
+    {
+        await using var fleet = new Fleet { Groups = null, HasTls = true, Options = (_, raft) => raft.Placement = false };
+        await fleet.StartAsync(1);
+        fleet.Groups = ofOthers;
+        await fleet.StartAsync(2, 3);
+
+        Assert.All(await PayAsync(fleet.ActorsOf(1), Names), coins => Assert.Equal(1, coins));
+        Assert.Equal(groups, fleet[1].Names.Count);
     }
 
     private static Task<int[]> PayAsync(IActorClient actors, IEnumerable<string> tills) =>
