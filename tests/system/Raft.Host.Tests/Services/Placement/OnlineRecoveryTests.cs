@@ -66,11 +66,12 @@ public sealed class OnlineRecoveryTests
     [Fact, Trait(Lane.Name, Lane.Soak)]
     public async Task A_survivor_that_has_missed_a_split_gives_its_slots_away_again()
     {
-        await using var fleet = new Fleet { Tills = tills => tills.MaxGroups = 2 };
-        var groups = (await StartAsync(fleet)).Groups;
-
-        // The first one is stopped. It must not lead, because a new leader splits only when it has heard all members.
-        int[] voters = [.. groups[0].Voters.OrderBy(node => groups.Any(group => group.Leader == node)).Select(NumberOf)];
+        // A group's first split needs all its members, so the service makes one before a process stops.
+        await using var fleet = new Fleet { Groups = 1, Tills = tills => tills.MaxGroups = 2 };
+        await StartAsync(fleet);
+        await Eventually.TrueAsync(async () =>
+            await fleet.ServicesOf(1).GetRequiredService<ActorSlots>().GetStatusAsync() is { Groups.Count: 2, IsSpread: true });
+        int[] voters = [.. (await fleet.SettlesAsync(IsBalanced)).Groups[0].Voters.Select(NumberOf)];
         var other = All.Except(voters).First();
         var slots = fleet.ServicesOf(other).GetRequiredService<ActorSlots>();
         await fleet.StopAsync(voters[0]);
