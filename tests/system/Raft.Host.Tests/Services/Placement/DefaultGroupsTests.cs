@@ -75,7 +75,7 @@ public sealed class DefaultGroupsTests
     [Trait(Lane.Name, Lane.CI)]
     [InlineData(null, 1)]
     [InlineData(4, 4)]
-    public async Task Without_placement_an_empty_service_begins_with_the_groups_that_the_other_processes_have(int? ofOthers, int groups)
+    public async Task Without_placement_an_empty_service_gets_the_groups_that_others_have(int? ofOthers, int groups)
     {
         await using var fleet = new Fleet { Groups = null, HasTls = true, Options = (_, raft) => raft.Placement = false };
         await fleet.StartAsync(1);
