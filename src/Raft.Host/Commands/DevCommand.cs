@@ -40,7 +40,7 @@ internal static class DevCommand
             data,
             port,
         };
-        command.SetAction((parsed, cancellationToken) => RunAsync(
+        command.SetServerAction((parsed, cancellationToken) => RunAsync(
             parsed.GetValue(nodes), parsed.GetValue(data)!, parsed.GetValue(port), environment, cancellationToken));
         return command;
     }

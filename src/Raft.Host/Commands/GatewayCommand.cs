@@ -41,7 +41,7 @@ internal static class GatewayCommand
                                           where to send traces, metrics and logs; default: nowhere
             SIGTERM and Ctrl-C stop it.
             """);
-        command.SetAction((_, cancellationToken) => RunAsync(environment, cancellationToken));
+        command.SetServerAction((_, cancellationToken) => RunAsync(environment, cancellationToken));
         return command;
     }
 

@@ -68,7 +68,7 @@ internal static class NodeCommand
                 + "can tell that from an invalid configuration.",
         };
         command.Add(mayBeLate);
-        command.SetAction(async (parsed, cancellationToken) =>
+        command.SetServerAction(async (parsed, cancellationToken) =>
         {
             try
             {
