@@ -35,6 +35,30 @@ public sealed class KeyTests(Dashboard dashboard)
     }
 
     [BrowserFact]
+    public async Task The_editor_takes_no_input_while_a_key_loads_and_ends_with_the_key_that_was_chosen_last()
+    {
+        await dashboard.Cluster.PutAsync("late/slow", "first"u8.ToArray());
+        await dashboard.Cluster.PutAsync("late/quick", "second"u8.ToArray());
+        await using var page = await dashboard.OpenViewAsync("Keys");
+        var held = new TaskCompletionSource<IRoute>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await page.Page.RouteAsync(url => new Uri(url).AbsolutePath.EndsWith("slow", StringComparison.Ordinal), held.SetResult);
+        await page.Page.FillAsync("#prefix", "late/");
+
+        await page.Page.Locator("#keys button", new() { HasText = "late/slow" }).ClickAsync();
+        await page.Page.Locator("#keys button", new() { HasText = "late/quick" }).ClickAsync();
+        foreach (var field in (string[])["#key", "#value", "#expiry"])
+        {
+            await Expect(page.Page.Locator(field)).Not.ToBeEditableAsync();
+        }
+
+        await (await held.Task).ContinueAsync();
+
+        await Expect(page.Page.Locator("#value")).ToBeEditableAsync();
+        await Expect(page.Page.Locator("#key")).ToHaveValueAsync("late/quick");
+        await Expect(page.Page.Locator("#value")).ToHaveValueAsync("second");
+    }
+
+    [BrowserFact]
     [Trait("Category", Pictures.Trait)]
     [Trait(Lane.Name, Lane.Soak)]
     public async Task A_change_by_another_user_is_not_overwritten_unnoticed()

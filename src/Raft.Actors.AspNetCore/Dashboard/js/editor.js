@@ -33,13 +33,15 @@ export class Editor {
   #expiry;
   #mayWrite;
   #onChange;
+  #isBusy = false;
+  /** Ends when all requested actions have ended. */
+  #queue = Promise.resolve();
 
   /** Calls `onChange` with the open key, or null, after each change, and `openLease` with the id of its lease on request. */
   constructor({ mayWrite, onChange, openLease }) {
     this.#mayWrite = mayWrite;
     this.#onChange = onChange;
     this.#expiry = new ExpiryField(openLease);
-    byId("value").readOnly = !mayWrite;
     byId("editor").addEventListener("submit", event => {
       event.preventDefault();
       this.#try(() => (mayWrite ? this.#save(this.#revision) : this.#read(this.#named)));
@@ -61,12 +63,14 @@ export class Editor {
 
   /** Shows the key of an address, or null for none. What was typed stays if that key is already open. */
   follow(key) {
-    if (key === this.#key) return;
+    this.#inTurn(async () => {
+      if (key === this.#key) return;
 
-    // The address may name a key that does not exist, and must not stand above the former one.
-    this.#empty(key ?? "");
-    if (key !== null) this.open(key);
-    else this.#onChange(null);
+      // The address may name a key that does not exist, and must not stand above the former one.
+      this.#empty(key ?? "");
+      if (key !== null) await this.#run(() => this.#read(key));
+      else this.#onChange(null);
+    });
   }
 
   /** Warns if the open key has another revision than the one that was read. */
@@ -145,7 +149,7 @@ export class Editor {
     this.#warn(null);
     const isNew = key === null;
     if (!isNew) this.#enter(key);
-    byId("key").readOnly = !isNew && this.#mayWrite;
+    this.#lock(this.#isBusy);
     say(byId("editor-title"), !isNew ? `Revision ${revision}` : this.#mayWrite ? "New key" : "Select a key, or type one");
     say(byId("save"), !this.#mayWrite ? "Read" : isNew ? "Create" : "Save");
     for (const id of ["reload", "delete", "download"]) byId(id).hidden = isNew;
@@ -182,10 +186,28 @@ export class Editor {
     if (revision === this.#newer) say(byId("theirs"), text);
   }
 
-  async #try(action) {
-    const buttons = [...byId("editor").querySelectorAll("button")];
+  #try(action) {
+    return this.#inTurn(() => this.#run(action));
+  }
+
+  /** If two actions overlapped, the late answer for one key could stand above the value of another. */
+  #inTurn(action) {
+    this.#queue = this.#queue.then(action).catch(reportError);
+    return this.#queue;
+  }
+
+  /** An answer replaces what the fields hold, so they take no input until it has come. */
+  #lock(isBusy) {
+    this.#isBusy = isBusy;
+    for (const control of byId("editor").querySelectorAll("button, select")) control.disabled = isBusy;
+    byId("key").readOnly = isBusy || (this.#key !== null && this.#mayWrite);
+    byId("value").readOnly = isBusy || !this.#mayWrite;
+    byId("expiry-value").readOnly = isBusy;
+  }
+
+  async #run(action) {
     const focused = document.activeElement;
-    buttons.forEach(button => { button.disabled = true; });
+    this.#lock(true);
     this.#say("…");
     try {
       await action();
@@ -194,7 +216,7 @@ export class Editor {
       if (e.status === 412) this.#warn(e.body.currentRevision);
       this.#say(e.status === 412 ? "Nothing was written." : e.message, true);
     }
-    buttons.forEach(button => { button.disabled = false; });
+    this.#lock(false);
     if (document.activeElement === document.body && !focused?.hidden) focused?.focus();
   }
 

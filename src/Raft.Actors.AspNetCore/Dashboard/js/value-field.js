@@ -41,7 +41,7 @@ export class ValueField {
 
   /** A text area turns CR and CRLF into LF. The position of a drop is unknown. */
   #keepCarriageReturns(text, event) {
-    if (this.#format === "hex" || !text.includes("\r")) return;
+    if (this.#field.readOnly || this.#format === "hex" || !text.includes("\r")) return;
     event.preventDefault();
     const { value, selectionStart, selectionEnd } = this.#field;
     const whole = value.slice(0, selectionStart) + text + value.slice(selectionEnd);
