@@ -11,6 +11,9 @@ internal sealed class Table
     /// <summary>Each scan of the store costs more than reading so many rows of an index.</summary>
     private const int IndexRows = 64;
 
+    /// <summary>Fewer consecutive rows are read one by one, for less than a scan costs.</summary>
+    private const int MinScanRows = 8;
+
     private readonly StoredMap<StoredRow> _rows;
     private readonly StoredMap<long> _byOwner;
 
@@ -63,9 +66,7 @@ internal sealed class Table
         _rows.In(Between("", id, to).After(RowKey.Of(id))).Select(static row => row.Value.ToRow(row.Key));
 
     /// <summary>Returns a row that an index names.</summary>
-    public Row Get(long id) => RowKey.Of(id) is var key && _rows.Find(key) is { } row
-        ? row.ToRow(key)
-        : throw new InvalidOperationException($"an index names row {id}, which is missing");
+    public Row Get(long id) => RowKey.Of(id) is var key && _rows.Find(key) is { } row ? row.ToRow(key) : throw Missing(id);
 
     public IEnumerable<Row> Of(string owner, long from, long to) =>
         RowsAt(Between(RowKey.Of(owner), from, to) with { LikelyRows = IndexRows });
@@ -84,7 +85,40 @@ internal sealed class Table
 
     private static string KeyOf(string owner, long number) => RowKey.Of(owner) + RowKey.Of(number);
 
-    private IEnumerable<Row> RowsAt(KeyRange index) => _byOwner.In(index).Select(entry => Get(entry.Value));
+    private static InvalidOperationException Missing(long id) => new($"an index names row {id}, which is missing");
+
+    /// <summary>Joins ids that follow each other, as those of events that were written together do.</summary>
+    private static IEnumerable<(long First, int Count)> RangesOf(IEnumerable<long> ids)
+    {
+        var (first, count) = (0L, 0);
+        foreach (var id in ids)
+        {
+            if (count > 0 && (id != first + count || count == IndexRows))
+            {
+                yield return (first, count);
+                count = 0;
+            }
+
+            if (count++ == 0) first = id;
+        }
+
+        if (count > 0) yield return (first, count);
+    }
+
+    private IEnumerable<Row> RowsAt(KeyRange index) =>
+        RangesOf(_byOwner.In(index).Select(static entry => entry.Value)).SelectMany(ids => Read(ids.First, ids.Count));
+
+    private IEnumerable<Row> Read(long first, int count)
+    {
+        var (id, end) = (first, first + count);
+        if (count >= MinScanRows)
+        {
+            foreach (var (key, row) in _rows.In(Between("", first, end - 1) with { LikelyRows = count + 1 }))
+                yield return RowKey.NumberIn(key) == id++ ? row.ToRow(key) : throw Missing(id - 1);
+        }
+
+        while (id < end) yield return Get(id++);
+    }
 
     private readonly record struct StoredRow(string Owner, long Number, ByteString Body)
     {

@@ -90,6 +90,20 @@ public sealed class PersistenceMachineTests
     }
 
     [Fact]
+    public void Events_that_were_written_together_are_read_in_order_and_without_those_around_them()
+    {
+        var written = 0;
+        foreach (var together in (int[])[1, 7, 8, 9, 63, 64, 65, 200])
+        {
+            for (var i = 0; i < together; i++) Apply(Append(written++));
+            Apply(Append(0, $"after {together}"));
+        }
+
+        Assert.Equal(Enumerable.Range(1, written), NumbersOf("a", 0, long.MaxValue));
+        Assert.Equal(Enumerable.Range(31, 270), NumbersOf("a", 30, 300));
+    }
+
+    [Fact]
     public void A_read_of_the_newest_event_that_has_to_wait_gets_all_that_follow()
     {
         var waiting = Wait(new Read { Last = 1 });
