@@ -45,16 +45,19 @@ public sealed class KeyTests(Dashboard dashboard)
         await page.Page.FillAsync("#prefix", "late/");
 
         await page.Page.Locator("#keys button", new() { HasText = "late/slow" }).ClickAsync();
-        await page.Page.Locator("#keys button", new() { HasText = "late/quick" }).ClickAsync();
         foreach (var field in (string[])["#key", "#value", "#expiry"])
         {
             await Expect(page.Page.Locator(field)).Not.ToBeEditableAsync();
         }
 
-        await (await held.Task).ContinueAsync();
+        await page.Page.Locator("#keys button", new() { HasText = "late/quick" }).ClickAsync();
+        await Expect(page.Page.Locator("#value")).ToHaveValueAsync("second");
+        var late = await held.Task;
+        await late.ContinueAsync();
+        await (await late.Request.ResponseAsync())!.FinishedAsync();
+        await page.Button("Save").ClickAsync();
 
-        await Expect(page.Page.Locator("#value")).ToBeEditableAsync();
-        await Expect(page.Page.Locator("#key")).ToHaveValueAsync("late/quick");
+        await Expect(page.Page.Locator("#store-answer")).ToContainTextAsync("late/quick was written");
         await Expect(page.Page.Locator("#value")).ToHaveValueAsync("second");
     }
 

@@ -33,9 +33,8 @@ export class Editor {
   #expiry;
   #mayWrite;
   #onChange;
-  #isBusy = false;
-  /** Ends when all requested actions have ended. */
-  #queue = Promise.resolve();
+  /** Stands for the action that the fields wait for; null if there is none. The answer to an earlier one must not change them. */
+  #awaited = null;
 
   /** Calls `onChange` with the open key, or null, after each change, and `openLease` with the id of its lease on request. */
   constructor({ mayWrite, onChange, openLease }) {
@@ -63,14 +62,12 @@ export class Editor {
 
   /** Shows the key of an address, or null for none. What was typed stays if that key is already open. */
   follow(key) {
-    this.#inTurn(async () => {
-      if (key === this.#key) return;
+    if (key === this.#key) return;
 
-      // The address may name a key that does not exist, and must not stand above the former one.
-      this.#empty(key ?? "");
-      if (key !== null) await this.#run(() => this.#read(key));
-      else this.#onChange(null);
-    });
+    // The address may name a key that does not exist, and must not stand above the former one.
+    this.#empty(key ?? "");
+    if (key !== null) this.open(key);
+    else this.#onChange(null);
   }
 
   /** Warns if the open key has another revision than the one that was read. */
@@ -93,8 +90,10 @@ export class Editor {
   }
 
   async #read(key) {
+    const own = this.#awaited;
     const answer = await read(keyPath(key));
     const bytes = new Uint8Array(await answer.arrayBuffer());
+    if (own !== this.#awaited) return;
     this.#value.bytes = bytes;
     const [lease, ttlMs, remainingMs] = ["Raft-Lease", "Raft-Ttl-Ms", "Raft-Remaining-Ms"].map(name => numberOf(answer, name));
     const end = { lease, ttlMs, remainingMs };
@@ -103,19 +102,19 @@ export class Editor {
   }
 
   async #save(revision) {
-    const key = this.#named;
+    const [key, own] = [this.#named, this.#awaited];
     const headers = revision === null ? { "If-None-Match": "*" } : { "If-Match": `"${revision}"` };
     const done = await putKey(key, { body: this.#value.bytes, headers }, this.#expiry.wanted);
-    this.#show(key, done.revision, done);
+    if (own === this.#awaited) this.#show(key, done.revision, done);
     this.#say(`${shownKey(key)} was written at log index ${done.index} in term ${done.term}.${endOf(done)}`);
   }
 
   async #delete() {
-    const key = this.#key;
+    const [key, revision, own] = [this.#key, this.#revision, this.#awaited];
     const warning = "This deletes the key and its value and can't be undone.";
     if (!await confirmed(`Delete ${shownKey(key)}?`, warning, "Delete key", { destroys: true })) return;
-    await send("DELETE", keyPath(key), { headers: { "If-Match": `"${this.#revision}"` } });
-    this.#clear();
+    await send("DELETE", keyPath(key), { headers: { "If-Match": `"${revision}"` } });
+    if (own === this.#awaited) this.#clear();
     this.#say(`${shownKey(key)} was deleted.`);
   }
 
@@ -131,6 +130,7 @@ export class Editor {
   }
 
   #empty(name) {
+    this.#awaited = null;
     this.#value.bytes = new Uint8Array();
     this.#enter(name);
     this.#draw(null, null);
@@ -149,7 +149,7 @@ export class Editor {
     this.#warn(null);
     const isNew = key === null;
     if (!isNew) this.#enter(key);
-    this.#lock(this.#isBusy);
+    this.#lockWhileWaiting();
     say(byId("editor-title"), !isNew ? `Revision ${revision}` : this.#mayWrite ? "New key" : "Select a key, or type one");
     say(byId("save"), !this.#mayWrite ? "Read" : isNew ? "Create" : "Save");
     for (const id of ["reload", "delete", "download"]) byId(id).hidden = isNew;
@@ -186,37 +186,30 @@ export class Editor {
     if (revision === this.#newer) say(byId("theirs"), text);
   }
 
-  #try(action) {
-    return this.#inTurn(() => this.#run(action));
-  }
-
-  /** If two actions overlapped, the late answer for one key could stand above the value of another. */
-  #inTurn(action) {
-    this.#queue = this.#queue.then(action).catch(reportError);
-    return this.#queue;
-  }
-
   /** An answer replaces what the fields hold, so they take no input until it has come. */
-  #lock(isBusy) {
-    this.#isBusy = isBusy;
-    for (const control of byId("editor").querySelectorAll("button, select")) control.disabled = isBusy;
-    byId("key").readOnly = isBusy || (this.#key !== null && this.#mayWrite);
-    byId("value").readOnly = isBusy || !this.#mayWrite;
-    byId("expiry-value").readOnly = isBusy;
+  #lockWhileWaiting() {
+    const isWaiting = this.#awaited !== null;
+    for (const control of byId("editor").querySelectorAll("button, select")) control.disabled = isWaiting;
+    byId("key").readOnly = isWaiting || (this.#key !== null && this.#mayWrite);
+    byId("value").readOnly = isWaiting || !this.#mayWrite;
+    byId("expiry-value").readOnly = isWaiting;
   }
 
-  async #run(action) {
-    const focused = document.activeElement;
-    this.#lock(true);
+  async #try(action) {
+    const [focused, own] = [document.activeElement, Symbol()];
+    this.#awaited = own;
+    this.#lockWhileWaiting();
     this.#say("…");
     try {
       await action();
-      if (byId("store-answer").textContent === "…") this.#say("");
+      if (own === this.#awaited && byId("store-answer").textContent === "…") this.#say("");
     } catch (e) {
-      if (e.status === 412) this.#warn(e.body.currentRevision);
+      if (own === this.#awaited && e.status === 412) this.#warn(e.body.currentRevision);
       this.#say(e.status === 412 ? "Nothing was written." : e.message, true);
     }
-    this.#lock(false);
+    if (own !== this.#awaited) return;
+    this.#awaited = null;
+    this.#lockWhileWaiting();
     if (document.activeElement === document.body && !focused?.hidden) focused?.focus();
   }
 
