@@ -7,7 +7,10 @@ namespace Raft.Actors.RocksDb;
 /// and write buffer would only copy them twice more. Each table gets files of its own: rows that are only appended then overlap
 /// with nothing, and are never written again.
 /// </summary>
-internal sealed class IncomingFiles(RocksEngine engine, string folder) : IDisposable
+/// <param name="engine">The engine.</param>
+/// <param name="folder">The folder of the database.</param>
+/// <param name="cuts">Keys, in order, that no file spans.</param>
+internal sealed class IncomingFiles(RocksEngine engine, string folder, byte[][] cuts) : IDisposable
 {
     private const int MaxFileBytes = 64 << 20;
     private const string Extension = ".incoming";
@@ -16,6 +19,7 @@ internal sealed class IncomingFiles(RocksEngine engine, string folder) : IDispos
     private nint _writer;
     private byte _table;
     private long _bytes;
+    private byte[]? _cut;
 
     /// <summary>Deletes the files that a process left when it ended.</summary>
     public static void DeleteIn(string folder)
@@ -26,7 +30,8 @@ internal sealed class IncomingFiles(RocksEngine engine, string folder) : IDispos
     public void Add(StoreChange change)
     {
         var (key, value) = change;
-        if (_writer == 0 || key[0] != _table || _bytes >= MaxFileBytes) Begin(key[0]);
+        var isCut = _cut is not null && key.AsSpan().SequenceCompareTo(_cut) >= 0;
+        if (_writer == 0 || key[0] != _table || _bytes >= MaxFileBytes || isCut) Begin(key);
         nint error = 0;
         if (value is null) Native.WriterDelete(_writer, key, (nuint)key.Length, ref error);
         else Native.WriterPut(_writer, key, (nuint)key.Length, value, (nuint)value.Length, ref error);
@@ -40,7 +45,13 @@ internal sealed class IncomingFiles(RocksEngine engine, string folder) : IDispos
         Finish();
         if (_paths.Count == 0) return;
         nint error = 0;
-        Native.IngestExternalFile(db, [.. _paths], (nuint)_paths.Count, engine.Ingesting, ref error);
+        Native.IngestExternalFile(db, [.. _paths], (nuint)_paths.Count, engine.Linking, ref error);
+        if (error == 0) return;
+
+        // RocksDB falls back to copies only for some of the errors with which volumes refuse a link.
+        Native.Free(error);
+        error = 0;
+        Native.IngestExternalFile(db, [.. _paths], (nuint)_paths.Count, engine.Copying, ref error);
         RocksEngine.Check(error);
     }
 
@@ -50,14 +61,15 @@ internal sealed class IncomingFiles(RocksEngine engine, string folder) : IDispos
         foreach (var path in _paths) File.Delete(path);
     }
 
-    private void Begin(byte table)
+    private void Begin(byte[] key)
     {
         Finish();
         _paths.Add(Path.Combine(folder, $"{_paths.Count}{Extension}"));
 
         // A file that is left may be a second name of one that the database has, and must not be overwritten.
         File.Delete(_paths[^1]);
-        (_writer, _table, _bytes) = (Native.WriterCreate(engine.Writing, engine.Options), table, 0);
+        (_writer, _table, _bytes) = (Native.WriterCreate(engine.Writing, engine.Options), key[0], 0);
+        _cut = RowFiles.After(key, cuts);
         nint error = 0;
         Native.WriterOpen(_writer, _paths[^1], ref error);
         RocksEngine.Check(error);

@@ -12,9 +12,13 @@ internal static unsafe partial class Native
 {
     private const string Library = "rocksdb";
 
+    private const string Mappings = "/proc/self/maps";
+
+    /// <summary>The runtime's identifier says what a program was published for, which may be any Linux.</summary>
     static Native()
     {
-        if (!RuntimeInformation.RuntimeIdentifier.Contains("musl", StringComparison.Ordinal)) return;
+        if (!File.Exists(Mappings) || !File.ReadLines(Mappings).Any(line => line.Contains("/ld-musl-", StringComparison.Ordinal)))
+            return;
         NativeLibrary.SetDllImportResolver(
             typeof(Native).Assembly, (name, assembly, paths) => NativeLibrary.Load($"{name}-musl", assembly, paths));
     }
@@ -162,7 +166,37 @@ internal static unsafe partial class Native
     public static partial void CompactOptionsSetBottommostLevelCompaction(nint options, byte mode);
 
     [LibraryImport(Library, EntryPoint = "rocksdb_compact_range_opt")]
-    public static partial void CompactRangeOpt(nint db, nint options, nint from, nuint fromLength, nint to, nuint toLength);
+    public static partial void CompactRangeOpt(nint db, nint options, byte[]? from, nuint fromLength, byte[]? to, nuint toLength);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_wait_for_compact_options_create")]
+    public static partial nint WaitOptionsCreate();
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_wait_for_compact")]
+    public static partial void WaitForCompact(nint db, nint options, ref nint error);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_livefiles")]
+    public static partial nint LiveFiles(nint db);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_livefiles_destroy")]
+    public static partial void LiveFilesDestroy(nint files);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_livefiles_count")]
+    public static partial int LiveFilesCount(nint files);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_livefiles_name")]
+    public static partial nint LiveFileName(nint files, int number);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_livefiles_level")]
+    public static partial int LiveFileLevel(nint files, int number);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_livefiles_size")]
+    public static partial nuint LiveFileSize(nint files, int number);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_livefiles_smallestkey")]
+    public static partial byte* LiveFileFirstKey(nint files, int number, out nuint length);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_livefiles_largestkey")]
+    public static partial byte* LiveFileLastKey(nint files, int number, out nuint length);
 
     [LibraryImport(Library, EntryPoint = "rocksdb_disable_manual_compaction")]
     public static partial void DisableManualCompaction(nint db);

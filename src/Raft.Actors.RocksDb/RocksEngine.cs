@@ -9,7 +9,8 @@ internal sealed class RocksEngine
     /// <summary>
     /// Indexes and filters are in the cache, in parts, so a store's memory does not depend on its size; nor does the work to open
     /// it. Small upper levels keep overwritten rows a small part of a store of a few hundred megabytes. Without the endless
-    /// delay, RocksDB would write each adopted file again, only to erase its sequence number.
+    /// delay, RocksDB would write each adopted file again, only to erase its sequence number. The format of the files is
+    /// named, so that a newer RocksDB writes none that the previous release can't read.
     /// </summary>
     private const string Settings = """
         compression=kLZ4Compression; max_open_files=256; max_file_opening_threads=1; skip_stats_update_on_db_open=true;
@@ -17,8 +18,8 @@ internal sealed class RocksEngine
         allow_fallocate=false; max_manifest_file_size=8M; info_log_level=WARN_LEVEL; keep_log_file_num=2; max_log_file_size=1M;
         stats_dump_period_sec=0; stats_persist_period_sec=0; bottommost_file_compaction_delay=4000000000;
         block_based_table_factory={
-          block_size=8K; filter_policy=bloomfilter:10; index_type=kTwoLevelIndexSearch; partition_filters=true;
-          cache_index_and_filter_blocks=true}
+          format_version=7; checksum=kXXH3; block_size=8K; filter_policy=bloomfilter:10; index_type=kTwoLevelIndexSearch;
+          partition_filters=true; cache_index_and_filter_blocks=true}
         """;
 
     /// <summary>RocksDB's kForceOptimized: the last level is rewritten too, but not what this compaction has put there.</summary>
@@ -36,7 +37,7 @@ internal sealed class RocksEngine
         Native.TableOptionsDestroy(table);
         Native.OptionsDestroy(basis);
         Native.OptionsSetCreateIfMissing(Creating = Native.OptionsCreateCopy(Options), 1);
-        Native.IngestOptionsSetMoveFiles(Ingesting, 1);
+        Native.IngestOptionsSetMoveFiles(Linking, 1);
         Native.CompactOptionsSetBottommostLevelCompaction(Compacting, RewritesLastLevel);
     }
 
@@ -49,7 +50,13 @@ internal sealed class RocksEngine
 
     public nint Writing { get; } = Native.EnvOptionsCreate();
 
-    public nint Ingesting { get; } = Native.IngestOptionsCreate();
+    /// <summary>Adopts files by hard links.</summary>
+    public nint Linking { get; } = Native.IngestOptionsCreate();
+
+    /// <summary>Adopts copies, on a volume without hard links.</summary>
+    public nint Copying { get; } = Native.IngestOptionsCreate();
+
+    public nint Waiting { get; } = Native.WaitOptionsCreate();
 
     public nint Compacting { get; } = Native.CompactOptionsCreate();
 

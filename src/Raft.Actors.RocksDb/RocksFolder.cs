@@ -15,6 +15,7 @@ internal sealed class RocksFolder(StorePlace place, Func<ProcessStores> process)
     private readonly Lock _lock = new();
     private readonly HashSet<long> _open = [];
     private string? _path = place.Path;
+    private bool _hasSwept;
 
     public bool IsDurable => place.IsDurable;
 
@@ -39,7 +40,30 @@ internal sealed class RocksFolder(StorePlace place, Func<ProcessStores> process)
 
     public TimeSpan ScrubPause { get; init; } = TimeSpan.FromHours(1);
 
+    public IReadOnlyList<long> ClosedIds
+    {
+        get
+        {
+            lock (_lock) return [.. Stores().Where(id => !_open.Contains(id))];
+        }
+    }
+
+    public IReadOnlyList<long> Unused { get; set; } = [];
+
     private ProcessStores Process => field ??= process();
+
+    /// <summary>Returns the size of the files in a folder, which may change meanwhile; 0 if it can't be read.</summary>
+    public static long SizeOf(string folder)
+    {
+        try
+        {
+            return new DirectoryInfo(folder).EnumerateFiles().Sum(file => file.Exists ? file.Length : 0);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return 0;
+        }
+    }
 
     public IDisposable Join() => Process.Join();
 
@@ -55,16 +79,17 @@ internal sealed class RocksFolder(StorePlace place, Func<ProcessStores> process)
     public IOrderedStore? Open(long id) =>
         Guarded(() => _path is not null && Directory.Exists(PathOf(id)) ? Open(id, isNew: false) : null);
 
-    public bool DeleteAllBut(params IReadOnlyCollection<long> ids)
+    public StoreFiles FilesOf(long id) => _path is null ? new("", 0) : new(PathOf(id), SizeOf(PathOf(id)));
+
+    public bool Delete(long id)
     {
         lock (_lock)
         {
             try
             {
-                if (!Directory.Exists(_path)) return true;
-                var kept = ids.Concat(_open).Select(PathOf).ToHashSet();
-                foreach (var path in Directory.GetDirectories(_path).Where(path => !kept.Contains(path))) Delete(path);
-                return _open.All(ids.Contains);
+                if (_open.Contains(id) || _path is null || !Directory.Exists(PathOf(id))) return false;
+                Delete(PathOf(id));
+                return true;
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
@@ -93,8 +118,32 @@ internal sealed class RocksFolder(StorePlace place, Func<ProcessStores> process)
 
     private string PathOf(long id) => Path.Combine(_path!, id.ToString("x16", CultureInfo.InvariantCulture));
 
+    /// <summary>Finds the stores, and finishes the deletions that an earlier process has begun.</summary>
+    private List<long> Stores()
+    {
+        var ids = new List<long>();
+        try
+        {
+            foreach (var path in Directory.Exists(_path) ? Directory.GetDirectories(_path) : [])
+            {
+                if (path.EndsWith(Deleted, StringComparison.Ordinal) && !_hasSwept) Delete(path);
+                var isNumber = long.TryParse(Path.GetFileName(path), NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var id);
+                if (isNumber && path == PathOf(id)) ids.Add(id);
+            }
+
+            _hasSwept = true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // Opening a store reports a folder that can't be read.
+        }
+
+        return ids;
+    }
+
     private RocksStore Open(long id, bool isNew)
     {
+        if (_open.Contains(id)) throw new IOException($"The state store {PathOf(id)} is still open.");
         var store = new RocksStore(Process.Engine, PathOf(id), id, isNew) { Closed = () => OnClosed(id) };
         _open.Add(id);
         return store;
@@ -103,10 +152,10 @@ internal sealed class RocksFolder(StorePlace place, Func<ProcessStores> process)
     private void OnClosed(long id)
     {
         lock (_lock) _open.Remove(id);
-        if (place.Path is null) DeleteAllBut();
+        if (place.Path is null) Delete(id);
     }
 
-    /// <summary>What a failure leaves is found again at the next deletion.</summary>
+    /// <summary>What a failure leaves is found again by the next process.</summary>
     private void Delete(string path)
     {
         var renamed = path.EndsWith(Deleted, StringComparison.Ordinal) ? path : $"{path}.{Guid.NewGuid():n}{Deleted}";

@@ -67,5 +67,5 @@ internal static unsafe class RocksReads
     private static StoreRow RowAt(nint iterator) =>
         new(Copy(Native.IterKey(iterator, out var key), key), Copy(Native.IterValue(iterator, out var value), value));
 
-    private static byte[] Copy(byte* bytes, nuint length) => new ReadOnlySpan<byte>(bytes, checked((int)length)).ToArray();
+    public static byte[] Copy(byte* bytes, nuint length) => new ReadOnlySpan<byte>(bytes, checked((int)length)).ToArray();
 }

@@ -8,9 +8,6 @@ namespace Raft.Actors.RocksDb;
 /// <summary>A state store that is one RocksDB database in a folder of its own.</summary>
 internal sealed class RocksStore : IOrderedStore
 {
-    /// <summary>The file that says why the store is not opened again.</summary>
-    public const string DamageMark = "damaged";
-
     /// <summary>A read may have to look into each such file. RocksDB itself slows down only writes to its log.</summary>
     private const ulong MaxUnmergedFiles = 48;
 
@@ -18,6 +15,7 @@ internal sealed class RocksStore : IOrderedStore
 
     private readonly RocksEngine _engine;
     private readonly string _path;
+    private readonly DamageMark _mark;
     private readonly nint _db;
     private readonly NativeUse _use = new();
     private readonly ConcurrentDictionary<View, bool> _views = [];
@@ -26,13 +24,19 @@ internal sealed class RocksStore : IOrderedStore
     /// <exception cref="IOException">The database can't be opened.</exception>
     public RocksStore(RocksEngine engine, string path, long id, bool isNew)
     {
-        (_engine, _path, Id) = (engine, path, id);
-        var mark = Path.Combine(path, DamageMark);
-        if (File.Exists(mark)) throw new DamagedStoreException(File.ReadAllText(mark));
-        IncomingFiles.DeleteIn(path);
-        nint error = 0;
-        _db = Native.Open(isNew ? engine.Creating : engine.Options, path, ref error);
-        RocksEngine.Check(error);
+        (_engine, _path, Id, _mark) = (engine, path, id, new DamageMark(path));
+        try
+        {
+            _mark.RequireNone();
+            IncomingFiles.DeleteIn(path);
+            nint error = 0;
+            _db = Native.Open(isNew ? engine.Creating : engine.Options, path, ref error);
+            RocksEngine.Check(error);
+        }
+        catch (IOException e) when (_mark.DamageBehind(e) is { } damage)
+        {
+            throw damage;
+        }
     }
 
     public long Id { get; }
@@ -42,6 +46,12 @@ internal sealed class RocksStore : IOrderedStore
 
     public bool HasOldViews => _views.Keys.Any(view => view.Commits < Volatile.Read(ref _commits));
 
+    public long Bytes => Use(0, static (store, _) => (long)store.Count("total-sst-files-size"));
+
+    public long ScratchBytes => Math.Max(0, RocksFolder.SizeOf(_path) - Bytes);
+
+    public bool IsFragmented => Use(0, static (store, _) => RowFiles.Of(store._db).SmallRuns().Any());
+
     public byte[]? Get(byte[] key) => Use(key, static (store, key) => RocksReads.Get(store._db, store._engine.Reading, key));
 
     public StorePage Scan(StoreScan scan) => Use(scan, static (store, scan) => RocksReads.Scan(store._db, snapshot: 0, scan));
@@ -50,27 +60,17 @@ internal sealed class RocksStore : IOrderedStore
 
     public void Commit(IEnumerable<StoreChange> changes) => Use(changes, static (store, changes) => store.Ingest(changes));
 
-    public void Reclaim()
+    public void Reclaim() => Use(0, static (store, _) =>
     {
-        using var use = _use.Begin();
-
         // A merge that began under a commit's view keeps the deleted rows, and its new files would be taken for clean ones.
-        while (!_use.IsClosed && Count("num-running-compactions") > 0) _use.Pause(MergeWait);
-        Native.CompactRangeOpt(_db, _engine.Compacting, from: 0, 0, to: 0, 0);
-        NativeHeap.OnUsed();
-    }
+        while (!store._use.IsClosed && store.Count("num-running-compactions") > 0) store._use.Pause(MergeWait);
+        return store.Merge(first: null, last: null);
+    });
 
-    public void MarkDamaged(string why)
-    {
-        try
-        {
-            File.WriteAllText(Path.Combine(_path, DamageMark), why);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The next read of the damage tries again.
-        }
-    }
+    public void Defragment() =>
+        Use(0, static (store, _) => RowFiles.Of(store._db).SmallRuns().All(run => store.Merge(run.First, run.Last)));
+
+    public void MarkDamaged(string why) => _mark.Write(why);
 
     public void Dispose() => _use.Close(() => Native.DisableManualCompaction(_db), () =>
     {
@@ -79,11 +79,28 @@ internal sealed class RocksStore : IOrderedStore
         Closed?.Invoke();
     });
 
+    /// <summary>Rewrites the files with some keys. RocksDB's C call drops its status, so the files have to show it.</summary>
+    private bool Merge(byte[]? first, byte[]? last)
+    {
+        bool IsMeant(RowFile file) => first is null
+            || (file.FirstKey.AsSpan().SequenceCompareTo(first) >= 0 && file.LastKey.AsSpan().SequenceCompareTo(last) <= 0);
+        var before = RowFiles.Of(_db).All.Where(IsMeant).Select(file => file.Name).ToHashSet();
+        Native.CompactRangeOpt(_db, _engine.Compacting, first, (nuint)(first?.Length ?? 0), last, (nuint)(last?.Length ?? 0));
+        NativeHeap.OnUsed();
+        ObjectDisposedException.ThrowIf(_use.IsClosed, this);
+        if (!RowFiles.Of(_db).All.Any(file => before.Contains(file.Name))) return true;
+        nint error = 0;
+        Native.WaitForCompact(_db, _engine.Waiting, ref error);
+        RocksEngine.Check(error);
+        throw new UnfinishedMergeException();
+    }
+
     private bool Ingest(IEnumerable<StoreChange> changes)
     {
         while (!_use.IsClosed && Count("num-files-at-level0") > MaxUnmergedFiles && Count("background-errors") == 0)
             _use.Pause(MergeWait);
-        using var files = new IncomingFiles(_engine, _path);
+        var isTight = Bytes > DiskBudget.MaxMergeBytes && new DriveInfo(_path).AvailableFreeSpace < Bytes;
+        using var files = new IncomingFiles(_engine, _path, isTight ? RowFiles.Of(_db).Steps() : []);
         foreach (var change in changes)
         {
             ObjectDisposedException.ThrowIf(_use.IsClosed, this);
@@ -114,10 +131,10 @@ internal sealed class RocksStore : IOrderedStore
         {
             return call(this, request);
         }
-        catch (DamagedStoreException e)
+        catch (IOException e) when (_mark.DamageBehind(e) is { } damage)
         {
-            MarkDamaged(e.Message);
-            throw;
+            MarkDamaged(damage.Message);
+            throw damage;
         }
     }
 

@@ -97,12 +97,22 @@ internal sealed class SimulationRun
         var adversary = _plan.Options.HasAdversary ? new Adversary(world.AllGroups[0]) : null;
         var created = NewCatalog(world, hocon);
         var connections = _plan.Options.HasConnections ? new Connections(world) : null;
+        var combined = _plan.Options is { HasStateStores: true, HasAdversary: false, Groups: 1, Faults.BlankDisk: > 0 } && created is null
+            ? new CombinedFaults(world.AllGroups[0])
+            : null;
         Violation? violation = null;
         try
         {
             Trouble(world);
             new Recovery(world).Run(created is null ? null : created.Settle);
+            if (combined is not null)
+            {
+                combined.Run();
+                new Recovery(world).Run(settle: null);
+            }
+
             foreach (var group in world.AllGroups) group.Observer.End();
+            combined?.Recover();
             adversary?.Run();
             (created as PlacedGroups)?.LoseMajority();
         }
@@ -124,7 +134,8 @@ internal sealed class SimulationRun
         if (violation is not null && world.AllGroups.Count > 1 && Failed() is { } failed)
             violation = violation with { Fact = $"in group {failed.Settings.Group}, {violation.Fact}" };
         toTrace = (title, command) => _recorder!.ToTrace(title, command, world.AllGroups[_recorder.Group], violation);
-        return Result(world, violation, Failed(), adversary, [.. created?.Rules ?? [], .. connections?.Rules ?? []]);
+        return Result(world, violation, Failed(), adversary,
+            [.. created?.Rules ?? [], .. connections?.Rules ?? [], .. combined is null ? [] : new[] { combined.Rule }]);
     }
 
     /// <summary>

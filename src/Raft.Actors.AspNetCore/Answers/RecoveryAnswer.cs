@@ -18,7 +18,8 @@ internal sealed record RecoveryAnswer(
             Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(choices)))[..16],
             [
                 .. plan.Groups.Select(group => new SurvivorAnswer(
-                    group.Group, group.Survivor.Value, group.LastTerm.Value, group.LastIndex.Value, group.CommitIndex.Value)),
+                    group.Group, group.Survivor.Value, group.LastTerm.Value, group.LastIndex.Value, group.CommitIndex.Value,
+                    group.NewerLogAt?.Value)),
             ],
             plan.WithoutReplica);
     }
@@ -30,4 +31,6 @@ internal sealed record SurvivorAnswer(
     [property: Description("The process whose replica has the newest log. It becomes the only voter.")] string Survivor,
     [property: Description("The term of its last entry.")] long LastTerm,
     [property: Description("Its last entry. Later ones are lost, even if they were acknowledged.")] long LastIndex,
-    [property: Description("The last entry that it knows to be committed. The recovery commits the rest.")] long CommitIndex);
+    [property: Description("The last entry that it knows to be committed. The recovery commits the rest.")] long CommitIndex,
+    [property: Description("A process with later entries that are given up, because it has lost its state.")]
+    string? NewerLogAt = null);

@@ -26,6 +26,7 @@ internal sealed class DiagnosticsActor : ReceiveActor
     private readonly IScheduler _clock = Context.System.Scheduler;
     private readonly PeerProofs _proofs = PeerProofs.Of(Context.System);
     private readonly ProcessLimits _limits = ProcessLimits.Of(Context.System);
+    private readonly ActorSystem _system = Context.System;
     private readonly HeardPeers _heard;
     private Task<NodeDiagnostics>? _last;
     private TimeSpan _lastBegan;
@@ -70,6 +71,7 @@ internal sealed class DiagnosticsActor : ReceiveActor
         {
             Transport = _proofs.Transport?.Diagnose(),
             Limits = _limits.NearlyFull(),
+            Stores = StateStoreSetup.Diagnose(_system),
         };
     }
 

@@ -81,13 +81,35 @@ internal sealed record RestorePart(LogIndex Index, ReadOnlyMemory<byte> Bytes, b
 /// <param name="Last">The last entry that it replaces.</param>
 /// <param name="Length">Its size in bytes.</param>
 /// <param name="Store">The id of that store.</param>
-internal readonly record struct RestoreTarget(LogPoint Last, long Length, long Store);
+internal readonly record struct RestoreTarget(LogPoint Last, long Length, long Store)
+{
+    /// <summary>The cluster whose snapshot it is.</summary>
+    public ClusterId Cluster { get; init; }
+
+    /// <summary>
+    /// Whether it arrives from another node and is not in the journal. Then it must reach the store, and counts only once the
+    /// journal names that. <see cref="StoreCommitted"/> answers its last part.
+    /// </summary>
+    public bool IsArriving { get; init; }
+}
 
 /// <summary>The state machine has read a part of a snapshot.</summary>
-internal sealed record PartRestored
+/// <param name="Store">The <see cref="RestoreTarget.Store"/> of that snapshot.</param>
+internal sealed record PartRestored(long Store);
+
+/// <summary>Asks for <see cref="EntriesApplied"/>.</summary>
+internal sealed record ReportProgress
 {
-    public static readonly PartRestored Instance = new();
+    public static readonly ReportProgress Instance = new();
 }
+
+/// <summary>
+/// Asks how much commands would add to a state that is short of space. The node gets them again, with the client as their sender.
+/// </summary>
+internal sealed record WeighCommands(IActorRef Client, IReadOnlyList<Proposal> Proposals);
+
+/// <summary>Commands of this size were weighed.</summary>
+internal sealed record CommandsWeighed(long Bytes);
 
 /// <summary>All entries up to an index are applied.</summary>
 /// <param name="LastApplied">Last index applied.</param>

@@ -15,8 +15,8 @@ internal sealed record OpenStore(IOrderedStore Store, StoreCommit Record);
 
 /// <summary>Asks the node whether the state after an entry may go to the store.</summary>
 /// <param name="Index">The entry.</param>
-/// <param name="Answer">Takes the answer, on any thread.</param>
-internal sealed record CommitWanted(LogIndex Index, Action<bool> Answer);
+/// <param name="Answer">Takes the cluster of the entry, or null for no, on any thread.</param>
+internal sealed record CommitWanted(LogIndex Index, Action<ClusterId?> Answer);
 
 /// <summary>The store has the state after an entry.</summary>
 /// <param name="Store">The store.</param>
@@ -26,6 +26,10 @@ internal sealed record StoreCommitted(IOrderedStore Store, StoreCommit Record, l
 
 /// <summary>The store's disk has no room for the next commit, or has room again.</summary>
 internal sealed record StoreLacksRoom(bool IsSo);
+
+/// <summary>The room on the store's disk has changed, or is still short.</summary>
+/// <param name="SpareBytes">See <c>StoreRoom.SpareBytes</c>.</param>
+internal sealed record StoreRoomMeasured(long SpareBytes);
 
 /// <summary>What an actor does after a timer, or when work on the store has ended.</summary>
 internal sealed record StoreTurn(Action Run) : IDeadLetterSuppression;

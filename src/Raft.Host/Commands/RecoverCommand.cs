@@ -91,6 +91,8 @@ internal static class RecoverCommand
             var plan = new ClusterRecovery(JournalImport.NewClusterId(), []) { Abandoned = request.Abandoned };
             var loss = await progress.GetAsync(
                 "Looking for missing groups", () => folder.WhyIncompleteAsync(plan).WaitAsync(cancellationToken));
+            loss ??= usable.Where(group => group is { HasLostState: true, StoreAhead: null }).Select(RecoverText.WithoutState)
+                .FirstOrDefault();
             if (request.Members.Count == 0 && loss is null) RecoverText.WriteSteps(output, usable[0], request.Folder);
             else if (request.Members.Count == 0) Terminal.WriteLine(output, $"Nothing was changed. {loss}.", Tone.Warning);
             else if (loss is not null) throw new CommandFailedException($"nothing was changed: {loss}.");
@@ -162,7 +164,8 @@ internal sealed record RecoverRequest(string Folder, IReadOnlyList<NodeId> Membe
         if (!Members.Contains(node))
             throw new CommandFailedException(
                 $"--members does not name {node}, whose data continues the cluster.", ExitCode.BadUsage);
-        if (groups.All(group => group.Members is [var only] && only.NodeId == node && !group.AwaitsReadmission))
+        if (groups.All(group => group.Members is [var only] && only.NodeId == node
+            && group is { AwaitsReadmission: false, StoreAhead: null }))
             throw new CommandFailedException($"{node} is already the only voter, so it needs no other node: start it.");
         var others = Members.Where(m => m != node).ToArray();
         RecoverText.WriteConsequences(output, groups[0], others);

@@ -50,6 +50,11 @@ internal static class PlacementText
             .Select(g => new TableRow(Tone.Plain, g.Group, g.Survivor, $"{g.LastTerm}", $"{g.LastIndex}", $"{g.CommitIndex}"))
             .Concat(plan.WithoutReplica.Select(group => new TableRow(Tone.Bad, group, "none", "", "", ""))));
         Terminal.WriteLine(output, "Writes after a survivor's last entry are lost, even acknowledged ones.", Tone.Warning);
+        foreach (var group in plan.Groups.Where(group => group.NewerLogAt is not null))
+            Terminal.WriteLine(
+                output,
+                $"{group.NewerLogAt} has later entries of {group.Group}, but no replica has a state that they continue. They are lost.",
+                Tone.Warning);
         output.WriteLine("A lost process that returns deletes its replicas of these groups.");
     }
 

@@ -9,12 +9,23 @@ namespace Raft.Host.Rendering;
 internal static class RecoverText
 {
     /// <summary>Writes what the node's journal has.</summary>
-    public static void WriteState(TextWriter output, NodeStatus node) => output.WriteLine(
-        $"""
-        {node.NodeId} belongs to cluster {node.ClusterId} with the voters {Names(node.Members.Select(m => m.NodeId))}.
-        Its log ends with entry {Readable.Number(node.LastLogIndex.Value)} of term {Readable.Number(node.LastLogTerm.Value)}.
+    public static void WriteState(TextWriter output, NodeStatus node)
+    {
+        output.WriteLine(
+            $"""
+            {node.NodeId} belongs to cluster {node.ClusterId} with the voters {Names(node.Members.Select(m => m.NodeId))}.
+            Its log ends with entry {Readable.Number(node.LastLogIndex.Value)} of term {Readable.Number(node.LastLogTerm.Value)}.
+            """);
+        if (StateOf(node) is { } state) output.WriteLine(state);
+    }
 
-        """);
+    /// <summary>Says that a node can't continue a group until it has a state, and how it gets one.</summary>
+    public static string WithoutState(NodeStatus node) =>
+        $"{node.NodeId} has lost the state of group {node.GroupId}, so the cluster can't continue from it yet. Start it together "
+        + "with the other nodes that are left: one that has a state up to entry "
+        + $"{Readable.Number(node.FirstLogIndex.Value - 1)} or later sends it, and no write is lost. When {node.NodeId} has logged "
+        + "that it gets its state back, stop them and run this command again. Recover at another node only if that fails: it "
+        + $"gives up the entries that only {node.NodeId} has";
 
     /// <summary>Writes what the folder of a service has.</summary>
     public static void WriteGroups(TextWriter output, NodeId node, IReadOnlyList<StoredGroup> groups)
@@ -24,7 +35,8 @@ internal static class RecoverText
             output.WriteLine(Terminal.Printable(status is null
                 ? $"  {name} can't continue from here, and its state would be lost: {problem}."
                 : $"  {name}: cluster {status.ClusterId}, voters {Names(status.Members.Select(m => m.NodeId))}; its log "
-                    + $"ends with entry {Readable.Number(status.LastLogIndex.Value)} of term {status.LastLogTerm}."));
+                    + $"ends with entry {Readable.Number(status.LastLogIndex.Value)} of term {status.LastLogTerm}."
+                    + (StateOf(status) is { } state ? $" {state}" : "")));
         output.WriteLine();
     }
 
@@ -35,7 +47,8 @@ internal static class RecoverText
         If their data is gone for good:
 
         1. Stop all nodes that are left, and run this command on each of them.
-        2. Choose the node whose log ends in the highest term, and among several the one with the highest entry.
+        2. Choose the node whose log ends in the highest term, and among several the one with the highest entry. If
+           that node has lost its state, first do what the command says there: any other choice loses writes.
         3. On that node, copy the folder, and run: raft recover --data {folder} --members {node.NodeId},…
            with the names of all nodes that the cluster should have.
         """);
@@ -93,6 +106,11 @@ internal static class RecoverText
             ? $"Where {setting} is the name that you gave the cluster, it can stay."
             : $"If {setting} is set anywhere, change it to {plan.Cluster} first.");
     }
+
+    private static string? StateOf(NodeStatus node) => node.StoreAhead is { } store
+        ? $"Its journal is an old copy. A recovery continues from its state store, which ends with entry "
+            + $"{Readable.Number(store.Index.Value)} of term {Readable.Number(store.Term.Value)}."
+        : node.HasLostState ? "It has lost its state." : null;
 
     private static string Names(IEnumerable<NodeId> nodes) => string.Join(", ", nodes);
 }

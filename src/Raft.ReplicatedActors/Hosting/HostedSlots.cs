@@ -85,6 +85,7 @@ internal sealed class HostedSlots
     private SlotMover NewMover() => new(_set, _steps, _actors.MaxGroups, _retry)
     {
         SplitAtBytes = _splitAtBytes,
+        SplitAfter = _actors.SplitAfter,
         OnObstacle = ActorLog.OnChange(why => ActorLog.SlotsWait(_log, _actors.Name, why)),
         OnSpread = groups => ActorLog.SlotsSpread(_log, _actors.Name, groups),
     };

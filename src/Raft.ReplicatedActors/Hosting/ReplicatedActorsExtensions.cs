@@ -61,6 +61,7 @@ public static class ReplicatedActorsExtensions
             Runner = new WorkerRunner(options.MaxHandlerThreads, Environment.FailFast),
             MaxGroups = options.MaxGroups,
             SplitAtBytes = options.SplitAtBytes,
+            SplitAfter = options.SplitAfter,
             StartTime = options.StartTimeout,
         };
         if (!builder.SetupOfActors().Add(actors))

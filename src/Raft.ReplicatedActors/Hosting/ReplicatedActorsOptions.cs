@@ -47,6 +47,12 @@ public sealed class ReplicatedActorsOptions
     public long SplitAtBytes { get; set; } = 4L << 30;
 
     /// <summary>
+    /// With placement, a further process gets a group once it has stayed this long, because groups never merge and a machine that
+    /// replaces another must add none. A service that has no actors yet does not wait. Default 30 minutes.
+    /// </summary>
+    public TimeSpan SplitAfter { get; set; } = TimeSpan.FromMinutes(30);
+
+    /// <summary>
     /// The version of the program's actors. Increase it for a command that must wait until all nodes know it (<c>[Since]</c>),
     /// and call <see cref="IActorClient.RaiseVersionAsync"/> when all nodes run the new program. Default 1.
     /// </summary>
@@ -296,6 +302,7 @@ public sealed class ReplicatedActorsOptions
         : Groups is < 1 or > 256 ? throw new ActorDefinitionException($"Groups is {Groups}; use 1 to 256.")
         : MaxGroups is < 1 or > ActorSlots.MaxGroups
             ? throw new ActorDefinitionException($"MaxGroups is {MaxGroups}; use 1 to {ActorSlots.MaxGroups}.")
+        : SplitAfter < TimeSpan.Zero ? throw new ActorDefinitionException($"SplitAfter is {SplitAfter}; use 0 or more.")
         : SplitAtBytes < 0 ? throw new ActorDefinitionException($"SplitAtBytes is {SplitAtBytes}; use 0 or more.")
         : Version < 1 ? throw new ActorDefinitionException($"Version is {Version}; use 1 or more.")
         : MaxActiveActors < 0 ? throw new ActorDefinitionException($"MaxActiveActors is {MaxActiveActors}; use 0 or more.")

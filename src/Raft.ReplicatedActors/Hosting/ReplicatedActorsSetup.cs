@@ -39,6 +39,9 @@ internal sealed record NamedActors(
     /// <inheritdoc cref="ReplicatedActorsOptions.SplitAtBytes"/>
     public long SplitAtBytes { get; init; }
 
+    /// <inheritdoc cref="ReplicatedActorsOptions.SplitAfter"/>
+    public TimeSpan SplitAfter { get; init; }
+
     /// <inheritdoc cref="ReplicatedActorsOptions.StartTimeout"/>
     public TimeSpan StartTime { get; init; }
 

@@ -25,6 +25,9 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, S
 
     private const int MaxNoteBytes = 250 << 10;
 
+    /// <summary>Since when there have been at least one process, two, and so on.</summary>
+    private readonly List<TimeSpan> _processesSince = [];
+    private int _processes;
     private SetLoad _load;
     private TimeSpan? _lopsidedSince;
     private (int Groups, int Recoveries, long Note) _spreadOver;
@@ -34,6 +37,9 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, S
     /// <inheritdoc cref="Hosting.ReplicatedActorsOptions.SplitAtBytes"/>
     public long SplitAtBytes { get; init; }
 
+    /// <inheritdoc cref="Hosting.ReplicatedActorsOptions.SplitAfter"/>
+    public TimeSpan SplitAfter { get; init; }
+
     /// <summary>Learns why slots can't move now, as a sentence.</summary>
     public Action<string> OnObstacle { get; init; } = _ => { };
 
@@ -41,7 +47,7 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, S
     public Action<int> OnSpread { get; init; } = _ => { };
 
     private int Wanted =>
-        SlotPlanner.GroupsWanted(Math.Max(set.Count, steps.Groups), set.Processes, maxGroups, _load, SplitAtBytes);
+        SlotPlanner.GroupsWanted(Math.Max(set.Count, steps.Groups), _processes, maxGroups, _load, SplitAtBytes);
 
     private int Recoveries => Enumerable.Range(0, set.Count).Sum(set.GenerationOf);
 
@@ -74,6 +80,12 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, S
         var (load, now) = (set.Load, time.Clock());
         _lopsidedSince = load.IsLopsided ? _lopsidedSince ?? now : null;
         _load = load with { IsLopsided = now - _lopsidedSince >= LopsidedFor };
+        var processes = set.Processes;
+        if (_processesSince.Count > processes) _processesSince.RemoveRange(processes, _processesSince.Count - processes);
+        while (_processesSince.Count < processes) _processesSince.Add(now);
+
+        // A load is a reason of its own, and has lasted.
+        _processes = load.IsEmpty || _load.IsLopsided ? processes : _processesSince.Count(since => now - since >= SplitAfter);
     }
 
     private async Task SpreadAsync(int groups, CancellationToken cancellationToken)
@@ -95,6 +107,7 @@ internal sealed class SlotMover(IGroupSet set, MoveSteps steps, int maxGroups, S
         var hasMoved = false;
         while (SlotPlanner.Next(census.Counts) is { } move)
         {
+            Measure();
             if (Wanted != groups || !await TryMoveAsync(census, move, cancellationToken).ConfigureAwait(false)) return;
             hasMoved = true;
             if (time.Clock() - _publishedAt >= Interval)

@@ -50,6 +50,7 @@ internal sealed class CatalogProcess : Machine, IPlacedProcess, IRecoveringProce
         Reporter = new Receiver(groups.Reporters[Number], (message, planner) =>
         {
             if (message is RecoverSystemGroup request) recovery.OnRequest(request);
+            else if (message is ClusterRecovers news) recovery.OnNews(news);
             else Tasks.Post(() => _ = ReportAsync(planner));
         });
         if (Settings.IsPlacementOn) Tasks.Post(() => _ = recovery.RunAsync());
@@ -127,6 +128,15 @@ internal sealed class CatalogProcess : Machine, IPlacedProcess, IRecoveringProce
             .ConfigureAwait(false);
         return await found.Task.ConfigureAwait(false);
     }
+
+    public Task<ClusterId?> ClusterOfJournalAsync(CatalogEntry entry) => Task.FromResult(ReplicaOf(entry).View.Disk.Cluster);
+
+    /// <summary>A simulated process knows all others.</summary>
+    public void Learn(RaftMember process)
+    {
+    }
+
+    public void Tell(NodeId process, ClusterRecovers news) => _ = AskAsync(ReporterOf(process), news, Settings.HeartbeatInterval);
 
     public async Task StartAsync(CatalogEntry entry, IReadOnlyList<RaftMember> first, Func<RaftSettings, RaftSettings> guarded)
     {

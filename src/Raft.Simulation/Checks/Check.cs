@@ -75,7 +75,10 @@ internal abstract class Check(string name, string source)
     public virtual void OnDiskLost(ClusterView cluster, NodeView node) { }
 
     /// <summary>A commit has taken effect in the state store of a node.</summary>
-    public virtual void OnStoreCommitted(NodeView node, StoreCommit record) { }
+    public virtual void OnStoreCommitted(NodeView node, long id, StoreCommit record) { }
+
+    /// <summary>A node is about to delete a state store.</summary>
+    public virtual void OnStoreDeleting(NodeView node, long id, bool isDiskFull) { }
 
     /// <summary>A node deleted its events up to this one from its disk.</summary>
     public virtual void OnDeleted(ClusterView cluster, NodeView node, long toSequenceNr) { }

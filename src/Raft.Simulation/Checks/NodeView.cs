@@ -58,6 +58,15 @@ internal sealed class NodeView(NodeId id, Func<RaftLog>? wholeLog = null)
     /// <summary>Whether the node says that it has no state.</summary>
     public bool HasLostState { get; internal set; }
 
+    /// <summary>The stores into which snapshots of other nodes have begun to arrive, until its journal names them.</summary>
+    public ISet<long> ArrivingStores { get; } = new HashSet<long>();
+
+    /// <summary>Whether a fault has left its disk too little room for two stores.</summary>
+    public bool IsShortOfRoom { get; internal set; }
+
+    /// <summary>The commands that its state machine has found to add nothing to the state.</summary>
+    public ISet<ReadOnlyMemory<byte>> Weightless { get; } = new HashSet<ReadOnlyMemory<byte>>();
+
     /// <summary>The newest entry that one of its state stores has had, which is then known to be committed.</summary>
     public LogIndex StoredIndex { get; internal set; }
 

@@ -40,6 +40,8 @@ internal sealed class CheckList(IReadOnlyList<Check> all)
 
     public Check[] OnStoreCommitted { get; } = Overriding(all, nameof(Check.OnStoreCommitted));
 
+    public Check[] OnStoreDeleting { get; } = Overriding(all, nameof(Check.OnStoreDeleting));
+
     public Check[] OnDiskLost { get; } = Overriding(all, nameof(Check.OnDiskLost));
 
     public Check[] OnDeleted { get; } = Overriding(all, nameof(Check.OnDeleted));

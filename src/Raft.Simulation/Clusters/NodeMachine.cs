@@ -48,6 +48,7 @@ internal abstract class NodeMachine : Machine, IDisposable
     {
         IsDurable = Settings.StateStore != StateStoreMode.Cache && Settings.Keys is null,
         Committed = OnStoreCommitted,
+        Deleting = OnStoreDeleting,
     };
 
     public Endpoint SupervisorEndpoint { get; }
@@ -85,7 +86,11 @@ internal abstract class NodeMachine : Machine, IDisposable
 
     protected abstract IStateMachine NewStateMachine();
 
-    protected virtual void OnStoreCommitted(IStoreReader store)
+    protected virtual void OnStoreCommitted(long id, IStoreReader store)
+    {
+    }
+
+    protected virtual void OnStoreDeleting(long id)
     {
     }
 

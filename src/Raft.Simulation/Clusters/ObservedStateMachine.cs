@@ -30,7 +30,9 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
         get
         {
             var own = Capabilities.Of(_machine) with { Skipping = null, ReadLimits = null };
-            if (own.Leading is not null && !group.Workload.HasLeaderTasks) own = new Capabilities { Stored = own.Stored };
+            if (own.Leading is not null && !group.Workload.HasLeaderTasks)
+                own = new Capabilities { Stored = own.Stored, GrowthOf = own.GrowthOf };
+            if (own.GrowthOf is { } growthOf) own = own with { GrowthOf = command => OnWeighed(command, growthOf(command)) };
             if (own.Stored is { } stored) own = own with { Stored = stored with { CaptureHead = () => Headed(stored) } };
             return _machine is ICanonicalStateMachine ? own with { CaptureCanonical = Capture } : own;
         }
@@ -79,6 +81,18 @@ internal class ObservedStateMachine(SimulatedGroup group, SimulatedNode? node, I
         var restored = new ArrayBufferWriter<byte>();
         _machine.TakeSnapshot(restored);
         group.Observer.OnSnapshot(node.View, _lastCommand, restored.WrittenSpan, _machine);
+    }
+
+    /// <summary>A copy of the state machine shows what the command really adds.</summary>
+    private long OnWeighed(ReadOnlyMemory<byte> command, long growth)
+    {
+        if (growth > 0 || node is null) return growth;
+        var (copy, state) = ((ISizedStateMachine)group.Workload.CreateStateMachine(), new ArrayBufferWriter<byte>());
+        _machine.TakeSnapshot(state);
+        copy.Restore(new ReadOnlySequence<byte>(state.WrittenMemory));
+        copy.Apply(new CommandContext(_lastCommand.Next()), command);
+        if (copy.StateBytes <= StateBytes) node.View.Weightless.Add(command);
+        return growth;
     }
 
     private ObservedCapture Headed(StoredState stored) => new(this, stored.CaptureHead(), isWhole: false);

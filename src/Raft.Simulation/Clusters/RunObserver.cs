@@ -82,7 +82,7 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
 
     public void Found(Violation violation)
     {
-        if (!HasHistoryEnded || violation.Check == Recovered || _checks.All.Any(check => check.Name == violation.Check))
+        if (!HasHistoryEnded || violation.Check is Recovered or CombinedFaults.Name || _checks.All.Any(check => check.Name == violation.Check))
             Violation ??= violation;
     }
 
@@ -245,14 +245,19 @@ internal sealed class RunObserver(SimulatedGroup group, IReadOnlyList<Check> che
         Violation ??= Invariant.Examine(node, lastCommand, restored);
     }
 
-    public void OnStoreCommitted(NodeView node, IStoreReader store)
+    public void OnStoreCommitted(NodeView node, long id, IStoreReader store)
     {
         if (HasHistoryEnded) return;
         var record = CommitRows.RecordIn(store)!;
-        foreach (var check in _checks.OnStoreCommitted) check.OnStoreCommitted(node, record);
+        foreach (var check in _checks.OnStoreCommitted) check.OnStoreCommitted(node, id, record);
         if (record.RestoredBytes > 0) return;
         node.StoredIndex = LogIndex.Max(node.StoredIndex, new LogIndex(record.Index));
         Violation ??= Replay.Compare(node, store, record);
+    }
+
+    public void OnStoreDeleting(NodeView node, long id, bool isDiskFull)
+    {
+        foreach (var check in _checks.OnStoreDeleting) check.OnStoreDeleting(node, id, isDiskFull);
     }
 
     public void OnLeadershipLeased(NodeView node, LeadershipLease lease, Func<bool> isValid)

@@ -124,6 +124,7 @@ internal class SimulatedNode : NodeMachine, IDiskObserver
     {
         if (Node is not { IsRecoveryFinished: true, TakesPart: true } node) return;
         View.HasLostState = node.HasLostState;
+        if (node.ArrivingStore != 0 && node.ArrivingStore != View.Disk.Store) View.ArrivingStores.Add(node.ArrivingStore);
         if (node.HasLostState) (View.HeldBackAt, View.MayAvoidLeading) = (Group.Loop.Now, true);
         var before = View.State;
         var after = NodeState.Of(node, _incarnations, before);
@@ -142,6 +143,7 @@ internal class SimulatedNode : NodeMachine, IDiskObserver
             if (Group.Observer.HasHistoryEnded && e is EntriesAppended or LogTruncated or SnapshotSaved) continue;
             if (e is SnapshotSaved saved && saved.Store != View.Disk.Store && !_isReplaying) View.HasHarmedStore = false;
             View.Disk.Replay(e, Group.Committed.EndAt);
+            View.ArrivingStores.Remove(View.Disk.Store);
             if (e is Readmitted || (e is ClusterFormed { Members: { } members } && View.Disk.IsNamedBy(members)))
                 View.HasLostData = false;
 
@@ -180,7 +182,10 @@ internal class SimulatedNode : NodeMachine, IDiskObserver
 
     protected override IStateMachine NewStateMachine() => View.Machine = ObservedStateMachine.Create(this);
 
-    protected override void OnStoreCommitted(IStoreReader store) => Group.Observer.OnStoreCommitted(View, store);
+    protected override void OnStoreCommitted(long id, IStoreReader store) => Group.Observer.OnStoreCommitted(View, id, store);
+
+    protected override void OnStoreDeleting(long id) =>
+        Group.Observer.OnStoreDeleting(View, id, isDiskFull: View.IsShortOfRoom || Disk.Trouble.FullFaults > 0);
 
     /// <summary>From now on checks see a node with an empty journal.</summary>
     protected void ReplaceView()

@@ -61,7 +61,8 @@ internal sealed class SimulatedReplica(SimulatedGroup group, RaftSettings settin
     public JournalBegun? BeginDeletion(bool isDropped)
     {
         _isDeleting = true;
-        if (Stores?.DeleteAllBut() is not null) View.HasHarmedStore = true;
+        View.HasHarmedStore = Stores is not null;
+        foreach (var store in Stores?.ClosedIds ?? []) Stores!.Delete(store);
         if (isDropped) return null;
         var successor = NewSuccessor();
         _successors.Add(successor);
@@ -98,6 +99,11 @@ internal sealed class SimulatedReplica(SimulatedGroup group, RaftSettings settin
         }
 
         base.OnStored(events);
+    }
+
+    protected override void OnStoreDeleting(long id)
+    {
+        if (!_isDeleting) base.OnStoreDeleting(id);
     }
 
     public override void OnDeleted(long toSequenceNr)

@@ -11,6 +11,14 @@ internal sealed class StoreContents
     /// <summary>The value of a row that fails its checksum; null for none.</summary>
     public byte[]? Flipped { get; set; }
 
+    /// <summary>The size of the rows that were deleted or overwritten since the store was last rewritten.</summary>
+    public long DeadBytes { get; set; }
+
+    public long Bytes => DeadBytes + Rows.Sum(row => (long)row.Key.Length + row.Value.Length);
+
+    /// <summary>Whether reads fail, as those of a bad sector do. That may end.</summary>
+    public bool IsUnreadable { get; set; }
+
     /// <summary>Why the store must not be opened again; null if it may.</summary>
     public string? Damage { get; set; }
 }
@@ -48,19 +56,33 @@ internal sealed class MemoryStore(long id, StoreContents contents) : IOrderedSto
     {
         ObjectDisposedException.ThrowIf(IsClosed, this);
         List<StoreRow> rows = [.. contents.Rows];
+        var dead = 0L;
         foreach (var (key, value) in changes)
         {
             var at = rows.BinarySearch(new StoreRow(key, []), ByKey);
+            if (at >= 0) dead += key.Length + rows[at].Value.Length;
             if (at >= 0) rows.RemoveAt(at);
             if (value is not null) rows.Insert(at >= 0 ? at : ~at, new StoreRow(key, value));
         }
 
-        Committing(() => contents.Rows = [.. rows]);
+        Committing(() => (contents.Rows, contents.DeadBytes) = ([.. rows], contents.DeadBytes + dead));
     }
 
     public bool HasOldViews => _views.Exists(view => view.Rows != contents.Rows);
 
-    public void Reclaim() => ObjectDisposedException.ThrowIf(IsClosed, this);
+    public long Bytes => contents.Bytes;
+
+    public long ScratchBytes => 0;
+
+    public bool IsFragmented => false;
+
+    public void Reclaim()
+    {
+        ObjectDisposedException.ThrowIf(IsClosed, this);
+        contents.DeadBytes = 0;
+    }
+
+    public void Defragment() => ObjectDisposedException.ThrowIf(IsClosed, this);
 
     public void MarkDamaged(string why) => contents.Damage = why;
 
@@ -76,6 +98,7 @@ internal sealed class MemoryStore(long id, StoreContents contents) : IOrderedSto
     {
         ObjectDisposedException.ThrowIf(IsClosed, this);
         Reading();
+        if (contents.IsUnreadable) throw new DamagedStoreException("a file can't be read");
         var (from, end) = (PositionOf(rows, scan.From), PositionOf(rows, scan.Before));
         return scan.PageOf(
             Enumerable.Range(0, Math.Max(0, end - from)).Select(i => Checked(rows[scan.IsDescending ? end - 1 - i : from + i])));

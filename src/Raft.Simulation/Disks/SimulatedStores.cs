@@ -24,10 +24,13 @@ internal sealed class SimulatedStores(EventLoop loop, DiskTrouble trouble, Seede
     private readonly List<MemoryStore> _open = [];
     private int _crashes;
 
+    /// <summary>The room that other files leave to the stores; null for plenty.</summary>
+    private long? _capacity;
+
     public required bool IsDurable { get; init; }
 
     /// <summary>Learns that a commit has taken effect in a store.</summary>
-    public Action<IStoreReader> Committed { private get; init; } = _ => { };
+    public Action<long, IStoreReader> Committed { private get; init; } = (_, _) => { };
 
     public string? WhyUnusable => null;
 
@@ -35,7 +38,17 @@ internal sealed class SimulatedStores(EventLoop loop, DiskTrouble trouble, Seede
 
     public long TailBytes => 1000;
 
-    public (long Total, long Free) Space => (DiskBytes, trouble.FullFaults > 0 ? 0 : DiskBytes);
+    /// <summary>Learns that a store is about to be deleted.</summary>
+    public Action<long> Deleting { private get; init; } = _ => { };
+
+    public (long Total, long Free) Space =>
+        (DiskBytes, trouble.FullFaults > 0 ? 0 : _capacity is { } capacity ? Math.Max(0, capacity - Bytes) : DiskBytes);
+
+    private long Bytes => _stores.Values.Sum(store => store.Bytes);
+
+    public IReadOnlyList<long> ClosedIds => [.. _stores.Keys.Where(id => !IsOpen(id))];
+
+    public IReadOnlyList<long> Unused { get; set; } = [];
 
     public DiskBudget.Share Budget { get; } = new(new DiskBudget());
 
@@ -67,11 +80,14 @@ internal sealed class SimulatedStores(EventLoop loop, DiskTrouble trouble, Seede
         return _open[^1];
     }
 
-    public bool DeleteAllBut(params IReadOnlyCollection<long> ids)
+    public StoreFiles FilesOf(long id) => new($"{id:x16}", _stores.TryGetValue(id, out var contents) ? 1 + contents.Bytes : 0);
+
+    public bool Delete(long id)
     {
         _open.RemoveAll(store => store.IsClosed);
-        foreach (var id in _stores.Keys.Except(ids).Except(_open.Select(store => store.Id)).ToArray()) _stores.Remove(id);
-        return _stores.Keys.All(ids.Contains);
+        if (IsOpen(id) || !_stores.ContainsKey(id)) return false;
+        Deleting(id);
+        return _stores.Remove(id);
     }
 
     public void Run(Action work, Action<Exception?> then) => Later(() =>
@@ -118,9 +134,29 @@ internal sealed class SimulatedStores(EventLoop loop, DiskTrouble trouble, Seede
         return "its state store is deleted";
     }
 
+    /// <summary>Makes all reads of a store fail.</summary>
+    /// <returns>An action that ends the fault.</returns>
+    public Action MakeUnreadable(long id)
+    {
+        var contents = _stores[id];
+        contents.IsUnreadable = true;
+        return () => contents.IsUnreadable = false;
+    }
+
+    /// <summary>Fills the disk with deleted rows of a store, so that only the deletion of that store makes room.</summary>
+    /// <returns>An action that ends the fault.</returns>
+    public Action Fill(long id)
+    {
+        _stores[id].DeadBytes += DiskBytes;
+        _capacity = Bytes;
+        return () => _capacity = null;
+    }
+
+    private bool IsOpen(long id) => _open.Exists(store => store.Id == id && !store.IsClosed);
+
     private void RequireClosed(long id)
     {
-        if (_open.Exists(store => store.Id == id && !store.IsClosed)) throw new InvalidOperationException("The store is open.");
+        if (IsOpen(id)) throw new InvalidOperationException("The store is open.");
     }
 
     private void Read()
@@ -133,7 +169,7 @@ internal sealed class SimulatedStores(EventLoop loop, DiskTrouble trouble, Seede
         if (trouble.FullFaults > 0 || random.Chance(trouble.Failures)) throw new DiskFaultException("The commit failed.");
         if (contents.Rows.Length > 0 && (!_earlier.ContainsKey(id) || random.Chance(0.1))) _earlier[id] = contents.Rows;
         commit();
-        Committed(Peek(id)!);
+        Committed(id, Peek(id)!);
         if (random.Chance(trouble.FalseFailures)) throw new DiskFaultException("The commit failed after it had taken effect.");
     }
 

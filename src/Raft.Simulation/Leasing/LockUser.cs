@@ -27,7 +27,8 @@ internal sealed class LockUser(SimulatedGroup group, HostProcess process, LeaseL
             await ContendAsync().ConfigureAwait(false);
         }
         catch (Exception e) when (
-            e is LockLostException or RaftUnavailableException or OverloadedException or OutcomeUnknownException)
+            e is LockLostException or RaftUnavailableException or OverloadedException or OutcomeUnknownException
+            || (e is NoSpaceException && Group.Nodes.Any(node => node.View.MayAvoidLeading)))
         {
             // Faults cause these, and a service tries again.
         }

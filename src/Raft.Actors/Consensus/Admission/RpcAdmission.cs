@@ -22,6 +22,9 @@ internal sealed class RpcAdmission(
     {
         var rpc = message as RaftRpc;
         if (IsForged(message) || repetition.Refuses(message)) return false;
+
+        // A signed log has no state stores, and takes entries only with a leader's signature.
+        if (rpc is LendingRpc && signed is not null) return false;
         if (rpc is not null && !IsValid(rpc)) return false;
         hibernation.WakeUpFor(message);
         if (rpc is null) return !IsForAnotherCluster(message);
@@ -126,6 +129,9 @@ internal sealed class RpcAdmission(
         InstallSnapshot m => (m.Members is null && rpc.From != state.Leader) || state.Members.IsAlone,
         RequestVote m => !IsBehind(m.LastLogIndex, m.LastLogTerm),
         RequestPreVote m => !IsBehind(m.LastLogIndex, m.LastLogTerm),
+        RequestState m => m.Committed.Index <= state.CommitIndex || state.Members.IsAlone,
+        RequestCommitted => true,
+        EntriesLent or StateLent => state.Members.IsAlone,
         _ => rpc.From != state.Leader && !state.Members.History.Previous.Contains(rpc.From),
     };
 

@@ -18,6 +18,10 @@ internal static class RpcGuard
             ReadIndexGranted m => Problem(m.Index),
             AppendEntries m => Problem(m),
             InstallSnapshot m => Problem(m),
+            RequestState m => Problem(m.Start.Index) ?? Problem(m.Committed.Index) ?? Problem(m.Needed),
+            RequestCommitted m => Problem(m.After),
+            EntriesLent m => Problem(m.Append),
+            StateLent m => Problem(m.Part) ?? Problem(m.Part.Term, m.Term),
             SnapshotReceived m => Problem(m.Index) ?? ProblemOfRound(m.Round),
             AppendAccepted m => Problem(m.MatchIndex) ?? ProblemOfRound(m.Round),
             AppendRejected m => Problem(m.RejectedIndex) ?? Problem(m.ConflictIndex)

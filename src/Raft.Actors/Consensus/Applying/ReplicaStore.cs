@@ -1,10 +1,12 @@
 using System.IO.Hashing;
 using System.Text;
 using Akka.Actor;
+using Akka.Event;
 using Raft.Actors.Configuration;
 using Raft.Actors.Execution;
 using Raft.Actors.Protocol;
 using Raft.Actors.Runtime;
+using Raft.Actors.State;
 using Raft.Actors.StateMachines;
 using Raft.Actors.StateMachines.Proto;
 using Raft.Actors.Storage;
@@ -15,12 +17,21 @@ namespace Raft.Actors.Applying;
 
 /// <summary>
 /// What the node knows of its state store: whether the one on disk belongs to its journal, how to read a snapshot from it, and
-/// which others can go (docs/design/state-store.md).
+/// which others it supersedes (docs/design/state-store.md).
 /// </summary>
 /// <param name="settings">The node's settings.</param>
+/// <param name="state">Its state.</param>
 /// <param name="folder">Where the stores are; null if the node can have none.</param>
-internal sealed class ReplicaStore(RaftSettings settings, IStoreFolder? folder)
+/// <param name="log">Its log.</param>
+internal sealed class ReplicaStore(RaftSettings settings, IRaftState state, IStoreFolder? folder, ILoggingAdapter log)
 {
+    private readonly StoreCleanup? _cleanup = folder is null ? null : new(settings.NodeId, folder, log);
+
+    /// <summary>The stores whose state the newest snapshot on disk has replaced, and which may still be open.</summary>
+    private readonly HashSet<long> _replaced = [];
+
+    /// <summary>The stores that have had the node's state, and that the next snapshot replaces.</summary>
+    private readonly HashSet<long> _used = [];
     private StoreTurns? _turns;
 
     /// <summary>The store with the state, or with the first part of the snapshot that is being restored.</summary>
@@ -28,17 +39,35 @@ internal sealed class ReplicaStore(RaftSettings settings, IStoreFolder? folder)
 
     /// <summary>The store that the newest snapshot on disk names, or into which it is restored.</summary>
     private long _named;
+
+    /// <summary>The last entry of that snapshot.</summary>
+    private LogIndex _saved;
     private bool _hasWritten;
-    private bool _isClean;
+    private string? _whyDiscarded;
 
     /// <summary>Why the node has no state although it has a journal, as a clause; null if it has one.</summary>
     public string? Loss { get; private set; }
+
+    /// <summary>Whether the node has left a sound state for a snapshot that arrives. A restart goes back to that state.</summary>
+    public bool HasLeftState { get; private set; }
+
+    /// <summary>The store into which a snapshot arrives; 0 for none.</summary>
+    public long Arriving { get; private set; }
+
+    /// <summary>A store of this cluster with entries that the journal lacks. A recovery continues from there.</summary>
+    public (long Id, LogPoint Last)? Ahead { get; private set; }
+
+    /// <summary>Whether even the store that the journal names is ahead of it, which proves the journal to be an old copy.</summary>
+    public bool HasOutrunJournal { get; private set; }
 
     /// <summary>The size of the state as a snapshot at the last commit, in bytes; 0 before the first whole one.</summary>
     public long SnapshotBytes { get; private set; }
 
     /// <summary>About the size of the last commit, in bytes.</summary>
     public long CommitBytes { get; private set; }
+
+    /// <inheritdoc cref="StoreRoom.SpareBytes"/>
+    public long SpareBytes { get; set; } = StoreRoom.Plenty;
 
     public bool TakesCheckpoints => _turns is not null && folder!.IsDurable;
 
@@ -62,25 +91,20 @@ internal sealed class ReplicaStore(RaftSettings settings, IStoreFolder? folder)
     }
 
     /// <summary>Opens the store that continues the journal's snapshot. A checkpoint without one means a loss.</summary>
-    /// <param name="snapshot">The snapshot.</param>
-    /// <param name="cluster">The node's cluster.</param>
-    /// <param name="termAt">The term of each entry of the log.</param>
     /// <returns>Null if there is no such store.</returns>
-    public OpenStore? Open(StoredSnapshot snapshot, ClusterId cluster, Func<LogIndex, Term?> termAt)
+    public OpenStore? Open(StoredSnapshot snapshot)
     {
-        _named = IdOf(snapshot, cluster);
+        (_named, _saved) = (IdOf(snapshot, state.Cluster), snapshot.Last.Index);
         if (!snapshot.IsCheckpoint && !TakesCheckpoints) return null;
-        if (_turns is null)
+        if (_turns is null && (folder is null || !settings.OnlyReports))
             throw new NodeHaltedException(
                 "its state is in a state store, which this state machine or this journal does not use. Start it as before, with "
                 + "raft.state-store = cache, so that it moves the state back into its journal.");
         try
         {
-            _current = folder!.Open(_named) ?? throw new DamagedStoreException("it is missing");
-            var record = CommitRows.RecordIn(_current) ?? throw new DamagedStoreException("it is empty");
-            if (ProblemOf(record, snapshot, termAt) is { } problem) throw new DamagedStoreException(problem);
+            var record = Open(_named, snapshot);
             SnapshotBytes = record.RestoredBytes > 0 ? 0 : record.StartBytes + record.RowBytes;
-            return new OpenStore(_current, record);
+            return new OpenStore(_current!, record);
         }
         catch (DamagedStoreException e)
         {
@@ -94,9 +118,42 @@ internal sealed class ReplicaStore(RaftSettings settings, IStoreFolder? folder)
         }
     }
 
-    public void OnCommitted(StoreCommitted committed) =>
+    /// <summary>Looks for a store that shows the journal to be an old copy, although the journal does not name it.</summary>
+    public void FindAhead()
+    {
+        foreach (var id in folder?.ClosedIds.Where(id => id != _named) ?? [])
+        {
+            if (_cleanup!.RecordOf(id) is { RestoredBytes: 0 } record && record.Cluster == state.Cluster.Value) NoteIfAhead(id, record);
+        }
+    }
+
+    /// <summary>Opens <see cref="Ahead"/> in place of the state that the journal has.</summary>
+    public OpenStore OpenAhead()
+    {
+        Close();
+        try
+        {
+            _current = folder!.Open(Ahead!.Value.Id) ?? throw new DamagedStoreException("it is missing");
+            _used.Add(_current.Id);
+            (Loss, Ahead) = (null, null);
+            return new OpenStore(_current, CommitRows.RecordIn(_current)!);
+        }
+        catch (IOException e)
+        {
+            throw StateLostException.OfStore(e);
+        }
+    }
+
+    /// <summary>Whether a restart would give the node a state, because its store is back or can be read again.</summary>
+    public bool WouldOpen(StoredSnapshot? snapshot) => HasLeftState
+        || (_cleanup!.RecordOf(_named) is { Index: > 0 } record && ProblemOf(record, snapshot!) is null);
+
+    public void OnCommitted(StoreCommitted committed)
+    {
         (_current, SnapshotBytes, CommitBytes) =
             (committed.Store, committed.Record.StartBytes + committed.Record.RowBytes, committed.Bytes);
+        _used.Add(_current.Id);
+    }
 
     /// <summary>Whether the state is not where the newest snapshot says, and a further one would put that right.</summary>
     public bool NeedsSnapshotAfter(StoredSnapshot? newest) =>
@@ -121,13 +178,51 @@ internal sealed class ReplicaStore(RaftSettings settings, IStoreFolder? folder)
         }
     }
 
-    /// <summary>A snapshot in the journal replaces the state. The state machine closes the store when it gets there.</summary>
-    public void OnInstalled() => (_current, Loss, CommitBytes) = (null, null, 0);
+    /// <summary>Whether a snapshot goes straight into a new store. In the journal it would take the same room again.</summary>
+    public bool Takes(InstallSnapshot part) =>
+        TakesCheckpoints && part.Length >= settings.StateStoreAfterBytes && folder!.WhyUnusable is null;
+
+    /// <summary>
+    /// Looks for room for a snapshot that another node offers. The node's old stores go first only if that alone makes the room:
+    /// the snapshot supersedes them, but may never arrive.
+    /// </summary>
+    public SnapshotRoom MakeRoomFor(InstallSnapshot part)
+    {
+        var lacking = part.Length + (part.Length / 8) - folder!.Space.Free;
+        if (lacking <= 0) return SnapshotRoom.Free;
+        bool IsOlder(long id) => _cleanup!.RecordOf(id) is { } record
+            && record.Cluster == state.Cluster.Value && record.Index <= part.Last.Index.Value;
+        long[] older = [.. folder.ClosedIds.Where(id => id != _named && IsOlder(id)).Union(_used).Union(_replaced).Union([Arriving])];
+        if (older.Sum(id => folder.FilesOf(id).Bytes) < lacking) return SnapshotRoom.Lacking;
+        _whyDiscarded = $"{part.From} sends the newer state of entry {part.Last.Index}, and the disk has no room for both";
+        _replaced.UnionWith(older);
+        return SnapshotRoom.AfterRestart;
+    }
+
+    /// <summary>A snapshot begins to arrive in a new store. The state machine closes the old one, which stays on disk.</summary>
+    public void OnArriving(long id, NodeId from)
+    {
+        HasLeftState |= Loss is null;
+        (Arriving, _current, SpareBytes) = (id, null, StoreRoom.Plenty);
+        Loss ??= $"the snapshot that {from} has begun to send replaces it";
+    }
+
+    /// <summary>A snapshot replaces the state: that of the store which has arrived, or else one in the journal.</summary>
+    public void OnInstalled(StoreCommitted? arrived)
+    {
+        (_current, Loss, CommitBytes, SpareBytes) = (null, null, 0, StoreRoom.Plenty);
+        (HasLeftState, Ahead, Arriving) = (false, null, 0);
+        if (arrived is not null) OnCommitted(arrived);
+    }
 
     /// <summary>A snapshot is on disk.</summary>
-    public void OnSaved(StoredSnapshot snapshot, ClusterId cluster)
+    public void OnSaved(StoredSnapshot snapshot)
     {
-        (_named, _isClean) = (IdOf(snapshot, cluster), false);
+        (_named, _saved) = (IdOf(snapshot, state.Cluster), snapshot.Last.Index);
+        _replaced.UnionWith(_used);
+        _used.RemoveWhere(id => id != _current?.Id);
+        _used.Add(_named);
+        _replaced.ExceptWith(_used);
         DeleteOthers();
     }
 
@@ -140,27 +235,79 @@ internal sealed class ReplicaStore(RaftSettings settings, IStoreFolder? folder)
         DeleteOthers();
     }
 
-    /// <summary>Deletes the stores that neither the journal nor the state machine needs.</summary>
+    /// <summary>Deletes the stores that the journal supersedes. One without a cluster knows nothing of any store.</summary>
     public void DeleteOthers()
     {
-        if (_hasWritten && !_isClean) _isClean = folder?.DeleteAllBut(_named, _current?.Id ?? 0) ?? true;
+        if (!_hasWritten || _cleanup is null) return;
+        DeleteReplaced();
+        _cleanup.Review(folder!.ClosedIds.Except([_named, Arriving, .. _used, .. _replaced]), WhySuperseded);
     }
+
+    /// <summary>Deletes the stores that the newest snapshot has replaced, as far as the state machine has closed them.</summary>
+    public void DeleteReplaced() => _replaced.RemoveWhere(id => _cleanup is null
+        || _cleanup.Delete(id, _whyDiscarded ?? $"the snapshot of entry {_saved} has replaced it") || _cleanup.IsGone(id));
 
     public void Close()
     {
         _current?.Dispose();
         _current = null;
+        if (_whyDiscarded is not null) DeleteReplaced();
+    }
+
+    private StoreCommit Open(long id, StoredSnapshot snapshot)
+    {
+        if (!folder!.ClosedIds.Contains(id) && !snapshot.IsCheckpoint) throw new DamagedStoreException("it is missing");
+        if (folder.WhyUnusable is { } why)
+            throw snapshot.IsCheckpoint
+                ? new NodeHaltedException(
+                    $"its state is in a state store, and {why}. The data is intact: start it where the library can be loaded.")
+                : new DamagedStoreException(why);
+        _used.Add(id);
+        _current = folder.Open(id) ?? throw new DamagedStoreException("it is missing");
+        var record = CommitRows.RecordIn(_current) ?? throw new DamagedStoreException("it is empty");
+        if (ProblemOf(record, snapshot) is not { } problem) return record;
+        HasOutrunJournal = NoteIfAhead(id, record);
+        if (HasOutrunJournal) _used.Remove(id);
+        throw new DamagedStoreException(problem);
+    }
+
+    /// <summary>A store has only committed entries, so a log that contradicts one is the older.</summary>
+    private bool NoteIfAhead(long id, StoreCommit record)
+    {
+        var last = record.LastEntry();
+        var isAhead = record.RestoredBytes == 0 && last.Index > state.Log.Start.Index && !state.Log.Contains(last.Index, last.Term);
+        if (isAhead && !(Ahead?.Last.Index >= last.Index)) Ahead = (id, last);
+        return isAhead;
     }
 
     /// <summary>An entry that the log has with the same term is the same entry, after the same others (Raft §5.3).</summary>
-    private static string? ProblemOf(StoreCommit record, StoredSnapshot snapshot, Func<LogIndex, Term?> termAt)
+    private string? ProblemOf(StoreCommit record, StoredSnapshot snapshot)
     {
         if (record.Format > CommitRows.Format)
             throw new NodeHaltedException("its state store needs a newer release. Start it with that one.");
         var last = record.LastEntry();
         return last.Index < snapshot.Last.Index || (record.RestoredBytes > 0 && snapshot.IsCheckpoint)
                 ? $"it is older than the journal, which has dropped the entries up to {snapshot.Last.Index}"
-            : termAt(last.Index) != last.Term ? $"it is newer than the journal, which lacks its entry {last.Index}"
+            : !state.Log.Contains(last.Index, last.Term) ? $"it is newer than the journal, which lacks its entry {last.Index}"
             : null;
     }
+
+    private string? WhySuperseded(StoreCommit record)
+    {
+        var last = record.LastEntry();
+        var isInJournal = last.Index <= _saved || (last.Index <= state.CommittedOnDisk && state.Log.Contains(last.Index, last.Term));
+        return state.Members.IsFormed && record.Cluster == state.Cluster.Value && Loss is null && isInJournal
+            ? $"it ends with entry {last.Index}, which the node has without it"
+            : null;
+    }
+}
+
+/// <summary>Whether the disk can take a snapshot into a new store.</summary>
+internal enum SnapshotRoom
+{
+    Free,
+
+    /// <summary>The node deletes its old stores when it stops, which makes the room.</summary>
+    AfterRestart,
+    Lacking,
 }

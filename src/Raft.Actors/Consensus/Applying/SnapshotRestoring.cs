@@ -25,6 +25,9 @@ internal sealed class SnapshotRestoring(
     /// <summary>The snapshot.</summary>
     public StoredSnapshot Snapshot => snapshot;
 
+    /// <summary>The id of the state store into which it is restored, if it is large.</summary>
+    public long Store => store;
+
     /// <summary>The number of bytes that the state machine was sent.</summary>
     public long Offset => _offset;
 

@@ -1,8 +1,7 @@
 using Raft.Actors.Configuration;
+using Raft.Actors.Execution;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
-using Raft.Actors.Stores;
-
 namespace Raft.Actors.Applying;
 
 /// <summary>
@@ -11,7 +10,11 @@ namespace Raft.Actors.Applying;
 /// </summary>
 internal sealed class SpaceQuota(RaftSettings settings)
 {
-    private IStoreFolder? _folder;
+    private ReplicaStore? _store;
+    private bool _canWeigh;
+
+    /// <summary>The size of the commands that the state machine has yet to weigh.</summary>
+    private long _weighing;
 
     /// <summary>The size of the disk, if the quota follows it; otherwise 0.</summary>
     private long _diskBytes;
@@ -23,37 +26,41 @@ internal sealed class SpaceQuota(RaftSettings settings)
     public long StateBytes { get; private set; }
 
     /// <summary>The quota in bytes; 0 for none. Any thread may ask.</summary>
-    public long MaxBytes => _diskBytes > 0 ? _folder!.Budget.QuotaOn(_diskBytes) : settings.MaxStateBytes;
+    public long MaxBytes => _diskBytes > 0 ? _store!.Folder!.Budget.QuotaOn(_diskBytes) : settings.MaxStateBytes;
 
     /// <summary>Whether the disk has no room for the next commit of the state store.</summary>
     public bool StoreLacksRoom { get; set; }
+
+    /// <summary>Whether it has none for that, or for a snapshot, or only the room that freeing space needs.</summary>
+    public bool IsStoreShort => StoreLacksRoom || _store?.SpareBytes < 0;
 
     public bool IsShort => IsExceeded || IsDiskFull;
 
     /// <summary>What is short and what to do, as sentences; null if there is space.</summary>
     public string? Alarm => IsDiskFull
-        ? $"The disk of {settings.NodeId} is full. Enlarge it, or free up space outside the data folder."
+        ? $"The disk of {settings.NodeId} is full. Delete unused items through the API, enlarge the disk, or free up space "
+            + "outside the data folder."
         : IsExceeded
             ? $"The state exceeds its quota of {MaxBytes} bytes. Delete unused items through the API, or "
                 + (_diskBytes > 0 ? "enlarge the disk." : "raise raft.max-state-bytes.")
             : null;
 
-    private bool IsDiskFull => StoreLacksRoom || settings.IsOnReserve();
+    private bool IsDiskFull => IsStoreShort || settings.IsOnReserve();
 
     private bool IsExceeded => IsOver() && (!MeasureDiskAgain() || IsOver());
 
-    /// <param name="machine">The state machine; null if it does not know its size.</param>
+    /// <param name="machine">What the state machine can do.</param>
     /// <param name="store">Its state store, which has started.</param>
-    public void Start(ISizedStateMachine? machine, ReplicaStore store)
+    public void Start(Capabilities machine, ReplicaStore store)
     {
-        (Machine, _folder) = (machine, store.Folder);
-        if (settings.IsQuotaAutomatic && store.TakesCheckpoints) _diskBytes = _folder!.Space.Total;
+        (Machine, _store, _canWeigh) = (machine.Sized, store, machine.GrowthOf is not null);
+        if (settings.IsQuotaAutomatic && store.TakesCheckpoints) _diskBytes = store.Folder!.Space.Total;
     }
 
     public void OnApplied(long stateBytes)
     {
         StateBytes = stateBytes;
-        _folder?.Budget.Report(stateBytes);
+        _store?.Folder?.Budget.Report(stateBytes);
     }
 
     /// <summary>Returns how much the state may still grow; null without a quota.</summary>
@@ -65,9 +72,21 @@ internal sealed class SpaceQuota(RaftSettings settings)
             : null;
     }
 
+    /// <summary>Returns whether the state machine should first say how much a command adds, and counts it if so.</summary>
+    public bool TryBeginWeighing(Proposal proposal)
+    {
+        if (!_canWeigh || proposal.Growth is not null || _weighing >= settings.MaxPendingBytes) return false;
+        _weighing += proposal.Command.Length;
+        return true;
+    }
+
+    public void OnWeighed(long bytes) => _weighing -= bytes;
+
     /// <summary>A client needs a session for its deletions, too. Sessions have limits of their own.</summary>
     public bool NeedsSpace(Proposal proposal)
     {
+        // On a full disk, a command must also free the room that it takes in the log and in the store.
+        if (proposal.Growth is { } growth) return growth + (IsDiskFull ? 2L * proposal.Command.Length : 0) > 0;
         try
         {
             return proposal.Kind == EntryKind.Command && (Machine?.NeedsSpace(proposal.Command) ?? true);
@@ -89,7 +108,7 @@ internal sealed class SpaceQuota(RaftSettings settings)
         var before = _diskBytes;
         try
         {
-            if (before > 0) _diskBytes = Math.Max(before, _folder!.Space.Total);
+            if (before > 0) _diskBytes = Math.Max(before, _store!.Folder!.Space.Total);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -91,6 +91,9 @@ internal sealed class StateMachineLink(
     /// </summary>
     public bool IsLost => store.Loss is not null;
 
+    /// <summary>Returns the oldest snapshot that can give the node its state back, which must be newer than one that it has left.</summary>
+    public LogIndex? NeedsStateAt(LogIndex commitIndex) => !IsLost ? null : store.HasLeftState ? commitIndex.Next() : commitIndex;
+
     /// <summary>Whether the other members have outvoted this replica.</summary>
     public bool HasDiverged => integrity.Comparison.HasDiverged;
 
@@ -99,7 +102,7 @@ internal sealed class StateMachineLink(
 
     /// <summary>Whether another node should lead. A leader that decides would give its state to all replicas.</summary>
     public bool IsUnfit =>
-        integrity.IsUnfit || (Decides && integrity.Comparison.IsStateOutvoted) || IsLost || Quota.StoreLacksRoom;
+        integrity.IsUnfit || (Decides && integrity.Comparison.IsStateOutvoted) || IsLost || Quota.IsStoreShort;
 
     /// <summary>Logs the progress of recovery.</summary>
     public RecoveryLog Recovery => recovery;
@@ -134,7 +137,7 @@ internal sealed class StateMachineLink(
             ? new(Protocol.Features.Decisions | Protocol.Features.Moves, deciding.LatestFormat)
             : new(Protocol.Features.None, Capabilities.Versions?.Latest ?? 0);
         var stores = store.Start(context, Capabilities, numbers);
-        Quota.Start(Capabilities.Sized, store);
+        Quota.Start(Capabilities, store);
         telemetry.Gauges.Alarms = integrity;
         Leases = Capabilities.Leading is { } leading ? new LeaseLimit(leading, settings.MaxLeases) : null;
         telemetry.Gauges.Leases = Capabilities.Leading?.Counts;
@@ -218,11 +221,11 @@ internal sealed class StateMachineLink(
 
     /// <summary>Makes the state machine continue from the state store, or else restore the journal's snapshot.</summary>
     /// <param name="snapshot">That snapshot.</param>
-    /// <param name="termAt">The term of each entry of the log.</param>
+    /// <param name="opened">The store that continues it; null if there is none.</param>
     /// <returns>The last entry that the state has then.</returns>
-    public LogIndex Recover(StoredSnapshot snapshot, Func<LogIndex, Term?> termAt)
+    public LogIndex Recover(StoredSnapshot snapshot, OpenStore? opened)
     {
-        if (store.Open(snapshot, Cluster(), termAt) is { } opened)
+        if (opened is not null)
         {
             var index = new LogIndex(opened.Record.Index);
             recovery.OnStoreOpened(index, _restoredBytes = opened.Record.RestoredBytes);
@@ -234,27 +237,44 @@ internal sealed class StateMachineLink(
         return snapshot.Last.Index;
     }
 
-    /// <summary>Makes the state machine restore the leader's snapshot, which is in the node's journal by now.</summary>
-    public void Install(StoredSnapshot snapshot)
+    /// <summary>Makes the state machine continue from a store that is ahead of the journal.</summary>
+    public void RecoverAhead()
+    {
+        var opened = store.OpenAhead();
+        recovery.OnStoreOpened(new LogIndex(opened.Record.Index), restoredBytes: 0);
+        Send(opened);
+    }
+
+    /// <summary>Passes on a part of a snapshot that arrives in a new store.</summary>
+    public void Receive(RestorePart part) => Send(part);
+
+    /// <summary>Makes another node's snapshot the state.</summary>
+    /// <param name="snapshot">The snapshot in the journal.</param>
+    /// <param name="arrived">The store that has it, if that is a checkpoint. Otherwise the state machine restores it.</param>
+    public void Install(StoredSnapshot snapshot, StoreCommitted? arrived = null)
     {
         _installedIndex = snapshot.Last.Index;
-        store.OnInstalled();
-        Restore(snapshot);
+        store.OnInstalled(arrived);
+        if (arrived is null) Restore(snapshot);
+        else Send(ReportProgress.Instance);
     }
+
+    /// <summary>Has commands weighed for which there may be no space; they come back as a proposal of their client.</summary>
+    public void Weigh(IActorRef client, IReadOnlyList<Proposal> proposals) => _actor.Tell(new WeighCommands(client, proposals));
 
     /// <summary>The state store has taken a commit, which may be of a state that a snapshot is about to replace.</summary>
     public void OnCommitted(StoreCommitted committed)
     {
-        if (!IsRestoring) store.OnCommitted(committed);
+        if (!IsRestoring && !IsLost) store.OnCommitted(committed);
     }
 
     /// <summary>The state machine has read a part of a snapshot.</summary>
-    public void OnPartRestored()
+    public void OnPartRestored(PartRestored part)
     {
-        if (_restoring is null) return;
+        if (_restoring is null || _restoring.Store != part.Store) return;
         recovery.OnPartRestored(_restoring.Snapshot, _restoring.Offset);
         _restoring.OnPartRestored();
-        store.DeleteOthers();
+        store.DeleteReplaced();
     }
 
     /// <summary>The state machine has applied entries or restored a snapshot, and can take more.</summary>

@@ -30,6 +30,14 @@ internal sealed class ForcedNewCluster(
                 node.Id, node.Settings.Group, recovery.Cluster, why);
     }
 
+    /// <summary>A store has entries that the journal has lost, so it takes the place of the log until the snapshot does.</summary>
+    public void ContinueFromStore(LogPoint last)
+    {
+        machine.RecoverAhead();
+        state.Log.Restart(last);
+        (state.CommitIndex, state.Term) = (last.Index, last.Term > state.Term ? last.Term : state.Term);
+    }
+
     /// <summary>Applies the rest of the log, and takes the snapshot.</summary>
     public void Begin()
     {

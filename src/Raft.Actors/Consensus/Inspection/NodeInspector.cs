@@ -57,6 +57,9 @@ internal sealed class NodeInspector(
         SnapshotProblem = snapshots.Problem,
         HasFirstMembers = !state.Members.Current.IsChanged,
         HasLostState = machine.IsLost,
+        Successor = state.Members.Successor,
+        StoreAhead = machine.Store.Ahead?.Last,
+        WhyNoCampaign = WhyNoCampaign(),
         IsRemoved = state.Leader is null && state.Members.IsRemoved(state.CommitIndex),
         WhyReadOnly = node.Settings.WhyReadOnly(),
         SpaceAlarm = machine.Quota.Alarm,
@@ -70,6 +73,14 @@ internal sealed class NodeInspector(
         RoleReason = state.Current.Reason,
         PreVoteRounds = state.Current.PreVoteRounds,
     };
+
+    private string? WhyNoCampaign() =>
+        state.Members.AwaitsReadmission ? "it has lost journal data"
+        : !state.Members.MayCampaign(state.CommitIndex) ? "it has no vote"
+        : machine.IsLost ? "it has lost its state"
+        : !node.Settings.Attached.MayCampaign(state.Cluster) ? "its process waits to learn whether a recovery has replaced its cluster"
+        : journal.IsStalled ? node.Settings.WhyReadOnly() ?? "its disk is stalled"
+        : null;
 
     public NodeStatus LeaderStatus(LeaderState leader)
     {

@@ -4,6 +4,7 @@ using Raft.Actors.Admission;
 using Raft.Actors.Applying;
 using Raft.Actors.Bootstrapping;
 using Raft.Actors.Deciding;
+using Raft.Actors.Events;
 using Raft.Actors.Hibernation;
 using Raft.Actors.Inspection;
 using Raft.Actors.Links;
@@ -48,10 +49,12 @@ internal sealed class NodeHandlers
         Snapshots = new NodeSnapshots(
             node.Settings, node.Telemetry, () => machine.WriteSnapshot(isWhole: state.DueRecovery is not null), turn, node.Parent,
             machine.Store);
-        Store = new StoreHandler(node, state, journal, machine, Snapshots);
         Compaction = new LogCompaction(node, state, journal, machine, Snapshots, Signed);
         Installer = new SnapshotInstaller(node, state, journal, send, machine, Snapshots, Compaction, Readmission, Signed);
+        Store = new StoreHandler(node, state, journal, machine, Snapshots, Installer);
         _snapshotRequests = new SnapshotRequests(node, state, journal, Snapshots);
+        Borrower = new StateBorrower(node, state, send, machine, Snapshots, Reader, Installer);
+        Lender = new StateLender(node, state, journal, send, Snapshots, _snapshotRequests);
         Queries = new QueryIntake(node, machine);
         Hibernation = new NodeHibernation(node, state, journal, send, election, Snapshots, Transfer);
         Inspector = new NodeInspector(node, state, journal, machine, election, Snapshots, Reader, Transfer, Signed);
@@ -89,6 +92,10 @@ internal sealed class NodeHandlers
 
     public SnapshotInstaller Installer { get; }
 
+    public StateBorrower Borrower { get; }
+
+    public StateLender Lender { get; }
+
     public QueryIntake Queries { get; }
 
     public NodeHibernation Hibernation { get; }
@@ -119,11 +126,15 @@ internal sealed class NodeHandlers
             case ClientQuery query: Queries.OnClientQuery(query); return true;
             case ChangeMembers request: Membership.PassOn(request); return true;
             case ClusterExists exists: OnClusterExists(exists); return true;
+            case RequestCommitted request: Borrower.OnRequestCommitted(request); return true;
+            case StateLent lent: Borrower.OnStateLent(lent); return true;
+            case SnapshotReceived reply: Lender.OnReceived(reply); return true;
             case RaftRpc or BootstrapDropped or WakeUp or Decided or AppendLeaderCommand: return true;
             case BootstrapMessage bootstrap: Bootstrap.AnswerAsMember(bootstrap); return true;
             case LeaseLeadership: Parts.Context.Answer(LeadershipLease.None); return true;
             case TakeEffects: Parts.Context.Answer(new DueEffects([], NextIn: null)); return true;
             case GetStatus: Parts.Context.Sender.Tell(Inspector.Status()); return true;
+            case ClusterRecovers news: OnClusterRecovers(news.Cluster); return true;
             case GetLog page: Inspector.OnGetLog(page); return true;
             case HeadsSeen seen: Signed?.OnHeadsSeen(seen); return true;
             default: return TransferHandler.Receive(message) || _snapshotRequests.Receive(message);
@@ -136,6 +147,18 @@ internal sealed class NodeHandlers
         Snapshots.OnStopping();
         Hibernation.OnStopping();
         Bootstrap.OnStopping();
+    }
+
+    private void OnClusterRecovers(ClusterId successor)
+    {
+        var (members, asker) = (Parts.State.Members, Parts.Context.Sender);
+        if (successor.Supersedes(members.Successor ?? members.Cluster))
+        {
+            members.Successor = successor;
+            Parts.Journal.Append(new SuccessorNamed(successor));
+        }
+
+        Parts.Send.WhenDurable(asker, Inspector.Status());
     }
 
     private void OnClusterExists(ClusterExists exists)

@@ -18,6 +18,7 @@ internal sealed partial class RaftNode
     {
         // A stale backup rescues a placed group without a majority. After a restart, no leader could say what is committed.
         if (_settings.IsPlacementOn && Leader is null) _state.SaveCommitIndex();
+        if (_machine.IsLost) _handlers.Borrower.OnElectionTimeout();
         if (!_members.MayCampaign(CommitIndex))
         {
             WaitForLeader(why: null);

@@ -120,7 +120,7 @@ internal sealed partial class RaftNode
         new(Cluster, Id, Term, _handlers.Store.Acknowledgeable(match), append.Round, _handlers.Transfer.Preference)
         {
             Features = _machine.Features,
-            NeedsStateAt = _machine.IsLost ? CommitIndex : null,
+            NeedsStateAt = _machine.NeedsStateAt(CommitIndex),
             KeepsLeaderFor = _settings.IsPreVoteOn ? _settings.ElectionTimeoutMin : TimeSpan.Zero,
         };
 
@@ -134,6 +134,29 @@ internal sealed partial class RaftNode
         if (_log.Contains(part.Last.Index, part.Last.Term)) Commit(part.Last.Index, waiting: []);
         if (_handlers.Installer.Needs(part.Last.Index)) _handlers.Installer.OnPart(part);
         else if (!_machine.IsLost) AcknowledgeCommitted(part);
+    }
+
+    /// <summary>A node that knows a leader leaves a member without a state to that one.</summary>
+    private bool MayLend => Leader is null && !_machine.IsLost;
+
+    /// <summary>A log that has a committed entry has the same entries before it as any other (Raft §5.3).</summary>
+    private void OnRequestState(RequestState request)
+    {
+        foreach (var committed in (LogPoint[])[request.Start, request.Committed])
+        {
+            if (_log.Contains(committed.Index, committed.Term)) Commit(committed.Index, waiting: []);
+        }
+
+        _handlers.Lender.OnRequestState(request);
+    }
+
+    /// <summary>Takes committed entries of a node that does not lead. Every later leader has them, too (Raft §5.4).</summary>
+    private void OnEntriesLent(AppendEntries lent)
+    {
+        if (lent.PreviousIndex != CommitIndex || lent.Entries.Count == 0 || !_log.Fits(lent.PreviousIndex, lent.PreviousTerm)) return;
+        Merge(lent.Entries, lent.LeaderCommit, head: null);
+        Commit(lent.Entries[^1].Index, waiting: []);
+        if (CommitIndex < lent.LeaderCommit) _handlers.Lender.RequestCommitted();
     }
 
     private void AcknowledgeCommitted(InstallSnapshot part)

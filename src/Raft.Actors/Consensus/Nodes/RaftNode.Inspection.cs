@@ -18,6 +18,9 @@ internal sealed partial class RaftNode
 
     public bool HasLostState => _machine.IsLost;
 
+    /// <summary>The store into which a snapshot arrives; 0 for none.</summary>
+    public long ArrivingStore => _machine.Store.Arriving;
+
     public long StateBytes => _machine.Quota.StateBytes;
 
     public RaftLog Entries => _log;

@@ -50,8 +50,9 @@ internal sealed partial class RaftNode
             throw Damaged(_replay.LastSequenceNr + 1, $"it is missing; the next one is event {LastSequenceNr}");
         try
         {
-            // A snapshot does not contain this event.
+            // A snapshot may not contain these events.
             if (e is RecoveryRepeated met) _handlers.Repetition.OnReplayed(met);
+            else if (e is SuccessorNamed named) _members.Successor = named.Cluster;
             else if (!_replay.IsReplaced(e, Term)) Replay(e, LastSequenceNr);
         }
         catch (Exception impossible) when (impossible is InvalidOperationException or ArgumentOutOfRangeException)
@@ -126,6 +127,7 @@ internal sealed partial class RaftNode
         Ownership.RequireOwn(formed.Group, formed.Node);
         var members = formed.Members ?? ClusterConfiguration.First(formed.Voters, journals);
         _members.Form(formed.Cluster, members, formed.RecoveryNumber);
+        _members.Successor = formed.Successor ?? _members.Successor;
     }
 
     /// <summary>
@@ -171,7 +173,7 @@ internal sealed partial class RaftNode
         else if (!_handlers.Bootstrap.IsNegotiating && LastSequenceNr > 0)
             throw new NodeHaltedException("a restore into its journal was cut off. Empty the journal, and restore again.");
         _handlers.Signed?.OnRecovered(_replay.Snapshot);
-        if (_settings.OnlyReports) Become(OnlyReporting);
+        if (_settings.OnlyReports) BeginReporting();
         else Start();
     }
 

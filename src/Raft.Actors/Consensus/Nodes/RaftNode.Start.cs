@@ -71,17 +71,33 @@ internal sealed partial class RaftNode
 
         Ownership.RequireFirstMembers();
         if (_settings.JournalLoss is { } loss) _handlers.Readmission.Seek(loss);
+        else if (IsBehindItsStore) _handlers.Readmission.Seek($"it lacks entry {_machine.Store.Ahead?.Last.Index} of a state store");
         else if (_handlers.Readmission.IsReplaced) _handlers.Readmission.Seek("the log names a newer journal of this node");
         if (_state.DueRecovery is null) StartFollowing();
         else BeginNewCluster();
         _journal.Flush();
     }
 
+    /// <summary>
+    /// Whether a store shows that the journal is an old copy. A store that it does not name may also be a snapshot that had just
+    /// arrived, so that proves it only for a sole voter. Other voters notice the loss by themselves.
+    /// </summary>
+    private bool IsBehindItsStore => !_members.AwaitsReadmission
+        && (_machine.Store.HasOutrunJournal || (_machine.Store.Ahead is not null && !_members.OtherVoters.Any()));
+
     /// <summary>Restores the state machine from its store or the snapshot; the entries in those are committed.</summary>
     private void RestoreRecovered()
     {
+        if (_members.IsFormed) _machine.Store.FindAhead();
+        var opened = _replay.Snapshot is null ? null : _machine.Store.Open(_replay.Snapshot);
+        if (_state.DueRecovery is not null && _machine.Store.Ahead is { Last: var last })
+        {
+            _handlers.NewCluster.ContinueFromStore(last);
+            return;
+        }
+
         if (_replay.Snapshot is not { } snapshot) return;
-        _state.CommitIndex = _machine.Recover(snapshot, _log.TermAt);
+        _state.CommitIndex = _machine.Recover(snapshot, opened);
         _state.CommittedOnDisk = LogIndex.Max(_state.CommittedOnDisk, CommitIndex);
         _handlers.Snapshots.OnRecovered(snapshot, CommitIndex > snapshot.Last.Index ? _replay.EntryBytes : 0);
         if (!_machine.IsLost) return;
@@ -159,6 +175,16 @@ internal sealed partial class RaftNode
     {
         StartFollowing();
         Stash.UnstashAll();
+    }
+
+    /// <summary>Whether the node still has its state decides whether a recovery can continue from it.</summary>
+    private void BeginReporting()
+    {
+        Become(OnlyReporting);
+        if (!_members.IsFormed || _machine.Store.Folder is null) return;
+        _machine.Store.FindAhead();
+        if (_replay.Snapshot is { } snapshot) _machine.Store.Open(snapshot);
+        _machine.Store.Close();
     }
 
     /// <summary>A node that only verifies its journal says what it has found there, and writes nothing.</summary>

@@ -14,13 +14,13 @@ internal sealed partial class RaftNode
         && (Role == RaftRole.Leader || _election.IsLeaderHeard(Now));
 
     /// <summary>
-    /// Whether this node adopts a newer term. It ignores the term of a pre-vote, and that of a candidate while it hears a leader,
+    /// Whether this node adopts a newer term. It ignores the term of a pre-vote or a request for a state, and that of a candidate while it hears a leader,
     /// unless the leader itself requested the election (dissertation §4.2.3, §9.6). A node that was removed ends no leader's term
     /// by its answers.
     /// </summary>
     private bool Binds(RaftRpc rpc) => rpc switch
     {
-        RequestPreVote => false,
+        RequestPreVote or RequestState or RequestCommitted => false,
         RequestVote { IsTransfer: false } => !HearsLeader,
         AppendOutdated => _members.Current.Contains(rpc.From),
         _ => true,

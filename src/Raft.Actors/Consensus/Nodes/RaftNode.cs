@@ -79,7 +79,8 @@ internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers, IRoleCha
         _send = new DurableSender(_journal, _members);
         _machine = new StateMachineLink(
             settings, telemetry, _journal, stateMachine, new RecoveryLog(settings.NodeId, Log, () => Now), changes,
-            new NodeIntegrity(settings, Context.System.Scheduler.Advanced, Log), new ReplicaStore(settings, stores))
+            new NodeIntegrity(settings, Context.System.Scheduler.Advanced, Log),
+            new ReplicaStore(settings, _state, stores, Log))
         {
             Cluster = () => _state.Cluster,
         };
@@ -176,6 +177,8 @@ internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers, IRoleCha
         {
             case RequestVote request: OnRequestVote(request); return true;
             case RequestPreVote request: OnRequestPreVote(request); return true;
+            case RequestState request when MayLend: OnRequestState(request); return true;
+            case EntriesLent lent when MayLend: OnEntriesLent(lent.Append); return true;
             case AppendEntries or InstallSnapshot: RefuseOutdated(); return true;
             case Propose propose: _context.Redirect(propose.Proposals.Select(p => p.RequestId)); return true;
             default: return FromStateMachine(message) || FromJournal(message) || _handlers.Receive(message);
@@ -188,7 +191,6 @@ internal sealed partial class RaftNode : JournalOnlyActor, IWithTimers, IRoleCha
         {
             case EntriesApplied applied: OnApplied(applied); return true;
             case QueriesAnswered answered: _machine.OnAnswered(answered); return true;
-            case PartRestored: _machine.OnPartRestored(); return true;
             case Terminated: throw _machine.Failure();
             default: return _handlers.Compaction.Receive(message) || _handlers.Store.Receive(message);
         }

@@ -21,8 +21,15 @@ internal sealed class ProposalIntake(
             return;
         }
 
+        if (machine.Quota.IsStoreShort && HasSuccessor())
+        {
+            RefuseWrites(propose, "its disk is full");
+            return;
+        }
+
         var noSpace = machine.Quota.Alarm;
         ReplyBatches? refusals = null;
+        List<Proposal>? toWeigh = null;
         void Refuse(Proposal proposal, ClientReply reply, string reason)
         {
             if (!TryHoldRefusal(proposal, reply))
@@ -30,12 +37,18 @@ internal sealed class ProposalIntake(
             node.Telemetry.Refused(reason);
         }
 
+        void RefuseUnlessWeighed(Proposal proposal, string alarm)
+        {
+            if (machine.Quota.TryBeginWeighing(proposal)) (toWeigh ??= []).Add(proposal);
+            else Refuse(proposal, new ReadOnly(proposal.RequestId, alarm) { LacksSpace = true }, "no-space");
+        }
+
         foreach (var proposal in propose.Proposals)
         {
             if (ProposalGuard.Problem(proposal, node.Settings) is { } problem)
                 Refuse(proposal, new RequestRefused(proposal.RequestId, problem), "invalid");
             else if (noSpace is not null && machine.Quota.NeedsSpace(proposal))
-                Refuse(proposal, new ReadOnly(proposal.RequestId, noSpace) { LacksSpace = true }, "no-space");
+                RefuseUnlessWeighed(proposal, noSpace);
             else if (machine.Leases?.Refusal(proposal) is { } tooMany)
                 Refuse(proposal, new ReadOnly(proposal.RequestId, tooMany) { LacksSpace = true }, "no-space");
             else if (gate.Refusal(proposal) is { } tooNew)
@@ -44,6 +57,7 @@ internal sealed class ProposalIntake(
                 Refuse(proposal, new Overloaded(proposal.RequestId), "overloaded");
         }
 
+        if (toWeigh is not null) machine.Weigh(node.Sender, toWeigh);
         decisions?.Continue();
         refusals?.Send();
         if (reads.HoldsRefusals) reads.BeginReadRound();

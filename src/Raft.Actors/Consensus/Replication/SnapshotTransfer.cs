@@ -29,6 +29,7 @@ internal sealed class SnapshotTransfer(LogIndex index, long length, long window,
     private bool _isProbeSent;
     private long _parts;
     private long _round;
+    private (long Offset, TimeSpan At)? _moved;
 
     /// <summary>Last index that the snapshot replaces.</summary>
     public LogIndex Index { get; } = index;
@@ -50,6 +51,13 @@ internal sealed class SnapshotTransfer(LogIndex index, long length, long window,
 
     /// <summary>Whether the next part may be sent.</summary>
     public bool HasRoom => !IsReading && (_isProbing ? !_isProbeSent : Next < Length && Next - Offset < window);
+
+    /// <summary>Returns for how long the follower has taken no part, as far as the calls show; zero once it has all.</summary>
+    public TimeSpan StandsStillFor(TimeSpan now)
+    {
+        if (_moved?.Offset != Offset || Offset == Length) _moved = (Offset, now);
+        return now - _moved!.Value.At;
+    }
 
     /// <summary>The next bytes were sent in this heartbeat round.</summary>
     /// <returns>The part's number.</returns>

@@ -176,11 +176,11 @@ internal sealed class LogCompaction(
 
     /// <summary>
     /// The first entry to keep. Entries that followers may lack are kept, and entries after a snapshot that is being sent to a
-    /// follower, which needs them next. The reserve of a full disk has no room for the former.
+    /// follower, which needs them next. A full disk has no room for the former.
     /// </summary>
     private LogIndex FirstKept(LogIndex last)
     {
-        var entries = node.Settings.IsOnReserve() ? 0 : node.Settings.SnapshotKeepEntries;
+        var entries = node.Settings.IsOnReserve() || machine.Quota.IsStoreShort ? 0 : node.Settings.SnapshotKeepEntries;
         var before = state.Log.BeforeTail(last, entries, node.Settings.SnapshotKeepBytes);
         if (snapshots.DropsTo <= last) before = LogIndex.Max(before, snapshots.DropsTo);
         return state.Current.OutgoingSnapshot() is { } outgoing ? LogIndex.Min(before, outgoing.Last.Index) : before;
@@ -204,10 +204,12 @@ internal sealed class LogCompaction(
     private void OnSnapshotSaved(StoredSnapshot snapshot, long replacedTo, TimeSpan? began)
     {
         snapshots.OnSaved(snapshot, began);
-        machine.Store.OnSaved(snapshot, state.Cluster);
+        machine.Store.OnSaved(snapshot);
         _replacedTo = replacedTo;
         DeleteReplaced();
-        node.Logger.Debug("{0} has a snapshot of entry {1} with {2} bytes", node.Id, snapshot.Last.Index, snapshot.Length);
+        node.Logger.Debug(
+            "{0} has a snapshot of entry {1} with {2} bytes, and deletes the events up to {3} that it replaces",
+            node.Id, snapshot.Last.Index, snapshot.Length, replacedTo);
         snapshots.AnswerRequesters();
     }
 }

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Raft.Actors.Applying;
 using Raft.Actors.Configuration;
 using Raft.Actors.Events;
+using Raft.Actors.Formatting;
 using Raft.Actors.Protocol;
 using Raft.Actors.StateMachines;
 using Raft.Actors.Storage;
@@ -24,6 +25,8 @@ internal sealed class NodeSnapshots(
 {
     /// <summary>Maximum number of requests that may wait for one snapshot.</summary>
     private const int MaxRequesters = 64;
+
+    private const long MinLogBytes = 1 << 20;
 
     private readonly List<IActorRef> _requesters = [];
 
@@ -48,10 +51,16 @@ internal sealed class NodeSnapshots(
     public string? Failure { get; private set; }
 
     /// <summary>Says that the node has lost its state; null if it has one.</summary>
-    public string? Loss => store.Loss is { } why ? $"{settings.NodeId} waits for the leader's snapshot: {why}." : null;
+    public string? Loss => store.Loss is { } why ? $"{settings.NodeId} waits for the state of another node: {why}." : null;
+
+    /// <summary>The size of the snapshot that the node was last offered, if its disk had no room for it.</summary>
+    public long? LacksRoomFor { get; set; }
 
     /// <summary>Why the node takes no snapshots; null if it does.</summary>
-    public string? Problem => Loss ?? Failure;
+    public string? Problem => LacksRoomFor is { } bytes
+        ? $"{settings.NodeId} needs a snapshot of {Readable.Bytes(bytes)}, and its disk has no room for it. Delete unused items "
+            + "through the API, enlarge that disk, or free up space outside the data folder."
+        : Loss ?? Failure;
 
     /// <summary>The newest complete snapshot on disk; null if there is none.</summary>
     public StoredSnapshot? Newest { get; private set; }
@@ -81,13 +90,19 @@ internal sealed class NodeSnapshots(
     /// Whether a checkpoint should wait for followers that lag. It drops their entries much sooner than a snapshot would, and
     /// those are cheaper to send than a state of twice their size.
     /// </summary>
-    public bool MayWaitForFollowers => IsOfCheckpoints && _bytesSince >= BytesBetween && _bytesSince < store.SnapshotBytes / 2;
+    public bool MayWaitForFollowers =>
+        IsOfCheckpoints && _bytesSince >= BytesBetween && _bytesSince < Math.Min(store.SnapshotBytes / 2, RoomForLog);
 
     private bool IsOfCheckpoints => Newest is { IsCheckpoint: true } && store.TakesCheckpoints;
 
-    /// <summary>A checkpoint writes only the rows that have changed, but small commands can change large rows.</summary>
-    private long BytesBetween =>
-        Math.Max(settings.SnapshotAfterBytes, IsOfCheckpoints ? store.CommitBytes / 4 : Newest?.Length ?? 0);
+    /// <summary>
+    /// A checkpoint writes only the rows that have changed, but small commands can change large rows. On a tight disk the log
+    /// gets a quarter of the room that is left.
+    /// </summary>
+    private long BytesBetween => Math.Min(
+        Math.Max(settings.SnapshotAfterBytes, IsOfCheckpoints ? store.CommitBytes / 4 : Newest?.Length ?? 0), RoomForLog);
+
+    private long RoomForLog => Math.Max(MinLogBytes, store.SpareBytes / 4);
 
     /// <summary>
     /// Whether the state machine failed recently. A failed attempt can cost as much as writing a snapshot, so the next one waits
@@ -159,8 +174,9 @@ internal sealed class NodeSnapshots(
 
         // The leader sends entries, so it no longer sends a snapshot.
         GiveUpReception();
+        LacksRoomFor = null;
         var isDue = !IsPostponed && settings.SnapshotAfterBytes > 0 && _bytesSince >= BytesBetween && !IsPaused(now);
-        if (isDue && !waits && _bytesSince >= turn.After(BytesBetween, isLeader)) Begin();
+        if (isDue && !waits && _bytesSince >= Math.Min(turn.After(BytesBetween, isLeader), RoomForLog)) Begin();
     }
 
     /// <summary>Starts a snapshot that the node itself needs, unless it can't take one now.</summary>
@@ -177,7 +193,7 @@ internal sealed class NodeSnapshots(
     {
         _isTaking = false;
         var onlyCommits = inStore != 0 && IsPostponed;
-        if (Reception is null && !onlyCommits && (Newest?.IsReplacedBy(index, inStore) ?? index > Index)) return true;
+        if (Reception is null && Loss is null && !onlyCommits && (Newest?.IsReplacedBy(index, inStore) ?? index > Index)) return true;
         EndTurn();
         if (onlyCommits) AnswerRequesters(new SnapshotTaken(settings.NodeId, index, store.SnapshotBytes));
         else if (Reception is null) AnswerRequesters();
@@ -204,17 +220,17 @@ internal sealed class NodeSnapshots(
     }
 
     /// <summary>
-    /// The leader's snapshot to which a part belongs. If it is not the one that is arriving, it takes the place of that one and
-    /// of a snapshot of the node's own state.
+    /// Another node's snapshot begins to arrive. It takes the place of one that was arriving, and of a snapshot of the node's own
+    /// state.
     /// </summary>
-    /// <param name="part">The part.</param>
+    /// <param name="part">Its first part to arrive.</param>
     /// <param name="lastSequenceNr">Sequence number of the journal's newest event.</param>
-    public SnapshotReception Receive(InstallSnapshot part, long lastSequenceNr)
+    /// <param name="store">See <see cref="SnapshotReception.Store"/>.</param>
+    public SnapshotReception Receive(InstallSnapshot part, long lastSequenceNr, long store = 0)
     {
         Saving = null;
         EndTurn();
-        if (Reception?.IsOf(part) != true) Reception = new SnapshotReception(part, lastSequenceNr, telemetry.SnapshotBegins());
-        return Reception;
+        return Reception = new SnapshotReception(part, lastSequenceNr, telemetry.SnapshotBegins()) { Store = store };
     }
 
     /// <summary>All parts of a snapshot are on disk.</summary>
@@ -241,7 +257,7 @@ internal sealed class NodeSnapshots(
     }
 
     /// <summary>The leader's snapshot replaces this node's state.</summary>
-    public void OnInstalled() => _bytesSince = 0;
+    public void OnInstalled() => (_bytesSince, LacksRoomFor) = (0, null);
 
     /// <summary>Gives up the leader's snapshot, if one is arriving. If requests wait, the node takes one of its own.</summary>
     public void GiveUpReception()
@@ -270,6 +286,13 @@ internal sealed class NodeSnapshots(
     {
         _requesters.AddRange(requesters);
         if (_isTaking || Saving is not null || Reception is not null) return;
+        if (Loss is { } loss)
+        {
+            RefuseRequesters(loss);
+            return;
+        }
+
+
         (_isTaking, _waitsForTurn) = (true, true);
         if (turn.TryBegin()) OnTurn();
     }

@@ -6,48 +6,104 @@ using Raft.Actors.Readmission;
 using Raft.Actors.Runtime;
 using Raft.Actors.SignedLogs;
 using Raft.Actors.State;
+using Raft.Actors.StateMachines;
 using Raft.Actors.Storage;
+using Raft.Actors.Tables;
 
 namespace Raft.Actors.Snapshots;
 
 /// <summary>
-/// Saves the parts of the leader's snapshot, and replaces the log with it when all are on disk (Raft §7, Figure 13:
-/// InstallSnapshot RPC, receiver).
+/// Saves the parts of another node's snapshot, in the journal or in a new state store, and replaces the log with it when all are
+/// on disk (Raft §7, Figure 13: InstallSnapshot RPC, receiver).
 /// </summary>
 internal sealed class SnapshotInstaller(
     NodeContext node, RaftState state, DurableJournal journal, DurableSender send, StateMachineLink machine,
     NodeSnapshots snapshots, LogCompaction compaction, NodeReadmission readmission, SignedLog? signed)
 {
+    private ArrivingStore? _arriving;
+
+    /// <summary>Whether a store has got its last part, so that nothing may take its place.</summary>
+    public bool IsCompleting => _arriving is { Reception.IsWhole: true } && snapshots.Reception == _arriving.Reception;
+
     /// <summary>Whether a snapshot is newer than the commit index, or as new while the node has no state.</summary>
-    public bool Needs(LogIndex snapshot) => snapshot > state.CommitIndex || (machine.IsLost && snapshot == state.CommitIndex);
+    public bool Needs(LogIndex snapshot) => snapshot >= (machine.NeedsStateAt(state.CommitIndex) ?? state.CommitIndex.Next());
 
     /// <summary>Handles a part of a snapshot that the node needs.</summary>
     public void OnPart(InstallSnapshot part)
     {
-        if (snapshots.Saving is { } own) machine.ContinueSnapshot(own.Capture, isWanted: false);
-        var reception = snapshots.Receive(part, journal.LastSequenceNr);
-        if (reception.Take(part) is { } taken)
+        if (snapshots.Reception?.IsOf(part) != true && !TryBegin(part)) return;
+        var (reception, sender) = (snapshots.Reception!, node.Sender);
+        if (reception.Store != 0 && _arriving!.IsFull) return;
+        var taken = reception.Take(part);
+        var wanted = reception.Wanted;
+        void Answer() => send.WhenDurable(
+            sender, new SnapshotReceived(state.Cluster, node.Id, state.Term, part.Last.Index, wanted, part.Part, part.Round));
+        if (taken is not null && reception.Store != 0)
         {
-            journal.Append(taken);
-            if (reception.IsWhole) journal.WhenDurable(() => OnReceived(reception));
+            if (!_arriving!.TryPass(taken, Answer)) Refuse(reception);
+            return;
         }
 
-        send.WhenDurable(
-            node.Sender,
-            new SnapshotReceived(state.Cluster, node.Id, state.Term, part.Last.Index, reception.Wanted, part.Part, part.Round));
+        if (taken is not null) journal.Append(taken);
+        if (taken is not null && reception.IsWhole) journal.WhenDurable(() => OnReceived(reception));
+        Answer();
+    }
+
+    public void OnPartRestored(PartRestored part)
+    {
+        if (part.Store == _arriving?.Reception.Store) _arriving.OnPartRestored();
+    }
+
+    /// <summary>If a commit completes the store that was arriving, the journal gets the checkpoint that names it.</summary>
+    public void OnStoreCommitted(StoreCommitted committed)
+    {
+        if (!IsCompleting || _arriving is not { Committed: null, Reception: var reception } || committed.Store.Id != reception.Store)
+            return;
+        _arriving.Committed = committed;
+        var checkpoint = Checkpoints.PartOf(capture: 0, reception.Last.Index, reception.Store);
+        journal.Append(new SnapshotPartSaved(reception.Last.Index, Offset: 0, checkpoint.Bytes));
+        journal.WhenDurable(() => OnReceived(reception));
+    }
+
+    private bool TryBegin(InstallSnapshot part)
+    {
+        var isForStore = machine.Store.Takes(part);
+        if (IsCompleting || (isForStore && !HasRoom(part))) return false;
+        if (snapshots.Saving is { } own) machine.ContinueSnapshot(own.Capture, isWanted: false);
+        var reception = snapshots.Receive(part, journal.LastSequenceNr, store: isForStore ? node.Numbers.Next() + 1 : 0);
+        var target = new RestoreTarget(part.Last, part.Length, reception.Store) { Cluster = state.Cluster, IsArriving = true };
+        _arriving = isForStore ? new ArrivingStore(reception, target, machine) : null;
+        if (isForStore) machine.Store.OnArriving(reception.Store, part.From);
+        return true;
+    }
+
+    private bool HasRoom(InstallSnapshot part)
+    {
+        var room = machine.Store.MakeRoomFor(part);
+        snapshots.LacksRoomFor = room == SnapshotRoom.Lacking ? part.Length : null;
+        if (room == SnapshotRoom.Lacking) node.WarnOnce(snapshots.Problem!);
+        if (room != SnapshotRoom.AfterRestart) return room == SnapshotRoom.Free;
+        node.WarnOnce($"{node.Id} has room for the snapshot of {part.From} only in place of its old state, and restarts without it.");
+        node.Stop();
+        return false;
+    }
+
+    private void Refuse(SnapshotReception reception)
+    {
+        node.WarnOnce(
+            $"{node.Id} received a snapshot of entry {reception.Last.Index} that differs from the leader's. It asks for it again.");
+        snapshots.GiveUpReception();
     }
 
     /// <summary>The leader's snapshot is on disk.</summary>
     private void OnReceived(SnapshotReception reception)
     {
         if (snapshots.Reception != reception) return;
-        var snapshot = snapshots.OnPartsSaved(reception.Last) with { Signature = reception.Signature };
-        if (signed?.IsGenuine(snapshot, reception.Sender) == false || (reception.Hash is { } hash && hash != snapshot.Parts.Hash))
+        var snapshot = snapshots.OnPartsSaved(reception.Last) with { Signature = reception.Signature, Store = reception.Store };
+        var differs = !snapshot.IsCheckpoint && reception.Hash is { } hash && hash != snapshot.Parts.Hash;
+        if (signed?.IsGenuine(snapshot, reception.Sender) == false || differs)
         {
-            node.WarnOnce(
-                $"{node.Id} received a snapshot of entry {reception.Last.Index} that differs from the leader's. It asks for it "
-                + "again.");
-            snapshots.GiveUpReception();
+            Refuse(reception);
             return;
         }
 
@@ -103,6 +159,6 @@ internal sealed class SnapshotInstaller(
     {
         state.CommitIndex = snapshot.Last.Index;
         snapshots.OnInstalled();
-        machine.Install(snapshot);
+        machine.Install(snapshot, snapshot.IsCheckpoint ? _arriving!.Committed : null);
     }
 }

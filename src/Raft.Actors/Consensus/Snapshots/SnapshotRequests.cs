@@ -23,10 +23,19 @@ internal sealed class SnapshotRequests(NodeContext node, IRaftState state, Durab
         }
     }
 
+    /// <summary>Returns a snapshot to read from, and keeps it for a while; null if the node does not have it.</summary>
+    /// <param name="index">The last entry that it replaces; 0 for the newest snapshot.</param>
+    public ISnapshotSource? Open(LogIndex index)
+    {
+        var snapshot = snapshots.Backups.Find(index, snapshots.ReadNewest, node.Now);
+        if (snapshot is { IsInStore: true }) ExpireBackups();
+        return snapshot;
+    }
+
     private void OnReadSnapshot(ReadSnapshot read)
     {
         var requester = node.Sender;
-        if (snapshots.Backups.Find(read.Index, snapshots.ReadNewest, node.Now) is not { } snapshot)
+        if (Open(read.Index) is not { } snapshot)
         {
             var why = snapshots.Loss ?? (read.Index == LogIndex.Zero
                 ? $"{node.Id} has no snapshot yet. Take one first."
@@ -35,7 +44,6 @@ internal sealed class SnapshotRequests(NodeContext node, IRaftState state, Durab
             return;
         }
 
-        if (snapshot.IsInStore) ExpireBackups();
         var length = snapshot.Length + (snapshot.Hash is null ? SnapshotBytes.HashBytes : 0);
         if (read.Offset < 0 || read.Offset >= length)
         {

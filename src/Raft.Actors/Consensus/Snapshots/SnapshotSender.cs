@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Raft.Actors.Events;
+using Raft.Actors.Configuration;
 using Raft.Actors.Protocol;
 using Raft.Actors.Replication;
 using Raft.Actors.Runtime;
@@ -19,14 +19,16 @@ internal sealed class SnapshotSender(
     /// <summary>Parts that are under way to one follower at the same time.</summary>
     private const int MaxInflightParts = 16;
 
-    /// <summary>Parts that are read from the journal at once.</summary>
-    private const int PartsPerRead = 4;
+    private static readonly TimeSpan MaxStandstill = TimeSpan.FromSeconds(20);
 
     /// <summary>
     /// The snapshot for followers that lack entries which the leader has compacted; null if no follower needs one. It stays on
     /// disk until they have it, even if there is a newer one.
     /// </summary>
     public OutgoingSnapshot? Outgoing { get; private set; }
+
+    /// <summary>Returns how many bytes are under way to one receiver at most.</summary>
+    public static long WindowOf(RaftSettings settings) => (long)MaxInflightParts * settings.SnapshotChunkBytes;
 
     public void SendSnapshot(NodeId id, Progress progress)
     {
@@ -37,26 +39,23 @@ internal sealed class SnapshotSender(
         }
 
         if (Outgoing is not { Snapshot: var snapshot } outgoing) return;
-        var window = (long)MaxInflightParts * node.Settings.SnapshotChunkBytes;
-        var transfer = progress.TransferOf(snapshot.Last.Index, snapshot.Length, window, node.Telemetry.SnapshotBegins());
-        if (!transfer.HasRoom) return;
-        if (transfer.Next == snapshot.Length)
-        {
-            SendPart(id, outgoing, transfer, data: default);
-            return;
-        }
-
-        transfer.IsReading = true;
-        snapshot.Read(
-            journal, transfer.Next, PartsPerRead, parts => OnPartsRead(id, progress, outgoing, transfer, parts));
+        var transfer = progress.TransferOf(
+            snapshot.Last.Index, snapshot.Length, WindowOf(node.Settings), node.Telemetry.SnapshotBegins());
+        outgoing.Send(
+            journal, transfer, () => state.Leads(leader.Term) && progress.Transfer == transfer,
+            data => SendPart(id, outgoing, transfer, data), () => SendSnapshot(id, progress));
     }
 
-    /// <summary>Stops waiting for silent followers, and drops the snapshot when no follower needs it.</summary>
+    /// <summary>
+    /// Stops waiting for followers that are silent or take no parts, and drops the snapshot when no follower needs it. It keeps
+    /// space from being freed, and the next one may be small enough for a follower that has no room for this one.
+    /// </summary>
     public void GiveUpSnapshots()
     {
         foreach (var (id, progress) in leader.Followers)
         {
-            if (progress.Mode == ReplicationMode.Snapshot && !leader.IsHeard(id, node.Now)) progress.GiveUpSnapshot();
+            var isStuck = progress.Transfer?.StandsStillFor(node.Now) > MaxStandstill;
+            if (progress.Mode == ReplicationMode.Snapshot && (isStuck || !leader.IsHeard(id, node.Now))) progress.GiveUpSnapshot();
         }
 
         if (leader.Followers.Values.All(progress => progress.Mode != ReplicationMode.Snapshot)) End();
@@ -100,37 +99,10 @@ internal sealed class SnapshotSender(
         return null;
     }
 
-    private void OnPartsRead(
-        NodeId id, Progress progress, OutgoingSnapshot outgoing, SnapshotTransfer transfer,
-        IReadOnlyList<SnapshotPartSaved> parts)
-    {
-        transfer.IsReading = false;
-        if (!state.Leads(leader.Term) || progress.Transfer != transfer) return;
-        foreach (var part in parts)
-        {
-            // Meanwhile the follower may have said that it needs other bytes.
-            var start = transfer.Next - part.Offset;
-            if (transfer.HasRoom && start >= 0 && start < part.Bytes.Length)
-                SendPart(id, outgoing, transfer, part.Bytes[(int)start..]);
-        }
-
-        SendSnapshot(id, progress);
-    }
-
     private void SendPart(NodeId id, OutgoingSnapshot outgoing, SnapshotTransfer transfer, ReadOnlyMemory<byte> data)
     {
-        var (snapshot, members) = outgoing;
         var (offset, round) = (transfer.Next, leader.Rounds.Newest);
-        var part = transfer.OnSent(data.Length, round);
-        node.Peers[id].Tell(new InstallSnapshot(
-            state.Cluster, node.Id, state.Term, snapshot.Last, snapshot.Length, offset, data, part, round)
-        {
-            Hash = snapshot.Hash,
-            LateHash = snapshot.LateHash,
-            Signature = snapshot.Signature,
-            Incarnations = members.Incarnations,
-            Members = members.IfChanged(),
-            Journal = send.Stamp,
-        });
+        var part = outgoing.PartOf(state.Cluster, node.Id, state.Term, offset, data, transfer.OnSent(data.Length, round));
+        node.Peers[id].Tell(part with { Round = round, Journal = send.Stamp });
     }
 }

@@ -13,17 +13,25 @@ namespace Raft.Actors.Snapshots;
 /// lose, and a node that has lost its store keeps its log and its vote.
 /// </summary>
 internal sealed class StoreHandler(
-    NodeContext node, IRaftState state, DurableJournal journal, StateMachineLink machine, NodeSnapshots snapshots)
+    NodeContext node, IRaftState state, DurableJournal journal, StateMachineLink machine, NodeSnapshots snapshots,
+    SnapshotInstaller installer)
 {
+    private static readonly TimeSpan CheckpointPause = TimeSpan.FromSeconds(1);
+
+    private TimeSpan _checkpointDue;
+
     /// <returns>False for a message about something else.</returns>
     public bool Receive(object message)
     {
         switch (message)
         {
-            case CommitWanted wanted when wanted.Index > state.CommitIndex: wanted.Answer(false); return true;
-            case CommitWanted wanted: journal.WhenDurable(() => wanted.Answer(true)); return true;
+            case CommitWanted wanted when wanted.Index > state.CommitIndex: wanted.Answer(null); return true;
+            case CommitWanted wanted: journal.WhenDurable(() => wanted.Answer(state.Cluster)); return true;
             case StoreCommitted committed: OnCommitted(committed); return true;
             case StoreLacksRoom lack: machine.Quota.StoreLacksRoom = lack.IsSo; return true;
+            case StoreRoomMeasured room: OnRoomMeasured(room.SpareBytes); return true;
+            case CommandsWeighed weighed: machine.Quota.OnWeighed(weighed.Bytes); return true;
+            case PartRestored part: OnPartRestored(part); return true;
             case StoreTurn turn: turn.Run(); return true;
             default: return false;
         }
@@ -43,12 +51,15 @@ internal sealed class StoreHandler(
     /// <exception cref="NodeHaltedException">No other node can send it one.</exception>
     public void OnLost()
     {
-        if (!state.Members.OtherVoters.Any() || state.DueRecovery is not null)
+        if (state.DueRecovery is not null)
+            throw new NodeHaltedException(
+                $"{machine.Store.Loss}, so it can't continue the cluster. Keep its files, and see docs/operate/lost-majority.md.");
+        if (state.Members.Current.All.All(member => member.Node == node.Id) && machine.Store.Ahead is null)
             throw new NodeHaltedException(
                 $"{machine.Store.Loss}, and it can't continue alone without it. Keep its files, and see "
                 + "docs/operate/state-store.md.");
         node.Logger.Warning(
-            "{Node} has lost its state: {Reason}. It follows and votes, and serves again once the leader has sent it a snapshot.",
+            "{Node} has lost its state: {Reason}. It follows and votes, and serves again once another node has sent it a snapshot.",
             node.Id, machine.Store.Loss);
     }
 
@@ -64,6 +75,26 @@ internal sealed class StoreHandler(
     private void OnCommitted(StoreCommitted committed)
     {
         machine.OnCommitted(committed);
+        installer.OnStoreCommitted(committed);
         MoveState();
+    }
+
+    /// <summary>On a full disk a checkpoint commits the deletions at once, and frees the log.</summary>
+    private void OnRoomMeasured(long spareBytes)
+    {
+        if (machine.IsLost) return;
+        machine.Store.SpareBytes = spareBytes;
+        var isDue = spareBytes < 0 && node.Settings.SnapshotAfterBytes > 0 && state.CommitIndex > snapshots.Index;
+        if (isDue && state.DueRecovery is null && node.Now >= _checkpointDue)
+        {
+            _checkpointDue = node.Now + CheckpointPause;
+            snapshots.Request(node.Now);
+        }
+    }
+
+    private void OnPartRestored(PartRestored part)
+    {
+        machine.OnPartRestored(part);
+        installer.OnPartRestored(part);
     }
 }

@@ -17,6 +17,9 @@ internal interface IRaftState
 
     LogIndex CommitIndex { get; }
 
+    /// <summary>The commit index that the journal contains.</summary>
+    LogIndex CommittedOnDisk { get; }
+
     StartupProgress Startup { get; }
 
     /// <summary>The role, and what may be asked of it.</summary>

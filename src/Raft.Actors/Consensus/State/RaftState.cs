@@ -91,6 +91,7 @@ internal sealed class RaftState(NodeContext node, DurableJournal journal) : IRaf
         {
             Members = members.IfChanged(),
             RecoveryNumber = Members.RecoveryNumber,
+            Successor = Members.Successor,
         };
     }
 }

@@ -18,6 +18,9 @@ internal abstract record RaftEvent;
 /// <param name="Voters">The voting members when the cluster was formed.</param>
 internal sealed record ClusterFormed(ClusterId Cluster, GroupId Group, NodeId Node, IReadOnlyList<NodeId> Voters) : RaftEvent
 {
+    /// <summary>The cluster of the last <see cref="SuccessorNamed"/> that this event replaces; null for none.</summary>
+    public ClusterId? Successor { get; init; }
+
     /// <summary>The voters and their journals if the cluster was bootstrapped by negotiation; otherwise empty.</summary>
     public IReadOnlyList<Incarnation> Participants { get; init; } = [];
 
@@ -69,6 +72,9 @@ internal sealed record ClusterRecovered(ClusterId Cluster, long RecoveryNumber =
 /// <param name="Cluster">The node's cluster.</param>
 /// <param name="Other">The node that it met.</param>
 internal sealed record RecoveryRepeated(ClusterId Cluster, NodeId Other) : RaftEvent;
+
+/// <summary>A recovery may have begun this cluster in place of the node's own (docs/design/group-recovery.md).</summary>
+internal sealed record SuccessorNamed(ClusterId Cluster) : RaftEvent;
 
 /// <summary>The node promised to join a plan. The promise replaces an earlier promise to a plan of its own.</summary>
 /// <param name="Plan">The plan.</param>

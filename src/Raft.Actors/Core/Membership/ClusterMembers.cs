@@ -32,6 +32,13 @@ internal sealed class ClusterMembers(
     /// <summary>See <see cref="JournalStamp.RecoveryNumber"/>.</summary>
     public long RecoveryNumber { get; private set; }
 
+    /// <summary>The newest cluster with which a recovery was about to replace this one; null for none.</summary>
+    public ClusterId? Successor
+    {
+        get => field?.Supersedes(Cluster) == true ? field : null;
+        set;
+    }
+
     /// <summary>Who the members are as of each entry of the log.</summary>
     public MemberHistory History { get; } = new(ClusterConfiguration.First(configured, []), decode);
 

@@ -17,6 +17,9 @@ internal sealed record Proposal(long RequestId, ReadOnlyMemory<byte> Command)
     /// <summary>Bytes for a leader that decides. They are neither logged nor compared when a key is used again.</summary>
     public ReadOnlyMemory<byte> Metadata { get; init; }
 
+    /// <summary>How many bytes the command would add to the state; null unless it was weighed. It does not travel.</summary>
+    public long? Growth { get; init; }
+
     /// <summary>Whether a node may have accepted an earlier attempt of this command of a session.</summary>
     public bool IsRepeated { get; init; }
 

@@ -27,7 +27,17 @@ public sealed record NodeDiagnostics(
 
     /// <summary>The limits of the process that are full or nearly so.</summary>
     internal IReadOnlyList<LimitUse> Limits { get; init; } = [];
+
+    /// <summary>Its state stores; null if it has no engine for them, or runs an earlier release.</summary>
+    internal StoreDiagnostics? Stores { get; init; }
 }
+
+/// <summary>The state stores of a process.</summary>
+/// <param name="WhyUnusable">Why it can have none, as a clause; null if it can.</param>
+/// <param name="Unused">How many it keeps that no journal uses.</param>
+/// <param name="UnusedBytes">Their size.</param>
+/// <param name="FirstUnused">The folder of the largest one.</param>
+internal sealed record StoreDiagnostics(string? WhyUnusable, int Unused, long UnusedBytes, string FirstUnused);
 
 /// <summary>The protection of a process's connections to the others.</summary>
 /// <param name="CertificateSecondsLeft">The time until its certificate or one of its CAs expires; null without TLS.</param>

@@ -129,10 +129,19 @@ public sealed record NodeStatus(
     public bool HasDiverged { get; init; }
 
     /// <summary>
-    /// Whether the node's state store is damaged or gone. It then waits for the leader's snapshot, and
+    /// Whether the node's state store is damaged or gone. It then waits for another node's snapshot, and
     /// <see cref="SnapshotProblem"/> says why.
     /// </summary>
     public bool HasLostState { get; init; }
+
+    /// <summary>The last entry of a state store of the node that is ahead of its journal; null if it has none.</summary>
+    internal LogPoint? StoreAhead { get; init; }
+
+    /// <summary>The newest cluster with which a recovery was about to replace its own; null for none.</summary>
+    internal ClusterId? Successor { get; init; }
+
+    /// <summary>Why the node begins no election, as a clause; null if it would, or runs an earlier release.</summary>
+    internal string? WhyNoCampaign { get; init; }
 
     /// <summary>The indexes of the last 100 commands that its replica lacks because of <c>raft.skip-commands</c>.</summary>
     public IReadOnlyList<LogIndex> SkippedCommands { get; init; } = [];

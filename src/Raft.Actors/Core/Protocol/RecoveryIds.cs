@@ -41,6 +41,14 @@ internal static partial class RecoveryIds
         return new($"{stem}g{LineageOf(former)}{former.Generation() + 1:x3}{HashOf(survivor.Value)[..3]}");
     }
 
+    /// <summary>Whether a cluster is one that this survivor has begun online.</summary>
+    public static bool IsBegunAt(this ClusterId cluster, NodeId survivor) =>
+        cluster.Generation() > 0 && cluster.Value.EndsWith(HashOf(survivor.Value)[..3], StringComparison.Ordinal);
+
+    /// <summary>Whether two clusters continue the same one, and neither recovery knew of the other.</summary>
+    public static bool IsSiblingOf(this ClusterId one, ClusterId other) =>
+        one != other && one.Generation() > 0 && one.Generation() == other.Generation() && LineageOf(one) == LineageOf(other);
+
     /// <summary>Returns how many online recoveries have led to a cluster.</summary>
     public static int Generation(this ClusterId cluster) =>
         Successor().Match(cluster.Value ?? "") is { Success: true } id ? Convert.ToInt32(id.Groups[2].Value, 16) : 0;

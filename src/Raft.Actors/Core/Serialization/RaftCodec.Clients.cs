@@ -232,6 +232,9 @@ internal static partial class RaftCodec
         if (m.DivergenceAlarm is { } divergence) proto.DivergenceAlarm = divergence;
         proto.HasDiverged = m.HasDiverged;
         (proto.HasLostState, proto.HasFirstMembers) = (m.HasLostState, m.HasFirstMembers);
+        if (m.WhyNoCampaign is { } whyNot) proto.WhyNoCampaign = whyNot;
+        if (m.Successor is { } successor) proto.Successor = successor.Value;
+        if (m.StoreAhead is { } ahead) proto.StoreAhead = ToProto(ahead);
         if (m.Room is { } room) (proto.Room, proto.IsRoomShared) = (room.Bytes, room.IsShared);
         proto.SkippedCommands.Add(m.SkippedCommands.Select(index => index.Value));
         if (m.RoleReason is { } reason) proto.RoleReason = reason;
@@ -274,6 +277,9 @@ internal static partial class RaftCodec
         DivergenceAlarm = p.HasDivergenceAlarm ? p.DivergenceAlarm : null,
         HasDiverged = p.HasDiverged,
         HasLostState = p.HasLostState,
+        WhyNoCampaign = p.HasWhyNoCampaign ? p.WhyNoCampaign : null,
+        Successor = p.HasSuccessor ? new ClusterId(p.Successor) : null,
+        StoreAhead = p.StoreAhead is null ? null : FromProto(p.StoreAhead),
         HasFirstMembers = p.HasFirstMembers,
         Room = p.HasRoom ? new StateRoom(p.Room, p.IsRoomShared) : null,
         SkippedCommands = [.. p.SkippedCommands.Select(index => new LogIndex(index))],

@@ -14,6 +14,7 @@ internal static partial class RaftCodec
         foreach (var participant in e.Participants) proto.Participants.Add(ToProto(participant));
         proto.Members = ToProto(e.Members);
         proto.RecoveryNumber = e.RecoveryNumber;
+        if (e.Successor is { } successor) proto.Successor = successor.Value;
         return proto;
     }
 
@@ -23,6 +24,7 @@ internal static partial class RaftCodec
         Participants = Map(p.Participants, Incarnation),
         Members = FromProto(p.Members),
         RecoveryNumber = p.RecoveryNumber,
+        Successor = p.HasSuccessor ? new ClusterId(p.Successor) : null,
     };
 
     private static ClusterRecoveredEvent ToProto(ClusterRecovered e) =>

@@ -37,8 +37,19 @@ internal static partial class RaftCodec
         if (m.Disk is { } disk) proto.Disk = ToProto(disk);
         if (m.Transport is { } transport) proto.Transport = ToProto(transport);
         foreach (var limit in m.Limits) proto.Limits.Add(ToProto(limit));
+        if (m.Stores is { } stores) proto.Stores = ToProto(stores);
         return proto;
     }
+
+    private static StoreDiagnosticsMessage ToProto(StoreDiagnostics m)
+    {
+        var proto = new StoreDiagnosticsMessage { Unused = m.Unused, UnusedBytes = m.UnusedBytes, FirstUnused = m.FirstUnused };
+        if (m.WhyUnusable is { } why) proto.WhyUnusable = why;
+        return proto;
+    }
+
+    private static StoreDiagnostics FromProto(StoreDiagnosticsMessage p) =>
+        new(p.HasWhyUnusable ? p.WhyUnusable : null, p.Unused, p.UnusedBytes, p.FirstUnused);
 
     private static NodeDiagnostics FromProto(NodeDiagnosticsMessage p) => new(
         new NodeId(p.NodeId),
@@ -47,6 +58,7 @@ internal static partial class RaftCodec
         Map(p.Peers, FromProto),
         p.Disk is null ? null : FromProto(p.Disk))
     {
+        Stores = p.Stores is null ? null : FromProto(p.Stores),
         Transport = p.Transport is null ? null : FromProto(p.Transport),
         Limits = Map(p.Limits, FromProto),
     };

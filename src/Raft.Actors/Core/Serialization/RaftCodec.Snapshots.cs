@@ -86,6 +86,33 @@ internal static partial class RaftCodec
         return new SnapshotReceived(cluster, from, term, new LogIndex(p.Index), p.Offset, p.Part, p.Round);
     }
 
+    private static RequestStateRpc ToProto(RequestState m) =>
+        new() { Rpc = Header(m), Start = ToProto(m.Start), Committed = ToProto(m.Committed), Needed = m.Needed.Value };
+
+    private static RequestState FromProto(RequestStateRpc p)
+    {
+        var (cluster, from, term) = Header(p.Rpc);
+        return new RequestState(cluster, from, term, FromProto(p.Start), FromProto(p.Committed), new LogIndex(p.Needed));
+    }
+
+    private static RequestCommittedRpc ToProto(RequestCommitted m) => new() { Rpc = Header(m), After = m.After.Value };
+
+    private static RequestCommitted FromProto(RequestCommittedRpc p)
+    {
+        var (cluster, from, term) = Header(p.Rpc);
+        return new RequestCommitted(cluster, from, term, new LogIndex(p.After));
+    }
+
+    private static EntriesLentRpc ToProto(EntriesLent m) => new() { Rpc = Header(m), Append = ToProto(m.Append) };
+
+    private static EntriesLent FromProto(EntriesLentRpc p) =>
+        new(FromProto(p.Append ?? throw new FormatException("The entries are missing.")));
+
+    private static StateLentRpc ToProto(StateLent m) => new() { Rpc = Header(m), Part = ToProto(m.Part) };
+
+    private static StateLent FromProto(StateLentRpc p) =>
+        new(Header(p.Rpc).Term, FromProto(p.Part ?? throw new FormatException("The part of the snapshot is missing.")));
+
     private static SnapshotTakenMessage ToProto(SnapshotTaken m) =>
         new() { NodeId = m.NodeId.Value, Index = m.Index.Value, Bytes = m.Bytes };
 

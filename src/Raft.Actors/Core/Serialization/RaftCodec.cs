@@ -35,6 +35,10 @@ internal static partial class RaftCodec
         Format.OfRpc<AppendOutdated, AppendOutdatedRpc>("AO", ToProto, AppendOutdatedRpc.Parser, FromProto, p => p.Rpc),
         Format.OfRpc<InstallSnapshot, InstallSnapshotRpc>("IS", ToProto, InstallSnapshotRpc.Parser, FromProto, p => p.Rpc),
         Format.OfRpc<SnapshotReceived, SnapshotReceivedRpc>("SV", ToProto, SnapshotReceivedRpc.Parser, FromProto, p => p.Rpc),
+        Format.OfRpc<RequestState, RequestStateRpc>("BS", ToProto, RequestStateRpc.Parser, FromProto, p => p.Rpc),
+        Format.OfRpc<RequestCommitted, RequestCommittedRpc>("BC", ToProto, RequestCommittedRpc.Parser, FromProto, p => p.Rpc),
+        Format.OfRpc<EntriesLent, EntriesLentRpc>("BE", ToProto, EntriesLentRpc.Parser, FromProto, p => p.Rpc),
+        Format.OfRpc<StateLent, StateLentRpc>("BL", ToProto, StateLentRpc.Parser, FromProto, p => p.Rpc),
         Format.OfRpc<RpcRefused, RpcRefusedRpc>("RR", ToProto, RpcRefusedRpc.Parser, FromProto, p => p.Rpc),
         Format.OfRpc<JournalForgot, JournalForgotRpc>("JF", ToProto, JournalForgotRpc.Parser, FromProto, p => p.Rpc),
         Format.Of<BootstrapPresence, BootstrapPresenceMessage>("FP", ToProto, BootstrapPresenceMessage.Parser, FromProto),
@@ -91,6 +95,11 @@ internal static partial class RaftCodec
             m => new() { Cluster = m.Cluster.Value, IndexFloor = m.IndexFloor, TermFloor = m.TermFloor },
             RecoverSystemGroupMessage.Parser,
             p => new(new ClusterId(p.Cluster), p.IndexFloor, p.TermFloor)),
+        Format.Of<ClusterRecovers, ClusterRecoversMessage>(
+            "RSN",
+            m => new() { Cluster = m.Cluster.Value, Processes = { m.Processes } },
+            ClusterRecoversMessage.Parser,
+            p => new(new ClusterId(p.Cluster), [.. p.Processes])),
         Format.Of<HeadsSeen, HeadsSeenMessage>("HS", ToProto, HeadsSeenMessage.Parser, FromProto),
         Format.Of<RpcBatch, RpcBatchMessage>("HB", ToProto, RpcBatchMessage.Parser, FromProto),
         Format.Of<ClusterFormed, ClusterFormedEvent>("E1", ToProto, ClusterFormedEvent.Parser, FromProto),
@@ -107,6 +116,8 @@ internal static partial class RaftCodec
         Format.Of<Readmitted, ReadmittedEvent>("EB", ToProto, ReadmittedEvent.Parser, FromProto),
         Format.Of<ClusterRecovered, ClusterRecoveredEvent>("ED", ToProto, ClusterRecoveredEvent.Parser, FromProto),
         Format.Of<RecoveryRepeated, RecoveryRepeatedEvent>("EE", ToProto, RecoveryRepeatedEvent.Parser, FromProto),
+        Format.Of<SuccessorNamed, SuccessorNamedEvent>(
+            "EF", e => new() { Cluster = e.Cluster.Value }, SuccessorNamedEvent.Parser, p => new(new ClusterId(p.Cluster))),
     ];
 
     private static readonly FrozenDictionary<Type, Format> ByType = Formats.ToFrozenDictionary(f => f.Type);

@@ -38,10 +38,13 @@ internal sealed class SnapshotReception(InstallSnapshot first, long lastSequence
     /// <summary>When it began; null if nothing measures.</summary>
     public TimeSpan? Began { get; } = began;
 
+    /// <summary>The id of the state store into which the parts go; 0 if they go to the journal.</summary>
+    public long Store { get; init; }
+
     /// <summary>The first byte that is missing.</summary>
     public long Wanted { get; private set; }
 
-    /// <summary>Whether all bytes were passed to the journal.</summary>
+    /// <summary>Whether all bytes were passed on.</summary>
     public bool IsWhole => Wanted == first.Length;
 
     /// <summary>Whether a part is of the same snapshot, whoever sent it.</summary>

@@ -5,11 +5,11 @@ namespace Raft.Actors.Stores;
 /// <summary>The default quota, which the states of all replicas in one data folder share. Thread-safe.</summary>
 internal sealed class DiskBudget
 {
-    /// <summary>A state that is being replaced is in the old store, in the journal and in the new store.</summary>
-    private const int Copies = 3;
+    /// <summary>The engine rewrites a large store in steps, which need no more room than this.</summary>
+    public const long MaxMergeBytes = 512 << 20;
 
-    /// <summary>Earlier releases allowed this much, and had room for it if the disk held it twice.</summary>
-    private const long FormerQuota = 8L << 30;
+    /// <summary>A state that is replaced or recovered is on the disk twice. The rest is for the log and deleted rows.</summary>
+    private const int Shares = 3;
 
     /// <summary>A large neighbour must not stop a small group, such as that of a service's leases.</summary>
     private const long MinQuota = 16 << 20;
@@ -35,10 +35,7 @@ internal sealed class DiskBudget
             Interlocked.Add(ref budget._used, stateBytes - Interlocked.Exchange(ref _bytes, stateBytes));
 
         /// <summary>Returns the size that this state may have beside the others, on a disk of some bytes.</summary>
-        public long QuotaOn(long diskBytes)
-        {
-            var all = Math.Max(diskBytes / Copies, Math.Min(diskBytes / 2, FormerQuota));
-            return Math.Max(MinQuota, all - Volatile.Read(ref budget._used) + Volatile.Read(ref _bytes));
-        }
+        public long QuotaOn(long diskBytes) =>
+            Math.Max(MinQuota, (diskBytes / Shares) - Volatile.Read(ref budget._used) + Volatile.Read(ref _bytes));
     }
 }

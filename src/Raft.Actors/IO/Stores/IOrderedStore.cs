@@ -12,6 +12,15 @@ internal interface IOrderedStore : IStoreReader, IDisposable
     /// <summary>Whether a view from before the last commit is open. It keeps the rows that were deleted since.</summary>
     bool HasOldViews { get; }
 
+    /// <summary>The size of the files that have its rows, also the deleted and overwritten ones.</summary>
+    long Bytes { get; }
+
+    /// <summary>The size of its other files, such as those that a merge is writing. That space comes back by itself.</summary>
+    long ScratchBytes { get; }
+
+    /// <summary>Whether small commits have left many small files.</summary>
+    bool IsFragmented { get; }
+
     /// <summary>Opens a view that later commits don't change. It ends with the store at the latest.</summary>
     IStoreView OpenView();
 
@@ -22,8 +31,14 @@ internal interface IOrderedStore : IStoreReader, IDisposable
     /// <param name="changes">Each key comes once, and the keys that begin with the same byte come together and in order.</param>
     void Commit(IEnumerable<StoreChange> changes);
 
-    /// <summary>Returns the space of deleted rows to the file system. That can take as long as writing all rows.</summary>
+    /// <summary>
+    /// Returns the space of deleted and overwritten rows to the file system. That can take as long as writing all rows, and needs
+    /// room for them, but at most <see cref="DiskBudget.MaxMergeBytes"/>.
+    /// </summary>
     void Reclaim();
+
+    /// <summary>Merges small files.</summary>
+    void Defragment();
 
     /// <summary>Keeps the store from being opened again. A store does that by itself when it finds damage.</summary>
     /// <param name="why">What is wrong, as a clause.</param>
@@ -83,6 +98,9 @@ internal sealed record StoreScan(byte[] From, byte[] Before)
         return new StorePage(rows, Rest: null);
     }
 }
+
+/// <summary>The engine has left files that it was to rewrite, and reports no error. A later attempt may succeed.</summary>
+internal sealed class UnfinishedMergeException() : IOException("A merge of the state store's files did not finish.");
 
 /// <summary>A store lacks rows or has wrong ones, or is gone.</summary>
 /// <param name="message">What was found, as a clause.</param>

@@ -27,6 +27,12 @@ internal interface IStoreFolder
     /// <summary>The time between two passes that read a whole store to find damage.</summary>
     TimeSpan ScrubPause { get; }
 
+    /// <summary>The stores on the disk that are not open. It does not fail.</summary>
+    IReadOnlyList<long> ClosedIds { get; }
+
+    /// <summary>Those that the replica neither uses nor knows to be superseded, for the doctor.</summary>
+    IReadOnlyList<long> Unused { get; set; }
+
     /// <summary>Counts the replica among those that share the process's memory, until the result is disposed.</summary>
     IDisposable Join();
 
@@ -39,15 +45,21 @@ internal interface IStoreFolder
     /// <exception cref="IOException">It can't be opened now.</exception>
     IOrderedStore? Open(long id);
 
-    /// <summary>Deletes the stores that are neither named nor open. It does not wait for the disk, and does not fail.</summary>
-    /// <returns>False if others than the named ones are left.</returns>
-    bool DeleteAllBut(params IReadOnlyCollection<long> ids);
+    /// <summary>Returns where a store is and how large, for the operator. It does not fail.</summary>
+    StoreFiles FilesOf(long id);
+
+    /// <summary>Deletes a store unless it is open. It does not wait for the disk, and does not fail.</summary>
+    /// <returns>Whether it has done so.</returns>
+    bool Delete(long id);
 
     /// <summary>Runs work that waits for the disk away from the actors.</summary>
     /// <param name="work">The work.</param>
     /// <param name="then">Learns on any thread that it has ended, and gets its exception if it has thrown one.</param>
     void Run(Action work, Action<Exception?> then);
 }
+
+/// <summary>The folder of one store, and its size in bytes.</summary>
+internal readonly record struct StoreFiles(string Path, long Bytes);
 
 /// <summary>Tells an engine where the stores of a replica are.</summary>
 /// <param name="Path">Their folder; null for a temporary one.</param>

@@ -69,7 +69,10 @@ internal sealed class CatalogReader(
         {
             var read = await catalog.QueryAsync(new CatalogQuery(after), ReadConsistency.Stale).ConfigureAwait(false);
             if (read.AppliedIndex < index) return null;
-            pages.Add(new Page(after, read.AppliedIndex, Keep(read.Answer).Entries));
+
+            // After a recovery the table may have a lower version than the one that it replaces.
+            _table = read.Answer.Table ?? _table;
+            pages.Add(new Page(after, read.AppliedIndex, read.Answer.Entries));
             if (read.Answer.Entries is not [.., var last]) return pages;
             (after, index) = (last.Created, read.AppliedIndex);
         }

@@ -20,6 +20,9 @@ internal sealed class StoredReplica(bool isCatalog)
     /// <summary>Its cluster; null if it has none.</summary>
     public ClusterId? Cluster { get; private set; }
 
+    /// <summary>The state store that its newest snapshot names; null for none.</summary>
+    public long? Store => _replay.Snapshot is { IsCheckpoint: true } checkpoint ? checkpoint.Store : null;
+
     /// <summary>Whether the journal is whole, and has entries or a snapshot.</summary>
     public bool HasState { get; private set; }
 

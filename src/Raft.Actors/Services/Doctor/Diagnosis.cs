@@ -21,6 +21,7 @@ internal static class Diagnosis
         TlsRule.Check,
         ReplicationRule.Check,
         SnapshotRule.Check,
+        StoreRule.Check,
         DiskRule.Check,
         DatabaseRule.Check,
         ConfigurationRule.Check,
@@ -34,7 +35,7 @@ internal static class Diagnosis
     private static readonly Func<ClusterFacts, IEnumerable<Finding>>[] OfProcesses =
     [
         ConnectivityRule.Check, LinksRule.Check, TlsRule.Check, DiskRule.Check, DatabaseRule.Check, ConfigurationRule.Check,
-        TimingRule.Check, ClockRule.Check, VersionRule.Check, AkkaRule.Check, LimitsRule.CheckProcesses,
+        TimingRule.Check, ClockRule.Check, VersionRule.Check, AkkaRule.Check, LimitsRule.CheckProcesses, StoreRule.Check,
     ];
 
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1.5);

@@ -75,7 +75,8 @@ internal static class DiskRule
             node,
             $"{node.NodeId} has {Readable.Bytes(disk.FreeBytes)} of {Readable.Bytes(disk.TotalBytes)} free at {disk.Folder}; "
             + $"its journal takes {Readable.Bytes(disk.JournalBytes)}.",
-            "Free up space or enlarge the disk, without touching the data folder. A node whose disk is full accepts no writes.");
+            "Delete unused items through the API, free up space outside the data folder, or enlarge the disk. A node whose disk is "
+                + "full accepts only deletions.");
     }
 
     private static Finding Of(Severity severity, NodeDiagnostics node, string what, string advice) =>

@@ -81,6 +81,7 @@ internal static class LeaderRule
                 ? $"{answering} of {facts.Members.Count} members respond, but {facts.Majority} are needed. Start the others, "
                     + "or find out why they are unreachable. Writes wait until then; acknowledged writes are safe as long as no "
                     + "member's data is deleted."
-                : "A majority responds, so an election is in progress. It takes one or two election timeouts. If there is "
+                : StuckElection.Explain(facts)
+                    ?? "A majority responds, so an election is in progress. It takes one or two election timeouts. If there is "
                     + "still no leader, see the findings on connectivity, disk and configuration.";
 }

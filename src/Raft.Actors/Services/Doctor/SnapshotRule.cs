@@ -13,7 +13,7 @@ internal static class SnapshotRule
                 status.NodeId,
                 status.SnapshotProblem!,
                 status.HasLostState
-                    ? "The leader sends it, if it runs this release. Check the disk, and restart no other node until then."
+                    ? "Another node sends it. Restart no other node until then, and check the disk if the store was damaged."
                     : $"{status.NodeId} will try again. Until it succeeds, its log and its journal grow. See its log for "
                         + "details."));
 }

@@ -35,7 +35,8 @@ internal sealed class GroupSet(string name, PlacedGroups placed) : IGroupSet
             var leaders = seen.Entries.Where(entry => entry.Kind == KindOf(name)).Select(seen.LeaderOf)
                 .OfType<(string Node, Planning.ReplicaReport Replica)>()
                 .Select(leader => (leader.Replica, seen.Reports[leader.Node].Facts));
-            return SetLoad.Of(replicas, [.. leaders], seen.Reports.Values.Select(report => report.Facts));
+            var load = SetLoad.Of(replicas, [.. leaders], seen.Reports.Values.Select(report => report.Facts));
+            return load with { IsEmpty = load.Bytes == 0 && leaders.Count() >= Math.Max(1, Count) };
         }
     }
 

@@ -97,7 +97,12 @@ internal sealed class PlacedProcess : IPlacedProcess, IRecoveringProcess
 
     public void Forget(CatalogEntry entry) => _nodes.Forget(entry);
 
-    public Task DeleteJournalAsync(CatalogEntry entry)
+    public async Task<ClusterId?> ClusterOfJournalAsync(CatalogEntry entry) =>
+        (await StoredReplicas.ReadAsync(_system, JournalOf(entry), isCatalog: false).ConfigureAwait(false)).Cluster;
+
+    public void Learn(RaftMember process) => _directory.PutIfNew(process);
+
+    public async Task DeleteJournalAsync(CatalogEntry entry)
     {
 #pragma warning disable RS0030 // The number tells this journal from the former one.
         var self = new Incarnation(Settings.NodeId, Random.Shared.NextInt64(1, long.MaxValue));
@@ -105,9 +110,10 @@ internal sealed class PlacedProcess : IPlacedProcess, IRecoveringProcess
         var newStart = entry.IsDropped ? null : new JournalBegun(entry.Id, self, IsSuccessor: true);
         var (id, ended) = (JournalOf(entry), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
         JournalSetup.JournalOf(_system)?.Join(id);
-        StateStoreSetup.Delete(_system, id);
+        var stored = await StoredReplicas.ReadAsync(_system, id, isCatalog: false).ConfigureAwait(false);
+        StateStoreSetup.Delete(_system, Settings, id, (stored.Cluster, stored.Store));
         _system.ActorOf(ActorProps.Create(() => new JournalDeletion(id, ended, newStart)));
-        return ended.Task;
+        await ended.Task.ConfigureAwait(false);
     }
 
     public Task<object?> AskNodeAsync(GroupId group, NodeId node, object message, TimeSpan timeout) =>
@@ -120,6 +126,8 @@ internal sealed class PlacedProcess : IPlacedProcess, IRecoveringProcess
 
     public void RequestRecovery(NodeId survivor, RecoverSystemGroup request) =>
         _ = AskAsync(ReporterName, survivor, request, Settings.HeartbeatInterval);
+
+    public void Tell(NodeId process, ClusterRecovers news) => _ = AskAsync(ReporterName, process, news, Settings.HeartbeatInterval);
 
     public Task RecoverAsync(ClusterRecovery recovery) =>
         _systemNode.RestartAsync(recovery.Cluster, recovery, () => Task.CompletedTask);
@@ -149,6 +157,7 @@ internal sealed class PlacedProcess : IPlacedProcess, IRecoveringProcess
         public Reporting(ProcessReporter reporter, SystemGroupRecovery recovery)
         {
             Receive<RecoverSystemGroup>(recovery.OnRequest);
+            Receive<ClusterRecovers>(recovery.OnNews);
             Receive<GetProcessReport>(_ =>
             {
                 reporter.ReportAsync().PipeTo(

@@ -37,13 +37,19 @@ public sealed class PlannedRecovery
     public NodeId Survivor => Choice.Survivor.NodeId;
 
     /// <summary>The last entry of that log.</summary>
-    public LogIndex LastIndex => Choice.Survivor.LastLogIndex;
+    public LogIndex LastIndex => Choice.Last.Index;
 
     /// <summary>The term of that entry.</summary>
-    public Term LastTerm => Choice.Survivor.LastLogTerm;
+    public Term LastTerm => Choice.Last.Term;
 
     /// <summary>The last entry that the survivor knows to be committed. The recovery commits the rest of its log, too.</summary>
     public LogIndex CommitIndex => Choice.Survivor.CommitIndex;
+
+    /// <summary>
+    /// A remaining process whose log goes further, but which has lost its state and can get none that this log continues; null if
+    /// there is none. Its entries after <see cref="LastIndex"/> are given up.
+    /// </summary>
+    public NodeId? NewerLogAt => Choice.Newer?.NodeId;
 
     internal RecoveryChoice Choice { get; }
 }

@@ -14,6 +14,9 @@ internal readonly record struct SetLoad(int Replicas, long Bytes, bool IsLopside
     /// <summary>With fewer, the process is probably busy with something else.</summary>
     private const double BusyWritesPerSecond = 100;
 
+    /// <summary>Whether the groups are known to hold nothing.</summary>
+    public bool IsEmpty { get; init; }
+
     /// <param name="replicas">The number of replicas that each group should have.</param>
     /// <param name="leaders">Each group's leader and its process.</param>
     /// <param name="processes">All processes that have answered.</param>

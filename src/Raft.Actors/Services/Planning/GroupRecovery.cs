@@ -65,7 +65,7 @@ internal sealed class GroupRecovery(PlannerContext context, IRecoveringProcess p
         foreach (var choice in due)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            await (choice.Entry is { } entry ? RecordAsync(entry, choice) : WaitAsync(choice, cancellationToken))
+            await (choice.Entry is { } entry ? RecordAsync(entry, choice) : RecoverSystemAsync(choice, cancellationToken))
                 .ConfigureAwait(false);
         }
 
@@ -99,6 +99,11 @@ internal sealed class GroupRecovery(PlannerContext context, IRecoveringProcess p
                 $"Group {entry?.Name ?? group.Value} gets no answer from its replica on {string.Join(", ", silent)}. Wait until "
                 + "that runs, or stop the process and name it as lost.");
 
+        if (choice is { IsPremature: true, Newer: { } newer })
+            throw new GroupRefusedException(
+                $"{newer.NodeId} has the newest log of group {choice.Name}, and is getting the state that it has lost from another "
+                + "replica. Try again when it has. If it can't, stop it and name it as lost, which gives up its newer entries.");
+
         // The lost processes may only be cut off from this one.
         if (replicas.FirstOrDefault(r => r.LeaderId is { } id && lost.Contains(id)) is { } follower)
             throw new GroupRefusedException(
@@ -107,6 +112,24 @@ internal sealed class GroupRecovery(PlannerContext context, IRecoveringProcess p
         return await context.Inquiries.ConfirmLeaderAsync(group, leaders).ConfigureAwait(false) is { } leader
             ? throw new GroupRefusedException($"{leader.NodeId} still leads group {entry?.Name ?? group.Value} with a majority.")
             : choice;
+    }
+
+    /// <summary>
+    /// No catalogue can record this recovery, so all remaining processes note it first. If the survivor is then lost before they
+    /// have joined it, the next recovery supersedes this one instead of getting the same generation.
+    /// </summary>
+    private async Task RecoverSystemAsync(RecoveryChoice choice, CancellationToken cancellationToken)
+    {
+        var cluster = await context.GetClusterStatusAsync().ConfigureAwait(false);
+        var (news, group) = (new ClusterRecovers(choice.Cluster, []), context.Settings.Group);
+        foreach (var node in cluster.Reports.Values.Where(report => report.NotesRecoveries).Select(report => new NodeId(report.Node)))
+        {
+            var answer = await context.Process.AskNodeAsync(group, node, news, context.Inquiries.Timeout).ConfigureAwait(false);
+            if (answer is null) throw new NoAnswerException($"{node} does not answer. Repeat the recovery.");
+            if (answer is NodeStatus { Successor: { } noted } && noted != choice.Cluster) throw Outdated(choice);
+        }
+
+        await WaitAsync(choice, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>The placement's version decides between two operators, and between an operator and the planner.</summary>

@@ -32,6 +32,12 @@ internal interface IPlacedProcess : IFollowingProcess
     /// <summary>Returns whether the process has data of a group whose node does not run.</summary>
     Task<bool> HasJournalAsync(CatalogEntry entry);
 
+    /// <summary>Returns the cluster of its journal of a group whose node does not run; null if that has none.</summary>
+    Task<ClusterId?> ClusterOfJournalAsync(CatalogEntry entry);
+
+    /// <summary>Adds an address to <see cref="Known"/>, unless that has the process or the address.</summary>
+    void Learn(RaftMember process);
+
     /// <summary>Starts the process's node of a group, or something that says why there is none.</summary>
     /// <param name="entry">The group.</param>
     /// <param name="first">The members that the planner chose to bootstrap the group; empty if the node is not one.</param>
@@ -51,6 +57,9 @@ internal interface IPlacedProcess : IFollowingProcess
 
     /// <summary>Asks a node; the answer is null if none came in time.</summary>
     Task<object?> AskNodeAsync(GroupId group, NodeId node, object message, TimeSpan timeout);
+
+    /// <summary>Sends a message, which may get lost, to <see cref="SystemGroupRecovery.OnNews"/> of a process.</summary>
+    void Tell(NodeId process, ClusterRecovers news);
 
     /// <summary>Asks a process for its report; the answer is null if none came in time.</summary>
     Task<ProcessReport?> AskProcessAsync(NodeId node, TimeSpan timeout);

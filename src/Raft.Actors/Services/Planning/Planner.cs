@@ -22,6 +22,7 @@ internal sealed class Planner
     private readonly NodeRegistry _registry;
     private readonly ReplicaMover _mover;
     private readonly ReportCollector _reports;
+    private readonly LostProcesses _lost;
     private readonly FullReplication _everywhere;
     private readonly Debounce<(string Group, string Voter)> _absence = new();
     private TimeSpan _balancedAt;
@@ -30,7 +31,7 @@ internal sealed class Planner
     public Planner(PlannerContext context)
     {
         (_context, _registry, _balancedAt) = (context, new NodeRegistry(context), context.Process.Now);
-        _mover = new ReplicaMover(context, _registry);
+        (_mover, _lost) = (new ReplicaMover(context, _registry), new LostProcesses(context));
         (_reports, _everywhere) = (context.NewCollector(), new FullReplication(context));
     }
 
@@ -77,6 +78,7 @@ internal sealed class Planner
         var cluster = await ClusterStatus.TakeAsync(_context, _reports).ConfigureAwait(false);
         if (cluster.System.Role != RaftRole.Leader) return false;
         _context.Seen = cluster;
+        if (await _lost.PursueAsync(cluster).ConfigureAwait(false)) return true;
         if (await _registry.RecordAsync(cluster).ConfigureAwait(false) || cluster.Table is null) return true;
         var groups = cluster.ToLayout().Groups.Concat(cluster.ToLayoutOfSystem().Groups);
         _absence.Look(groups.SelectMany(group => group.Absent.Select(voter => (group.Name, voter))), _context.Process.Now);

@@ -27,6 +27,9 @@ internal sealed record ProcessReport(string Node, ProcessFacts Facts, IReadOnlyL
     /// <summary>Whether its catalogue can refuse a drain; false from a8431fab.</summary>
     public bool ChecksDrains { get; init; }
 
+    /// <summary>Whether its node of the system group answers <see cref="ClusterRecovers"/>; false from c844d11e.</summary>
+    public bool NotesRecoveries { get; init; }
+
     /// <summary>The newest cluster of each group that it knows to be recovered online; null from a8431fab.</summary>
     public Dictionary<string, string>? Recovered { get; init; }
 

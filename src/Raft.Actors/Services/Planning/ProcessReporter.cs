@@ -26,6 +26,7 @@ internal sealed class ProcessReporter(IPlacedProcess process, RaftSettings setti
         {
             HasLooked = hasLooked,
             ChecksDrains = true,
+            NotesRecoveries = true,
             Recovered = RecoveredGroups(await system.ConfigureAwait(false) as NodeStatus),
             Preference = settings.LeadershipPreference,
         };

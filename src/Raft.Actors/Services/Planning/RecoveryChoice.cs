@@ -1,7 +1,5 @@
 using Raft.Actors.Catalog;
 using Raft.Actors.Protocol;
-using Raft.Actors.Quorums;
-
 namespace Raft.Actors.Planning;
 
 /// <summary>How a group without a majority continues (docs/design/group-recovery.md). Pure.</summary>
@@ -17,7 +15,16 @@ internal sealed record RecoveryChoice(NodeStatus Survivor, ClusterId Cluster)
     /// <summary>Whether its cluster can elect a leader, so that the group needs no recovery.</summary>
     public bool HasMajority { get; private init; }
 
-    /// <summary>Chooses the replica with the newest log (Raft §5.4.1). A later cluster has higher terms.</summary>
+    /// <summary>A replica with a newer log that has lost its state; null if there is none. The recovery gives that log up.</summary>
+    public NodeStatus? Newer { get; private init; }
+
+    /// <summary>Whether that replica is getting a state from another one, and will then be the better survivor.</summary>
+    public bool IsPremature { get; private init; }
+
+    /// <summary>The last entry that the recovery keeps.</summary>
+    public (Term Term, LogIndex Index) Last => LastOf(Survivor);
+
+    /// <summary>Chooses the replica with a state and the newest log (Raft §5.4.1). A later cluster has higher terms.</summary>
     /// <param name="entry">The group; null for the system group.</param>
     /// <param name="known">Its cluster, as far as this process knows it.</param>
     /// <param name="replicas">The replicas that have answered.</param>
@@ -26,35 +33,44 @@ internal sealed record RecoveryChoice(NodeStatus Survivor, ClusterId Cluster)
     {
         NodeStatus[] usable =
         [
-            .. replicas.Where(r => r.LastLogIndex > LogIndex.Zero && !r.HasLostState
+            .. replicas.Where(r => LastOf(r).Index > LogIndex.Zero && (!r.HasLostState || r.StoreAhead is not null)
                     && (known is not { } id || id.Covers(r.ClusterId) || id.Supersedes(r.ClusterId)))
-                .OrderByDescending(r => (r.ClusterId.Generation(), !r.HasDiverged, r.LastLogTerm.Value, r.LastLogIndex.Value))
+                .OrderByDescending(r => (r.ClusterId.Generation(), !r.HasDiverged, LastOf(r).Term.Value, LastOf(r).Index.Value))
                 .ThenBy(r => r.NodeId.Value, StringComparer.Ordinal),
         ];
         if (usable is not [var best, ..]) return null;
-
-        // A replica without its state can't be the survivor, but it votes for one whose log is as new.
-        var stateless = replicas.Where(r => r.HasLostState
-            && (r.LastLogTerm.Value, r.LastLogIndex.Value).CompareTo((best.LastLogTerm.Value, best.LastLogIndex.Value)) <= 0);
-        if (known is not { } decided || !decided.Supersedes(best.ClusterId))
-            return new(best, best.ClusterId.SuccessorAt(best.NodeId))
-            {
-                Entry = entry,
-                HasMajority = CanElect(best, [.. usable, .. stateless]),
-            };
+        var choice = Compare(best, [.. replicas.Where(r => r.ClusterId == best.ClusterId)]) with { Entry = entry };
+        var named = replicas.Select(r => r.Successor).Append(known).OfType<ClusterId>().Where(id => id.Supersedes(best.ClusterId));
+        if (named.OrderByDescending(id => id.Generation()).ToArray() is not [var decided, ..]) return choice;
 
         // An earlier recovery is recorded. It stands, unless its replicas are lost as well.
-        return usable.FirstOrDefault(r => entry?.Placement?.Voters is [var only] && only == r.NodeId.Value) is { } chosen
-            ? new(chosen, decided) { Entry = entry }
-            : new(best, decided.SuccessorAt(best.NodeId)) { Entry = entry };
+        var chosen = usable.FirstOrDefault(r => entry is null
+            ? r == best && decided.IsBegunAt(r.NodeId)
+            : entry.Placement?.Voters is [var only] && only == r.NodeId.Value);
+        return choice with
+        {
+            Survivor = chosen ?? best,
+            Cluster = chosen is null ? decided.SuccessorAt(best.NodeId) : decided,
+            HasMajority = entry is null && choice.HasMajority,
+        };
     }
 
-    /// <summary>While the members change, both the old and the new voters need a majority (Raft §6).</summary>
-    private static bool CanElect(NodeStatus best, NodeStatus[] replicas)
+    /// <summary>A store that is ahead of its journal takes the place of the log.</summary>
+    private static (Term Term, LogIndex Index) LastOf(NodeStatus replica) =>
+        replica.StoreAhead is { } store ? (store.Term, store.Index) : (replica.LastLogTerm, replica.LastLogIndex);
+
+    /// <summary>A replica without its state votes for one whose log is as new, or else leads once it has borrowed a state.</summary>
+    private static RecoveryChoice Compare(NodeStatus best, NodeStatus[] replicas)
     {
-        var voting = replicas.Where(r => r.ClusterId == best.ClusterId && !r.AwaitsReadmission).Select(r => r.NodeId).ToHashSet();
-        bool HasMajorityWithout(MemberPhase phase) => best.Members.Where(m => m.Phase != phase).ToArray() is var voters
-            && voters.Count(voter => voting.Contains(voter.NodeId)) >= Majority.Of(voters.Length);
-        return HasMajorityWithout(MemberPhase.Joining) && HasMajorityWithout(MemberPhase.Leaving);
+        var stateless = replicas.Where(r => r.HasLostState && r.HasNewerLogThan(best) && !(best.StoreAhead?.Index >= r.LastLogIndex));
+        var mendable = Electorate.Newest(stateless.Where(r => Electorate.LenderFor(r, replicas) is not null));
+        var candidate = mendable ?? best;
+        var voting = replicas.Where(r => !r.AwaitsReadmission && !(r.HasLostState && r.HasNewerLogThan(candidate)));
+        return new(best, best.ClusterId.SuccessorAt(best.NodeId))
+        {
+            HasMajority = (mendable is not null || !best.HasLostState) && Electorate.Elects(candidate, voting),
+            Newer = mendable ?? Electorate.Newest(stateless),
+            IsPremature = mendable is not null,
+        };
     }
 }

@@ -65,6 +65,7 @@ internal sealed class ReplicaReconciler
     private void Follow(CatalogEntry entry)
     {
         var replica = _replicas.GetOrAdd(entry.Id, _ => new Replica(entry));
+        replica.IsForgotten = entry is { IsDropped: true, Hosts: [] } && !replica.Entry.IsDropped;
         replica.Entry = entry;
         Campaigns?.Follow(entry);
         Wake(replica);
@@ -171,7 +172,7 @@ internal sealed class ReplicaReconciler
             && (await _inquiries.ConfirmLeaderAsync(entry.Id, others).ConfigureAwait(false))?.ClusterId != cluster)
             throw new NoAnswerException($"Group {entry.Name} may still need {Self}.");
         await StopAsync(replica, entry).ConfigureAwait(false);
-        if (recovery is null) await _process.DeleteJournalAsync(entry).ConfigureAwait(false);
+        if (recovery is null) await DeleteAsync(entry, $"whose cluster {own} was recovered as {cluster}").ConfigureAwait(false);
         await StartAsync(replica, entry, recovery).ConfigureAwait(false);
 
         // Old replicas that have returned may reach the empty one first, and take it back into their cluster.
@@ -216,11 +217,12 @@ internal sealed class ReplicaReconciler
     /// </summary>
     private async Task ReleaseAsync(Replica replica, CatalogEntry entry)
     {
+        ClusterId cluster;
         try
         {
             await RequireReleasedAsync(entry).ConfigureAwait(false);
             await StopAsync(replica, entry).ConfigureAwait(false);
-            await RequireReleasedAsync(entry).ConfigureAwait(false);
+            cluster = await RequireReleasedAsync(entry).ConfigureAwait(false);
         }
         catch (Exception e) when (e is RaftClientException or NoAnswerException)
         {
@@ -228,13 +230,17 @@ internal sealed class ReplicaReconciler
             throw;
         }
 
-        await _process.DeleteJournalAsync(entry).ConfigureAwait(false);
-        _log.Info("{Node} has deleted its data of group {Group}, whose replica has moved away.", Self, entry.Name);
+        // A group that began anew while this process was away has the same name, and none of its data.
+        if (await _process.ClusterOfJournalAsync(entry).ConfigureAwait(false) is { } own && own != cluster && !cluster.Supersedes(own))
+            Keep(entry, $"it belongs to cluster {own}, and the group now has cluster {cluster}");
+        else
+            await DeleteAsync(entry, "whose replica has moved away").ConfigureAwait(false);
         await Follower.TellDeletedAsync(entry, Self.Value).ConfigureAwait(false);
     }
 
     /// <exception cref="NoAnswerException">The leaders of the system group and of the group don't both confirm it.</exception>
-    private async Task RequireReleasedAsync(CatalogEntry entry)
+    /// <returns>The cluster of the group.</returns>
+    private async Task<ClusterId> RequireReleasedAsync(CatalogEntry entry)
     {
         var placement = (await Follower.Formation.AskLeaderAsync(entry).ConfigureAwait(false))?.Placement;
         var leader = placement?.Includes(Self.Value) == false
@@ -243,15 +249,26 @@ internal sealed class ReplicaReconciler
         if (leader is not { IsChangingMembers: false } || leader.ClusterId.Value != placement!.Cluster
             || leader.Members.Any(member => member.NodeId == Self) || leader.Learners.Any(learner => learner.NodeId == Self))
             throw new NoAnswerException($"Group {entry.Name} may still need {Self}.");
+        return leader.ClusterId;
     }
+
+    private async Task DeleteAsync(CatalogEntry entry, string why)
+    {
+        await _process.DeleteJournalAsync(entry).ConfigureAwait(false);
+        _log.Info("{Node} has deleted its data of group {Group}, {Reason}.", Self, entry.Name, why);
+    }
+
+    private void Keep(CatalogEntry entry, string why) =>
+        _log.Warning("{Node} no longer runs group {Group}, but keeps its data, because {Reason}.", Self, entry.Name, why);
 
     private async Task DropAsync(Replica replica, CatalogEntry entry)
     {
         if (replica.Runs || entry.IsHostedBy(Self))
         {
+            var mayBeUnknown = replica.IsForgotten && (await OwnClusterAsync(_settings.Group).ConfigureAwait(false)).Generation() > 0;
             await StopAsync(replica, entry).ConfigureAwait(false);
-            await _process.DeleteJournalAsync(entry).ConfigureAwait(false);
-            _log.Info("{Node} has deleted its data of group {Group}, which was dropped.", Self, entry.Name);
+            if (mayBeUnknown) Keep(entry, "the recovered system group does not know it");
+            else await DeleteAsync(entry, "which was dropped").ConfigureAwait(false);
             await Follower.TellDeletedAsync(entry, Self.Value).ConfigureAwait(false);
         }
 
@@ -272,6 +289,9 @@ internal sealed class ReplicaReconciler
         /// <summary>Whether its node could not use its journal, and whether the replica is known to stay here.</summary>
         public volatile bool IsInDoubt;
         public volatile bool IsConfirmed;
+
+        /// <summary>Whether the catalogue lacks it, and this process has not seen it being dropped.</summary>
+        public volatile bool IsForgotten;
 
         /// <summary>Whether its node takes part in bootstrapping the group.</summary>
         public bool IsFirst { get; set; }

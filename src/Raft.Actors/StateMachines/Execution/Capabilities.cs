@@ -41,6 +41,9 @@ internal sealed record Capabilities
 
     public SkipPolicy? Skipping { get; init; }
 
+    /// <summary>Returns how many bytes a command would add to the state now, at most. Less than 0 if it frees space.</summary>
+    public Func<ReadOnlyMemory<byte>, long>? GrowthOf { get; init; }
+
     /// <summary>Its own limits. Any thread calls this, also during a command, so it must read only plain numbers.</summary>
     public Func<RaftSettings, IEnumerable<LimitUse>>? ReadLimits { get; init; }
 

@@ -66,6 +66,8 @@ internal sealed class StateMachineActor(
             case ContinueSnapshot answer: OnContinueSnapshot(answer); break;
             case RestorePart part: OnRestore(part); break;
             case OpenStore opened: OnOpenStore(opened); break;
+            case ReportProgress: Context.Parent.Tell(Progress()); break;
+            case WeighCommands weigh: OnWeigh(weigh); break;
             case StoreTurn turn: turn.Run(); break;
             case IStateCheck check: _checks.Continue(check); break;
             default:
@@ -135,7 +137,7 @@ internal sealed class StateMachineActor(
         telemetry.Applied(apply.CommittedAt);
         _appliedAt = _clock.MonotonicClock;
         guards.Hashes.OnApplied(_lastApplied);
-        if (apply.Entries is [.., var last]) _committer?.OnApplied(last.Point);
+        if (apply.Entries is [.., var last]) _committer?.OnApplied(last.Point, capabilities.Sized?.StateBytes ?? 0);
 
         // First the leader makes room, so that a client that has its answer is not refused because of the same command.
         Context.Parent.Tell(Progress());
@@ -178,6 +180,14 @@ internal sealed class StateMachineActor(
     {
         get.Requester.Tell(_state.Take(get));
         (_waitsForEffects, _state.HasEmitted) = (get.Requester, false);
+    }
+
+    private void OnWeigh(WeighCommands weigh)
+    {
+        Proposal[] weighed = [.. weigh.Proposals.Select(one => one with { Growth = capabilities.GrowthOf!(one.Command) })];
+        RequireStore();
+        Context.Parent.Tell(new Propose(weighed), weigh.Client);
+        Context.Parent.Tell(new CommandsWeighed(weighed.Sum(one => (long)one.Command.Length)));
     }
 
     private void OnAnswer(AnswerQueries answer)
@@ -264,7 +274,7 @@ internal sealed class StateMachineActor(
             EndSnapshot();
             _readingSince = telemetry.SnapshotBegins();
             _isSnapshotAwaited |= _committer?.OnRestoreBegins(part.Target) == true;
-            _restoring = new StateRestoring(_state, machine, _committer);
+            (_restoring, _isFull) = (new StateRestoring(_state, machine, _committer), false);
         }
 
         _restoring!.Read(part);
@@ -281,18 +291,20 @@ internal sealed class StateMachineActor(
 
     private void ConfirmParts()
     {
-        for (var left = _restoring!.TakeConfirmations(); left > 0; left--) Context.Parent.Tell(PartRestored.Instance);
+        for (var left = _restoring!.TakeConfirmations(); left > 0; left--)
+            Context.Parent.Tell(new PartRestored(_restoring.Target.Store));
     }
 
     private void OnRestored(LogIndex index)
     {
+        var isArriving = _restoring!.Target.IsArriving;
         _restoring = null;
         telemetry.SnapshotEnds("restore", _readingSince);
         _lastApplied = index;
         _state.OnRestored(index);
         changes.OnRestored(index);
         _committer?.OnRestored();
-        Context.Parent.Tell(Progress());
+        if (!isArriving) Context.Parent.Tell(Progress());
         if (_isSnapshotAwaited) OnWriteSnapshot(isWhole: false);
         _isSnapshotAwaited = false;
     }

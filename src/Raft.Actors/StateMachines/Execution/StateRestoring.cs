@@ -22,6 +22,9 @@ internal sealed class StateRestoring
         _reading = new SnapshotReading(state.RestoreSnapshotMetadata, machine);
     }
 
+    /// <summary>The snapshot of which a part was read last.</summary>
+    public RestoreTarget Target { get; private set; }
+
     /// <returns>Whether the state is whole.</returns>
     public bool Read(OpenStore opened)
     {
@@ -42,6 +45,7 @@ internal sealed class StateRestoring
 
     public void Read(RestorePart part)
     {
+        Target = part.Target;
         _reading.Read(part.Bytes, part.IsLast);
         if (part.IsLast) return;
         (_bytes, _unconfirmed) = (_bytes + part.Bytes.Length, _unconfirmed + 1);

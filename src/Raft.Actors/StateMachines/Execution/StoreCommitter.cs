@@ -3,6 +3,7 @@ using Akka.Event;
 using Raft.Actors.Protocol;
 using Raft.Actors.Sessions;
 using Raft.Actors.StateMachines;
+using Raft.Actors.StateMachines.Proto;
 using Raft.Actors.Stores;
 using Raft.Actors.Tables;
 
@@ -38,11 +39,12 @@ internal sealed class StoreCommitter
     private readonly IActorRef _node;
     private readonly ILoggingAdapter _log;
     private readonly IDisposable _share;
-    private (IOrderedStore Store, StoreUpkeep Upkeep)? _open;
+    private (IOrderedStore Store, StoreUpkeep Upkeep, StoreRoom Room)? _open;
     private long _id;
     private LogPoint _last;
     private LogIndex _committed;
     private long _startBytes;
+    private long _stateBytes;
 
     /// <summary>The bytes of a snapshot that are restored and that are left; null while the state is whole.</summary>
     private (long Done, long Left)? _restoring;
@@ -51,6 +53,10 @@ internal sealed class StoreCommitter
     private ICancelable? _removalsTimer;
     private ICancelable? _tailPause;
     private ICancelable? _roomTimer;
+    private ICancelable? _shortTimer;
+
+    /// <summary>The cluster of the snapshot that is <see cref="RestoreTarget.IsArriving"/>, until the store has all of it.</summary>
+    private ClusterId? _arriving;
     private bool _isWanted;
     private bool _isRefused;
     private bool _lacksRoom;
@@ -70,14 +76,15 @@ internal sealed class StoreCommitter
     public required Action Ended { private get; init; }
 
     /// <summary>Whether the state machine should get no more until a commit has ended.</summary>
-    public bool IsFull => _open is not null && !_isRefused && Buffered / MaxBuffers >= Limit;
+    public bool IsFull => (_open is not null || _arriving is not null) && !_isRefused && Buffered / MaxBuffers >= Limit;
 
     private long Buffered => _machine.Tables.BufferedBytes;
 
     /// <summary>Each commit writes all sessions and effects, so it waits for at least as many bytes of rows.</summary>
     private long Limit => Math.Max(_setup.Folder.BufferBytes, _startBytes);
 
-    private bool IsLarge => _setup.Folder.IsDurable && (_open is not null || Buffered >= _setup.AfterBytes);
+    private bool IsLarge =>
+        _setup.Folder.IsDurable && (_open is not null || _arriving is not null || Buffered >= _setup.AfterBytes);
 
     private bool IsTailDue => _tailPause is null && IsLarge && Buffered >= Math.Max(_setup.Folder.TailBytes, _startBytes);
 
@@ -90,13 +97,17 @@ internal sealed class StoreCommitter
         (_last, _startBytes) = (record.LastEntry(), record.StartBytes);
         if (record.RestoredBytes > 0) _restoring = (record.RestoredBytes, 0);
         else _committed = _last.Index;
-        _open!.Value.Upkeep.OnCommitted(record, reclaimed: 0);
+        OnStored(record, reclaimed: 0);
     }
 
-    public void OnApplied(LogPoint last)
+    /// <param name="last">The last applied entry.</param>
+    /// <param name="stateBytes">The size of the state, which shows that rows were overwritten by shorter ones.</param>
+    public void OnApplied(LogPoint last, long stateBytes = 0)
     {
-        _last = last;
-        if (_open is not null && _machine.Tables.HasRemovals) _removalsTimer ??= _turns.Schedule(RemovalsWait, Want);
+        var hasShrunk = _machine.Tables.HasRemovals || stateBytes < _stateBytes;
+        (_last, _stateBytes) = (last, stateBytes);
+        if (_open is not null && hasShrunk) _removalsTimer ??= _turns.Schedule(RemovalsWait, Want);
+        if (_open?.Room.IsDue(Buffered) == true) MeasureRoom();
         Continue();
     }
 
@@ -119,7 +130,7 @@ internal sealed class StoreCommitter
         var isAwaited = _checkpoint is not null;
         (_id, _last, _committed, _startBytes) = (target.Store, target.Last, LogIndex.Zero, 0);
         (_commit, _checkpoint, _isWanted, _isRefused) = (null, null, false, false);
-        _restoring = (0, target.Length);
+        (_restoring, _arriving) = ((0, target.Length), target.IsArriving ? target.Cluster : null);
         return isAwaited;
     }
 
@@ -142,6 +153,7 @@ internal sealed class StoreCommitter
         _removalsTimer?.Cancel();
         _tailPause?.Cancel();
         _roomTimer?.Cancel();
+        _shortTimer?.Cancel();
         _share.Dispose();
     }
 
@@ -172,7 +184,8 @@ internal sealed class StoreCommitter
 
     /// <summary>
     /// The node must allow the commit. A leader applies entries that only its followers have on disk, and a recovery applies
-    /// some that are not committed; after a crash, the store would be ahead of the log.
+    /// some that are not committed; after a crash, the store would be ahead of the log. No journal names the store
+    /// of a snapshot that is arriving.
     /// </summary>
     private void Begin()
     {
@@ -181,17 +194,18 @@ internal sealed class StoreCommitter
         _tailPause = _turns.Schedule(TailPause, EndPause);
         _removalsTimer?.Cancel();
         (_removalsTimer, _isWanted, _machine.Tables.HasRemovals) = (null, false, false);
-        _node.Tell(new CommitWanted(_last.Index, isAllowed => _turns.Post(() => Write(commit, isAllowed))));
+        if (_arriving is not null) Write(commit, _arriving);
+        else _node.Tell(new CommitWanted(_last.Index, cluster => _turns.Post(() => Write(commit, cluster))));
     }
 
-    private void Write(PendingCommit commit, bool isAllowed)
+    private void Write(PendingCommit commit, ClusterId? cluster)
     {
         if (_commit != commit) return;
-        var (store, upkeep) = _open!.Value;
+        var (store, upkeep, _) = _open!.Value;
         var reclaimed = upkeep.Reclaimed;
-        _isRefused = !isAllowed;
-        if (isAllowed) _turns.Run(() => commit.WriteTo(store, reclaimed), failure => OnWritten(commit, reclaimed, failure));
-        else End(commit, isStored: false);
+        (_isRefused, commit.Record.Cluster) = (cluster is null, cluster?.Value ?? "");
+        if (_isRefused) End(commit, isStored: false);
+        else _turns.Run(() => commit.WriteTo(store, reclaimed), failure => OnWritten(commit, reclaimed, failure));
     }
 
     /// <summary>Unless the disk was full, a store that has failed may take no commit until it is opened again.</summary>
@@ -202,21 +216,43 @@ internal sealed class StoreCommitter
             throw StateLostException.OfStore(failure);
         if (failure is null)
         {
-            var ((store, upkeep), record) = (_open!.Value, commit.Record);
-            upkeep.OnCommitted(record, reclaimed);
+            var (store, record) = (_open!.Value.Store, commit.Record);
             (_startBytes, _machine.Tables.Cache.MaxBytes) = (record.StartBytes, _setup.Folder.BufferBytes);
-            if (record.RestoredBytes == 0) _committed = record.LastEntry().Index;
+            if (record.RestoredBytes == 0) (_committed, _arriving) = (record.LastEntry().Index, null);
             if (record.RestoredBytes == 0) _node.Tell(new StoreCommitted(store, record, commit.Bytes));
         }
 
         _isWanted |= failure is not null;
-        End(commit, isStored: failure is null);
+        End(commit, isStored: failure is null, reclaimed);
     }
 
-    private void End(PendingCommit commit, bool isStored)
+    private void OnStored(StoreCommit record, long reclaimed)
+    {
+        _open!.Value.Room.Record = record;
+        MeasureRoom();
+        _open.Value.Upkeep.OnCommitted(reclaimed);
+    }
+
+    /// <summary>A cache keeps no room: the journal has its state, and a start makes a new one.</summary>
+    private void MeasureRoom()
+    {
+        if (_open is not { Room: var room } || !_setup.Folder.IsDurable || _restoring is not null) return;
+        room.Measure(Buffered);
+        _node.Tell(new StoreRoomMeasured(room.SpareBytes));
+        if (room.SpareBytes >= 0) return;
+        _shortTimer ??= _turns.Schedule(RoomPause, () =>
+        {
+            _shortTimer = null;
+            MeasureRoom();
+            _open?.Upkeep.Merge();
+        });
+    }
+
+    private void End(PendingCommit commit, bool isStored, long reclaimed = 0)
     {
         _commit = null;
         commit.End(isStored);
+        if (isStored) OnStored(commit.Record, reclaimed);
         Continue();
         Ended();
     }
@@ -224,12 +260,7 @@ internal sealed class StoreCommitter
     /// <summary>Without room for all of it, the state stays in memory and in the journal.</summary>
     private bool TryCreate()
     {
-        if (_setup.Folder.WhyUnusable is { } why)
-        {
-            _log.Warning("The state stays in memory, because {Reason}.", why);
-            _isRefused = true;
-        }
-
+        _isRefused |= _setup.Folder.WhyUnusable is not null;
         if (_isRefused || _roomTimer is not null || !HasRoom(Buffered + (_restoring?.Left ?? 0))) return false;
         try
         {
@@ -268,7 +299,8 @@ internal sealed class StoreCommitter
 
     private void Attach(IOrderedStore store)
     {
-        (_open, _id) = ((store, new StoreUpkeep(store, _turns, _setup.Folder.ScrubPause)), store.Id);
+        var room = new StoreRoom(_setup.Folder, store);
+        (_open, _id) = ((store, new StoreUpkeep(store, room, _turns, _setup.Folder.ScrubPause), room), store.Id);
         _machine.Tables.Cache.MaxBytes = _setup.Folder.BufferBytes;
         _machine.Tables.Attach(store);
     }

@@ -1,85 +1,108 @@
 using Akka.Actor;
 using Raft.Actors.StateMachines;
-using Raft.Actors.StateMachines.Proto;
 using Raft.Actors.Stores;
 
 namespace Raft.Actors.Execution;
 
 /// <summary>
-/// The work on an open store that no command waits for: it frees the space of deleted rows, and slowly reads all rows, so that
-/// damage is found while other replicas are intact.
+/// The work on an open store that no command waits for: it frees the space of deleted rows, merges small files, and slowly
+/// reads all rows, so that damage is found while other replicas are intact.
 /// </summary>
 internal sealed class StoreUpkeep
 {
     /// <summary>With a megabyte in each step, the scrub reads 14 GiB an hour.</summary>
     private static readonly TimeSpan ScrubStep = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>The time between two looks at a backup or a transfer that still reads deleted rows.</summary>
-    private static readonly TimeSpan ViewsPause = TimeSpan.FromSeconds(1);
+    /// <summary>The time between two looks at a full disk, or at a backup or a transfer that still reads deleted rows.</summary>
+    private static readonly TimeSpan MergePause = TimeSpan.FromSeconds(1);
 
     private static readonly StoreScan AllRows = new([], [byte.MaxValue]) { IsBulk = true };
 
     private readonly IOrderedStore _store;
+    private readonly StoreRoom _room;
     private readonly StoreTurns _turns;
     private readonly TimeSpan _scrubPause;
     private ICancelable _scrub;
-    private ICancelable? _viewsTimer;
-    private StoreCommit _record = new();
-    private bool _isReclaiming;
+    private ICancelable? _mergeTimer;
+
+    /// <summary>The size of the files beyond that of the rows after the last merge: indexes, less what compression saves.</summary>
+    private long _overhead;
+    private bool _isMerging;
     private bool _isOver;
 
-    public StoreUpkeep(IOrderedStore store, StoreTurns turns, TimeSpan scrubPause)
+    public StoreUpkeep(IOrderedStore store, StoreRoom room, StoreTurns turns, TimeSpan scrubPause)
     {
-        (_store, _turns, _scrubPause) = (store, turns, scrubPause);
+        (_store, _room, _turns, _scrubPause) = (store, room, turns, scrubPause);
         _scrub = turns.Schedule(scrubPause, () => Scrub(AllRows));
     }
 
     /// <summary>How many of the deleted bytes that the last commit names have been freed since.</summary>
     public long Reclaimed { get; private set; }
 
-    /// <param name="record">The commit.</param>
+    /// <summary>The room has a new last commit.</summary>
     /// <param name="reclaimed">What <see cref="Reclaimed"/> was when it began.</param>
-    public void OnCommitted(StoreCommit record, long reclaimed)
+    public void OnCommitted(long reclaimed)
     {
-        (_record, Reclaimed) = (record, Reclaimed - reclaimed);
-        Reclaim();
+        Reclaimed -= reclaimed;
+        Merge();
     }
 
     public void End()
     {
         _isOver = true;
         _scrub.Cancel();
-        _viewsTimer?.Cancel();
+        _mergeTimer?.Cancel();
     }
 
-    /// <summary>That writes the other rows again, so it waits until the deleted ones have a quarter of their size.</summary>
-    private void Reclaim()
+    /// <summary>
+    /// Reclaiming writes the other rows again, so it waits until the deleted ones have a quarter of their size. On a tight disk
+    /// it waits less, and does not leave overwritten rows to the engine.
+    /// </summary>
+    private bool IsWorthReclaiming(long deleted) => 4 * deleted > _room.LiveBytes
+        || Math.Max(deleted, _store.Bytes - _room.LiveBytes - _overhead) > Math.Max(_room.SpareBytes, _room.LiveBytes / 16);
+
+    /// <summary>Begins a merge if one is due.</summary>
+    public void Merge()
     {
-        var deleted = _record.DeletedBytes - Reclaimed;
-        if (_isReclaiming || 4 * deleted <= _record.RowBytes + _record.StartBytes) return;
-        _isReclaiming = true;
-        if (_store.HasOldViews) _viewsTimer = _turns.Schedule(ViewsPause, () => OnReclaimed(0));
-        else Run(_store.Reclaim, () => OnReclaimed(deleted));
+        if (_isMerging || _isOver) return;
+        var (deleted, live) = (_room.Record.DeletedBytes - Reclaimed, _room.LiveBytes);
+        var reclaims = IsWorthReclaiming(deleted);
+        if (!reclaims && !_store.IsFragmented) return;
+        _isMerging = true;
+        if (!_room.FitsMerge || (reclaims && _store.HasOldViews)) Pause();
+        else if (!reclaims) _turns.Run(_store.Defragment, failure => OnMerged(failure, () => { }));
+        else
+            _turns.Run(_store.Reclaim, failure => OnMerged(
+                failure, () => (Reclaimed, _overhead) = (Reclaimed + deleted, _store.Bytes - Math.Min(live, _room.LiveBytes))));
     }
 
-    private void OnReclaimed(long bytes)
+    /// <summary>After an error the engine merges nothing until the store is opened again, which is of no use on a full disk.</summary>
+    private void OnMerged(Exception? failure, Action book)
     {
-        (_isReclaiming, Reclaimed) = (false, Reclaimed + bytes);
-        if (!_isOver) Reclaim();
+        if (_isOver) return;
+        if (failure is null) book();
+        else if (failure is DamagedStoreException || (failure is not UnfinishedMergeException && _room.FitsMerge))
+            throw StateLostException.OfStore(failure);
+        if (failure is null) MergeAgain();
+        else Pause();
+    }
+
+    private void Pause() => _mergeTimer = _turns.Schedule(MergePause, MergeAgain);
+
+    private void MergeAgain()
+    {
+        _isMerging = false;
+        Merge();
     }
 
     private void Scrub(StoreScan scan)
     {
         StoreScan? rest = null;
-        Run(
-            () => rest = _store.Scan(scan).Rest,
-            () => _scrub = _turns.Schedule(rest is null ? _scrubPause : ScrubStep, () => Scrub(rest ?? AllRows)));
+        _turns.Run(() => rest = _store.Scan(scan).Rest, failure =>
+        {
+            if (_isOver) return;
+            if (failure is not null) throw StateLostException.OfStore(failure);
+            _scrub = _turns.Schedule(rest is null ? _scrubPause : ScrubStep, () => Scrub(rest ?? AllRows));
+        });
     }
-
-    private void Run(Action work, Action then) => _turns.Run(work, failure =>
-    {
-        if (_isOver) return;
-        if (failure is not null) throw StateLostException.OfStore(failure);
-        then();
-    });
 }

@@ -16,7 +16,7 @@ internal sealed class RowSums(long bytes = 0, ulong hash = 0)
 
     public ulong Hash { get; private set; } = hash;
 
-    /// <summary>About the size of the rows that the changes have deleted, those of indexes included.</summary>
+    /// <summary>About the size of the rows that the changes have deleted or shrunk, those of indexes included.</summary>
     public long DeletedBytes { get; private set; }
 
     public void Add(ReadOnlySpan<byte> row) => (Bytes, Hash) = (Bytes + row.Length, Hash + XxHash3.HashToUInt64(row));
@@ -30,6 +30,8 @@ internal sealed class RowSums(long bytes = 0, ulong hash = 0)
         if (change.Value is { } value) Add(value);
         if (before?.Get(change.Key) is not { } former) return;
         (Bytes, Hash) = (Bytes - former.Length, Hash - XxHash3.HashToUInt64(former));
-        if (change.Value is null) DeletedBytes += former.Length;
+
+        // The engine frees overwritten rows as it merges, but only when the new ones are about as large.
+        if (2 * (change.Value?.Length ?? 0) < former.Length) DeletedBytes += former.Length;
     }
 }

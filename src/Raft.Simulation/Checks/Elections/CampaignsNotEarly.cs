@@ -50,7 +50,7 @@ internal sealed class CampaignsNotEarly() : Check("campaigns not early", "Raft Â
     public override void OnRpcSent(ClusterView cluster, NodeView sender, NodeId receiver, RaftRpc rpc)
     {
         if (rpc is TimeoutNow) _waitings[sender].TimeoutsNow.Add(rpc.Term);
-        if (rpc is not (AppendAccepted or AppendRejected or SnapshotReceived or RequestPreVote)) return;
+        if (rpc is not (AppendAccepted or AppendRejected or SnapshotReceived { Round: > 0 } or RequestPreVote)) return;
         var waiting = _waitings[sender];
         waiting.FastestRate = Math.Max(waiting.FastestRate, sender.ClockRate);
         if (rpc is RequestPreVote request)
@@ -83,10 +83,10 @@ internal sealed class CampaignsNotEarly() : Check("campaigns not early", "Raft Â
     private static bool EndedCandidacy(NodeChange change) =>
         change.Before.Role == RaftRole.Candidate && change.Before.Term != change.After.Term;
 
-    private static bool HeardLeader(NodeChange change) =>
-        (!IsInstallation(change) && (change.FirstChanged is not null || change.After.CommitIndex > change.Before.CommitIndex))
-        || (change.After.Leader is not null
-            && (change.Before.Leader != change.After.Leader || change.Before.Term != change.After.Term));
+    /// <summary>A node that knows no leader may still get committed entries, from one that has lost its state.</summary>
+    private static bool HeardLeader(NodeChange change) => change.After.Leader is not null
+        && ((!IsInstallation(change) && (change.FirstChanged is not null || change.After.CommitIndex > change.Before.CommitIndex))
+            || change.Before.Leader != change.After.Leader || change.Before.Term != change.After.Term);
 
     /// <summary>
     /// A leader's snapshot replaces the log once it is on disk, whether or not the leader is heard at that moment.

@@ -2,7 +2,7 @@ using Raft.Actors.Protocol;
 
 namespace Raft.Simulation.Checks.Limits;
 
-/// <summary>A leader whose state exceeds the quota accepts no command that needs space, and refuses nothing else.</summary>
+/// <summary>A leader whose state exceeds the quota accepts no command that adds to it, and refuses nothing else.</summary>
 internal sealed class QuotaHolds() : Check("the quota holds", "docs/design/node.md")
 {
     private readonly Dictionary<(string Client, long Request), (Proposal Proposal, bool WasExceeded)> _proposals = [];
@@ -25,7 +25,7 @@ internal sealed class QuotaHolds() : Check("the quota holds", "docs/design/node.
         if (!IsExceeded(cluster, node)) return;
         foreach (var entry in node.Log.Range(change.Before.LastIndex.Next(), change.After.LastIndex))
         {
-            if (NeedsSpace(node, entry.Kind, entry.Command))
+            if (NeedsSpace(node, entry.Kind, entry.Command) && !node.Weightless.Any(one => one.Span.SequenceEqual(entry.Command.Span)))
                 throw Violated(Size(cluster, node), $"{node} accepted entry {entry.Index}, which needs space");
         }
     }

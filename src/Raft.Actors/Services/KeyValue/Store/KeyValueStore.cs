@@ -63,6 +63,7 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
     Capabilities IHasCapabilities.Capabilities => new()
     {
         Stored = new(_tables, () => _access.CaptureBefore(StoreSnapshot.CaptureHead(_version), !IsOfProgram), Summarize, Resume),
+        GrowthOf = GrowthOf,
         Versions = new(StoreVersions.Latest, () => _version, WishOf, StoreVersions.Mark),
         Leading = new(Lead, StoreLeaderTasks.Answers, new LeaseCounts(_leases, _keys), GrantsLease),
         Waiting = new((query, pending) => _leaderTasks!.TryBegin(ParseQuery(query), pending)) { MayWait = MayWait },
@@ -162,6 +163,12 @@ public sealed class KeyValueStore : ICapturingStateMachine, ISizedStateMachine, 
         if (isLast && !snapshot.IsEmpty)
             throw new FormatException($"The snapshot of the store ends within a key: {snapshot.Length} bytes are left.");
     }
+
+    /// <summary>Only the overwriting of a key is weighed, so that a full store can still be changed, and shrunk that way.</summary>
+    private long GrowthOf(ReadOnlyMemory<byte> command) =>
+        TryParse(Command.Parser, command, out var parsed) && parsed.Put is { } put && _keys.Find(put.Key) is { Exists: true } former
+            ? put.Value.Length - former.Bytes.Length
+            : command.Length + 1;
 
     private void Summarize(Totals totals)
     {

@@ -1,0 +1,37 @@
+using Raft.Actors.Formatting;
+using Raft.Actors.Protocol;
+
+namespace Raft.Actors.Doctor;
+
+/// <summary>Checks that the processes can have state stores, and counts those that they keep without using them.</summary>
+internal static class StoreRule
+{
+    private const string Subject = "state store";
+
+    public static IEnumerable<Finding> Check(ClusterFacts facts)
+    {
+        foreach (var node in facts.Diagnostics)
+        {
+            if (node.Stores?.WhyUnusable is { } why)
+                yield return new Finding(
+                    Severity.Warning,
+                    Subject,
+                    node.NodeId,
+                    $"{node.NodeId} keeps every state in memory, because {why}.",
+                    "Run it on a supported platform with the library beside it, or set raft.state-store = off and a quota that fits "
+                        + "its memory.");
+            if (node.Stores is { Unused: > 0 } stores) yield return OfUnused(node.NodeId, stores);
+        }
+    }
+
+    private static Finding OfUnused(NodeId node, StoreDiagnostics stores) => new(
+        Severity.Warning,
+        Subject,
+        node,
+        stores.Unused == 1
+            ? $"{node} keeps a state store of {Readable.Bytes(stores.UnusedBytes)} that no journal uses: {stores.FirstUnused}."
+            : $"{node} keeps {stores.Unused} state stores of {Readable.Bytes(stores.UnusedBytes)} that no journal uses, such as "
+                + $"{stores.FirstUnused}.",
+        "If the node has started with the wrong journal or database, start it with the right one. Delete such a folder only when "
+            + "the group serves and has all your data.");
+}
